@@ -106,6 +106,7 @@ class [[nodiscard]] Error {
   using Detail = std::pair<std::string, std::string>;
 
   Error(ErrorCode code, std::string message);
+  Error(ErrorCode code, std::string message, std::vector<Detail> details);
 
   ErrorCode code() const { return body_->code; }
   ErrorKind kind() const { return kind_of(body_->code); }

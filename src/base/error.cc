@@ -68,8 +68,11 @@ int exit_status_of(ErrorCode code) {
   return 6;
 }
 
-Error::Error(ErrorCode code, std::string message)
-    : body_(std::make_shared<const Body>(Body{code, std::move(message), {}, std::nullopt})) {}
+Error::Error(ErrorCode code, std::string message) : Error(code, std::move(message), {}) {}
+
+Error::Error(ErrorCode code, std::string message, std::vector<Detail> details)
+    : body_(std::make_shared<const Body>(
+          Body{code, std::move(message), std::move(details), std::nullopt})) {}
 
 const std::string* Error::detail(std::string_view name) const {
   for (const Detail& detail : body_->details) {

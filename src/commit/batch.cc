@@ -528,8 +528,9 @@ Result<MutationBatch> decode_batch(std::string_view bytes) {
   try {
     std::size_t offset = 0;
     const msgpack::unpack_limit limit(4096, 64, 1U << 20, 1U << 20, 16, 16);
+    const auto in_place = [](msgpack::type::object_type, std::size_t, void*) { return true; };
     const msgpack::object_handle handle =
-        msgpack::unpack(bytes.data(), bytes.size(), offset, nullptr, nullptr, limit);
+        msgpack::unpack(bytes.data(), bytes.size(), offset, +in_place, nullptr, limit);
     if (offset != bytes.size()) {
       return Error(ErrorCode::corrupt, "mutation batch: bytes after its end");
     }

@@ -51,9 +51,8 @@ std::uint64_t Xoshiro256::next() {
 std::uint64_t Xoshiro256::below(std::uint64_t bound) {
   BRAID_ASSERT(bound > 0);
   // Draws from the incomplete last round of `bound` would favour small numbers.
-  const std::uint64_t unfair = (0 - bound) % bound;
   std::uint64_t drawn = next();
-  while (drawn < unfair) drawn = next();
+  while (drawn < bound && drawn < (0 - bound) % bound) drawn = next();
   return drawn % bound;
 }
 

@@ -6,7 +6,9 @@
 namespace braid::env {
 
 std::vector<std::string_view> names_of(std::string_view path) {
+  constexpr std::size_t kUsualDepth = 8;
   std::vector<std::string_view> names;
+  names.reserve(kUsualDepth);
   while (!path.empty()) {
     const std::size_t slash = path.find('/');
     const std::string_view name = path.substr(0, slash);

@@ -43,8 +43,7 @@ std::size_t PagedBytes::read(std::uint64_t offset, char* out, std::size_t size) 
 PagedBytes::Page& PagedBytes::own(std::size_t index) {
   std::shared_ptr<Page>& page = pages_[index];
   if (page == nullptr) {
-    page = std::make_shared<Page>();
-    page->fill(0);
+    page = std::make_shared<Page>();  // of zeros
   } else if (page.use_count() != 1) {
     page = std::make_shared<Page>(*page);
   }

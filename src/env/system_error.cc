@@ -2,7 +2,6 @@
 #include "env/system_error.h"
 
 #include <cerrno>
-#include <cstdint>
 #include <string>
 #include <system_error>
 
@@ -37,10 +36,10 @@ Error system_error(int error_number, std::string_view operation, std::string_vie
   // Not strerror, which is not thread-safe everywhere.
   const std::string text =
       error_number == EISDIR ? "is a directory" : std::generic_category().message(error_number);
-  return Error(code_of_system_error(error_number), fmt::format("{} {}: {}", operation, path, text))
-      .with("file", std::string(path))
-      .with("operation", std::string(operation))
-      .with("errno", static_cast<std::uint64_t>(error_number));
+  return Error(code_of_system_error(error_number), fmt::format("{} {}: {}", operation, path, text),
+               {{"file", std::string(path)},
+                {"operation", std::string(operation)},
+                {"errno", std::to_string(error_number)}});
 }
 
 Error locked_error(std::string_view path, std::string_view holder) {

@@ -64,9 +64,8 @@ EncodedFrame finish_frame(const SegmentKey& key, FrameHeader header, std::string
 }
 
 Error not_a_frame(std::string_view expected, std::string actual) {
-  return Error(ErrorCode::corrupt, "there is no valid frame here")
-      .with("expected", std::string(expected))
-      .with("actual", std::move(actual));
+  return Error(ErrorCode::corrupt, "there is no valid frame here",
+               {{"expected", std::string(expected)}, {"actual", std::move(actual)}});
 }
 
 Error bad_payload(std::string_view expected, std::string actual) {
