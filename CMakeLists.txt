@@ -13,12 +13,14 @@ set(BRAID_SANITIZE "" CACHE STRING "Sanitizers to build with: address;undefined 
 option(BRAID_FUZZ "Instrument the layers for libFuzzer and build its harnesses (clang only)" OFF)
 option(BRAID_COVERAGE "Instrument for source-based coverage (clang only)" OFF)
 option(BRAID_UNITY "Compile the sources of a layer in groups: half the time of a whole build" OFF)
+option(BRAID_LAYOUT "Order the code of programs by a training run (needs bolt-22 and lld-22)" OFF)
 option(BRAID_TESTS "Build the tests" ON)
 option(BRAID_BENCH "Build the benchmarks" ON)
 
 include(BraidOptions)
 include(BraidLayer)
 include(BraidDependencies)
+include(BraidProgram)
 
 enable_testing()
 

@@ -4,3 +4,5 @@ add_executable(braid_bench main.cc adjacency.cc churn.cc commit.cc query.cc quer
 target_include_directories(braid_bench PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/bench)
 target_link_libraries(braid_bench PRIVATE braid_engine braid_index fmt::fmt)
 braid_program(braid_bench)
+braid_lay_out(braid_bench sh -ec
+  "braid_bench commit --only-clients 1 --repetitions 5 && braid_bench commit --only-clients 32 --repetitions 1")
