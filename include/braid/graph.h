@@ -85,6 +85,16 @@ enum class LoadMode : std::uint8_t {
   kOverwrite,
 };
 
+/// Shuts out a writer that was superseded and does not know it (docs/user/fences.md). A branch
+/// keeps the highest fence of its changes, by epoch and then by token, and refuses each change with
+/// a lower one or none: `stale_fence` {branch, expected, actual}. Its forks begin without one.
+struct Fence {
+  /// Of the placement: who hands out tokens. From 1.
+  std::uint64_t epoch = 1;
+  /// Grows with each new owner within an epoch.
+  std::uint64_t token = 0;
+};
+
 /// What every change may say about itself.
 struct WriteOptions {
   std::string branch = "main";
@@ -97,6 +107,11 @@ struct WriteOptions {
   std::string actor = "unknown";
   /// Why; part of the replay identity.
   std::string purpose;
+  /// Terminal precondition: the branch's head must have this version, 0 without a commit; else
+  /// `stale_version` {expected, actual}.
+  std::optional<Version> if_version = {};
+  /// No part of the replay identity: a stored receipt is given under any fence.
+  std::optional<Fence> fence = {};
 };
 
 /// How far a load is.
@@ -273,6 +288,8 @@ struct BranchOptions {
   std::string actor = "unknown";
   std::string purpose = {};
   std::string key = {};
+  /// To delete a branch that has one. A new branch takes none: `bad_request`.
+  std::optional<Fence> fence = {};
 };
 
 /// What is answered to who made or deleted a branch, and to whoever sends the same again: the
@@ -425,10 +442,10 @@ class Graph {
   /// Commits all rows of the sources at once, or none. Errors of the input (`parse_error`,
   /// `type_error`, `constraint_violation`, `key_conflict`) carry file, line, byte, field, value and
   /// expected type. Others: `not_found` (the branch), `idempotency_conflict`,
-  /// `precondition_failed`, `resource_limit` (2^32 rows, memory_bytes), `busy`, `no_space`,
-  /// `read_set_changed` (a large load whose rows others kept changing), `read_only`, `unavailable`
-  /// (closed, or nothing was written: try again), and `outcome_unknown` {batch_id, key}: ask again
-  /// with that key.
+  /// `precondition_failed`, `stale_version`, `stale_fence`, `resource_limit` (2^32 rows,
+  /// memory_bytes), `busy`, `no_space`, `read_set_changed` (a large load whose rows others kept
+  /// changing), `read_only`, `unavailable` (closed, or nothing was written: try again), and
+  /// `outcome_unknown` {batch_id, key}: ask again with that key.
   Result<Receipt> load(std::vector<LoadSource> sources, const LoadOptions& options = {});
 
   /// Runs the mutation `text`: its statements in order, each on what the ones before it left, and

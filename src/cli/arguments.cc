@@ -30,6 +30,8 @@ struct Raw {
   std::string export_format = "jsonl";
   std::string mode = "append";
   std::string if_commit;
+  std::string if_version;
+  std::string fence;
   std::string at;
   std::string query_text;
   std::string parameters;
@@ -118,6 +120,12 @@ void add_key(CLI::App& app, Raw& raw) {
       ->check(not_empty());
 }
 
+void add_fence(CLI::App& app, Raw& raw) {
+  app.add_option("--fence", raw.fence, "Shuts out writers of the branch with a lower one, or none")
+      ->type_name("EPOCH:TOKEN")
+      ->check(epoch_and_token());
+}
+
 /// What a change of content may say about itself. Returns the option of its branch.
 CLI::Option* add_conditions(CLI::App& app, Raw& raw) {
   Invocation& out = raw.invocation;
@@ -125,6 +133,10 @@ CLI::Option* add_conditions(CLI::App& app, Raw& raw) {
   app.add_option("--if-commit", raw.if_commit, "Only if the head is exactly this commit")
       ->type_name("COMMIT")
       ->check(not_empty());
+  app.add_option("--if-version", raw.if_version, "Only if the head has this version")
+      ->type_name("N")
+      ->check(whole_number());
+  add_fence(app, raw);
   app.add_option("--purpose", out.purpose, "Why, for the history");
   return add_branch(app, raw);
 }
@@ -372,6 +384,7 @@ void add_branches(CLI::App& app, Raw& raw) {
                                  "braid branch delete shop.braid trial --yes");
   add_name(remove);
   add_key(remove, raw);
+  add_fence(remove, raw);
   remove.add_option("--purpose", raw.invocation.purpose, "Why, for the history");
   remove.add_flag("--yes", raw.invocation.yes, "Do not ask");
   add_write(remove, raw);
@@ -417,6 +430,7 @@ void add_help(CLI::App& app, Raw& raw) {
                                 "Ask and change a graph line by line", "braid shell shop.braid");
   add_graph(shell, raw);
   add_branch(shell, raw);
+  add_fence(shell, raw);
   shell.add_flag("--yes", raw.invocation.yes, "Updates and deletes of all rows are meant");
   add_write(shell, raw);
 
@@ -522,6 +536,8 @@ std::string settle(Raw& raw, const Surroundings& surroundings) {
     return "an Arrow file has one type: name it with --type";
   }
   if (!raw.at.empty()) read_at(raw.at, out.at);
+  out.fence = fence_of(raw.fence);
+  if (const auto version = count_of(raw.if_version)) out.if_version = Version{*version};
   if (!raw.if_commit.empty()) {
     const auto ulid = Ulid::parse(raw.if_commit);
     if (!ulid) return fmt::format("--if-commit: {} is no commit id", raw.if_commit);

@@ -62,6 +62,8 @@ struct Invocation {
   LoadMode mode = LoadMode::kAppend;
   std::string key;
   std::optional<CommitId> if_commit;
+  std::optional<Version> if_version;
+  std::optional<Fence> fence;
   std::string purpose;
   /// load, query, log, export, schema show. All but load and log: also the past.
   ReadAt at;

@@ -254,6 +254,8 @@ void Command::describe(WriteOptions& options) const {
   options.branch = asked_.at.branch;
   options.key = asked_.key;
   options.if_commit = asked_.if_commit;
+  options.if_version = asked_.if_version;
+  options.fence = asked_.fence;
   options.actor = asked_.actor;
   options.purpose = asked_.purpose;
 }
@@ -270,6 +272,7 @@ std::optional<std::uint64_t> Command::text_bytes() const {
 }
 
 void Command::describe(BranchOptions& options) const {
+  options.fence = asked_.fence;
   options.key = asked_.key;
   options.actor = asked_.actor;
   options.purpose = asked_.purpose;

@@ -59,4 +59,9 @@ CLI::Validator commit_or_time() {
       "neither a commit id nor a time in UTC");
 }
 
+CLI::Validator epoch_and_token() {
+  return expect([](std::string_view word) { return fence_of(word).has_value(); },
+                "no fence: an epoch from 1, a colon and a token, such as 1:17");
+}
+
 }  // namespace braid::cli

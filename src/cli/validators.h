@@ -15,5 +15,6 @@ CLI::Validator whole_number(std::uint64_t from = 0);
 CLI::Validator duration();
 CLI::Validator memory_size(std::uint64_t least = std::uint64_t{1} << 20);
 CLI::Validator commit_or_time();
+CLI::Validator epoch_and_token();
 
 }  // namespace braid::cli

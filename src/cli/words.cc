@@ -23,6 +23,15 @@ std::optional<std::uint64_t> count_of(std::string_view word) {
   return fault == std::errc{} && rest == end ? std::optional(count) : std::nullopt;
 }
 
+std::optional<Fence> fence_of(std::string_view word) {
+  const std::size_t colon = word.find(':');
+  if (colon == std::string_view::npos) return std::nullopt;
+  const auto epoch = count_of(word.substr(0, colon));
+  const auto token = count_of(word.substr(colon + 1));
+  if (!epoch || *epoch == 0 || !token) return std::nullopt;
+  return Fence{*epoch, *token};
+}
+
 std::optional<std::int64_t> duration_of(std::string_view word) {
   constexpr std::pair<char, std::int64_t> kUnits[] = {
       {'d', 86'400'000}, {'h', 3'600'000}, {'m', 60'000}, {'s', 1'000}};

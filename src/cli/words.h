@@ -17,6 +17,8 @@ inline constexpr double kSecondsMax = 86'400;
 /// Digits with an optional fraction: neither `nan`, `inf`, `1e3` nor a hexadecimal number.
 std::optional<double> seconds_of(std::string_view word);
 std::optional<std::uint64_t> count_of(std::string_view word);
+/// "3:17": an epoch from 1, and a token.
+std::optional<Fence> fence_of(std::string_view word);
 /// "30d", "12h", "45m", "10s" in milliseconds; at most a hundred years.
 std::optional<std::int64_t> duration_of(std::string_view word);
 /// "512M", "4G" in bytes; at most a pebibyte.

@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "commit/branch_change.h"
+#include "commit/conditions.h"
 #include "commit/intent_change.h"
 #include "commit/predicate_check.h"
 #include "state/keys.h"
@@ -48,7 +49,9 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(PreparedChan
   BRAID_TRY(check_preconditions(change));
   BRAID_ASSIGN(const std::uint32_t attempts, settle(change));
   if (!change.built.changes.empty() || !change.pins.empty()) return bind_commit(change, attempts);
-  if (change.key_is_callers) return bind_receipt(change, attempts);
+  if (change.key_is_callers || raises_fence(change.batch, branch_of(change))) {
+    return bind_receipt(change, attempts);
+  }
   // Nothing to change and nothing to remember: no record at all.
   Verdict verdict;
   verdict.outcome.attempts = attempts;
@@ -96,6 +99,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(BranchReques
   } else {
     const manifest::Branch* const now = heads_.branches.find(branch.name);
     BRAID_ASSERT(now != nullptr);
+    BRAID_TRY(check_fence(request.batch, *now));
     if (request.if_unmoved && now->head != branch.head) {
       return Error(ErrorCode::precondition_failed, "the branch has another head by now")
           .with("branch", branch.name);
@@ -177,23 +181,7 @@ Status GroupDecision::check_preconditions(const PreparedChange& change) const {
     return Error(ErrorCode::not_found, "the branch is not there any more")
         .with("branch", change.batch.scope.name);
   }
-  if (change.batch.expected_version.kind == ExpectedVersion::Kind::native ||
-      change.batch.placement_epoch != 0) {
-    return Error(ErrorCode::unsupported, "native versions and placement are not there yet");
-  }
-  const manifest::Branch& branch = *found;
-  const ExpectedVersion& expected = change.batch.expected_version;
-  if (expected.kind == ExpectedVersion::Kind::graph && expected.version != branch.version.value) {
-    return Error(ErrorCode::stale_version, "the branch is at another version")
-        .with("expected", expected.version)
-        .with("actual", branch.version.value);
-  }
-  if (change.if_commit && (!branch.head || branch.head->id != *change.if_commit)) {
-    return Error(ErrorCode::precondition_failed, "the branch's head is another commit")
-        .with("expected", change.if_commit->to_string())
-        .with("actual", branch.head ? branch.head->id.to_string() : "none");
-  }
-  return Unit{};
+  return check_conditions(change.batch, change.if_commit, *found);
 }
 
 Result<std::uint32_t> GroupDecision::settle(PreparedChange& change) {
@@ -274,6 +262,9 @@ void GroupDecision::note_last() {
     append_commit_effects({change.batch.batch_id, nullptr, {}}, member.receipt.position, {}, {},
                           heads_.catalog->schema(), writes_);
   }
+  const bool is_fence_kept = advance_fence(heads_.branches, change.batch);
+  BRAID_ASSERT(is_fence_kept);  // C16
+  moved_.insert(change.token.branch);
   retire_intent(heads_, change.batch.batch_id, member.position, writes_);
   // Noted before it is durable: if it never will be, a change or two is prepared again for nothing.
   recent_.add(member.position, std::span(writes_).subspan(writes_before), tables,
@@ -299,7 +290,6 @@ void GroupDecision::note_commit(Member& member) {
                               writes_);
     heads_.layers = heads_.layers->with(member.position, meta.branch, change.pins);
   }
-  moved_.insert(meta.branch);
   member.changes = std::make_shared<const std::string>(std::move(change.encoded.bytes));
   source_.add(member.position, member.changes);
 }

@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "commit/branch_change.h"
+#include "commit/conditions.h"
 #include "commit/intent_change.h"
 #include "state/keys.h"
 #include "state/registry.h"
@@ -275,6 +276,9 @@ Status Replay::apply_commit(const log::Record& record, std::vector<state::StateW
       return does_not_follow(record.position, "change set");
     }
     BRAID_TRY(advance(heads_, *commit.meta, record.position, changes, commit.outbox.size()));
+  }
+  if (!advance_fence(heads_.branches, commit.batch)) {
+    return does_not_follow(record.position, "fence");
   }
   append_commit_effects({commit.batch.batch_id, commit.meta ? &*commit.meta : nullptr, commit.pins},
                         record.position, changes, encoded, heads_.catalog->schema(), writes);

@@ -78,9 +78,9 @@ class Sequencer {
 
   /// Blocks until the change is durable and visible, or refused. Errors: `busy`, `unavailable`
   /// (closed), whatever deciding finds (`idempotency_conflict`, `precondition_failed`,
-  /// `stale_version`, `read_set_changed`, `not_found` for the branch, those of building again),
-  /// `no_space`, `fenced`, `outcome_unknown` {batch_id, key}. Of the change, its batch is
-  /// left after.
+  /// `stale_version`, `stale_fence`, `read_set_changed`, `not_found` for the branch, those of
+  /// building again), `no_space`, `fenced`, `outcome_unknown` {batch_id, key}. Of the change, its
+  /// batch is left after.
   Result<Outcome> commit(PreparedChange&& change) BRAID_EXCLUDES(mutex_);
 
   /// As commit(), of folds or floors, which change no content. Blocks until readers of the newest

@@ -38,6 +38,7 @@ WriteOptions who_of(const BranchOptions& options) {
   who.key = options.key;
   who.actor = options.actor;
   who.purpose = options.purpose;
+  who.fence = options.fence;
   return who;
 }
 
@@ -110,6 +111,10 @@ Result<BranchReceipt> GraphCore::create_branch(std::string_view name,
                                                const BranchOptions& options) {
   BRAID_ASSIGN(const Gateway gateway, enter(Method::create_branch));
   BRAID_TRY(manifest::check_branch_name(name));
+  if (options.fence) {
+    return Error(ErrorCode::bad_request, "a new branch gets its fence with its first change")
+        .with("field", "fence");
+  }
   const auto plan = [&](const manifest::Root& root) -> Result<commit::BranchChange> {
     commit::BranchChange change;
     BRAID_ASSIGN(change.branch, forked_from(root, options.from));

@@ -2,6 +2,15 @@
 // The way in for changes: one table has the public methods that change a graph, and whoever wants
 // its sequencer names the one it is at work for.
 //
+// The steps of a change, in their order:
+//   admission                     GraphCore::enter
+//   the request, and whose it is  check_options, make_batch (write_operation.h)
+//   a known key                   IntentRecovery::free_key, commit::find_outcome
+//   fence, version, head          commit::check_conditions
+//   execution on a snapshot       commit_built (write_operation.h)
+//   all again, in order; binding  commit::GroupDecision::decide
+//   append, publish, acknowledge  commit::Sequencer::append, publish, tell
+//
 // Invariants
 //   G13 Nobody reaches the sequencer but who entered by a method of the table, and the upkeep that
 //       the core itself started.

@@ -23,7 +23,8 @@ constexpr std::int64_t kTakeoverDelayMs = 10'000;
 bool is_final(const Error& error) {
   const ErrorKind kind = error.kind();
   return kind == ErrorKind::kConflict || kind == ErrorKind::kNotFound ||
-         kind == ErrorKind::kInvalid || kind == ErrorKind::kGone;
+         kind == ErrorKind::kInvalid || kind == ErrorKind::kGone ||
+         error.code() == ErrorCode::stale_fence;
 }
 
 // Whoever came after the same write was taken over earlier.

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "commit/conditions.h"
 #include "engine/graph_core.h"
 #include "engine/intent_recovery.h"
 #include "engine/load_input.h"
@@ -230,7 +231,7 @@ Result<Receipt> GraphCore::load(std::vector<LoadSource> sources, const LoadOptio
   // Not before the key is known to be unused: a retry may come when all of it is gone.
   BRAID_ASSIGN(branch, target_of(*root, options));
   batch.scope.branch = branch.incarnation;
-  BRAID_TRY(check_head(options, branch));
+  BRAID_TRY(commit::check_conditions(batch, options.if_commit, branch));
   BRAID_TRY(names_->remember(batch.context.principal, options.actor));
 
   const env::Crew crew(env_.workers, options.threads);

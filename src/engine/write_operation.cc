@@ -5,6 +5,7 @@
 
 #include "base/similar_name.h"
 #include "base/utf8.h"
+#include "commit/conditions.h"
 #include "engine/graph_core.h"
 #include "engine/intent_recovery.h"
 #include "engine/snapshot_core.h"
@@ -57,6 +58,13 @@ commit::MutationBatch make_batch(GraphCore& core, Method method, const manifest:
       options.key.empty() ? env::make_ulid(env.clock, env.random).to_string() : options.key;
   batch.batch_id =
       commit::batch_id_of(core.graph(), batch.context.principal, batch.idempotency_key);
+  if (options.fence) {
+    batch.placement_epoch = options.fence->epoch;
+    batch.fencing_token = std::to_string(options.fence->token);
+  }
+  if (options.if_version) {
+    batch.expected_version = {commit::ExpectedVersion::Kind::graph, options.if_version->value};
+  }
   const bool has_rows = writes_of(method) == Writes::rows;
   batch.operations.push_back({0, std::string(surface_of(method)),
                               has_rows ? commit::Domain::graph_rows : commit::Domain::lifecycle});
@@ -88,19 +96,16 @@ Status check_options(const WriteOptions& options) {
   BRAID_TRY(check_utf8("key", options.key));
   BRAID_TRY(check_utf8("actor", options.actor));
   BRAID_TRY(check_utf8("purpose", options.purpose));
+  if (options.fence && options.fence->epoch == 0) {
+    return Error(ErrorCode::bad_request, "the epoch of a fence counts from 1")
+        .with("field", "fence");
+  }
   constexpr std::size_t kKeyBytesMax = 1024;
   if (options.key.size() <= kKeyBytesMax) return Unit{};
   return Error(ErrorCode::resource_limit, "the idempotency key is too long")
       .with("resource", "idempotency_key_bytes")
       .with("limit", kKeyBytesMax)
       .with("actual", options.key.size());
-}
-
-Status check_head(const WriteOptions& options, const manifest::Branch& branch) {
-  if (!options.if_commit || (branch.head && branch.head->id == *options.if_commit)) return Unit{};
-  return Error(ErrorCode::precondition_failed, "the branch's head is another commit")
-      .with("expected", options.if_commit->to_string())
-      .with("actual", branch.head ? branch.head->id.to_string() : "none");
 }
 
 Error no_branch(const manifest::Root& root, std::string_view name) {
@@ -170,7 +175,7 @@ Result<Receipt> GraphCore::write(const WriteRequest& request, const WriteOptions
     if (answered) return to_receipt(*answered, options.key);
   }
   BRAID_ASSIGN(const manifest::Branch* branch, find_branch(*root, options.branch));
-  BRAID_TRY(check_head(options, *branch));
+  BRAID_TRY(commit::check_conditions(batch, options.if_commit, *branch));
   BRAID_ASSIGN(const WriteRequest::Plan plan, request.plan(root->catalog));
   BRAID_TRY(names_->remember(batch.context.principal, options.actor));
   const CommitId commit{env::make_ulid(env_.clock, env_.random)};

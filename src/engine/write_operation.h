@@ -30,8 +30,6 @@ Receipt to_receipt(const commit::Outcome& outcome, const std::string& key);
 
 /// `bad_request` or `resource_limit` for what no batch can hold.
 Status check_options(const WriteOptions& options);
-/// `precondition_failed`. Also asked in the committer; asked before, it spares the work.
-Status check_head(const WriteOptions& options, const manifest::Branch& branch);
 /// `not_found`: that `root` has no branch of this name, and which one may be meant.
 Error no_branch(const manifest::Root& root, std::string_view name);
 /// Errors: no_branch().

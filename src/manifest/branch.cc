@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "manifest/branch.h"
 
+#include <tuple>
+
 #include "base/coding.h"
 #include "base/utf8.h"
 
@@ -8,6 +10,14 @@ namespace braid::manifest {
 
 namespace {
 constexpr std::uint8_t kBranchEncoding = 1;
+constexpr std::uint8_t kFencedBranchEncoding = 2;
+}  // namespace
+
+bool operator<(const StoredFence& left, const StoredFence& right) {
+  const auto rank = [](const StoredFence& fence) {
+    return std::tuple(fence.epoch, fence.token.size(), std::string_view(fence.token));
+  };
+  return rank(left) < rank(right);
 }
 
 Status check_branch_name(std::string_view name) {
@@ -39,6 +49,7 @@ Branch fork_of(const Branch& branch) {
   fork.name.clear();
   fork.incarnation = {};
   fork.last_sequence = {};
+  fork.fence = {};
   // Of a branch without a commit of its own, the head stands on what that was forked from.
   const bool has_own = branch.head && (branch.forks.empty() ||
                                        branch.head->position > branch.forks.front().position);
@@ -49,7 +60,8 @@ Branch fork_of(const Branch& branch) {
 std::string encode(const Branch& branch, const Counters& counters) {
   base::ByteWriter writer;
   writer.reserve(160);  // as most are
-  writer.u8(kBranchEncoding);
+  const bool is_fenced = branch.fence.epoch != 0;
+  writer.u8(is_fenced ? kFencedBranchEncoding : kBranchEncoding);
   writer.u64(branch.incarnation.value);
   writer.bytes(branch.name);
   writer.varint(branch.forks.size());
@@ -70,13 +82,18 @@ std::string encode(const Branch& branch, const Counters& counters) {
   writer.u64(counters.version.value);
   writer.u64(counters.sequence.value);
   writer.u64(counters.catalog.value);
+  if (is_fenced) {
+    writer.u64(branch.fence.epoch);
+    writer.bytes(branch.fence.token);
+  }
   return std::move(writer).take();
 }
 
 Result<StoredBranch> decode_branch(std::string_view bytes) {
   base::ByteReader reader(bytes);
   StoredBranch out;
-  if (reader.u8() != kBranchEncoding) reader.fail();
+  const std::uint8_t encoding = reader.u8();
+  if (encoding != kBranchEncoding && encoding != kFencedBranchEncoding) reader.fail();
   out.branch.incarnation.value = reader.u64();
   out.branch.name = reader.bytes();
   for (std::uint64_t left = reader.varint(); left > 0 && !reader.failed(); --left) {
@@ -102,6 +119,11 @@ Result<StoredBranch> decode_branch(std::string_view bytes) {
   out.counters.version.value = reader.u64();
   out.counters.sequence.value = reader.u64();
   out.counters.catalog.value = reader.u64();
+  if (encoding == kFencedBranchEncoding) {
+    out.branch.fence.epoch = reader.u64();
+    out.branch.fence.token = reader.bytes();
+    if (out.branch.fence.epoch == 0) reader.fail();
+  }
   BRAID_TRY(reader.finish("branch record of the state"));
   return out;
 }

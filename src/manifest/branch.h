@@ -26,6 +26,15 @@ namespace braid::manifest {
 /// The name of the branch that every graph has.
 inline constexpr std::string_view kMainBranch = "main";
 
+/// Placement epoch and fencing token, as a batch has them. Epoch 0: none, which is the lowest.
+struct StoredFence {
+  std::uint64_t epoch = 0;
+  std::string token;
+  friend bool operator==(const StoredFence&, const StoredFence&) = default;
+};
+/// By epoch, then by token: shorter ones first, so that decimal numbers compare as numbers.
+bool operator<(const StoredFence& left, const StoredFence& right);
+
 /// Another branch's history up to a position.
 struct Fork {
   BranchIncarnation branch;
@@ -48,6 +57,8 @@ struct Branch {
   std::int64_t committed_ms = 0;
   /// Of its last outbox event; 0 without one.
   Sequence last_sequence;
+  /// The highest of its own commits and receipts.
+  StoredFence fence = {};
   friend bool operator==(const Branch&, const Branch&) = default;
 };
 
