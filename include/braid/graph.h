@@ -357,12 +357,17 @@ struct VerifyReport {
 struct OptimizeOptions {
   /// Writes every table again, into as few fragments as there can be.
   bool compact_all = false;
+  /// Then copies the state, so that it is soon made again should it be lost; the background does so
+  /// in long histories. `unsupported` for a graph in memory.
+  bool checkpoint = false;
 };
 struct OptimizeReport {
   std::uint64_t tables_folded = 0;
   /// Of those tables.
   std::uint64_t fragments_before = 0;
   std::uint64_t fragments_after = 0;
+  /// Of its record, if one was asked for.
+  std::optional<Position> checkpoint = {};
 };
 
 /// Which history may be given up: what neither option keeps. Without options, none.

@@ -311,6 +311,7 @@ void add_upkeep(CLI::App& app, Raw& raw) {
   add_graph(optimize, raw);
   optimize.add_flag("--all", raw.invocation.compact_all,
                     "Write every table again, into as few files as there can be");
+  optimize.add_flag("--checkpoint", raw.invocation.checkpoint, "Then keep a copy of the state");
   add_wait(optimize, raw);
 
   CLI::App& cleanup = add_command(app, raw, Action::cleanup, "cleanup",

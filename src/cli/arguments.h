@@ -93,6 +93,7 @@ struct Invocation {
   std::string from;
   /// optimize.
   bool compact_all = false;
+  bool checkpoint = false;
   /// cleanup: what stays.
   CleanupOptions retention;
   /// load, mutate, shell, cleanup, branch delete: what would be asked for is meant.

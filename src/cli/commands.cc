@@ -425,7 +425,8 @@ Result<int> Command::verify() {
 
 Result<int> Command::optimize() {
   BRAID_ASSIGN(Graph graph, Graph::open(asked_.graph, open_options("optimize")));
-  BRAID_ASSIGN(const OptimizeReport report, graph.optimize({asked_.compact_all}));
+  BRAID_ASSIGN(const OptimizeReport report,
+               graph.optimize({asked_.compact_all, asked_.checkpoint}));
   BRAID_TRY(write_object(optimize_object(report)));
   close(graph);
   return 0;

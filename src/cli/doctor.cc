@@ -64,7 +64,7 @@ Result<Value::Object> examine(env::FileSystem& files, const std::string& graph) 
       {"graph", "program", "commit", "version", "branches"},
       {graph, BRAID_VERSION, head.ulid.is_zero() ? Value() : Value(head.to_string()),
        snapshot.version().value, static_cast<std::uint64_t>(branches.size())}};
-  for (const char* part : {"log", "state", "objects", "names"}) {
+  for (const char* part : {"log", "state", "objects", "names", "checkpoints"}) {
     report.names.push_back(std::string(part) + "_bytes");
     report.values.emplace_back(bytes_below(files, env::join(graph, part)));
   }

@@ -387,6 +387,7 @@ Value::Object optimize_object(const OptimizeReport& report) {
   add(out, "tables_folded", report.tables_folded);
   add(out, "fragments_before", report.fragments_before);
   add(out, "fragments_after", report.fragments_after);
+  if (report.checkpoint) add(out, "checkpoint", report.checkpoint->value);
   return out;
 }
 

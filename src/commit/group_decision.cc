@@ -128,6 +128,13 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Intent
   return std::optional(add_bare(request.draft, nullptr));  // reserving a key is no answer to it
 }
 
+Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Checkpoint& checkpoint) {
+  note_last();
+  log::RecordDraft draft = make_checkpoint(checkpoint, parts_.env.random);
+  if (!fits(draft)) return std::optional<Verdict>();
+  return std::optional(add_bare(std::move(draft), nullptr));
+}
+
 GroupDecision::Verdict GroupDecision::add_bare(log::RecordDraft draft, const MutationBatch* batch) {
   Member member;
   member.batch = batch;

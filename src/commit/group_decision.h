@@ -48,6 +48,9 @@ class GroupDecision {
   /// it is to reserve was used before, that answer.
   Result<std::optional<Verdict>> decide(const IntentRequest& request);
 
+  /// Gives a checkpoint its place; nothing can speak against it.
+  Result<std::optional<Verdict>> decide(const Checkpoint& checkpoint);
+
   bool empty() const { return drafts_.empty(); }
   /// Whether a verdict may rest on something that is not durable yet.
   bool rests_on_undurable() const { return !empty() || previous_ != nullptr; }

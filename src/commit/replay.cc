@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "commit/branch_change.h"
+#include "commit/checkpoint.h"
 #include "commit/conditions.h"
 #include "commit/intent_change.h"
 #include "state/keys.h"
@@ -240,6 +241,10 @@ Status Replay::apply(const log::Record& record, std::vector<state::StateWrite>& 
       type == RecordType::intent_moved) {
     if (heads_.catalog == nullptr) return does_not_follow(record.position, "type");
     return apply_intent(record, graph_, heads_, writes);
+  }
+  if (type == RecordType::checkpoint) {
+    BRAID_TRY(checkpoint_of(record));
+    return Unit{};
   }
   return Error(ErrorCode::format_mismatch, "a record of a type that this version does not know")
       .with("position", record.position.value)

@@ -60,6 +60,7 @@ struct Sequencer::Waiter {
   const LayersRequest* layers = nullptr;
   BranchRequest* branch = nullptr;
   const IntentRequest* intent = nullptr;
+  const Checkpoint* checkpoint = nullptr;
   /// The log is to be recovered.
   bool is_recovery = false;
   std::optional<Result<Outcome>> result;
@@ -71,7 +72,8 @@ struct Sequencer::Waiter {
   env::Message told;
 
   bool has_nothing() const {
-    return change == nullptr && layers == nullptr && branch == nullptr && intent == nullptr;
+    return change == nullptr && layers == nullptr && branch == nullptr && intent == nullptr &&
+           checkpoint == nullptr;
   }
 };
 
@@ -107,6 +109,13 @@ Status Sequencer::publish_layers(LayersRequest request) {
   waiter->layers = &request;
   const auto outcome = decide_and_wait(waiter);
   return outcome ? Status(Unit{}) : Status(outcome.error());
+}
+
+Result<Position> Sequencer::record_checkpoint(const Checkpoint& checkpoint) {
+  const auto waiter = std::make_shared<Waiter>();
+  waiter->checkpoint = &checkpoint;
+  BRAID_ASSIGN(const Outcome outcome, decide_and_wait(waiter));
+  return outcome.receipt.position;
 }
 
 Result<BranchOutcome> Sequencer::change_branch(BranchRequest request) {
@@ -268,10 +277,11 @@ bool Sequencer::decide(const std::shared_ptr<Waiter>& waiter) {
   // the end, it says nothing.
   const bool rests_on_others = open_->decision->rests_on_undurable();
   GroupDecision& group = *open_->decision;
-  auto verdict = waiter->layers   ? group.decide(*waiter->layers)
-                 : waiter->branch ? group.decide(*waiter->branch)
-                 : waiter->intent ? group.decide(*waiter->intent)
-                                  : group.decide(*waiter->change);
+  auto verdict = waiter->layers       ? group.decide(*waiter->layers)
+                 : waiter->branch     ? group.decide(*waiter->branch)
+                 : waiter->intent     ? group.decide(*waiter->intent)
+                 : waiter->checkpoint ? group.decide(*waiter->checkpoint)
+                                      : group.decide(*waiter->change);
   if (!verdict) {
     waiter->needs_append = rests_on_others;
     waiter->result = std::move(verdict).error();
@@ -419,7 +429,7 @@ bool Sequencer::append_group(const Group& group) {
   return fail([&](const Waiter& waiter) -> Result<Outcome> {  // all or nothing: one frame (C7)
     if (waiter.has_nothing() && !must_recover_) return Outcome{};
     if (failure->code() != ErrorCode::outcome_unknown) return *failure;
-    if (waiter.layers || waiter.intent || waiter.has_nothing()) return *failure;
+    if (!waiter.branch && !waiter.change) return *failure;
     const MutationBatch& batch = waiter.branch ? waiter.branch->batch : waiter.change->batch;
     // A key that was drawn, nobody else knows.
     return with_key(*failure, batch);

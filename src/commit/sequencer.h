@@ -33,6 +33,7 @@
 
 #include "commit/branch_change.h"
 #include "commit/change_source.h"
+#include "commit/checkpoint.h"
 #include "commit/intent_change.h"
 #include "commit/prepared_change.h"
 #include "commit/recent_writes.h"
@@ -87,6 +88,10 @@ class Sequencer {
   /// root see them. Errors: `read_set_changed` {member}: others changed the layers meanwhile;
   /// those of commit() for what may fail on the way.
   Status publish_layers(LayersRequest request) BRAID_EXCLUDES(mutex_);
+
+  /// As commit(), of the word that a copy of the state was made; returns where its record is.
+  /// Errors: those of commit() for what may fail on the way.
+  Result<Position> record_checkpoint(const Checkpoint& checkpoint) BRAID_EXCLUDES(mutex_);
 
   /// As commit(), of a branch that is to come or go. Errors: `already_exists`, `not_found` for the
   /// branch or what it is to be forked from, `history_reclaimed`, `idempotency_conflict`; those of

@@ -142,7 +142,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
       commit::SequencerParts{env_, *log_, roots_, *changes_, *fragments_, *applier_, failpoints_},
       options);
   maintenance_ = std::make_unique<Maintenance>(
-      Maintenance::Parts{*this, roots_, *sequencer_, *applier_, *state_, *log_},
+      Maintenance::Parts{*this, roots_, *sequencer_, *applier_, *state_, *log_, checkpoints_.get()},
       options_.maintenance);
   intents_->start(*sequencer_);
   return Unit{};
@@ -238,6 +238,7 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_read(const GraphDirecto
   BRAID_ASSIGN(reading_, directory.share({options_.open.lock_wait_ms, {}}));
   BRAID_ASSIGN(log_, log::FileLog::open_read_only(env_, directory.log_path(), graph_));
   if (options_.memory_state) return std::make_shared<state::MemoryState>(graph_);
+  checkpoints_ = std::make_unique<Checkpoints>(env_, directory.checkpoints_path(), *log_);
   BRAID_ASSIGN(std::shared_ptr<state::State> state, read_state());
   if (options_.open.renew_state) state = std::make_shared<state::MemoryState>(graph_);
   return state;
@@ -256,9 +257,11 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(const GraphDirect
   BRAID_ASSIGN(log_,
                log::FileLog::open(env_, directory.log_path(), graph_, options_.log, found.known));
   if (options_.memory_state) return std::make_shared<state::MemoryState>(graph_);
+  checkpoints_ = std::make_unique<Checkpoints>(env_, directory.checkpoints_path(), *log_);
   if (options_.open.renew_state) found.state.reset();
   BRAID_ASSIGN(auto state,
-               keep_or_replace(std::move(found.state), env_, directory.state_path(), *log_));
+               keep_or_replace(std::move(found.state), env_, directory.state_path(), *log_,
+                               options_.open.renew_state ? nullptr : checkpoints_.get()));
   return std::shared_ptr<state::State>(std::move(state));
 }
 

@@ -22,6 +22,7 @@
 #include "commit/change_source.h"
 #include "commit/sequencer.h"
 #include "commit/state_applier.h"
+#include "engine/checkpoints.h"
 #include "engine/fragment_store.h"
 #include "engine/gateway.h"
 #include "engine/graph_directory.h"
@@ -194,6 +195,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::string path_;  // of a graph with a directory
   std::unique_ptr<log::CommitLog> log_;
   std::shared_ptr<state::State> state_;
+  std::unique_ptr<const Checkpoints> checkpoints_;  // of a state in files
   std::unique_ptr<Names> names_;
   std::unique_ptr<commit::LogChangeSource> changes_;
   std::unique_ptr<env::FileSystem> memory_files_;  // of a graph without a directory

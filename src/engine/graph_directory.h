@@ -51,6 +51,7 @@ class GraphDirectory {
   std::string lock_path() const { return env::join(path_, "LOCK"); }
   std::string log_path() const { return env::join(path_, "log"); }
   std::string state_path() const { return env::join(path_, "state"); }
+  std::string checkpoints_path() const { return env::join(path_, "checkpoints"); }
   std::string names_path() const { return env::join(path_, "names"); }
   std::string objects_path() const { return env::join(path_, "objects"); }
 

@@ -71,6 +71,7 @@ std::uint64_t row_bytes(std::string_view key, std::string_view value) {
 
 Maintenance::Maintenance(const Parts& parts, const MaintenanceOptions& options)
     : parts_(parts), options_(options) {
+  if (parts_.checkpoints != nullptr) plan_checkpoint_after(parts_.checkpoints->newest());
   job_ = parts_.core.env().workers.start("maintenance", [this] { return step(); });
   if (options_.in_background) job_->wake();
 }
@@ -156,14 +157,37 @@ Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
     }
   }
   forget_metered(metered);
+  if (options.checkpoint) {
+    BRAID_TRY(parts_.applier.drain());
+    BRAID_ASSIGN(report.checkpoint, checkpoint());
+  }
   return report;
+}
+
+Result<Position> Maintenance::checkpoint() {
+  if (parts_.checkpoints == nullptr) {
+    return Error(ErrorCode::unsupported, "a graph in memory has no checkpoints");
+  }
+  // Also if this one fails: a disk that has no room for it is not filled again and again.
+  plan_checkpoint_after(parts_.roots.get()->position.next());
+  return parts_.checkpoints->make(parts_.state, [this](const commit::Checkpoint& made) {
+    return parts_.sequencer.record_checkpoint(made);
+  });
+}
+
+void Maintenance::plan_checkpoint_after(Position last) {
+  checkpoint_at_ = last.value + std::max(options_.checkpoint_records, last.value / 2);
+}
+
+bool Maintenance::is_checkpoint_due() const {
+  return parts_.state.applied().position.value >= checkpoint_at_;
 }
 
 // ---- in the background --------------------------------------------------------------------------
 
 void Maintenance::note_applied(const std::vector<state::StateWrite>& writes) {
   if (!options_.in_background) return;
-  bool is_urgent = false;
+  bool is_urgent = is_checkpoint_due();
   {
     const env::Lock lock(meter_mutex_);
     for (const state::StateWrite& write : writes) {
@@ -240,6 +264,10 @@ std::optional<Maintenance::Table> Maintenance::most_urgent() {
 
 env::NextStep Maintenance::step() {
   if (stopped_ || !options_.in_background) return env::NextStep::when_woken();
+  if (is_checkpoint_due()) {
+    const env::Lock lock(mutex_);
+    static_cast<void>(checkpoint().ok());  // R4: nothing depends on it
+  }
   if (!std::exchange(surveyed_, true)) survey();
   const auto table = most_urgent();
   if (!table) {

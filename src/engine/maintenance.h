@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps a graph compact: folds delta rows into fragments and merges small or sparse fragments, in
 // the background or when asked (`optimize`); gives up history and removes what nobody can read any
-// more (`cleanup`). Content never changes (docs/decisions/0010).
+// more (`cleanup`); has checkpoints made. Content never changes (docs/decisions/0010).
 //
 // Invariants
 //   G6  A fold is published only if no other changed the table's layers since it was worked out.
@@ -33,6 +33,7 @@
 
 namespace braid::engine {
 
+class Checkpoints;
 class GraphCore;
 
 struct MaintenanceOptions {
@@ -45,6 +46,9 @@ struct MaintenanceOptions {
   std::size_t fold_fragments = 16;
   std::size_t fold_fragments_apart = 256;
   table::FoldOptions fold = {};
+  /// A checkpoint is due so many records after the last one, or half as many as that one covers:
+  /// each copies the whole state, and all together cost no more than a few times the last.
+  std::uint64_t checkpoint_records = 500'000;
 };
 
 class Maintenance {
@@ -57,6 +61,8 @@ class Maintenance {
     commit::StateApplier& applier;
     state::State& state;
     log::CommitLog& log;
+    /// Null for a state that is not meant to be in files.
+    const Checkpoints* checkpoints;
   };
 
   Maintenance(const Parts& parts, const MaintenanceOptions& options);
@@ -114,6 +120,11 @@ class Maintenance {
   Result<std::uint64_t> erase_if(const std::string& prefix, const IsDoomed& is_doomed)
       BRAID_REQUIRES(mutex_);
 
+  /// Returns the position of its record.
+  Result<Position> checkpoint() BRAID_REQUIRES(mutex_);
+  void plan_checkpoint_after(Position last);
+  bool is_checkpoint_due() const;
+
   env::NextStep step() BRAID_EXCLUDES(mutex_);
   /// Meters what the state had when the graph was opened.
   void survey() BRAID_EXCLUDES(meter_mutex_);
@@ -125,6 +136,8 @@ class Maintenance {
   const MaintenanceOptions options_;
   env::Mutex mutex_;
   std::atomic<bool> stopped_{false};
+  /// The position of the state from which on a checkpoint is due.
+  std::atomic<std::uint64_t> checkpoint_at_{UINT64_MAX};
   env::Mutex meter_mutex_;
   // The job's alone.
   bool surveyed_ = false;

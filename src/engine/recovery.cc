@@ -3,6 +3,7 @@
 
 #include "base/coding.h"
 #include "commit/replay.h"
+#include "engine/checkpoints.h"
 #include "state/keys.h"
 #include "state/memory_state.h"
 #include "state/rocks_state.h"
@@ -163,7 +164,8 @@ Result<FoundState> find_state(env::Env& env, const std::string& directory, const
 
 Result<std::unique_ptr<state::State>> keep_or_replace(std::unique_ptr<state::State> found,
                                                       env::Env& env, const std::string& directory,
-                                                      const log::CommitLog& log) {
+                                                      const log::CommitLog& log,
+                                                      const Checkpoints* checkpoints) {
   if (found != nullptr) {
     BRAID_ASSIGN(const bool is_kept, is_believable(*found, log));
     if (is_kept) return found;
@@ -171,6 +173,8 @@ Result<std::unique_ptr<state::State>> keep_or_replace(std::unique_ptr<state::Sta
   }
   // Destroying follows links: what lies elsewhere is not ours to delete.
   BRAID_TRY(env::refuse_link(env.files, directory));
+  if (checkpoints != nullptr) found = checkpoints->restore(directory);
+  if (found != nullptr) return found;
   BRAID_TRY(state::RocksState::destroy(env, directory));
   auto fresh = state::RocksState::create(env, directory, log.graph());
   if (fresh) return std::unique_ptr<state::State>(*std::move(fresh));

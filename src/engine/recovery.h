@@ -25,6 +25,8 @@
 
 namespace braid::engine {
 
+class Checkpoints;
+
 /// Where replayed effects go.
 enum class ReplayInto : std::uint8_t {
   state,    ///< applied: the handle may write
@@ -47,11 +49,12 @@ struct FoundState {
 /// The state at `directory`, for writing. On a full disk, where it cannot be opened, an empty one
 /// in memory: a cleanup must be able to make room.
 Result<FoundState> find_state(env::Env& env, const std::string& directory, const GraphId& graph);
-/// What was found, or a new one in its place where that cannot be believed (R1): in memory, if the
-/// disk has no room for one.
+/// What was found, or a new one in its place where that cannot be believed (R1): from one of the
+/// `checkpoints`, if given, or empty; in memory, if the disk has no room for one.
 Result<std::unique_ptr<state::State>> keep_or_replace(std::unique_ptr<state::State> found,
                                                       env::Env& env, const std::string& directory,
-                                                      const log::CommitLog& log);
+                                                      const log::CommitLog& log,
+                                                      const Checkpoints* checkpoints = nullptr);
 struct ReadOnlyState {
   std::unique_ptr<state::State> state;
   /// What the state at the directory says that it has, believable or not.

@@ -20,6 +20,9 @@ namespace braid::engine {
 namespace {
 
 constexpr std::size_t kFindingsMax = 100;
+/// A wrong entry may have been copied.
+constexpr const char* kMakeStateAnew =
+    "close the graph and delete its state directory, and checkpoints/ if it has one";
 
 using Entries = std::map<std::string, std::string, std::less<>>;
 
@@ -178,13 +181,13 @@ class Verifier {
                                          ? "the state lacks an entry that the log makes"
                                          : "the state has another value than the log makes")
                .with("key", base::hex(key))
-               .with("remedy", "close the graph and delete its state directory"));
+               .with("remedy", kMakeStateAnew));
     }
     for (const auto& [key, value] : state_.entries) {
       if (expected_.contains(key) || may_be_left(key)) continue;
       note(Error(ErrorCode::corrupt, "the state has an entry that the log does not make")
                .with("key", base::hex(key))
-               .with("remedy", "close the graph and delete its state directory"));
+               .with("remedy", kMakeStateAnew));
     }
   }
 
@@ -298,7 +301,9 @@ Result<VerifyReport> GraphCore::verify_still() {
                 readable.error().with("remedy", "close the graph and delete its state directory"));
   }
   if (!report.findings.empty() && !path_.empty()) add_log_damage(report, env_.files, path_);
-  names_->verify(graph_, [&report](const Error& found) { add_finding(report, found); });
+  const auto note = [&report](const Error& found) { add_finding(report, found); };
+  names_->verify(graph_, note);
+  if (checkpoints_ != nullptr) checkpoints_->verify(note);
   return report;
 }
 

@@ -46,7 +46,8 @@ inline constexpr std::uint32_t kStateFormat = 5;
   X(9, floors, 3, "before which fold nobody reads a table")                              \
   X(10, branch, 3, "a branch that was created, or as it was when it was deleted")        \
   X(11, intent, 5, "which step a staged write took, and why")                            \
-  X(12, prepared, 5, "what the committer needs to decide about a confirmed write")
+  X(12, prepared, 5, "what the committer needs to decide about a confirmed write")       \
+  X(13, checkpoint, 5, "which state was copied, and the digest of the copy's files")
 
 #define BRAID_KEY_FAMILIES(X)                                             \
   X('a', recovery, 5, "staged writes that were recovered, by operation")  \

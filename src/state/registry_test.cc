@@ -118,6 +118,7 @@ TEST(Registry, NumbersNeverMove) {
   EXPECT_EQ(number_of(SectionTag::branch), 10);
   EXPECT_EQ(number_of(SectionTag::intent), 11);
   EXPECT_EQ(number_of(SectionTag::prepared), 12);
+  EXPECT_EQ(number_of(SectionTag::checkpoint), 13);
 }
 
 // S9
@@ -132,7 +133,7 @@ TEST(Registry, UnknownNumberHasNoMeaning) {
   EXPECT_EQ(record_type_of(0), std::nullopt);
   EXPECT_EQ(record_type_of(12), std::nullopt);
   EXPECT_EQ(section_tag_of(0), std::nullopt);
-  EXPECT_EQ(section_tag_of(13), std::nullopt);
+  EXPECT_EQ(section_tag_of(14), std::nullopt);
   EXPECT_EQ(key_family_of('z'), std::nullopt);
   EXPECT_EQ(record_type_name(12), "");
   EXPECT_EQ(record_type_of(2), RecordType::commit);

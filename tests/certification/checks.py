@@ -137,7 +137,9 @@ def inventory(folder):
         name = str(path.relative_to(graph))
         if path.is_dir() or name.startswith("state/"):
             continue
-        if name.startswith("log/"):
+        if re.match(r"checkpoints/\d+/", name):  # a repeated command makes a second one
+            counts["checkpoints/*"] = 1
+        elif name.startswith("log/"):
             name = "log/*" if LOG_FILE.fullmatch(path.name) else name
             counts[name] = 1
         else:

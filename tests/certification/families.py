@@ -197,6 +197,8 @@ FAMILIES = [
            lambda m: m.branches.pop("side"), refused=WITHOUT_YES, commits=False),
     Family("optimize", ["optimize", "graph", "--all"], nothing, refused=None, has_key=False,
            commits=False),
+    Family("checkpoint", ["optimize", "graph", "--checkpoint"], nothing, refused=None,
+           has_key=False, commits=False),
     Family("cleanup", ["cleanup", "graph", "--keep", "1", "--yes"], nothing, refused=WITHOUT_YES,
            has_key=False, commits=False),
     Family("init", ["init", "graph", "--schema", "schema.pg"], nothing, refused=None,

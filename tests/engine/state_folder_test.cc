@@ -4,6 +4,7 @@
 #include <fstream>
 #include <sys/stat.h>
 
+#include "support/flip.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -16,14 +17,6 @@ constexpr int kItemsPerCommit = 10;
 
 /// What the graph must answer.
 using Expected = std::map<std::string, std::int64_t>;
-
-void flip(const std::string& path, std::uintmax_t offset) {
-  std::fstream file(path, std::ios::in | std::ios::out | std::ios::binary);
-  file.seekg(static_cast<std::streamoff>(offset));
-  const int byte = file.get();
-  file.seekp(static_cast<std::streamoff>(offset));
-  file.put(static_cast<char>(byte ^ 0x10));
-}
 
 /// Where the last block that is not empty begins.
 std::uintmax_t last_block_of(const std::string& path) {

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "commit/batch.h"
+#include "commit/checkpoint.h"
 #include "commit/intent_change.h"
 #include "commit/outbox.h"
 #include "commit/receipt.h"
@@ -113,6 +114,10 @@ void check_one(std::uint8_t pick, std::string_view bytes) {
     case 12: {
       const auto recovery = manifest::decode_recovery({}, bytes);
       return require(!recovery || encode(*recovery) == bytes);
+    }
+    case 13: {
+      const auto checkpoint = commit::decode_checkpoint(bytes);
+      return require(!checkpoint || encode(*checkpoint) == bytes);
     }
     default: return;
   }

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/checkpoints.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "base/coding.h"
+#include "engine/recovery.h"
+#include "state/rocks_state.h"
+
+namespace braid::engine {
+namespace {
+
+/// What is being made, restored or removed: under the name of a position there is a whole
+/// checkpoint or none. RocksDB fills the second before it has the first name.
+constexpr std::string_view kWorkInProgress = "unfinished";
+constexpr std::string_view kWorkOfRocksDb = "unfinished.tmp";
+constexpr std::uint64_t kStateFileBytesMax = std::uint64_t{1} << 30;
+
+Result<base::Digest> digest_of_files(env::FileSystem& files, const std::string& directory) {
+  BRAID_ASSIGN(const auto names, files.list(directory));
+  base::ByteWriter listing;
+  for (const std::string& name : names) {
+    BRAID_ASSIGN(const std::string bytes,
+                 env::read_file(files, env::join(directory, name), kStateFileBytesMax));
+    listing.bytes(name);
+    listing.array(base::sha256(bytes));
+  }
+  return base::sha256(listing.view());
+}
+
+Status copy_files(env::FileSystem& files, const std::string& from, const std::string& to) {
+  BRAID_ASSIGN(const auto names, files.list(from));
+  BRAID_TRY(files.create_directory(to));
+  for (const std::string& name : names) {
+    BRAID_ASSIGN(const std::string bytes,
+                 env::read_file(files, env::join(from, name), kStateFileBytesMax));
+    BRAID_TRY(env::replace_file(files, env::join(to, name), bytes));
+  }
+  return Unit{};
+}
+
+}  // namespace
+
+std::string Checkpoints::path_of(Position record) const {
+  return env::join(directory_, std::to_string(record.value));
+}
+
+std::vector<Position> Checkpoints::list() const {
+  std::vector<Position> records;
+  const auto names = env_.files.list(directory_);
+  if (!names) return records;
+  for (const std::string& name : *names) {
+    Position record;
+    std::from_chars(name.data(), name.data() + name.size(), record.value);
+    if (record.value > 0 && std::to_string(record.value) == name) records.push_back(record);
+  }
+  std::sort(records.rbegin(), records.rend());
+  return records;
+}
+
+Position Checkpoints::newest() const {
+  for (const Position record : list()) {
+    if (record <= log_.tail().last) return record;
+  }
+  return {};
+}
+
+Status Checkpoints::check(const std::string& path, Position record) const {
+  BRAID_ASSIGN(const log::Record read, log::read_one(log_, record));
+  const auto recorded = commit::checkpoint_of(read);
+  const auto digest = digest_of_files(env_.files, path);
+  if (!digest && digest.error().code() != ErrorCode::not_found) return digest.error();
+  if (recorded && digest && *digest == recorded->files) return Unit{};  // R4
+  return Error(ErrorCode::corrupt, "a checkpoint is not what the log has recorded")
+      .with("file", path)
+      .with("remedy", "nothing is lost: remove this directory");
+}
+
+void Checkpoints::verify(const std::function<void(const Error&)>& found) const {
+  for (const Position record : list()) {
+    if (record > log_.tail().last) continue;  // of a writer that is ahead of us
+    const Status whole = check(path_of(record), record);
+    if (!whole && env_.files.stat(path_of(record))) found(whole.error());  // or it went meanwhile
+  }
+}
+
+Result<commit::Checkpoint> Checkpoints::examine(const std::string& path) const {
+  BRAID_ASSIGN(const auto copy, state::RocksState::open_read_only(env_, path, log_.graph()));
+  // Reading a block checks its sum.
+  BRAID_TRY(copy->scan("", "", [](std::string_view, std::string_view) { return true; }));
+  BRAID_ASSIGN(const bool is_believed, is_believable(*copy, log_));
+  if (!is_believed) {
+    return Error(ErrorCode::corrupt, "a copy of the state contradicts the log").with("file", path);
+  }
+  BRAID_ASSIGN(const base::Digest files, digest_of_files(env_.files, path));
+  return commit::Checkpoint{copy->applied(), files};
+}
+
+Result<Position> Checkpoints::add(state::State& state, const Recorder& record) const {
+  const Status created = env_.files.create_directory(directory_);
+  if (!created && created.error().code() != ErrorCode::already_exists) return created.error();
+  BRAID_TRY(env_.files.sync_directory(env::parent_of(directory_)));
+  const std::string unfinished = env::join(directory_, kWorkInProgress);
+  BRAID_TRY(state.checkpoint(unfinished));
+  BRAID_ASSIGN(const commit::Checkpoint checkpoint, examine(unfinished));
+  BRAID_ASSIGN(const Position position, record(checkpoint));
+  BRAID_TRY(env_.files.rename(unfinished, path_of(position)));
+  BRAID_TRY(env_.files.sync_directory(directory_));
+  return position;
+}
+
+Result<Position> Checkpoints::make(state::State& state, const Recorder& record) const {
+  BRAID_TRY(remove_unfinished());
+  // First, so that there are never more than two; also those beyond a log that has lost its end.
+  bool has_whole = false;
+  for (const Position older : list()) {
+    const bool stays = !has_whole && check(path_of(older), older).ok();
+    if (!stays) BRAID_TRY(remove(older));
+    has_whole = has_whole || stays;
+  }
+  auto made = add(state, record);
+  if (!made) static_cast<void>(remove_unfinished().ok());  // or the next one does
+  return made;
+}
+
+Result<std::unique_ptr<state::State>> Checkpoints::restore(Position record,
+                                                           const std::string& to) const {
+  const std::string unfinished = env::join(directory_, kWorkInProgress);
+  BRAID_TRY(remove_unfinished());
+  BRAID_TRY(state::RocksState::destroy(env_, to));
+  BRAID_TRY(copy_files(env_.files, path_of(record), unfinished));
+  BRAID_TRY(check(unfinished, record));
+  BRAID_TRY(env_.files.rename(unfinished, to));
+  BRAID_ASSIGN(std::unique_ptr<state::State> state,
+               state::RocksState::open(env_, to, log_.graph()));
+  BRAID_ASSIGN(const bool is_believed, is_believable(*state, log_));
+  if (!is_believed) return Error(ErrorCode::corrupt, "a checkpoint contradicts the log");
+  return state;
+}
+
+std::unique_ptr<state::State> Checkpoints::restore(const std::string& state_directory) const {
+  for (const Position record : list()) {
+    auto state = restore(record, state_directory);
+    if (state) return *std::move(state);
+    static_cast<void>(remove_unfinished().ok());  // whatever went wrong, the log has it all
+  }
+  return nullptr;
+}
+
+Status Checkpoints::remove(Position record) const {
+  BRAID_TRY(env_.files.rename(path_of(record), env::join(directory_, kWorkInProgress)));
+  BRAID_TRY(env_.files.sync_directory(directory_));
+  return remove_unfinished();
+}
+
+Status Checkpoints::remove_unfinished() const {
+  // What a link leads to is not ours to delete.
+  BRAID_TRY(env::refuse_link(env_.files, directory_));
+  for (const std::string_view name : {kWorkInProgress, kWorkOfRocksDb}) {
+    const std::string path = env::join(directory_, name);
+    const bool is_link = !env::refuse_link(env_.files, path);
+    BRAID_TRY(is_link ? env_.files.remove(path) : state::RocksState::destroy(env_, path));
+  }
+  return Unit{};
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checkpoints: copies of the state that the log vouches for. A state that is lost is made again
+// from the newest one and the records after it, not from the whole log (docs/formats/directory.md).
+//
+// Invariants
+//   R4  A checkpoint becomes the state only if its files have the digest that its record names; and
+//       then it is believed like any state (R1). Without one, only time is lost.
+// Threads: one writer at a time; verify() also beside a writer of another process.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "commit/checkpoint.h"
+#include "env/env.h"
+#include "log/log.h"
+#include "state/state.h"
+
+namespace braid::engine {
+
+class Checkpoints {
+ public:
+  /// Those in `directory`, which need not be there. `env` and `log` outlive this.
+  Checkpoints(env::Env& env, std::string directory, const log::CommitLog& log)
+      : env_(env), directory_(std::move(directory)), log_(log) {}
+
+  /// Makes the record durable, and returns its position.
+  using Recorder = std::function<Result<Position>(const commit::Checkpoint&)>;
+  /// Copies the state while it goes on, reads the whole copy, has it recorded, and removes all but
+  /// the last whole one before it. Returns the record's position. `unsupported` for a state in
+  /// memory, `corrupt` for a damaged one; errors of `record` and of the file system.
+  Result<Position> make(state::State& state, const Recorder& record) const;
+
+  /// The position of the newest one's record, whole or not; 0 without one.
+  Position newest() const;
+
+  /// A state for writing at `state_directory`, from the newest checkpoint that gives one; else
+  /// null, and the directory is to be destroyed. Requires: what is there may go.
+  std::unique_ptr<state::State> restore(const std::string& state_directory) const;
+
+  /// Tells of each one that is not what was recorded: `corrupt` {file}, or why it cannot be read.
+  void verify(const std::function<void(const Error&)>& found) const;
+
+ private:
+  std::string path_of(Position record) const;
+  /// Newest first; none if the directory cannot be read.
+  std::vector<Position> list() const;
+  /// `corrupt` unless `path` has the files that the record vouches for.
+  Status check(const std::string& path, Position record) const;
+  Result<commit::Checkpoint> examine(const std::string& path) const;
+  Result<Position> add(state::State& state, const Recorder& record) const;
+  Result<std::unique_ptr<state::State>> restore(Position record, const std::string& to) const;
+  Status remove(Position record) const;
+  Status remove_unfinished() const;
+
+  env::Env& env_;
+  const std::string directory_;
+  const log::CommitLog& log_;
+};
+
+}  // namespace braid::engine

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+// A lost state is made again from the newest checkpoint that is whole, and never from another.
+#include <atomic>
+#include <set>
+#include <thread>
+
+#include "env/real.h"
+#include "support/flip.h"
+#include "support/graph_fixture.h"
+
+namespace braid::graph_test {
+namespace {
+
+namespace fs = std::filesystem;
+using Names = std::set<std::string>;
+
+class Checkpointed : public testing::Test {
+ protected:
+  Checkpointed() {
+    options_.inline_budget.rows_max = 3;
+    options_.maintenance.checkpoint_records = 10;
+    core_ = *engine::GraphCore::init(
+        env_, path_, "node Item { slug: String @key  count: I64 @unique }", {}, options_);
+  }
+
+  /// One commit; one record, if of three rows at most.
+  void add(int rows = 1) {
+    std::string text;
+    for (int i = 0; i < rows; ++i, ++items_) text += item(fmt::format("i{:03}", items_), items_);
+    ASSERT_GOOD(core_->load(rows_of(text), keyed(std::to_string(items_))));
+    rows_ += text;
+  }
+  std::string checkpoint() {
+    return std::to_string(core_->optimize({.checkpoint = true})->checkpoint->value);
+  }
+  Names names() const {
+    Names out;
+    std::error_code none_there;
+    for (const auto& entry : fs::directory_iterator(folder_, none_there)) {
+      out.insert(entry.path().filename());
+    }
+    return out;
+  }
+  void lose_state_and_open() {
+    core_.reset();
+    fs::remove_all(path_ + "/state");
+    core_ = *engine::GraphCore::open(env_, path_, options_);
+    EXPECT_EQ(export_of(*core_), rows_);
+  }
+  /// Up to where a state would come from a checkpoint; 0: from none.
+  std::uint64_t restored_position() {
+    const engine::Checkpoints checkpoints(env_, path_ + "/checkpoints", core_->log());
+    const auto state = checkpoints.restore(scratch_.path("restored"));
+    return state == nullptr ? 0 : state->applied().position.value;
+  }
+
+  const ScratchDirectory scratch_;
+  const std::string path_ = scratch_.path("graph");
+  const std::string folder_ = path_ + "/checkpoints/";
+  env::ManualClock clock_;
+  env::ManualWorkers workers_{clock_};
+  env::Env env_{env::posix_file_system(), clock_, env::system_random(), workers_};
+  engine::CoreOptions options_;
+  std::shared_ptr<engine::GraphCore> core_;
+  int items_ = 0;
+  std::string rows_;
+};
+
+TEST_F(Checkpointed, LostStateThenOnlyLaterRecordsAreReplayed) {
+  add();
+  add();
+  checkpoint();
+  add();
+  core_.reset();
+  const std::string segment = path_ + "/log/00000000000000000001.seg";
+  const std::string bytes = *env::read_file(env_.files, segment, 1 << 20);
+  flip(segment, bytes.find("i000"));  // nobody can replay the first commit any more
+
+  lose_state_and_open();
+
+  EXPECT_TRUE(core_->load(rows_of(item("i001", 1)), keyed("2"))->replayed);
+  core_.reset();
+  options_.open.renew_state = true;
+  EXPECT_EQ(code_of(engine::GraphCore::open(env_, path_, options_)), ErrorCode::corrupt);
+}
+
+// R4
+TEST_F(Checkpointed, AnyFileIsDamagedThenVerifySaysSoAndTheOlderOneServes) {
+  add();
+  const std::string older = checkpoint();
+  add();
+  const std::string newer = checkpoint();
+  ASSERT_EQ(restored_position() + 1, std::stoull(newer));
+  for (const auto& file : fs::directory_iterator(folder_ + newer)) {
+    if (file.file_size() == 0) continue;
+    SCOPED_TRACE(file.path());
+    flip(file.path(), file.file_size() / 2);
+
+    EXPECT_EQ(restored_position() + 1, std::stoull(older));
+    EXPECT_NE(findings_of(core_->verify()).find("checkpoints/" + newer), std::string::npos);
+    flip(file.path(), file.file_size() / 2);
+  }
+  EXPECT_EQ(findings_of(core_->verify()), "");
+}
+
+// R4
+TEST_F(Checkpointed, NoRecordVouchesForItThenTheLogServes) {
+  add();
+  std::string name = checkpoint();
+  for (const char* const other : {"2", "999"}) {
+    fs::rename(folder_ + std::exchange(name, other), folder_ + other);
+    EXPECT_EQ(restored_position(), 0U);
+    lose_state_and_open();
+  }
+  const std::string next = checkpoint();
+  EXPECT_EQ(names(), Names{next});
+}
+
+TEST_F(Checkpointed, TheTwoNewestWholeOnesStay) {
+  add();
+  checkpoint();
+  const std::string second = checkpoint();
+  const std::string third = checkpoint();
+  EXPECT_EQ(names(), (Names{second, third}));
+  fs::remove(folder_ + third + "/CURRENT");
+
+  const std::string fourth = checkpoint();
+
+  EXPECT_EQ(names(), (Names{second, fourth}));
+}
+
+TEST_F(Checkpointed, FilesOfItsTimeAreCleanedUpThenUniqueValuesAreStillKnown) {
+  add(5);
+  checkpoint();
+  add(5);
+  ASSERT_GOOD(core_->optimize({.compact_all = true}));
+  CleanupOptions cleanup;
+  cleanup.keep_commits = 1;
+  ASSERT_GT(core_->cleanup(cleanup)->files_removed, 0U);
+
+  lose_state_and_open();
+
+  for (const int count : {2, 7}) {
+    EXPECT_EQ(code_of(core_->load(rows_of(item("x", count)), {})), ErrorCode::constraint_violation);
+  }
+  EXPECT_EQ(findings_of(core_->verify()), "");
+}
+
+TEST_F(Checkpointed, TheBackgroundMakesThemEverMoreRarely) {
+  Names seen;
+  while (core_->log().tail().last < Position{60}) {
+    add();
+    ASSERT_GOOD(core_->drain_state());
+    workers_.run_due();
+    seen.merge(names());
+    if (items_ == 25) lose_state_and_open();
+  }
+  // Each is one record behind 10, 11 + 10, 22 + 11, 34 + 17.
+  EXPECT_EQ(seen, (Names{"11", "22", "34", "52"}));
+}
+
+TEST_F(Checkpointed, ItsRecordFailsThenNothingStays) {
+  core_->failpoints().arm(env::Failpoint::commit_before_append,
+                          [] { return Status(Error(ErrorCode::no_space, "full")); });
+
+  EXPECT_EQ(code_of(core_->optimize({.checkpoint = true})), ErrorCode::no_space);
+  EXPECT_EQ(names(), Names{});
+}
+
+TEST_F(Checkpointed, WhatALinkLeadsToIsNotRemoved) {
+  checkpoint();
+  fs::create_directories(scratch_.path("elsewhere/kept"));
+  fs::create_directory_symlink(scratch_.path("elsewhere"), folder_ + "1");
+
+  checkpoint();
+
+  EXPECT_TRUE(fs::exists(scratch_.path("elsewhere/kept")));
+}
+
+TEST(CheckpointsBesideWriters, AreEachOfOneMoment) {
+  const ScratchDirectory scratch;
+  auto graph = Graph::init(scratch.path("g"), kSchema);
+  std::atomic<bool> is_over{false};
+  std::uint64_t rows = 0;
+  std::thread writer([&] {
+    while (!is_over) EXPECT_GOOD(graph->load(rows_of(item(std::to_string(rows++), 1))));
+  });
+  for (int i = 0; i < 5; ++i) EXPECT_GOOD(graph->optimize({.checkpoint = true}));
+  is_over = true;
+  writer.join();
+  ASSERT_GOOD(graph->close());
+  fs::remove_all(scratch.path("g/state"));
+
+  const auto report = Graph::open(scratch.path("g"))->verify();
+
+  EXPECT_EQ(findings_of(report), "");
+  EXPECT_EQ(report->rows, rows);
+}
+
+}  // namespace
+}  // namespace braid::graph_test
