@@ -62,6 +62,10 @@ struct OpenOptions {
   /// Does without the state that is there, which may be damaged: it is made again from the log, by
   /// a handle that only reads for itself alone.
   bool renew_state = false;
+  /// With `read_only`: the graph as it was after this record, made from the log alone; no writer is
+  /// followed. It saves the rows of a graph whose next record cannot be replayed. `not_found`
+  /// beyond the log's end, `bad_request` for a writer. 0: all of it.
+  Position up_to = {};
 };
 
 /// One input of a load.

@@ -352,6 +352,7 @@ void add_export(CLI::App& app, Raw& raw) {
                  ->type_name("FORMAT"),
              {"jsonl", "arrow"});
   add_at(command, raw);
+  add_up_to(command, raw);
 }
 
 void add_branches(CLI::App& app, Raw& raw) {

@@ -186,6 +186,7 @@ Result<Graph> Command::open_to_read() const {
   OpenOptions options;
   options.read_only = true;
   options.renew_state = without_state_;
+  if (asked_.action == Action::export_rows) options.up_to = asked_.up_to;
   return Graph::open(asked_.graph, options);
 }
 

@@ -57,6 +57,10 @@ Status check_options(const OpenOptions& options) {
         .with("min", low)
         .with("max", high);
   };
+  if (options.up_to != Position{} && !options.read_only) {
+    return Error(ErrorCode::bad_request, "a part of the log can only be read")
+        .with("option", "up_to");
+  }
   if (options.queue_batches_max < 1 || options.queue_batches_max > 65'536) {
     return out_of_bounds("queue_batches_max", 1, 65'536);
   }
@@ -117,11 +121,12 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   state_ = std::move(state);
   changes_ = std::make_unique<commit::LogChangeSource>(*log_);
   const ReplayInto into = read_only ? ReplayInto::overlay : ReplayInto::state;
-  auto recovered = recover_root(*log_, state_, into, *fragments_);
+  const ReplayLimits limits{.up_to = options_.open.up_to};
+  auto recovered = recover_root(*log_, state_, into, *fragments_, limits);
   if (!recovered && recovered.error().code() == ErrorCode::no_space) {
     // What the state lacks does not fit on its disk: it stays behind, and a cleanup can make room.
     state_ = std::make_shared<state::MemoryState>(graph_);
-    recovered = recover_root(*log_, state_, into, *fragments_);
+    recovered = recover_root(*log_, state_, into, *fragments_, limits);
   }
   BRAID_ASSIGN(auto root, std::move(recovered));
   const std::shared_ptr<const table::Layers> layers = root->layers;
@@ -237,7 +242,9 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
 Result<std::shared_ptr<state::State>> GraphCore::open_to_read(const GraphDirectory& directory) {
   BRAID_ASSIGN(reading_, directory.share({options_.open.lock_wait_ms, {}}));
   BRAID_ASSIGN(log_, log::FileLog::open_read_only(env_, directory.log_path(), graph_));
-  if (options_.memory_state) return std::make_shared<state::MemoryState>(graph_);
+  if (options_.memory_state || options_.open.up_to != Position{}) {
+    return std::make_shared<state::MemoryState>(graph_);
+  }
   checkpoints_ = std::make_unique<Checkpoints>(env_, directory.checkpoints_path(), *log_);
   BRAID_ASSIGN(std::shared_ptr<state::State> state, read_state());
   if (options_.open.renew_state) state = std::make_shared<state::MemoryState>(graph_);
@@ -316,7 +323,7 @@ Status GraphCore::check_open() const {
 }
 
 Result<std::shared_ptr<const manifest::Root>> GraphCore::root() {
-  if (!options_.open.read_only) {
+  if (!options_.open.read_only || options_.open.up_to != Position{}) {
     std::shared_ptr<const manifest::Root> present = roots_.get();
     BRAID_TRY(check_open());  // after the look: the root of a closed graph is empty
     return present;

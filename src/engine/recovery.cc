@@ -92,6 +92,26 @@ Result<commit::Heads> heads_at(const state::State& state, const log::CommitLog& 
   return heads;
 }
 
+Result<log::LogTail> tail_at(const log::CommitLog& log, Position up_to) {
+  const log::LogTail tail = log.tail();
+  if (up_to == Position{}) return tail;
+  if (up_to > tail.last) {
+    return Error(ErrorCode::not_found, "the log ends before this position")
+        .with("position", up_to.value)
+        .with("last", tail.last.value);
+  }
+  BRAID_ASSIGN(const log::Record record, log::read_one(log, up_to));
+  return log::LogTail{
+      .last = up_to, .hash = record.hash, .epoch = record.epoch, .time_ms = record.time_ms};
+}
+
+Error with_way_out(const Error& error, Position refused) {
+  const bool has_none = error.code() == ErrorCode::corrupt && error.detail("remedy") == nullptr;
+  if (!has_none || refused == Position{1}) return error;
+  return error.with("remedy", "save the rows before it: braid export GRAPH --up-to " +
+                                  std::to_string(refused.value - 1));
+}
+
 // Collects effects and hands them over in batches that end with the branch records.
 class EffectSink {
  public:
@@ -199,14 +219,15 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
                                                      std::shared_ptr<state::State> state,
                                                      ReplayInto into,
                                                      const table::FragmentSource& fragments,
-                                                     std::size_t writes_max) {
-  const log::LogTail tail = log.tail();
+                                                     const ReplayLimits& limits) {
+  BRAID_ASSIGN(const log::LogTail tail, tail_at(log, limits.up_to));
   BRAID_ASSIGN(commit::Heads heads, heads_at(*state, log));
   const Position applied = state->applied().position;
   commit::Replay replay(log.graph(), std::move(heads), fragments);
-  EffectSink sink(*state, into, writes_max);
+  EffectSink sink(*state, into, limits.writes_max);
   BRAID_TRY(log.read(applied.next(), tail.last, [&](const log::Record& record) -> Status {
-    BRAID_TRY(replay.apply(record, sink.writes()));
+    const Status replayed = replay.apply(record, sink.writes());
+    if (!replayed) return with_way_out(replayed.error(), record.position);
     return sink.after(record, replay);
   }));
   BRAID_TRY(replay.finish());

@@ -64,8 +64,12 @@ struct ReadOnlyState {
 ReadOnlyState open_state_read_only(env::Env& env, const std::string& directory,
                                    const log::CommitLog& log);
 
-/// About how many effects go into the state at a time.
-inline constexpr std::size_t kReplayWritesMax = 16'384;
+struct ReplayLimits {
+  /// About how many effects go into the state at a time.
+  std::size_t writes_max = 16'384;
+  /// The last record, not before the state's; 0: the log's. `not_found` if the log ends before it.
+  Position up_to = {};
+};
 
 /// Replays what the state lacks. `corrupt` if a record does not go on from what came before it, or
 /// a fragment that is still needed cannot be read.
@@ -73,6 +77,6 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
                                                      std::shared_ptr<state::State> state,
                                                      ReplayInto into,
                                                      const table::FragmentSource& fragments,
-                                                     std::size_t writes_max = kReplayWritesMax);
+                                                     const ReplayLimits& limits = {});
 
 }  // namespace braid::engine

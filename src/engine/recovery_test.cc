@@ -231,11 +231,12 @@ TEST_F(RebuildTest, StoppedAfterAnyBatchThenTheNextOneMakesItWhole) {  // R2
     SCOPED_TRACE(batches);
     const auto stopped = fresh();
     const bool is_whole = recover_root(log(), std::make_shared<DyingState>(stopped, batches),
-                                       ReplayInto::state, core_->fragments(), 1)
+                                       ReplayInto::state, core_->fragments(), {.writes_max = 1})
                               .ok();
     const auto state = reopened(stopped);
     (state == stopped ? gone_on : begun_again) += 1;
-    const auto root = recover_root(log(), state, ReplayInto::state, core_->fragments(), 1);
+    const auto root =
+        recover_root(log(), state, ReplayInto::state, core_->fragments(), {.writes_max = 1});
     ASSERT_GOOD(root);
     const auto image = read_state_image(*state);
     ASSERT_GOOD(image);
@@ -252,7 +253,8 @@ TEST_F(RebuildTest, FragmentThatIsLostThenEveryAttemptSaysSo) {  // R2
   auto state = fresh();
   for (int attempt = 0; attempt < 3; ++attempt) {
     state = reopened(state);
-    const auto root = recover_root(log(), state, ReplayInto::state, LostFragments(), 1);
+    const auto root =
+        recover_root(log(), state, ReplayInto::state, LostFragments(), {.writes_max = 1});
     EXPECT_EQ(code_of(root), ErrorCode::corrupt);
   }
 }

@@ -125,7 +125,7 @@ TEST(Situation16, AnInitRemovesNoLogThatItCannotRead) {
 // 18: a whole log could not be replayed: a crash at the same byte, and 399 starts.
 TEST(Situation18, ARecordThatCannotBeReplayedIsNamedAtEveryOpening) {
   SimMachine machine;
-  make_graph(machine);
+  const std::string rows = make_graph(machine);
   Position bad;
   {
     const auto log = log::FileLog::open(machine.env, "/g/log", std::nullopt, options_of(false).log);
@@ -148,6 +148,24 @@ TEST(Situation18, ARecordThatCannotBeReplayedIsNamedAtEveryOpening) {
   const auto log = log::FileLog::open_read_only(machine.env, "/g/log", std::nullopt);
   ASSERT_GOOD(log);
   EXPECT_EQ((*log)->tail().last, bad);
+
+  engine::CoreOptions before = options_of(true);
+  before.open.up_to = Position{bad.value - 1};
+  const auto saved = engine::GraphCore::open(machine.env, kPath, before);
+  ASSERT_GOOD(saved);
+  EXPECT_EQ(*shown_by(**saved), rows);
+}
+
+TEST(Situation18, APartOfTheLogIsThereAndOnlyRead) {
+  SimMachine machine;
+  make_graph(machine);
+  engine::CoreOptions options = options_of(true);
+  options.open.up_to = Position{1};
+  EXPECT_EQ(*shown_by(**engine::GraphCore::open(machine.env, kPath, options)), "");
+  options.open.up_to = Position{1'000};
+  EXPECT_EQ(code_of(engine::GraphCore::open(machine.env, kPath, options)), ErrorCode::not_found);
+  options.open.read_only = false;
+  EXPECT_EQ(code_of(engine::GraphCore::open(machine.env, kPath, options)), ErrorCode::bad_request);
 }
 
 /// Where files have what the rest is found by: their beginnings and ends, and those of the blocks
