@@ -71,7 +71,7 @@ class Bench {
     auto followed = *replay(state_);
     EXPECT_TRUE(state_->apply(followed.writes, {log_->tail().last, log_->tail().hash}).ok());
     roots.publish(std::move(followed.root));
-    applier = std::make_unique<StateApplier>(*state_, roots, workers);
+    applier = std::make_unique<StateApplier>(*state_, roots, workers, failpoints);
     sequencer = std::make_unique<Sequencer>(parts(), options_);
   }
   ~Bench() { sequencer->close(); }

@@ -28,8 +28,8 @@ std::uint64_t turn_writes(std::uint64_t lag_records, std::uint64_t lag_bytes) {
 }  // namespace
 
 StateApplier::StateApplier(state::State& state, manifest::RootHolder& roots, env::Workers& workers,
-                           Told told)
-    : state_(state), roots_(roots), told_(std::move(told)) {
+                           env::Failpoints& failpoints, Told told)
+    : state_(state), roots_(roots), failpoints_(failpoints), told_(std::move(told)) {
   job_ = workers.start("state-apply", [this] { return step(); });
 }
 
@@ -86,7 +86,8 @@ Result<bool> StateApplier::apply_some() {
                           in_flight_.writes);
   }
   if (in_flight_.records == 0) return false;
-  Status status = state_.apply(in_flight_.writes, {in_flight_.last, in_flight_.hash});
+  Status status = failpoints_.hit(env::Failpoint::state_before_apply);
+  if (status) status = state_.apply(in_flight_.writes, {in_flight_.last, in_flight_.hash});
   {
     const env::Lock lock(mutex_);
     last_error_.reset();

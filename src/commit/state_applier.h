@@ -15,6 +15,7 @@
 #include <set>
 #include <vector>
 
+#include "env/failpoints.h"
 #include "env/mutex.h"
 #include "env/worker.h"
 #include "manifest/root.h"
@@ -44,7 +45,7 @@ class StateApplier {
   /// Told, by one thread at a time, of what was applied.
   using Told = std::function<void(const std::vector<state::StateWrite>& writes)>;
   StateApplier(state::State& state, manifest::RootHolder& roots, env::Workers& workers,
-               Told told = nullptr);
+               env::Failpoints& failpoints, Told told = nullptr);
   ~StateApplier();
 
   void add(PublishedGroup group) BRAID_EXCLUDES(mutex_);
@@ -70,6 +71,7 @@ class StateApplier {
 
   state::State& state_;
   manifest::RootHolder& roots_;
+  env::Failpoints& failpoints_;
   const Told told_;
   env::Mutex apply_mutex_;  // one applier at a time; taken before mutex_
   /// Groups that are being applied, as one; empty when none are.

@@ -78,7 +78,8 @@ class Applying : public ::testing::Test {
   env::ManualWorkers workers{clock};
   FragileState state;
   manifest::RootHolder roots;
-  StateApplier applier{state, roots, workers};
+  env::Failpoints failpoints;
+  StateApplier applier{state, roots, workers, failpoints};
 };
 
 // C5
@@ -95,6 +96,20 @@ TEST_F(Applying, GroupsReachTheStateInTheirOrderAndLeaveTheOverlay) {
   EXPECT_EQ(state.applied().hash[0], 3);
   EXPECT_EQ(applier.lag_records(), 0U);
   EXPECT_TRUE(roots.get()->overlay->is_empty());
+}
+
+TEST_F(Applying, StoppedBeforeTheStateThenTheOverlayAnswersUntilItGoesOn) {
+  failpoints.arm(env::Failpoint::state_before_apply,
+                 [] { return Status(Error(ErrorCode::io_error, "stopped")); });
+  add(2, {{"k", "v"}});
+
+  EXPECT_FALSE(applier.drain().ok());
+  EXPECT_EQ(value_of("k"), "absent");
+  EXPECT_TRUE(roots.get()->overlay->get("k").has_value());
+
+  failpoints.disarm(env::Failpoint::state_before_apply);
+  let_it_rest();
+  EXPECT_EQ(value_of("k"), "v");
 }
 
 TEST_F(Applying, BranchThatMovesInSeveralGroupsIsWrittenOnceAsTheLastLeftIt) {

@@ -109,7 +109,9 @@ GraphCore::GraphCore(Token, env::Env& env, std::shared_ptr<env::FileSystem> file
       graph_(graph),
       graph_text_(graph.to_string()),
       hash_salt_(table::content_hash_salt(graph)),
-      views_(&env_.workers) {}
+      views_(&env_.workers) {
+  options_.log.failpoints = &failpoints_;
+}
 
 GraphCore::~GraphCore() {
   // A close that fails leaves an unclean stop, which the next open recovers from.
@@ -138,7 +140,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   if (const auto alone = lock_readers_out(0))
     static_cast<void>(fragments_->sweep([&] { return std::vector{layers}; }).ok());
   applier_ = std::make_unique<commit::StateApplier>(
-      *state_, roots_, env_.workers,
+      *state_, roots_, env_.workers, failpoints_,
       [this](const std::vector<state::StateWrite>& writes) { maintenance_->note_applied(writes); });
   commit::SequencerOptions options;
   options.queue_batches_max = options_.open.queue_batches_max;

@@ -278,6 +278,26 @@ class Gateway(CheckTest):
         self.red("src/engine/gateway.h:6: gateway: read")
 
 
+class Failpoints(CheckTest):
+    def setUp(self):
+        super().setUp()
+        self.write("src/env/failpoints.h", "#define POINTS(X) \\\n  X(after_sync)\n")
+        self.write("src/env/failpoints_test.cc", "arm(Failpoint::after_sync);\n")
+        self.write("src/log/sync.cc", "hit(env::Failpoint::after_sync);\n")
+        self.write("src/log/sync_test.cc", "arm(env::Failpoint::after_sync);\n")
+
+    def test_a_clean_tree_is_green(self):
+        self.assert_green("check_failpoints")
+
+    def test_a_point_that_nothing_hits_is_red(self):
+        self.replace("src/log/sync.cc", "hit", "// hit")
+        self.assert_red("check_failpoints", "after_sync is never hit")
+
+    def test_a_point_without_a_test_is_red(self):
+        self.replace("src/log/sync_test.cc", "arm", "// arm")
+        self.assert_red("check_failpoints", "after_sync has no test")
+
+
 class Invariants(CheckTest):
     def red(self, *expected):
         self.assert_red("check_invariants", *expected)
