@@ -302,6 +302,7 @@ void add_history(CLI::App& app, Raw& raw) {
   CLI::App& verify = add_command(app, raw, Action::verify, "verify",
                                  "Check everything that is stored", "braid verify shop.braid");
   add_graph(verify, raw);
+  verify.add_flag("--deep")->description("The same: every verify reads all of the graph");
 }
 
 void add_upkeep(CLI::App& app, Raw& raw) {

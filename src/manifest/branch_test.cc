@@ -47,6 +47,17 @@ TEST(BranchRecord, IsEncodedByteByByte) {
   EXPECT_EQ(base::hex(encode(example(), kCounters)), kExampleHex);
 }
 
+TEST(BranchRecord, FenceFollowsAllElseInAnEncodingOfItsOwn) {
+  Branch fenced = example();
+  fenced.fence = {3, "17"};
+  std::string bytes = encode(fenced, kCounters);
+
+  EXPECT_EQ(base::hex(bytes), "02" + kExampleHex.substr(2) + "0300000000000000" + "023137");
+  EXPECT_EQ(decode_branch(bytes)->branch, fenced);
+  bytes[bytes.size() - 11] = 0;  // epoch 0 is no fence, and has the other encoding
+  EXPECT_FALSE(decode_branch(bytes).ok());
+}
+
 TEST(BranchRecord, EmptyBranchHasNeitherForkNorHead) {
   Branch main;
   main.incarnation = BranchIncarnation{1};

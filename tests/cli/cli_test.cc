@@ -408,6 +408,43 @@ TEST_F(CliProgram, OptimizeAndCleanupSayWhatTheyDidAndChangeNoRow) {
   EXPECT_THAT(done({"verify", graph}), StartsWith("ok: records "));
 }
 
+TEST_F(CliProgram, ConditionsOfAChangeHoldFromProcessToProcess) {
+  const std::string graph = make_graph();
+  const auto load = [&](const Words& conditions) {
+    Words words = {"load", graph, "--data", "-"};
+    words.insert(words.end(), conditions.begin(), conditions.end());
+    return braid(words, {kNote, {}, {}});
+  };
+
+  EXPECT_THAT(load({"--if-version", "0"}).err, StartsWith("error[stale_version]"));
+  EXPECT_EQ(load({"--if-version", "1", "--fence", "1:10"}).status, 0);
+  EXPECT_THAT(load({"--fence", "1:9"}).err, StartsWith("error[stale_fence]"));
+  EXPECT_EQ(load({}).status, 4);
+  for (const char* const wrong :
+       {"", "1", "0:1", "1:", "1:2:3", "1:-2", "1:18446744073709551616"}) {
+    EXPECT_EQ(load({"--fence", wrong}).status, 2) << wrong;
+  }
+  EXPECT_EQ(load({"--if-version", ""}).status, 2);
+}
+
+TEST_F(CliProgram, ACheckpointIsNamedAndVerified) {
+  const std::string graph = make_graph();
+  const std::string position = member(done({"optimize", graph, "--checkpoint"}), "checkpoint");
+  done({"verify", graph, "--deep"});
+
+  ASSERT_TRUE(std::filesystem::remove(graph + "/checkpoints/" + position + "/CURRENT"));
+
+  EXPECT_EQ(braid({"verify", graph}).status, 6);
+}
+
+TEST_F(CliProgram, ExportUpToAPositionLeavesOutWhatCameLater) {
+  const std::string graph = make_graph();
+  const std::string before = done({"export", graph});
+  done({"load", graph, "--data", "-"}, {kNote, {}, {}});
+
+  EXPECT_EQ(done({"export", graph, "--up-to", "2"}), before);
+}
+
 TEST_F(CliProgram, SchemaShowPrintsWhatInitCanRead) {
   const std::string graph = make_graph();
 

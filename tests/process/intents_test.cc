@@ -82,5 +82,48 @@ TEST_F(IntentsOfKilledProcesses, LeaveNoFileBehindBeforeThat) {
   }
 }
 
+/// Where the first of two processes is held, and whether it dies there.
+class OneKeyOfTwoProcesses : public IntentsOfKilledProcesses,
+                             public testing::WithParamInterface<std::tuple<Failpoint, bool>> {};
+
+TEST_P(OneKeyOfTwoProcesses, IsAppliedOnce) {
+  const auto [point, dies] = GetParam();
+  const ScratchDirectory of_first;
+  Process first({from_environment("BRAID_STAGED_LOAD"), path_, "k", rows_path_,
+                 std::string(name_of(point)), "hold"},
+                of_first.path());
+  ASSERT_TRUE(wait_until([&] { return first.out() == "held\n"; })) << first.err();
+  const auto retry = [&](const char* seconds) {
+    return Words{binary(), "load", path_,  "--data", rows_path_, "--key",
+                 "k",      "--as", "loop", "--wait", seconds};
+  };
+
+  EXPECT_TRUE(run(retry("0"), scratch_.path()).err.starts_with("error[locked]"));
+  Process second(retry("120"), scratch_.path());
+  if (dies) {
+    first.kill();
+  } else {
+    ASSERT_EQ(first.finish(), 0);
+  }
+  ASSERT_EQ(second.finish(), 0) << second.err();
+
+  const auto graph = Graph::open(path_);
+  ASSERT_EQ(graph->log()->size(), 1U);
+  EXPECT_EQ(graph->verify()->rows, kStagedRows);
+  const std::string commit = graph->log()->front().id.to_string();
+  EXPECT_TRUE(second.out().starts_with("commit: " + commit)) << second.out();
+  EXPECT_EQ(first.out().ends_with(commit + "\n"), !dies);
+  const bool is_confirmed =
+      point == Failpoint::staging_after_confirm || point == Failpoint::commit_after_publish;
+  EXPECT_EQ(second.out().ends_with("replayed: true\n"), is_confirmed || !dies);
+}
+
+INSTANTIATE_TEST_SUITE_P(AtEachStep, OneKeyOfTwoProcesses,
+                         testing::Combine(testing::Values(Failpoint::staging_after_arm,
+                                                          Failpoint::staging_after_files,
+                                                          Failpoint::staging_after_confirm,
+                                                          Failpoint::commit_after_publish),
+                                          testing::Bool()));
+
 }  // namespace
 }  // namespace braid::graph_test
