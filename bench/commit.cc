@@ -158,9 +158,14 @@ class Contest {
     fmt::print("{} turns of {} ms for each\n", options_.repetitions, options_.duration_ms);
     print_limit("1/F", figures_.syncs);
     print_row("braid, 1 client", figures_.one, figures_.syncs, "1/F (target 0.7)");
+    fmt::print("{:39} {:.2f} F at p99 (target below 3)\n", "",
+               quantile_of(figures_.one.times_ms, 0.99) / 1e3 * figures_.syncs.per_second());
     print_limit("raw log, 32 writers", figures_.raw_log);
     print_row("braid, 32 clients", figures_.many, figures_.raw_log, "the raw log (target 0.5)");
-    print_row("  on 32 branches", figures_.many_on_branches, figures_.many.pace, "it (target 1)");
+    print_row("  on 32 branches", figures_.many_on_branches, figures_.raw_log,
+              "the raw log (target 0.5)");
+    fmt::print("{:39} {:.2f} of one branch (target 1)\n", "",
+               figures_.many_on_branches.pace.per_second() / figures_.many.pace.per_second());
     fmt::print("1 client, of a graph like any other:\n");
     print_row(fmt::format("  after {} commits", options_.old_commits), figures_.one_of_old,
               figures_.one_again.pace, "it (target 0.9)");
