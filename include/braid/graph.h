@@ -60,7 +60,7 @@ struct OpenOptions {
   /// ones.
   bool accept_clock = false;
   /// Does without the state that is there, which may be damaged: it is made again from the log, by
-  /// a handle that only reads for itself alone.
+  /// a handle that only reads for itself alone. A writer removes its checkpoints, too.
   bool renew_state = false;
   /// With `read_only`: the graph as it was after this record, made from the log alone; no writer is
   /// followed. It saves the rows of a graph whose next record cannot be replayed. `not_found`

@@ -15,7 +15,16 @@ namespace {
 /// checkpoint or none. RocksDB fills the second before it has the first name.
 constexpr std::string_view kWorkInProgress = "unfinished";
 constexpr std::string_view kWorkOfRocksDb = "unfinished.tmp";
+constexpr std::string_view kFailedAttempt = "failed";
+constexpr std::uint64_t kPositionDigitsMax = 20;
 constexpr std::uint64_t kStateFileBytesMax = std::uint64_t{1} << 30;
+
+/// 0 unless the text is exactly a position's.
+Position position_named(std::string_view text) {
+  Position position;
+  std::from_chars(text.data(), text.data() + text.size(), position.value);
+  return std::to_string(position.value) == text ? position : Position{};
+}
 
 Result<base::Digest> digest_of_files(env::FileSystem& files, const std::string& directory) {
   BRAID_ASSIGN(const auto names, files.list(directory));
@@ -51,19 +60,22 @@ std::vector<Position> Checkpoints::list() const {
   const auto names = env_.files.list(directory_);
   if (!names) return records;
   for (const std::string& name : *names) {
-    Position record;
-    std::from_chars(name.data(), name.data() + name.size(), record.value);
-    if (record.value > 0 && std::to_string(record.value) == name) records.push_back(record);
+    if (const Position record = position_named(name); record.value > 0) records.push_back(record);
   }
   std::sort(records.rbegin(), records.rend());
   return records;
 }
 
-Position Checkpoints::newest() const {
-  for (const Position record : list()) {
-    if (record <= log_.tail().last) return record;
+Position Checkpoints::last_attempt() const {
+  std::vector<Position> attempts = list();
+  const auto failed =
+      env::read_file(env_.files, env::join(directory_, kFailedAttempt), kPositionDigitsMax);
+  if (failed) attempts.push_back(position_named(*failed));
+  Position last;
+  for (const Position attempt : attempts) {
+    if (attempt <= log_.tail().last) last = std::max(last, attempt);
   }
-  return {};
+  return last;
 }
 
 Status Checkpoints::check(const std::string& path, Position record) const {
@@ -112,16 +124,36 @@ Result<Position> Checkpoints::add(state::State& state, const Recorder& record) c
 
 Result<Position> Checkpoints::make(state::State& state, const Recorder& record) const {
   BRAID_TRY(remove_unfinished());
-  // First, so that there are never more than two; also those beyond a log that has lost its end.
-  bool has_whole = false;
-  for (const Position older : list()) {
-    const bool stays = !has_whole && check(path_of(older), older).ok();
-    if (!stays) BRAID_TRY(remove(older));
-    has_whole = has_whole || stays;
-  }
+  BRAID_TRY(remove_all_but_one());  // first: there are never more than two
   auto made = add(state, record);
-  if (!made) static_cast<void>(remove_unfinished().ok());  // or the next one does
+  // If these fail too, the next writer tidies up and tries again.
+  const std::string failed = env::join(directory_, kFailedAttempt);
+  if (made) {
+    static_cast<void>(env_.files.remove(failed).ok());
+  } else if (remove_unfinished()) {
+    const std::string position = std::to_string(log_.tail().last.value);
+    static_cast<void>(env::replace_file(env_.files, failed, position).ok());
+  }
   return made;
+}
+
+Status Checkpoints::remove_all_but_one() const {
+  bool has_whole = false;
+  for (const Position record : list()) {
+    if (!has_whole && record <= log_.tail().last) {
+      const Status whole = check(path_of(record), record);
+      has_whole = whole.ok();
+      if (has_whole) continue;
+      if (whole.error().code() != ErrorCode::corrupt) return whole;  // it may be good
+    }
+    BRAID_TRY(remove(record));
+  }
+  return Unit{};
+}
+
+Status Checkpoints::remove_all() const {
+  for (const Position record : list()) BRAID_TRY(remove(record));
+  return Unit{};
 }
 
 Result<std::unique_ptr<state::State>> Checkpoints::restore(Position record,
@@ -149,6 +181,7 @@ std::unique_ptr<state::State> Checkpoints::restore(const std::string& state_dire
 }
 
 Status Checkpoints::remove(Position record) const {
+  BRAID_TRY(remove_unfinished());
   BRAID_TRY(env_.files.rename(path_of(record), env::join(directory_, kWorkInProgress)));
   BRAID_TRY(env_.files.sync_directory(directory_));
   return remove_unfinished();

@@ -29,13 +29,19 @@ class Checkpoints {
 
   /// Makes the record durable, and returns its position.
   using Recorder = std::function<Result<Position>(const commit::Checkpoint&)>;
-  /// Copies the state while it goes on, reads the whole copy, has it recorded, and removes all but
-  /// the last whole one before it. Returns the record's position. `unsupported` for a state in
-  /// memory, `corrupt` for a damaged one; errors of `record` and of the file system.
+  /// Removes all but the newest whole one; then copies the state while it goes on, reads the whole
+  /// copy, and has it recorded. Returns the record's position. `corrupt` for a damaged state;
+  /// errors of `record` and of the file system.
   Result<Position> make(state::State& state, const Recorder& record) const;
 
-  /// The position of the newest one's record, whole or not; 0 without one.
-  Position newest() const;
+  /// Where the log was when one was last made, or failed to be; 0: never. So a disk that has no
+  /// room for one is not filled again by each process.
+  Position last_attempt() const;
+
+  /// What a crash has left.
+  Status remove_unfinished() const;
+  /// Of a state that is not trusted any more, no copy is.
+  Status remove_all() const;
 
   /// A state for writing at `state_directory`, from the newest checkpoint that gives one; else
   /// null, and the directory is to be destroyed. Requires: what is there may go.
@@ -54,7 +60,8 @@ class Checkpoints {
   Result<Position> add(state::State& state, const Recorder& record) const;
   Result<std::unique_ptr<state::State>> restore(Position record, const std::string& to) const;
   Status remove(Position record) const;
-  Status remove_unfinished() const;
+  /// Also those beyond a log whose loss was accepted (R3).
+  Status remove_all_but_one() const;
 
   env::Env& env_;
   const std::string directory_;

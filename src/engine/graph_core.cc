@@ -148,8 +148,11 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   sequencer_ = std::make_unique<commit::Sequencer>(
       commit::SequencerParts{env_, *log_, roots_, *changes_, *fragments_, *applier_, failpoints_},
       options);
+  // On a full disk the state is in memory.
+  const bool has_files = dynamic_cast<state::MemoryState*>(state_.get()) == nullptr;
   maintenance_ = std::make_unique<Maintenance>(
-      Maintenance::Parts{*this, roots_, *sequencer_, *applier_, *state_, *log_, checkpoints_.get()},
+      Maintenance::Parts{*this, roots_, *sequencer_, *applier_, *state_, *log_,
+                         has_files ? checkpoints_.get() : nullptr},
       options_.maintenance);
   intents_->start(*sequencer_);
   return Unit{};
@@ -267,10 +270,13 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(const GraphDirect
                log::FileLog::open(env_, directory.log_path(), graph_, options_.log, found.known));
   if (options_.memory_state) return std::make_shared<state::MemoryState>(graph_);
   checkpoints_ = std::make_unique<Checkpoints>(env_, directory.checkpoints_path(), *log_);
-  if (options_.open.renew_state) found.state.reset();
-  BRAID_ASSIGN(auto state,
-               keep_or_replace(std::move(found.state), env_, directory.state_path(), *log_,
-                               options_.open.renew_state ? nullptr : checkpoints_.get()));
+  static_cast<void>(checkpoints_->remove_unfinished().ok());  // it costs space and nothing else
+  if (options_.open.renew_state) {
+    found.state.reset();
+    BRAID_TRY(checkpoints_->remove_all());
+  }
+  BRAID_ASSIGN(auto state, keep_or_replace(std::move(found.state), env_, directory.state_path(),
+                                           *log_, checkpoints_.get()));
   return std::shared_ptr<state::State>(std::move(state));
 }
 

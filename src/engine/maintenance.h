@@ -61,7 +61,7 @@ class Maintenance {
     commit::StateApplier& applier;
     state::State& state;
     log::CommitLog& log;
-    /// Null for a state that is not meant to be in files.
+    /// Null for a state in memory.
     const Checkpoints* checkpoints;
   };
 
@@ -77,8 +77,9 @@ class Maintenance {
 
   /// Told of what the state has applied, in order. Threads: one.
   void note_applied(const std::vector<state::StateWrite>& writes) BRAID_EXCLUDES(meter_mutex_);
-  /// Ends what is under way in the background, which is discarded, and starts no more.
-  void stop();
+  /// Ends a fold that is under way, which is discarded, and waits for other work. Whoever comes
+  /// later hears `unavailable`.
+  void stop() BRAID_EXCLUDES(mutex_);
 
  private:
   using Table = std::pair<TableId, BranchIncarnation>;
@@ -120,6 +121,8 @@ class Maintenance {
   Result<std::uint64_t> erase_if(const std::string& prefix, const IsDoomed& is_doomed)
       BRAID_REQUIRES(mutex_);
 
+  /// After stop() the state may be gone.
+  Status check_running() const BRAID_REQUIRES(mutex_);
   /// Returns the position of its record.
   Result<Position> checkpoint() BRAID_REQUIRES(mutex_);
   void plan_checkpoint_after(Position last);

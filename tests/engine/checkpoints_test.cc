@@ -82,6 +82,7 @@ TEST_F(Checkpointed, LostStateThenOnlyLaterRecordsAreReplayed) {
   core_.reset();
   options_.open.renew_state = true;
   EXPECT_EQ(code_of(engine::GraphCore::open(env_, path_, options_)), ErrorCode::corrupt);
+  EXPECT_EQ(names(), Names{});
 }
 
 // R4
@@ -131,12 +132,13 @@ TEST_F(Checkpointed, TheTwoNewestWholeOnesStay) {
 
 TEST_F(Checkpointed, FilesOfItsTimeAreCleanedUpThenUniqueValuesAreStillKnown) {
   add(5);
-  checkpoint();
+  const std::string made = checkpoint();
   add(5);
   ASSERT_GOOD(core_->optimize({.compact_all = true}));
   CleanupOptions cleanup;
   cleanup.keep_commits = 1;
   ASSERT_GT(core_->cleanup(cleanup)->files_removed, 0U);
+  ASSERT_EQ(restored_position() + 1, std::stoull(made));
 
   lose_state_and_open();
 
@@ -159,11 +161,24 @@ TEST_F(Checkpointed, TheBackgroundMakesThemEverMoreRarely) {
   EXPECT_EQ(seen, (Names{"11", "22", "34", "52"}));
 }
 
-TEST_F(Checkpointed, ItsRecordFailsThenNothingStays) {
+TEST_F(Checkpointed, OneFailsThenItsFilesGoAndTheNextProcessDoesNotTryAtOnce) {
+  for (int i = 0; i < 12; ++i) add();
+  ASSERT_GOOD(core_->optimize({}));
   core_->failpoints().arm(env::Failpoint::commit_before_append,
                           [] { return Status(Error(ErrorCode::no_space, "full")); });
 
   EXPECT_EQ(code_of(core_->optimize({.checkpoint = true})), ErrorCode::no_space);
+  lose_state_and_open();
+  workers_.run_due();
+  EXPECT_EQ(names(), Names{"failed"});
+}
+
+TEST_F(Checkpointed, WhatACrashLeftGoesAtTheNextOpening) {
+  fs::create_directories(folder_ + "unfinished/file");
+  fs::create_directories(folder_ + "unfinished.tmp/file");
+
+  lose_state_and_open();
+
   EXPECT_EQ(names(), Names{});
 }
 
@@ -190,11 +205,31 @@ TEST(CheckpointsBesideWriters, AreEachOfOneMoment) {
   writer.join();
   ASSERT_GOOD(graph->close());
   fs::remove_all(scratch.path("g/state"));
+  fs::copy(*fs::directory_iterator(scratch.path("g/checkpoints")), scratch.path("g/state"));
 
   const auto report = Graph::open(scratch.path("g"))->verify();
 
   EXPECT_EQ(findings_of(report), "");
   EXPECT_EQ(report->rows, rows);
+}
+
+TEST(CheckpointsBesideClose, EndBeforeTheGraphHasAnotherOwner) {
+  const ScratchDirectory scratch;
+  auto graph = Graph::init(scratch.path("g"), kSchema);
+  std::atomic<int> made{0};
+  const auto keep_making = [&] {
+    std::optional<ErrorCode> refusal;
+    for (; !refusal; ++made) refusal = code_of(graph->optimize({.checkpoint = true}));
+    EXPECT_EQ(refusal, ErrorCode::unavailable);
+  };
+  const std::jthread first(keep_making);
+  const std::jthread second(keep_making);
+  while (made < 3) std::this_thread::yield();
+
+  EXPECT_GOOD(graph->close());
+
+  EXPECT_FALSE(fs::exists(scratch.path("g/checkpoints/unfinished")));
+  EXPECT_GOOD(Graph::open(scratch.path("g")));
 }
 
 }  // namespace
