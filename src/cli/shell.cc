@@ -169,6 +169,10 @@ class Shell {
   }
 
   int set_branch(const std::string& name) {
+    if (asked_.fence && name != asked_.at.branch) {  // it would fence that one, for good
+      console_.message("a shell with --fence stays on its branch: start another one\n");
+      return kUsageExitStatus;
+    }
     const auto look = [&]() -> Status {
       OpenOptions options;
       options.read_only = true;

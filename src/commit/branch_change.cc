@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "commit/conditions.h"
 #include "state/keys.h"
 
 namespace braid::commit {
@@ -95,6 +96,7 @@ Status advance_branches(Heads& heads, const BranchRequest& request, Position pos
   if (found == nullptr || *found != branch || !may_go(branch)) {
     return does_not_follow(position, "branch");
   }
+  if (!check_fence(request.batch, branch)) return does_not_follow(position, "fence");
   heads.branches.erase(branch.name);
   writes.push_back(answer);
   writes.push_back({key, {}});

@@ -96,6 +96,19 @@ TEST(Replay, RecordOutOfPlaceIsCorrupt) {
   EXPECT_EQ(code_of(replay({unknown})), "format_mismatch");
 }
 
+TEST(Replay, FenceThatDescendsIsCorrupt) {
+  Bench bench;
+  load_some(bench);
+  auto records = bench.records();
+  MutationBatch fenced = *decode_batch(records[1].sections[0].body);
+  fenced.placement_epoch = 1;
+  fenced.fencing_token = "1";
+  records[1].sections[0].body = encode(fenced);
+
+  EXPECT_TRUE(replay({records[0], records[1]}).ok());
+  EXPECT_EQ(code_of(replay(records)), "corrupt");
+}
+
 // A commit onto a branch with one commit before it, and the heads there.
 struct Step {
   Heads heads;

@@ -109,6 +109,19 @@ TEST_F(ShellProgram, BranchThatIsNotThereIsRefusedWhenItIsNamed) {
   EXPECT_THAT(done({"log", graph}), Not(HasSubstr("Person -1")));
 }
 
+TEST_F(ShellProgram, AFenceIsNotCarriedToAnotherBranch) {
+  const std::string graph = make_graph();
+  done({"branch", "create", graph, "mine"});
+  const std::string insert = "insert Note { text: \"a\" }\n";
+
+  const Ran ran = braid({"shell", graph, "--branch", "mine", "--fence", "1:8"},
+                        {insert + ".branch main\n" + insert, {}, {}});
+
+  EXPECT_EQ(ran.status, 2);
+  EXPECT_EQ(braid({"mutate", graph, "--branch", "mine", "-e", insert}).status, 4);
+  EXPECT_EQ(braid({"mutate", graph, "-e", insert}).status, 0);
+}
+
 TEST_F(ShellProgram, DoctorTellsWhatAGraphTakes) {
   const std::string graph = make_graph();
   const std::string report = done({"doctor", graph});
