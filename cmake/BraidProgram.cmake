@@ -47,5 +47,6 @@ function(braid_lay_out name)
   set(tool ${PROJECT_SOURCE_DIR}/tools/braid-lay-out)
   target_link_options(${name} PRIVATE -fuse-ld=lld -B${BRAID_LLD_FOLDER} LINKER:--emit-relocs)
   set_property(TARGET ${name} APPEND PROPERTY LINK_DEPENDS ${tool})
-  add_custom_command(TARGET ${name} POST_BUILD COMMAND ${tool} $<TARGET_FILE:${name}> ${ARGN} VERBATIM)
+  add_custom_command(TARGET ${name} POST_BUILD
+    COMMAND ${tool} $<TARGET_FILE:${name}> timeout --foreground 600 ${ARGN} VERBATIM)
 endfunction()

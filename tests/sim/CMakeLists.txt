@@ -11,6 +11,6 @@ foreach(symbol IN ITEMS pthread_mutex_lock pthread_mutex_trylock pthread_cond_cl
     _ZNSt18condition_variable4waitERSt11unique_lockISt5mutexE)
   target_link_options(universe_test PRIVATE "LINKER:--wrap=${symbol}")
 endforeach()
-# A universe that fails is the test's to report, not the build's.
+# What a checker finds is the test's to report; only a crash stops the build.
 braid_lay_out(universe_test env -u BRAID_SIM_SEED BRAID_SIM_SEEDS=300 sh -c
   "universe_test --gtest_filter=Universe.Clients* || test $? = 1")
