@@ -26,6 +26,28 @@ Position position_named(std::string_view text) {
   return std::to_string(position.value) == text ? position : Position{};
 }
 
+std::vector<Position> positions_in(env::FileSystem& files, const std::string& directory) {
+  std::vector<Position> records;
+  const auto names = files.list(directory);
+  if (!names) return records;
+  for (const std::string& name : *names) {
+    if (const Position record = position_named(name); record.value > 0) records.push_back(record);
+  }
+  std::sort(records.rbegin(), records.rend());
+  return records;
+}
+
+/// The system's own trouble, which says nothing about the files.
+bool may_pass(const Error& error) {
+  return error.detail("errno") != nullptr && error.code() != ErrorCode::not_found &&
+         error.code() != ErrorCode::bad_request;
+}
+
+/// Reading a block checks its sum.
+Status read_through(const state::State& state) {
+  return state.scan("", "", [](std::string_view, std::string_view) { return true; });
+}
+
 Result<base::Digest> digest_of_files(env::FileSystem& files, const std::string& directory) {
   BRAID_ASSIGN(const auto names, files.list(directory));
   base::ByteWriter listing;
@@ -51,20 +73,21 @@ Status copy_files(env::FileSystem& files, const std::string& from, const std::st
 
 }  // namespace
 
+state::Applied newest_checkpointed(env::Env& env, const std::string& directory,
+                                   const GraphId& graph) {
+  for (const Position record : positions_in(env.files, directory)) {
+    const std::string path = env::join(directory, std::to_string(record.value));
+    const auto copy = state::RocksState::open_read_only(env, path, graph);
+    if (copy) return (*copy)->applied();
+  }
+  return {};
+}
+
 std::string Checkpoints::path_of(Position record) const {
   return env::join(directory_, std::to_string(record.value));
 }
 
-std::vector<Position> Checkpoints::list() const {
-  std::vector<Position> records;
-  const auto names = env_.files.list(directory_);
-  if (!names) return records;
-  for (const std::string& name : *names) {
-    if (const Position record = position_named(name); record.value > 0) records.push_back(record);
-  }
-  std::sort(records.rbegin(), records.rend());
-  return records;
-}
+std::vector<Position> Checkpoints::list() const { return positions_in(env_.files, directory_); }
 
 Position Checkpoints::last_attempt() const {
   std::vector<Position> attempts = list();
@@ -82,7 +105,7 @@ Status Checkpoints::check(const std::string& path, Position record) const {
   BRAID_ASSIGN(const log::Record read, log::read_one(log_, record));
   const auto recorded = commit::checkpoint_of(read);
   const auto digest = digest_of_files(env_.files, path);
-  if (!digest && digest.error().code() != ErrorCode::not_found) return digest.error();
+  if (!digest && may_pass(digest.error())) return digest.error();
   if (recorded && digest && *digest == recorded->files) return Unit{};  // R4
   return Error(ErrorCode::corrupt, "a checkpoint is not what the log has recorded")
       .with("file", path)
@@ -99,8 +122,7 @@ void Checkpoints::verify(const std::function<void(const Error&)>& found) const {
 
 Result<commit::Checkpoint> Checkpoints::examine(const std::string& path) const {
   BRAID_ASSIGN(const auto copy, state::RocksState::open_read_only(env_, path, log_.graph()));
-  // Reading a block checks its sum.
-  BRAID_TRY(copy->scan("", "", [](std::string_view, std::string_view) { return true; }));
+  BRAID_TRY(read_through(*copy));
   BRAID_ASSIGN(const bool is_believed, is_believable(*copy, log_));
   if (!is_believed) {
     return Error(ErrorCode::corrupt, "a copy of the state contradicts the log").with("file", path);
@@ -115,8 +137,12 @@ Result<Position> Checkpoints::add(state::State& state, const Recorder& record) c
   BRAID_TRY(env_.files.sync_directory(env::parent_of(directory_)));
   const std::string unfinished = env::join(directory_, kWorkInProgress);
   BRAID_TRY(state.checkpoint(unfinished));
-  BRAID_ASSIGN(const commit::Checkpoint checkpoint, examine(unfinished));
-  BRAID_ASSIGN(const Position position, record(checkpoint));
+  const auto checkpoint = examine(unfinished);
+  if (!checkpoint) {
+    BRAID_TRY(read_through(state));  // damage that was copied is named where it can be mended
+    return checkpoint.error();
+  }
+  BRAID_ASSIGN(const Position position, record(*checkpoint));
   BRAID_TRY(env_.files.rename(unfinished, path_of(position)));
   BRAID_TRY(env_.files.sync_directory(directory_));
   return position;

@@ -21,6 +21,11 @@
 
 namespace braid::engine {
 
+/// What the newest checkpoint of the graph in `directory` that opens has applied; position 0
+/// without one. Like a state, it proves that the log had that record (R3).
+state::Applied newest_checkpointed(env::Env& env, const std::string& directory,
+                                   const GraphId& graph);
+
 class Checkpoints {
  public:
   /// Those in `directory`, which need not be there. `env` and `log` outlive this.
@@ -60,7 +65,7 @@ class Checkpoints {
   Result<Position> add(state::State& state, const Recorder& record) const;
   Result<std::unique_ptr<state::State>> restore(Position record, const std::string& to) const;
   Status remove(Position record) const;
-  /// Also those beyond a log whose loss was accepted (R3).
+  /// The newest whole one stays.
   Status remove_all_but_one() const;
 
   env::Env& env_;

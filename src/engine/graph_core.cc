@@ -264,6 +264,9 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(const GraphDirect
   FoundState found;
   if (!options_.memory_state) {
     BRAID_ASSIGN(found, find_state(env_, directory.state_path(), graph_));
+    if (found.known == Position{}) {
+      found.known = newest_checkpointed(env_, directory.checkpoints_path(), graph_).position;
+    }
   }
   // Before the log is written to: a loss is found while it can still be looked into (R3).
   BRAID_ASSIGN(log_,
@@ -273,10 +276,11 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(const GraphDirect
   static_cast<void>(checkpoints_->remove_unfinished().ok());  // it costs space and nothing else
   if (options_.open.renew_state) {
     found.state.reset();
-    BRAID_TRY(checkpoints_->remove_all());
+    static_cast<void>(checkpoints_->remove_all().ok());  // those that stay are not used now
   }
-  BRAID_ASSIGN(auto state, keep_or_replace(std::move(found.state), env_, directory.state_path(),
-                                           *log_, checkpoints_.get()));
+  BRAID_ASSIGN(auto state,
+               keep_or_replace(std::move(found.state), env_, directory.state_path(), *log_,
+                               options_.open.renew_state ? nullptr : checkpoints_.get()));
   return std::shared_ptr<state::State>(std::move(state));
 }
 
@@ -359,6 +363,10 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
 Result<std::unique_ptr<state::State>> GraphCore::read_state() {
   auto found = open_state_read_only(env_, state_directory_, *log_);
   if (found.state->applied().position != Position{}) return std::move(found.state);
+  if (found.claimed.position == Position{}) {
+    found.claimed =
+        newest_checkpointed(env_, GraphDirectory(env_, path_).checkpoints_path(), graph_);
+  }
   // What a state has is durable. It may go beyond the log as it was when this handle looked, or
   // have the last group, of which the log itself has no proof.
   log_->confirm(found.claimed.position, found.claimed.hash);

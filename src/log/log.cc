@@ -51,7 +51,7 @@ Error lost_records(Position known, const LogTail& tail) {
       .with("last", tail.last.value)
       .with("remedy",
             "bring the directory log back from a copy; to go on without what is lost, remove the "
-            "directory state");
+            "directory state, and checkpoints if it is there");
 }
 
 Status check_group(std::span<const RecordDraft> group, const GroupLimits& limits) {

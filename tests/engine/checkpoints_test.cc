@@ -117,6 +117,69 @@ TEST_F(Checkpointed, NoRecordVouchesForItThenTheLogServes) {
   EXPECT_EQ(names(), Names{next});
 }
 
+TEST_F(Checkpointed, AheadOfTheLogThenItProvesALossAsTheStateWould) {
+  add();
+  fs::copy(path_ + "/log", scratch_.path("older_log"));
+  const std::string kept = rows_;
+  add();
+  const std::uint64_t copied = std::stoull(checkpoint()) - 1;
+  core_.reset();
+  fs::remove_all(path_ + "/log");
+  fs::rename(scratch_.path("older_log"), path_ + "/log");
+  fs::resize_file(path_ + "/state/CURRENT", 0);
+
+  for (const bool read_only : {true, false}) {
+    options_.open.read_only = read_only;
+    const auto refused = engine::GraphCore::open(env_, path_, options_);
+    ASSERT_EQ(code_of(refused), ErrorCode::corrupt);
+    EXPECT_EQ(*refused.error().detail("position"), std::to_string(copied));
+  }
+  fs::remove_all(folder_);
+  rows_ = kept;
+  lose_state_and_open();
+}
+
+TEST_F(Checkpointed, OfADamagedStateThenTheStateIsNamed) {
+  for (int i = 0; i < 900; ++i) add();
+  ASSERT_GOOD(core_->optimize({}));
+  core_.reset();
+  for (const auto& file : fs::directory_iterator(path_ + "/state")) {
+    const bool has_keys = file.path().extension() == ".sst" && file.file_size() > 20'000;
+    if (has_keys) flip(file.path(), file.file_size() / 2);  // of requests: no opening reads them
+  }
+  core_ = *engine::GraphCore::open(env_, path_, options_);
+
+  const auto refused = core_->optimize({.checkpoint = true});
+
+  ASSERT_EQ(code_of(refused), ErrorCode::corrupt);
+  EXPECT_TRUE(refused.error().detail("directory")->ends_with("/state")) << text_of(refused);
+}
+
+TEST_F(Checkpointed, WithStrangeEntriesThenTheNextOneReplacesIt) {
+  const std::vector<std::function<void(const std::string&)>> spoilers = {
+      [](const std::string& path) { fs::create_symlink(path, path); },
+      [](const std::string& path) { fs::create_symlink("nowhere", path); },
+      [](const std::string& path) { fs::create_directory(path); }};
+  std::string newest = checkpoint();
+  for (const auto& spoil : spoilers) {
+    spoil(folder_ + newest + "/strange");
+    newest = checkpoint();
+    EXPECT_EQ(names(), Names{newest});
+  }
+}
+
+TEST_F(Checkpointed, TheyCannotBeRemovedThenTheStateIsRenewedAllTheSame) {
+  add();
+  const std::string made = checkpoint();
+  fs::rename(folder_, scratch_.path("elsewhere"));
+  fs::create_directory_symlink(scratch_.path("elsewhere"), path_ + "/checkpoints");
+  options_.open.renew_state = true;
+
+  lose_state_and_open();
+
+  EXPECT_EQ(names(), Names{made});
+}
+
 TEST_F(Checkpointed, TheTwoNewestWholeOnesStay) {
   add();
   checkpoint();
