@@ -241,6 +241,7 @@ Status Command::tell(const Receipt& receipt) {
     console_.message(asked_.action == Action::load
                          ? "nothing changed: there was no row, or all were so already\n"
                          : "nothing changed: no row matched, or all were so already\n");
+    if (asked_.fence && !receipt.replayed) console_.message("the branch has this fence now\n");
   }
   if (told || !receipt.commit) return told;
   return Error(told.error().code(),
