@@ -387,6 +387,27 @@ TEST(RemovingFragmentCompat, IsReadAndFolded) {
   }
 }
 
+// tests/compat/v1/fenced/make.py
+TEST(FencedCompat, HasItsFenceFromStateFromCheckpointAndFromLog) {
+  for (const std::vector<std::string>& lost :
+       {std::vector<std::string>{},
+        {"g/state"},
+        std::vector<std::string>{"g/state", "g/checkpoints"}}) {
+    const ScratchDirectory scratch;
+    unpack("fenced", scratch);
+    for (const std::string& folder : lost) std::filesystem::remove_all(scratch.path(folder));
+    auto graph = Graph::open(scratch.path("g"), {.accept_clock = true});
+    ASSERT_GOOD(graph);
+    EXPECT_EQ(count_of(*graph, "a"), 1);
+    LoadOptions options;
+    options.fence = Fence{2, 9};
+    EXPECT_EQ(code_of(graph->load(rows_of(item("b", 2)), options)), ErrorCode::stale_fence);
+    options.fence = Fence{2, 10};
+    EXPECT_GOOD(graph->load(rows_of(item("b", 2)), options));
+    EXPECT_EQ(findings_of(graph->verify()), "");
+  }
+}
+
 /// Branches, mutations, folds and a cleanup (tests/compat/v1/branches/make.py).
 class BranchesCompat : public Corpus {
  protected:
