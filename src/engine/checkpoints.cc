@@ -73,14 +73,16 @@ Status copy_files(env::FileSystem& files, const std::string& from, const std::st
 
 }  // namespace
 
-state::Applied newest_checkpointed(env::Env& env, const std::string& directory,
-                                   const GraphId& graph) {
+std::optional<state::Applied> checkpointed_beyond(Position known, env::Env& env,
+                                                  const std::string& directory,
+                                                  const GraphId& graph) {
   for (const Position record : positions_in(env.files, directory)) {
+    if (record <= known.next()) break;  // it has applied only what came before its record
     const std::string path = env::join(directory, std::to_string(record.value));
     const auto copy = state::RocksState::open_read_only(env, path, graph);
-    if (copy) return (*copy)->applied();
+    if (copy && (*copy)->applied().position > known) return (*copy)->applied();
   }
-  return {};
+  return std::nullopt;
 }
 
 std::string Checkpoints::path_of(Position record) const {

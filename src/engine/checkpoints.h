@@ -10,6 +10,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,10 +22,11 @@
 
 namespace braid::engine {
 
-/// What the newest checkpoint of the graph in `directory` that opens has applied; position 0
-/// without one. Like a state, it proves that the log had that record (R3).
-state::Applied newest_checkpointed(env::Env& env, const std::string& directory,
-                                   const GraphId& graph);
+/// What the newest checkpoint of the graph in `directory` that opens has applied, if that is beyond
+/// `known`. Like a state, it proves that the log had that record (R3).
+std::optional<state::Applied> checkpointed_beyond(Position known, env::Env& env,
+                                                  const std::string& directory,
+                                                  const GraphId& graph);
 
 class Checkpoints {
  public:

@@ -264,9 +264,8 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(const GraphDirect
   FoundState found;
   if (!options_.memory_state) {
     BRAID_ASSIGN(found, find_state(env_, directory.state_path(), graph_));
-    if (found.known == Position{}) {
-      found.known = newest_checkpointed(env_, directory.checkpoints_path(), graph_).position;
-    }
+    const auto later = checkpointed_beyond(found.known, env_, directory.checkpoints_path(), graph_);
+    if (later) found.known = later->position;
   }
   // Before the log is written to: a loss is found while it can still be looked into (R3).
   BRAID_ASSIGN(log_,
@@ -362,11 +361,10 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
 
 Result<std::unique_ptr<state::State>> GraphCore::read_state() {
   auto found = open_state_read_only(env_, state_directory_, *log_);
-  if (found.state->applied().position != Position{}) return std::move(found.state);
-  if (found.claimed.position == Position{}) {
-    found.claimed =
-        newest_checkpointed(env_, GraphDirectory(env_, path_).checkpoints_path(), graph_);
-  }
+  const auto later = checkpointed_beyond(found.claimed.position, env_,
+                                         GraphDirectory(env_, path_).checkpoints_path(), graph_);
+  if (!later && found.state->applied().position != Position{}) return std::move(found.state);
+  if (later) found.claimed = *later;
   // What a state has is durable. It may go beyond the log as it was when this handle looked, or
   // have the last group, of which the log itself has no proof.
   log_->confirm(found.claimed.position, found.claimed.hash);

@@ -119,20 +119,25 @@ TEST_F(Checkpointed, NoRecordVouchesForItThenTheLogServes) {
 
 TEST_F(Checkpointed, AheadOfTheLogThenItProvesALossAsTheStateWould) {
   add();
-  fs::copy(path_ + "/log", scratch_.path("older_log"));
+  core_.reset();
+  fs::copy(path_, scratch_.path("older"), fs::copy_options::recursive);
+  lose_state_and_open();
   const std::string kept = rows_;
   add();
   const std::uint64_t copied = std::stoull(checkpoint()) - 1;
   core_.reset();
-  fs::remove_all(path_ + "/log");
-  fs::rename(scratch_.path("older_log"), path_ + "/log");
-  fs::resize_file(path_ + "/state/CURRENT", 0);
+  fs::rename(folder_, scratch_.path("older/checkpoints"));
+  fs::remove_all(path_);
+  fs::rename(scratch_.path("older"), path_);
 
-  for (const bool read_only : {true, false}) {
-    options_.open.read_only = read_only;
-    const auto refused = engine::GraphCore::open(env_, path_, options_);
-    ASSERT_EQ(code_of(refused), ErrorCode::corrupt);
-    EXPECT_EQ(*refused.error().detail("position"), std::to_string(copied));
+  for (const bool has_state : {true, false}) {
+    if (!has_state) fs::resize_file(path_ + "/state/CURRENT", 0);
+    for (const bool read_only : {true, false}) {
+      options_.open.read_only = read_only;
+      const auto refused = engine::GraphCore::open(env_, path_, options_);
+      ASSERT_EQ(code_of(refused), ErrorCode::corrupt);
+      EXPECT_EQ(*refused.error().detail("position"), std::to_string(copied));
+    }
   }
   fs::remove_all(folder_);
   rows_ = kept;
