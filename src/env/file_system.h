@@ -33,6 +33,8 @@ struct FileInfo {
   bool is_directory = false;
   /// Neither a file nor a directory: a pipe, a device.
   bool is_special = false;
+  /// Of a file: how many names it has (hard links).
+  std::uint64_t links_count = 1;
 };
 
 enum class OpenMode : std::uint8_t {

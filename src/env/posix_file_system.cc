@@ -70,7 +70,8 @@ FileInfo info_of(const struct ::stat& info) {
           .device = info.st_dev,
           .inode = info.st_ino,
           .is_directory = S_ISDIR(info.st_mode),
-          .is_special = !S_ISREG(info.st_mode) && !S_ISDIR(info.st_mode)};
+          .is_special = !S_ISREG(info.st_mode) && !S_ISDIR(info.st_mode),
+          .links_count = info.st_nlink};
 }
 
 Result<FileInfo> info_of(const Descriptor& file, std::string_view path) {

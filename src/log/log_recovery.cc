@@ -3,6 +3,7 @@
 // anew after a failed write. The crash table is in docs/formats/log.md.
 #include <algorithm>
 #include <bit>
+#include <span>
 
 #include "base/assert.h"
 #include "base/coding.h"
@@ -14,6 +15,24 @@ namespace {
 
 /// An `opened` frame, and behind it a seal, a clean stop and a `continued` frame.
 constexpr std::uint64_t kSessionRoomBytes = 4 * kBlockBytes;
+
+/// L17: a session writes into the last segment, and into the one before if that was not ended.
+Status refuse_shared_segments(env::FileSystem& files, const Survey& survey) {
+  const std::size_t written_count = survey.continued_place.has_value() ? 2 : 1;
+  for (const auto& segment : std::span(survey.table.segments).last(written_count)) {
+    BRAID_ASSIGN(const env::FileInfo info, files.stat(segment->path));
+    if (info.links_count <= 1) continue;
+    return Error(ErrorCode::read_only,
+                 "the end of the log has a second name (a hard link): writing here would damage "
+                 "the graph that shares it")
+        .with("file", segment->path)
+        .with("links", info.links_count)
+        .with("remedy",
+              "copy the other graph with `cp -a` if you need it, then remove it; "
+              "`find / -samefile FILE` shows where it is");
+  }
+  return Unit{};
+}
 
 }  // namespace
 
@@ -83,6 +102,7 @@ Status LogWriter::create(const std::vector<std::string>& names) {
 
 Status LogWriter::start(const Survey& survey) {
   const env::Lock lock(mutex_);
+  BRAID_TRY(refuse_shared_segments(env_.files, survey));
   BRAID_TRY(maker_.adopt(survey.other_names));
   BRAID_TRY(survey.is_clean ? resume_clean(survey) : rebuild_tail(survey, Room::kReserve));
   shown_ = at_.next.value - 1;  // there is nobody yet who could see less

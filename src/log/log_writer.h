@@ -10,6 +10,7 @@
 //       session, relies on it.
 //   L16 Only an append, whose caller has shown all before it, or the end of the session writes a
 //       frame behind a group that was not shown: it would prove the group to followers.
+//   L17 A session writes into no file that had a second name when the session began.
 // Threads: one lock over everything that writes; the background jobs take it too. Readers do not.
 #pragma once
 

@@ -29,6 +29,10 @@ Status SegmentMaker::adopt(const std::vector<std::string>& names) {
   for (const std::string& name : names) {
     if (name == kSpareName || name == kReserveName) {
       BRAID_ASSIGN(const env::FileInfo info, files_.stat(path_of(name)));
+      if (info.links_count > 1) {  // L17
+        BRAID_TRY(files_.remove(path_of(name)));
+        continue;
+      }
       (name == kSpareName ? spare_bytes_ : reserve_bytes_) =
           info.size_bytes / kBlockBytes * kBlockBytes;
     } else if (name.ends_with(kUnfinishedSuffix)) {

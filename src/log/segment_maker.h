@@ -44,7 +44,8 @@ class SegmentMaker {
 
   SegmentMaker(env::FileSystem& files, std::string directory);
 
-  /// Takes over the spare and the reserve of an earlier session and removes unfinished files.
+  /// Takes over the spare and the reserve of an earlier session, unless they have a second name:
+  /// then they are removed, as unfinished files are.
   Status adopt(const std::vector<std::string>& names);
 
   /// The spare, if it holds `bytes_min`, once it is finished; else a new file of `bytes_wanted`, or

@@ -7,7 +7,7 @@ if(TARGET braid)
     target_link_libraries(${program} PRIVATE braid_engine fmt::fmt Threads::Threads)
   endforeach()
   add_library(clock_shift MODULE clock_shift.cc)
-  foreach(test IN ITEMS kill full_disk intents links situations two_processes wrong_clock)
+  foreach(test IN ITEMS kill full_disk hard_links intents links situations two_processes wrong_clock)
     braid_test(process_${test} SOURCES ${test}_test.cc LAYERS engine LIBS fmt::fmt LABELS process TIMEOUT 300)
     add_dependencies(process_${test}_test braid commit_loop staged_load clock_shift)
     set_property(TEST process_${test} APPEND PROPERTY ENVIRONMENT

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+// A copy of a graph that is made of hard links shares the files which the log writes in place.
+#include <map>
+
+#include "process_support.h"
+
+namespace braid::graph_test {
+namespace {
+
+namespace fs = std::filesystem;
+
+class HardLinks : public testing::Test {
+ protected:
+  void SetUp() override {
+    ASSERT_GOOD(Graph::init(graph(), kSchema));
+    ASSERT_GOOD(write(graph(), item("a", 1)));
+  }
+  std::string graph() const { return scratch_.path("g"); }
+  std::string copy() const { return scratch_.path("copy"); }
+
+  static void link_all(const std::string& from, const std::string& to) {
+    fs::copy(from, to, fs::copy_options::recursive | fs::copy_options::create_hard_links);
+  }
+  static Status write(const std::string& path, const std::string& rows) {
+    BRAID_ASSIGN(Graph opened, Graph::open(path));
+    BRAID_TRY(opened.load(rows_of(rows)));
+    return opened.close();
+  }
+  static std::map<std::string, std::string> log_of(const std::string& path) {
+    std::map<std::string, std::string> files;
+    for (const auto& entry : fs::directory_iterator(path + "/log")) {
+      files[entry.path().string()] = contents_of(entry.path().string());
+    }
+    return files;
+  }
+  static void expect_refused(const std::string& path) {
+    const auto before = log_of(path);
+    const Status written = write(path, item("refused", 1));
+    ASSERT_FALSE(written.ok());
+    EXPECT_EQ(written.error().code(), ErrorCode::read_only);
+    EXPECT_NE(written.error().detail("links"), nullptr);
+    EXPECT_TRUE(log_of(path) == before);
+  }
+  static void expect_whole(const std::string& path, const std::string& slug) {
+    OpenOptions options;
+    options.read_only = true;
+    const auto opened = Graph::open(path, options);
+    ASSERT_GOOD(opened);
+    EXPECT_EQ(findings_of(opened->verify()), "");
+    EXPECT_EQ(count_of(*opened, slug), 1);
+  }
+
+  ScratchDirectory scratch_;
+};
+
+// L17
+TEST_F(HardLinks, NeitherGraphNorCopyIsWrittenAndBothAreRead) {
+  link_all(graph(), copy());
+  expect_refused(copy());
+  expect_refused(graph());
+  expect_whole(graph(), "a");
+  expect_whole(copy(), "a");
+}
+
+TEST_F(HardLinks, RemedyGivesTwoGraphsOfTheirOwn) {
+  link_all(graph(), copy());
+  expect_refused(copy());
+  const std::string own = scratch_.path("own");
+  fs::copy(copy(), own, fs::copy_options::recursive);
+  fs::remove_all(copy());
+
+  ASSERT_GOOD(write(graph(), item("b", 1)));
+  ASSERT_GOOD(write(own, item("c", 1)));
+  expect_whole(graph(), "b");
+  expect_whole(own, "c");
+}
+
+// L17. They hold zeros only, so a tool that links equal files finds them.
+TEST_F(HardLinks, SpareAndReserveOfAnotherGraphAreLeftToIt) {
+  const std::string others = scratch_.path("zeros");
+  fs::create_hard_link(graph() + "/log/reserve.seg", others);
+  fs::remove(graph() + "/log/spare.seg");
+  fs::create_hard_link(others, graph() + "/log/spare.seg");
+
+  const std::string note(700 << 10, 'x');  // the second needs a new segment
+  for (const char* slug : {"b", "c"}) {
+    ASSERT_GOOD(write(
+        graph(), fmt::format(R"({{"type":"Item","data":{{"slug":"{}","count":1,"note":"{}"}}}})",
+                             slug, note)));
+  }
+
+  EXPECT_EQ(fs::hard_link_count(others), 1U);
+  EXPECT_EQ(contents_of(others).find_first_not_of('\0'), std::string::npos);
+  expect_whole(graph(), "c");
+}
+
+}  // namespace
+}  // namespace braid::graph_test
