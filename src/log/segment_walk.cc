@@ -45,14 +45,18 @@ Result<std::string_view> WindowReader::view(std::uint64_t offset, std::size_t si
       BRAID_ASSIGN(const std::uint64_t end, file_.size());
       size = std::min<std::uint64_t>(size, end - std::min(end, offset));
     }
-    window_.resize(std::max(std::min(window_bytes_, window_bytes_max_), size));
-    window_bytes_ = 2 * window_.size();
+    const std::size_t wanted_bytes = std::max(std::min(window_bytes_, window_bytes_max_), size);
+    window_ = {};
+    if (wanted_bytes > buffer_bytes_) {
+      buffer_ = std::make_unique_for_overwrite<char[]>(wanted_bytes);
+      buffer_bytes_ = wanted_bytes;
+    }
+    window_bytes_ = 2 * wanted_bytes;
     begin_ = offset;
-    auto read_bytes = file_.read_at(offset, window_.data(), window_.size());
-    window_.resize(read_bytes ? *read_bytes : 0);
-    if (!read_bytes) return std::move(read_bytes).error();
+    BRAID_ASSIGN(const std::size_t read_bytes, file_.read_at(offset, buffer_.get(), wanted_bytes));
+    window_ = {buffer_.get(), read_bytes};
   }
-  return std::string_view(window_).substr(offset - begin_, size);
+  return window_.substr(offset - begin_, size);
 }
 
 Result<std::optional<FrameHeader>> SegmentWalker::step(WalkState& state) {

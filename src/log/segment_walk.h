@@ -62,7 +62,10 @@ class WindowReader {
   const std::size_t window_bytes_max_;
   std::size_t window_bytes_ = std::size_t{12} << 10;
   std::uint64_t begin_ = 0;
-  std::string window_;
+  /// Not a string, which would fill it with zeros before each read.
+  std::unique_ptr<char[]> buffer_;
+  std::size_t buffer_bytes_ = 0;
+  std::string_view window_;  // what was read into it
 };
 
 class SegmentWalker {

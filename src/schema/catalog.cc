@@ -240,10 +240,12 @@ Result<Catalog> decode_catalog(std::string_view bytes) {
   if (!document) return damaged(document.error());
   Result<Schema> schema = resolve(*std::move(document));
   if (!schema) return damaged(schema.error());
-  if (print(schema->document()) != text) {  // (P5)
+  Result<Catalog> catalog = Catalog::make(*std::move(schema), ids);
+  const bool is_too_long = !catalog && catalog.error().code() == ErrorCode::resource_limit;
+  if (is_too_long || (catalog && catalog->text() != text)) {  // (P5)
     return Error(ErrorCode::corrupt, "the schema text of a catalog is not in canonical form");
   }
-  return Catalog::make(*std::move(schema), ids);
+  return catalog;
 }
 
 std::array<std::uint8_t, 32> schema_identity(const Catalog& catalog) {

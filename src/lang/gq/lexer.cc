@@ -264,7 +264,7 @@ Result<TokenKind> Lexer::cut_variable() {
 
 Result<TokenKind> Lexer::cut_symbol() {
   for (const Symbol& symbol : kSymbols) {
-    if (rest().starts_with(symbol.spelling)) {
+    if (at(0) == symbol.spelling.front() && rest().starts_with(symbol.spelling)) {
       skip(symbol.spelling.size());
       return symbol.kind;
     }
