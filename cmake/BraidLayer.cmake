@@ -70,16 +70,21 @@ endfunction()
 
 # braid_test(NAME SOURCES … LAYERS … [LIBS …] [LABELS …]): one GoogleTest program, one ctest entry.
 # Label `threads` marks what CI also runs under ThreadSanitizer.
+# OPTIMISED: compiled as the layers are, for a test that computes much itself.
 function(braid_test name)
-  cmake_parse_arguments(arg "" "TIMEOUT" "SOURCES;LAYERS;LIBS;LABELS" ${ARGN})
+  cmake_parse_arguments(arg "OPTIMISED" "TIMEOUT" "SOURCES;LAYERS;LIBS;LABELS" ${ARGN})
   add_executable(${name}_test ${arg_SOURCES})
   target_include_directories(${name}_test PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
   foreach(layer IN LISTS arg_LAYERS)
     target_link_libraries(${name}_test PRIVATE braid_${layer})
   endforeach()
   target_link_libraries(${name}_test PRIVATE ${arg_LIBS} GTest::gmock GTest::gtest_main)
-  # What a test itself computes is little; the layers that it calls are optimised.
-  target_compile_options(${name}_test PRIVATE $<$<CONFIG:Release>:-O1>)
+  if(NOT arg_OPTIMISED)
+    # What a test itself computes is little; the layers that it calls are optimised. Under a
+    # sanitizer, optimising is half the time of compiling it.
+    target_compile_options(${name}_test PRIVATE
+      $<$<CONFIG:Release>:-O1> $<$<BOOL:${BRAID_SANITIZE}>:-O0>)
+  endif()
   add_test(NAME ${name} COMMAND ${name}_test)
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 600)

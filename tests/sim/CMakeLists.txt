@@ -3,9 +3,7 @@ braid_test(graph_crash SOURCES graph_crash_test.cc LAYERS engine LIBS fmt::fmt L
 braid_test(model_crash SOURCES model_crash_test.cc LAYERS engine LIBS graph_model_parts fmt::fmt LABELS sim)
 braid_test(universe SOURCES universe_test.cc planted_faults_test.cc
   scheduler_test.cc universe.cc founding.cc ledger.cc world.cc scheduler.cc
-  LAYERS engine LIBS fmt::fmt ${JEMALLOC_LIBRARY} LABELS sim)
-# It runs for hours where others run for a second (cmake/BraidLayer.cmake).
-target_compile_options(universe_test PRIVATE $<$<CONFIG:Release>:-O2>)
+  LAYERS engine LIBS fmt::fmt ${JEMALLOC_LIBRARY} LABELS sim OPTIMISED)
 # What tasks of the scheduler would wait in (scheduler.cc).
 foreach(symbol IN ITEMS pthread_mutex_lock pthread_mutex_trylock pthread_cond_clockwait syscall
     _ZNSt18condition_variable4waitERSt11unique_lockISt5mutexE)
