@@ -28,6 +28,8 @@ bool is_expected(const Request& request, ErrorCode code, bool has_twin) {
     case ErrorCode::read_set_changed:
       return kind != Kind::put && kind != Kind::link && kind != Kind::append && kind != Kind::merge;
     case ErrorCode::precondition_failed: return request.if_commit.has_value();
+    case ErrorCode::stale_version: return request.if_version.has_value();
+    case ErrorCode::stale_fence: return request.branch == "main";
     case ErrorCode::key_conflict: return kind == Kind::append;
     case ErrorCode::constraint_violation: return kind == Kind::link;
     case ErrorCode::busy: return has_twin;
@@ -83,6 +85,10 @@ void Ledger::heard(const Attempt& attempt, const Result<Receipt>& answer, std::u
   const ErrorCode code = answer.error().code();
   if (code == ErrorCode::outcome_unknown) request.is_unknown = true;
   if (is_disturbed) return;
+  if (attempt.was_answered && request.branch == "main" && code != ErrorCode::busy) {
+    note(Check::receipts,
+         described(request) + " had a receipt, and now " + to_string(answer.error()));
+  }
   const bool has_company = attempt.has_company || request.attempts != attempt.attempts;
   if (!is_expected(request, code, has_company)) {
     return note(Check::answers, described(request) + "\n" + to_string(answer.error()));
@@ -154,6 +160,7 @@ void Ledger::judge(const std::vector<Line>& lines) {
   check_acknowledged();
   check_branches(lines);
   check_refusals();
+  check_fences();
   check_shown();
 }
 
@@ -161,18 +168,16 @@ void Ledger::judge_line(const Line& line) {
   check_links(line);
   static const State kNothing;
   const State* state = &kNothing;
-  std::optional<CommitId> parent;
   if (line.name == "main") main_[0] = state;
   for (auto commit = line.commits.rbegin(); commit != line.commits.rend(); ++commit) {
     const auto [found, is_new] = states_.try_emplace(commit->id, *state);
     if (is_new) {
-      replay(*commit, parent, found->second.world);
+      replay(*commit, *state, found->second.world);
       found->second.text = found->second.world.text();
       found->second.commit = commit->id;
       check_hash(found->second.text, commit->content_hash);
     }
     state = &found->second;
-    parent = commit->id;
     if (line.name == "main") main_[commit->version.value] = state;
   }
   if (state->text != line.text) {
@@ -181,7 +186,7 @@ void Ledger::judge_line(const Line& line) {
   }
 }
 
-void Ledger::replay(const CommitInfo& commit, const std::optional<CommitId>& parent, World& world) {
+void Ledger::replay(const CommitInfo& commit, const State& before, World& world) {
   const Request* const request = request_of(commit.key);
   if (request == nullptr) return note(Check::durable, "a commit that nobody sent: " + commit.key);
   if (!commit_of_key_.emplace(commit.key, commit.id).second) {
@@ -195,14 +200,16 @@ void Ledger::replay(const CommitInfo& commit, const std::optional<CommitId>& par
                              receipt->position != commit.position)) {
     note(Check::receipts, described(*request) + " is not what its receipt says");
   }
-  if (request->if_commit && request->if_commit != parent) {
+  if (request->if_commit && request->if_commit != before.commit) {
     note(Check::serializable, described(*request) + " follows another commit than it demands");
   }
-  const std::string before = world.text();
+  if (request->if_version && main_at(request->if_version->value).commit != before.commit) {
+    note(Check::serializable, described(*request) + " follows another version than it demands");
+  }
   const Effect effect = request->change.apply(world);
   if (effect.refusal || effect.is_nothing() ||
       (receipt != nullptr && effect != effect_of(*receipt))) {
-    note(Check::serializable, described(*request) + "\ndid not do what it does to\n" + before);
+    note(Check::serializable, described(*request) + "\ndid not do what it does to\n" + before.text);
   }
 }
 
@@ -297,9 +304,30 @@ bool Ledger::is_refused_at(const Refusal& refusal, std::uint64_t version) const 
       return refusal.request->change.apply(world).refusal == refusal.code;
     }
     case ErrorCode::precondition_failed: return main.commit != refusal.request->if_commit;
+    case ErrorCode::stale_version: return &main != &main_at(refusal.request->if_version->value);
     case ErrorCode::read_set_changed:
       return version > refusal.told_before;  // there was another one
     default: return true;
+  }
+}
+
+void Ledger::check_fences() {
+  std::map<Position, const Request*> done;
+  for (const Request& request : requests_) {
+    if (request.receipt && request.branch == "main") done[request.receipt->position] = &request;
+  }
+  std::uint64_t owner = 0;
+  for (const auto& [position, request] : done) {
+    if (request->owner < owner) note(Check::fence, described(*request) + " follows a later owner");
+    owner = request->owner;
+  }
+  for (const Refusal& refusal : refusals_) {
+    if (refusal.code != ErrorCode::stale_fence) continue;
+    const bool was_superseded = std::any_of(done.begin(), done.end(), [&](const auto& entry) {
+      const Request& other = *entry.second;
+      return other.owner > refusal.request->owner && other.receipt->version.value <= refusal.head;
+    });
+    if (!was_superseded) note(Check::fence, described(*refusal.request) + " is shut out by nobody");
   }
 }
 

@@ -23,6 +23,7 @@
   X(content_hash) /* the same rows, the same hash; others, another */                             \
   X(ring)         /* seats have places of their own, and stand in one ring */                     \
   X(sum)          /* accounts keep their sum */                                                   \
+  X(fence)        /* who was superseded changes nothing; nobody else is shut out */               \
   X(clock)        /* no commit has a date that is far off */                                      \
   X(answers)      /* errors have a cause */
 
@@ -39,6 +40,9 @@ struct Request {
   std::string key;
   std::string branch = "main";
   std::optional<CommitId> if_commit;
+  std::optional<Version> if_version;
+  /// Which of main's owners sends it, from 1: a later one has a higher fence. 0: without a fence.
+  std::uint64_t owner = 0;
   Change change;
 
   // What became of it.
@@ -130,12 +134,13 @@ class Ledger {
   void acknowledge(const Attempt& attempt, const Receipt& receipt);
   void judge_line(const Line& line);
   /// What the commit makes of the world before it.
-  void replay(const CommitInfo& commit, const std::optional<CommitId>& parent, World& world);
+  void replay(const CommitInfo& commit, const State& before, World& world);
   void check_links(const Line& line);
   void check_hash(const std::string& text, const std::string& hash);
   void check_acknowledged();
   void check_branches(const std::vector<Line>& lines);
   void check_refusals();
+  void check_fences();
   /// Main would have refused it so at that version.
   bool is_refused_at(const Refusal& refusal, std::uint64_t version) const;
   void check_shown();

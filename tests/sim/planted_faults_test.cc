@@ -137,6 +137,33 @@ TEST(PlantedFault, FollowerThatGoesBackFitsNoOrder) {
   EXPECT_TRUE(is_found(Check::serializable, {.seed = 1, .gate = &gate, .wrap = {}}));
 }
 
+/// Sends no fence.
+class DropsFences final : public Gate {
+ public:
+  Result<Receipt> send(engine::GraphCore& core, const Request& request) override {
+    Request sent = request;
+    sent.owner = 0;
+    return Gate::send(core, sent);
+  }
+};
+TEST(PlantedFault, ChangeOfAFormerOwnerHasPassedTheFence) {
+  DropsFences gate;
+  EXPECT_TRUE(is_found(Check::fence, {.seed = 1, .gate = &gate, .wrap = {}}));
+}
+
+/// Takes every owner for a former one.
+class ShutsOwnersOut final : public Gate {
+ public:
+  Result<Receipt> send(engine::GraphCore& core, const Request& request) override {
+    if (request.owner > 0) return Error(ErrorCode::stale_fence, "not yours");
+    return Gate::send(core, request);
+  }
+};
+TEST(PlantedFault, LatestOwnerIsShutOutByNobody) {
+  ShutsOwnersOut gate;
+  EXPECT_TRUE(is_found(Check::fence, {.seed = 1, .gate = &gate, .wrap = {}}));
+}
+
 /// Takes any clock for right.
 class TrustsTheClock final : public Gate {
  public:

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The simulated disk, but for the directory `state` of a graph: that is a real one, where RocksDB
-// finds it. A death leaves it as it was then; a power cut may take some or all of it.
+// The simulated disk, but for the directories `state` and `checkpoints` of a graph: those are real
+// ones, where RocksDB finds them. A death leaves them as they were then; a power cut may take some
+// or all of the state.
 // Threads: the scheduler's. RocksDB's own threads see the real files only.
 #pragma once
 
@@ -15,25 +16,30 @@
 #include "base/assert.h"
 #include "env/file_system.h"
 #include "env/manual.h"
+#include "env/name_tree.h"
 #include "env/real.h"
 
 namespace braid::sim {
 
 class RealState final : public env::FileSystem {
  public:
-  /// `state`: the directory's path on the simulated disk.
-  RealState(env::FileSystem& files, std::string state) : files_(files), state_(std::move(state)) {
+  /// `graph`: its directory on the simulated disk.
+  RealState(env::FileSystem& files, std::string graph) : files_(files), graph_(std::move(graph)) {
     std::string pattern = "/dev/shm/braid-sim-XXXXXX";
     BRAID_ASSERT(mkdtemp(pattern.data()) != nullptr);
     place_ = pattern;
+    std::filesystem::create_directory(real());
   }
   ~RealState() override { std::filesystem::remove_all(place_); }
 
   /// The process dies now. What it still does to the state while its objects end never happened.
-  void kill() { replace(killed(), real()); }
+  void kill() {
+    std::filesystem::create_directory(killed());
+    for (const char* const name : {kState, kCheckpoints}) replace(killed() + name, real() + name);
+  }
   /// Its objects have ended.
   void bury() {
-    if (!std::filesystem::exists(killed())) return;  // it had none, or died right after a flush
+    if (!std::filesystem::exists(killed())) return;  // it died right after a flush
     replace(real(), killed());
     std::filesystem::remove_all(killed());
   }
@@ -41,16 +47,19 @@ class RealState final : public env::FileSystem {
   /// end of a file, or is gone.
   void cut_power(env::Xoshiro256& chance) {
     switch (chance.below(5)) {
-      case 0: std::filesystem::remove_all(real()); break;
-      case 1: replace(real(), older()); break;
+      case 0: std::filesystem::remove_all(state()); break;
+      case 1: replace(state(), older()); break;
       case 2: truncate_one(chance); break;
       default: break;
     }
-    if (chance.one_in(2)) replace(older(), real());
+    if (chance.one_in(2)) replace(older(), state());
   }
 
+  /// How often the copy of a checkpoint became the state.
+  std::uint64_t restored_count() const { return restored_count_; }
+
   std::string system_path(std::string_view path) const override {
-    return is_state(path) ? real() + std::string(path.substr(state_.size())) : std::string(path);
+    return is_real(path) ? real() + std::string(path.substr(graph_.size())) : std::string(path);
   }
 
   Result<std::unique_ptr<env::File>> open(std::string_view path, env::OpenMode mode) override {
@@ -73,6 +82,7 @@ class RealState final : public env::FileSystem {
     return at(path).remove_directory(system_path(path));
   }
   Status rename(std::string_view from, std::string_view to) override {
+    if (to == graph_ + kState) restored_count_ += 1;
     return at(from).rename(system_path(from), system_path(to));
   }
   Status sync_directory(std::string_view path) override {
@@ -87,20 +97,24 @@ class RealState final : public env::FileSystem {
     return at(path).try_share(system_path(path), sharing);
   }
   Result<std::string> canonical(std::string_view path) override {
-    if (!is_state(path)) return files_.canonical(path);
+    if (!is_real(path)) return files_.canonical(path);
     BRAID_TRY(stat(path));
     return std::string(path);
   }
 
  private:
-  std::string real() const { return place_ + "/state"; }
+  static constexpr const char* kState = "/state";
+  static constexpr const char* kCheckpoints = "/checkpoints";
+
+  std::string real() const { return place_ + "/graph"; }
+  std::string state() const { return real() + kState; }
   std::string killed() const { return place_ + "/killed"; }
   std::string older() const { return place_ + "/older"; }
-  bool is_state(std::string_view path) const {
-    return path.starts_with(state_) && (path.size() == state_.size() || path[state_.size()] == '/');
+  bool is_real(std::string_view path) const {
+    return env::is_within(path, graph_ + kState) || env::is_within(path, graph_ + kCheckpoints);
   }
   env::FileSystem& at(std::string_view path) {
-    return is_state(path) ? env::posix_file_system() : files_;
+    return is_real(path) ? env::posix_file_system() : files_;
   }
 
   /// With nothing, if there is nothing. RocksDB may remove files meanwhile.
@@ -111,15 +125,16 @@ class RealState final : public env::FileSystem {
   }
   void truncate_one(env::Xoshiro256& chance) {
     std::vector<std::string> names;
-    if (auto found = env::posix_file_system().list(real())) names = *std::move(found);
+    if (auto found = env::posix_file_system().list(state())) names = *std::move(found);
     if (names.empty()) return;
-    const std::string path = real() + "/" + names[chance.below(names.size())];
+    const std::string path = state() + "/" + names[chance.below(names.size())];
     std::filesystem::resize_file(path, chance.below(std::filesystem::file_size(path) + 1));
   }
 
   env::FileSystem& files_;
-  const std::string state_;
+  const std::string graph_;
   std::string place_;
+  std::uint64_t restored_count_ = 0;
 };
 
 }  // namespace braid::sim

@@ -39,6 +39,10 @@ namespace {
 /// Of this thread: others, RocksDB's, wait as always.
 thread_local Scheduler* running = nullptr;
 
+/// No lock is a pause, or one in 60, 12 or 3.
+constexpr std::array<std::uint64_t, 4> kPausingDraws = {0, UINT64_MAX / 60, UINT64_MAX / 12,
+                                                        UINT64_MAX / 3};
+
 constexpr std::size_t kStackBytes = std::size_t{2} << 20;
 constexpr std::size_t kGuardBytes = 4096;
 
@@ -143,7 +147,7 @@ void jump([[maybe_unused]] Task& from, Task& to) {
 Scheduler::Scheduler(std::uint64_t seed, env::ManualClock& clock)
     : clock_(clock),
       chance_(seed),
-      locks_each_pause_(std::array<std::uint64_t, 4>{0, 60, 12, 3}[chance_.below(4)]),
+      pausing_draws_(kPausingDraws[chance_.below(kPausingDraws.size())]),
       root_(std::make_unique<Task>()) {
   root_->has_begun = true;
 }
@@ -194,7 +198,7 @@ void Scheduler::wait_until(const std::function<bool()>& is_ready, std::int64_t d
   if (!is_ready()) wait(&is_ready, due_ns);
 }
 void Scheduler::maybe_pause() {
-  if (chance_.one_in(locks_each_pause_)) pause();
+  if (chance_.next() < pausing_draws_) pause();
 }
 
 void Scheduler::wait(const std::function<bool()>* is_ready, std::int64_t due_ns) {

@@ -66,8 +66,8 @@ class Scheduler final : public env::Workers {
 
   env::ManualClock& clock_;
   env::Xoshiro256 chance_;
-  /// One in so many locks is a pause; another number in each run.
-  const std::uint64_t locks_each_pause_;
+  /// A lock is a pause if a draw is below this; another number in each run.
+  const std::uint64_t pausing_draws_;
   std::vector<std::unique_ptr<Task>> tasks_;
   std::unique_ptr<Task> root_;  // whoever called run()
   std::vector<Task*> ready_;    // of choose()

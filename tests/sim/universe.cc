@@ -23,6 +23,23 @@ std::int64_t tolerated_ms(env::Xoshiro256& chance) {
   return kClockMs + static_cast<std::int64_t>(chance.below(kJumpMs));
 }
 
+/// 1:9, 1:10, 2:8, 2:9 and so on: neither the tokens alone nor their texts are in order.
+std::optional<Fence> fence_of(std::uint64_t owner) {
+  if (owner == 0) return std::nullopt;
+  return Fence{.epoch = 1 + owner / 3, .token = 8 + owner % 3};
+}
+
+template <class Options>
+Options options_of(const Request& request) {
+  Options options;
+  options.branch = request.branch;
+  options.key = request.key;
+  options.if_commit = request.if_commit;
+  options.if_version = request.if_version;
+  options.fence = fence_of(request.owner);
+  return options;
+}
+
 template <class Out, class Second>
 Status read_pairs(const engine::SnapshotCore& snapshot, const std::string& text, Out& out) {
   BRAID_ASSIGN(const QueryResult answer,
@@ -37,18 +54,10 @@ Status read_pairs(const engine::SnapshotCore& snapshot, const std::string& text,
 
 Result<Receipt> Gate::send(engine::GraphCore& core, const Request& request) {
   const auto mode = request.change.mode();
-  if (mode) {
-    LoadOptions options;
-    options.branch = request.branch;
-    options.key = request.key;
-    options.mode = *mode;
-    return core.load(graph_test::rows_of(request.change.text()), options);
-  }
-  MutateOptions options;
-  options.branch = request.branch;
-  options.key = request.key;
-  options.if_commit = request.if_commit;
-  return core.mutate(request.change.text(), {}, options);
+  if (!mode) return core.mutate(request.change.text(), {}, options_of<MutateOptions>(request));
+  auto options = options_of<LoadOptions>(request);
+  options.mode = *mode;
+  return core.load(graph_test::rows_of(request.change.text()), options);
 }
 
 Result<std::vector<CommitInfo>> Gate::history(engine::GraphCore& core, const std::string& branch) {
@@ -117,8 +126,7 @@ Universe::Universe(const Plan& plan, Tally& tally)
       random_(plan.seed),
       scheduler_(plan.seed, clock_),
       wrapped_(plan.wrap ? plan.wrap(files_) : nullptr),
-      real_state_(plan.has_real_state ? std::make_unique<RealState>(files_, "/graph/state")
-                                      : nullptr),
+      real_state_(plan.has_real_state ? std::make_unique<RealState>(files_, kGraphPath) : nullptr),
       env_{disk(), clock_, random_, scheduler_},
       gate_(plan.gate != nullptr ? *plan.gate : honest_) {}
 
@@ -137,6 +145,7 @@ End Universe::run() {
   scheduler_.run([this] { live(); });
   tally_["switches"] += scheduler_.switches();
   tally_["calls of the disk"] += files_.counters().total();
+  if (real_state_ != nullptr) tally_["checkpoints restored"] += real_state_->restored_count();
   return {ledger_.findings(), scheduler_.trace(), std::move(story_)};
 }
 
@@ -158,6 +167,9 @@ void Universe::take_time(env::FileOperation operation, std::string_view path) {
 engine::CoreOptions Universe::life_options() {
   engine::CoreOptions options = any_options(chance_);
   options.memory_state = real_state_ == nullptr;
+  if (!options.memory_state && !chance_.one_in(3)) {
+    options.maintenance.checkpoint_records = 1 + chance_.below(3);
+  }
   return gate_.options(options);
 }
 
@@ -166,6 +178,7 @@ void Universe::live() {
   open_first();
   if (core_ == nullptr) return;
   const bool is_long = chance_.one_in(40);
+  has_owners_ = chance_.one_in(6);
   for (std::uint64_t i = is_long ? 2 + chance_.below(5) : 1 + chance_.below(3); i > 0; --i) {
     clients_ += 1;
     scheduler_.spawn([this, calls = is_long ? 4 + chance_.below(12) : 1 + chance_.below(4)] {
@@ -412,7 +425,7 @@ void Universe::act() {
   if (kind < 55) {
     const std::string fresh = fmt::format("n{}-", ledger_.requests().size());
     return send(
-        ledger_.add(Change::draw(chance_, fresh), chance_.one_in(5) ? some_branch() : "main"));
+        add_request(Change::draw(chance_, fresh), chance_.one_in(5) ? some_branch() : "main"));
   }
   if (kind < 67) {
     auto& requests = ledger_.requests();
@@ -424,13 +437,24 @@ void Universe::act() {
   keep_house();
 }
 
+Request& Universe::add_request(Change change, std::string branch) {
+  Request& request = ledger_.add(std::move(change), std::move(branch));
+  if (!has_owners_ || request.branch != "main") return request;
+  if (chance_.one_in(2)) owner_ += 1;
+  request.owner = chance_.one_in(5) ? chance_.below(owner_ + 1) : owner_;  // one who has slept
+  return request;
+}
+
 std::string Universe::some_branch() { return fmt::format("b{}", chance_.below(3)); }
 
 void Universe::send(Request& request) {
   const Visit visit(*this);
   const Attempt attempt = ledger_.send(request);
   const auto name = [&] { return fmt::format("{}.{}", request.key, attempt.attempts); };
-  tell([&] { return fmt::format("{} on {}: {}", name(), request.branch, request.change.text()); });
+  tell([&] {
+    return fmt::format("{} on {}, owner {}: {}", name(), request.branch, request.owner,
+                       request.change.text());
+  });
   const auto answer = gate_.send(visit.core(), request);
   tell([&] {
     return name() + (answer ? fmt::format(": version {}{}", answer->version.value,
@@ -476,6 +500,7 @@ void Universe::ask_for_branch() {
 void Universe::settle_accounts() {
   Change change;
   std::optional<CommitId> seen;
+  Version seen_version;
   {
     const Visit visit(*this);
     const auto snapshot = visit.core().snapshot("main");
@@ -483,6 +508,7 @@ void Universe::settle_accounts() {
     const auto world = gate_.read(**snapshot);
     if (!world || !(*snapshot)->branch().head) return;
     seen = (*snapshot)->branch().head->id;
+    seen_version = (*snapshot)->branch().version;
     const std::int64_t amount = static_cast<std::int64_t>(chance_.below(9));
     change.kind = Change::Kind::settle;
     change.a = "a0";
@@ -492,8 +518,12 @@ void Universe::settle_accounts() {
   }
   scheduler_.pause();
   if (is_closed_) return;
-  Request& request = ledger_.add(std::move(change), "main");
-  request.if_commit = seen;
+  Request& request = add_request(std::move(change), "main");
+  if (chance_.one_in(2)) {
+    request.if_commit = seen;
+  } else {
+    request.if_version = seen_version;
+  }
   send(request);
 }
 
@@ -521,7 +551,8 @@ void Universe::keep_house() {
   const Visit visit(*this);
   std::optional<Error> error;
   if (chance_.one_in(2)) {
-    const auto report = visit.core().optimize({.compact_all = chance_.one_in(3)});
+    const auto report = visit.core().optimize(
+        {.compact_all = chance_.one_in(3), .checkpoint = real_state_ != nullptr});
     if (!report) error = report.error();
   } else {
     CleanupOptions options;

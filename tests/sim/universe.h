@@ -90,6 +90,7 @@ class Universe {
 
   void be_client(std::uint64_t calls);
   void act();
+  Request& add_request(Change change, std::string branch);
   void send(Request& request);
   void send(BranchRequest& request);
   void ask_for_branch();
@@ -131,6 +132,9 @@ class Universe {
   std::shared_ptr<engine::GraphCore> follower_;
   bool is_following_ = false;
   int clients_ = 0;
+  /// Main passes from one owner to the next, each with a higher fence; the latest of them.
+  bool has_owners_ = false;
+  std::uint64_t owner_ = 0;
   /// Disk or process has a fault; and how many there were.
   bool is_disturbed_ = false;
   std::uint64_t disturbances_ = 0;

@@ -2,7 +2,7 @@
 // Whole graphs with several clients at once, whose order a seed decides, as it does what their disk
 // loses and when their process dies.
 //   BRAID_SIM_SEEDS=100000  runs that many universes (2,000 otherwise)
-//   BRAID_SIM_ROCKS=20000   as many with the real state, of RocksDB (40 otherwise)
+//   BRAID_SIM_ROCKS=20000   as many with the real state, of RocksDB (100 otherwise)
 //   BRAID_SIM_FIRST=n       begins with that one: many universes, piece by piece
 //   BRAID_SIM_SEED=n        runs that one
 #include "sim/universe.h"
@@ -49,12 +49,27 @@ TEST(Universe, ClientsAtOnceOnAFailingMachineSeeOneHistory) {
   const std::uint64_t first = one != 0 ? one : number_from_environment("BRAID_SIM_FIRST", 1);
   const std::uint64_t count = one != 0 ? 1 : number_from_environment("BRAID_SIM_SEEDS", 2'000);
   Tally tally = run({.seed = first, .tells_story = one != 0}, count);
-  if (count < 100) return;
-  for (const char* const what :
-       {"branches deleted", "branches made", "changes of nothing", "commits", "faults of the disk",
-        "folds and cleanups", "followed", "graphs made", "kills", "power cuts", "reads",
-        "refused: constraint_violation", "refused: key_conflict", "refused: outcome_unknown",
-        "refused: precondition_failed", "refused: read_set_changed", "replayed", "wrong clocks"}) {
+  if (count < 2'000) return;
+  for (const char* const what : {"branches deleted",
+                                 "branches made",
+                                 "changes of nothing",
+                                 "commits",
+                                 "faults of the disk",
+                                 "folds and cleanups",
+                                 "followed",
+                                 "graphs made",
+                                 "kills",
+                                 "power cuts",
+                                 "reads",
+                                 "refused: constraint_violation",
+                                 "refused: key_conflict",
+                                 "refused: outcome_unknown",
+                                 "refused: precondition_failed",
+                                 "refused: read_set_changed",
+                                 "refused: stale_fence",
+                                 "refused: stale_version",
+                                 "replayed",
+                                 "wrong clocks"}) {
     EXPECT_GT(tally[what], 0U) << what;
   }
 }
@@ -62,8 +77,10 @@ TEST(Universe, ClientsAtOnceOnAFailingMachineSeeOneHistory) {
 TEST(Universe, StateOfRocksDbIsBroughtUpToDateAfterEveryDeath) {
   const std::uint64_t one = number_from_environment("BRAID_SIM_SEED", 0);
   const std::uint64_t first = one != 0 ? one : number_from_environment("BRAID_SIM_FIRST", 1);
-  const std::uint64_t count = one != 0 ? 1 : number_from_environment("BRAID_SIM_ROCKS", 40);
-  run({.seed = first, .has_real_state = true, .tells_story = one != 0}, count);
+  const std::uint64_t count = one != 0 ? 1 : number_from_environment("BRAID_SIM_ROCKS", 100);
+  Tally tally = run({.seed = first, .has_real_state = true, .tells_story = one != 0}, count);
+  if (count < 100) return;
+  EXPECT_GT(tally["checkpoints restored"], 0U);
 }
 
 TEST(Universe, SameSeedHasTheSameCourse) {
