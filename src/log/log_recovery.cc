@@ -28,8 +28,8 @@ Status refuse_shared_segments(env::FileSystem& files, const Survey& survey) {
         .with("file", segment->path)
         .with("links", info.links_count)
         .with("remedy",
-              "copy the other graph with `cp -a` if you need it, then remove it; "
-              "`find / -samefile FILE` shows where it is");
+              "copy this graph with `cp -a` and write to the copy; or, if this is the original, "
+              "remove the copy that was made of hard links");
   }
   return Unit{};
 }

@@ -74,6 +74,11 @@ Result<FreshFile> SegmentMaker::open_made(std::string_view name, std::uint64_t s
   fresh.path = path_of(name);
   fresh.size_bytes = size_bytes;
   BRAID_ASSIGN(fresh.file, files_.open(fresh.path, env::OpenMode::kReadWrite));
+  BRAID_ASSIGN(const env::FileInfo info, files_.stat(fresh.path));
+  if (info.links_count > 1) {  // since adopt(): by a tool that links equal files, say
+    BRAID_TRY(files_.remove(fresh.path));
+    return Error(ErrorCode::read_only, "a file for the next segment has a second name");
+  }
   return fresh;
 }
 

@@ -9,6 +9,12 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// Two of them need a new segment.
+std::string large_item(const std::string& slug) {
+  return fmt::format(R"({{"type":"Item","data":{{"slug":"{}","count":1,"note":"{}"}}}})", slug,
+                     std::string(700 << 10, 'x'));
+}
+
 class HardLinks : public testing::Test {
  protected:
   void SetUp() override {
@@ -82,12 +88,27 @@ TEST_F(HardLinks, SpareAndReserveOfAnotherGraphAreLeftToIt) {
   fs::remove(graph() + "/log/spare.seg");
   fs::create_hard_link(others, graph() + "/log/spare.seg");
 
-  const std::string note(700 << 10, 'x');  // the second needs a new segment
   for (const char* slug : {"b", "c"}) {
-    ASSERT_GOOD(write(
-        graph(), fmt::format(R"({{"type":"Item","data":{{"slug":"{}","count":1,"note":"{}"}}}})",
-                             slug, note)));
+    ASSERT_GOOD(write(graph(), large_item(slug)));
   }
+
+  EXPECT_EQ(fs::hard_link_count(others), 1U);
+  EXPECT_EQ(contents_of(others).find_first_not_of('\0'), std::string::npos);
+  expect_whole(graph(), "c");
+}
+
+TEST_F(HardLinks, SpareThatIsLinkedBesideAWriterIsNotUsed) {
+  const std::string spare = graph() + "/log/spare.seg";
+  fs::copy_file(graph() + "/log/reserve.seg", spare, fs::copy_options::overwrite_existing);
+  auto writer = Graph::open(graph());
+  ASSERT_GOOD(writer);
+  const std::string others = scratch_.path("zeros");
+  fs::create_hard_link(spare, others);
+
+  for (const char* slug : {"b", "c"}) {
+    ASSERT_GOOD(writer->load(rows_of(large_item(slug))));
+  }
+  ASSERT_GOOD(writer->close());
 
   EXPECT_EQ(fs::hard_link_count(others), 1U);
   EXPECT_EQ(contents_of(others).find_first_not_of('\0'), std::string::npos);

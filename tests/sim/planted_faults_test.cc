@@ -137,6 +137,33 @@ TEST(PlantedFault, FollowerThatGoesBackFitsNoOrder) {
   EXPECT_TRUE(is_found(Check::serializable, {.seed = 1, .gate = &gate, .wrap = {}}));
 }
 
+/// Does not demand the version that was read.
+class DropsVersions final : public Gate {
+ public:
+  Result<Receipt> send(engine::GraphCore& core, const Request& request) override {
+    Request sent = request;
+    sent.if_version.reset();
+    return Gate::send(core, sent);
+  }
+};
+TEST(PlantedFault, ChangeAfterAnotherVersionThanItDemandsFitsNoOrder) {
+  DropsVersions gate;
+  EXPECT_TRUE(is_found(Check::serializable, {.seed = 1, .gate = &gate, .wrap = {}}));
+}
+
+/// Asks for the condition before the key.
+class RefusesRetries final : public Gate {
+ public:
+  Result<Receipt> send(engine::GraphCore& core, const Request& request) override {
+    if (request.receipt && request.if_commit) return Error(ErrorCode::precondition_failed, "moved");
+    return Gate::send(core, request);
+  }
+};
+TEST(PlantedFault, RefusalAfterAReceiptIsAnotherAnswer) {
+  RefusesRetries gate;
+  EXPECT_TRUE(is_found(Check::receipts, {.seed = 1, .gate = &gate, .wrap = {}}));
+}
+
 /// Sends no fence.
 class DropsFences final : public Gate {
  public:

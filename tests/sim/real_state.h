@@ -55,7 +55,7 @@ class RealState final : public env::FileSystem {
     if (chance.one_in(2)) replace(older(), state());
   }
 
-  /// How often the copy of a checkpoint became the state.
+  /// How often the copy of a checkpoint had its digest, and was to become the state.
   std::uint64_t restored_count() const { return restored_count_; }
 
   std::string system_path(std::string_view path) const override {

@@ -145,7 +145,8 @@ End Universe::run() {
   scheduler_.run([this] { live(); });
   tally_["switches"] += scheduler_.switches();
   tally_["calls of the disk"] += files_.counters().total();
-  if (real_state_ != nullptr) tally_["checkpoints restored"] += real_state_->restored_count();
+  if (real_state_ != nullptr)
+    tally_["checkpoints tried as the state"] += real_state_->restored_count();
   return {ledger_.findings(), scheduler_.trace(), std::move(story_)};
 }
 

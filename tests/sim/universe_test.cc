@@ -28,15 +28,19 @@ std::string told(const std::map<Check, std::string>& findings) {
   return out;
 }
 
-/// So many universes, from `plan.seed` on. One that fails is run again, for its story.
+/// So many universes, from `plan.seed` on. One that fails is run again, for its story; but with
+/// RocksDB it might go another way then.
 Tally run(Plan plan, std::uint64_t count) {
+  const bool prints_stories = plan.tells_story;
+  plan.tells_story = prints_stories || plan.has_real_state;
   Tally tally;
   for (const std::uint64_t after = plan.seed + count; plan.seed < after; ++plan.seed) {
     const End end = Universe(plan, tally).run();
-    if (plan.tells_story) std::cout << end.story << "trace: " << end.trace << "\n";
+    if (prints_stories) std::cout << end.story << "trace: " << end.trace << "\n";
     if (end.findings.empty()) continue;
     plan.tells_story = true;
-    ADD_FAILURE() << Universe(plan, tally).run().story << "seed " << plan.seed << "\n"
+    ADD_FAILURE() << (end.story.empty() ? Universe(plan, tally).run().story : end.story) << "seed "
+                  << plan.seed << "\n"
                   << told(end.findings);
     break;
   }
@@ -80,7 +84,7 @@ TEST(Universe, StateOfRocksDbIsBroughtUpToDateAfterEveryDeath) {
   const std::uint64_t count = one != 0 ? 1 : number_from_environment("BRAID_SIM_ROCKS", 100);
   Tally tally = run({.seed = first, .has_real_state = true, .tells_story = one != 0}, count);
   if (count < 100) return;
-  EXPECT_GT(tally["checkpoints restored"], 0U);
+  EXPECT_GT(tally["checkpoints tried as the state"], 0U);
 }
 
 TEST(Universe, SameSeedHasTheSameCourse) {
