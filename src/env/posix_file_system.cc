@@ -71,7 +71,7 @@ FileInfo info_of(const struct ::stat& info) {
           .inode = info.st_ino,
           .is_directory = S_ISDIR(info.st_mode),
           .is_special = !S_ISREG(info.st_mode) && !S_ISDIR(info.st_mode),
-          .links_count = info.st_nlink};
+          .links_count = S_ISREG(info.st_mode) ? info.st_nlink : 1};
 }
 
 Result<FileInfo> info_of(const Descriptor& file, std::string_view path) {
