@@ -8,7 +8,7 @@ if(TARGET braid)
   endforeach()
   add_library(clock_shift MODULE clock_shift.cc)
   foreach(test IN ITEMS kill full_disk hard_links intents links situations two_processes wrong_clock)
-    braid_test(process_${test} SOURCES ${test}_test.cc LAYERS engine LIBS fmt::fmt LABELS process TIMEOUT 300)
+    braid_test(process_${test} SOURCES ${test}_test.cc LAYERS engine LIBS fmt::fmt LABELS process)
     add_dependencies(process_${test}_test braid commit_loop staged_load clock_shift)
     set_property(TEST process_${test} APPEND PROPERTY ENVIRONMENT
       "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_COMMIT_LOOP=$<TARGET_FILE:commit_loop>;BRAID_STAGED_LOAD=$<TARGET_FILE:staged_load>;BRAID_CLOCK_SHIFT=$<TARGET_FILE:clock_shift>")
