@@ -8,6 +8,7 @@
 #include <thread>
 #include <vector>
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include "braid/braid.h"
@@ -38,8 +39,9 @@ struct Run {
 
 std::string row_text(std::uint64_t number) {
   return fmt::format(
-      R"({{"type":"Item","data":{{"slug":"item-{}","count":{},"note":"a short note"}}}})", number,
-      number);
+      FMT_COMPILE(
+          R"({{"type":"Item","data":{{"slug":"item-{}","count":{},"note":"a short note"}}}})"),
+      number, number);
 }
 
 std::string branch_of(std::uint32_t client) { return fmt::format("b{}", client); }
@@ -65,12 +67,12 @@ Result<Run> run_clients(Graph& graph, const Clients& clients, std::int64_t durat
     threads.emplace_back([&, client] {
       std::vector<double> own_ms;
       std::optional<Error> own_failure;
+      LoadOptions options;
+      options.actor = "bench";
+      if (clients.have_branches) options.branch = branch_of(client);
       while (clock.steady_ns() < end_ns && !own_failure) {
         const std::uint64_t number = next++;
-        LoadOptions options;
-        options.key = fmt::format("bench-{}", number);
-        options.actor = "bench";
-        if (clients.have_branches) options.branch = branch_of(client);
+        options.key = fmt::format(FMT_COMPILE("bench-{}"), number);
         const std::int64_t before_ns = clock.steady_ns();
         auto receipt = graph.load({LoadSource::from_text("bench", row_text(number))}, options);
         own_ms.push_back(static_cast<double>(clock.steady_ns() - before_ns) / 1e6);
@@ -115,7 +117,7 @@ std::string schema_of_many_types() {
 
 /// The limits and our figures, each measured in many short turns.
 struct Figures {
-  Pace syncs;
+  Run syncs;
   Run one;
   Pace raw_log;
   Run many;
@@ -156,10 +158,13 @@ class Contest {
 
   void print() const {
     fmt::print("{} turns of {} ms for each\n", options_.repetitions, options_.duration_ms);
-    print_limit("1/F", figures_.syncs);
-    print_row("braid, 1 client", figures_.one, figures_.syncs, "1/F (target 0.7)");
-    fmt::print("{:39} {:.2f} F at p99 (target below 3)\n", "",
-               quantile_of(figures_.one.times_ms, 0.99) / 1e3 * figures_.syncs.per_second());
+    print_limit("1/F", figures_.syncs.pace);
+    print_row("braid, 1 client", figures_.one, figures_.syncs.pace, "1/F (target 0.7)");
+    const auto p99_in_syncs = [&](const Run& run) {
+      return quantile_of(run.times_ms, 0.99) / 1e3 * figures_.syncs.pace.per_second();
+    };
+    fmt::print("{:39} {:.2f} F at p99 (target below 3; bare syncs {:.2f})\n", "",
+               p99_in_syncs(figures_.one), p99_in_syncs(figures_.syncs));
     print_limit("raw log, 32 writers", figures_.raw_log);
     print_row("braid, 32 clients", figures_.many, figures_.raw_log, "the raw log (target 0.5)");
     print_row("  on 32 branches", figures_.many_on_branches, figures_.raw_log,
@@ -203,8 +208,10 @@ class Contest {
     }
     BRAID_TRY(run_clients(plain_, {4}, options_.duration_ms * 5, next_));  // caches, segments grow
     BRAID_TRY(run_rounds({[&]() -> Status {
-                            BRAID_ASSIGN(const Pace syncs, limits_.sync_for(options_.duration_ms));
-                            figures_.syncs.add(syncs);
+                            BRAID_ASSIGN(
+                                const Pace syncs,
+                                limits_.sync_for(options_.duration_ms, figures_.syncs.times_ms));
+                            figures_.syncs.pace.add(syncs);
                             return Unit{};
                           },
                           [&] { return commit(plain_, {1}, figures_.one); }}));

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <deque>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "env/env.h"
@@ -86,21 +87,22 @@ class RawLog {
 Result<DiskLimits> DiskLimits::make(const std::string& directory) {
   BRAID_ASSIGN(auto file, env::real_env().files.open(env::join(directory, "limits.probe"),
                                                      env::OpenMode::kCreateNew));
-  const std::string zeros(std::size_t{1} << 20, '\0');
-  for (std::uint64_t at = 0; at < kFileBytes; at += zeros.size()) {
-    BRAID_TRY(file->write_at(at, zeros));
-  }
+  // The page cache keeps a file in pieces as large as its first writes, and a sync looks at all of
+  // a piece: filled by MiB, each would take a tenth longer than the disk needs.
+  BRAID_TRY(file->write_zeros(0, kFileBytes));
   BRAID_TRY(file->sync());
   return DiskLimits(std::move(file));
 }
 
-Result<Pace> DiskLimits::sync_for(std::int64_t duration_ms) {
+Result<Pace> DiskLimits::sync_for(std::int64_t duration_ms, std::vector<double>& times_ms) {
   const std::string block(kBlock, 'x');
   const env::Clock& clock = env::real_env().clock;
   const std::int64_t start_ns = clock.steady_ns();
   Pace pace;
-  while (clock.steady_ns() < start_ns + duration_ms * 1'000'000) {
+  for (std::int64_t now_ns = start_ns; now_ns < start_ns + duration_ms * 1'000'000;) {
     BRAID_TRY(write_next(*file_, offset_, block));
+    const std::int64_t before_ns = std::exchange(now_ns, clock.steady_ns());
+    times_ms.push_back(static_cast<double>(now_ns - before_ns) / 1e6);
     ++pace.count;
   }
   pace.seconds = static_cast<double>(clock.steady_ns() - start_ns) / 1e9;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "braid/result.h"
 #include "env/file_system.h"
@@ -29,8 +30,8 @@ class DiskLimits {
  public:
   static Result<DiskLimits> make(const std::string& directory);
 
-  /// 1/F: one write of 4 KiB and fdatasync after the other.
-  Result<Pace> sync_for(std::int64_t duration_ms);
+  /// 1/F: one write of 4 KiB and fdatasync after the other. Appends what each took.
+  Result<Pace> sync_for(std::int64_t duration_ms, std::vector<double>& times_ms);
   /// Records of 1 KiB made durable by a bare group commit.
   Result<Pace> append_for(std::int64_t duration_ms, std::uint32_t writers);
 
