@@ -18,7 +18,7 @@ std::uint64_t SparePace::due_bytes(std::uint64_t offset) const {
   const std::uint64_t way_bytes = std::max<std::uint64_t>(1, (segment_bytes - from) / 3 * 2);
   if (offset - from >= way_bytes) return spare_bytes;
   const std::uint64_t share_bytes = spare_bytes * (offset - from) / way_bytes;
-  return share_bytes / SegmentMaker::kChunkBytes * SegmentMaker::kChunkBytes;
+  return share_bytes / kBurstBytes * kBurstBytes;
 }
 
 SegmentMaker::SegmentMaker(env::FileSystem& files, std::string directory)

@@ -29,11 +29,15 @@ struct FreshFile {
 /// How much of the spare is to be there while a segment fills. It grows with it: groups meet its
 /// writes evenly, and a session of a few commits makes none for nothing.
 struct SparePace {
+  /// What falls due at once. A burst delays about two groups, whatever its size: they are to be far
+  /// fewer than one in a hundred.
+  static constexpr std::uint64_t kBurstBytes = std::uint64_t{4} << 20;
+
   /// The offset in the segment at which the growing begins.
   std::uint64_t from = 0;
   std::uint64_t segment_bytes = 0;
   std::uint64_t spare_bytes = 0;
-  /// In whole chunks, and all of it once two thirds of the way to the segment's end are gone.
+  /// In whole bursts, and all of it once two thirds of the way to the segment's end are gone.
   std::uint64_t due_bytes(std::uint64_t offset) const;
 };
 

@@ -53,12 +53,12 @@ TEST_F(FileLogTest, SegmentSwitchUsesTheSpareThatTheBackgroundMade) {
 }
 
 TEST_F(FileLogTest, SpareGrowsWithTheSegmentBeforeIt) {
-  constexpr std::uint64_t kSegmentBytes = std::uint64_t{3} << 20;
+  constexpr std::uint64_t kSegmentBytes = 3 * SparePace::kBurstBytes;
   const auto log = create(segments_of(kSegmentBytes));
   idle();
   const auto spare_bytes_at = [&](std::uint64_t offset) -> std::uint64_t {
     while (log->stats().bytes_written < offset) expect_done(append_some(*log, 60'000));
-    for (int i = 0; i < 3; ++i) idle();  // a chunk is a step
+    for (std::uint64_t at = 0; at < kSegmentBytes; at += SegmentMaker::kChunkBytes) idle();
     const auto unfinished = machine_.files.stat(env::join(kDirectory, "spare.tmp"));
     return unfinished ? unfinished->size_bytes : 0;
   };
@@ -101,7 +101,7 @@ TEST_F(FileLogTest, SegmentSwitchWithoutASpareMakesTheFileItself) {
 }
 
 TEST_F(FileLogTest, SegmentSwitchFinishesTheSpareThatIsUnderWay) {
-  constexpr std::uint64_t kSegmentBytes = std::uint64_t{3} << 20;
+  constexpr std::uint64_t kSegmentBytes = 3 * SparePace::kBurstBytes;
   const auto log = create(segments_of(kSegmentBytes));
   const auto unfinished = [&] { return machine_.files.stat(env::join(kDirectory, "spare.tmp")); };
   while (!unfinished()) {
