@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The barrier behind which a change is prepared that others kept disturbing.
+// Nobody starves: the line, and the barrier behind which a change is prepared that others kept
+// disturbing.
 #include <atomic>
 #include <thread>
 
@@ -16,6 +17,29 @@ std::thread waiting_client(Bench& bench, std::string& answer, const table::RowWr
   std::thread client([&bench, &answer, row] { answer = code_of(bench.load({row}, "other")); });
   while (bench.sequencer->waiting() < 1) std::this_thread::yield();
   return client;
+}
+
+TEST(Line, IsServedInOrderOfArrivalWhoeverWouldFitIntoAnEarlierGroup) {
+  constexpr std::size_t kClients = 24;
+  SequencerOptions options;
+  options.group_bytes_max = 6'000;  // a handful of small changes, or one of many rows
+  Bench bench({}, options);
+  env::HeldAt held(bench.failpoints, env::Failpoint::commit_before_append);
+  std::vector<std::thread> clients;
+  for (std::size_t i = 0; i < kClients; ++i) {
+    clients.emplace_back([&bench, i] {
+      std::vector<table::RowWrite> rows;
+      while (rows.size() < (i % 3 == 2 ? 300U : 1U)) {
+        rows.push_back(aged(std::to_string(i * 1'000 + rows.size()), 1));
+      }
+      EXPECT_EQ(bench.load(rows, std::to_string(i))->receipt.version, Version{i + 1});
+    });
+    if (i == 0) held.wait();
+    while (bench.sequencer->waiting() < i) std::this_thread::yield();
+  }
+
+  held.let_go_on();
+  for (std::thread& client : clients) client.join();
 }
 
 // C14

@@ -15,6 +15,12 @@
 #include "state/keys.h"
 
 namespace braid::commit {
+namespace {
+
+constexpr std::size_t kUsualMembers = 32;
+constexpr std::size_t kUsualWrites = 3;  // a member's key, commit and row
+
+}  // namespace
 
 GroupDecision::GroupDecision(const SequencerParts& parts, const SequencerOptions& options,
                              RecentWrites& recent, std::shared_ptr<const manifest::Root> base,
@@ -26,7 +32,14 @@ GroupDecision::GroupDecision(const SequencerParts& parts, const SequencerOptions
       previous_(std::move(previous)),
       heads_(heads_of(*root_)),
       time_ms_(parts.log.clock_ms()),
-      source_(parts.changes, previous_ ? &previous_->source_ : nullptr) {}
+      source_(parts.changes, previous_ ? &previous_->source_ : nullptr) {
+  if (previous_ == nullptr) return;
+  // Many write, and each would wait while these grow.
+  members_.reserve(kUsualMembers);
+  batch_ids_.reserve(kUsualMembers);
+  drafts_.reserve(kUsualMembers);
+  writes_.reserve(kUsualMembers * kUsualWrites);
+}
 
 void GroupDecision::forget_previous() {
   previous_.reset();
@@ -183,8 +196,8 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::find_replay(
 }
 
 Status GroupDecision::check_preconditions(const PreparedChange& change) const {
-  const manifest::Branch* const found = heads_.branches.find(change.batch.scope.name);
-  if (found == nullptr || found->incarnation != change.token.branch) {
+  const manifest::Branch* const found = heads_.branches.find(change.token.branch);
+  if (found == nullptr || found->name != change.batch.scope.name) {
     return Error(ErrorCode::not_found, "the branch is not there any more")
         .with("branch", change.batch.scope.name);
   }
@@ -233,7 +246,7 @@ table::Image GroupDecision::image_for(const PreparedChange& change) const {
 }
 
 const manifest::Branch& GroupDecision::branch_of(const PreparedChange& change) const {
-  const manifest::Branch* const found = heads_.branches.find(change.batch.scope.name);
+  const manifest::Branch* const found = heads_.branches.find(change.token.branch);
   BRAID_ASSERT(found != nullptr);
   return *found;
 }
@@ -252,6 +265,9 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   bytes_ += log::encoded_size(draft);
   members_.push_back(std::move(member));
   drafts_.push_back(std::move(draft));
+  // A lone client does it while the disk works. Among many it would fall to the next one, whose
+  // core has not seen this change.
+  if (previous_ != nullptr || members_.size() > 1) note_last();
   return verdict;
 }
 

@@ -35,8 +35,9 @@ std::vector<const Branch*> BranchMap::list() const {
 
 void BranchMap::put(Branch branch) {
   const BranchIncarnation incarnation = branch.incarnation;
-  const BranchIncarnation* const present = names_.find(branch.name);
-  if (present == nullptr || *present != incarnation) {
+  const Branch* const same = find(incarnation);
+  if (same == nullptr || same->name != branch.name) {
+    const BranchIncarnation* const present = names_.find(branch.name);
     if (present != nullptr) branches_.erase(*present);
     names_.put(branch.name, incarnation);
   }

@@ -2,16 +2,38 @@
 #include "state/overlay.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "base/assert.h"
+#include "base/hash.h"
+#include "state/keys.h"
 #include "state/range.h"
 
 namespace braid::state {
+namespace {
+
+// With two bits an entry, about one search in fifty is in vain.
+constexpr std::size_t kEntriesPerFilterWord = 4;
+// Of a malformed key, which any version prefix may lead to: its run is always searched.
+constexpr std::uint32_t kAnyHash = 0;
+
+std::uint32_t short_hash(std::string_view bytes) {
+  return static_cast<std::uint32_t>(base::xxh3_128(bytes).low);
+}
+
+/// The same for all versions of one thing: that of their version prefix.
+std::uint32_t hash_of_key(std::string_view key) {
+  if (const auto prefix = version_prefix_of(key)) return short_hash(*prefix);
+  return table_of_versioned_key(key) ? kAnyHash : short_hash(key);
+}
+
+}  // namespace
 
 // An entry on its way into a new run. Its bytes stand elsewhere until then.
 struct Overlay::Passing {
   std::string_view key;
   std::string_view value;
+  std::uint32_t hash = 0;
   bool removed = false;
 };
 
@@ -21,11 +43,24 @@ struct Overlay::Run {
     std::size_t key_offset = 0;
     std::uint32_t key_size = 0;
     std::uint32_t value_size = 0;
+    std::uint32_t hash = 0;
     bool removed = false;
   };
 
   std::string bytes;
   std::vector<Slot> slots;  // ascending by key, each key once
+  /// A Bloom filter of the slots' hashes, blocked by word; a power of two of words. What a change
+  /// asks for is mostly new, and a search would wait for memory that another core has written.
+  std::vector<std::uint64_t> filter;
+  bool has_any_hash = false;
+
+  std::size_t word_of(std::uint32_t hash) const { return (hash >> 12) & (filter.size() - 1); }
+  static std::uint64_t bits_of(std::uint32_t hash) {
+    return std::uint64_t{1} << (hash & 63) | std::uint64_t{1} << (hash >> 6 & 63);
+  }
+  bool may_have(std::uint32_t hash) const {
+    return has_any_hash || (filter[word_of(hash)] & bits_of(hash)) == bits_of(hash);
+  }
 
   std::string_view key(std::size_t index) const {
     const Slot& slot = slots[index];
@@ -40,7 +75,7 @@ struct Overlay::Run {
   Passing passing(std::size_t index) const {
     const Slot& slot = slots[index];
     const char* const at = bytes.data() + slot.key_offset;
-    return {{at, slot.key_size}, {at + slot.key_size, slot.value_size}, slot.removed};
+    return {{at, slot.key_size}, {at + slot.key_size, slot.value_size}, slot.hash, slot.removed};
   }
   /// The first entry whose key is not below `from`.
   std::size_t lower_bound(std::string_view from) const {
@@ -56,7 +91,9 @@ struct Overlay::Run {
     }
     return low;
   }
-  std::size_t bytes_held() const { return bytes.size() + slots.size() * sizeof(Slot); }
+  std::size_t bytes_held() const {
+    return bytes.size() + slots.size() * sizeof(Slot) + filter.size() * sizeof(std::uint64_t);
+  }
 };
 
 std::shared_ptr<const Overlay> Overlay::empty() {
@@ -75,7 +112,7 @@ void Overlay::append_sorted(const std::vector<StateWrite>& writes, std::vector<P
   for (const StateWrite* write : order) {
     const std::string_view value = write->value ? std::string_view(*write->value) : "";
     if (!out.empty() && out.back().key == write->key) out.pop_back();  // S7
-    out.push_back({write->key, value, !write->value});
+    out.push_back({write->key, value, hash_of_key(write->key), !write->value});
   }
 }
 
@@ -100,14 +137,18 @@ std::shared_ptr<const Overlay::Run> Overlay::make_run(const std::vector<Passing>
   for (const Passing& entry : entries) size += entry.key.size() + entry.value.size();
   run->bytes.reserve(size);
   run->slots.reserve(entries.size());
+  run->filter.resize(std::bit_ceil(entries.size() / kEntriesPerFilterWord));
   for (const Passing& entry : entries) {
     BRAID_ASSERT(entry.key.size() <= UINT32_MAX);
     BRAID_ASSERT(entry.value.size() <= UINT32_MAX);
     run->slots.push_back({.key_offset = run->bytes.size(),
                           .key_size = static_cast<std::uint32_t>(entry.key.size()),
                           .value_size = static_cast<std::uint32_t>(entry.value.size()),
+                          .hash = entry.hash,
                           .removed = entry.removed});
     run->bytes.append(entry.key).append(entry.value);
+    run->filter[run->word_of(entry.hash)] |= Run::bits_of(entry.hash);
+    if (entry.hash == kAnyHash) run->has_any_hash = true;
   }
   return run;
 }
@@ -165,8 +206,11 @@ std::shared_ptr<const Overlay> Overlay::without(Position applied) const {
 }
 
 std::optional<OverlayEntryView> Overlay::get(std::string_view key) const {
+  if (levels_.empty()) return std::nullopt;
+  const std::uint32_t hash = hash_of_key(key);
   for (auto level = levels_.rbegin(); level != levels_.rend(); ++level) {  // newest first: S7
     const Run& run = *level->run;
+    if (!run.may_have(hash)) continue;
     const std::size_t index = run.lower_bound(key);
     if (index < run.slots.size() && run.key(index) == key) return run.entry(index);
   }
@@ -175,11 +219,15 @@ std::optional<OverlayEntryView> Overlay::get(std::string_view key) const {
 
 std::optional<OverlayEntryView> Overlay::seek(std::string_view from,
                                               std::string_view prefix) const {
+  if (levels_.empty()) return std::nullopt;
+  const bool is_filtered = is_version_prefix(prefix);  // all its keys have one hash (S6)
+  const std::uint32_t hash = short_hash(prefix);
   const std::string_view begin = range_begin(from, prefix);
   const Run* least = nullptr;
   std::size_t index = 0;
   for (auto level = levels_.rbegin(); level != levels_.rend(); ++level) {
     const Run& run = *level->run;
+    if (is_filtered && !run.may_have(hash)) continue;
     const std::size_t at = run.lower_bound(begin);
     if (at == run.slots.size()) continue;
     // Newest first, so of equal keys the newest stays: S7.

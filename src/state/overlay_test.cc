@@ -7,6 +7,8 @@
 
 #include <gtest/gtest.h>
 
+#include "state/keys.h"
+
 namespace braid::state {
 namespace {
 
@@ -50,6 +52,24 @@ TEST(Overlay, LastWriteOfAGroupCounts) {
   EXPECT_EQ(overlay->get("a")->value, "3");
   ASSERT_TRUE(overlay->get("b"));
   EXPECT_EQ(overlay->get("b")->value, std::nullopt);
+}
+
+TEST(Overlay, FiltersOfMergedRunsHideNoVersionOfAnyRow) {
+  const auto key_of = [](std::uint64_t position) {
+    return row_key(TableId{1}, BranchIncarnation{1}, std::to_string(position % 300),
+                   Position{position});
+  };
+  auto overlay = Overlay::empty();
+  for (std::uint64_t i = 1; i <= 1'000; ++i) overlay = overlay->with(at(i), {{key_of(i), "v"}});
+
+  for (std::uint64_t i = 1; i <= 1'000; ++i) {
+    const std::string key = key_of(i);
+    EXPECT_TRUE(overlay->get(key).has_value()) << i;
+    for (std::size_t size = 0; size <= key.size(); ++size) {
+      const auto found = overlay->seek(key, std::string_view(key).substr(0, size));
+      ASSERT_TRUE(found && found->key == key) << i << " by a prefix of " << size;
+    }
+  }
 }
 
 TEST(Overlay, RemovalIsKnownNotAbsent) {

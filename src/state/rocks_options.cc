@@ -47,6 +47,20 @@ class VersionPrefixTransform final : public rocksdb::SliceTransform {
   }
 };
 
+// What keys share that are mostly written near one another: the write buffer looks for a key's
+// place from that of the last such key. Nothing that is stored depends on it.
+class NeighbourhoodTransform final : public rocksdb::SliceTransform {
+ public:
+  const char* Name() const override { return "braid.neighbourhood"; }
+  rocksdb::Slice Transform(const rocksdb::Slice& key) const override {
+    if (key_family_of(key[0]) == KeyFamily::branch) return key;
+    return {key.data(), table_of_versioned_key(key.ToStringView()) ? kTablePrefixBytes : 1};
+  }
+  bool InDomain(const rocksdb::Slice& key) const override {
+    return !key.empty() && key_family_of(key[0]) != KeyFamily::idempotency;  // digests
+  }
+};
+
 rocksdb::BlockBasedTableOptions table_options(const RocksOptions& options) {
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = rocksdb::NewLRUCache(options.block_cache_bytes, 4);
@@ -130,6 +144,8 @@ rocksdb::Options writer_options(const RocksOptions& options) {
   out.manifest_preallocation_size = 64 << 10;  // a small graph stays small
   out.write_buffer_size = options.write_buffer_bytes;
   out.max_write_buffer_number = 2;
+  out.memtable_insert_with_hint_prefix_extractor = std::make_shared<NeighbourhoodTransform>();
+  out.allow_concurrent_memtable_write = false;  // such writes go without hints
   out.bytes_per_sync = kMebibyte;  // no burst at the end of a flush, which commits would feel
   out.target_file_size_base = 16 * kMebibyte;
   out.max_bytes_for_level_base = 64 * kMebibyte;
