@@ -28,8 +28,8 @@ Status refuse_shared_segments(env::FileSystem& files, const Survey& survey) {
         .with("file", segment->path)
         .with("links", info.links_count)
         .with("remedy",
-              "copy this graph with `cp -a` and write to the copy; or, if this is the original, "
-              "remove the copy that was made of hard links");
+              "remove the copy that was made of hard links, or give this graph files of its own: "
+              "`cp -a g new && mv g old && mv new g`");
   }
   return Unit{};
 }

@@ -9,12 +9,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Two of them need a new segment.
-std::string large_item(const std::string& slug) {
-  return fmt::format(R"({{"type":"Item","data":{{"slug":"{}","count":1,"note":"{}"}}}})", slug,
-                     std::string(700 << 10, 'x'));
-}
-
 class HardLinks : public testing::Test {
  protected:
   void SetUp() override {

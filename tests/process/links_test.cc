@@ -12,13 +12,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Larger than the first segment, so that new files are made.
-std::string large_item(const std::string& slug) {
-  return fmt::format(R"({{"type":"Item","data":{{"slug":"{}","count":1,"note":"{}"}}}})"
-                     "\n",
-                     slug, std::string(700 << 10, 'x'));
-}
-
 class TurnedLink : public testing::Test {
  protected:
   /// `way` leads to `mine`; `other` has a graph under the same name, or an empty directory.

@@ -121,4 +121,11 @@ inline Ran run(const Words& words, const std::string& folder, const std::string&
   return ran;
 }
 
+/// Two of them need a new segment.
+inline std::string large_item(const std::string& slug) {
+  return fmt::format(R"({{"type":"Item","data":{{"slug":"{}","count":1,"note":"{}"}}}})"
+                     "\n",
+                     slug, std::string(700 << 10, 'x'));
+}
+
 }  // namespace braid::graph_test
