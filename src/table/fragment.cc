@@ -60,6 +60,7 @@ Result<std::shared_ptr<const Fragment>> Fragment::open(
     std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file_name) {
   // The digest of the file is verify's business; a reader must not touch every row.
   BRAID_ASSIGN(auto file, arrow::FileReader::open(bytes, std::move(owner), {.check_rows = false}));
+  BRAID_TRY(file->check_schema());  // T14: a damaged id would pass for a dropped property
   const auto fragment = std::make_shared<Fragment>(Token{}, std::move(file), std::move(type),
                                                    is_edge, std::move(file_name));
   BRAID_TRY(fragment->read_footer());
@@ -85,7 +86,8 @@ Status Fragment::read_footer() {
   return Unit{};
 }
 
-Error Fragment::in_file(const Error& error) const {
+Error Fragment::note_damage(const Error& error) const {
+  is_damaged_.store(true, std::memory_order_relaxed);
   return name_.empty() ? error : error.with("file", name_);
 }
 
@@ -105,10 +107,10 @@ Status Fragment::check_sum(std::size_t batch, std::size_t column, const arrow::A
 Result<arrow::RecordBatch> Fragment::read_checked(std::size_t batch,
                                                   std::span<const std::size_t> columns) const {
   auto read = file_->read(batch, columns);
-  if (!read) return in_file(read.error());
+  if (!read) return note_damage(read.error());
   for (std::size_t i = 0; i < columns.size(); ++i) {
     const Status good = check_sum(batch, columns[i], read->column(i));  // T14
-    if (!good) return in_file(good.error());
+    if (!good) return note_damage(good.error());
   }
   return read;
 }
@@ -185,7 +187,7 @@ Result<arrow::ArrayPointer> Fragment::ids(std::size_t batch) const {
   }
   const std::array<std::size_t, 1> columns = {columns_.id};
   BRAID_ASSIGN(const arrow::RecordBatch read, read_checked(batch, columns));
-  if (read.length() == 0) return not_a_fragment("batches that are not empty");
+  if (read.length() == 0) return note_damage(not_a_fragment("batches that are not empty"));
   const env::Lock lock(mutex_);
   ids_[batch] = read.columns().front();
   return ids_[batch];
@@ -197,7 +199,7 @@ Result<std::shared_ptr<const arrow::RecordBatch>> Fragment::batch(std::size_t in
     if (batches_[index] != nullptr) return batches_[index];
   }
   auto read = file_->read(index);
-  if (!read) return in_file(read.error());
+  if (!read) return note_damage(read.error());
   for (const std::size_t column : deciding_) {
     BRAID_TRY(check_column(index, column, read->column(column)));
   }
@@ -214,7 +216,7 @@ Status Fragment::check_column(std::size_t index, std::size_t column,
   // A dictionary has no checksum.
   if (file_->schema().fields[column].type.id() != arrow::TypeId::dictionary) {
     const Status good = check_sum(index, column, array);  // T14
-    if (!good) return in_file(good.error());
+    if (!good) return note_damage(good.error());
   }
   is_checked.store(true, std::memory_order_relaxed);
   return Unit{};
@@ -308,9 +310,11 @@ Result<std::shared_ptr<const std::vector<std::uint64_t>>> Fragment::batch_ends()
   auto ends = std::make_shared<std::vector<std::uint64_t>>();
   std::uint64_t rows = 0;
   for (std::size_t index = 0; index < batch_count(); ++index) {
-    BRAID_ASSIGN(const std::size_t length, file_->length_of(index));
-    if (length > rows_ - rows) return not_a_fragment("as many rows as its footer says");
-    ends->push_back(rows += length);
+    const auto length = file_->length_of(index);
+    if (!length) return note_damage(length.error());
+    if (*length > rows_ - rows)
+      return note_damage(not_a_fragment("as many rows as its footer says"));
+    ends->push_back(rows += *length);
   }
   batch_ends_ = std::move(ends);
   return batch_ends_;

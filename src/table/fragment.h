@@ -12,8 +12,9 @@
 //   T9  A row read is the row written: read(find(row.id)) = row for every appended row, and find()
 //       is nothing for every other id.
 //   T14 What is read is what was written, or reading it says `corrupt`: the checksum of a batch's
-//       column is compared when a value of it is first read. Only dictionaries, footers, and
-//       fragments of before there were checksums have none.
+//       column is compared when a value of it is first read. The two copies of the schema are
+//       compared at opening. Only dictionaries, and fragments of before there were checksums, have
+//       none.
 // Errors: of reading, `corrupt` with details `file`, and `offset` where there is one.
 // Threads: a FragmentWriter belongs to one thread; a Fragment is immutable to its users, any
 // thread.
@@ -168,6 +169,8 @@ class Fragment {
 
   std::uint64_t rows() const { return rows_; }
   std::size_t batch_count() const { return file_->batch_count(); }
+  /// Whether a read has met damage. Another file may have its name by now, a good copy.
+  bool is_damaged() const { return is_damaged_.load(std::memory_order_relaxed); }
 
   Result<std::optional<FragmentPlace>> find(std::string_view id) const;
   /// Counts the rows of all batches from 0. Requires: a place of this fragment.
@@ -218,7 +221,8 @@ class Fragment {
   /// The same, once a process.
   Status check_column(std::size_t batch, std::size_t column,
                       const columnar::arrow::Array& array) const;
-  Error in_file(const Error& error) const;
+  /// Gives the error with the name of the file.
+  Error note_damage(const Error& error) const;
   /// These columns, all of which are compared with their checksums. Not kept.
   Result<columnar::arrow::RecordBatch> read_checked(std::size_t batch,
                                                     std::span<const std::size_t> columns) const;
@@ -251,6 +255,7 @@ class Fragment {
       BRAID_GUARDED_BY(mutex_);
   /// Of each batch, of each column: whether its checksum was compared.
   mutable std::vector<std::atomic<bool>> checked_;
+  mutable std::atomic<bool> is_damaged_{false};
   /// Made when it is first asked for.
   mutable std::shared_ptr<const std::vector<std::uint64_t>> batch_ends_ BRAID_GUARDED_BY(mutex_);
 };

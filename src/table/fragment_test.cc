@@ -305,12 +305,8 @@ TEST(Fragment, OneFlippedBitHidesNoRowAndMovesNoEdge) {
   }
   const FragmentOptions options{.batch_rows = 2, .with_previous = true, .with_stamps = true};
   const Written written = write(rows, knows_type(), true, options);
-  const std::size_t footer_size_at = written.bytes.size() - 10;  // four bytes, then the magic
-  const std::size_t footer_begin =
-      footer_size_at -
-      base::ByteReader(std::string_view(written.bytes).substr(footer_size_at)).u32();
   std::size_t refused = 0;
-  for (std::size_t bit = 0; bit < written.bytes.size() * 8; bit += 3) {
+  for (std::size_t bit = 0; bit < written.bytes.size() * 8; ++bit) {
     std::string bytes = written.bytes;
     bytes[bit / 8] = static_cast<char>(bytes[bit / 8] ^ (1 << bit % 8));
     const auto fragment = open(bytes, knows_type(), true);
@@ -325,10 +321,7 @@ TEST(Fragment, OneFlippedBitHidesNoRowAndMovesNoEdge) {
       const auto read = (*fragment)->read(**place);
       if (!read) continue;
       EXPECT_EQ(read->row.src + read->row.dst, row.row.src + row.row.dst) << bit;
-      // The footer, which has no checksum, may name a property that is not ours any more.
-      if (bit / 8 < footer_begin) {
-        EXPECT_EQ(read->row.values, row.row.values) << bit;
-      }
+      EXPECT_EQ(read->row.values, row.row.values) << bit;
       EXPECT_EQ(read->previous, row.previous) << bit;
       EXPECT_EQ(read->stamp, row.stamp) << bit;
     }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One bit flipped, in every file of a graph: all bytes of the log's headers, samples elsewhere.
+"""One bit flipped, in every file of a graph: all bytes of metadata, samples elsewhere.
 
 What is found is named by verify. What is not found changes nothing that anybody reads.
 """
@@ -18,7 +18,7 @@ STEP, GROUP = 64, 16
 FAMILY = next(family for family in FAMILIES if family.name == "delete_nodes")
 SUBJECTS = {"stamp": "FORMAT", "log": "log/[0-9]*", "spares": "log/[a-z]*", "names": "names/*",
             "fragments": "objects/fragments/*/*", "deletions": "objects/deletes/*/*",
-            "adjacency": "objects/index/*/*", "state": "state/*"}
+            "adjacency": "objects/index/*/*", "state": "state/*", "checkpoints": "checkpoints/*/*"}
 # Made again from the others, or without meaning: a flip may go unseen.
 DERIVED = {"spares", "adjacency", "state"}
 
@@ -30,7 +30,7 @@ def prepare(arena):
     if not graph.exists():
         arena.fresh(FAMILY)
         arena.again(FAMILY)
-        arena.program.ask(["optimize", "graph"], arena.folder)
+        arena.program.ask(["optimize", "graph", "--checkpoint"], arena.folder)
         graph.parent.mkdir()
         (arena.folder / "graph").rename(graph)
         shutil.copytree(graph / "state", arena.folder / "flipped/state")
@@ -55,6 +55,19 @@ def log_offsets(data):
     return sorted(offsets)
 
 
+def arrow_metadata(data):
+    """The magic, the footer, and the head of each message: a marker, a length, so many bytes."""
+    def length_at(at):
+        return int.from_bytes(data[at:at + 4], "little")
+    footer = len(data) - 10 - length_at(len(data) - 10)
+    offsets = set(range(8)) | set(range(footer, len(data)))
+    for at in range(8, footer, 8):
+        end = at + 8 + length_at(at + 4)
+        if data[at:at + 4] == b"\xff" * 4 and end <= footer:
+            offsets.update(range(at, end))
+    return offsets
+
+
 def offsets_of(subject, data):
     if subject == "log":
         return log_offsets(data)
@@ -62,7 +75,9 @@ def offsets_of(subject, data):
         return list(range(0, len(data), 1 << 16))
     if len(data) < 256:
         return list(range(len(data)))
-    return sorted(set(range(0, len(data), STEP)) | set(range(len(data) - 64, len(data))))
+    metadata = (arrow_metadata(data) if subject == "fragments"
+                else {*range(64), *range(len(data) - 64, len(data))})
+    return sorted(set(range(0, len(data), STEP)) | metadata)
 
 
 def points(arena, subject):

@@ -54,6 +54,13 @@ Result<std::vector<FileReader::Block>> blocks_of(
   return blocks;
 }
 
+Result<DecodedSchema> schema_in(const MessageView& first, std::uint64_t offset) {
+  if (first.message == nullptr || first.message->header_as_Schema() == nullptr) {
+    return damaged_ipc("a stream does not begin with its schema", offset);
+  }
+  return decode_schema(*first.message->header_as_Schema(), offset);
+}
+
 }  // namespace
 
 FileReader::FileReader(Parts parts)
@@ -81,6 +88,14 @@ Result<std::shared_ptr<const FileReader>> FileReader::open(std::string_view byte
   BRAID_ASSIGN(parts.dictionary_blocks, blocks_of(footer.dictionaries(), view.offset));
   BRAID_ASSIGN(parts.batches, blocks_of(footer.record_batches(), view.offset));
   return std::shared_ptr<const FileReader>(std::make_shared<const FileReader>(std::move(parts)));
+}
+
+Status FileReader::check_schema() const {
+  constexpr std::uint64_t kOffset = kFileMagicPadded.size();
+  BRAID_ASSIGN(const MessageView first, read_message(file_, kOffset));
+  BRAID_ASSIGN(const DecodedSchema decoded, schema_in(first, kOffset));
+  if (decoded.schema == *schema_) return Unit{};
+  return damaged_ipc("the footer has another schema than the first message", kOffset);
 }
 
 Result<MessageView> FileReader::message_at(const Block& block) const {
@@ -143,10 +158,7 @@ Result<std::unique_ptr<StreamReader>> StreamReader::open(std::string_view bytes,
   reader->stream_ = Buffer(bytes, std::move(owner));
   reader->options_ = options;
   BRAID_ASSIGN(const MessageView message, read_message(reader->stream_, 0));
-  if (message.message == nullptr || message.message->header_as_Schema() == nullptr) {
-    return damaged_ipc("a stream does not begin with its schema", 0);
-  }
-  BRAID_ASSIGN(DecodedSchema decoded, decode_schema(*message.message->header_as_Schema(), 0));
+  BRAID_ASSIGN(DecodedSchema decoded, schema_in(message, 0));
   reader->schema_ = std::make_shared<const Schema>(std::move(decoded.schema));
   reader->dictionary_ids_ = std::move(decoded.dictionary_ids);
   reader->dictionaries_.resize(reader->dictionary_ids_.size());

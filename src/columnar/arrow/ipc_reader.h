@@ -59,6 +59,8 @@ class FileReader {
   const Schema& schema() const { return *schema_; }
   /// What the footer says beside the schema.
   const Metadata& metadata() const { return metadata_; }
+  /// A file has its schema twice: `corrupt` unless its first message says what the footer does.
+  Status check_schema() const;
   std::size_t batch_count() const { return batches_.size(); }
   /// Rows of a batch, from its metadata. Requires: index < batch_count().
   Result<std::size_t> length_of(std::size_t index) const;
