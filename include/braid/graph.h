@@ -7,9 +7,10 @@
 //   auto result = graph->read()->query("query q() { match { $p: Person } return { $p.name } }");
 //
 // Layer: engine.
-// No exception leaves the library. One that leaves a function of yours (a source, a sink, progress)
-// ends the call with `cancelled` {function, cause}. Threads: a Graph may be used from any thread; a
-// Snapshot is immutable and may outlive later commits, but not its Graph.
+// No exception leaves the library. One that leaves a function of yours (a source, a sink, progress,
+// authorise) ends the call with `cancelled` {function, cause}.
+// Threads: a Graph may be used from any thread; a Snapshot is immutable and may outlive later
+// commits, but not its Graph.
 // Files of the graph are mapped: if somebody cuts one short while it is open, or the disk cannot
 // deliver a part of it, the system ends the process by SIGBUS (docs/user/files.md).
 #pragma once
@@ -42,6 +43,23 @@ struct InitOptions {
   std::string actor = "unknown";
 };
 
+/// What a change needs leave for.
+enum class Permission : std::uint8_t {
+  kChangeRows,    ///< load(), mutate()
+  kCreateBranch,  ///< create_branch(), and a load() with `from`
+  kDeleteBranch,
+  kOptimize,
+  kCleanup,
+};
+
+/// Who wants to do what, and where. The views end with the call that they are given to.
+struct Access {
+  std::string_view actor;
+  Permission permission = Permission::kChangeRows;
+  /// As the caller named it: there may be none such. Empty for optimize() and cleanup().
+  std::string_view branch;
+};
+
 struct OpenOptions {
   /// Takes no lock, changes no file, follows a live writer: sees a change with the next one, or up
   /// to about 100 ms after it was acknowledged.
@@ -66,6 +84,10 @@ struct OpenOptions {
   /// followed. It saves the rows of a graph whose next record cannot be replayed. `not_found`
   /// beyond the log's end, `bad_request` for a writer. 0: all of it.
   Position up_to = {};
+  /// Asked for each change through this handle, a retry too, before anything is looked up; false
+  /// makes it `denied` {actor, method, branch}. On the caller's thread, so on many at once; it may
+  /// read the graph. Empty: all is allowed. See docs/user/authorisation.md.
+  std::function<bool(const Access&)> authorise = {};
 };
 
 /// One input of a load.
@@ -364,6 +386,8 @@ struct OptimizeOptions {
   /// Then copies the state, so that it is soon made again should it be lost; the background does so
   /// in long histories. `unsupported` for a graph in memory.
   bool checkpoint = false;
+  /// For OpenOptions::authorise; it is not recorded.
+  std::string actor = "unknown";
 };
 struct OptimizeReport {
   std::uint64_t tables_folded = 0;
@@ -380,6 +404,8 @@ struct CleanupOptions {
   std::optional<std::uint64_t> keep_commits;
   /// As does every branch as it was at any time since so many milliseconds ago.
   std::optional<std::int64_t> older_than_ms;
+  /// For OpenOptions::authorise; it is not recorded.
+  std::string actor = "unknown";
 };
 struct CleanupReport {
   /// Tables of branches whose older history was given up.
@@ -438,7 +464,8 @@ class Graph {
   /// `bad_request` {inside} for a place in another graph; those of a wrong schema.
   static Result<Graph> init(std::string_view path, std::string_view schema,
                             const InitOptions& init_options = {}, const OpenOptions& options = {});
-  /// `not_found`, `locked` {holder}, `corrupt` {file, offset}, `format_mismatch`.
+  /// `not_found`, `locked` {holder}, `corrupt` {file, offset}, `format_mismatch`; for a writer,
+  /// `read_only` {file, links} if a copy by hard links shares the end of the log.
   static Result<Graph> open(std::string_view path, const OpenOptions& options = {});
   /// A graph without a directory; gone with its last handle.
   static Result<Graph> in_memory(std::string_view schema, const OpenOptions& options = {});
@@ -450,7 +477,7 @@ class Graph {
 
   /// Commits all rows of the sources at once, or none. Errors of the input (`parse_error`,
   /// `type_error`, `constraint_violation`, `key_conflict`) carry file, line, byte, field, value and
-  /// expected type. Others: `not_found` (the branch), `idempotency_conflict`,
+  /// expected type. Others: `denied`, `not_found` (the branch), `idempotency_conflict`,
   /// `precondition_failed`, `stale_version`, `stale_fence`, `resource_limit` (2^32 rows,
   /// memory_bytes), `busy`, `no_space`, `read_set_changed` (a large load whose rows others kept
   /// changing), `read_only`, `unavailable` (closed, or nothing was written: try again), and
@@ -507,11 +534,12 @@ class Graph {
 
   /// Puts small changes into columnar files and merges small or sparse files. What is read does not
   /// change, nor does any commit. The background does the same where much has come together.
+  /// `denied`, `read_only`, errors of the file system.
   Result<OptimizeReport> optimize(const OptimizeOptions& options = {});
   /// Gives up history, then removes whatever nobody can read any more. Snapshots that are held, and
   /// branches, keep what they show. `log` and the rows of small commits in `show` stay for ever.
   /// `bad_request` for options out of bounds, `locked` while another process reads the graph,
-  /// `read_only`, errors of the file system: repeat it then.
+  /// `denied`, `read_only`, errors of the file system: repeat it then.
   Result<CleanupReport> cleanup(const CleanupOptions& options = {});
 
   /// Writes what is pending and marks the log as cleanly closed; other calls are `unavailable` from

@@ -8,7 +8,6 @@
 #include "commit/branch_change.h"
 #include "engine/graph_core.h"
 #include "engine/history.h"
-#include "engine/intent_recovery.h"
 #include "engine/snapshot_core.h"
 #include "engine/write_operation.h"
 
@@ -33,8 +32,9 @@ BranchReceipt receipt_of(const commit::BranchOutcome& outcome) {
           batch.created_at_ms + commit::kKeyValidMs, outcome.replayed};
 }
 
-WriteOptions who_of(const BranchOptions& options) {
+WriteOptions who_of(std::string_view name, const BranchOptions& options) {
   WriteOptions who;
+  who.branch = name;
   who.key = options.key;
   who.actor = options.actor;
   who.purpose = options.purpose;
@@ -43,12 +43,14 @@ WriteOptions who_of(const BranchOptions& options) {
 }
 
 /// `request`: what the client sent, besides the name.
-commit::MutationBatch branch_batch(GraphCore& core, Method method, std::string_view name,
-                                   const BranchOptions& options, std::string_view request) {
+Result<commit::MutationBatch> branch_batch(const Gateway& gateway, Method method,
+                                           std::string_view name, const BranchOptions& options,
+                                           std::string_view request) {
   manifest::Branch named;  // it is meant by its name
   named.name = name;
-  commit::MutationBatch batch = make_batch(core, method, named, who_of(options));
-  batch.request_digest = base::sha256({surface_of(method), "\n", name, "\n", request});
+  BRAID_ASSIGN(commit::MutationBatch batch,
+               gateway.make_batch(method, named, who_of(name, options)));
+  batch.request_digest = base::sha256({traits_of(method).surface, "\n", name, "\n", request});
   return batch;
 }
 
@@ -67,15 +69,12 @@ using BranchPlan = std::function<Result<commit::BranchChange>(const manifest::Ro
 Result<BranchReceipt> change_branch(GraphCore& core, const Gateway& gateway, std::string_view name,
                                     const BranchOptions& options, std::string_view request,
                                     const BranchPlan& plan) {
-  BRAID_TRY(check_options(who_of(options)));
   // Before the key is looked for: a branch that is gone here was perhaps deleted with it.
   BRAID_ASSIGN(const auto present, core.root());
   commit::BranchRequest change;
-  change.batch = branch_batch(core, gateway.method(), name, options, request);
-  BRAID_TRY(commit::validate_fields(change.batch));
+  BRAID_ASSIGN(change.batch, branch_batch(gateway, gateway.method(), name, options, request));
   if (!options.key.empty()) {
-    BRAID_TRY(core.intents().free_key(change.batch.batch_id));
-    BRAID_ASSIGN(const auto answered, gateway->replayed(change.batch));
+    BRAID_ASSIGN(const auto answered, gateway.find_answer(change.batch));
     if (answered) {
       BRAID_ASSIGN(const commit::BranchOutcome stored,
                    commit::branch_outcome_at(core.log(), answered->receipt.position));
@@ -109,7 +108,13 @@ Result<manifest::Branch> GraphCore::forked_from(const manifest::Root& root,
 
 Result<BranchReceipt> GraphCore::create_branch(std::string_view name,
                                                const BranchOptions& options) {
-  BRAID_ASSIGN(const Gateway gateway, enter(Method::create_branch));
+  BRAID_ASSIGN(const Gateway gateway, enter(Method::create_branch, who_of(name, options)));
+  return make_branch(gateway, name, options);
+}
+
+Result<BranchReceipt> GraphCore::make_branch(const Gateway& gateway, std::string_view name,
+                                             const BranchOptions& options) {
+  BRAID_ASSERT(gateway.method() == Method::create_branch);
   BRAID_TRY(manifest::check_branch_name(name));
   if (options.fence) {
     return Error(ErrorCode::bad_request, "a new branch gets its fence with its first change")
@@ -144,7 +149,7 @@ Result<commit::Outcome> GraphCore::commit_on_new_branch(const Gateway& gateway,
   who.from = options.from;
   who.actor = options.actor;
   who.purpose = options.purpose;
-  const auto created = create_branch(options.branch, who);
+  const auto created = make_branch(gateway, options.branch, who);
   if (!created && created.error().code() == ErrorCode::outcome_unknown) {
     return unknown_to_load(created.error(), batch);
   }
@@ -162,9 +167,15 @@ Result<commit::Outcome> GraphCore::commit_on_new_branch(const Gateway& gateway,
   const bool is_needed = outcome ? outcome->receipt.position.value >= branch->incarnation.value
                                  : outcome.error().code() == ErrorCode::outcome_unknown;
   if (!created || is_needed) return outcome;
+  // Others may have been there before it was looked up.
+  const bool is_as_made =
+      branch->incarnation.value == created->position.value && branch->version == created->version;
+  if (!is_as_made) return outcome;
   commit::BranchRequest undo;
   undo.change = {commit::BranchChange::Kind::deleted, *branch};
-  undo.batch = branch_batch(*this, Method::delete_branch, options.branch, who, {});
+  auto undoing = branch_batch(gateway, Method::delete_branch, options.branch, who, {});
+  if (!undoing) return outcome;
+  undo.batch = *std::move(undoing);
   undo.if_unmoved = true;
   // If it cannot go, or somebody writes to it by now, it stays as what it was forked from.
   static_cast<void>(gateway->change_branch(std::move(undo)).ok());
@@ -173,7 +184,7 @@ Result<commit::Outcome> GraphCore::commit_on_new_branch(const Gateway& gateway,
 
 Result<BranchReceipt> GraphCore::delete_branch(std::string_view name,
                                                const BranchOptions& options) {
-  BRAID_ASSIGN(const Gateway gateway, enter(Method::delete_branch));
+  BRAID_ASSIGN(const Gateway gateway, enter(Method::delete_branch, who_of(name, options)));
   if (name == manifest::kMainBranch) {
     return Error(ErrorCode::bad_request, "the main branch cannot be deleted")
         .with("branch", std::string(name));

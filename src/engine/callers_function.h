@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Calls functions that the caller of the library gave: sources, sinks, progress. They may run in
-// threads of ours, where an exception would end the process.
+// Calls functions that the caller of the library gave: sources, sinks, progress, authorise. They
+// may run in threads of ours, where an exception would end the process.
 // Layer: engine.
 // Threads: those of the function.
 #pragma once

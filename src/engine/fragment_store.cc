@@ -109,7 +109,10 @@ Result<std::shared_ptr<const table::Fragment>> FragmentStore::fragment(
   {
     const env::Lock lock(mutex_);
     const auto found = open_.find(pin.object);
-    if (found != open_.end()) return found->second;
+    if (found != open_.end()) {
+      if (!found->second->is_damaged()) return found->second;
+      open_.erase(found);
+    }
   }
   BRAID_ASSIGN(const auto mapped, map(pin));
   auto fragment =
@@ -501,10 +504,14 @@ Status FragmentStore::check_whole(const table::Pin& pin) const {
     if (whole_.contains(pin.object)) return Unit{};
   }
   BRAID_ASSIGN(const auto mapped, map(pin));
-  BRAID_TRY(check_digest(mapped->bytes(), pin.digest, path_of(pin.object)));
+  Status whole = check_digest(mapped->bytes(), pin.digest, path_of(pin.object));
   const env::Lock lock(mutex_);
-  whole_.insert(pin.object);
-  return Unit{};
+  if (whole) {
+    whole_.insert(pin.object);
+  } else {
+    open_.erase(pin.object);  // a good copy that takes its name must not vouch for these bytes
+  }
+  return whole;
 }
 
 Status FragmentStore::verify(const table::Pin& pin,
@@ -512,7 +519,12 @@ Status FragmentStore::verify(const table::Pin& pin,
                              bool is_edge) const {
   BRAID_ASSIGN(const auto mapped, map(pin));
   const std::string path = path_of(pin.object);
-  BRAID_TRY(check_digest(mapped->bytes(), pin.digest, path));
+  if (Status whole = check_digest(mapped->bytes(), pin.digest, path); !whole) {
+    const env::Lock lock(mutex_);
+    open_.erase(pin.object);
+    whole_.erase(pin.object);
+    return whole;
+  }
   BRAID_ASSIGN(const auto opened, fragment(pin, type, is_edge));
   const Status checked = opened->check();
   return checked ? checked : Status(in_file(checked.error(), path));

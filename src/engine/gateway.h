@@ -3,23 +3,30 @@
 // its sequencer names the one it is at work for.
 //
 // The steps of a change, in their order:
-//   admission                     GraphCore::enter
-//   the request, and whose it is  check_options, make_batch (write_operation.h)
-//   a known key                   IntentRecovery::free_key, commit::find_outcome
+//   admission                     GraphCore::check_writable   |
+//   whose request it is           check_options               | GraphCore::enter
+//   authorisation                 authorise                   |
+//   its batch                     Gateway::make_batch
+//   a known key                   Gateway::find_answer; of a load, GraphCore::answered
 //   fence, version, head          commit::check_conditions
-//   execution on a snapshot       commit_built (write_operation.h)
+//   execution on a snapshot       commit_attempts, commit_built (write_operation.h)
 //   all again, in order; binding  commit::GroupDecision::decide
 //   append, publish, acknowledge  commit::Sequencer::append, publish, tell
 //
 // Invariants
 //   G13 Nobody reaches the sequencer but who entered by a method of the table, and the upkeep that
 //       the core itself started.
-// Threads: values.
+//   G14 Who is denied changes nothing and learns nothing of the graph: not whether a branch is
+//       there, nor what a key was answered with.
+// Threads: any.
 #pragma once
 
+#include <array>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
+#include "braid/graph.h"
 #include "commit/sequencer.h"
 
 namespace braid::engine {
@@ -33,40 +40,37 @@ enum class Writes : std::uint8_t {
   layers,    ///< how content is kept: no commit, no author, and repeating it does no harm
 };
 
-// X(method, surface, writes): as in Graph and GraphCore, as the log calls it, what it writes.
-// tools/check_gateway compares it with Graph.
-#define BRAID_CHANGING_METHODS(X)             \
-  X(load, "load", rows)                       \
-  X(mutate, "mutate", rows)                   \
-  X(create_branch, "branch create", branches) \
-  X(delete_branch, "branch delete", branches) \
-  X(optimize, "optimize", layers)             \
-  X(cleanup, "cleanup", layers)
+// X(method, surface, writes, permission): as in Graph and GraphCore, as the log calls it, what it
+// writes, what it needs. tools/check_gateway compares it with Graph.
+#define BRAID_CHANGING_METHODS(X)                            \
+  X(load, "load", rows, kChangeRows)                         \
+  X(mutate, "mutate", rows, kChangeRows)                     \
+  X(create_branch, "branch create", branches, kCreateBranch) \
+  X(delete_branch, "branch delete", branches, kDeleteBranch) \
+  X(optimize, "optimize", layers, kOptimize)                 \
+  X(cleanup, "cleanup", layers, kCleanup)
 
 enum class Method : std::uint8_t {
-#define BRAID_METHOD(method, surface, writes) method,
+#define BRAID_METHOD(method, ...) method,
   BRAID_CHANGING_METHODS(BRAID_METHOD)
 #undef BRAID_METHOD
 };
 
-constexpr std::string_view surface_of(Method method) {
-  switch (method) {
-#define BRAID_SURFACE(method, surface, writes) \
-  case Method::method: return surface;
-    BRAID_CHANGING_METHODS(BRAID_SURFACE)
-#undef BRAID_SURFACE
-  }
-  return {};
-}
+/// A row of the table.
+struct MethodTraits {
+  std::string_view surface;
+  Writes writes;
+  Permission permission;
+};
 
-constexpr Writes writes_of(Method method) {
-  switch (method) {
-#define BRAID_WRITES(method, surface, writes) \
-  case Method::method: return Writes::writes;
-    BRAID_CHANGING_METHODS(BRAID_WRITES)
-#undef BRAID_WRITES
-  }
-  return Writes::layers;
+constexpr MethodTraits traits_of(Method method) {
+  constexpr std::array kRows = {
+#define BRAID_ROW(method, surface, writes, permission) \
+  MethodTraits{surface, Writes::writes, Permission::permission},
+      BRAID_CHANGING_METHODS(BRAID_ROW)
+#undef BRAID_ROW
+  };
+  return kRows[static_cast<std::size_t>(method)];
 }
 
 /// What GraphCore::enter() gives: the sequencer, for one method. The graph outlives it.
@@ -75,11 +79,21 @@ class Gateway {
   Method method() const { return method_; }
   commit::Sequencer* operator->() const { return sequencer_; }
 
+  /// Without the digest of the request. `method`: its own, or one that takes back what it did.
+  /// `bad_request`, `resource_limit`.
+  Result<commit::MutationBatch> make_batch(Method method, const manifest::Branch& branch,
+                                           const WriteOptions& options) const;
+  /// What the batch's key was answered with, if it was used; a dead owner's intent on it is ended
+  /// first. `idempotency_conflict`, `busy`.
+  Result<std::optional<commit::Outcome>> find_answer(const commit::MutationBatch& batch) const;
+
  private:
   friend class GraphCore;
-  Gateway(Method method, commit::Sequencer& sequencer) : method_(method), sequencer_(&sequencer) {}
+  Gateway(Method method, GraphCore& core, commit::Sequencer& sequencer)
+      : method_(method), core_(&core), sequencer_(&sequencer) {}
 
   Method method_;
+  GraphCore* core_;
   commit::Sequencer* sequencer_;
 };
 

@@ -128,8 +128,8 @@ engine::CoreOptions core_options(const OpenOptions& options) {
 // The core's method for each of the table.
 template <Method>
 constexpr auto kMethod = nullptr;
-#define BRAID_CORE_METHOD(method, surface, writes) \
-  template <>                                      \
+#define BRAID_CORE_METHOD(method, ...) \
+  template <>                          \
   constexpr auto kMethod<Method::method> = &engine::GraphCore::method;
 BRAID_CHANGING_METHODS(BRAID_CORE_METHOD)
 #undef BRAID_CORE_METHOD

@@ -70,6 +70,13 @@ Status check_options(const OpenOptions& options) {
   return Unit{};
 }
 
+WriteOptions for_whole_graph(const std::string& actor) {
+  WriteOptions who;
+  who.branch.clear();
+  who.actor = actor;
+  return who;
+}
+
 /// What init() found, if it has this schema.
 Result<std::shared_ptr<GraphCore>> with_schema(Result<std::shared_ptr<GraphCore>> found,
                                                const schema::Catalog& given) {
@@ -307,11 +314,6 @@ exec::Counters GraphCore::queried() const {
   return counters_;
 }
 
-Result<Gateway> GraphCore::enter(Method method) {  // G13
-  BRAID_TRY(check_writable());
-  return Gateway(method, *sequencer_);
-}
-
 Status GraphCore::check_writable() const {
   if (options_.open.read_only) {
     return Error(ErrorCode::read_only, "the graph was opened for reading only");
@@ -390,12 +392,12 @@ Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view
 }
 
 Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
-  BRAID_TRY(enter(Method::optimize));
+  BRAID_TRY(enter(Method::optimize, for_whole_graph(options.actor)));
   return maintenance_->optimize(options);
 }
 
 Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options) {
-  BRAID_TRY(enter(Method::cleanup));
+  BRAID_TRY(enter(Method::cleanup, for_whole_graph(options.actor)));
   if (options.keep_commits == 0U || (options.older_than_ms && *options.older_than_ms < 0)) {
     return Error(ErrorCode::bad_request, "a cleanup keeps at least one commit, and the present")
         .with("option", options.keep_commits == 0U ? "keep_commits" : "older_than_ms")

@@ -130,7 +130,10 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   /// The root that readers get: of a read-only core, after looking for what the writer has done.
   Result<std::shared_ptr<const manifest::Root>> root();
   /// `read_only`, `unavailable` or `fenced` unless changes are possible.
-  Result<Gateway> enter(Method method);
+  Status check_writable() const;
+  /// The first steps of every change (gateway.h). As check_writable(); `bad_request` and
+  /// `resource_limit` for the options; `denied`.
+  Result<Gateway> enter(Method method, const WriteOptions& options);
   /// Where everything committed so far has been applied to the state.
   Status drain_state();
   Names& mutable_names() { return *names_; }
@@ -141,17 +144,19 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<std::unique_ptr<env::FileLock>> lock_readers_out(std::uint32_t wait_ms);
 
  private:
-  /// As enter().
-  Status check_writable() const;
   Status check_open() const;
   /// What a branch would be at first: `from` is the name of one, or a commit that one has.
   Result<manifest::Branch> forked_from(const manifest::Root& root, std::string_view from) const;
   Result<manifest::Branch> forked_from(const manifest::Root& root, const CommitId& commit) const;
   /// The branch that a load writes to, or what it will be at first: then without an incarnation.
   Result<manifest::Branch> target_of(const manifest::Root& root, const LoadOptions& options) const;
+  /// create_branch(), for who has entered by it.
+  Result<BranchReceipt> make_branch(const Gateway& gateway, std::string_view name,
+                                    const BranchOptions& options);
   using CommitOnRoot =
       std::function<Result<commit::Outcome>(std::shared_ptr<const manifest::Root> root)>;
   /// Makes the branch of a load before its commit, and removes it again if that is refused.
+  /// `gateway`: of create_branch().
   Result<commit::Outcome> commit_on_new_branch(const Gateway& gateway, commit::MutationBatch& batch,
                                                const LoadOptions& options,
                                                const CommitOnRoot& commit);

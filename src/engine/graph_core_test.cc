@@ -418,7 +418,7 @@ TEST(LargeLoad, ThatOthersMadeTooLargeForARecordIsStaged) {
   }
   ASSERT_GOOD(load(before, "before", LoadMode::kAppend));
   env::HeldAt held(core->failpoints(), env::Failpoint::commit_before_append);
-  const auto gateway = core->enter(Method::load);
+  const auto gateway = core->enter(Method::load, {});
   ASSERT_GOOD(gateway);
   Result<Receipt> first = Error(ErrorCode::internal, "not run");
   Result<Receipt> second = Error(ErrorCode::internal, "not run");

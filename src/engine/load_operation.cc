@@ -65,45 +65,34 @@ constexpr std::uint64_t kWholeRowsMax = std::uint64_t{4} << 20;
 /// A load that has been read and parsed: prepared and committed as often as it takes.
 class LoadAttempts {
  public:
-  /// `batch` is the caller's: whole again after a failure, empty after a success.
-  LoadAttempts(GraphCore& core, const Gateway& gateway, commit::MutationBatch& batch,
-               const LoadOptions& options, const LoadRows& rows, const table::BuildOptions& build)
+  /// The rows point into `catalog`.
+  LoadAttempts(GraphCore& core, const Gateway& gateway, const LoadOptions& options,
+               const LoadRows& rows, std::shared_ptr<const schema::Catalog> catalog,
+               const table::BuildOptions& build)
       : core_(core),
         gateway_(gateway),
-        batch_(batch),
         options_(options),
         rows_(rows),
-        build_(build),
-        commit_{env::make_ulid(core.env().clock, core.env().random)} {}
+        catalog_(std::move(catalog)),
+        build_(build) {}
 
-  Result<commit::Outcome> run(std::shared_ptr<const manifest::Root> root) {
-    std::unique_ptr<commit::Sequencer::Barrier> barrier;
-    for (int attempt = 1;; ++attempt) {
-      const manifest::Branch* branch = root->branch(batch_.scope.branch);
-      if (branch == nullptr) {
-        return Error(ErrorCode::not_found, "the branch is not there any more")
-            .with("branch", batch_.scope.name);
-      }
-      commit::PreparedChange change =
-          begin_change(std::move(batch_), commit_, options_, *root, *branch, attempt);
-      const table::Image image = image_of(core_, root, *branch);
-      auto outcome = is_one_piece(image.schema()) ? commit_whole(change, root, image)
-                                                  : commit_pieces(change, image);
-      if (outcome) return outcome;
-      const bool is_touched = outcome.error().code() == ErrorCode::read_set_changed &&
-                              build_.mode != table::WriteMode::overwrite;
-      if (is_touched && attempt == kAttemptsBesideOthers) barrier = gateway_->hold(change);
-      batch_ = std::move(change.batch);
-      if (!is_touched || attempt == kAttemptsMax) return outcome;
-      BRAID_ASSIGN(root, core_.root());
-      // Nobody held the key meanwhile. Whoever used it has written the rows that are to be built
-      // now: they would be in the way.
-      BRAID_ASSIGN(auto answered, gateway_->replayed(batch_));
-      if (answered) return *std::move(answered);
-    }
+  Result<commit::Outcome> run(commit::MutationBatch& batch,
+                              std::shared_ptr<const manifest::Root> root) {
+    const auto commit = [this](commit::PreparedChange& change, const table::Image& image) {
+      return is_one_piece(image.schema()) ? commit_whole(change, image)
+                                          : commit_pieces(change, image);
+    };
+    return commit_attempts(core_, gateway_, batch, options_, std::move(root),
+                           {when_touched(), commit});
   }
 
  private:
+  /// Who overwrites means the rows that were there, and not those that came meanwhile.
+  WhenTouched when_touched() const {
+    return build_.mode == table::WriteMode::overwrite ? WhenTouched::kRefused
+                                                      : WhenTouched::kPreparedAgain;
+  }
+
   LoadRows::PieceSize piece_size() const {
     constexpr std::uint64_t kAny = std::numeric_limits<std::uint64_t>::max();
     if (core_.options().load.piece_rows != 0) return {core_.options().load.piece_rows, kAny};
@@ -116,9 +105,7 @@ class LoadAttempts {
     return rows_.is_in_memory() && rows_.is_one_piece(piece_size());
   }
 
-  Result<commit::Outcome> commit_whole(commit::PreparedChange& change,
-                                       const std::shared_ptr<const manifest::Root>& root,
-                                       const table::Image& image) {
+  Result<commit::Outcome> commit_whole(commit::PreparedChange& change, const table::Image& image) {
     const bool fits = rows_.is_in_memory() || rows_.bytes() <= options_.memory_bytes;
     if (!fits || rows_.size() > kWholeRowsMax) {
       return Error(ErrorCode::resource_limit,
@@ -132,15 +119,10 @@ class LoadAttempts {
       BRAID_ASSIGN(table::PackedRows all, rows_.all());
       all_ = std::make_shared<const table::PackedRows>(std::move(all));
     }
-    // The rows point into the catalog of `root`, which the closure keeps alive.
-    change.build = [rows = all_, build = build_, root](const table::Image& of) {
+    change.build = [rows = all_, build = build_, kept_alive = catalog_](const table::Image& of) {
       return table::build_changes(*rows, build, of);
     };
-    // Who overwrites means the rows that were there, and not those that came meanwhile.
-    const bool is_repeatable = build_.mode != table::WriteMode::overwrite;
-    return commit_built(core_, gateway_, change, image,
-                        is_repeatable ? WhenTouched::kPreparedAgain : WhenTouched::kRefused,
-                        build_.crew);
+    return commit_built(core_, gateway_, change, image, when_touched(), build_.crew);
   }
 
   Result<commit::Outcome> commit_pieces(commit::PreparedChange& change, const table::Image& image) {
@@ -162,13 +144,12 @@ class LoadAttempts {
 
   GraphCore& core_;
   const Gateway gateway_;
-  commit::MutationBatch& batch_;
   const LoadOptions& options_;
   const LoadRows& rows_;
+  const std::shared_ptr<const schema::Catalog> catalog_;
   const table::BuildOptions build_;
   /// Once they are wanted in one piece; whoever builds again may outlive this.
   std::shared_ptr<const table::PackedRows> all_;
-  const CommitId commit_;
 };
 
 /// The branch went meanwhile, and the load says where it is to begin.
@@ -214,16 +195,17 @@ Result<std::optional<Receipt>> GraphCore::answered(const commit::MutationBatch& 
 }
 
 Result<Receipt> GraphCore::load(std::vector<LoadSource> sources, const LoadOptions& options) {
-  BRAID_ASSIGN(const Gateway gateway, enter(Method::load));
-  BRAID_TRY(check_options(options));
+  BRAID_ASSIGN(const Gateway gateway, enter(Method::load, options));
+  std::optional<Gateway> forking;
+  if (!options.from.empty()) {  // whether the branch is there or not (G14)
+    BRAID_ASSIGN(forking, enter(Method::create_branch, options));
+  }
   BRAID_TRY(check_memory(options));
   ProgressTeller progress(options.progress);
   BRAID_ASSIGN(const auto root, this->root());
   manifest::Branch branch = branch_or_name(*root, options.branch);
   if (!options.from.empty()) branch.incarnation = {};  // the branch is meant by its name
-  commit::MutationBatch batch = make_batch(*this, gateway.method(), branch, options);
-  BRAID_TRY(commit::validate_fields(batch));
-  const std::string key = batch.idempotency_key;
+  BRAID_ASSIGN(commit::MutationBatch batch, gateway.make_batch(Method::load, branch, options));
   if (!options.key.empty()) {
     BRAID_ASSIGN(auto receipt, answered(batch, sources, options, progress));
     if (receipt) return *std::move(receipt);
@@ -249,16 +231,17 @@ Result<Receipt> GraphCore::load(std::vector<LoadSource> sources, const LoadOptio
   batch.request_digest = request_digest_of(digests, options);
   const table::BuildOptions build{write_mode_of(options.mode), hash_salt_, crew};
   const auto commit = [&](std::shared_ptr<const manifest::Root> on) {
-    return LoadAttempts(*this, gateway, batch, options, rows, build).run(std::move(on));
+    return LoadAttempts(*this, gateway, options, rows, root->catalog, build)
+        .run(batch, std::move(on));
   };
   const bool is_new = branch.incarnation == BranchIncarnation{};
-  auto outcome = is_new ? commit_on_new_branch(gateway, batch, options, commit) : commit(root);
+  auto outcome = is_new ? commit_on_new_branch(*forking, batch, options, commit) : commit(root);
   for (int attempt = 1; attempt < kAttemptsMax && may_begin_again(outcome, options); ++attempt) {
     batch.scope.branch = {};
-    outcome = commit_on_new_branch(gateway, batch, options, commit);
+    outcome = commit_on_new_branch(*forking, batch, options, commit);
   }
   if (!outcome) return rows.locate(outcome.error());
-  return to_receipt(*outcome, key);
+  return to_receipt(*outcome, batch.idempotency_key);
 }
 
 }  // namespace braid::engine

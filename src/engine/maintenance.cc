@@ -269,7 +269,7 @@ std::optional<Maintenance::Table> Maintenance::most_urgent() {
 
 env::NextStep Maintenance::step() {
   if (stopped_ || !options_.in_background) return env::NextStep::when_woken();
-  if (is_checkpoint_due() && parts_.core.enter(Method::optimize)) {
+  if (is_checkpoint_due() && parts_.core.check_writable()) {
     const env::Lock lock(mutex_);
     if (is_checkpoint_due()) static_cast<void>(checkpoint().ok());  // R4: nothing depends on it
   }
@@ -280,7 +280,7 @@ env::NextStep Maintenance::step() {
                                   : env::NextStep::after_ms(kRetryDelayMs);
   }
   // Where the log would refuse the fold, its files would be written in vain, time after time.
-  if (!parts_.core.enter(Method::optimize)) return env::NextStep::after_ms(kRetryDelayMs);
+  if (!parts_.core.check_writable()) return env::NextStep::after_ms(kRetryDelayMs);
   std::uint64_t counted = 0;
   {
     const env::Lock lock(meter_mutex_);

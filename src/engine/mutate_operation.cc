@@ -113,7 +113,10 @@ Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& param
       exec::Request how{now, env_.clock, options_.query};
       how.options.limits.memory_bytes = memory_bytes;
       const Status applied = exec::apply(*found, values, fresh_ids, how, image, views_, builder);
-      if (!applied) return in_text(applied.error(), *found, fresh_ids);
+      if (!applied) {
+        views_.note_failure(applied.error());
+        return in_text(applied.error(), *found, fresh_ids);
+      }
       auto built = std::move(builder).finish();
       if (!built) return in_text(built.error(), *found, fresh_ids);
       return built;

@@ -9,7 +9,8 @@
 //       stands for them is still to come, the state has no branches: if the replay ends there,
 //       whatever the reason, nobody believes the state.
 //   R3  A state that is ahead of the log proves that the log has lost durable records (S2): nobody
-//       opens the graph until the log is whole again or somebody has removed the state.
+//       opens the graph until the log is whole again or somebody has removed the state, and
+//       each checkpoint that is ahead.
 // Threads: one, before anything else uses the parts.
 #pragma once
 

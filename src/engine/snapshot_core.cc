@@ -90,9 +90,13 @@ Result<exec::Answer> SnapshotCore::answer(std::string_view text, const Parameter
     return answer_of_lines(plan);
   }
   BRAID_ASSIGN(const std::vector<Value> values, gq::bind(read->parameters, parameters));
-  BRAID_ASSIGN(exec::Answer answer, exec::read(*read, values, request, image_, core_->views()));
-  core_->count(answer.counters);
-  if (mode == Mode::kProfile) return answer_of_lines(answer.profile);
+  auto answer = exec::read(*read, values, request, image_, core_->views());
+  if (!answer) {
+    core_->views().note_failure(answer.error());
+    return answer;
+  }
+  core_->count(answer->counters);
+  if (mode == Mode::kProfile) return answer_of_lines(answer->profile);
   return answer;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What all changes of content have in common, whatever they write: batch, preconditions, receipt,
+// What all changes of content have in common, whatever they write: attempts, receipt,
 // and the way to their record: within it, or by fragments that it pins.
 // Threads: pure functions, but for those that commit, which any thread may call.
 #pragma once
@@ -23,24 +23,15 @@ inline constexpr int kAttemptsMax = 5;
 /// So often beside others. From then on these wait (C14).
 inline constexpr int kAttemptsBesideOthers = 2;
 
-/// Without the digest of the request.
-commit::MutationBatch make_batch(GraphCore& core, Method method, const manifest::Branch& branch,
-                                 const WriteOptions& options);
+/// What the caller is told of an outcome.
 Receipt to_receipt(const commit::Outcome& outcome, const std::string& key);
 
-/// `bad_request` or `resource_limit` for what no batch can hold.
-Status check_options(const WriteOptions& options);
 /// `not_found`: that `root` has no branch of this name, and which one may be meant.
 Error no_branch(const manifest::Root& root, std::string_view name);
 /// Errors: no_branch().
 Result<const manifest::Branch*> find_branch(const manifest::Root& root, std::string_view name);
 /// Whose keys are to be looked up: without an incarnation if there is no such branch any more.
 manifest::Branch branch_or_name(const manifest::Root& root, std::string_view name);
-
-/// A change that has not been built yet. `attempt` counts from 1.
-commit::PreparedChange begin_change(commit::MutationBatch&& batch, const CommitId& commit,
-                                    const WriteOptions& options, const manifest::Root& root,
-                                    const manifest::Branch& branch, int attempt);
 
 /// What becomes of a change when others have written what it relied on.
 enum class WhenTouched : std::uint8_t {
@@ -52,6 +43,18 @@ enum class WhenTouched : std::uint8_t {
 Result<commit::Outcome> commit_built(GraphCore& core, const Gateway& gateway,
                                      commit::PreparedChange& change, const table::Image& image,
                                      WhenTouched when_touched, const env::Crew& crew);
+
+struct Attempts {
+  WhenTouched when_touched = WhenTouched::kRefused;
+  /// Builds the change on the image and commits it, once. It leaves the change its batch.
+  std::function<Result<commit::Outcome>(commit::PreparedChange&, const table::Image&)> commit;
+};
+/// Commits on the batch's branch as `root` has it, and on later roots as often as it takes and is
+/// allowed. `not_found` if the branch has gone; otherwise what the last attempt said.
+Result<commit::Outcome> commit_attempts(GraphCore& core, const Gateway& gateway,
+                                        commit::MutationBatch& batch, const WriteOptions& options,
+                                        std::shared_ptr<const manifest::Root> root,
+                                        const Attempts& attempts);
 
 /// A change that knows what it does once it has seen the schema.
 struct WriteRequest {

@@ -76,6 +76,14 @@ std::shared_ptr<ImageViews> Views::of_image(const ImageKey& key) {
   return images_.front().second;
 }
 
+void Views::note_failure(const Error& error) {
+  if (error.code() != ErrorCode::corrupt) return;
+  const env::Lock lock(mutex_);
+  rows_ = {};
+  topologies_ = {};
+  images_.clear();
+}
+
 std::uint64_t Views::made() const {
   const env::Lock lock(mutex_);
   return made_;

@@ -105,6 +105,10 @@ class Views {
   };
   std::shared_ptr<ImageViews> of_image(const ImageKey& key) BRAID_EXCLUDES(mutex_);
 
+  /// After `corrupt` all is made anew for later images: what is kept may rest on a damaged file,
+  /// which somebody is about to replace.
+  void note_failure(const Error& error) BRAID_EXCLUDES(mutex_);
+
   /// Does the work soon, in another thread, unless stop() comes first; false if nobody will.
   bool do_beside(std::function<void()> work) BRAID_EXCLUDES(work_mutex_);
   /// `cancelled` after stop(): for long work beside the queries.

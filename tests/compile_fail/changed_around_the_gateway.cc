@@ -7,10 +7,9 @@
 braid::Result<braid::engine::Gateway> run(braid::engine::GraphCore& core,
                                           braid::commit::Sequencer& sequencer) {
 #ifdef BRAID_MISTAKE
-  static_cast<void>(core);
-  return braid::engine::Gateway(braid::engine::Method::load, sequencer);
+  return braid::engine::Gateway(braid::engine::Method::load, core, sequencer);
 #else
   static_cast<void>(sequencer);
-  return core.enter(braid::engine::Method::load);
+  return core.enter(braid::engine::Method::load, {});
 #endif
 }

@@ -385,7 +385,7 @@ TEST_F(BranchesTest, FoldOfAForkThatIsNotWhatItShowsIsFound) {
       table::Fold{items, dev.incarnation, dev.head->position, {loaded.begin(), loaded.end()}});
   commit::LayersRequest request;
   request.change.folds = {fold};
-  ASSERT_GOOD((*core_->enter(engine::Method::optimize))->publish_layers(request));
+  ASSERT_GOOD((*core_->enter(engine::Method::optimize, {}))->publish_layers(request));
 
   const auto report = core_->verify();
   ASSERT_GOOD(report);

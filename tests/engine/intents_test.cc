@@ -469,7 +469,7 @@ TEST(Intents, OfALivingOwnerAreLeftAloneByWhoWaitedForTheirKey) {
   ASSERT_GOOD(record);
   const auto batch = commit::decode_armed(*record, graph.core->graph());
   ASSERT_GOOD(batch);
-  const auto gateway = graph.core->enter(engine::Method::load);
+  const auto gateway = graph.core->enter(engine::Method::load, {});
   ASSERT_GOOD(gateway);
   env::Random& random = graph.machine.random;
   const Ulid living = env::make_ulid(graph.machine.clock, random);

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "env/real.h"
+#include "env/signal_fixture.h"
 #include "support/mutation_fixture.h"
 
 namespace braid::graph_test {
@@ -103,6 +104,33 @@ TEST_F(ManyMutations, NeverMoveASnapshot) {
 
   EXPECT_EQ(moved, 0);
   EXPECT_NE(export_of(*core_), before);
+}
+
+TEST_F(ManyMutations, OnABranchThatAFailingLoadHasJustMadeAreKept) {
+  const engine::Gateway gateway = *core_->enter(engine::Method::load, {});
+  env::HeldAt created(core_->failpoints(), env::Failpoint::commit_after_publish);
+  LoadOptions how;
+  how.branch = "new";
+  how.from = "main";
+  std::thread failing([&] {
+    EXPECT_EQ(code_of(core_->load(rows_of(link("no", "where")), how)),
+              ErrorCode::constraint_violation);
+  });
+  created.wait();
+  std::thread others([&] {
+    run_all([&](int client) {
+      ASSERT_GOOD(core_->load(rows_of(item(std::to_string(client), 1)), how));
+    });
+  });
+  // So many that the failing load, which leads, commits them before it looks at its branch.
+  while (gateway->waiting() < std::size_t{kClients}) std::this_thread::yield();
+  created.let_go_on();
+  failing.join();
+  others.join();
+
+  const auto history = core_->history("new", 0);
+  ASSERT_GOOD(history);
+  EXPECT_EQ(history->front().version, Version{kClients});
 }
 
 }  // namespace

@@ -529,7 +529,7 @@ TEST_F(StagedLoad, BesideATrickleOfConflictingChangesIsCommitted) {
   const std::string others =
       "insert Item { slug: \"b\", count: 2 } insert Item { slug: \"c\", count: 2 }"
       " insert Item { slug: \"d\", count: 2 } }";
-  const auto gateway = core_->enter(engine::Method::load);
+  const auto gateway = core_->enter(engine::Method::load, {});
   ASSERT_GOOD(gateway);
   for (const bool is_load : {true, false}) {
     std::vector<std::thread> clients;
