@@ -166,11 +166,10 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options) {
   BRAID_ASSIGN(const auto alone,
                parts_.core.lock_readers_out(parts_.core.options().open.lock_wait_ms));
   CleanupReport report;
-  // Before anything is written, too: on a full disk that makes the room for the rest. What stops it
+  // Before any record is written, too: on a full disk that makes the room for the rest. What stops it
   // is told by the second one.
   static_cast<void>(sweep(report).ok());
   BRAID_ASSIGN(report.tables_cleaned, raise_floors(options));
-  BRAID_TRY(show_what_went());
   BRAID_TRY(sweep(report));
   // Before this, entries may still come that are to be erased.
   BRAID_TRY(parts_.applier.drain());
@@ -181,11 +180,14 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options) {
 }
 
 Status Maintenance::sweep(CleanupReport& report) {
-  BRAID_ASSIGN(const FragmentStore::Swept swept, parts_.core.fragments().sweep([this] {
-    std::vector<std::shared_ptr<const table::Layers>> live;
-    for (const auto& held : parts_.roots.held()) live.push_back(held->layers);
-    return live;
-  }));
+  const auto live = [this]() -> FragmentStore::LiveLayers::result_type {
+    std::vector<std::shared_ptr<const table::Layers>> layers;
+    for (const auto& held : parts_.roots.held()) layers.push_back(held->layers);
+    // After the look: whatever these do not name any more was given up before the seal.
+    BRAID_TRY(show_what_went());
+    return layers;
+  };
+  BRAID_ASSIGN(const FragmentStore::Swept swept, parts_.core.fragments().sweep(live));
   report.files_removed += swept.files;
   report.bytes_removed += swept.bytes;
   return Unit{};

@@ -479,8 +479,9 @@ Result<FragmentStore::Swept> FragmentStore::sweep(const LiveLayers& live) {
     const env::Lock lock(mutex_);
     under_way = under_way_;
   }
+  BRAID_ASSIGN(const auto live_layers, live());
   std::set<std::string, std::less<>> named;
-  for (const auto& layers : live()) {
+  for (const auto& layers : live_layers) {
     for (const table::PinnedFragment& fragment : layers->all()) {
       named.insert(fragment.pin->object);
       if (fragment.deletes != nullptr) named.insert(fragment.deletes->object);

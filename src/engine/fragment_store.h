@@ -132,10 +132,11 @@ class FragmentStore : public table::FragmentSource {
     std::uint64_t files = 0;
     std::uint64_t bytes = 0;
   };
-  using LiveLayers = std::function<std::vector<std::shared_ptr<const table::Layers>>()>;
+  using LiveLayers = std::function<Result<std::vector<std::shared_ptr<const table::Layers>>>()>;
   /// Removes the files that no live layers name and no operation under way has written: of
   /// operations that did not come to their record, and of history that was given up (G4). `live`
-  /// tells, when it is asked, all layers that can still be read through.
+  /// tells, when it is asked, all layers that can still be read through; if it cannot, nothing is
+  /// removed.
   Result<Swept> sweep(const LiveLayers& live) BRAID_EXCLUDES(mutex_);
   /// `corrupt` {file} unless the fragment's file is there, and that of its deletion vector, in the
   /// sizes that their pins say. Reads neither.

@@ -105,7 +105,7 @@ class Maintenance {
   /// Both; how many tables it was.
   Result<std::uint64_t> raise_floors(const CleanupOptions& options) BRAID_REQUIRES(mutex_);
   /// Whoever opens the graph to read from here on knows the floors, and which branches are gone.
-  Status show_what_went() BRAID_REQUIRES(mutex_);
+  Status show_what_went();
   /// Removes the files that nobody can reach.
   Status sweep(CleanupReport& report) BRAID_REQUIRES(mutex_);
   /// Of all tables, but for what somebody reads still.

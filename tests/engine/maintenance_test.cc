@@ -283,8 +283,10 @@ TEST_F(MaintenanceTest, OptionsOutOfBoundsAreRefused) {
 // No commit has to come first.
 TEST_F(MaintenanceTest, CleanupMendsWhatAFailedOneLeftOfTheLog) {
   load(item("a", 1), "a");
-  machine_.files.fail({.operation = env::FileOperation::write, .path_part = "/log/"});
-  EXPECT_EQ(code_of(core_->cleanup({})), ErrorCode::io_error);
+  machine_.files.fail(
+      {.operation = env::FileOperation::write, .path_part = "/log/", .times = 1'000});
+  EXPECT_EQ(code_of(core_->cleanup({})), ErrorCode::unavailable);
+  machine_.files.clear_faults();
 
   const auto again = core_->cleanup({});
 
