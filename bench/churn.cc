@@ -277,6 +277,8 @@ class Churn {
     print_times("commit", commits_);
     print_times("point read", reads_);
     print_times("optimize and cleanup", maintenance_);
+    fmt::print("{:.0f} commits a second\n", static_cast<double>(commits_.count()) * 1e3 /
+                                                static_cast<double>(options_.duration_ms));
     const double worst = std::max(probes_.worst(), 0.001);
     fmt::print("worst commit {:.2f}, worst read {:.2f} of the worst sync (target 3)\n",
                commits_.worst() / worst, reads_.worst() / worst);

@@ -6,6 +6,7 @@
 #include <memory>
 #include <mutex>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include <fmt/compile.h>
@@ -89,6 +90,22 @@ Result<Run> run_clients(Graph& graph, const Clients& clients, std::int64_t durat
   return run;
 }
 
+// One client creates a branch and deletes it, again and again: each of the two counts.
+Result<Run> run_branches(Graph& graph, std::int64_t duration_ms) {
+  const env::Clock& clock = env::real_env().clock;
+  const std::int64_t start_ns = clock.steady_ns();
+  Run run;
+  std::int64_t now_ns = start_ns;
+  for (bool creates = true; !creates || now_ns < start_ns + duration_ms * 1'000'000;
+       creates = !creates) {
+    BRAID_TRY(creates ? graph.create_branch("passing") : graph.delete_branch("passing"));
+    const std::int64_t before_ns = std::exchange(now_ns, clock.steady_ns());
+    run.times_ms.push_back(static_cast<double>(now_ns - before_ns) / 1e6);
+  }
+  run.pace = {run.times_ms.size(), static_cast<double>(now_ns - start_ns) / 1e9};
+  return run;
+}
+
 std::string latency_of(const Run& run) {
   return fmt::format("p50 {:.3f} ms, p99 {:.3f} ms", quantile_of(run.times_ms, 0.5),
                      quantile_of(run.times_ms, 0.99));
@@ -126,6 +143,8 @@ struct Figures {
   Run one_of_old;
   Run one_of_typed;
   Run one_of_branched;
+  Run syncs_again;
+  Run branches;
 };
 
 class Contest {
@@ -153,7 +172,13 @@ class Contest {
 
   Status run() {
     BRAID_TRY(run_against_limits());
-    return run_against_itself();
+    BRAID_TRY(run_against_itself());
+    return run_rounds({[&] { return sync(figures_.syncs_again); },
+                       [&]() -> Status {
+                         BRAID_ASSIGN(const Run run, run_branches(typed_, options_.duration_ms));
+                         figures_.branches.add(run);
+                         return Unit{};
+                       }});
   }
 
   void print() const {
@@ -178,6 +203,9 @@ class Contest {
               figures_.one_again.pace, "it (target 0.9)");
     print_row(fmt::format("  with {} branches", kManyBranches), figures_.one_of_branched,
               figures_.one_again.pace, "it (target 0.9)");
+    print_limit("1/F again", figures_.syncs_again.pace);
+    print_row("branch create, delete", figures_.branches, figures_.syncs_again.pace,
+              "1/F (target 0.67)");
   }
 
   Status close() {
@@ -207,14 +235,8 @@ class Contest {
       BRAID_TRY(plain_.create_branch(branch_of(client)));
     }
     BRAID_TRY(run_clients(plain_, {4}, options_.duration_ms * 5, next_));  // caches, segments grow
-    BRAID_TRY(run_rounds({[&]() -> Status {
-                            BRAID_ASSIGN(
-                                const Pace syncs,
-                                limits_.sync_for(options_.duration_ms, figures_.syncs.times_ms));
-                            figures_.syncs.pace.add(syncs);
-                            return Unit{};
-                          },
-                          [&] { return commit(plain_, {1}, figures_.one); }}));
+    BRAID_TRY(run_rounds(
+        {[&] { return sync(figures_.syncs); }, [&] { return commit(plain_, {1}, figures_.one); }}));
     // Apart: what many clients leave to be applied and folded would count for the one after them.
     return run_rounds(
         {[&]() -> Status {
@@ -226,7 +248,7 @@ class Contest {
          [&] { return commit(plain_, {kManyClients, true}, figures_.many_on_branches); }});
   }
 
-  /// Last: making the history uses up what budget the disk has.
+  /// Late: making the history uses up what budget the disk has.
   Status run_against_itself() {
     std::uint64_t old_commits = 0;
     while (old_commits < options_.old_commits) {
@@ -241,6 +263,12 @@ class Contest {
                        [&] { return commit(old_, {1}, figures_.one_of_old); },
                        [&] { return commit(typed_, {1}, figures_.one_of_typed); },
                        [&] { return commit(branched_, {1}, figures_.one_of_branched); }});
+  }
+
+  Status sync(Run& sum) {
+    BRAID_ASSIGN(const Pace syncs, limits_.sync_for(options_.duration_ms, sum.times_ms));
+    sum.pace.add(syncs);
+    return Unit{};
   }
 
   Status commit(Graph& graph, const Clients& clients, Run& sum) {
