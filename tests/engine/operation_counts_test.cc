@@ -28,17 +28,44 @@ struct Cost {
   }
 };
 
+struct Size {
+  int types = 3;
+  /// Of history.
+  int commits = 0;
+  friend std::ostream& operator<<(std::ostream& out, const Size& size) {
+    return out << size.types << " types, " << size.commits << " commits";
+  }
+};
+
+/// BRAID_COMMITS: how many make a long history; 1,000 otherwise.
+int many_commits() {
+  const char* const wanted = std::getenv("BRAID_COMMITS");
+  return wanted == nullptr ? 1'000 : std::atoi(wanted);
+}
+
 /// Changes of more than three rows are staged. All that is done once only has been done, all
 /// effects are in the state, and nothing runs in the background.
-class OperationCounts : public testing::Test {
+class OperationCounts : public testing::TestWithParam<Size> {
  protected:
   void SetUp() override {
+    std::string schema = kSchema;
+    for (int i = 2; i < GetParam().types; ++i) {
+      schema += fmt::format("node Other{} {{ slug: String @key }}\n", i);
+    }
     engine::CoreOptions options = manual_options();
-    options.log = {};  // no segment ends here
+    options.log = {};
+    // No segment ends here.
+    options.log.segment_bytes_min += 4096 * static_cast<std::uint64_t>(GetParam().commits);
+    options.log.segment_bytes_max = options.log.segment_bytes_min;
     options.inline_budget.rows_max = 3;
-    auto made = engine::GraphCore::init(machine_.env, kPath, kSchema, {}, options);
+    auto made = engine::GraphCore::init(machine_.env, kPath, schema, {}, options);
     ASSERT_GOOD(made);
     core_ = *std::move(made);
+    for (int i = 0; i < GetParam().commits; ++i) {
+      const auto row = fmt::format(R"({{"type":"Other2","data":{{"slug":"{}"}}}})", i);
+      ASSERT_GOOD(core_->load(rows_of(row), keyed(fresh_key())));
+      if (i % 1'000 == 0) ASSERT_GOOD(core_->drain_state());
+    }
     ASSERT_GOOD(core_->load(rows_of(items("old", 4)), keyed("old")));
     ASSERT_GOOD(core_->load(rows_of(item("a", 1)), keyed("a")));
     machine_.files.set_hook([this](env::FileOperation operation, std::string_view path) {
@@ -98,9 +125,13 @@ class OperationCounts : public testing::Test {
   int keys_ = 0;
 };
 
+INSTANTIATE_TEST_SUITE_P(WhateverTheSize, OperationCounts,
+                         testing::Values(Size{}, Size{.types = 200},
+                                         Size{.commits = many_commits()}));
+
 // One record, by one write and one sync. A key that the client chose is looked up once; the
 // committer knows what was written since.
-TEST_F(OperationCounts, OfInlineChangesAreOneWriteAndOneSync) {
+TEST_P(OperationCounts, OfInlineChangesAreOneWriteAndOneSync) {
   const auto inlined = [](std::uint64_t state_reads) { return Cost{1, 1, 0, 0, state_reads}; };
   constexpr std::uint64_t kKey = 1;
   constexpr std::uint64_t kRow = 1;
@@ -117,7 +148,7 @@ TEST_F(OperationCounts, OfInlineChangesAreOneWriteAndOneSync) {
 
 // One record however large the graph is. Its key is looked up in the committer, too, which is not
 // told when that was done before.
-TEST_F(OperationCounts, OfBranchesAreOneWriteAndOneSync) {
+TEST_P(OperationCounts, OfBranchesAreOneWriteAndOneSync) {
   BranchOptions options;
   options.actor = "tester";
   options.key = fresh_key();
@@ -128,7 +159,7 @@ TEST_F(OperationCounts, OfBranchesAreOneWriteAndOneSync) {
 
 // Two records: armed, published. One file for the rows of one type, durable with its name before
 // the second. The key is looked up before, and again when it is reserved.
-TEST_F(OperationCounts, OfStagedChangesAreARecordAndAFileMore) {
+TEST_P(OperationCounts, OfStagedChangesAreARecordAndAFileMore) {
   const auto staged = [](std::uint64_t state_reads) { return Cost{2, 3, 1, 1, state_reads}; };
   constexpr std::uint64_t kKey = 2;
   constexpr std::uint64_t kRows = 4;
