@@ -354,9 +354,10 @@ struct RecoveryInfo {
   /// needs that is `corrupt`, to be read or to be checked by a change; all else goes on.
   std::string state;
   /// Why it was rolled back or is a violation, by the name of an error's code; empty if it was not
-  /// confirmed.
+  /// confirmed. Of one under way, "corrupt": a record of it is damaged. If it was confirmed, it
+  /// keeps its files and its key until `file` is restored.
   std::string reason;
-  /// Of a violation.
+  /// Of a violation, or of a damaged record.
   std::string file;
   std::optional<CommitId> commit;
   std::string branch;

@@ -139,6 +139,21 @@ TEST(Barrier, LetsItsOwnerCommitHoweverManyWait) {
   EXPECT_EQ(bench.persons(), "a=3");
 }
 
+// C14
+TEST(Barrier, ThatItsOwnerAsksForAgainStandsUntilTheFirstOneGoes) {
+  Bench bench;
+  const PreparedChange owner = bench.prepare({aged("a", 2)}, "owner");
+  auto barrier = bench.sequencer->hold(owner);
+  bench.sequencer->hold(owner).reset();
+  std::string answer;
+  std::thread other = waiting_client(bench, answer, aged("a", 3));
+
+  EXPECT_EQ(bench.persons(), "");
+  barrier.reset();
+  other.join();
+  EXPECT_EQ(answer, "ok");
+}
+
 TEST(Barrier, KeepsNobodyWhenTheGraphIsClosed) {
   Bench bench;
   const auto barrier = bench.sequencer->hold(bench.prepare({aged("a", 2)}, "owner"));

@@ -11,6 +11,7 @@
 #include "commit/branch_change.h"
 #include "commit/conditions.h"
 #include "commit/intent_change.h"
+#include "commit/own_rows.h"
 #include "commit/predicate_check.h"
 #include "state/keys.h"
 
@@ -19,6 +20,8 @@ namespace {
 
 constexpr std::size_t kUsualMembers = 32;
 constexpr std::size_t kUsualWrites = 3;  // a member's key, commit and row
+// Of a footprint with more keys, none is looked for in fragments: all others wait meanwhile.
+constexpr std::size_t kKeysInFilesMax = 256;
 
 }  // namespace
 
@@ -222,8 +225,14 @@ std::string GroupDecision::touched_part(const PreparedChange& change) const {
   if (change.built_in_group) return "group";
   const table::Footprint& footprint = change.built.footprint;
   const Position since = change.token.based_on;
-  const std::string member = commit::touched_part(recent_, footprint, change.token.branch, since,
-                                                  last(), [this] { return group_view(); });
+  const auto in_files = [this, &change](std::string_view key) {
+    return change.built.footprint.keys.size() > kKeysInFilesMax ||
+           may_be_pinned_after(change.token.based_on, key, *heads_.layers,
+                               {heads_.catalog, &heads_.catalog->schema()}, parts_.fragments);
+  };
+  const std::string member = commit::touched_part(
+      recent_, footprint, change.token.branch, since, last(), [this] { return group_view(); },
+      in_files);
   if (!member.empty()) return member;
   return met_predicate(recent_, footprint, change.token.branch, {since, last()}, source_,
                        heads_.catalog->schema());
@@ -292,11 +301,8 @@ void GroupDecision::note_last() {
   // Noted before it is durable: if it never will be, a change or two is prepared again for nothing.
   recent_.add(member.position, std::span(writes_).subspan(writes_before), tables,
               change.token.branch);
-  if (change.staged_rows != nullptr) {
-    recent_.add_staged(member.position, change.staged_rows);
-  } else if (!change.pins.empty()) {
-    recent_.forget_before(member.position);
-  }
+  if (change.pins.empty()) return;
+  recent_.add_staged(member.position, change.staged_rows, tables, change.token.branch);
 }
 
 void GroupDecision::note_commit(Member& member) {

@@ -134,6 +134,7 @@ ConfirmedChange confirmed_of(const PreparedChange& change) {
   for (const std::string& key : out.footprint.keys) bytes += key.size();
   if (bytes > kConfirmedKeysBytesMax) widen_keys(out.footprint);
   widen_predicates(out.footprint);
+  if (!out.footprint.tables.empty()) out.reliance = change.reliance;
   return out;
 }
 
@@ -158,6 +159,7 @@ std::string encode(const ConfirmedChange& change) {
   for (const TableId table : change.footprint.tables) writer.varint(table.value);
   writer.varint(change.footprint.keys.size());
   for (const std::string& key : change.footprint.keys) writer.bytes(key);
+  if (change.reliance != Reliance::kAnyRow) writer.u8(static_cast<std::uint8_t>(change.reliance));
   return std::move(writer).take();
 }
 
@@ -188,6 +190,12 @@ Result<ConfirmedChange> decode_confirmed(std::string_view bytes) {
   for (std::uint64_t left = reader.varint(); left > 0 && !reader.failed(); --left) {
     change.footprint.keys.emplace_back(reader.bytes());
     if (!state::table_of_versioned_key(change.footprint.keys.back())) reader.fail();
+  }
+  if (reader.remaining() > 0) {
+    change.reliance = static_cast<Reliance>(reader.u8());
+    if (change.reliance != Reliance::kOwnRows && change.reliance != Reliance::kOwnAndPresentRows) {
+      reader.fail();
+    }
   }
   BRAID_TRY(reader.finish("a confirmed write"));
   return change;
@@ -361,6 +369,7 @@ Result<PreparedChange> read_confirmed(const log::CommitLog& log, const Intent& i
   change.key_is_callers = confirmed.key_is_callers;
   change.built.counts = confirmed.counts;
   change.built.footprint = std::move(confirmed.footprint);
+  change.reliance = confirmed.reliance;
   change.staged_tables = std::move(confirmed.tables);
   change.encoded = table::encode(change.built.changes, schema);
   change.changes_section = make_section(SectionTag::changes, change.encoded.bytes, random);

@@ -57,8 +57,9 @@ struct ConfirmedChange {
   table::RowCounts counts;
   std::vector<manifest::TableCounts> tables;
   table::Footprint footprint;
+  Reliance reliance = Reliance::kAnyRow;
 };
-/// More bytes of keys than that are not confirmed: tables take their place, which costs false
+/// More bytes of keys than that are not confirmed: tables take their place, which may cost false
 /// conflicts after a crash.
 inline constexpr std::size_t kConfirmedKeysBytesMax = std::size_t{1} << 20;
 ConfirmedChange confirmed_of(const PreparedChange& change);

@@ -2,12 +2,15 @@
 #include "commit/intent_change.h"
 
 #include <algorithm>
+#include <atomic>
+#include <thread>
 
 #include <gtest/gtest.h>
 
 #include "base/coding.h"
 #include "commit/commit_fixture.h"
 #include "commit/past_writes.h"
+#include "env/signal_fixture.h"
 #include "state/registry.h"
 
 namespace braid::commit {
@@ -46,6 +49,8 @@ PreparedChange staged(Bench& bench, const std::vector<table::RowWrite>& writes, 
 
 class StagedWrites : public testing::Test {
  protected:
+  explicit StagedWrites(const SequencerOptions& options = {}) : bench_({}, options) {}
+
   Result<Outcome> arm(const MutationBatch& batch, std::uint8_t operation = 1) {
     return bench_.sequencer->take_step(arm_request(operation_of(operation), batch, bench_.random));
   }
@@ -125,7 +130,17 @@ TEST(ConfirmedChange, IsEncodedByteByByte) {
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     EXPECT_FALSE(decode_confirmed(bytes.substr(0, size)).ok()) << size;
   }
+  for (const char* const tail : {"\x03", "\x01\x01"}) {
+    EXPECT_FALSE(decode_confirmed(bytes + tail).ok());
+  }
   EXPECT_FALSE(decode_confirmed(bytes + '\0').ok());
+
+  for (const auto& [reliance, last] :
+       {std::pair{Reliance::kOwnRows, '\x01'}, {Reliance::kOwnAndPresentRows, '\x02'}}) {
+    change.reliance = reliance;
+    EXPECT_EQ(encode(change), bytes + last);
+    EXPECT_EQ(decode_confirmed(bytes + last)->reliance, reliance);
+  }
 }
 
 // C2: what is left out of the record still counts.
@@ -271,6 +286,62 @@ TEST_F(StagedWrites, AreTouchedByWhatOthersWroteToTheirRows) {
   same_row.intent.reset();
   ASSERT_TRUE(bench_.commit(std::move(same_row)).ok());
   EXPECT_NE(touched(), "");
+}
+
+class AdmittedWrites : public StagedWrites {
+ protected:
+  AdmittedWrites() : StagedWrites({.queue_batches_max = 1, .state_lag_records_max = 2}) {
+    EXPECT_EQ(code_of(arm(change_.batch)), "ok");
+    EXPECT_TRUE(bench_.applier->drain().ok());
+  }
+  /// Takes the step while one other waits, where no more may; `let_on` ends their waiting.
+  void expect_to_wait(const std::function<Result<Outcome>()>& step,
+                      const std::function<void()>& let_on) {
+    std::thread other([&] { EXPECT_EQ(code_of(bench_.load({aged("a", 1)})), "ok"); });
+    while (bench_.sequencer->waiting() < 1) std::this_thread::yield();
+    EXPECT_EQ(code_of(bench_.load({aged("a", 2)})), "busy");
+    std::atomic<bool> is_answered{false};
+    std::thread admitted([&] {
+      EXPECT_NE(code_of(step()), "busy");
+      is_answered = true;
+    });
+    while (bench_.sequencer->waiting() < 2 && !is_answered) std::this_thread::yield();
+    let_on();
+    other.join();
+    admitted.join();
+  }
+  void expect_to_wait_in_a_full_line(const std::function<Result<Outcome>()>& step) {
+    env::HeldAt held(bench_.failpoints, env::Failpoint::commit_before_append);
+    std::thread leader([&] { EXPECT_EQ(code_of(bench_.load({aged("z", 1)})), "ok"); });
+    held.wait();
+    expect_to_wait(step, [&] { held.let_go_on(); });
+    leader.join();
+  }
+
+  PreparedChange change_ = staged(bench_, {aged("b", 1)}, "k");
+};
+
+TEST_F(AdmittedWrites, AreFinishedHoweverFarTheStateLags) {
+  for (std::int32_t i = 0; i < 3; ++i) ASSERT_TRUE(bench_.load({aged("a", i)}).ok());
+  EXPECT_EQ(code_of(arm(batch_with_key("new"), 2)), "busy");
+
+  EXPECT_EQ(code_of(confirm(change_)), "ok");
+  EXPECT_EQ(code_of(bench_.commit(std::move(change_))), "ok");
+}
+
+TEST_F(AdmittedWrites, AreConfirmedInAFullLine) {
+  expect_to_wait_in_a_full_line([&] { return confirm(change_); });
+  EXPECT_EQ(intent()->phase, IntentPhase::confirmed);
+}
+
+TEST_F(AdmittedWrites, ArePublishedInAFullLine) {
+  expect_to_wait_in_a_full_line([&] { return bench_.commit(std::move(change_)); });
+  EXPECT_EQ(bench_.persons(), "a=1 b=1 z=1");
+}
+
+TEST_F(AdmittedWrites, WaitAtACrowdedBarrier) {
+  auto barrier = bench_.sequencer->hold(bench_.prepare({aged("a", 9), aged("b", 9)}, "owner"));
+  expect_to_wait([&] { return bench_.commit(std::move(change_)); }, [&] { barrier.reset(); });
 }
 
 TEST_F(StagedWrites, OfRecordsThatDoNotFollowAreCorrupt) {

@@ -4,6 +4,7 @@
 #include <memory>
 #include <vector>
 
+#include "commit/own_rows.h"
 #include "commit/record.h"
 #include "commit/replay.h"
 #include "state/keys.h"
@@ -55,11 +56,11 @@ class PastWrites {
       is_readable = is_readable && note_rows(pin, place, rows, writes).ok();
     }
     recent_.add(record.position, writes, tables, commit.meta->branch);
-    if (!is_readable || rows.size() > RecentWrites::kStagedRowsMax) {
-      recent_.forget_before(record.position);
-    } else if (!rows.empty()) {
-      recent_.add_staged(record.position, std::make_shared<const KeySet>(std::move(rows)));
-    }
+    if (commit.pins.empty()) return Unit{};
+    const bool is_known = is_readable && rows.size() <= RecentWrites::kStagedRowsMax;
+    recent_.add_staged(record.position,
+                       is_known ? std::make_shared<const KeySet>(std::move(rows)) : nullptr, tables,
+                       commit.meta->branch);
     return Unit{};
   }
 
@@ -90,25 +91,38 @@ class PastWrites {
   RecentWrites recent_;
 };
 
+Result<std::string> touched_keys(const PreparedChange& change, const log::CommitLog& log,
+                                 const manifest::Root& root,
+                                 const table::FragmentSource& fragments) {
+  const Position since = change.token.based_on;
+  PastWrites past(root, log, fragments, since);
+  BRAID_TRY(log.read(since.next(), root.position,
+                     [&](const log::Record& record) { return past.note(record); }));
+  return touched_part(past.recent(), change.built.footprint, change.token.branch, since,
+                      root.position, [&] { return root.view(); });
+}
+
 }  // namespace
+
+bool is_told_by_own_rows(const PreparedChange& change) {
+  const table::Footprint& footprint = change.built.footprint;
+  return change.reliance != Reliance::kAnyRow && !footprint.tables.empty() &&
+         footprint.keys.empty() && footprint.predicates.empty();
+}
 
 Result<std::string> touched_since(const PreparedChange& change, const log::CommitLog& log,
                                   const manifest::Root& root,
                                   const table::FragmentSource& fragments) {
-  const Position since = change.token.based_on;
   if (change.token.catalog != root.counters.catalog) return std::string("schema");
-  if (root.position <= since) return std::string();
-  PastWrites past(root, log, fragments, since);
-  const Status noted = log.read(since.next(), root.position,
-                                [&](const log::Record& record) { return past.note(record); });
-  if (!noted) {
-    // Damage stays; whatever else it is, may pass.
-    const ErrorCode code = noted.error().code();
-    const bool is_lost = code == ErrorCode::corrupt || code == ErrorCode::history_reclaimed;
-    return is_lost ? Result<std::string>("history") : noted.error();
-  }
-  return touched_part(past.recent(), change.built.footprint, change.token.branch, since,
-                      root.position, [&] { return root.view(); });
+  if (root.position <= change.token.based_on) return std::string();
+  Result<std::string> member = is_told_by_own_rows(change)
+                                   ? touched_own_row(change, log, root, fragments)
+                                   : touched_keys(change, log, root, fragments);
+  if (member) return member;
+  // Damage stays; whatever else it is, may pass.
+  const ErrorCode code = member.error().code();
+  const bool is_lost = code == ErrorCode::corrupt || code == ErrorCode::history_reclaimed;
+  return is_lost ? Result<std::string>("history") : member;
 }
 
 }  // namespace braid::commit

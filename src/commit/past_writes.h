@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What was written after a position, from the log: for a change that was prepared by a process that
-// is gone, and with it the memory of recent writes.
+// is gone, and with it the memory of recent writes; or whose keys are too many to list.
 // Threads: pure functions.
 #pragma once
 
@@ -13,6 +13,10 @@
 #include "table/layers.h"
 
 namespace braid::commit {
+
+/// Whether its footprint is tables, and its files tell better than those what it needs
+/// (own_rows.h).
+bool is_told_by_own_rows(const PreparedChange& change);
 
 /// Names what of the change's footprint others wrote since it was prepared and up to the root's
 /// position; empty if nothing. What cannot be told counts as written (C2).

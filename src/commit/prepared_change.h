@@ -48,11 +48,21 @@ struct IntentHolder {
   std::uint64_t epoch = 1;
 };
 
+/// What a change needs of the tables in its footprint, where it has more keys than can be listed
+/// and these tables stand for them. The numbers are stored.
+enum class Reliance : std::uint8_t {
+  kAnyRow = 0,   ///< nothing more is known
+  kOwnRows = 1,  ///< the rows that its files have, and that the ends of its edges are there
+  kOwnAndPresentRows = 2,  ///< perhaps also rows that were there and are as it wants them
+};
+
 struct PreparedChange {
   /// Without authoritative_state: the committer binds that.
   MutationBatch batch;
   CommitId commit_id;
   Token token;
+  /// What `token.based_on` was, once that has moved on over changes that left this one alone.
+  std::optional<Position> built_on;
   /// Terminal precondition on the branch's effective head.
   std::optional<CommitId> if_commit;
   /// A change without effect leaves a receipt only if the client chose the key.
@@ -61,6 +71,7 @@ struct PreparedChange {
   Position key_unused_at;
 
   table::BuiltChanges built;
+  Reliance reliance = Reliance::kAnyRow;
   /// The committer built it, or tried to, on a group that is not durable: should that fail, it must
   /// be built again.
   bool built_in_group = false;
@@ -124,6 +135,12 @@ class StagedRows {
 void prepare_staged(PreparedChange& change, std::vector<table::Pin> pins,
                     std::vector<manifest::TableCounts> tables, std::shared_ptr<const KeySet> rows,
                     const schema::Schema& schema, env::Random& random);
+
+/// Nothing up to `position` has touched the change: only what comes later is left to ask.
+inline void note_untouched(PreparedChange& change, Position position) {
+  change.built_on = change.built_on.value_or(change.token.based_on);
+  change.token.based_on = position;
+}
 
 /// `read_set_changed` {member, expected, actual}: others wrote what the change relied on, by
 /// `actual`.

@@ -85,22 +85,36 @@ void RecentWrites::forget_old_tables() {
   forget_before(*middle);
 }
 
-void RecentWrites::add_staged(Position position, std::shared_ptr<const KeySet> rows) {
-  staged_rows_ += rows->size();
-  staged_.push_back({position, std::move(rows)});
+void RecentWrites::forget_rows_of(const Staged& staged) {
+  for (const TableId table : staged.tables) {
+    const auto found = tables_.find({table, staged.branch});
+    if (found == tables_.end()) continue;  // all of it is below the floor
+    found->second.any_row = std::max(found->second.any_row, staged.position);
+  }
+}
+
+void RecentWrites::add_staged(Position position, std::shared_ptr<const KeySet> rows,
+                              std::span<const TableId> tables, BranchIncarnation branch) {
+  last_staged_ = std::max(last_staged_, position);
+  Staged staged{position, std::move(rows), {tables.begin(), tables.end()}, branch};
+  if (staged.rows == nullptr) return forget_rows_of(staged);
+  staged_rows_ += staged.rows->size();
+  staged_.push_back(std::move(staged));
   while (staged_rows_ > kStagedRowsMax) {
-    floor_ = std::max(floor_, staged_.front().position);
+    forget_rows_of(staged_.front());
     staged_rows_ -= staged_.front().rows->size();
     staged_.pop_front();
   }
 }
 
-bool RecentWrites::may_be_staged_after(Position since, std::string_view key) const {
-  if (staged_.empty() || staged_.back().position <= since) return false;
-  if (state::endpoint_prefix_of(key) == key) {  // whose edges they are is not remembered
-    const auto table = tables_.find(*state::table_of_versioned_key(key));
-    return table != tables_.end() && table->second.last > since;
-  }
+bool RecentWrites::may_be_staged_after(Position since, std::string_view key,
+                                       const Confirm& in_files) const {
+  if (last_staged_ <= since) return false;
+  const auto table = state::table_of_versioned_key(key);
+  const auto written = table ? tables_.find(*table) : tables_.end();
+  if (written == tables_.end() || written->second.last <= since) return false;
+  if (state::endpoint_prefix_of(key) == key) return true;  // whose edges they are is not remembered
+  if (written->second.any_row > since && (!in_files || in_files(key))) return true;
   const std::uint64_t hash = KeySet::hash_of(key);
   return std::any_of(staged_.rbegin(), staged_.rend(), [&](const Staged& staged) {
     return staged.position > since && staged.rows->may_have(hash);
@@ -123,10 +137,11 @@ bool RecentWrites::may_be_written_after(Position since, std::string_view key) co
 }
 
 std::string RecentWrites::touched(const table::Footprint& footprint, Position since,
-                                  const Confirm& confirm, BranchIncarnation branch) const {
+                                  const Confirm& confirm, BranchIncarnation branch,
+                                  const Confirm& in_files) const {
   if (since < floor_) return "history";  // too old to check counts as touched (C2)
   for (const std::string& key : footprint.keys) {
-    if (may_be_staged_after(since, key)) return "key " + base::hex(key);
+    if (may_be_staged_after(since, key, in_files)) return "key " + base::hex(key);
     if (!may_be_written_after(since, key)) continue;
     if (!confirm || confirm(key)) return "key " + base::hex(key);
   }
@@ -159,7 +174,8 @@ bool has_edges_after(const state::StateView& view, std::string_view node, Positi
 
 std::string touched_part(const RecentWrites& recent, const table::Footprint& footprint,
                          BranchIncarnation branch, Position since, Position up_to,
-                         const std::function<state::StateView()>& view) {
+                         const std::function<state::StateView()>& view,
+                         const RecentWrites::Confirm& in_files) {
   std::optional<state::StateView> seen;
   const auto was_written = [&](std::string_view key) {
     const bool is_node = state::endpoint_prefix_of(key) == key;
@@ -169,7 +185,7 @@ std::string touched_part(const RecentWrites& recent, const table::Footprint& foo
     const auto newest = state::newest_at(*seen, key, up_to);
     return !newest || (*newest && (*newest)->position > since);
   };
-  return recent.touched(footprint, since, was_written, branch);
+  return recent.touched(footprint, since, was_written, branch, in_files);
 }
 
 }  // namespace braid::commit

@@ -60,9 +60,10 @@ class RecentWrites {
            std::span<const TableId> tables, BranchIncarnation branch = {});
 
   /// The staged record at `position` wrote these rows, which the state does not show: a key among
-  /// them counts as touched without asking. Of too many the oldest are forgotten, and what was
-  /// prepared before those counts as touched.
-  void add_staged(Position position, std::shared_ptr<const KeySet> rows);
+  /// them counts as touched without asking. Of too many the oldest are forgotten: then, and if
+  /// `rows` is nullptr, any key of their tables may be one. Requires: add() has noted the record.
+  void add_staged(Position position, std::shared_ptr<const KeySet> rows,
+                  std::span<const TableId> tables, BranchIncarnation branch);
 
   /// What was written up to `position` cannot be told any more: the state may have forgotten it.
   void forget_before(Position position);
@@ -70,10 +71,12 @@ class RecentWrites {
   /// Whether a key that may have been written after `since` was.
   using Confirm = std::function<bool(std::string_view key)>;
   /// Names the first key or table of the footprint that was, or may have been, written after
-  /// `since`; empty if none was. Asks `confirm`, if given, about keys. The tables are those of
-  /// `branch`.
+  /// `since`; empty if none was. Asks `confirm`, if given, about keys that the state would show,
+  /// and `in_files` about those that staged rows may have which are not remembered. The tables are
+  /// those of `branch`.
   std::string touched(const table::Footprint& footprint, Position since,
-                      const Confirm& confirm = nullptr, BranchIncarnation branch = {}) const;
+                      const Confirm& confirm = nullptr, BranchIncarnation branch = {},
+                      const Confirm& in_files = nullptr) const;
   /// The positions after `since` at which the branch's table was written, ascending; nullopt: not
   /// all of them are remembered.
   std::optional<std::vector<Position>> writes_to(TableId table, BranchIncarnation branch,
@@ -89,17 +92,22 @@ class RecentWrites {
     /// The latest of them, ascending.
     std::deque<Position> positions;
     Position forgotten;
+    /// The last one of which it is not known which rows it wrote.
+    Position any_row;
   };
   struct Staged {
     Position position;
     std::shared_ptr<const KeySet> rows;
+    std::vector<TableId> tables;
+    BranchIncarnation branch;
   };
 
   std::size_t slot_of(std::string_view key) const;
   void grow();
   /// Of too many the half that was written least lately, with all that is older.
   void forget_old_tables();
-  bool may_be_staged_after(Position since, std::string_view key) const;
+  void forget_rows_of(const Staged& staged);
+  bool may_be_staged_after(Position since, std::string_view key, const Confirm& in_files) const;
 
   Position floor_;
   std::size_t slots_max_;
@@ -108,13 +116,15 @@ class RecentWrites {
   std::map<std::pair<TableId, BranchIncarnation>, TableWrites> tables_;
   std::deque<Staged> staged_;  // oldest first
   std::size_t staged_rows_ = 0;
+  Position last_staged_;
 };
 
 /// What of the footprint was written after `since` and up to `up_to`; empty if nothing. Where two
 /// keys share a slot, the view, made when it is first needed, tells them apart; what cannot be told
-/// counts as touched (C2).
+/// counts as touched (C2). `in_files`: as of RecentWrites::touched().
 std::string touched_part(const RecentWrites& recent, const table::Footprint& footprint,
                          BranchIncarnation branch, Position since, Position up_to,
-                         const std::function<state::StateView()>& view);
+                         const std::function<state::StateView()>& view,
+                         const RecentWrites::Confirm& in_files = nullptr);
 
 }  // namespace braid::commit

@@ -127,11 +127,17 @@ std::shared_ptr<const KeySet> keys_of(const std::vector<std::string>& rows) {
   return std::make_shared<const KeySet>(std::move(hashes));
 }
 
+void note_staged(RecentWrites& recent, Position position, std::shared_ptr<const KeySet> rows) {
+  const std::vector tables = {kTable};
+  recent.add(position, {}, tables, kBranch);
+  recent.add_staged(position, std::move(rows), tables, kBranch);
+}
+
 // C2
 TEST(RecentWrites, StagedRowsTouchWhatIsOlderWithoutAsking) {
   RecentWrites recent(Position{4});
-  recent.add_staged(Position{6}, keys_of({"b", "a"}));
-  recent.add_staged(Position{8}, keys_of({"c"}));
+  note_staged(recent, Position{6}, keys_of({"b", "a"}));
+  note_staged(recent, Position{8}, keys_of({"c"}));
   const auto never = [](std::string_view) {
     ADD_FAILURE();
     return false;
@@ -146,17 +152,39 @@ TEST(RecentWrites, StagedRowsTouchWhatIsOlderWithoutAsking) {
 // C2
 TEST(RecentWrites, ForgottenStagedRowsTouchAllThatIsOlder) {
   RecentWrites recent(Position{4});
-  recent.add_staged(Position{6}, keys_of({"a"}));
-  recent.add_staged(Position{8}, std::make_shared<const KeySet>(std::vector<std::uint64_t>(
-                                     RecentWrites::kStagedRowsMax, std::uint64_t{7})));
+  note_staged(recent, Position{6}, keys_of({"a"}));
+  note_staged(recent, Position{8},
+              std::make_shared<const KeySet>(
+                  std::vector<std::uint64_t>(RecentWrites::kStagedRowsMax, std::uint64_t{7})));
 
   EXPECT_TRUE(touched(recent, {{prefix_of("x")}, {}}, Position{5}));
   EXPECT_FALSE(touched(recent, {{prefix_of("x")}, {}}, Position{6}));
 
-  recent.add_staged(Position{9}, keys_of({"b"}));
+  note_staged(recent, Position{9}, keys_of({"b"}));
   EXPECT_TRUE(touched(recent, {{prefix_of("x")}, {}}, Position{7}));
   EXPECT_FALSE(touched(recent, {{prefix_of("x")}, {}}, Position{8}));
   EXPECT_TRUE(touched(recent, {{prefix_of("b")}, {}}, Position{8}));
+}
+
+// C2
+TEST(RecentWrites, StagedRowsThatAreNotKnownTouchTheirTablesAndNoOthers) {
+  const auto too_many = std::make_shared<const KeySet>(
+      std::vector<std::uint64_t>(RecentWrites::kStagedRowsMax + 1, std::uint64_t{7}));
+  for (const auto& rows : {too_many, std::shared_ptr<const KeySet>()}) {
+    RecentWrites recent(Position{4});
+    note_staged(recent, Position{6}, rows);
+    const auto is_touched = [&](const std::string& key) {
+      return touched(recent, {{key}, {}}, Position{5});
+    };
+
+    EXPECT_TRUE(is_touched(prefix_of("x")));
+    EXPECT_TRUE(is_touched(state::unique_version_prefix(kTable, kBranch, 0, "x")));
+    EXPECT_TRUE(
+        is_touched(state::adjacency_endpoint_prefix(state::Direction::kIn, kTable, kBranch, "x")));
+    EXPECT_FALSE(is_touched(state::row_version_prefix(TableId{2}, kBranch, "x")));
+    EXPECT_FALSE(is_touched(state::row_version_prefix(kTable, BranchIncarnation{2}, "x")));
+    EXPECT_FALSE(touched(recent, {{prefix_of("x")}, {}}, Position{6}));
+  }
 }
 
 // C2: growing, the table keeps what it knew.
@@ -240,9 +268,7 @@ TEST(RecentWrites, AnEdgeTouchesTheEdgesOfBothItsNodesAndOfNoOther) {
   EXPECT_FALSE(touched(recent, {{node(Direction::kOut, "a")}, {}}, Position{5}));
 
   // A staged record says nothing of edges: all of its tables count.
-  const std::vector<TableId> tables = {kTable};
-  recent.add(Position{7}, {}, tables, kBranch);
-  recent.add_staged(Position{7}, keys_of({"x"}));
+  note_staged(recent, Position{7}, keys_of({"x"}));
   EXPECT_TRUE(touched(recent, {{node(Direction::kOut, "c")}, {}}, Position{6}));
 }
 

@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/coding.h"
 #include "commit/group_decision.h"
+#include "commit/past_writes.h"
 #include "commit/predicate_check.h"
 #include "env/time_slice.h"
 
@@ -28,6 +29,10 @@ constexpr std::uint32_t kTurnsMax = 16;
 constexpr std::size_t kEarlyKeysMin = 4'096;
 constexpr int kEarlyLooksMax = 3;
 
+// So many records may be looked at while others wait at a barrier; any number in the last look.
+constexpr std::uint64_t kRecordsAtBarrierMax = 256;
+constexpr int kOwnRowsLooksMax = 8;
+
 // As long as one waits for another process that has the graph.
 constexpr std::int64_t kBarrierWaitNs = 10'000'000'000;
 
@@ -40,6 +45,15 @@ std::vector<std::uint64_t> hashes_of(const std::vector<std::string>& keys) {
 
 Error too_many_wait(std::uint64_t limit) {
   return Error(ErrorCode::busy, "too many changes are waiting; try again").with("limit", limit);
+}
+
+Error barrier_in_the_way() {
+  return Error(ErrorCode::busy, "a large change is about to write the same rows; try again");
+}
+
+// Recovery keeps the files and comes again; meanwhile whoever closes the graph would wait for it.
+bool is_taken_over(const PreparedChange& change) {
+  return change.intent && change.intent->epoch > 1;
 }
 
 Error cannot_recover(const Error& cause) {
@@ -75,6 +89,13 @@ struct Sequencer::Waiter {
     return change == nullptr && layers == nullptr && branch == nullptr && intent == nullptr &&
            checkpoint == nullptr;
   }
+  /// Who only waits for others must not be spared that where they are many; an intent was admitted
+  /// when it was armed.
+  bool may_be_turned_away() const {
+    const bool has_intent =
+        (change != nullptr && change->intent) || (intent != nullptr && intent->batch == nullptr);
+    return !has_nothing() && !has_intent;
+  }
 };
 
 Sequencer::Sequencer(const SequencerParts& parts, const SequencerOptions& options)
@@ -84,7 +105,7 @@ Result<std::optional<Outcome>> Sequencer::replayed(const MutationBatch& batch) c
   return find_outcome(*parts_.roots.get(), parts_.log, batch);
 }
 
-Result<Outcome> Sequencer::commit(PreparedChange&& change) {
+Status Sequencer::admit() const {
   if (parts_.applier.lag_records() > options_.state_lag_records_max) {
     Error busy(ErrorCode::busy, "the state lags too far behind the log; try again");
     if (const auto cause = parts_.applier.last_error()) {
@@ -95,6 +116,15 @@ Result<Outcome> Sequencer::commit(PreparedChange&& change) {
   if (parts_.applier.lag_bytes() > options_.state_lag_bytes_max) {
     return Error(ErrorCode::busy, "the state lags too far behind the log; try again")
         .with("limit", options_.state_lag_bytes_max);
+  }
+  return Unit{};
+}
+
+Result<Outcome> Sequencer::commit(PreparedChange&& change) {
+  if (!change.intent) BRAID_TRY(admit());
+  std::unique_ptr<Barrier> barrier;
+  if (is_told_by_own_rows(change)) {
+    BRAID_ASSIGN(barrier, look_at_own_rows(change));
   }
   if (!change.pins.empty() && change.built.footprint.keys.size() >= kEarlyKeysMin) {
     look_early(change);
@@ -128,6 +158,7 @@ Result<BranchOutcome> Sequencer::change_branch(BranchRequest request) {
 }
 
 Result<Outcome> Sequencer::take_step(IntentRequest request) {
+  if (request.batch != nullptr) BRAID_TRY(admit());
   const auto waiter = std::make_shared<Waiter>();
   waiter->intent = &request;
   return decide_and_wait(waiter);
@@ -155,7 +186,7 @@ Sequencer::Barrier::~Barrier() {
 }
 
 bool Sequencer::Barrier::stops(const PreparedChange& change) const {
-  if (change.batch.batch_id == owner_) return false;
+  if (is_for(change)) return false;
   const auto is_kept = [&](const auto& written) {
     return std::find(tables_.begin(), tables_.end(), written.table) != tables_.end();
   };
@@ -174,7 +205,10 @@ std::unique_ptr<Sequencer::Barrier> Sequencer::hold(const PreparedChange& change
   auto barrier = std::make_unique<Barrier>(*this, change);
   {
     const env::Lock lock(mutex_);
-    while (barrier_ != nullptr && !closed_) barrier_gone_.wait(mutex_);
+    if (barrier_ != nullptr && barrier_->is_for(change)) return barrier;
+    while (barrier_ != nullptr && !closed_) {
+      if (!barrier_gone_.wait_for(mutex_, kBarrierWaitNs) && is_taken_over(change)) return nullptr;
+    }
     if (closed_) return barrier;
     barrier_ = barrier.get();
   }
@@ -185,12 +219,13 @@ std::unique_ptr<Sequencer::Barrier> Sequencer::hold(const PreparedChange& change
 
 Status Sequencer::wait_at_barrier(const PreparedChange& change) {  // C14
   while (!closed_ && barrier_ != nullptr && barrier_->stops(change)) {
-    if (at_barrier_ >= options_.queue_batches_max) return too_many_wait(options_.queue_batches_max);
+    if (at_barrier_ >= options_.queue_batches_max && !change.intent) {
+      return too_many_wait(options_.queue_batches_max);
+    }
     ++at_barrier_;
     const bool is_told = barrier_gone_.wait_for(mutex_, kBarrierWaitNs);
     --at_barrier_;
-    if (is_told) continue;
-    return Error(ErrorCode::busy, "a large change is about to write the same rows; try again");
+    if (!is_told && (!change.intent || is_taken_over(change))) return barrier_in_the_way();
   }
   return Unit{};
 }
@@ -201,8 +236,7 @@ Result<Outcome> Sequencer::decide_and_wait(const std::shared_ptr<Waiter>& waiter
     const env::Lock lock(mutex_);
     if (waiter->change != nullptr) BRAID_TRY(wait_at_barrier(*waiter->change));
     if (closed_) return Error(ErrorCode::unavailable, "the graph is closed");
-    // Who only waits for others must not be spared that where they are many.
-    if (in_line() >= options_.queue_batches_max && !waiter->has_nothing()) {
+    if (in_line() >= options_.queue_batches_max && waiter->may_be_turned_away()) {
       return too_many_wait(options_.queue_batches_max);
     }
     decide_or_defer(waiter);
@@ -239,7 +273,28 @@ void Sequencer::look_early(PreparedChange& change) {
         met_predicate(*recent, change.built.footprint, change.token.branch, {since, root->position},
                       parts_.changes, root->catalog->schema());
     if (!met.empty()) return;
-    change.token.based_on = root->position;
+    note_untouched(change, root->position);
+  }
+}
+
+Result<std::unique_ptr<Sequencer::Barrier>> Sequencer::look_at_own_rows(PreparedChange& change) {
+  const auto is_near = [&] {
+    return parts_.roots.get()->position.value <= change.token.based_on.value + kRecordsAtBarrierMax;
+  };
+  for (int look = 1;; ++look) {
+    const bool is_last = look == kOwnRowsLooksMax;
+    std::unique_ptr<Barrier> barrier;
+    if (look > 1 && (is_last || is_near())) {
+      barrier = hold(change);
+      if (barrier == nullptr) return barrier_in_the_way();
+      if (!is_last && !is_near()) barrier.reset();  // it had to wait for another one
+    }
+    const auto root = parts_.roots.get();
+    const Result<std::string> member = touched_since(change, parts_.log, *root, parts_.fragments);
+    // If it is touched, that is told in line, after what comes before it: the key.
+    if (!member || !member->empty()) return std::unique_ptr<Barrier>();
+    note_untouched(change, root->position);
+    if (barrier != nullptr) return barrier;
   }
 }
 

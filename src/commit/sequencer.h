@@ -77,6 +77,10 @@ class Sequencer {
   /// Requires: a root is published whose position is the log's tail.
   Sequencer(const SequencerParts& parts, const SequencerOptions& options);
 
+  /// `busy` while the state lags too far behind the log. A write that has an intent was admitted
+  /// with it: neither that, nor a full line, nor a barrier makes it throw its files away.
+  Status admit() const;
+
   /// Blocks until the change is durable and visible, or refused. Errors: `busy`, `unavailable`
   /// (closed), whatever deciding finds (`idempotency_conflict`, `precondition_failed`,
   /// `stale_version`, `stale_fence`, `read_set_changed`, `not_found` for the branch, those of
@@ -113,6 +117,7 @@ class Sequencer {
     Barrier& operator=(const Barrier&) = delete;
     /// Whether the change has to wait.
     bool stops(const PreparedChange& change) const;
+    bool is_for(const PreparedChange& change) const { return change.batch.batch_id == owner_; }
 
    private:
     Sequencer& sequencer_;
@@ -123,7 +128,8 @@ class Sequencer {
   };
   /// For a change that others disturbed too often to go on like that. When it returns, all that
   /// came before is visible: the change is to be prepared again now. Others whom the barrier stops
-  /// wait, and hear `busy` if that takes long. One stands at a time; this waits for its turn.
+  /// wait, and hear `busy` if that takes long. One stands at a time; this waits for its turn,
+  /// unless the change has one already. nullptr: that takes long, and recovery can come again.
   std::unique_ptr<Barrier> hold(const PreparedChange& change) BRAID_EXCLUDES(mutex_);
 
   /// Has a log recovered that failed outside of a commit, in sealing: the next commit would do so
@@ -154,12 +160,15 @@ class Sequencer {
   /// Looks a large footprint up before the change gets in line, where all others wait: where it
   /// still holds, only what is written later is left to ask there.
   void look_early(PreparedChange& change) BRAID_EXCLUDES(mutex_);
+  /// The same for one that its files stand for (past_writes.h). The line could tell no more than
+  /// that its tables were written, so the last look is behind a barrier, which is returned.
+  Result<std::unique_ptr<Barrier>> look_at_own_rows(PreparedChange& change) BRAID_EXCLUDES(mutex_);
 
   // Memory that runs out in these ends the process (C9): half a group can be neither answered nor
   // taken back.
 
   Result<Outcome> decide_and_wait(const std::shared_ptr<Waiter>& waiter) BRAID_EXCLUDES(mutex_);
-  /// `busy` if the barrier stops the change for too long.
+  /// `busy` if the barrier stops the change for too long, but not for the owner of an intent.
   Status wait_at_barrier(const PreparedChange& change) BRAID_REQUIRES(mutex_);
   /// Into the open group, or behind it in line where that is full.
   void decide_or_defer(const std::shared_ptr<Waiter>& waiter) noexcept BRAID_REQUIRES(mutex_);

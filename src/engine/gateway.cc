@@ -54,6 +54,8 @@ Status authorise(const OpenOptions& opened, Method method, const WriteOptions& o
 
 Result<Gateway> GraphCore::enter(Method method, const WriteOptions& options) {  // G13
   BRAID_TRY(check_writable());
+  // Only rows: what deletes and cleans up may be what lets the state go on.
+  if (traits_of(method).writes == Writes::rows) BRAID_TRY(sequencer_->admit());
   BRAID_TRY(check_options(options));
   BRAID_TRY(authorise(options_.open, method, options));  // G14
   return Gateway(method, *this, *sequencer_);

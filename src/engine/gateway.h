@@ -3,9 +3,9 @@
 // its sequencer names the one it is at work for.
 //
 // The steps of a change, in their order:
-//   admission                     GraphCore::check_writable   |
-//   whose request it is           check_options               | GraphCore::enter
-//   authorisation                 authorise                   |
+//   admission                     check_writable, Sequencer::admit  |
+//   whose request it is           check_options                     | GraphCore::enter
+//   authorisation                 authorise                         |
 //   its batch                     Gateway::make_batch
 //   a known key                   Gateway::find_answer; of a load, GraphCore::answered
 //   fence, version, head          commit::check_conditions

@@ -47,6 +47,8 @@ struct WriteRequest;
 struct LoadSizes {
   std::uint64_t rows_bytes = 0;
   std::size_t piece_rows = 0;
+  /// Of more keys than that, the footprint of pieces has the tables.
+  std::size_t keys_max = 0;
 };
 
 /// What tests and the simulator choose besides the public options.

@@ -108,8 +108,11 @@ Status IntentRecovery::free_key(const base::Digest& batch_id) {
   BRAID_ASSIGN(const std::optional<Intent> intent, left_with(batch_id));
   if (!intent) return Unit{};
   const Status ended = end(*intent);
-  return ended ? ended
-               : Status(commit::key_is_reserved(*intent).with("cause", to_string(ended.error())));
+  if (ended) return ended;
+  if (ended.error().code() == ErrorCode::corrupt) {  // no waiting would help
+    return ended.error().with("operation_id", intent->operation.to_string());
+  }
+  return commit::key_is_reserved(*intent).with("cause", to_string(ended.error()));
 }
 
 Status IntentRecovery::recover_log() {
@@ -209,7 +212,7 @@ Status IntentRecovery::roll_forward(const Intent& intent) {
     root = roots_.get();
     BRAID_ASSIGN(const std::string member,
                  commit::touched_since(change, core_.log(), *root, core_.fragments()));
-    change.token.based_on = root->position;
+    commit::note_untouched(change, root->position);
     return !member.empty();
   };
   const std::string reason(name_of(ErrorCode::read_set_changed));

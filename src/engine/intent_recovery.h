@@ -38,7 +38,8 @@ class IntentRecovery {
   void start(commit::Sequencer& sequencer);
 
   /// Whether another may use the key of this batch, once what a dead owner left of it has ended.
-  /// `busy` {operation_id} while its owner lives, or where it cannot be ended now.
+  /// `busy` {operation_id} while its owner lives, or where it cannot be ended now; `corrupt`
+  /// {operation_id} if its records are damaged.
   Status free_key(const base::Digest& batch_id) BRAID_EXCLUDES(ending_, mutex_);
   /// Ends all that have no owner; the first error if some stay.
   Status end_all() BRAID_EXCLUDES(ending_, mutex_);

@@ -79,6 +79,7 @@ class LoadAttempts {
   Result<commit::Outcome> run(commit::MutationBatch& batch,
                               std::shared_ptr<const manifest::Root> root) {
     const auto commit = [this](commit::PreparedChange& change, const table::Image& image) {
+      change.reliance = reliance(image.schema());
       return is_one_piece(image.schema()) ? commit_whole(change, image)
                                           : commit_pieces(change, image);
     };
@@ -91,6 +92,14 @@ class LoadAttempts {
   WhenTouched when_touched() const {
     return build_.mode == table::WriteMode::overwrite ? WhenTouched::kRefused
                                                       : WhenTouched::kPreparedAgain;
+  }
+
+  /// Before it is known whether all of its rows are written. Rows that can be built in pieces
+  /// depend on nothing but rows of the same ids, and the ends of edges.
+  commit::Reliance reliance(const schema::Schema& schema) const {
+    if (!can_be_pieces(rows_, build_.mode, schema)) return commit::Reliance::kAnyRow;
+    return build_.mode == table::WriteMode::append ? commit::Reliance::kOwnRows
+                                                   : commit::Reliance::kOwnAndPresentRows;
   }
 
   LoadRows::PieceSize piece_size() const {
@@ -129,12 +138,17 @@ class LoadAttempts {
     StagedWrite write(core_, gateway_);
     BRAID_ASSIGN(auto answered, write.arm(change.batch));
     if (answered) return *std::move(answered);
+    const std::size_t keys_max = core_.options().load.keys_max;
     const PieceOptions options{
         build_, piece_size(), share_of(options_, kIdsShare) / table::RowSet::kBytesPerRow,
-        share_of(options_, kKeysShare) / kKeyBytes, core_.env().random.u64()};
+        keys_max != 0 ? keys_max : share_of(options_, kKeysShare) / kKeyBytes,
+        core_.env().random.u64()};
     BRAID_ASSIGN(StagedPieces staged,
                  stage_pieces(rows_, options, image, core_.fragments(), write.id()));
     change.built = std::move(staged.built);
+    std::uint64_t written = 0;
+    for (const table::Pin& pin : staged.pins) written += pin.summary.rows;
+    if (written == rows_.size()) change.reliance = commit::Reliance::kOwnRows;
     if (!staged.pins.empty()) {
       commit::prepare_staged(change, std::move(staged.pins), std::move(staged.tables),
                              std::move(staged.rows), image.schema(), core_.env().random);

@@ -94,6 +94,25 @@ Result<RecoveryInfo> to_info(const GraphCore& core, const manifest::Recovery& re
   return info;
 }
 
+/// One whose records are damaged cannot be ended. It is listed with as much as can be read.
+Result<RecoveryInfo> to_info(const GraphCore& core, const manifest::Intent& intent) {
+  RecoveryInfo info;
+  info.operation = intent.operation;
+  const Status read = [&]() -> Status {
+    BRAID_ASSIGN(info, begin_info(core, intent.operation, intent.armed));
+    if (intent.phase == manifest::IntentPhase::confirmed) {
+      BRAID_TRY(log::read_one(core.log(), intent.confirmed));
+    }
+    return Unit{};
+  }();
+  info.state = name_of(intent.phase);
+  if (read) return info;
+  if (read.error().code() != ErrorCode::corrupt) return read.error();
+  info.reason = name_of(ErrorCode::corrupt);
+  if (const std::string* const file = read.error().detail("file")) info.file = *file;
+  return info;
+}
+
 }  // namespace
 
 Result<std::vector<RecoveryInfo>> GraphCore::recoveries() {
@@ -120,8 +139,7 @@ Result<std::vector<RecoveryInfo>> GraphCore::recoveries() {
     out.push_back(std::move(info));
   }
   for (const manifest::Intent& intent : present->intents->all()) {
-    BRAID_ASSIGN(RecoveryInfo info, begin_info(*this, intent.operation, intent.armed));
-    info.state = name_of(intent.phase);
+    BRAID_ASSIGN(RecoveryInfo info, to_info(*this, intent));
     out.push_back(std::move(info));
   }
   BRAID_TRY(add_violations(*this, *present->layers, out));

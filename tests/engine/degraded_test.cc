@@ -152,5 +152,19 @@ TEST_F(Degraded, FragmentWhoseDamageOnlyVerifyHasMet) {
   expect_items_back();
 }
 
+TEST(StateThatLags, RefusesALoadBeforeItsInputIsReadAndLetsBranchesGo) {
+  SimMachine machine;  // on which nothing is applied unasked
+  engine::CoreOptions options = manual_options();
+  options.open.state_lag_records_max = 1'024;
+  const auto core = *engine::GraphCore::init(machine.env, "/g", kSchema, {}, options);
+  ASSERT_GOOD(core->create_branch("b", {}));
+  for (int i = 0; i < 1'024; ++i) ASSERT_GOOD(core->load(rows_of(item(std::to_string(i), i)), {}));
+
+  EXPECT_EQ(code_of(core->load(rows_of("no JSON"), {})), ErrorCode::busy);
+  ASSERT_GOOD(core->delete_branch("b", {}));
+  ASSERT_GOOD(core->drain_state());
+  ASSERT_GOOD(core->load(rows_of(item("later", 1)), {}));
+}
+
 }  // namespace
 }  // namespace braid::graph_test

@@ -250,6 +250,25 @@ TEST(Intents, AreRolledBackWhereTheLogIsDamagedBehindThem) {
   ASSERT_GOOD(graph.load("k"));
 }
 
+TEST(Intents, WhoseConfirmationIsDamagedSaySoAndStayUntilItIsRestored) {
+  StagingGraph graph(Confirms::all);
+  graph.die_at(Failpoint::staging_after_confirm);
+  EXPECT_FALSE(graph.load("k").ok());
+  graph.crash_and_open();
+  graph.damage_log_at(".arrow");
+
+  EXPECT_EQ(code_of(graph.load("k")), ErrorCode::corrupt);
+  const RecoveryInfo listed = graph.core->recoveries()->at(0);
+  EXPECT_EQ(listed.key + " " + listed.state + " " + listed.reason, "k confirmed corrupt");
+  EXPECT_TRUE(listed.file.ends_with(".seg")) << listed.file;
+  ASSERT_GOOD(graph.core->load(rows_of(item("other", 1)), keyed("other")));
+
+  graph.damage_log_at(",arrow");  // the same bit
+  const auto again = graph.load("k");
+  ASSERT_GOOD(again);
+  EXPECT_TRUE(again->replayed);
+}
+
 TEST(Intents, WhoseFilesAreNotWhatWasConfirmedAreRolledBack) {
   for (const bool is_missing : {true, false}) {
     SCOPED_TRACE(is_missing);

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "commit/own_rows.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "commit/record.h"
+#include "state/keys.h"
+#include "state/registry.h"
+
+namespace braid::commit {
+namespace {
+
+Result<std::shared_ptr<const table::Fragment>> open_pinned(
+    const table::Pin& pin, const std::shared_ptr<const schema::Schema>& schema,
+    const table::FragmentSource& fragments) {
+  const schema::RecordType* const type = table::type_of(*schema, pin.table);
+  if (type == nullptr) return Error(ErrorCode::corrupt, "a pin of an unknown type");
+  return fragments.fragment(pin, {schema, type}, schema->edge_type(pin.table) != nullptr);
+}
+
+Result<bool> pin_has_row(const table::Pin& pin, std::string_view id,
+                         const std::shared_ptr<const schema::Schema>& schema,
+                         const table::FragmentSource& fragments) {
+  if (!pin.may_have(id)) return false;
+  BRAID_ASSIGN(const auto fragment, open_pinned(pin, schema, fragments));
+  BRAID_ASSIGN(const auto place, fragment->find(id));
+  return place.has_value();
+}
+
+class OwnRows {
+ public:
+  OwnRows(const PreparedChange& change, const manifest::Root& root,
+          const table::FragmentSource& fragments)
+      : change_(change), schema_(root.catalog, &root.catalog->schema()), fragments_(fragments) {
+    for (const table::Pin& pin : change.pins) steps_max_ += 2 * pin.summary.rows;
+  }
+
+  /// The table in which the record touches them, if any.
+  Result<std::optional<TableId>> touched_by(const log::Record& record, const GraphId& graph) {
+    constexpr std::optional<TableId> kNone;
+    const auto type = state::record_type_of(record.type);
+    if (type != state::RecordType::commit && type != state::RecordType::staged_commit) return kNone;
+    BRAID_ASSIGN(const CommitRecord commit, decode_commit(record, graph));
+    if (commit.meta->branch != change_.token.branch) return kNone;
+    BRAID_ASSIGN(const std::string* body,
+                 section_of(record, state::number_of(state::SectionTag::changes)));
+    BRAID_ASSIGN(const table::ChangeSet changes, table::decode_change_set(*body, *schema_));
+    for (const table::TableChanges& written : changes.tables) {
+      if (!is_relied_on(written.table)) continue;
+      for (const table::RowChange& row : written.rows) {
+        BRAID_ASSIGN(const bool is_touched, touches(written.table, row));
+        if (is_touched) return std::optional(written.table);
+      }
+    }
+    for (const table::Pin& pin : commit.pins) {
+      if (!is_relied_on(pin.table)) continue;
+      BRAID_ASSIGN(const bool is_touched, touches(pin));
+      if (is_touched) return std::optional(pin.table);
+    }
+    return kNone;
+  }
+
+ private:
+  bool is_relied_on(TableId table) const {
+    const std::vector<TableId>& tables = change_.built.footprint.tables;
+    return std::find(tables.begin(), tables.end(), table) != tables.end();
+  }
+
+  // C21. A row that the load looked for is in its files, or was there when it was prepared: as the
+  // end of an edge, or with the values that it wants.
+  Result<bool> touches(TableId table, const table::RowChange& other) {
+    if (++steps_ > steps_max_) return true;
+    const bool was_present = other.kind != table::ChangeKind::insert &&
+                             other.previous <= change_.built_on.value_or(change_.token.based_on);
+    if (was_present && change_.reliance == Reliance::kOwnAndPresentRows) return true;
+    BRAID_ASSIGN(const bool is_own, has_row(table, other.row.id));
+    if (is_own || other.kind != table::ChangeKind::remove) return is_own;
+    return has_edge_at(table, other.row.id);
+  }
+
+  Result<bool> touches(const table::Pin& others) {
+    BRAID_ASSIGN(auto fragment, open_pinned(others, schema_, fragments_));
+    table::FragmentCursor cursor(std::move(fragment));
+    BRAID_TRY(cursor.seek(""));
+    while (cursor.valid()) {
+      BRAID_ASSIGN(table::FragmentRow row, cursor.row());
+      BRAID_ASSIGN(const bool is_touched,
+                   touches(others.table, {table::kind_of(row), row.previous, std::move(row.row)}));
+      if (is_touched) return true;
+      BRAID_TRY(cursor.next());
+    }
+    return false;
+  }
+
+  Result<bool> has_row(TableId table, std::string_view id) {
+    for (const table::Pin& pin : change_.pins) {
+      if (pin.table != table || !pin.may_have(id)) continue;
+      ++steps_;
+      BRAID_ASSIGN(const bool has, pin_has_row(pin, id, schema_, fragments_));
+      if (has) return true;
+    }
+    return false;
+  }
+
+  Result<bool> has_edge_at(TableId table, std::string_view node) {
+    for (const table::Pin& pin : change_.pins) {
+      const schema::EdgeType* const edge = schema_->edge_type(pin.table);
+      if (edge == nullptr) continue;
+      for (const auto& [end, direction] :
+           {std::pair{schema_->from_type(*edge).id, state::Direction::kOut},
+            std::pair{schema_->to_type(*edge).id, state::Direction::kIn}}) {
+        if (end != table) continue;
+        ++steps_;
+        BRAID_ASSIGN(const auto adjacency, fragments_.edges(pin, {schema_, edge}));
+        BRAID_ASSIGN(const auto edges, adjacency->edges_of(node, direction));
+        if (!edges.empty()) return true;
+      }
+    }
+    return false;
+  }
+
+  const PreparedChange& change_;
+  const std::shared_ptr<const schema::Schema> schema_;
+  const table::FragmentSource& fragments_;
+  std::uint64_t steps_ = 0;
+  std::uint64_t steps_max_ = kLookStepsMin;
+};
+
+}  // namespace
+
+Result<std::string> touched_own_row(const PreparedChange& change, const log::CommitLog& log,
+                                    const manifest::Root& root,
+                                    const table::FragmentSource& fragments) {
+  OwnRows rows(change, root, fragments);
+  std::optional<TableId> touched;
+  const auto look = [&](const log::Record& record) -> Status {
+    if (touched) return Unit{};
+    BRAID_ASSIGN(touched, rows.touched_by(record, log.graph()));
+    return Unit{};
+  };
+  BRAID_TRY(log.read(change.token.based_on.next(), root.position, look));
+  return touched ? "rows of table " + std::to_string(touched->value) : std::string();
+}
+
+bool may_be_pinned_after(Position since, std::string_view key, const table::Layers& layers,
+                         const std::shared_ptr<const schema::Schema>& schema,
+                         const table::FragmentSource& fragments) {
+  const auto row = state::decode_row_key(std::string(key) + state::version_suffix(since));
+  if (!row) return true;
+  const auto table = layers.tables().find({row->table, row->branch});
+  if (table == layers.tables().end()) return false;
+  for (const table::PinnedFragment& pinned : table->second->pinned) {
+    if (pinned.position <= since) continue;
+    const Result<bool> has = pin_has_row(*pinned.pin, row->id, schema, fragments);
+    if (!has || *has) return true;
+  }
+  return false;
+}
+
+}  // namespace braid::commit
