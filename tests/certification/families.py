@@ -172,6 +172,8 @@ FAMILIES = [
     mutation("delete_edges", 'delete Lives where to = "c1"', drop_edges),
     mutation("on_a_branch", 'delete City where slug = "c0"',
              lambda m: m["side"].remove("City", "c0"), "--branch", "side", branch="side"),
+    mutation("fenced", 'insert City { slug: "fenced" }', lambda m: m["main"].put("City", "fenced"),
+             "--fence", "2:7", refused=(["--if-version", "1"], "stale_version")),
     load("load", node("Person", "lea", name="Lea") + edge("Knows", "lea", "p0", note="x"),
          lambda m: (m["main"].put("Person", "lea", name="Lea"),
                     m["main"].join("Knows", "lea", "p0", note="x"))),

@@ -8,7 +8,9 @@ import clocks
 import crashes
 import errors
 import flips
+import large
 import power
+import recoveries
 import selftest
 import streams
 import takeover
@@ -18,7 +20,8 @@ BY_NAME = {family.name: family for family in FAMILIES}
 # --quick leaves out what goes the same way as another family, and the large load, which takes
 # seconds each time: that is in `takeover` alone.
 QUICK = [name for name in BY_NAME if name not in {
-    "insert_edges", "update_edges", "load_merge", "load_staged_edges", "load_confirmed"}]
+    "insert_edges", "update_edges", "load_merge", "load_staged_edges", "load_confirmed",
+    "fenced"}]
 
 
 def never(_arena):
@@ -50,6 +53,9 @@ PARTS = {
     "takeover": of_families(takeover.points, takeover.judge, is_sampled=False,
                             names=[f.name for f in FAMILIES if f.route != "inline"],
                             quick=["load_staged", "load_confirmed"]),
+    "recoveries": Part(list(recoveries.SUBJECTS), recoveries.points, recoveries.judge,
+                       quick=["abandoned", "refused"]),
+    "large": Part(list(large.SIZES), large.points, large.judge, is_sampled=False, quick=["100MB"]),
     "kills": of_families(crashes.kills, crashes.judge_kill),
     "errors": of_families(errors.points, errors.judge),
     "power": of_families(power.points, power.judge, why_not=power.why_not,

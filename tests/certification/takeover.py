@@ -6,6 +6,7 @@ import crashes
 from checks import demand
 
 INPUT = "input"
+NEXT_WRITER = ["cleanup", "graph", "--json"]
 # name of the point: outcome and state that `recovery list` must tell
 ENDS = {"abandoned": ("rolled_back", "partial"), "finished": ("published", "confirmed"),
         "foreign": ("rolled_back", "foreign")}
@@ -38,22 +39,36 @@ def spoil(arena):
         file.write(bytes([byte ^ 1]))
 
 
-def judge(arena, family, name):
+def abandon(arena, family, name):
+    """Leaves the graph as the process does that dies before it publishes the change."""
     calls = arena.trace(family)
     arena.strike(family, crashes.groups(calls)[-1], "signal=SIGKILL")
     demand(staged(arena), "takeover", "the change had no files")
     if name == "foreign":
         spoil(arena)
+
+
+def check_told(arena, end):
+    """`recovery list` has this one row."""
+    told = arena.program.ask(["recovery", "list", "graph", "--json"], arena.folder).json["rows"]
+    found = [(row["outcome"], row["state"]) for row in told]
+    demand(found == [end], "takeover", f"told as {found}")
+
+
+def judge(arena, family, name):
+    abandon(arena, family, name)
+    return judge_next_writer(arena, family, name)
+
+
+def judge_next_writer(arena, family, name):
     (file,) = family.files
     (arena.folder / file).rename(arena.folder / INPUT)
     try:
-        arena.program.ask(["cleanup", "graph", "--json"], arena.folder)
+        arena.program.ask(NEXT_WRITER, arena.folder)
     finally:
         (arena.folder / INPUT).rename(arena.folder / file)
     is_there = arena.look(family, arena.after(family))
     demand(is_there == (name == "finished"), "takeover", f"{name}, and there: {is_there}")
     demand(is_there or not staged(arena), "takeover", f"files were left: {staged(arena)}")
-    told = arena.program.ask(["recovery", "list", "graph", "--json"], arena.folder).json["rows"]
-    ends = [(row["outcome"], row["state"]) for row in told]
-    demand(ends == [ENDS[name]], "takeover", f"told as {ends}")
+    check_told(arena, ENDS[name])
     return arena.settle(family, landed=is_there)

@@ -71,12 +71,13 @@ def run(command, folder, options, answer):
     return done.returncode, trace.read_text(errors="replace")
 
 
-def record(command, folder, answer):
-    """All calls of an undisturbed run that change the disk, or may make a file."""
+def record(command, folder, answer, status=0):
+    """All calls of an undisturbed run that change the disk, or may make a file. It must end with
+    that status."""
     kinds = ",".join([*CHANGES, "openat"])
     options = ["--seccomp-bpf", "-y", "-s", "16", "-e", f"trace={kinds}"]
-    status, trace = run(command, folder, options, answer)
-    if status != 0:
+    ended, trace = run(command, folder, options, answer)
+    if ended != status:
         raise RuntimeError(f"undisturbed: {answer.with_name('errors').read_text()[:500]}")
     return read(trace)
 
