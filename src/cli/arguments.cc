@@ -399,7 +399,7 @@ void add_recovery(CLI::App& app, Raw& raw) {
   recovery->footer(example("braid recovery list shop.braid"));
   CLI::App& list =
       add_command(*recovery, raw, Action::recovery_list, "list",
-                  "List them, and what became of each", "braid recovery list shop.braid");
+                  "List large changes that were cut short", "braid recovery list shop.braid");
   add_graph(list, raw);
   add_format(list, raw);
 }

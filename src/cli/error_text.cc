@@ -73,7 +73,7 @@ std::string_view hint_for(const Error& error) {
       return "a key stands for one request: send the very same one again, or use a new key";
     case ErrorCode::precondition_failed: return "\"braid log\" shows the head that is there now";
     case ErrorCode::locked:
-      return "wait longer with --wait SECONDS, or let the process named above finish";
+      return "wait longer with --wait SECONDS, or let the other process finish";
     case ErrorCode::busy: return "try again in a moment";
     case ErrorCode::outcome_unknown:
       return "send the same request with the same --key again: its receipt says what happened";

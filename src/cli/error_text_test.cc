@@ -43,7 +43,7 @@ TEST(CliErrorText, AnErrorShowsItsPlaceItsDetailsAndAHint) {
             "2 |   oops here\n"
             "  |   ^~~~\n"
             "  holder: pid 7\n"
-            "hint: wait longer with --wait SECONDS, or let the process named above finish\n");
+            "hint: wait longer with --wait SECONDS, or let the other process finish\n");
 }
 
 TEST(CliErrorText, OfABranchThatIsThereTheHintIsNotThatOfAGraph) {

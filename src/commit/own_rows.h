@@ -3,7 +3,7 @@
 // these is looked up in the load's files, whoever comes first (docs/decisions/0027).
 //
 // Invariants
-//   C21 A load that no row of others touches here would, built after them, come to the same files.
+//   C21 If no row of others touches a load, building it again after them would give the same rows.
 // Threads: pure functions.
 #pragma once
 

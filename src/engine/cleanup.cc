@@ -166,8 +166,8 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options) {
   BRAID_ASSIGN(const auto alone,
                parts_.core.lock_readers_out(parts_.core.options().open.lock_wait_ms));
   CleanupReport report;
-  // Before any record is written, too: on a full disk that makes the room for the rest; a seal needs
-  // none. What stops it, a log that cannot be recovered say, is told by the second one.
+  // Before any record is written, too: on a full disk that makes the room for the rest; a seal
+  // needs none. What stops it, a log that cannot be recovered say, is told by the second one.
   static_cast<void>(sweep(report).ok());
   BRAID_ASSIGN(report.tables_cleaned, raise_floors(options));
   BRAID_TRY(sweep(report));
