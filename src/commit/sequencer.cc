@@ -346,6 +346,8 @@ bool Sequencer::decide(const std::shared_ptr<Waiter>& waiter) {
   } else {
     return false;
   }
+  // C10. A recovery has shown more than this group rests on, and the client may have seen that.
+  waiter->needs_append = waiter->needs_append || group.last() < parts_.roots.get()->position;
   if (waiter->needs_append) {
     open_->waiters.push_back(waiter);
   } else if (open_->waiters.empty()) {

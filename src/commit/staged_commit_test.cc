@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Commits whose rows are in fragments: to whoever reads, the same as any other.
+#include <atomic>
 #include <thread>
 
 #include <gtest/gtest.h>
@@ -384,6 +385,34 @@ TEST(LargeStagedCommit, SeesWhatARecoveryFound) {
   one.join();
   two.join();
   EXPECT_EQ(bench.persons(), "q=1 t=1 y=77 z=1");
+  sequencer.close();
+}
+
+// C10: a recovery shows its root before those in line are decided again. Who has seen that root
+// must not be answered by the one before it.
+TEST(WhoSawWhatARecoveryFound, IsNotRefusedByWhatWasBeforeIt) {
+  Bench bench;
+  ForgetfulLog log(bench.log());
+  SequencerParts parts = bench.parts();
+  Sequencer sequencer({parts.env, log, parts.roots, parts.changes, parts.fragments, parts.applier,
+                       parts.failpoints},
+                      bench.options());
+  ASSERT_EQ(code_of(sequencer.commit(bench.prepare({aged("y", 77)}))), "outcome_unknown");
+
+  std::thread client;
+  std::atomic<bool> is_answered{false};
+  log.on_show = [&] {
+    client = std::thread([&] {
+      PreparedChange change = bench.prepare({aged("y", 78)});
+      change.if_commit = change.token.head;
+      EXPECT_EQ(code_of(sequencer.commit(std::move(change))), "ok");
+      is_answered = true;
+    });
+    while (sequencer.waiting() < 2 && !is_answered) std::this_thread::yield();
+  };
+  EXPECT_EQ(code_of(sequencer.recover_log()), "ok");
+  client.join();
+  EXPECT_EQ(bench.persons(), "y=78");
   sequencer.close();
 }
 
