@@ -51,7 +51,8 @@ bool KeyFilter::Layer::has(const base::Hash128& hash) const {
   return true;
 }
 
-KeyFilter::KeyFilter() {
+KeyFilter::KeyFilter(std::size_t layers_max) : layers_max_(layers_max) {
+  BRAID_ASSERT(layers_max >= 1 && layers_max <= kLayersMax);
   layers_[0] = std::make_unique<Layer>(kFirstLayerKeys);
   layers_count_.store(1, std::memory_order_release);
 }
@@ -62,7 +63,7 @@ void KeyFilter::add(std::string_view key) {
   const env::Lock lock(mutex_);
   std::size_t count = layers_count_.load(std::memory_order_relaxed);
   if (newest_keys_ == layers_[count - 1]->keys_max) {
-    BRAID_ASSERT(count < kLayersMax);
+    if (count == layers_max_) return full_.store(true, std::memory_order_release);  // S12
     layers_[count] = std::make_unique<Layer>(layers_[count - 1]->keys_max * 2);
     newest_keys_ = 0;
     layers_count_.store(++count, std::memory_order_release);
@@ -72,6 +73,7 @@ void KeyFilter::add(std::string_view key) {
 }
 
 bool KeyFilter::may_contain(const base::Hash128& hash) const {
+  if (is_full()) return true;
   const std::size_t count = layers_count_.load(std::memory_order_acquire);
   // Most keys are in none: the memory of all layers is waited for at once.
   for (std::size_t i = count; i > 0; --i) __builtin_prefetch(&layers_[i - 1]->block_of(hash));

@@ -2,7 +2,8 @@
 // Which keys a state may hold: a Bloom filter in memory, so that a look-up of what is not there
 // (the usual case for new rows and fresh idempotency keys) costs nanoseconds and not a seek.
 //
-// A filter grows by layers, each twice as large as the one before; a key lies in one of them.
+// A filter grows by layers, each twice as large as the one before; a key lies in one of them. When
+// the last one is full it says "maybe" of everything, and the filters of the state's files answer.
 // Within a layer all bits of a key lie in one cache line (F. Putze, P. Sanders, J. Singler,
 // "Cache-, hash- and space-efficient Bloom filters", 2007).
 //
@@ -25,7 +26,11 @@ namespace braid::state {
 
 class KeyFilter {
  public:
-  KeyFilter();
+  /// 32 MiB, for 16 million keys.
+  static constexpr std::size_t kLayersMax = 10;
+
+  /// Requires: 1 to kLayersMax.
+  explicit KeyFilter(std::size_t layers_max = kLayersMax);
 
   /// Adds a key of the state: a versioned one counts by its version prefix.
   void add(std::string_view key) BRAID_EXCLUDES(mutex_);
@@ -36,12 +41,13 @@ class KeyFilter {
   /// Everything that the state holds has been added.
   void mark_complete() { complete_.store(true, std::memory_order_release); }
   bool is_complete() const { return complete_.load(std::memory_order_acquire); }
+  /// A key found no room: adding more changes nothing.
+  bool is_full() const { return full_.load(std::memory_order_acquire); }
   std::uint64_t memory_bytes() const;
 
  private:
   static constexpr std::uint64_t kFirstLayerKeys = std::uint64_t{1} << 14;
   static constexpr std::uint64_t kBitsPerKey = 16;
-  static constexpr std::size_t kLayersMax = 40;
 
   /// A cache line.
   struct alignas(64) Block {
@@ -61,12 +67,14 @@ class KeyFilter {
 
   bool may_contain(const base::Hash128& hash) const;
 
+  const std::size_t layers_max_;
   env::Mutex mutex_;
   std::uint64_t newest_keys_ BRAID_GUARDED_BY(mutex_) = 0;
   /// The first layers_count_ are there and stay.
   std::array<std::unique_ptr<Layer>, kLayersMax> layers_;
   std::atomic<std::size_t> layers_count_{0};
   std::atomic<bool> complete_{false};
+  std::atomic<bool> full_{false};
 };
 
 }  // namespace braid::state

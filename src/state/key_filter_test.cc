@@ -64,6 +64,23 @@ TEST(KeyFilter, MemoryThenAboutTwoBytesAKey) {
   EXPECT_LE(filter.memory_bytes(), 100'000U * 2 * 4);
 }
 
+// S12
+TEST(KeyFilter, MoreKeysThanItHasRoomForThenAllAreFoundAndItGrowsNoMore) {
+  constexpr std::size_t kKeys = 100'000;
+  KeyFilter filter(2);
+  for (std::size_t i = 0; i < kKeys; ++i) {
+    if (i == 40'000) {
+      EXPECT_FALSE(filter.is_full());
+    }
+    filter.add(key_of(i, Position{1}));
+    ASSERT_TRUE(filter.may_contain_prefix(prefix_of(i))) << i;
+  }
+
+  EXPECT_TRUE(filter.is_full());
+  EXPECT_EQ(filter.memory_bytes(), (16'384U + 32'768U) * 2);
+  for (std::size_t i = 0; i < kKeys; ++i) ASSERT_TRUE(filter.may_contain_prefix(prefix_of(i))) << i;
+}
+
 TEST(KeyFilter, NewThenNotComplete) {
   KeyFilter filter;
   EXPECT_FALSE(filter.is_complete());

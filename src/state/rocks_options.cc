@@ -66,6 +66,11 @@ rocksdb::BlockBasedTableOptions table_options(const RocksOptions& options) {
   table.block_cache = rocksdb::NewLRUCache(options.block_cache_bytes, 4);
   table.block_size = kBlockBytes;
   table.cache_index_and_filter_blocks = true;  // so that the cache bounds them too
+  // Whole, those of one file take megabytes: they push one another out of the cache, and each
+  // look-up reads them again.
+  table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+  table.partition_filters = true;
+  table.metadata_block_size = kBlockBytes;
   table.pin_l0_filter_and_index_blocks_in_cache = true;
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(kFilterBitsPerKey));
   table.whole_key_filtering = true;

@@ -393,7 +393,7 @@ env::NextStep RocksState::fill_filter_step() {
   for (std::size_t i = 0; i < kEntriesAStep && iterator.valid(); ++i, iterator.next()) {
     filter_.add(iterator.key());
   }
-  if (iterator.valid()) {
+  if (iterator.valid() && !filter_.is_full()) {
     filter_from_ = iterator.key();
     return env::NextStep::now();
   }
