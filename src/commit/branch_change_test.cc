@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "commit/branch_change.h"
 
+#include <thread>
+
 #include <gtest/gtest.h>
 
 #include "base/coding.h"
 #include "commit/commit_fixture.h"
+#include "commit/forwarding_log.h"
 
 namespace braid::commit {
 namespace {
@@ -197,6 +200,33 @@ TEST(BranchChange, ThatMovedInAGroupThatRecoveryFoundIsInTheState) {
   ASSERT_TRUE(stored.ok() && stored->has_value());
   EXPECT_EQ(manifest::decode_branch(**stored)->branch, *bench.roots.get()->branch("dev"));
   EXPECT_EQ(bench.roots.get()->branch("dev")->head->position, committed->receipt.position);
+}
+
+// C10: the retry is first decided on the root before the recovery, at another position.
+TEST(BranchChange, ThatIsDecidedAgainKeepsNothingOfTheFirstTime) {
+  Bench bench;
+  ForgetfulLog log(bench.log());
+  SequencerParts parts = bench.parts();
+  Sequencer sequencer({parts.env, log, parts.roots, parts.changes, parts.fragments, parts.applier,
+                       parts.failpoints},
+                      bench.options());
+  const BranchRequest request = to_create(bench, "dev", "k");
+  PreparedChange ahead = bench.prepare({aged("a", 1)});
+  ASSERT_EQ(code_of(sequencer.change_branch(request)), "outcome_unknown");
+
+  std::thread client;
+  log.on_recover = [&] {
+    client = std::thread([&] {
+      const auto retried = sequencer.change_branch(request);
+      ASSERT_EQ(code_of(retried), "ok");
+      EXPECT_TRUE(retried->replayed);
+      EXPECT_EQ(retried->position, Position{2});
+    });
+    while (sequencer.waiting() < 2) std::this_thread::yield();
+  };
+  EXPECT_EQ(code_of(sequencer.commit(std::move(ahead))), "ok");
+  client.join();
+  sequencer.close();
 }
 
 TEST(BranchChange, WhoFollowsTheLogPaysForNoOtherBranches) {

@@ -2,6 +2,9 @@
 // A log that is another one, for tests that change what one call of it does.
 #pragma once
 
+#include <functional>
+#include <utility>
+
 #include "log/log.h"
 
 namespace braid::commit {
@@ -33,6 +36,37 @@ class ForwardingLog : public log::CommitLog {
 
  private:
   log::CommitLog& below_;
+};
+
+/// Loses sight of one group until it is recovered, which fails at first.
+class ForgetfulLog final : public ForwardingLog {
+ public:
+  using ForwardingLog::ForwardingLog;
+
+  log::AppendResult append(Position first, std::span<const log::RecordDraft> group,
+                           std::int64_t time_ms, const Work& work) override {
+    log::AppendResult result = ForwardingLog::append(first, group, time_ms, work);
+    if (!std::exchange(forgets_next_, false)) return result;
+    result.outcome = log::AppendOutcome::kUnknown;
+    result.error = Error(ErrorCode::io_error, "lost");
+    return result;
+  }
+  Result<log::LogTail> recover() override {
+    if (std::exchange(recovery_fails_, false)) return Error(ErrorCode::io_error, "not yet");
+    if (on_recover) std::exchange(on_recover, nullptr)();
+    return ForwardingLog::recover();
+  }
+  void show(Position /*last*/) override {
+    if (on_show) std::exchange(on_show, nullptr)();
+  }
+
+  /// Each is called once.
+  std::function<void()> on_recover;
+  std::function<void()> on_show;
+
+ private:
+  bool forgets_next_ = true;
+  bool recovery_fails_ = true;
 };
 
 }  // namespace braid::commit

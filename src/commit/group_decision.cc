@@ -105,6 +105,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Layers
 
 Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(BranchRequest& request) {
   note_last();
+  request.batch.scope.branch = {};  // it is meant by its name, also when it is decided again (C10)
   BRAID_ASSIGN(auto replay, find_replay(request.batch, {}));
   if (replay) return std::optional(std::move(*replay));
   BRAID_TRY(check_branch_change(heads_, request.change));

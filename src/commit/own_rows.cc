@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <span>
 #include <utility>
 
+#include "commit/committed_rows.h"
 #include "commit/record.h"
 #include "state/keys.h"
 #include "state/registry.h"
@@ -13,12 +15,11 @@
 namespace braid::commit {
 namespace {
 
-Result<std::shared_ptr<const table::Fragment>> open_pinned(
-    const table::Pin& pin, const std::shared_ptr<const schema::Schema>& schema,
-    const table::FragmentSource& fragments) {
-  const schema::RecordType* const type = table::type_of(*schema, pin.table);
-  if (type == nullptr) return Error(ErrorCode::corrupt, "a pin of an unknown type");
-  return fragments.fragment(pin, {schema, type}, schema->edge_type(pin.table) != nullptr);
+std::span<const table::PinnedFragment> pinned_in(const table::Layers& layers, TableId table,
+                                                 BranchIncarnation branch) {
+  const auto found = layers.tables().find({table, branch});
+  if (found == layers.tables().end()) return {};
+  return found->second->pinned;
 }
 
 Result<bool> pin_has_row(const table::Pin& pin, std::string_view id,
@@ -45,9 +46,7 @@ class OwnRows {
     if (type != state::RecordType::commit && type != state::RecordType::staged_commit) return kNone;
     BRAID_ASSIGN(const CommitRecord commit, decode_commit(record, graph));
     if (commit.meta->branch != change_.token.branch) return kNone;
-    BRAID_ASSIGN(const std::string* body,
-                 section_of(record, state::number_of(state::SectionTag::changes)));
-    BRAID_ASSIGN(const table::ChangeSet changes, table::decode_change_set(*body, *schema_));
+    BRAID_ASSIGN(const table::ChangeSet changes, inline_rows_of(record, *schema_));
     for (const table::TableChanges& written : changes.tables) {
       if (!is_relied_on(written.table)) continue;
       for (const table::RowChange& row : written.rows) {
@@ -145,14 +144,25 @@ Result<std::string> touched_own_row(const PreparedChange& change, const log::Com
   return touched ? "rows of table " + std::to_string(touched->value) : std::string();
 }
 
+bool is_short_look(const PreparedChange& change, const manifest::Root& root) {
+  const Position since = change.token.based_on;
+  if (root.position.value > since.value + kShortLookRecordsMax) return false;
+  std::uint64_t rows = 0;
+  for (const TableId table : change.built.footprint.tables) {
+    for (const table::PinnedFragment& pinned :
+         pinned_in(*root.layers, table, change.token.branch)) {
+      if (pinned.position > since) rows += pinned.pin->summary.rows;
+    }
+  }
+  return rows <= kShortLookPinnedRowsMax;
+}
+
 bool may_be_pinned_after(Position since, std::string_view key, const table::Layers& layers,
                          const std::shared_ptr<const schema::Schema>& schema,
                          const table::FragmentSource& fragments) {
   const auto row = state::decode_row_key(std::string(key) + state::version_suffix(since));
   if (!row) return true;
-  const auto table = layers.tables().find({row->table, row->branch});
-  if (table == layers.tables().end()) return false;
-  for (const table::PinnedFragment& pinned : table->second->pinned) {
+  for (const table::PinnedFragment& pinned : pinned_in(layers, row->table, row->branch)) {
     if (pinned.position <= since) continue;
     const Result<bool> has = pin_has_row(*pinned.pin, row->id, schema, fragments);
     if (!has || *has) return true;

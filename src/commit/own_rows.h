@@ -30,6 +30,13 @@ Result<std::string> touched_own_row(const PreparedChange& change, const log::Com
                                     const manifest::Root& root,
                                     const table::FragmentSource& fragments);
 
+/// What a look may have before it while others wait: records, and rows in the files that these pin.
+inline constexpr std::uint64_t kShortLookRecordsMax = 256;
+inline constexpr std::uint64_t kShortLookPinnedRowsMax = std::uint64_t{1} << 14;
+
+/// Whether touched_own_row() has no more than that to read.
+bool is_short_look(const PreparedChange& change, const manifest::Root& root);
+
 /// For who comes after such a load: whether a fragment that was pinned after `since` has the row of
 /// this key of a footprint. True of other keys than those of rows, and if it cannot be told (C2).
 /// Requires: the layers have no floor beyond `since`.

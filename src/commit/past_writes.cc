@@ -4,6 +4,7 @@
 #include <memory>
 #include <vector>
 
+#include "commit/committed_rows.h"
 #include "commit/own_rows.h"
 #include "commit/record.h"
 #include "commit/replay.h"
@@ -41,9 +42,7 @@ class PastWrites {
  private:
   Status note_commit(const log::Record& record) {
     BRAID_ASSIGN(const CommitRecord commit, decode_commit(record, log_.graph()));
-    BRAID_ASSIGN(const std::string* body,
-                 section_of(record, state::number_of(state::SectionTag::changes)));
-    BRAID_ASSIGN(const table::ChangeSet changes, table::decode_change_set(*body, *schema_));
+    BRAID_ASSIGN(const table::ChangeSet changes, inline_rows_of(record, *schema_));
     std::vector<state::StateWrite> writes;
     append_commit_effects({commit.batch.batch_id, &*commit.meta, commit.pins}, record.position,
                           changes, table::encode(changes, *schema_), *schema_, writes);
@@ -66,11 +65,8 @@ class PastWrites {
 
   Status note_rows(const table::Pin& pin, table::RecordPlace place,
                    std::vector<std::uint64_t>& rows, std::vector<state::StateWrite>& writes) {
-    const std::shared_ptr<const schema::RecordType> type(schema_,
-                                                         table::type_of(*schema_, pin.table));
-    if (type == nullptr) return Error(ErrorCode::corrupt, "a pin of an unknown type");
-    BRAID_ASSIGN(const auto fragment,
-                 fragments_.fragment(pin, type, schema_->edge_type(pin.table) != nullptr));
+    BRAID_ASSIGN(const auto fragment, open_pinned(pin, schema_, fragments_));
+    const schema::RecordType* const type = table::type_of(*schema_, pin.table);
     table::FragmentCursor cursor(fragment);
     BRAID_TRY(cursor.seek(""));
     while (cursor.valid() && rows.size() <= RecentWrites::kStagedRowsMax) {

@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/coding.h"
 #include "commit/group_decision.h"
+#include "commit/own_rows.h"
 #include "commit/past_writes.h"
 #include "commit/predicate_check.h"
 #include "env/time_slice.h"
@@ -29,8 +30,7 @@ constexpr std::uint32_t kTurnsMax = 16;
 constexpr std::size_t kEarlyKeysMin = 4'096;
 constexpr int kEarlyLooksMax = 3;
 
-// So many records may be looked at while others wait at a barrier; any number in the last look.
-constexpr std::uint64_t kRecordsAtBarrierMax = 256;
+// The last one is behind a barrier, however long it takes.
 constexpr int kOwnRowsLooksMax = 8;
 
 // As long as one waits for another process that has the graph.
@@ -278,9 +278,7 @@ void Sequencer::look_early(PreparedChange& change) {
 }
 
 Result<std::unique_ptr<Sequencer::Barrier>> Sequencer::look_at_own_rows(PreparedChange& change) {
-  const auto is_near = [&] {
-    return parts_.roots.get()->position.value <= change.token.based_on.value + kRecordsAtBarrierMax;
-  };
+  const auto is_near = [&] { return is_short_look(change, *parts_.roots.get()); };
   for (int look = 1;; ++look) {
     const bool is_last = look == kOwnRowsLooksMax;
     std::unique_ptr<Barrier> barrier;

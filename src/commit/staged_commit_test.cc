@@ -3,10 +3,12 @@
 #include <atomic>
 #include <thread>
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "commit/commit_fixture.h"
 #include "commit/forwarding_log.h"
+#include "commit/own_rows.h"
 #include "env/signal_fixture.h"
 #include "state/registry.h"
 
@@ -327,33 +329,34 @@ TEST(StagedCommit, BehindAGroupThatIsRefusedDoesNotConflictWithItself) {
   EXPECT_EQ(bench.persons(), "y=1 z=1");
 }
 
-/// Loses sight of one group until it is recovered, which fails at first.
-class ForgetfulLog final : public ForwardingLog {
- public:
-  using ForwardingLog::ForwardingLog;
+// Others wait for a short look: one record may pin more rows than thousands of others hold.
+TEST(LookAtOwnRows, IsShortByTheRecordsAndThePinnedRowsSince) {
+  Bench bench;
+  std::vector<table::RowWrite> many;
+  while (many.size() < kShortLookPinnedRowsMax / 4)
+    many.push_back(aged(std::to_string(many.size()), 1));
+  const auto stage_anew = [&](std::size_t rows, std::int32_t age) {
+    for (std::size_t i = 0; i < rows; ++i) many[i] = aged(std::to_string(i), age);
+    ASSERT_TRUE(
+        stage(bench, {many.begin(), many.begin() + static_cast<std::ptrdiff_t>(rows)}).ok());
+  };
+  stage_anew(1, 0);  // before it: this one does not count
+  PreparedChange load = bench.prepare({aged("own", 1)});
+  load.built.footprint.tables = {table::kPerson};
+  PreparedChange apart = bench.prepare({aged("own", 1)});
+  apart.built.footprint.tables = {table::kDoc};
 
-  log::AppendResult append(Position first, std::span<const log::RecordDraft> group,
-                           std::int64_t time_ms, const Work& work) override {
-    log::AppendResult result = ForwardingLog::append(first, group, time_ms, work);
-    if (!std::exchange(forgets_next_, false)) return result;
-    result.outcome = log::AppendOutcome::kUnknown;
-    result.error = Error(ErrorCode::io_error, "lost");
-    return result;
-  }
-  Result<log::LogTail> recover() override {
-    if (std::exchange(recovery_fails_, false)) return Error(ErrorCode::io_error, "not yet");
-    return ForwardingLog::recover();
-  }
-  void show(Position /*last*/) override {
-    if (on_show) std::exchange(on_show, nullptr)();
-  }
+  for (std::int32_t age = 1; age <= 4; ++age) stage_anew(many.size(), age);
+  EXPECT_TRUE(is_short_look(load, *bench.roots.get()));
+  stage_anew(1, 5);
+  EXPECT_FALSE(is_short_look(load, *bench.roots.get()));
 
-  std::function<void()> on_show;
-
- private:
-  bool forgets_next_ = true;
-  bool recovery_fails_ = true;
-};
+  for (std::uint64_t records = 5; records <= kShortLookRecordsMax; ++records) {
+    EXPECT_TRUE(is_short_look(apart, *bench.roots.get()));
+    ASSERT_TRUE(bench.load({aged(fmt::format("small{}", records), 1)}).ok());
+  }
+  EXPECT_FALSE(is_short_look(apart, *bench.roots.get()));
+}
 
 // A recovery shows what nobody has noted. Who looks a large footprint up right then, before getting
 // in line, must not take that for what the change was prepared on.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "commit/committed_rows.h"
 #include "commit/past_writes.h"
 #include "engine/graph_core.h"
 #include "table/effects.h"
@@ -19,8 +20,13 @@ using manifest::IntentPhase;
 // After one that could not be ended: the disk may be full for a while.
 constexpr std::int64_t kTakeoverDelayMs = 10'000;
 
+// The committer says the same of what it has forgotten, or could not read just now. Files that took
+// minutes to write are not given up for that: the log has the truth, and is asked again.
+bool is_doubt(const Error& error) { return error.code() == ErrorCode::read_set_changed; }
+
 // Whether the committer's answer will not change: the change does not fit the graph any more.
 bool is_final(const Error& error) {
+  if (is_doubt(error)) return false;
   const ErrorKind kind = error.kind();
   return kind == ErrorKind::kConflict || kind == ErrorKind::kNotFound ||
          kind == ErrorKind::kInvalid || kind == ErrorKind::kGone ||
@@ -39,12 +45,9 @@ Result<std::vector<table::TableChanges>> indexed_rows(
     const FragmentStore& store) {
   std::vector<table::TableChanges> tables;
   for (const table::Pin& pin : pins) {
-    const std::shared_ptr<const schema::RecordType> type(schema,
-                                                         table::type_of(*schema, pin.table));
-    if (type == nullptr) return Error(ErrorCode::corrupt, "a fragment of an unknown type");
-    if (!table::has_index_effects(*type)) continue;
-    BRAID_ASSIGN(const auto fragment,
-                 store.fragment(pin, type, schema->edge_type(pin.table) != nullptr));
+    const schema::RecordType* const type = table::type_of(*schema, pin.table);
+    if (type != nullptr && !table::has_index_effects(*type)) continue;
+    BRAID_ASSIGN(const auto fragment, commit::open_pinned(pin, schema, store));
     table::TableChanges changes{pin.table, {}};
     table::FragmentCursor cursor(fragment);
     BRAID_TRY(cursor.seek(""));
@@ -173,6 +176,11 @@ Status IntentRecovery::end(const Intent& intent) {
   Status ended = Unit{};
   if (intent.phase == IntentPhase::confirmed) {
     ended = roll_forward(intent);
+    if (!ended && is_doubt(ended.error())) {
+      const auto root = roots_.get();
+      const Intent* const taken = root->intents->find(intent.operation);
+      if (taken != nullptr) ended = roll_forward(*taken);
+    }
   } else {
     const bool has_files = core_.fragments().has_files(intent.operation);
     ended = roll_back(intent, has_files ? FoundWrite::partial : FoundWrite::no_effect, {});
@@ -208,17 +216,15 @@ Status IntentRecovery::roll_forward(const Intent& intent) {
     return roll_back(intent, FoundWrite::foreign, std::string(name_of(status.error().code())));
   }
   BRAID_ASSIGN(change.built.changes.tables, indexed_rows(change.pins, schema, core_.fragments()));
-  const auto touched = [&]() -> Result<bool> {
-    root = roots_.get();
-    BRAID_ASSIGN(const std::string member,
-                 commit::touched_since(change, core_.log(), *root, core_.fragments()));
-    commit::note_untouched(change, root->position);
-    return !member.empty();
-  };
-  const std::string reason(name_of(ErrorCode::read_set_changed));
   // Before the first record: one that cannot be ended is tried again and again.
-  BRAID_ASSIGN(const bool is_touched, touched());
-  if (is_touched) return roll_back(intent, FoundWrite::confirmed, reason);
+  root = roots_.get();
+  BRAID_ASSIGN(const std::string touched,
+               commit::touched_since(change, core_.log(), *root, core_.fragments()));
+  if (!touched.empty()) {
+    return roll_back(intent, FoundWrite::confirmed,
+                     std::string(name_of(ErrorCode::read_set_changed)));
+  }
+  commit::note_untouched(change, root->position);
   Intent taken = intent;
   const auto before = taken_.find(intent.operation);
   if (before == taken_.end() || before->second != intent.epoch) {
@@ -227,10 +233,6 @@ Status IntentRecovery::roll_forward(const Intent& intent) {
     taken_[intent.operation] = taken.epoch;
   }
   BRAID_TRY(core_.failpoints().hit(Failpoint::recovery_after_takeover));
-  // Again, and near the commit: if the log had to be recovered for that record, the committer has
-  // forgotten what was written before it.
-  BRAID_ASSIGN(const bool is_touched_now, touched());
-  if (is_touched_now) return roll_back(taken, FoundWrite::confirmed, reason);
   change.intent = commit::IntentHolder{taken.operation, taken.epoch};
   const auto outcome = sequencer_->commit(std::move(change));
   if (outcome) return Unit{};

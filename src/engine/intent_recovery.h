@@ -64,6 +64,7 @@ class IntentRecovery {
       BRAID_EXCLUDES(mutex_);
   Status end(const manifest::Intent& intent) BRAID_REQUIRES(ending_) BRAID_EXCLUDES(mutex_);
   /// Publishes it, or rolls it back if the graph or its files have changed too much.
+  /// `read_set_changed`: it is taken over, and what was written meanwhile is to be looked at.
   Status roll_forward(const manifest::Intent& intent) BRAID_REQUIRES(ending_);
   Status roll_back(const manifest::Intent& intent, commit::FoundWrite found, std::string reason)
       BRAID_REQUIRES(ending_);

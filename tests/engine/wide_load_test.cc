@@ -9,7 +9,7 @@
 #include "commit/own_rows.h"
 #include "engine/intent_recovery.h"
 #include "env/real.h"
-#include "support/mutation_fixture.h"
+#include "support/interleaving.h"
 
 namespace braid::graph_test {
 namespace {
@@ -81,7 +81,30 @@ class Pair {
     options.from = "main";
     EXPECT_GOOD(core_->load(rows_of(rows.text()), options));
   }
-  env::Failpoints& failpoints() { return core_->failpoints(); }
+  /// Once recovery has taken a load over.
+  void after_takeover(const std::function<void()>& others) {
+    core_->failpoints().arm(Failpoint::recovery_after_takeover, [this, others]() -> Status {
+      core_->failpoints().disarm(Failpoint::recovery_after_takeover);
+      others();
+      return Unit{};
+    });
+  }
+  void fail_next_sync() { machine_.files.fail({env::FileOperation::sync}); }
+  /// Recovers while one read of the log fails, after so many. Whether it came to that read.
+  bool recover_with_bad_read(std::uint64_t reads_before) {
+    std::uint64_t reads = 0;
+    after_takeover([&] {
+      merge({{{"meanwhile", 1}}});
+      machine_.files.set_hook([&](env::FileOperation operation, std::string_view) {
+        reads += operation == env::FileOperation::read;
+      });
+      machine_.files.fail({env::FileOperation::read, "", reads_before});
+    });
+    static_cast<void>(core_->intents().end_all().ok());
+    machine_.files.clear_faults();
+    machine_.files.set_hook(nullptr);
+    return reads > reads_before;
+  }
   void remove(const std::string& slug) {
     EXPECT_GOOD(
         core_->mutate("query q($s: String) { delete Item where slug = $s }", {{"s", slug}}, {}));
@@ -229,11 +252,38 @@ TEST(KilledWideLoad, IsFinishedAlthoughARowThatCameAfterItChangesBetweenTwoLooks
   Pair pair({{{"same", 1}}});
   EXPECT_TRUE(pair.load_beside({{{"a", 1}, {"c", 1}, {"same", 1}}}, LoadMode::kMerge, true, [&] {
     pair.merge({{{"b", 1}}});
-    pair.failpoints().arm(Failpoint::recovery_after_takeover, [&]() -> Status {
-      pair.merge({{{"b", 2}}});
-      return Unit{};
-    });
+    pair.after_takeover([&] { pair.merge({{{"b", 2}}}); });
   }));
+}
+
+TEST(KilledWideLoad, IsFinishedWhicheverReadOfItsRecoveryFailsOnce) {
+  std::uint64_t reads = 0;
+  for (bool has_failed = true; has_failed; ++reads) {
+    Pair pair({{{"first", 1}}});
+    EXPECT_TRUE(pair.load_beside({{{"a", 1}, {"c", 1}, {"z", 1}}}, LoadMode::kAppend, true, [&] {
+      has_failed = pair.recover_with_bad_read(reads);
+    })) << reads;
+  }
+  EXPECT_GT(reads, 1U);
+}
+
+// A recovery of the log makes the committer forget what was written before it.
+TEST(KilledLoad, AfterItsTakeoverIsRolledBackForAWriteOfItsRowsAndNoOther) {
+  Rows rows;
+  for (int i = 0; i < 40; ++i) rows.items[std::to_string(i)] = 1;
+  for (const engine::LoadSizes sizes : {kAllAreWide, engine::LoadSizes{}}) {
+    for (const bool forgets : {false, true}) {
+      for (const std::string slug : {"7", "apart"}) {
+        Pair pair({{{"first", 1}}}, sizes);
+        const auto write = [&] {
+          if (forgets) pair.fail_next_sync();
+          pair.merge({{{slug, 2}}});
+        };
+        const auto later = [&] { pair.after_takeover(write); };
+        EXPECT_EQ(pair.load_beside(rows, LoadMode::kMerge, true, later), slug == "apart");
+      }
+    }
+  }
 }
 
 TEST(KilledWideLoad, IsRolledBackWhereLookingWouldCostMoreThanWritingItAgain) {
@@ -260,8 +310,7 @@ TEST(KilledWideLoad, WhoseKeysAreLongIsFinishedUnlessOneOfItsRowsWasWritten) {
 
 // C21. BRAID_HISTORIES: a tenth of so many; 300 otherwise.
 TEST_P(WideLoad, BesideRandomChangesComesToWhatItWouldAfterThem) {
-  const char* const wanted = std::getenv("BRAID_HISTORIES");
-  const std::uint64_t histories = wanted == nullptr ? 300 : std::strtoull(wanted, nullptr, 10) / 10;
+  const std::uint64_t histories = histories_wanted(3'000) / 10;
   std::uint64_t staged_once = 0;
   for (std::uint64_t seed = 1; seed <= histories && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);

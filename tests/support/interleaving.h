@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// A graph on which others commit between the reading of a mutation and its commit, in one thread.
+#pragma once
+
+#include <cstdlib>
+
+#include "exec/mutation.h"
+#include "lang/gq/compile.h"
+#include "support/mutation_fixture.h"
+
+namespace braid::graph_test {
+
+/// BRAID_HISTORIES, or `usual`.
+inline std::uint64_t histories_wanted(std::uint64_t usual) {
+  const char* const wanted = std::getenv("BRAID_HISTORIES");
+  return wanted == nullptr ? usual : std::strtoull(wanted, nullptr, 10);
+}
+
+class Interleaving {
+ public:
+  explicit Interleaving(const char* schema = kSchema,
+                        const engine::CoreOptions& options = manual_options())
+      : core_(*engine::GraphCore::init(machine_.env, "/g", schema, {}, options)) {}
+
+  /// The statements, between whose reading and commit, the first time, `meanwhile` happens.
+  Result<Receipt> mutate(const std::string& statements, const std::function<void()>& meanwhile,
+                         bool inserts = false) {
+    const std::string text = "query q() { " + statements + " }";
+    const auto is_first = std::make_shared<bool>(true);
+    const std::string fresh_id = fmt::format("fresh{}", ++mutations_);
+    const Steps steps = [=, this](table::MutationBuilder& builder,
+                                  const table::Image& image) -> Status {
+      BRAID_ASSIGN(const gq::Compiled compiled, gq::compile(text, "", image.schema()));
+      const auto& mutation = std::get<ir::Mutation>(compiled.query);
+      const std::vector<std::string> fresh(mutation.statements.size(), fresh_id);
+      BRAID_TRY(exec::apply(mutation, {}, fresh, {DateTime{0}, machine_.env.clock}, image, views_,
+                            builder));
+      if (std::exchange(*is_first, false)) meanwhile();
+      return Unit{};
+    };
+    return core_->write(
+        request_of(*core_, text, steps,
+                   inserts ? engine::WhenTouched::kPreparedAgain : engine::WhenTouched::kRefused),
+        {});
+  }
+  /// Lets the background work, or the state would lag for ever.
+  void rest() {
+    machine_.clock.advance_ms(30);
+    machine_.workers.run_until_idle();
+  }
+  engine::GraphCore& core() { return *core_; }
+
+ private:
+  SimMachine machine_;
+  exec::Views views_;
+  int mutations_ = 0;
+  std::shared_ptr<engine::GraphCore> core_;
+};
+
+}  // namespace braid::graph_test
