@@ -18,6 +18,7 @@ braid_test(engine_moved_directory SOURCES moved_directory_test.cc LAYERS engine 
 braid_test(engine_callbacks SOURCES callbacks_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_clock SOURCES clock_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_serializable SOURCES serializable_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
+braid_test(engine_serializable_constraints SOURCES serializable_constraints_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_intents SOURCES intents_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_intents_threads SOURCES intents_threads_test.cc LAYERS engine LIBS fmt::fmt LABELS "unit;threads")
 braid_test(engine_verify_forks SOURCES verify_forks_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)

@@ -5,42 +5,13 @@
 #include <optional>
 #include <random>
 
-#include "exec/mutation.h"
-#include "lang/gq/compile.h"
-#include "support/mutation_fixture.h"
+#include "support/interleaving.h"
 
 namespace braid::graph_test {
 namespace {
 
-class Interleaved : public testing::Test {
+class Interleaved : public testing::Test, public Interleaving {
  protected:
-  void SetUp() override {
-    auto made = engine::GraphCore::init(machine_.env, "/g", kSchema, {}, manual_options());
-    ASSERT_GOOD(made);
-    core_ = *std::move(made);
-  }
-
-  /// The statements, between whose reading and commit, the first time, `meanwhile` happens.
-  Result<Receipt> mutate(const std::string& statements, const std::function<void()>& meanwhile,
-                         bool inserts = false) {
-    const std::string text = "query q() { " + statements + " }";
-    const auto is_first = std::make_shared<bool>(true);
-    const std::string fresh_id = fmt::format("fresh{}", ++mutations_);
-    const Steps steps = [=, this](table::MutationBuilder& builder,
-                                  const table::Image& image) -> Status {
-      BRAID_ASSIGN(const gq::Compiled compiled, gq::compile(text, "", image.schema()));
-      const auto& mutation = std::get<ir::Mutation>(compiled.query);
-      const std::vector<std::string> fresh(mutation.statements.size(), fresh_id);
-      BRAID_TRY(exec::apply(mutation, {}, fresh, {DateTime{0}, machine_.env.clock}, image, views_,
-                            builder));
-      if (std::exchange(*is_first, false)) meanwhile();
-      return Unit{};
-    };
-    return core_->write(
-        request_of(*core_, text, steps,
-                   inserts ? engine::WhenTouched::kPreparedAgain : engine::WhenTouched::kRefused),
-        {});
-  }
   /// How the mutation ends if the other one is committed between its reading and its commit.
   std::string beside(const std::string& statements, const std::string& other) {
     const auto receipt = mutate(statements, [&] { ASSERT_GOOD(mutate(other, [] {}, true)); });
@@ -49,13 +20,8 @@ class Interleaved : public testing::Test {
   void fill(const std::map<std::string, std::int64_t>& items) {
     std::string text;
     for (const auto& [slug, count] : items) text += item(slug, count);
-    ASSERT_GOOD(core_->load(rows_of(text), {}));
+    ASSERT_GOOD(core().load(rows_of(text), {}));
   }
-
-  SimMachine machine_;
-  exec::Views views_;
-  int mutations_ = 0;
-  std::shared_ptr<engine::GraphCore> core_;
 };
 
 constexpr const char* kRefused = "read_set_changed";
@@ -68,8 +34,8 @@ TEST_F(Interleaved, WriteSkewIsRefused) {
   EXPECT_EQ(beside("update Item set { count: 0 } where count = 1",
                    "update Item set { count: 1 } where count = 0"),
             kRefused);
-  EXPECT_EQ(count_of(*core_, "black"), 1);
-  EXPECT_EQ(count_of(*core_, "white"), 1);
+  EXPECT_EQ(count_of(core(), "black"), 1);
+  EXPECT_EQ(count_of(core(), "white"), 1);
 }
 
 // C20
@@ -79,7 +45,7 @@ TEST_F(Interleaved, PhantomIsRefused) {
   EXPECT_EQ(beside(remove, R"(insert Item { slug: "c", count: 11 })"), kRefused);
   EXPECT_EQ(beside(remove, R"(insert Item { slug: "a", count: 12 })"), kRefused);
   EXPECT_EQ(beside(remove, R"(insert Item { slug: "d", count: 10 })"), kCommitted);
-  EXPECT_EQ(export_of(*core_), item("d", 10));
+  EXPECT_EQ(export_of(core()), item("d", 10));
 }
 
 TEST_F(Interleaved, FoundRowThatChangedIsRefusedWhereverItWent) {
@@ -95,7 +61,7 @@ TEST_F(Interleaved, RowsThatAreNotMeantDoNotMatter) {
                    "update Item set { count: 20 } where count = 2"),
             kCommitted);
   EXPECT_EQ(beside("delete Item where count = 10", R"(delete Item where slug = "c")"), kCommitted);
-  EXPECT_EQ(export_of(*core_), item("b", 20));
+  EXPECT_EQ(export_of(core()), item("b", 20));
 }
 
 TEST_F(Interleaved, WhoFoundNothingIsRefusedWhenThereIsSomethingNow) {
@@ -118,7 +84,7 @@ TEST_F(Interleaved, RowsThatCameInFragmentsCannotBeToldApart) {
   std::string many;
   for (int i = 0; i < 40; ++i) many += item(fmt::format("m{}", i), 100);  // more than a record has
   const auto refused = mutate("update Item set { count: 2 } where count = 1",
-                              [&] { ASSERT_GOOD(core_->load(rows_of(many), {})); });
+                              [&] { ASSERT_GOOD(core().load(rows_of(many), {})); });
   EXPECT_EQ(code_of(refused), ErrorCode::read_set_changed);
 }
 
@@ -208,23 +174,21 @@ class RandomHistory {
 
 // C20. BRAID_HISTORIES: how many; 2,000 otherwise.
 TEST_F(Interleaved, RandomHistoriesEqualOneAfterTheOther) {
-  const char* const wanted = std::getenv("BRAID_HISTORIES");
-  const int histories = wanted == nullptr ? 2'000 : std::atoi(wanted);
+  const auto histories = static_cast<int>(histories_wanted(2'000));
   RandomHistory history(7, [&](const Operation& operation, const std::function<void()>& meanwhile) {
     return mutate(operation.text(), meanwhile, operation.kind == Operation::Kind::put);
   });
   for (int i = 0; i < histories && !HasFailure(); ++i) {
     history.run(0);
-    machine_.clock.advance_ms(30);  // or the state would lag for ever
-    machine_.workers.run_until_idle();
+    rest();
     if (i % 50 != 0) continue;
-    ASSERT_EQ(export_of(*core_), history.rows()) << "history " << i;
-    ASSERT_GOOD(core_->optimize({}));  // a scan goes over every version of a row that is in no fold
+    ASSERT_EQ(export_of(core()), history.rows()) << "history " << i;
+    ASSERT_GOOD(core().optimize({}));  // a scan goes over every version of a row that is in no fold
   }
-  EXPECT_EQ(export_of(*core_), history.rows());
+  EXPECT_EQ(export_of(core()), history.rows());
   EXPECT_GT(history.refused, histories / 20);
   EXPECT_GT(history.committed, histories);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(core().verify()), "");
 }
 
 }  // namespace
