@@ -153,6 +153,9 @@ class PrefixIterator {
   PrefixIterator(rocksdb::DB& db, std::string_view from, std::string_view prefix)
       : begin_(range_begin(from, prefix)), end_(range_end(prefix)) {
     rocksdb::ReadOptions options;
+    // There are none. Looking for them, RocksDB 7.8 drops a level whose next file cannot be read,
+    // and reports success (facebook/rocksdb#11782).
+    options.ignore_range_deletions = true;
     if (end_) {
       end_slice_ = *end_;
       options.iterate_upper_bound = &end_slice_;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// A state that is far larger than its cache: a look-up reads a few blocks, however large the files.
+// A state that is far larger than its cache, or has many files in one level: a look-up reads a few
+// blocks, and damage is never taken for the absence of a key.
 #include <gtest/gtest.h>
 #include <rocksdb/db.h>
 #include <rocksdb/perf_context.h>
 #include <rocksdb/perf_level.h>
 
+#include "env/manual.h"
 #include "state/rocks_options.h"
 #include "state/rocks_state.h"
 #include "state/state_fixture.h"
@@ -18,39 +20,52 @@ constexpr std::size_t kRows = 100'000;
 
 std::string id_of(std::size_t row) { return "row-" + std::to_string(row); }
 
-/// As time would: of the newest files, RocksDB keeps index and filter in memory whatever they cost.
-void compact(const std::string& directory) {
-  rocksdb::DB* opened = nullptr;
-  ASSERT_TRUE(rocksdb::DB::Open(writer_options({}), directory, &opened).ok());
-  const std::unique_ptr<rocksdb::DB> db(opened);
-  ASSERT_TRUE(db->CompactRange({}, nullptr, nullptr).ok());
+std::string key_of(std::size_t row, std::uint64_t position) {
+  return row_key(kTable, kBranch, id_of(row), Position{position});
 }
 
-/// The even rows are there, at the positions 2 and 4. It is asked by a reader, which has no filter
-/// in memory, as a writer's may be full.
+/// As time would: of the newest files, RocksDB keeps index and filter in memory whatever they cost.
+rocksdb::Status compact(const std::string& directory, std::uint64_t file_bytes) {
+  rocksdb::Options options = writer_options({});
+  options.target_file_size_base = file_bytes;
+  rocksdb::DB* opened = nullptr;
+  if (rocksdb::Status status = rocksdb::DB::Open(options, directory, &opened); !status.ok()) {
+    return status;
+  }
+  const std::unique_ptr<rocksdb::DB> db(opened);
+  rocksdb::CompactRangeOptions all;
+  all.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForce;
+  const rocksdb::Status moved = db->CompactRange(all, nullptr, nullptr);  // a lone file as it is
+  return moved.ok() ? db->CompactRange(all, nullptr, nullptr) : moved;
+}
+
+/// The even rows are there, at the positions 2 and 4.
+void make_state(const std::string& directory, std::size_t rows, std::uint64_t file_bytes) {
+  std::vector<StateWrite> writes;
+  for (std::size_t row = 0; row < rows; row += 2) {
+    for (const std::uint64_t at : {2U, 4U}) writes.push_back({key_of(row, at), std::to_string(at)});
+  }
+  const auto writer = *RocksState::create(env::real_env(), directory, graph_of(1));
+  ASSERT_TRUE(writer->apply(writes, applied_of(4)));
+  ASSERT_TRUE(writer->close());
+  ASSERT_TRUE(compact(directory, file_bytes).ok());
+}
+
+/// The value of the newest version up to the position, "none", or the code of the error.
+std::string row_at(const State& state, std::size_t row, std::uint64_t position) {
+  const auto found =
+      state.seek(key_of(row, position), row_version_prefix(kTable, kBranch, id_of(row)));
+  if (!found) return std::string(name_of(found.error().code()));
+  return *found ? (*found)->second : "none";
+}
+
+/// It is asked by a reader, which has no filter in memory, as a writer's may be full.
 class LargeState : public testing::Test {
  protected:
   void SetUp() override {
-    const std::string directory = scratch_.path("state");
-    std::vector<StateWrite> writes;
-    for (std::size_t row = 0; row < kRows; row += 2) {
-      for (const std::uint64_t at : {2U, 4U}) {
-        writes.push_back({row_key(kTable, kBranch, id_of(row), Position{at}), std::to_string(at)});
-      }
-    }
-    const auto writer = *RocksState::create(env::real_env(), directory, graph_of(1));
-    ASSERT_TRUE(writer->apply(writes, applied_of(4)));
-    ASSERT_TRUE(writer->close());
-    compact(directory);
-    state_ = *RocksState::open_read_only(env::real_env(), directory, graph_of(1),
+    make_state(scratch_.path("state"), kRows, 16 << 20);
+    state_ = *RocksState::open_read_only(env::real_env(), scratch_.path("state"), graph_of(1),
                                          {.block_cache_bytes = 1 << 20});
-  }
-
-  /// The value of the newest version up to the position.
-  std::string row_at(std::size_t row, std::uint64_t position) const {
-    const auto found = state_->seek(row_key(kTable, kBranch, id_of(row), Position{position}),
-                                    row_version_prefix(kTable, kBranch, id_of(row)));
-    return !found ? to_string(found.error()) : *found ? (*found)->second : "none";
   }
 
   ScratchDirectory scratch_;
@@ -60,10 +75,10 @@ class LargeState : public testing::Test {
 TEST_F(LargeState, EveryRowIsFoundAtEveryPositionAndNoOther) {
   for (std::size_t row = 0; row < kRows; ++row) {
     const bool is_there = row % 2 == 0;
-    ASSERT_EQ(row_at(row, 1), "none") << row;
-    ASSERT_EQ(row_at(row, 3), is_there ? "2" : "none") << row;
-    ASSERT_EQ(row_at(row, 9), is_there ? "4" : "none") << row;
-    const auto exact = state_->get(row_key(kTable, kBranch, id_of(row), Position{4}));
+    ASSERT_EQ(row_at(*state_, row, 1), "none") << row;
+    ASSERT_EQ(row_at(*state_, row, 3), is_there ? "2" : "none") << row;
+    ASSERT_EQ(row_at(*state_, row, 9), is_there ? "4" : "none") << row;
+    const auto exact = state_->get(key_of(row, 4));
     ASSERT_TRUE(exact && exact->has_value() == is_there) << row;
   }
 }
@@ -71,11 +86,94 @@ TEST_F(LargeState, EveryRowIsFoundAtEveryPositionAndNoOther) {
 // A part of the filter, one of the index, and the block with the key: 4 KiB each, about.
 TEST_F(LargeState, ALookUpReadsThreeBlocksAtMost) {
   rocksdb::SetPerfLevel(rocksdb::kEnableCount);
+  std::uint64_t all_bytes = 0;
   for (std::size_t row = 0; row < kRows; row += 997) {
     rocksdb::get_perf_context()->Reset();
-    ASSERT_EQ(row_at(row, 9), row % 2 == 0 ? "4" : "none");
+    ASSERT_EQ(row_at(*state_, row, 9), row % 2 == 0 ? "4" : "none");
     ASSERT_LE(rocksdb::get_perf_context()->block_read_byte, 3U * 5'000) << row;
+    all_bytes += rocksdb::get_perf_context()->block_read_byte;
   }
+  EXPECT_GT(all_bytes, 0U);
+}
+
+/// One level of several files, one of which is damaged in one place.
+class DamagedLevel : public testing::Test {
+ protected:
+  static constexpr std::size_t kFewRows = 4'000;
+
+  /// With one byte in so many of each table file flipped in turn, in a copy that may be changed.
+  void for_each_damage(std::size_t step,
+                       const std::function<void(const std::string& directory)>& check) {
+    env::FileSystem& files = env::real_env().files;
+    make_state(scratch_.path("origin"), kFewRows, 1 << 10);
+    std::map<std::string, std::string> whole;
+    const auto names = files.list(scratch_.path("origin"));
+    for (const std::string& name : *names) {
+      whole[name] = *env::read_file(files, env::join(scratch_.path("origin"), name), 1 << 30);
+    }
+    int tables = 0;
+    for (const auto& [name, bytes] : whole) {
+      if (!name.ends_with(".sst")) continue;
+      ++tables;
+      for (std::size_t offset = 9; offset < bytes.size() && !HasFailure(); offset += step) {
+        SCOPED_TRACE(name + " " + std::to_string(offset));
+        auto damaged = whole;
+        damaged[name][offset] ^= 1;
+        const std::string directory = scratch_.path("damaged");
+        ASSERT_TRUE(files.create_directory(directory));
+        for (const auto& [file, content] : damaged) {
+          ASSERT_TRUE(env::replace_file(files, env::join(directory, file), content));
+        }
+        check(directory);
+        ASSERT_TRUE(RocksState::destroy(env::real_env(), directory));
+      }
+    }
+    EXPECT_GE(tables, 3);
+  }
+
+  static void expect_all_or_corrupt(const State& state) {
+    std::size_t entries = 0;
+    const Status scanned = state.scan("", "", [&](std::string_view key, std::string_view) {
+      entries += is_meta_key(key) ? 0 : 1;
+      return true;
+    });
+    EXPECT_TRUE(scanned ? entries == kFewRows : scanned.error().code() == ErrorCode::corrupt)
+        << entries;
+    for (std::size_t row = 0; row < kFewRows; row += 14) {
+      const std::string found = row_at(state, row, 9);
+      ASSERT_TRUE(found == "4" || found == "corrupt") << row << ": " << found;
+      const auto exact = state.get(key_of(row, 2));
+      ASSERT_TRUE(exact ? *exact == "2" : exact.error().code() == ErrorCode::corrupt) << row;
+    }
+  }
+
+  ScratchDirectory scratch_;
+};
+
+// S12: a writer fills its filter by a scan.
+TEST_F(DamagedLevel, IsNotTakenForAbsence) {
+  for_each_damage(300, [](const std::string& directory) {
+    env::Env& real = env::real_env();
+    env::ManualClock clock;
+    env::ManualWorkers workers(clock);
+    env::Env machine{real.files, clock, real.random, workers};
+    const auto opened = RocksState::open(machine, directory, graph_of(1));
+    if (!opened) {
+      EXPECT_EQ(opened.error().kind(), ErrorKind::kCorrupt);
+      return;
+    }
+    workers.run_until_idle();
+    expect_all_or_corrupt(**opened);
+  });
+}
+
+TEST_F(DamagedLevel, IsNotCompactedIntoAbsence) {
+  for_each_damage(4'000, [](const std::string& directory) {
+    static_cast<void>(compact(directory, 1 << 20).ok());
+    const auto opened = RocksState::open_read_only(env::real_env(), directory, graph_of(1));
+    if (opened) return expect_all_or_corrupt(**opened);
+    EXPECT_EQ(opened.error().kind(), ErrorKind::kCorrupt);
+  });
 }
 
 }  // namespace
