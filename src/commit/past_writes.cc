@@ -2,12 +2,14 @@
 #include "commit/past_writes.h"
 
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "commit/committed_rows.h"
 #include "commit/own_rows.h"
 #include "commit/record.h"
 #include "commit/replay.h"
+#include "commit/written_keys.h"
 #include "state/keys.h"
 #include "state/registry.h"
 #include "table/effects.h"
@@ -16,6 +18,11 @@ namespace braid::commit {
 namespace {
 
 using state::RecordType;
+
+// Damage stays; whatever else it is, may pass, and is no answer.
+bool is_lost(const Error& error) {
+  return error.code() == ErrorCode::corrupt || error.code() == ErrorCode::history_reclaimed;
+}
 
 // As GroupDecision notes what it decides.
 class PastWrites {
@@ -52,7 +59,9 @@ class PastWrites {
     bool is_readable = true;
     for (const table::Pin& pin : commit.pins) {
       const table::RecordPlace place{commit.meta->branch, record.position};
-      is_readable = is_readable && note_rows(pin, place, rows, writes).ok();
+      const Status noted = note_rows(pin, place, rows, writes);
+      if (!noted && !is_lost(noted.error())) return noted;
+      is_readable = is_readable && noted.ok();
     }
     recent_.add(record.position, writes, tables, commit.meta->branch);
     if (commit.pins.empty()) return Unit{};
@@ -94,8 +103,17 @@ Result<std::string> touched_keys(const PreparedChange& change, const log::Commit
   PastWrites past(root, log, fragments, since);
   BRAID_TRY(log.read(since.next(), root.position,
                      [&](const log::Record& record) { return past.note(record); }));
-  return touched_part(past.recent(), change.built.footprint, change.token.branch, since,
-                      root.position, [&] { return root.view(); });
+  const state::StateView view = root.view();
+  std::optional<Error> failure;
+  const auto confirm = [&](std::string_view key) {
+    const Result<bool> is_written = was_written(view, key, since, root.position);
+    if (!is_written) failure = is_written.error();
+    return !is_written || *is_written;
+  };
+  std::string member =
+      past.recent().touched(change.built.footprint, since, confirm, change.token.branch);
+  if (failure) return *failure;
+  return member;
 }
 
 }  // namespace
@@ -114,11 +132,7 @@ Result<std::string> touched_since(const PreparedChange& change, const log::Commi
   Result<std::string> member = is_told_by_own_rows(change)
                                    ? touched_own_row(change, log, root, fragments)
                                    : touched_keys(change, log, root, fragments);
-  if (member) return member;
-  // Damage stays; whatever else it is, may pass.
-  const ErrorCode code = member.error().code();
-  const bool is_lost = code == ErrorCode::corrupt || code == ErrorCode::history_reclaimed;
-  return is_lost ? Result<std::string>("history") : member;
+  return member || !is_lost(member.error()) ? member : std::string("history");
 }
 
 }  // namespace braid::commit

@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/coding.h"
 #include "base/hash.h"
+#include "commit/written_keys.h"
 #include "state/keys.h"
 
 namespace braid::commit {
@@ -154,38 +155,17 @@ std::string RecentWrites::touched(const table::Footprint& footprint, Position si
   return {};
 }
 
-namespace {
-
-// More versions of a node's edges are not looked at: it counts as touched.
-constexpr std::size_t kVersionsMax = 1'024;
-
-bool has_edges_after(const state::StateView& view, std::string_view node, Position since) {
-  std::size_t seen = 0;
-  bool found = false;
-  const Status scanned = view.scan(node, node, [&](std::string_view key, std::string_view) {
-    found = ++seen > kVersionsMax ||
-            state::position_of_suffix(key.substr(key.size() - state::kVersionSuffixBytes)) > since;
-    return !found;
-  });
-  return found || !scanned;
-}
-
-}  // namespace
-
 std::string touched_part(const RecentWrites& recent, const table::Footprint& footprint,
                          BranchIncarnation branch, Position since, Position up_to,
                          const std::function<state::StateView()>& view,
                          const RecentWrites::Confirm& in_files) {
   std::optional<state::StateView> seen;
-  const auto was_written = [&](std::string_view key) {
-    const bool is_node = state::endpoint_prefix_of(key) == key;
-    if (!is_node && !state::is_version_prefix(key)) return true;
+  const auto may_be_written = [&](std::string_view key) {
     if (!seen) seen = view();
-    if (is_node) return has_edges_after(*seen, key, since);
-    const auto newest = state::newest_at(*seen, key, up_to);
-    return !newest || (*newest && (*newest)->position > since);
+    const Result<bool> is_written = was_written(*seen, key, since, up_to);
+    return !is_written || *is_written;
   };
-  return recent.touched(footprint, since, was_written, branch, in_files);
+  return recent.touched(footprint, since, may_be_written, branch, in_files);
 }
 
 }  // namespace braid::commit

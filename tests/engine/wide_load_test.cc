@@ -55,6 +55,13 @@ struct Rows {
   }
 };
 
+/// More items than a record has.
+Rows forty(const std::string& suffix) {
+  Rows rows;
+  for (int i = 0; i < 40; ++i) rows.items[std::to_string(i) + suffix] = 1;
+  return rows;
+}
+
 /// A load of more than two rows is built in pieces, and has tables for its keys.
 constexpr engine::LoadSizes kAllAreWide{.piece_rows = 2, .keys_max = 1};
 
@@ -89,21 +96,25 @@ class Pair {
       return Unit{};
     });
   }
+  void kill_and_reopen() {
+    machine_.files.halt_after(0);
+    core_.reset();
+    machine_.files.crash(1, env::CrashMode::kLoseUnsynced);
+    core_ = *engine::GraphCore::open(machine_.env, kPath, options());
+  }
   void fail_next_sync() { machine_.files.fail({env::FileOperation::sync}); }
-  /// Recovers while one read of the log fails, after so many. Whether it came to that read.
-  bool recover_with_bad_read(std::uint64_t reads_before) {
-    std::uint64_t reads = 0;
-    after_takeover([&] {
-      merge({{{"meanwhile", 1}}});
-      machine_.files.set_hook([&](env::FileOperation operation, std::string_view) {
-        reads += operation == env::FileOperation::read;
-      });
-      machine_.files.fail({env::FileOperation::read, "", reads_before});
-    });
+  /// Recovers while one call of this kind fails, after so many; others write meanwhile. Whether it
+  /// came to that call.
+  bool recover_with_fault(env::FileOperation failing, std::uint64_t calls_before) {
+    std::uint64_t calls = 0;
+    machine_.files.set_hook(
+        [&](env::FileOperation operation, std::string_view) { calls += operation == failing; });
+    machine_.files.fail({failing, "", calls_before});
+    after_takeover([&] { merge({{{"meanwhile", 1}}}); });
     static_cast<void>(core_->intents().end_all().ok());
     machine_.files.clear_faults();
     machine_.files.set_hook(nullptr);
-    return reads > reads_before;
+    return calls > calls_before;
   }
   void remove(const std::string& slug) {
     EXPECT_GOOD(
@@ -129,7 +140,7 @@ class Pair {
     auto receipt = core_->load(rows_of(rows.text()), keyed("wide", mode));
     core_->failpoints().disarm(point);
     if (armed && dies) {
-      reopen();
+      kill_and_reopen();
       others();
       EXPECT_GOOD(core_->intents().end_all());
       receipt = core_->load(rows_of(rows.text()), keyed("wide", mode));
@@ -146,11 +157,6 @@ class Pair {
     options.load = sizes_;
     options.confirm_bytes_min = 1;
     return options;
-  }
-  void reopen() {
-    core_.reset();
-    machine_.files.crash(1, env::CrashMode::kLoseUnsynced);
-    core_ = *engine::GraphCore::open(machine_.env, kPath, options());
   }
   bool has_files_of_first() {
     const auto pinned = (*core_->root())->layers->all();
@@ -256,21 +262,26 @@ TEST(KilledWideLoad, IsFinishedAlthoughARowThatCameAfterItChangesBetweenTwoLooks
   }));
 }
 
-TEST(KilledWideLoad, IsFinishedWhicheverReadOfItsRecoveryFailsOnce) {
-  std::uint64_t reads = 0;
-  for (bool has_failed = true; has_failed; ++reads) {
-    Pair pair({{{"first", 1}}});
-    EXPECT_TRUE(pair.load_beside({{{"a", 1}, {"c", 1}, {"z", 1}}}, LoadMode::kAppend, true, [&] {
-      has_failed = pair.recover_with_bad_read(reads);
-    })) << reads;
+TEST(KilledLoad, IsFinishedWhicheverReadOfItsRecoveryFailsOnce) {
+  for (const engine::LoadSizes sizes : {kAllAreWide, engine::LoadSizes{}}) {
+    for (const auto failing : {env::FileOperation::read, env::FileOperation::map}) {
+      std::uint64_t calls = 0;
+      for (bool has_failed = true; has_failed; ++calls) {
+        Pair pair({{{"first", 1}}}, sizes);
+        const auto recover = [&] {
+          pair.merge(forty("-other"));
+          pair.kill_and_reopen();  // nothing of it is in memory
+          has_failed = pair.recover_with_fault(failing, calls);
+        };
+        EXPECT_TRUE(pair.load_beside(forty(""), LoadMode::kAppend, true, recover)) << calls;
+      }
+      EXPECT_GT(calls, 2U);
+    }
   }
-  EXPECT_GT(reads, 1U);
 }
 
 // A recovery of the log makes the committer forget what was written before it.
 TEST(KilledLoad, AfterItsTakeoverIsRolledBackForAWriteOfItsRowsAndNoOther) {
-  Rows rows;
-  for (int i = 0; i < 40; ++i) rows.items[std::to_string(i)] = 1;
   for (const engine::LoadSizes sizes : {kAllAreWide, engine::LoadSizes{}}) {
     for (const bool forgets : {false, true}) {
       for (const std::string slug : {"7", "apart"}) {
@@ -280,7 +291,7 @@ TEST(KilledLoad, AfterItsTakeoverIsRolledBackForAWriteOfItsRowsAndNoOther) {
           pair.merge({{{slug, 2}}});
         };
         const auto later = [&] { pair.after_takeover(write); };
-        EXPECT_EQ(pair.load_beside(rows, LoadMode::kMerge, true, later), slug == "apart");
+        EXPECT_EQ(pair.load_beside(forty(""), LoadMode::kMerge, true, later), slug == "apart");
       }
     }
   }
