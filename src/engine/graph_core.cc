@@ -3,6 +3,7 @@
 
 #include "commit/record.h"
 #include "engine/intent_recovery.h"
+#include "engine/lock_wait.h"
 #include "engine/recovery.h"
 #include "engine/snapshot_core.h"
 #include "engine/write_operation.h"
@@ -167,6 +168,19 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
 
 namespace {
 
+// Whoever closed the graph has it still, as long as a snapshot or a call of theirs lasts.
+Result<FoundState> wait_for_state(env::Env& env, const GraphDirectory& directory,
+                                  const GraphId& graph, std::int64_t wait_ms) {
+  auto found =
+      try_for(env.clock, wait_ms, [&] { return find_state(env, directory.state_path(), graph); });
+  if (found || found.error().code() != ErrorCode::locked) return found;
+  const std::string holder = "a snapshot or a call that outlives close()";
+  return Error(ErrorCode::locked,
+               "the graph at " + directory.path() + " is held by " + holder + "; let it go")
+      .with("path", directory.path())
+      .with("holder", holder);
+}
+
 Error may_be_there(const Error& cause) {
   return Error(ErrorCode::outcome_unknown, "the graph may have been made all the same")
       .with("cause", to_string(cause))
@@ -270,7 +284,7 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(const GraphDirect
   BRAID_TRY(env_.files.sync_directory(directory.path()));
   FoundState found;
   if (!options_.memory_state) {
-    BRAID_ASSIGN(found, find_state(env_, directory.state_path(), graph_));
+    BRAID_ASSIGN(found, wait_for_state(env_, directory, graph_, options_.open.lock_wait_ms));
     const auto later = checkpointed_beyond(found.known, env_, directory.checkpoints_path(), graph_);
     if (later) found.known = later->position;
   }

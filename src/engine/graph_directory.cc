@@ -8,21 +8,13 @@
 
 #include <fmt/format.h>
 
-#include "env/mutex.h"
+#include "engine/lock_wait.h"
 
 namespace braid::engine {
 namespace {
 
 constexpr std::string_view kTitle = "braid graph";
 constexpr std::uint64_t kFormatBytesMax = 4096;
-constexpr std::int64_t kLockPollMs = 20;
-
-void sleep_ms(std::int64_t duration_ms) {
-  env::Mutex mutex;
-  env::CondVar never;
-  const env::Lock lock(mutex);
-  never.wait_for(mutex, duration_ms * 1'000'000);
-}
 
 Error not_a_stamp() {
   return Error(ErrorCode::corrupt, "FORMAT is not the stamp of a braid graph")
@@ -127,24 +119,6 @@ Status GraphDirectory::write_format(const FormatStamp& stamp) const {
 
 namespace {
 
-// Tries until it succeeds, fails otherwise than by `locked`, or the time is over.
-template <class Try>
-Result<std::unique_ptr<env::FileLock>> try_for(env::Env& env, std::int64_t wait_ms,
-                                               const Try& attempt) {
-  const std::int64_t start_ns = env.clock.steady_ns();
-  for (;;) {
-    auto lock = attempt();
-    if (lock || lock.error().code() != ErrorCode::locked) return lock;
-    const std::int64_t waited_ms = (env.clock.steady_ns() - start_ns) / 1'000'000;
-    if (waited_ms >= wait_ms) return lock;
-    sleep_ms(std::min(kLockPollMs, wait_ms - waited_ms));
-  }
-}
-
-}  // namespace
-
-namespace {
-
 /// LOCK names the holder to others; who deletes it does not open the graph to a second writer,
 /// because the directory itself is locked too.
 class WriterLock final : public env::FileLock {
@@ -169,14 +143,15 @@ Result<std::unique_ptr<env::FileLock>> GraphDirectory::lock(const LockRequest& r
   // Whoever is next in line holds the log's directory, too, and only they try: one who lets go and
   // comes back at once stands behind those who have waited.
   std::unique_ptr<env::FileLock> next_in_line;
-  auto lock = try_for(*env_, request.wait_ms, [&]() -> Result<std::unique_ptr<env::FileLock>> {
-    if (request.wait_ms > 0 && next_in_line == nullptr) {
-      auto next = env_->files.try_share(log_path(), env::Sharing::kExclusive);
-      if (!next && next.error().code() == ErrorCode::locked) return next;
-      if (next) next_in_line = *std::move(next);  // else there is no log yet: an init
-    }
-    return try_lock(request.process_name);
-  });
+  auto lock =
+      try_for(env_->clock, request.wait_ms, [&]() -> Result<std::unique_ptr<env::FileLock>> {
+        if (request.wait_ms > 0 && next_in_line == nullptr) {
+          auto next = env_->files.try_share(log_path(), env::Sharing::kExclusive);
+          if (!next && next.error().code() == ErrorCode::locked) return next;
+          if (next) next_in_line = *std::move(next);  // else there is no log yet: an init
+        }
+        return try_lock(request.process_name);
+      });
   if (lock || lock.error().code() != ErrorCode::locked) return lock;
   // The time is over. Who holds it?
   if (next_in_line == nullptr) lock = try_lock(request.process_name);
@@ -190,7 +165,7 @@ Result<std::unique_ptr<env::FileLock>> GraphDirectory::lock(const LockRequest& r
 }
 
 Result<std::unique_ptr<env::FileLock>> GraphDirectory::share(const LockRequest& request) const {
-  auto lock = try_for(*env_, request.wait_ms,
+  auto lock = try_for(env_->clock, request.wait_ms,
                       [&] { return env_->files.try_share(format_path(), env::Sharing::kShared); });
   if (lock || lock.error().code() != ErrorCode::locked) return lock;
   return Error(ErrorCode::locked,
@@ -201,7 +176,7 @@ Result<std::unique_ptr<env::FileLock>> GraphDirectory::share(const LockRequest& 
 
 Result<std::unique_ptr<env::FileLock>> GraphDirectory::exclude_readers(
     const LockRequest& request) const {
-  auto lock = try_for(*env_, request.wait_ms, [&] {
+  auto lock = try_for(env_->clock, request.wait_ms, [&] {
     return env_->files.try_share(format_path(), env::Sharing::kExclusive);
   });
   if (lock || lock.error().code() != ErrorCode::locked) return lock;

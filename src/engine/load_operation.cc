@@ -238,6 +238,12 @@ Result<Receipt> GraphCore::load(std::vector<LoadSource> sources, const LoadOptio
       std::min<std::uint64_t>(load::kRecordBytesMax, options.memory_bytes / kRecordParts);
   std::vector<base::Digest> digests;
   for (LoadSource& source : sources) {
+    // Whoever opens the graph next waits for this call, and its input may be long.
+    source.read = [this, read = std::move(source.read)](char* out,
+                                                        std::size_t size) -> Result<std::size_t> {
+      BRAID_TRY(check_open());
+      return read(out, size);
+    };
     BRAID_ASSIGN(const base::Digest digest, read_rows(std::move(source), root->catalog->schema(),
                                                       crew, progress, rows, record_bytes_max));
     digests.push_back(digest);

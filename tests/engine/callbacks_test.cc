@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Functions that the caller gives to the library throw: the call ends with an error, the process
 // goes on, and the graph stays as it was.
+#include <chrono>
 #include <stdexcept>
+#include <thread>
 
 #include "support/graph_fixture.h"
 
@@ -73,6 +75,34 @@ TEST_F(Callbacks, SourceThatClosesTheGraphOfARetryThenItIsAnsweredAllTheSame) {
   const auto again = graph_.load(std::move(sources), keyed("k"));
   ASSERT_GOOD(again);
   EXPECT_TRUE(again->replayed);
+}
+
+TEST_F(Callbacks, GraphThatIsClosedWhileALoadReadsThenItsSourceIsAskedNoMore) {
+  int reads = 0;
+  std::vector<LoadSource> sources = rows_of(text_);
+  sources[0].read = [&, read = sources[0].read](char* out, std::size_t size) {
+    if (++reads == 3) EXPECT_GOOD(graph_.close());
+    return read(out, size);
+  };
+  EXPECT_EQ(code_of(graph_.load(std::move(sources))), ErrorCode::unavailable);
+  EXPECT_EQ(reads, 3);
+}
+
+TEST(CallThatOutlivesClose, IsWaitedForByWhoOpensTheGraphNext) {
+  const ScratchDirectory scratch;
+  Graph graph = *Graph::init(scratch.path("g"), kSchema);
+  OpenOptions patient;
+  patient.lock_wait_ms = 600'000;
+  std::thread next;
+  std::vector<LoadSource> sources(1);
+  sources[0].read = [&](char*, std::size_t) -> Result<std::size_t> {
+    EXPECT_GOOD(graph.close());
+    next = std::thread([&] { EXPECT_GOOD(Graph::open(scratch.path("g"), patient)); });
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));  // it is refused meanwhile
+    return std::size_t{0};
+  };
+  EXPECT_EQ(code_of(graph.load(std::move(sources))), ErrorCode::unavailable);
+  next.join();
 }
 
 TEST_F(Callbacks, SinkThatThrowsThenTheExportEnds) {

@@ -210,7 +210,11 @@ TEST_F(StateFolder, ReadByASnapshotOfAClosedGraphThenLocked) {
   ASSERT_GOOD(graph);
   std::optional<Snapshot> snapshot = *graph->read();
   ASSERT_GOOD(graph->close());
-  EXPECT_EQ(code_of(Graph::open(path)), ErrorCode::locked);
+  OpenOptions hasty;
+  hasty.lock_wait_ms = 0;
+  const auto refused = Graph::open(path, hasty);
+  ASSERT_EQ(code_of(refused), ErrorCode::locked);
+  EXPECT_EQ(*refused.error().detail("holder"), "a snapshot or a call that outlives close()");
   snapshot.reset();
   graph = Graph::open(path);
   EXPECT_GOOD(graph);
