@@ -349,16 +349,21 @@ TEST_P(WideLoad, BesideRandomChangesComesToWhatItWouldAfterThem) {
   EXPECT_LT(staged_once, histories * 9 / 10);
 }
 
-/// How a change of the item ends between whose reading and commit a wide load is committed.
-std::string update_before(const std::string& slug, const Rows& load, const char* branch = "main") {
+/// How a change of the items ends between whose reading and commit a wide load is committed.
+std::string update_before(const std::vector<std::string>& slugs, const Rows& load,
+                          const char* branch = "main") {
   SimMachine machine;
   engine::CoreOptions options = manual_options();
   options.load = kAllAreWide;
   const auto core = *engine::GraphCore::init(machine.env, kPath, kKeyedSchema, {}, options);
-  EXPECT_GOOD(core->load(rows_of(item("a", 0) + item("b", 0) + item("c", 0)), {}));
+  Rows first{{{"a", 0}, {"c", 0}}};
+  for (const std::string& slug : slugs) first.items[slug] = 0;
+  EXPECT_GOOD(core->load(rows_of(first.text()), {}));
   EXPECT_GOOD(core->create_branch("other", {}));
   const Steps steps = [&](table::MutationBuilder& builder, const table::Image& image) -> Status {
-    BRAID_TRY(builder.update(table_named(image, "Item"), slug, {{1, std::int64_t{7}}}));
+    for (const std::string& slug : slugs) {
+      BRAID_TRY(builder.update(table_named(image, "Item"), slug, {{1, std::int64_t{7}}}));
+    }
     LoadOptions merge = keyed("wide", LoadMode::kMerge);
     merge.branch = branch;
     BRAID_TRY(core->load(rows_of(load.text()), merge));
@@ -371,9 +376,19 @@ std::string update_before(const std::string& slug, const Rows& load, const char*
 // C2
 TEST(PreparedBeforeAWideLoad, IsTouchedByItsRowsAndNoOthers) {
   const Rows load{{{"a", 1}, {"c", 1}, {"d", 1}}};
-  EXPECT_EQ(update_before("c", load), "read_set_changed");
-  EXPECT_EQ(update_before("b", load), "committed");
-  EXPECT_EQ(update_before("c", load, "other"), "committed");
+  EXPECT_EQ(update_before({"c"}, load), "read_set_changed");
+  EXPECT_EQ(update_before({"b"}, load), "committed");
+  EXPECT_EQ(update_before({"c"}, load, "other"), "committed");
+}
+
+// All others wait while its keys are looked for in files: with more than 256, nobody looks.
+TEST(PreparedBeforeAWideLoad, WithManyKeysIsTouchedByItsTables) {
+  const Rows load{{{"a", 1}, {"c", 1}, {"d", 1}}};
+  std::vector<std::string> slugs;
+  while (slugs.size() < 256) slugs.push_back(fmt::format("b{}", slugs.size()));
+  EXPECT_EQ(update_before(slugs, load), "committed");
+  slugs.emplace_back("one more");
+  EXPECT_EQ(update_before(slugs, load), "read_set_changed");
 }
 
 // The real sizes: with the least memory, 28,000 keys are too many. BRAID_LOAD_ROWS: how many rows.
