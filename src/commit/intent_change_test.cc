@@ -294,10 +294,12 @@ class AdmittedWrites : public StagedWrites {
     EXPECT_EQ(code_of(arm(change_.batch)), "ok");
     EXPECT_TRUE(bench_.applier->drain().ok());
   }
-  /// Takes the step while one other waits, where no more may; `let_on` ends their waiting.
-  void expect_to_wait(const std::function<Result<Outcome>()>& step,
-                      const std::function<void()>& let_on) {
-    std::thread other([&] { EXPECT_EQ(code_of(bench_.load({aged("a", 1)})), "ok"); });
+  /// Takes the step while one other waits, where no more may; `let_on` ends their waiting. Gives
+  /// what that other one hears.
+  std::string expect_to_wait(const std::function<Result<Outcome>()>& step,
+                             const std::function<void()>& let_on) {
+    std::string heard;
+    std::thread other([&] { heard = code_of(bench_.load({aged("a", 1)})); });
     while (bench_.sequencer->waiting() < 1) std::this_thread::yield();
     EXPECT_EQ(code_of(bench_.load({aged("a", 2)})), "busy");
     std::atomic<bool> is_answered{false};
@@ -309,12 +311,13 @@ class AdmittedWrites : public StagedWrites {
     let_on();
     other.join();
     admitted.join();
+    return heard;
   }
   void expect_to_wait_in_a_full_line(const std::function<Result<Outcome>()>& step) {
     env::HeldAt held(bench_.failpoints, env::Failpoint::commit_before_append);
     std::thread leader([&] { EXPECT_EQ(code_of(bench_.load({aged("z", 1)})), "ok"); });
     held.wait();
-    expect_to_wait(step, [&] { held.let_go_on(); });
+    EXPECT_EQ(expect_to_wait(step, [&] { held.let_go_on(); }), "ok");
     leader.join();
   }
 
@@ -341,7 +344,10 @@ TEST_F(AdmittedWrites, ArePublishedInAFullLine) {
 
 TEST_F(AdmittedWrites, WaitAtACrowdedBarrier) {
   auto barrier = bench_.sequencer->hold(bench_.prepare({aged("a", 9), aged("b", 9)}, "owner"));
-  expect_to_wait([&] { return bench_.commit(std::move(change_)); }, [&] { barrier.reset(); });
+  const std::string other =
+      expect_to_wait([&] { return bench_.commit(std::move(change_)); }, [&] { barrier.reset(); });
+  // Behind the barrier is the line, whose one place the admitted write may have by then.
+  EXPECT_EQ(bench_.persons(), other == "busy" ? "b=1" : "a=1 b=1");
 }
 
 TEST_F(StagedWrites, OfRecordsThatDoNotFollowAreCorrupt) {
