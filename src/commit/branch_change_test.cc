@@ -206,10 +206,7 @@ TEST(BranchChange, ThatMovedInAGroupThatRecoveryFoundIsInTheState) {
 TEST(BranchChange, ThatIsDecidedAgainKeepsNothingOfTheFirstTime) {
   Bench bench;
   ForgetfulLog log(bench.log());
-  SequencerParts parts = bench.parts();
-  Sequencer sequencer({parts.env, log, parts.roots, parts.changes, parts.fragments, parts.applier,
-                       parts.failpoints},
-                      bench.options());
+  Sequencer sequencer(with_log(bench.parts(), log), bench.options());
   const BranchRequest request = to_create(bench, "dev", "k");
   PreparedChange ahead = bench.prepare({aged("a", 1)});
   ASSERT_EQ(code_of(sequencer.change_branch(request)), "outcome_unknown");

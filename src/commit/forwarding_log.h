@@ -5,6 +5,7 @@
 #include <functional>
 #include <utility>
 
+#include "commit/sequencer.h"
 #include "log/log.h"
 
 namespace braid::commit {
@@ -37,6 +38,12 @@ class ForwardingLog : public log::CommitLog {
  private:
   log::CommitLog& below_;
 };
+
+/// The same parts around another log.
+inline SequencerParts with_log(const SequencerParts& parts, log::CommitLog& log) {
+  return {parts.env,       log,           parts.roots,     parts.changes,
+          parts.fragments, parts.applier, parts.failpoints};
+}
 
 /// Loses sight of one group until it is recovered, which fails at first.
 class ForgetfulLog final : public ForwardingLog {

@@ -364,10 +364,7 @@ TEST(LargeStagedCommit, SeesWhatARecoveryFound) {
   Bench bench;
   ASSERT_TRUE(bench.load({aged("y", 1), aged("z", 1)}).ok());
   ForgetfulLog log(bench.log());
-  SequencerParts parts = bench.parts();
-  Sequencer sequencer({parts.env, log, parts.roots, parts.changes, parts.fragments, parts.applier,
-                       parts.failpoints},
-                      bench.options());
+  Sequencer sequencer(with_log(bench.parts(), log), bench.options());
   PreparedChange staged = prepare_in_fragments(bench, {person("y", {{table::kCodeAt, "x"}})});
   std::vector<std::string>& keys = staged.built.footprint.keys;
   keys.insert(keys.end(), 5'000, std::string(keys.front()));
@@ -396,10 +393,7 @@ TEST(LargeStagedCommit, SeesWhatARecoveryFound) {
 TEST(WhoSawWhatARecoveryFound, IsNotRefusedByWhatWasBeforeIt) {
   Bench bench;
   ForgetfulLog log(bench.log());
-  SequencerParts parts = bench.parts();
-  Sequencer sequencer({parts.env, log, parts.roots, parts.changes, parts.fragments, parts.applier,
-                       parts.failpoints},
-                      bench.options());
+  Sequencer sequencer(with_log(bench.parts(), log), bench.options());
   ASSERT_EQ(code_of(sequencer.commit(bench.prepare({aged("y", 77)}))), "outcome_unknown");
 
   std::thread client;
