@@ -7,3 +7,9 @@ if(TARGET braid AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT BRAID_SANITIZE)
       --evidence ${CMAKE_CURRENT_BINARY_DIR}/evidence.json)
   set_tests_properties(certification.quick PROPERTIES LABELS process PROCESSORS 2 TIMEOUT 900)
 endif()
+
+# `run` compiles its own. This one is for the warnings and the linter.
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  add_library(striker OBJECT striker.cc)
+  target_link_libraries(striker PRIVATE braid_options)
+endif()

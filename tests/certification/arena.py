@@ -3,7 +3,6 @@
 
 import fcntl
 import shutil
-import signal
 
 import checks
 import families
@@ -68,6 +67,11 @@ class Arena:
             self.settle(family, landed=True)
         return self.traces[family.name]
 
+    def forget_traces(self):
+        self.traces.clear()
+        if self.powered is not None:
+            self.powered.forget_traces()
+
     def strike(self, family, index, what):
         """Runs the change while that call of its trace is struck; gives the status."""
         calls = self.trace(family)
@@ -75,11 +79,7 @@ class Arena:
         return self.run_struck(self.command(family), calls, index, what)
 
     def run_struck(self, command, calls, index, what):
-        options = tracing.strike(calls[index], tracing.selector(calls, index), what)
-        status, trace = tracing.run(command, self.folder, options, self.answer)
-        if status != -signal.SIGKILL and "INJECTED" not in trace:
-            raise tracing.Missed(f"the call did not come: {' '.join(options)}")
-        return status
+        return tracing.strike(command, self.folder, self.answer, calls, index, what)
 
     def refuse(self, family):
         """The same request, refused: by an option, or because another has the lock."""

@@ -10,6 +10,7 @@ import subprocess
 import crashes
 from checks import demand
 from families import FAMILIES
+from tracing import KILL
 
 SOURCE = pathlib.Path(__file__).resolve().parent.parent / "process/clock_shift.cc"
 HOUR, DAY = 3600, 86400
@@ -76,7 +77,7 @@ def judge(arena, family, point):
     when, seconds = point
     if when == "while down":
         index = crashes.boundary_point(arena.trace(family), family, "before_commit")
-        arena.strike(family, index, "signal=SIGKILL")
+        arena.strike(family, index, KILL)
         return settle(arena, family, True, seconds)
     arena.fresh(family)
     with jumped(arena, seconds, reading=1 if when == "before" else when):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """SIGKILL at the four boundaries of a commit, and at every call that changes the disk."""
 
-from tracing import Missed, is_change
+from tracing import KILL, Missed, is_change, is_group
 
 BLOCK = 4096  # of a log: docs/formats/log.md
 
@@ -15,8 +15,7 @@ def index_of(calls, holds, begin=0):
 
 def groups(calls):
     """The indexes of the writes of groups of records before the answer."""
-    return [i for i in range(answer_point(calls)) if calls[i].kind == "pwrite64"
-            and "/log/" in calls[i].path and '"BraidFrm\\1\\0' in calls[i].text]
+    return [i for i in range(answer_point(calls)) if is_group(calls[i])]
 
 
 def commit_point(calls, family):
@@ -45,7 +44,7 @@ def first_effect(calls, family):
     """The index of the first call that writes rows, or what will hold them."""
     commit = commit_point(calls, family)
     places = (i for i in range(commit) if is_change(calls[i])
-              and ("/objects/" in calls[i].path or calls[i].path == "graph/log"))
+              and ("/objects/" in calls[i].path or calls[i].place == "log"))
     return next(places, commit)
 
 
@@ -92,7 +91,7 @@ def judge_boundary(arena, family, name):
         return arena.settle(family, landed=False)
     calls = arena.trace(family)
     index = boundary_point(calls, family, name)
-    arena.strike(family, index, "signal=SIGKILL")
+    arena.strike(family, index, KILL)
     if name == "after_rows_before_metadata":
         tear(arena.folder, calls[commit_point(calls, family)])
     return arena.settle(family, landed=name in BOUNDARIES[2:])
@@ -112,7 +111,7 @@ def kills(arena, family):
 
 def judge_kill(arena, family, index):
     calls = arena.trace(family)
-    arena.strike(family, index, "signal=SIGKILL")
+    arena.strike(family, index, KILL)
     if calls[index].thread != calls[commit_point(calls, family)].thread:
         return arena.settle(family)  # nobody knows how far the other thread was
     return arena.settle(family, landed=index >= becomes_visible(calls, family))

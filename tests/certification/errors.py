@@ -8,12 +8,12 @@ from checks import demand, receipt_in
 from tracing import is_change
 
 ROOM = {"write", "pwrite64", "fallocate", "mkdir", "openat", "rename", "fsync", "fdatasync"}
-FAULTS = ("error=EIO", "error=EIO+", "error=ENOSPC", "error=ENOSPC+")
+FAULTS = ("EIO", "EIO+", "ENOSPC", "ENOSPC+")
 
 
 def points(arena, family):
     calls = arena.trace(family)
-    return [(f"{call.label} {fault[6:]}", (i, fault))
+    return [(f"{call.label} {fault}", (i, fault))
             for i, call in enumerate(calls) if is_change(call)
             for fault in FAULTS if "EIO" in fault or call.kind in ROOM]
 

@@ -58,7 +58,7 @@ def kill(arena, subject, name):
         arena.copy_fixture()
         _arm, confirm, publish = crashes.groups(calls)[:3]
         index = confirm if name == "abandoned" else publish
-        status = arena.run_struck(command, calls, index, "signal=SIGKILL")
+        status = arena.run_struck(command, calls, index, tracing.KILL)
     finally:
         source.unlink()
     demand(status == -signal.SIGKILL and takeover.staged(arena), "takeover", "it had no files")

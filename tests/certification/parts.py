@@ -64,5 +64,5 @@ PARTS = {
                           quick=QUICK[::4]),
     "streams": Part(["two_branches"], streams.points, streams.judge),
     "flips": Part(list(flips.SUBJECTS), flips.points, flips.judge),
-    "selftest": Part(["harness"], selftest.points, selftest.judge, is_sampled=False),
+    "selftest": Part(["harness", "striker"], selftest.points, selftest.judge, is_sampled=False),
 }

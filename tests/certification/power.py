@@ -12,7 +12,7 @@ import subprocess
 import crashes
 from arena import Arena
 from program import Failed
-from tracing import Missed
+from tracing import KILL, LIE, Missed
 
 DISK_BYTES = 512 << 20
 LYING_SYNC = "lying sync"
@@ -83,18 +83,19 @@ def judge(arena, family, index):
     visible = crashes.becomes_visible(calls, family)
     synced = crashes.index_of(calls, lambda c: c.kind in ("fdatasync", "fsync"), visible)
     if index is None:
-        return judge_lie(arena, family, synced)
-    arena.strike(family, index, "signal=SIGKILL")
+        return judge_lie(arena, family, visible)
+    arena.strike(family, index, KILL)
     arena.cut_power()
     if calls[index].thread != calls[visible - 1].thread or visible <= index <= synced:
         return arena.settle(family)
     return arena.settle(family, landed=index > synced)
 
 
-def judge_lie(arena, family, synced):
+def judge_lie(arena, family, visible):
     """A disk that says synced and is not loses what was answered: that must be seen, if not by
     Braid, whose state may prove that the log has lost its end."""
-    arena.strike(family, synced, "retval=0+")
+    calls = arena.trace(family)  # sync_file_range alone would take the group to this disk
+    arena.strike(family, crashes.index_of(calls, lambda c: "sync" in c.kind, visible), LIE)
     arena.cut_power()
     try:
         arena.settle(family)

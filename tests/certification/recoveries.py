@@ -53,7 +53,7 @@ def points(arena, subject):
     """Each record and sync of the log, and each file of the change that is removed."""
     calls = trace(arena, subject)
     found = [(call.label, i) for i, call in enumerate(calls) if tracing.is_change(call) and (
-        call.kind in ("pwrite64", "fdatasync") and call.label.split()[1].startswith("log/0")
+        call.kind in ("pwrite64", "fdatasync") and call.place.startswith("log/0")
         or call.kind == "unlink" and "objects/fragments" in call.path)]
     removes = any(label.startswith("unlink") for label, _ in found)
     demand(removes == (subject != "finished"), "takeover", f"{subject}, and files go: {removes}")
@@ -63,7 +63,7 @@ def points(arena, subject):
 def judge(arena, subject, index):
     calls = trace(arena, subject)
     fresh(arena, subject)
-    arena.run_struck(command(arena, subject), calls, index, "signal=SIGKILL")
+    arena.run_struck(command(arena, subject), calls, index, tracing.KILL)
     arena.answer.write_bytes(b"")
     if subject != "refused":
         return takeover.judge_next_writer(arena, SUBJECTS[subject], subject)

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each assertion of checks.NAMES, shown red on a planted fault: a harness that cannot fail proves
-nothing. What lies is either the program, through a wrapper, or the disk."""
+nothing. What lies is either the program, through a wrapper, or the disk. And the striker, shown to
+strike the call that it is told and no other, on a program whose every call is known."""
 
 import shutil
+import sys
 
 import checks
 import clocks
@@ -11,6 +13,7 @@ import flips
 import journal
 import streams
 import takeover
+import tracing
 from families import FAMILIES
 from program import Failed
 
@@ -59,7 +62,7 @@ def lose_a_write(arena):
     """The group never reaches the file, and is taken for written."""
     calls = arena.trace(FAMILY)
     commit = crashes.commit_point(calls, FAMILY)
-    arena.strike(FAMILY, commit, "signal=SIGKILL")
+    arena.strike(FAMILY, commit, tracing.KILL)
     arena.settle(FAMILY, landed=True)
 
 
@@ -147,11 +150,113 @@ FAULTS = {
 assert {name.split(":")[0] for name in FAULTS} == set(checks.NAMES), "nothing shows it red"
 
 
-def points(_arena, _subject):
-    return [(name, name) for name in FAULTS]
+# Writes a letter a call, each of the four words by another thread than the last; capitals go to a
+# second file. It answers the errors that it met. Its arguments: the first file's name, the words.
+WRITER = """
+import errno, os, sys, threading
+files = [os.open(f"graph/state/{name}", os.O_WRONLY | os.O_CREAT) for name in (sys.argv[1], "more")]
+errors = []
+def write(word):
+    for letter in word:
+        try:
+            os.write(files[letter.isupper()], letter.encode())
+        except OSError as error:
+            errors.append(f"{letter}:{errno.errorcode[error.errno]}")
+write(sys.argv[2])
+for word in sys.argv[3:5]:
+    thread = threading.Thread(target=write, args=(word,))
+    thread.start()
+    thread.join()
+write(sys.argv[5])
+print(*errors, end="")
+"""
+WORDS = "ab cXd ef gY"
+SECOND, THIRD = "write state/*.sst 2 background", "write state/*.sst 3 background"
+# name: the call, what is done to it, the words; then status, what is in the files, the answer
+STRIKES = {
+    "kills a second thread": (SECOND, tracing.KILL, WORDS, (-9, "abcX", "")),
+    "kills a third thread": (THIRD, tracing.KILL, WORDS, (-9, "abcdX", "")),
+    "kills the first thread": ("write state/*.sst 3", tracing.KILL, WORDS, (-9, "abcdefX", "")),
+    "fails once": (SECOND, "EIO", WORDS, (0, "abcefgXY", "d:EIO")),
+    "fails from then on": (THIRD, "ENOSPC+", WORDS,
+                           (0, "abcdX", "e:ENOSPC f:ENOSPC g:ENOSPC Y:ENOSPC")),
+    "misses what does not come": (THIRD, tracing.KILL, "ab c d efg", "missed"),
+}
 
 
-def judge(arena, _subject, name):
+def writer(arena, file, words):
+    shutil.rmtree(arena.folder / "graph", ignore_errors=True)
+    (arena.folder / "graph/state").mkdir(parents=True)
+    return [sys.executable, "-IS", "-c", WRITER, file, *words.split()]
+
+
+def judge_striker(arena, label, what, words, expected):
+    """The struck run's file has another number than the recorded one's."""
+    calls = tracing.record(writer(arena, "000007.sst", WORDS), arena.folder, arena.answer)
+    index = [call.label for call in calls].index(label)
+    try:
+        status = arena.run_struck(writer(arena, "000008.sst", words), calls, index, what)
+        files = sorted((arena.folder / "graph/state").iterdir())
+        found = status, "".join(file.read_text() for file in files), arena.answer.read_text()
+    except tracing.Missed:
+        found = "missed"
+    checks.demand(found == expected, "selftest", f"{what} at {label}: {found}, expected {expected}")
+    return "as told"
+
+
+def miss_another_group(arena):
+    """A call of the right name at another place of the log is not the call."""
+    calls = list(arena.trace(FAMILY))
+    commit = crashes.commit_point(calls, FAMILY)
+    calls.insert(commit, calls[commit])
+    arena.fresh(FAMILY)
+    try:
+        arena.run_struck(arena.command(FAMILY), calls, commit + 1, tracing.KILL)
+    except tracing.Missed as missed:
+        if "at group 1 came for" in str(missed):
+            return "as told"
+    raise Failed("selftest", "the first group was taken for the second")
+
+
+# Ends while a thread that it has woken is still at work.
+HASTY = """
+import hashlib, os, threading
+def work():
+    hashlib.pbkdf2_hmac("sha256", b"", b"", 20_000)
+    os.mkdir("graph/late")
+threading.Thread(target=work).start()
+os._exit(0)
+"""
+
+
+def let_the_background_win(arena):
+    """The first thread does not wait without end: a busy machine may need another try."""
+    for _ in range(5):
+        arena.copy_fixture()
+        with tracing.attempt(1):
+            calls = tracing.record([sys.executable, "-IS", "-c", HASTY], arena.folder, arena.answer)
+        if [call.label for call in calls] == ["mkdir late 1 background"]:
+            return "as told"
+    raise Failed("selftest", "the first thread did not wait")
+
+
+STRIKER = {
+    **{name: lambda arena, name=name: judge_striker(arena, *STRIKES[name]) for name in STRIKES},
+    "misses another group": miss_another_group,
+    "lets the background win": let_the_background_win,
+}
+
+
+def points(_arena, subject):
+    names = FAULTS if subject == "harness" else STRIKER
+    return [(name, name) for name in names]
+
+
+def judge(arena, subject, name):
+    return judge_fault(arena, name) if subject == "harness" else STRIKER[name](arena)
+
+
+def judge_fault(arena, name):
     arena.trace(FAMILY)  # green while nothing is planted
     arena.fresh(FAMILY)
     try:

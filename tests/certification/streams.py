@@ -58,7 +58,7 @@ def go_on(arena):
     demand(there in (answered, answered + 1), "answered", f"{answered} answered, {there} are there")
     check_journal(folder, model_after(arena, there))
     if there < len(STEPS):
-        status, _ = tracing.run(command(arena, STEPS[there:]), folder, [], arena.answer)
+        status, _ = tracing.run(command(arena, STEPS[there:]), folder, arena.answer)
         demand(status == 0, "works", f"the rest ended with {status}")
     demand(rows_now(program, folder) == expected_rows(model_after(arena, len(STEPS))), "state",
            "after the rest")
@@ -78,11 +78,11 @@ def judge(arena, _subject, index):
     arena.copy_fixture()
     if index is None:
         steps = [*STEPS[:REFUSED_AT], REFUSED, *STEPS[REFUSED_AT:]]
-        status, _ = tracing.run(command(arena, steps), arena.folder, [], arena.answer)
+        status, _ = tracing.run(command(arena, steps), arena.folder, arena.answer)
         demand(status == 1, "typed", f"the refused step ended with {status}")
         there = go_on(arena)
         demand(there == REFUSED_AT, "decided", f"{there} steps, {REFUSED_AT} before the refused")
     else:
-        arena.run_struck(command(arena, STEPS), calls, index, "signal=SIGKILL")
+        arena.run_struck(command(arena, STEPS), calls, index, tracing.KILL)
         there = go_on(arena)
     return f"{there} of {len(STEPS)}"

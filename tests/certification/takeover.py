@@ -4,6 +4,7 @@ confirmed is finished, without its input; any other is gone, and its files are."
 
 import crashes
 from checks import demand
+from tracing import KILL
 
 INPUT = "input"
 NEXT_WRITER = ["cleanup", "graph", "--json"]
@@ -42,7 +43,7 @@ def spoil(arena):
 def abandon(arena, family, name):
     """Leaves the graph as the process does that dies before it publishes the change."""
     calls = arena.trace(family)
-    arena.strike(family, crashes.groups(calls)[-1], "signal=SIGKILL")
+    arena.strike(family, crashes.groups(calls)[-1], KILL)
     demand(staged(arena), "takeover", "the change had no files")
     if name == "foreign":
         spoil(arena)
