@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "base/coding.h"
+#include "commit/committed_rows.h"
 #include "commit/record.h"
 #include "state/keys.h"
 #include "state/registry.h"
@@ -358,9 +359,7 @@ Result<PreparedChange> read_confirmed(const log::CommitLog& log, const Intent& i
   BRAID_ASSIGN(const std::string* prepared,
                section_of(record, state::number_of(SectionTag::prepared)));
   BRAID_ASSIGN(ConfirmedChange confirmed, decode_confirmed(*prepared));
-  BRAID_ASSIGN(const std::string* changes,
-               section_of(record, state::number_of(SectionTag::changes)));
-  BRAID_ASSIGN(change.built.changes, table::decode_change_set(*changes, schema));
+  BRAID_ASSIGN(change.built.changes, inline_rows_of(record, schema));
   BRAID_ASSIGN(const std::string* pins, section_of(record, state::number_of(SectionTag::pins)));
   BRAID_ASSIGN(change.pins, table::decode_pins(*pins));
   change.commit_id = confirmed.commit;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "columnar/value_codec.h"
+#include "commit/committed_rows.h"
 #include "engine/graph_core.h"
 #include "engine/snapshot_core.h"
 #include "engine/write_operation.h"
@@ -272,10 +273,8 @@ Result<CommitDetail> GraphCore::show(std::string_view commit) {
   BRAID_ASSIGN(const ReadCommit read, find_commit(*this, *present, id));
   CommitDetail detail;
   detail.info = to_info(*this, *present, read);
-  BRAID_ASSIGN(const std::string* body,
-               commit::section_of(read.record, state::number_of(state::SectionTag::changes)));
   const schema::Schema& schema = present->catalog->schema();
-  BRAID_ASSIGN(const table::ChangeSet changes, table::decode_change_set(*body, schema));
+  BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(read.record, schema));
   BRAID_ASSIGN(auto parent, parent_of(*this, *read.commit.meta));
   ShownRows rows(schema, std::move(parent));
   for (const table::TableChanges& table : changes.tables) {

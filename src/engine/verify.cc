@@ -2,17 +2,15 @@
 #include "engine/verify.h"
 
 #include <algorithm>
-#include <map>
 #include <memory>
 
 #include <fmt/format.h>
 
+#include "commit/committed_rows.h"
 #include "commit/replay.h"
 #include "engine/graph_core.h"
 #include "engine/verify_rows.h"
 #include "log/damage.h"
-#include "state/keys.h"
-#include "state/memory_state.h"
 #include "state/registry.h"
 #include "table/row_hash.h"
 
@@ -20,11 +18,6 @@ namespace braid::engine {
 namespace {
 
 constexpr std::size_t kFindingsMax = 100;
-/// A wrong entry may have been copied.
-constexpr const char* kMakeStateAnew =
-    "close the graph and delete its state directory, and checkpoints/ if it has one";
-
-using Entries = std::map<std::string, std::string, std::less<>>;
 
 void add_finding(VerifyReport& report, const Error& error) {
   if (report.findings_truncated) return;
@@ -72,8 +65,7 @@ class Verifier {
   Verifier(const Verified& verified, StateImage state)
       : log_(verified.log),
         root_(verified.root),
-        readers_(manifest::readers_of(verified.root.branches)),
-        state_(std::move(state)),
+        state_(std::move(state), verified.root, [this](const Error& error) { note(error); }),
         replay_(verified.log.graph(), {}, verified.fragments),
         rows_(table::content_hash_salt(verified.log.graph()), *verified.root.layers,
               verified.fragments, [this](const Error& error) { note(error); }) {}
@@ -81,14 +73,14 @@ class Verifier {
   VerifyReport run() && {
     note(log_.verify());
     note(find_forks());
-    compared_ = state_.applied.position == Position{} && state_.entries.empty();
+    compared_ = state_.is_blank();
     const Status read = log_.read(log_.first(), root_.position,
                                   [&](const log::Record& record) { return visit(record); });
     note(read);
     note(replay_.finish());
     if (!compared_ && report_.findings.empty()) {
       note(Error(ErrorCode::corrupt, "the state is at a position that the log does not have")
-               .with("position", state_.applied.position.value)
+               .with("position", state_.applied().position.value)
                .with("remedy", "close the graph and delete its state directory"));
     }
     if (read) finish_rows();
@@ -107,15 +99,9 @@ class Verifier {
     const std::shared_ptr<const manifest::Intents> intents = replay_.heads().intents;
     BRAID_TRY(replay_.apply(record, writes));
     report_.records += 1;
-    for (const state::StateWrite& write : writes) {
-      if (write.value) {
-        expected_[write.key] = *write.value;
-      } else {
-        expected_.erase(write.key);
-      }
-    }
+    if (record.position <= state_.applied().position) state_.expect(writes);
     BRAID_TRY(check_rows(record, *intents));
-    if (record.position == state_.applied.position) compare_state(record);
+    if (record.position == state_.applied().position) compare_state(record);
     return Unit{};
   }
 
@@ -148,10 +134,7 @@ class Verifier {
     report_.commits += 1;
     BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, log_.graph()));
     note(check_publication(log_, intents, commit, record.position));
-    BRAID_ASSIGN(const std::string* body,
-                 commit::section_of(record, state::number_of(state::SectionTag::changes)));
-    BRAID_ASSIGN(const table::ChangeSet changes,
-                 table::decode_change_set(*body, catalog->schema()));
+    BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(record, catalog->schema()));
     rows_.commit(record.position, commit, changes, catalog);
     return Unit{};
   }
@@ -166,96 +149,26 @@ class Verifier {
 
   void compare_state(const log::Record& record) {
     compared_ = true;
-    if (record.hash != state_.applied.hash) {
+    if (record.hash != state_.applied().hash) {
       note(Error(ErrorCode::corrupt, "the state names another hash than the record has")
                .with("position", record.position.value));
     }
     std::vector<state::StateWrite> branches;
     commit::append_branch_effects(replay_.heads(), branches);
-    for (const state::StateWrite& write : branches) expected_[write.key] = *write.value;
-    for (const auto& [key, value] : expected_) {
-      const auto found = state_.entries.find(key);
-      if (found != state_.entries.end() && found->second == value) continue;
-      if (found == state_.entries.end() && may_be_erased(key)) continue;
-      note(Error(ErrorCode::corrupt, found == state_.entries.end()
-                                         ? "the state lacks an entry that the log makes"
-                                         : "the state has another value than the log makes")
-               .with("key", base::hex(key))
-               .with("remedy", kMakeStateAnew));
-    }
-    for (const auto& [key, value] : state_.entries) {
-      if (expected_.contains(key) || may_be_left(key)) continue;
-      note(Error(ErrorCode::corrupt, "the state has an entry that the log does not make")
-               .with("key", base::hex(key))
-               .with("remedy", kMakeStateAnew));
-    }
-  }
-
-  Position floor_of(TableId table, BranchIncarnation branch) const {
-    const auto& tables = root_.layers->tables();
-    const auto found = tables.find({table, branch});
-    return found == tables.end() ? Position{} : found->second->floor;
-  }
-
-  // Of a deleted branch, beyond what others were forked from (C12).
-  bool is_unread(std::string_view key) const {
-    const auto table = state::table_of_versioned_key(key);
-    const auto versions = state::version_prefix_of(key);
-    if (!table || !versions) return false;
-    const auto reader = readers_.find(table->second);
-    const Position up_to = reader == readers_.end() ? Position{} : reader->second;
-    return state::position_of_suffix(key.substr(versions->size())) > up_to;
-  }
-
-  // G8: below the floor of its table as it is now; of a unique value, if a later one stands for it;
-  // or of a deleted branch.
-  bool may_be_erased(std::string_view key) const {
-    if (is_unread(key)) return true;
-    if (const auto row = state::decode_row_key(key)) {
-      return row->position <= floor_of(row->table, row->branch);
-    }
-    if (const auto edge = state::decode_adjacency_key(key)) {
-      return edge->position <= floor_of(edge->edge_table, edge->branch);
-    }
-    const auto unique = state::decode_unique_key(key);
-    if (!unique) return false;
-    const Position floor = floor_of(unique->table, unique->branch);
-    const std::string versions = state::unique_version_prefix(unique->table, unique->branch,
-                                                              unique->constraint, unique->tuple);
-    const auto newest = state_.entries.lower_bound(versions + state::version_suffix(floor));
-    return unique->position <= floor && newest != state_.entries.end() && newest->first < key &&
-           newest->first.starts_with(versions);
-  }
-
-  // Of rows that were gone before the fold which stands for their fragments.
-  bool may_be_left(std::string_view key) const {
-    if (is_unread(key)) return true;
-    const auto unique = state::decode_unique_key(key);
-    return unique && unique->position <= floor_of(unique->table, unique->branch);
+    state_.expect(branches);
+    state_.compare();
   }
 
   const log::CommitLog& log_;
   const manifest::Root& root_;
-  const table::Readers readers_;
-  const StateImage state_;
+  VerifiedState state_;
   commit::Replay replay_;
-  Entries expected_;
   bool compared_ = false;
   VerifyReport report_;
   VerifiedRows rows_;
 };
 
 }  // namespace
-
-Result<StateImage> read_state_image(const state::State& state) {
-  StateImage image;
-  image.applied = state.applied();
-  BRAID_TRY(state.scan("", "", [&](std::string_view key, std::string_view value) {
-    if (!state::is_meta_key(key)) image.entries.emplace(key, value);
-    return true;
-  }));
-  return image;
-}
 
 VerifyReport verify_graph(const Verified& verified, StateImage state) {
   return Verifier(verified, std::move(state)).run();

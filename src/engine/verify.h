@@ -4,26 +4,15 @@
 // Threads: one; the graph may be written to meanwhile.
 #pragma once
 
-#include <functional>
-#include <map>
 #include <string>
 
 #include "braid/graph.h"
 #include "engine/fragment_store.h"
+#include "engine/verify_state.h"
 #include "log/log.h"
 #include "manifest/root.h"
-#include "state/state.h"
 
 namespace braid::engine {
-
-/// Everything that a state held at one moment.
-struct StateImage {
-  state::Applied applied;
-  std::map<std::string, std::string, std::less<>> entries;
-};
-
-/// Requires: nothing is applied meanwhile (StateApplier::while_paused).
-Result<StateImage> read_state_image(const state::State& state);
 
 /// What is verified: the log up to the root's position, the state as it was not before that root.
 struct Verified {
@@ -34,8 +23,8 @@ struct Verified {
 
 /// Reads log, state and every file that the root's layers name. Of history that was given up, the
 /// log is checked and the rows are not: then the fold that took its place stands for them. Never
-/// fails because of what it finds: that goes into the report. Holds every live row and every entry
-/// of the state in memory.
+/// fails because of what it finds: that goes into the report. Holds every live row in memory, the
+/// id of each removed one, and the image.
 VerifyReport verify_graph(const Verified& verified, StateImage state);
 
 /// Of a graph that damage keeps from being opened: `why`, and every damaged place of its log.
