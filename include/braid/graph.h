@@ -64,7 +64,8 @@ struct OpenOptions {
   /// Takes no lock, changes no file, follows a live writer: sees a change with the next one, or up
   /// to about 100 ms after it was acknowledged.
   bool read_only = false;
-  /// How long to wait for another process that holds the graph; then `locked` {holder}.
+  /// How long to wait in all for whoever holds the graph: another process, or a snapshot or call
+  /// that outlives close(), also of this process. Then `locked` {holder}.
   std::uint32_t lock_wait_ms = 10'000;
   /// Batches that may wait for the sequencer; then `busy`. 1 … 65,536.
   std::uint32_t queue_batches_max = 4'096;
@@ -546,7 +547,8 @@ class Graph {
   /// Writes what is pending and marks the log as cleanly closed; other calls are `unavailable` from
   /// then on. Repeating it gives the first call's answer. An error here loses no commit: the next
   /// open recovers.
-  /// Let snapshots go first: while one is alive, the graph cannot be opened for writing (`locked`).
+  /// Let snapshots go first: while one is alive or a call is under way, whoever opens the graph for
+  /// writing waits (OpenOptions::lock_wait_ms).
   Status close();
 
  private:

@@ -116,10 +116,13 @@ class Bench {
     return change;
   }
   Result<Outcome> commit(PreparedChange change) { return sequencer->commit(std::move(change)); }
+  Result<std::optional<Outcome>> stored_answer(const MutationBatch& batch) const {
+    return find_outcome(*roots.get(), *log_, batch);
+  }
   /// As a client does it: a key is looked up before anything is prepared.
   Result<Outcome> load(const std::vector<table::RowWrite>& writes, std::string key = "") {
     if (!key.empty()) {
-      BRAID_ASSIGN(auto replayed, sequencer->replayed(batch_with_key(key)));
+      BRAID_ASSIGN(auto replayed, stored_answer(batch_with_key(key)));
       if (replayed) return *std::move(replayed);
     }
     return commit(prepare(writes, std::move(key)));

@@ -3,6 +3,8 @@
 
 #include <memory>
 #include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "commit/committed_rows.h"
@@ -19,20 +21,37 @@ namespace {
 
 using state::RecordType;
 
-// Damage stays; whatever else it is, may pass, and is no answer.
+// Damage of the log and of fragments stays; whatever else it is, may pass, and is no answer.
 bool is_lost(const Error& error) {
   return error.code() == ErrorCode::corrupt || error.code() == ErrorCode::history_reclaimed;
+}
+
+// C2. Not for errors of the state: that can be made again.
+Result<std::string> touched_if_lost(Error error) {
+  if (is_lost(error)) return std::string("history");
+  return error;
+}
+
+using Tables = std::set<std::pair<TableId, BranchIncarnation>>;
+
+Tables tables_of(const std::vector<std::string>& keys) {
+  Tables tables;
+  for (const std::string& key : keys) {
+    if (const auto table = state::table_of_versioned_key(key)) tables.insert(*table);
+  }
+  return tables;
 }
 
 // As GroupDecision notes what it decides.
 class PastWrites {
  public:
-  PastWrites(const manifest::Root& root, const log::CommitLog& log,
-             const table::FragmentSource& fragments, Position since)
+  PastWrites(const PreparedChange& change, const manifest::Root& root, const log::CommitLog& log,
+             const table::FragmentSource& fragments)
       : schema_(root.catalog, &root.catalog->schema()),
         log_(log),
         fragments_(fragments),
-        recent_(since) {}
+        keyed_tables_(tables_of(change.built.footprint.keys)),
+        recent_(change.token.based_on) {}
 
   const RecentWrites& recent() const { return recent_; }
 
@@ -58,6 +77,7 @@ class PastWrites {
     std::vector<std::uint64_t> rows;
     bool is_readable = true;
     for (const table::Pin& pin : commit.pins) {
+      if (!keyed_tables_.contains({pin.table, commit.meta->branch})) continue;
       const table::RecordPlace place{commit.meta->branch, record.position};
       const Status noted = note_rows(pin, place, rows, writes);
       if (!noted && !is_lost(noted.error())) return noted;
@@ -93,6 +113,8 @@ class PastWrites {
   const std::shared_ptr<const schema::Schema> schema_;
   const log::CommitLog& log_;
   const table::FragmentSource& fragments_;
+  /// Of no others are rows asked for: their files are not opened.
+  const Tables keyed_tables_;
   RecentWrites recent_;
 };
 
@@ -100,9 +122,10 @@ Result<std::string> touched_keys(const PreparedChange& change, const log::Commit
                                  const manifest::Root& root,
                                  const table::FragmentSource& fragments) {
   const Position since = change.token.based_on;
-  PastWrites past(root, log, fragments, since);
-  BRAID_TRY(log.read(since.next(), root.position,
-                     [&](const log::Record& record) { return past.note(record); }));
+  PastWrites past(change, root, log, fragments);
+  const Status read = log.read(since.next(), root.position,
+                               [&](const log::Record& record) { return past.note(record); });
+  if (!read) return touched_if_lost(read.error());
   const state::StateView view = root.view();
   std::optional<Error> failure;
   const auto confirm = [&](std::string_view key) {
@@ -129,10 +152,9 @@ Result<std::string> touched_since(const PreparedChange& change, const log::Commi
                                   const table::FragmentSource& fragments) {
   if (change.token.catalog != root.counters.catalog) return std::string("schema");
   if (root.position <= change.token.based_on) return std::string();
-  Result<std::string> member = is_told_by_own_rows(change)
-                                   ? touched_own_row(change, log, root, fragments)
-                                   : touched_keys(change, log, root, fragments);
-  return member || !is_lost(member.error()) ? member : std::string("history");
+  if (!is_told_by_own_rows(change)) return touched_keys(change, log, root, fragments);
+  const Result<std::string> member = touched_own_row(change, log, root, fragments);
+  return member ? member : touched_if_lost(member.error());
 }
 
 }  // namespace braid::commit

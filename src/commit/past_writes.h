@@ -19,8 +19,8 @@ namespace braid::commit {
 bool is_told_by_own_rows(const PreparedChange& change);
 
 /// Names what of the change's footprint others wrote since it was prepared and up to the root's
-/// position; empty if nothing. What is lost or damaged counts as written (C2). Errors: reads that
-/// may succeed another time.
+/// position; empty if nothing. What is lost or damaged of log and fragments counts as written (C2).
+/// Errors: reads that may succeed another time, and all of the state.
 Result<std::string> touched_since(const PreparedChange& change, const log::CommitLog& log,
                                   const manifest::Root& root,
                                   const table::FragmentSource& fragments);

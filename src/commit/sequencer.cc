@@ -101,10 +101,6 @@ struct Sequencer::Waiter {
 Sequencer::Sequencer(const SequencerParts& parts, const SequencerOptions& options)
     : parts_(parts), options_(options), recent_(parts.roots.get()->position) {}
 
-Result<std::optional<Outcome>> Sequencer::replayed(const MutationBatch& batch) const {
-  return find_outcome(*parts_.roots.get(), parts_.log, batch);
-}
-
 Status Sequencer::admit() const {
   if (parts_.applier.lag_records() > options_.state_lag_records_max) {
     Error busy(ErrorCode::busy, "the state lags too far behind the log; try again");

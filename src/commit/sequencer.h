@@ -137,9 +137,6 @@ class Sequencer {
   /// Harmless at any other time. `unavailable`: it cannot be recovered yet.
   Status recover_log() BRAID_EXCLUDES(mutex_);
 
-  /// The stored answer to a batch, if its key was used: read from root and log.
-  Result<std::optional<Outcome>> replayed(const MutationBatch& batch) const;
-
   /// How many are in line behind the group in flight, or wait at a barrier.
   std::size_t waiting() const BRAID_EXCLUDES(mutex_);
 

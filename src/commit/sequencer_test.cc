@@ -15,7 +15,7 @@ TEST(Key, UsedAgainGivesTheStoredAnswer) {
   Bench bench;
   const auto first = bench.load({aged("a", 1)}, "k");
   ASSERT_TRUE(first.ok());
-  const auto before = bench.sequencer->replayed(batch_with_key("k"));
+  const auto before = bench.stored_answer(batch_with_key("k"));
   const auto again = bench.load({aged("a", 2)}, "k");
 
   ASSERT_TRUE(before.ok() && before->has_value());
@@ -47,7 +47,7 @@ TEST(Key, OfAnotherRequestIsAConflictBeforeAndInsideTheCommitter) {
   const MutationBatch batch = other.batch;
   ASSERT_TRUE(bench.load({aged("a", 1)}, "k").ok());
 
-  EXPECT_EQ(code_of(bench.sequencer->replayed(batch)), "idempotency_conflict");
+  EXPECT_EQ(code_of(bench.stored_answer(batch)), "idempotency_conflict");
   EXPECT_EQ(code_of(bench.commit(std::move(other))), "idempotency_conflict");
   EXPECT_EQ(bench.persons(), "a=1");
 }

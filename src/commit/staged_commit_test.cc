@@ -187,7 +187,7 @@ TEST(StagedCommit, TouchedItselfIsRefusedAndLeavesNothing) {
   EXPECT_EQ(code_of(bench.commit(std::move(touched))), "read_set_changed");
   EXPECT_EQ(bench.persons(), "b=2");
   EXPECT_TRUE(bench.roots.get()->layers->empty());
-  EXPECT_FALSE(bench.sequencer->replayed(batch_with_key("k"))->has_value());
+  EXPECT_FALSE(bench.stored_answer(batch_with_key("k"))->has_value());
 }
 
 TEST(StagedCommit, OthersElsewhereDoNotTouch) {

@@ -158,7 +158,7 @@ Result<commit::Outcome> GraphCore::commit_on_new_branch(const Gateway& gateway,
   BRAID_ASSIGN(const manifest::Branch* branch, find_branch(*root, options.branch));
   const auto answer = [&]() -> Result<commit::Outcome> {
     // Another load of this key may be done: before this branch came, or on it.
-    BRAID_ASSIGN(auto known, gateway->replayed(batch));
+    BRAID_ASSIGN(auto known, gateway.stored_answer(batch));
     if (known) return *std::move(known);
     batch.scope.branch = branch->incarnation;
     return commit(root);

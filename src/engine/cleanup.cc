@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "commit/intent_change.h"
 #include "engine/graph_core.h"
 #include "engine/history.h"
 #include "engine/maintenance.h"
@@ -82,6 +83,21 @@ class HeldReads {
   Horizons forks_;
 };
 
+// Whoever takes a confirmed write over looks at all that was written since it was prepared.
+Result<Position> earliest_confirmed(GraphCore& core, const manifest::Root& root) {
+  Position earliest = root.position;
+  for (const manifest::Intent& intent : root.intents->all()) {
+    if (intent.phase != manifest::IntentPhase::confirmed) continue;
+    const auto change =
+        commit::read_confirmed(core.log(), intent, root.catalog->schema(), core.env().random);
+    if (!change && change.error().code() != ErrorCode::corrupt) return change.error();
+    // A damaged record may be restored. It was mostly prepared just before it was armed.
+    earliest =
+        std::min(earliest, change ? change->token.based_on : Position{intent.armed.value - 1});
+  }
+  return earliest;
+}
+
 }  // namespace
 
 Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOptions& options) {
@@ -93,10 +109,12 @@ Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOpti
   }
   const Horizons earliest = earliest_reads(root, own);
   const HeldReads held_reads(held);
+  BRAID_ASSIGN(const Position confirmed, earliest_confirmed(parts_.core, root));
   std::vector<table::Floor> floors;
   for (const auto& [key, layers] : root.layers->tables()) {
     if (!own.contains(key.second)) continue;  // its branch is gone
-    const Position horizon = std::min(earliest.at(key.second), held_reads.earliest(key.second));
+    const Position horizon =
+        std::min({earliest.at(key.second), held_reads.earliest(key.second), confirmed});
     table::Floor floor{key.first, key.second, {}};
     for (const auto& fold : layers->folds) {
       if (fold->up_to <= horizon) floor.position = fold->up_to;

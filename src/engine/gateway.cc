@@ -94,7 +94,13 @@ Result<commit::MutationBatch> Gateway::make_batch(Method method, const manifest:
 Result<std::optional<commit::Outcome>> Gateway::find_answer(
     const commit::MutationBatch& batch) const {
   BRAID_TRY(core_->intents().free_key(batch.batch_id));
-  return sequencer_->replayed(batch);
+  return stored_answer(batch);
+}
+
+Result<std::optional<commit::Outcome>> Gateway::stored_answer(
+    const commit::MutationBatch& batch) const {
+  BRAID_ASSIGN(const auto root, core_->root());
+  return commit::find_outcome(*root, core_->log(), batch);
 }
 
 }  // namespace braid::engine

@@ -86,6 +86,8 @@ class Gateway {
   /// What the batch's key was answered with, if it was used; a dead owner's intent on it is ended
   /// first. `idempotency_conflict`, `busy`.
   Result<std::optional<commit::Outcome>> find_answer(const commit::MutationBatch& batch) const;
+  /// The same without a look at intents. `unavailable`: a closed graph knows no keys.
+  Result<std::optional<commit::Outcome>> stored_answer(const commit::MutationBatch& batch) const;
 
  private:
   friend class GraphCore;

@@ -278,13 +278,16 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_read(const GraphDirecto
 }
 
 Result<std::shared_ptr<state::State>> GraphCore::open_to_write(const GraphDirectory& directory) {
+  const std::int64_t start_ns = env_.clock.steady_ns();
   BRAID_ASSIGN(lock_, directory.lock({options_.open.lock_wait_ms, options_.open.process_name}));
+  const std::int64_t left_ms =
+      options_.open.lock_wait_ms - (env_.clock.steady_ns() - start_ns) / 1'000'000;
   // The stamp may be in the cache only, of an init that died in its last step: were it lost after
   // this session's commits, the next init would delete them (D1).
   BRAID_TRY(env_.files.sync_directory(directory.path()));
   FoundState found;
   if (!options_.memory_state) {
-    BRAID_ASSIGN(found, wait_for_state(env_, directory, graph_, options_.open.lock_wait_ms));
+    BRAID_ASSIGN(found, wait_for_state(env_, directory, graph_, left_ms));
     const auto later = checkpointed_beyond(found.known, env_, directory.checkpoints_path(), graph_);
     if (later) found.known = later->position;
   }

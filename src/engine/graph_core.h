@@ -131,6 +131,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   const Names& names() const { return *names_; }
   /// The root that readers get: of a read-only core, after looking for what the writer has done.
   Result<std::shared_ptr<const manifest::Root>> root();
+  /// `unavailable` once close() has begun.
+  Status check_open() const;
   /// `read_only`, `unavailable` or `fenced` unless changes are possible.
   Status check_writable() const;
   /// The first steps of every change (gateway.h). As check_writable(); `bad_request` and
@@ -146,7 +148,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<std::unique_ptr<env::FileLock>> lock_readers_out(std::uint32_t wait_ms);
 
  private:
-  Status check_open() const;
   /// What a branch would be at first: `from` is the name of one, or a commit that one has.
   Result<manifest::Branch> forked_from(const manifest::Root& root, std::string_view from) const;
   Result<manifest::Branch> forked_from(const manifest::Root& root, const CommitId& commit) const;

@@ -140,9 +140,12 @@ class LoadAttempts {
     if (answered) return *std::move(answered);
     const std::size_t keys_max = core_.options().load.keys_max;
     const PieceOptions options{
-        build_, piece_size(), share_of(options_, kIdsShare) / table::RowSet::kBytesPerRow,
+        build_,
+        piece_size(),
+        share_of(options_, kIdsShare) / table::RowSet::kBytesPerRow,
         keys_max != 0 ? keys_max : share_of(options_, kKeysShare) / kKeyBytes,
-        core_.env().random.u64()};
+        core_.env().random.u64(),
+        [this] { return core_.check_open(); }};
     BRAID_ASSIGN(StagedPieces staged,
                  stage_pieces(rows_, options, image, core_.fragments(), write.id()));
     change.built = std::move(staged.built);

@@ -110,6 +110,7 @@ class Stager {
 
   Status build(const LoadRows::Piece& piece, bool of_edges, std::size_t number,
                std::vector<table::Pin>& pins) {
+    if (options_.go_on) BRAID_TRY(options_.go_on());
     if (piece.named == 0 && rows_.types(piece).size() <= kStreamedTypesMax) {
       return stream(piece, of_edges, number, pins);
     }

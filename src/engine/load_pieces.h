@@ -13,6 +13,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -35,6 +36,8 @@ struct PieceOptions {
   std::size_t keys_max = 0;
   /// The seed of their hashes, which nobody else knows.
   std::uint64_t seed = 0;
+  /// Asked before each piece, on any thread, if given: its error ends the work.
+  std::function<Status()> go_on = nullptr;
 };
 
 /// What the pieces come to.

@@ -95,13 +95,14 @@ Result<RecoveryInfo> to_info(const GraphCore& core, const manifest::Recovery& re
 }
 
 /// One whose records are damaged cannot be ended. It is listed with as much as can be read.
-Result<RecoveryInfo> to_info(const GraphCore& core, const manifest::Intent& intent) {
+Result<RecoveryInfo> to_info(GraphCore& core, const manifest::Intent& intent,
+                             const schema::Schema& schema) {
   RecoveryInfo info;
   info.operation = intent.operation;
   const Status read = [&]() -> Status {
     BRAID_ASSIGN(info, begin_info(core, intent.operation, intent.armed));
     if (intent.phase == manifest::IntentPhase::confirmed) {
-      BRAID_TRY(log::read_one(core.log(), intent.confirmed));
+      BRAID_TRY(commit::read_confirmed(core.log(), intent, schema, core.env().random));
     }
     return Unit{};
   }();
@@ -139,7 +140,7 @@ Result<std::vector<RecoveryInfo>> GraphCore::recoveries() {
     out.push_back(std::move(info));
   }
   for (const manifest::Intent& intent : present->intents->all()) {
-    BRAID_ASSIGN(RecoveryInfo info, to_info(*this, intent));
+    BRAID_ASSIGN(RecoveryInfo info, to_info(*this, intent, present->catalog->schema()));
     out.push_back(std::move(info));
   }
   BRAID_TRY(add_violations(*this, *present->layers, out));

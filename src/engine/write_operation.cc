@@ -128,7 +128,7 @@ Result<commit::Outcome> commit_attempts(GraphCore& core, const Gateway& gateway,
     BRAID_ASSIGN(root, core.root());
     // Nobody held the key meanwhile. Whoever used it has written the rows that are to be built now:
     // they would be in the way.
-    BRAID_ASSIGN(auto answered, gateway->replayed(batch));
+    BRAID_ASSIGN(auto answered, gateway.stored_answer(batch));
     if (answered) return *std::move(answered);
   }
 }

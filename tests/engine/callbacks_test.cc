@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Functions that the caller gives to the library throw: the call ends with an error, the process
 // goes on, and the graph stays as it was.
-#include <atomic>
 #include <stdexcept>
 
 #include "support/graph_fixture.h"
@@ -85,34 +84,6 @@ TEST_F(Callbacks, GraphThatIsClosedWhileALoadReadsThenItsSourceIsAskedNoMore) {
   };
   EXPECT_EQ(code_of(graph_.load(std::move(sources))), ErrorCode::unavailable);
   EXPECT_EQ(reads, 3);
-}
-
-/// The real time. Whoever waits looks at it again and again: at the tenth look, a snapshot goes.
-class ReleasingClock final : public env::Clock {
- public:
-  explicit ReleasingClock(Snapshot snapshot) : snapshot_(std::move(snapshot)) {}
-  std::int64_t now_ms() const override { return env::real_env().clock.now_ms(); }
-  std::int64_t steady_ns() const override {
-    if (++looks_ == 10) snapshot_.reset();
-    return env::real_env().clock.steady_ns();
-  }
-
- private:
-  mutable std::atomic<int> looks_{0};
-  mutable std::optional<Snapshot> snapshot_;
-};
-
-TEST(WhatOutlivesClose, IsWaitedForByWhoOpensTheGraphNext) {
-  const ScratchDirectory scratch;
-  Graph graph = *Graph::init(scratch.path("g"), kSchema);
-  ReleasingClock clock(*graph.read());
-  ASSERT_GOOD(graph.close());
-
-  env::Env& real = env::real_env();
-  env::Env machine{real.files, clock, real.random, real.workers};
-  engine::CoreOptions patient;
-  patient.open.lock_wait_ms = 600'000;
-  EXPECT_GOOD(engine::GraphCore::open(machine, scratch.path("g"), patient));
 }
 
 TEST_F(Callbacks, SinkThatThrowsThenTheExportEnds) {

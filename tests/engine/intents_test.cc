@@ -5,7 +5,7 @@
 #include "engine/intent_recovery.h"
 #include "env/file_system.h"
 #include "state/registry.h"
-#include "support/graph_fixture.h"
+#include "support/staging_graph.h"
 
 namespace braid::graph_test {
 namespace {
@@ -14,105 +14,6 @@ using env::Failpoint;
 using manifest::IntentPhase;
 using state::number_of;
 using state::RecordType;
-
-constexpr const char* kPath = "/g";
-
-std::string many_items(std::int64_t from, std::int64_t to) {
-  std::string text;
-  for (std::int64_t i = from; i < to; ++i) text += item(fmt::format("i{:06}", i), i);
-  return text;
-}
-
-enum class Confirms { none, all };
-
-/// A graph with one item, on a machine of its own. Loads of more than three rows are staged.
-class StagingGraph {
- public:
-  explicit StagingGraph(Confirms confirms, const char* schema = kSchema) : confirms_(confirms) {
-    auto made = engine::GraphCore::init(machine.env, kPath, schema, {}, options());
-    EXPECT_GOOD(made);
-    core = *std::move(made);
-    EXPECT_GOOD(core->load(rows_of(item("first", 1)), keyed("first")));
-  }
-
-  void open(Confirms confirms) {
-    confirms_ = confirms;
-    core.reset();
-    auto opened = engine::GraphCore::open(machine.env, kPath, options());
-    ASSERT_GOOD(opened);
-    core = *std::move(opened);
-  }
-  /// From that point on nothing that this process does will last.
-  void die_at(Failpoint point) {
-    core->failpoints().arm(point, [this] {
-      machine.files.halt_after(0);
-      return Status(Error(ErrorCode::io_error, "the process is gone"));
-    });
-  }
-  void crash_and_open() {
-    machine.files.halt_after(0);
-    core.reset();
-    machine.files.crash(1, env::CrashMode::kLoseUnsynced);
-    open(confirms_);
-  }
-
-  /// Five items and an edge between two of them.
-  Result<Receipt> load(const std::string& key) {
-    return core->load(rows_of(many_items(0, 5) + link("i000001", "i000002")), keyed(key));
-  }
-  std::vector<manifest::Intent> intents() { return (*core->root())->intents->all(); }
-  /// Paths of all files below objects/.
-  std::vector<std::string> files() {
-    std::vector<std::string> out;
-    for (const char* const kind : {"fragments", "index", "deletes", "runs"}) {
-      const std::string root = env::join(env::join(kPath, "objects"), kind);
-      const auto shards = machine.files.list(root);
-      if (!shards) continue;
-      for (const std::string& shard : *shards) {
-        const std::string folder = env::join(root, shard);
-        const std::vector<std::string> names = *machine.files.list(folder);
-        for (const std::string& name : names) out.push_back(env::join(folder, name));
-      }
-    }
-    return out;
-  }
-  /// Flips a bit of the first such text in the log.
-  void damage_log_at(const std::string& text) {
-    const std::string log = env::join(kPath, "log");
-    const std::vector<std::string> names = *machine.files.list(log);
-    for (const std::string& name : names) {
-      const auto mapped = *machine.files.map(env::join(log, name));
-      const std::size_t found = mapped->bytes().find(text);
-      if (found == std::string_view::npos) continue;
-      ASSERT_GOOD(machine.files.flip_bit(env::join(log, name), found, 1));
-      return;
-    }
-    FAIL() << "the log has no " << text;
-  }
-  std::vector<std::uint16_t> types_after(Position after) {
-    std::vector<std::uint16_t> types;
-    EXPECT_GOOD(core->log().read(after.next(), core->log().tail().last,
-                                 [&](const log::Record& record) -> Status {
-                                   types.push_back(record.type);
-                                   return Unit{};
-                                 }));
-    return types;
-  }
-  Position last() const { return core->log().tail().last; }
-
-  SimMachine machine;
-  std::shared_ptr<engine::GraphCore> core;
-
- private:
-  engine::CoreOptions options() const {
-    engine::CoreOptions options = manual_options();
-    options.inline_budget.rows_max = 3;
-    options.confirm_bytes_min = confirms_ == Confirms::all ? 1 : UINT64_MAX;
-    return options;
-  }
-
-  Confirms confirms_;
-};
 
 // The costs that docs/decisions/0013-intents.md promises.
 TEST(Intents, CostARecordMoreAndOfLargeWritesTwo) {
@@ -204,9 +105,7 @@ TEST(Intents, OfTypesWithUniqueValuesArePublishedWithThese) {
 // The committer's checks, also those that look at what came between.
 TEST(Intents, ThatDoNotFitTheGraphAnyMoreAreRolledBack) {
   StagingGraph graph(Confirms::all);
-  graph.die_at(Failpoint::staging_after_confirm);
-  EXPECT_FALSE(graph.load("k").ok());
-  graph.crash_and_open();
+  graph.die_after_confirming("k");
   // Nobody waits for recovery.
   ASSERT_GOOD(graph.core->load(rows_of(item("i000003", 99)), keyed("faster")));
   ASSERT_GOOD(graph.core->intents().end_all());
@@ -221,9 +120,7 @@ TEST(Intents, ThatDoNotFitTheGraphAnyMoreAreRolledBack) {
 
 TEST(Intents, ArePublishedBesideWhatOthersWroteElsewhere) {
   StagingGraph graph(Confirms::all);
-  graph.die_at(Failpoint::staging_after_confirm);
-  EXPECT_FALSE(graph.load("k").ok());
-  graph.crash_and_open();
+  graph.die_after_confirming("k");
   ASSERT_GOOD(graph.core->load(rows_of(item("inline", 7)), keyed("a")));
   ASSERT_GOOD(graph.core->load(rows_of(many_items(50, 60)), keyed("b")));
   ASSERT_GOOD(graph.core->intents().end_all());
@@ -236,9 +133,7 @@ TEST(Intents, ArePublishedBesideWhatOthersWroteElsewhere) {
 // C2: what others wrote since cannot be told any more. The key must be free again all the same.
 TEST(Intents, AreRolledBackWhereTheLogIsDamagedBehindThem) {
   StagingGraph graph(Confirms::all);
-  graph.die_at(Failpoint::staging_after_confirm);
-  EXPECT_FALSE(graph.load("k").ok());
-  graph.crash_and_open();
+  graph.die_after_confirming("k");
   ASSERT_GOOD(graph.core->load(rows_of(item("damaged-record", 1)), keyed("other")));
   graph.damage_log_at("damaged-record");
   const Position before = graph.last();
@@ -252,9 +147,7 @@ TEST(Intents, AreRolledBackWhereTheLogIsDamagedBehindThem) {
 
 TEST(Intents, WhoseConfirmationIsDamagedSaySoAndStayUntilItIsRestored) {
   StagingGraph graph(Confirms::all);
-  graph.die_at(Failpoint::staging_after_confirm);
-  EXPECT_FALSE(graph.load("k").ok());
-  graph.crash_and_open();
+  graph.die_after_confirming("k");
   graph.damage_log_at(".arrow");
 
   EXPECT_EQ(code_of(graph.load("k")), ErrorCode::corrupt);
@@ -297,9 +190,7 @@ TEST(Intents, WhoseFilesAreNotWhatWasConfirmedAreRolledBack) {
 // M6: rolling back is killed at each of its steps, again and again, and comes to its end.
 TEST(Intents, WhoseRollingBackIsKilledAreRolledBackAllTheSame) {
   StagingGraph graph(Confirms::all);
-  graph.die_at(Failpoint::staging_after_confirm);
-  EXPECT_FALSE(graph.load("k").ok());
-  graph.crash_and_open();
+  graph.die_after_confirming("k");
   graph.die_at(Failpoint::recovery_after_takeover);
   EXPECT_FALSE(graph.core->intents().end_all().ok());
   graph.crash_and_open();
@@ -322,9 +213,7 @@ TEST(Intents, WhoseRollingBackIsKilledAreRolledBackAllTheSame) {
 
 TEST(Intents, TakenOverAndKilledArePublishedByTheNextOne) {
   StagingGraph graph(Confirms::all);
-  graph.die_at(Failpoint::staging_after_confirm);
-  EXPECT_FALSE(graph.load("k").ok());
-  graph.crash_and_open();
+  graph.die_after_confirming("k");
   graph.die_at(Failpoint::recovery_after_takeover);
   EXPECT_FALSE(graph.core->intents().end_all().ok());
   graph.crash_and_open();
@@ -337,9 +226,7 @@ TEST(Intents, TakenOverAndKilledArePublishedByTheNextOne) {
 // A record each time would fill the log.
 TEST(Intents, ThatCannotBePublishedYetAreTakenOverOnce) {
   StagingGraph graph(Confirms::all);
-  graph.die_at(Failpoint::staging_after_confirm);
-  EXPECT_FALSE(graph.load("k").ok());
-  graph.crash_and_open();
+  graph.die_after_confirming("k");
   graph.core->failpoints().arm(Failpoint::recovery_after_takeover, [] {
     return Status(Error(ErrorCode::no_space, "no commit has room"));
   });
@@ -354,9 +241,7 @@ TEST(Intents, ThatCannotBePublishedYetAreTakenOverOnce) {
 
 TEST(Intents, OfADeadOwnerAreEndedFirstForWhoHasTheirKey) {
   StagingGraph graph(Confirms::all);
-  graph.die_at(Failpoint::staging_after_confirm);
-  EXPECT_FALSE(graph.load("k").ok());
-  graph.crash_and_open();
+  graph.die_after_confirming("k");
   const auto receipt = graph.load("k");
 
   ASSERT_GOOD(receipt);
@@ -514,9 +399,7 @@ TEST(Intents, OfALivingOwnerAreLeftAloneByWhoWaitedForTheirKey) {
 
 TEST(Intents, AreEndedBeforeTheGraphIsClosed) {
   StagingGraph graph(Confirms::all);
-  graph.die_at(Failpoint::staging_after_confirm);
-  EXPECT_FALSE(graph.load("k").ok());
-  graph.crash_and_open();
+  graph.die_after_confirming("k");
   ASSERT_GOOD(graph.core->close());
 
   engine::CoreOptions options = manual_options();

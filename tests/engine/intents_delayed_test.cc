@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+// A confirmed load that cannot be published at once: it is not given up for what passes or can be
+// made again, and does not wait for what it does not depend on.
+#include "commit/intent_change.h"
+#include "commit/past_writes.h"
+#include "engine/intent_recovery.h"
+#include "state/registry.h"
+#include "support/staging_graph.h"
+
+namespace braid::graph_test {
+namespace {
+
+using env::Failpoint;
+
+constexpr const char* kTwoTypes = R"(
+node Item { slug: String @key  count: I64 }
+node Other { slug: String @key }
+edge Link: Item -> Item
+)";
+
+std::string others(int from, int to) {
+  std::string text;
+  for (int i = from; i < to; ++i) {
+    text += fmt::format(R"({{"type":"Other","data":{{"slug":"{}"}}}})", i) + "\n";
+  }
+  return text;
+}
+
+class DelayedIntent : public testing::Test {
+ protected:
+  DelayedIntent() { graph_.die_after_confirming("k"); }
+
+  void expect_published() {
+    ASSERT_GOOD(graph_.core->intents().end_all());
+    const auto again = graph_.load("k");
+    ASSERT_GOOD(again);
+    EXPECT_TRUE(again->replayed);
+  }
+  /// Others write, and all history before that is to be given up. How many floors rose.
+  std::uint64_t write_and_clean_up(const std::string& rows) {
+    EXPECT_GOOD(graph_.core->load(rows_of(rows), {}));
+    EXPECT_GOOD(graph_.core->optimize({}));
+    EXPECT_GOOD(graph_.core->load(rows_of(others(next_, next_ + 1)), {}));
+    next_ += 1;
+    CleanupOptions retention;
+    retention.keep_commits = 1;
+    const auto cleaned = graph_.core->cleanup(retention);
+    EXPECT_GOOD(cleaned);
+    return cleaned ? cleaned->tables_cleaned : 0;
+  }
+
+  StagingGraph graph_{Confirms::all, kTwoTypes};
+  int next_ = 100;
+};
+
+// G7
+TEST_F(DelayedIntent, KeepsTheHistorySinceItWasPreparedFromCleanup) {
+  graph_.core->failpoints().arm(Failpoint::recovery_after_takeover,
+                                [] { return Status(Error(ErrorCode::io_error, "not now")); });
+  EXPECT_EQ(write_and_clean_up(others(0, 5) + many_items(10, 15)), 0U);
+  graph_.core->failpoints().disarm(Failpoint::recovery_after_takeover);
+
+  expect_published();
+  EXPECT_GT(write_and_clean_up(others(5, 10)), 0U);
+}
+
+// G7
+TEST_F(DelayedIntent, WhoseConfirmationIsDamagedOutlastsACleanup) {
+  graph_.damage_log_at(".arrow");
+  write_and_clean_up(others(0, 5));
+  graph_.damage_log_at(",arrow");  // the same bit
+
+  expect_published();
+}
+
+TEST_F(DelayedIntent, DoesNotWaitForUnreadableFilesOfOtherTablesOrBranches) {
+  LoadOptions aside;
+  aside.branch = "aside";
+  aside.from = "main";
+  ASSERT_GOOD(graph_.core->load(rows_of(many_items(0, 5)), aside));
+  ASSERT_GOOD(graph_.core->load(rows_of(others(0, 5)), {}));
+  graph_.crash_and_open();  // nothing of them is in memory
+  const auto layers = (*graph_.core->root())->layers;
+  ASSERT_EQ(layers->all().size(), 2U);
+  for (const table::PinnedFragment& pinned : layers->all()) {
+    graph_.machine.files.fail({{}, pinned.pin->object, 0, UINT64_MAX});
+  }
+
+  expect_published();
+}
+
+/// Nothing can be read of it.
+class FailingState final : public state::State {
+ public:
+  explicit FailingState(ErrorCode code) : error_(code, "the state cannot be read") {}
+
+  state::Applied applied() const override { return {}; }
+  Status apply(const std::vector<state::StateWrite>&, const state::Applied&) override {
+    return error_;
+  }
+  Status erase(const std::vector<std::string>&) override { return error_; }
+  Result<std::optional<std::string>> get(std::string_view) const override { return error_; }
+  Result<std::optional<std::pair<std::string, std::string>>> seek(std::string_view,
+                                                                  std::string_view) const override {
+    return error_;
+  }
+  Status scan(std::string_view, std::string_view, const state::EntryVisitor&) const override {
+    return error_;
+  }
+  Status flush() override { return error_; }
+  Status checkpoint(std::string_view) override { return error_; }
+
+ private:
+  const Error error_;
+};
+
+// Not even damage of the state is a loss: it is made again from the log.
+TEST_F(DelayedIntent, IsNotJudgedByAStateThatCannotBeRead) {
+  engine::GraphCore& core = *graph_.core;
+  ASSERT_GOOD(core.load(rows_of(item("i000003", 7)), {}));  // so the state is asked
+  manifest::Root root = **core.root();
+  const auto change = commit::read_confirmed(core.log(), graph_.intents().at(0),
+                                             root.catalog->schema(), graph_.machine.random);
+  ASSERT_GOOD(change);
+  const auto touched = [&] {
+    return commit::touched_since(*change, core.log(), root, core.fragments());
+  };
+  ASSERT_TRUE(touched()->starts_with("key "));
+
+  root.overlay = state::Overlay::empty();
+  for (const ErrorCode code : {ErrorCode::corrupt, ErrorCode::io_error}) {
+    root.state = std::make_shared<FailingState>(code);
+    EXPECT_EQ(code_of(touched()), code);
+  }
+}
+
+TEST(IntentWhoseConfirmationIsWholeAndSenseless, IsListedAsCorrupt) {
+  StagingGraph graph(Confirms::all);
+  graph.die_at(Failpoint::staging_after_files);
+  EXPECT_FALSE(graph.load("k").ok());
+  graph.crash_and_open();
+  const manifest::Intent intent = graph.intents().at(0);
+  commit::PreparedChange nothing;
+  nothing.intent = commit::IntentHolder{intent.operation, intent.epoch};
+  nothing.pins.emplace_back();
+  commit::IntentRequest request = commit::confirm_request(nothing, graph.machine.random);
+  request.draft.sections.back() =
+      commit::make_section(state::SectionTag::prepared, "no change", graph.machine.random);
+  ASSERT_GOOD((*graph.core->enter(engine::Method::load, {}))->take_step(std::move(request)));
+
+  EXPECT_EQ(code_of(graph.load("k")), ErrorCode::corrupt);
+  const RecoveryInfo listed = graph.core->recoveries()->at(0);
+  EXPECT_EQ(listed.state + " " + listed.reason, "confirmed corrupt");
+}
+
+}  // namespace
+}  // namespace braid::graph_test
