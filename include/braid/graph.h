@@ -539,7 +539,9 @@ class Graph {
   /// `denied`, `read_only`, errors of the file system.
   Result<OptimizeReport> optimize(const OptimizeOptions& options = {});
   /// Gives up history, then removes whatever nobody can read any more. Snapshots that are held, and
-  /// branches, keep what they show. `log` and the rows of small commits in `show` stay for ever.
+  /// branches, keep what they show; a confirmed load that recovery could not publish yet keeps all
+  /// since it began, unless the disk stays full. `log` and the rows of small commits in `show` stay
+  /// for ever.
   /// `bad_request` for options out of bounds, `locked` while another process reads the graph,
   /// `denied`, `read_only`, errors of the file system: repeat it then.
   Result<CleanupReport> cleanup(const CleanupOptions& options = {});

@@ -7,6 +7,7 @@
 #include "commit/intent_change.h"
 #include "engine/graph_core.h"
 #include "engine/history.h"
+#include "engine/intent_recovery.h"
 #include "engine/maintenance.h"
 #include "engine/write_operation.h"
 #include "state/keys.h"
@@ -90,17 +91,17 @@ Result<Position> earliest_confirmed(GraphCore& core, const manifest::Root& root)
     if (intent.phase != manifest::IntentPhase::confirmed) continue;
     const auto change =
         commit::read_confirmed(core.log(), intent, root.catalog->schema(), core.env().random);
+    if (change) earliest = std::min(earliest, change->token.based_on);
+    // One whose record is damaged may never end.
     if (!change && change.error().code() != ErrorCode::corrupt) return change.error();
-    // A damaged record may be restored. It was mostly prepared just before it was armed.
-    earliest =
-        std::min(earliest, change ? change->token.based_on : Position{intent.armed.value - 1});
   }
   return earliest;
 }
 
 }  // namespace
 
-Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOptions& options) {
+Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOptions& options,
+                                                               Confirmed confirmed) {
   const auto held = parts_.roots.held();
   const manifest::Root& root = *held.back();
   Horizons own;
@@ -109,12 +110,15 @@ Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOpti
   }
   const Horizons earliest = earliest_reads(root, own);
   const HeldReads held_reads(held);
-  BRAID_ASSIGN(const Position confirmed, earliest_confirmed(parts_.core, root));
+  Position for_writes = root.position;
+  if (confirmed == Confirmed::kKept) {
+    BRAID_ASSIGN(for_writes, earliest_confirmed(parts_.core, root));
+  }
   std::vector<table::Floor> floors;
   for (const auto& [key, layers] : root.layers->tables()) {
     if (!own.contains(key.second)) continue;  // its branch is gone
     const Position horizon =
-        std::min({earliest.at(key.second), held_reads.earliest(key.second), confirmed});
+        std::min({earliest.at(key.second), held_reads.earliest(key.second), for_writes});
     table::Floor floor{key.first, key.second, {}};
     for (const auto& fold : layers->folds) {
       if (fold->up_to <= horizon) floor.position = fold->up_to;
@@ -165,9 +169,10 @@ Status Maintenance::show_what_went() {
   return parts_.log.seal();
 }
 
-Result<std::uint64_t> Maintenance::raise_floors(const CleanupOptions& options) {
+Result<std::uint64_t> Maintenance::raise_floors(const CleanupOptions& options,
+                                                Confirmed confirmed) {
   for (int attempt = 1;; ++attempt) {
-    BRAID_ASSIGN(std::vector<table::Floor> floors, floors_to_raise(options));
+    BRAID_ASSIGN(std::vector<table::Floor> floors, floors_to_raise(options, confirmed));
     BRAID_TRY(check_folds(floors));
     const std::uint64_t count = floors.size();
     const Status raised = raise(std::move(floors));
@@ -176,6 +181,13 @@ Result<std::uint64_t> Maintenance::raise_floors(const CleanupOptions& options) {
     const bool is_touched = raised.error().code() == ErrorCode::read_set_changed;
     if (!is_touched || attempt == kAttemptsMax) return raised.error();
   }
+}
+
+Status Maintenance::give_history_up(const CleanupOptions& options, Confirmed confirmed,
+                                    CleanupReport& report) {
+  BRAID_ASSIGN(const std::uint64_t tables, raise_floors(options, confirmed));
+  report.tables_cleaned += tables;
+  return sweep(report);
 }
 
 Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options) {
@@ -187,8 +199,12 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options) {
   // Before any record is written, too: on a full disk that makes the room for the rest; a seal
   // needs none. What stops it, a log that cannot be recovered say, is told by the second one.
   static_cast<void>(sweep(report).ok());
-  BRAID_ASSIGN(report.tables_cleaned, raise_floors(options));
-  BRAID_TRY(sweep(report));
+  BRAID_TRY(give_history_up(options, Confirmed::kKept, report));
+  // A write that waits for room must not keep what alone would make it.
+  const Status ended = parts_.core.intents().end_all();
+  if (!ended && ended.error().code() == ErrorCode::no_space) {
+    BRAID_TRY(give_history_up(options, Confirmed::kGivenUp, report));
+  }
   // Before this, entries may still come that are to be erased.
   BRAID_TRY(parts_.applier.drain());
   BRAID_ASSIGN(const std::uint64_t below_floors, erase_below_floors());

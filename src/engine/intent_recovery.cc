@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "commit/committed_rows.h"
+#include "commit/conditions.h"
 #include "commit/past_writes.h"
 #include "engine/graph_core.h"
 #include "table/effects.h"
@@ -37,6 +38,14 @@ bool is_final(const Error& error) {
 commit::IntentStep next_step(const Intent& intent, IntentPhase phase, FoundWrite found,
                              std::string reason = {}) {
   return {intent.operation, intent.epoch + 1, phase, found, std::move(reason)};
+}
+
+// What the committer would refuse for good. Asking it needs room on the disk; rolling back does
+// not.
+Status check_branch(const manifest::Root& root, const commit::PreparedChange& change) {
+  const manifest::Branch* const branch = root.branch(change.token.branch);
+  if (branch == nullptr) return Error(ErrorCode::not_found, "the branch is not there any more");
+  return commit::check_conditions(change.batch, change.if_commit, *branch);
 }
 
 // Those which leave more in the state than themselves: the committer needs them.
@@ -206,6 +215,9 @@ Status IntentRecovery::roll_forward(const Intent& intent) {
   const std::shared_ptr<const schema::Schema> schema(root->catalog, &root->catalog->schema());
   BRAID_ASSIGN(commit::PreparedChange change,
                commit::read_confirmed(core_.log(), intent, *schema, core_.env().random));
+  if (const Status fits = check_branch(*root, change); !fits) {
+    return roll_back(intent, FoundWrite::confirmed, std::string(name_of(fits.error().code())));
+  }
   std::vector<Status> whole(change.pins.size(), Unit{});
   env::Crew(core_.env().workers, 0).run(whole.size(), [&](std::size_t i) {
     whole[i] = core_.fragments().check_whole(change.pins[i]);

@@ -6,8 +6,9 @@
 // Invariants
 //   G6  A fold is published only if no other changed the table's layers since it was worked out.
 //   G7  A floor is raised only to a fold that every held root knows, and that lies at or before
-//       whatever they, living forks, confirmed writes and the asked-for retention may read; and
-//       whose files are, byte for byte, what was written: what they were made from goes.
+//       whatever they, living forks, the asked-for retention and, unless the disk stays full,
+//       confirmed writes may read; and whose files are, byte for byte, what was written: what they
+//       were made from goes.
 //   G8  An entry of the state is erased only if a durable record has raised the floor beyond it, or
 //       has deleted its branch and nobody was forked from it later (C12).
 // Threads: any, for every public function; one piece of work at a time.
@@ -94,16 +95,22 @@ class Maintenance {
       BRAID_REQUIRES(mutex_);
   Status publish(const table::Fold& fold, const manifest::Root& root) BRAID_REQUIRES(mutex_);
 
+  /// Whether the history stays that confirmed writes need to be published.
+  enum class Confirmed : std::uint8_t { kKept, kGivenUp };
   /// The newest fold of each table up to which nobody reads any more (G7).
-  Result<std::vector<table::Floor>> floors_to_raise(const CleanupOptions& options)
-      BRAID_REQUIRES(mutex_);
+  Result<std::vector<table::Floor>> floors_to_raise(const CleanupOptions& options,
+                                                    Confirmed confirmed) BRAID_REQUIRES(mutex_);
   /// The last position of the branch's history that retention lets go, 0: none.
   Result<Position> horizon_of(const manifest::Branch& branch, const CleanupOptions& options) const;
   /// `corrupt` {file} unless all files of the folds at these floors are what was written (G7).
   Status check_folds(const std::vector<table::Floor>& floors) BRAID_REQUIRES(mutex_);
   Status raise(std::vector<table::Floor> floors) BRAID_REQUIRES(mutex_);
   /// Both; how many tables it was.
-  Result<std::uint64_t> raise_floors(const CleanupOptions& options) BRAID_REQUIRES(mutex_);
+  Result<std::uint64_t> raise_floors(const CleanupOptions& options, Confirmed confirmed)
+      BRAID_REQUIRES(mutex_);
+  /// Raises floors and removes the files below them.
+  Status give_history_up(const CleanupOptions& options, Confirmed confirmed, CleanupReport& report)
+      BRAID_REQUIRES(mutex_);
   /// Whoever opens the graph to read from here on knows the floors, and which branches are gone.
   Status show_what_went();
   /// Removes the files that nobody can reach.

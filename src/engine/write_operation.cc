@@ -100,6 +100,7 @@ Result<commit::Outcome> commit_built(GraphCore& core, const Gateway& gateway,
   StagedWrite staged(core, gateway);
   BRAID_ASSIGN(auto answered, staged.arm(change.batch));
   if (answered) return *std::move(answered);
+  BRAID_TRY(core.check_open());  // whoever opens the graph next waits for this call
   BRAID_TRY(stage(core, change, image.schema(), staged.id(), crew));
   return staged.commit(change);
 }

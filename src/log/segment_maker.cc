@@ -242,6 +242,7 @@ bool SegmentMaker::step() {
 Status SegmentMaker::make_reserve_now(std::uint64_t size_bytes) {
   if (!want_reserve(size_bytes)) return Unit{};
   const env::Lock lock(background_mutex_);
+  if (!want_reserve(size_bytes)) return Unit{};  // a step that failed meanwhile forgot the wish
   while (true) {
     const auto more = go_on();
     if (!more) {

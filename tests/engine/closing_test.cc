@@ -113,25 +113,27 @@ TEST(RetryWhileTheGraphIsClosed, GetsItsReceiptOrUnavailable) {
   }
 }
 
-TEST(LoadInPieces, WritesNoMoreFilesOnceTheGraphIsClosed) {
-  SimMachine machine;
-  engine::CoreOptions options = manual_options();
-  options.load.piece_rows = 2;
-  const auto core = *engine::GraphCore::init(machine.env, "/g", kSchema, {}, options);
+TEST(LargeLoad, WritesNoMoreFilesOnceTheGraphIsClosed) {
   std::string rows;
-  for (int i = 0; i < 20; ++i) rows += item(std::to_string(i), i);
-  int fragment_calls = 0;
-  core->failpoints().arm(env::Failpoint::staging_after_arm, [&] {
-    machine.files.set_hook([&](env::FileOperation, std::string_view path) {
-      fragment_calls += path.find(".arrow") != std::string_view::npos;
+  for (int i = 0; i < 40; ++i) rows += item(std::to_string(i), i);
+  for (const std::size_t piece_rows : {2U, 100U}) {
+    SimMachine machine;
+    engine::CoreOptions options = manual_options();
+    options.load.piece_rows = piece_rows;
+    const auto core = *engine::GraphCore::init(machine.env, "/g", kSchema, {}, options);
+    int fragment_calls = 0;
+    core->failpoints().arm(env::Failpoint::staging_after_arm, [&] {
+      machine.files.set_hook([&](env::FileOperation, std::string_view path) {
+        fragment_calls += path.find(".arrow") != std::string_view::npos;
+      });
+      return core->close();
     });
-    return core->close();
-  });
 
-  EXPECT_EQ(code_of(core->load(rows_of(rows), {})), ErrorCode::unavailable);
+    EXPECT_EQ(code_of(core->load(rows_of(rows), {})), ErrorCode::unavailable);
 
-  machine.files.set_hook(nullptr);
-  EXPECT_EQ(fragment_calls, 0);
+    machine.files.set_hook(nullptr);
+    EXPECT_EQ(fragment_calls, 0) << piece_rows;
+  }
 }
 
 }  // namespace

@@ -36,6 +36,13 @@ class DelayedIntent : public testing::Test {
     ASSERT_GOOD(again);
     EXPECT_TRUE(again->replayed);
   }
+  /// Published, or rolled back and sent again: appended twice, it would be refused.
+  void expect_applied_once() {
+    ASSERT_GOOD(graph_.load("k"));
+    EXPECT_TRUE(graph_.intents().empty());
+    EXPECT_EQ(count_of(*graph_.core, "i000004"), 4);
+    EXPECT_EQ(findings_of(graph_.core->verify()), "");
+  }
   /// Others write, and all history before that is to be given up. How many floors rose.
   std::uint64_t write_and_clean_up(const std::string& rows) {
     EXPECT_GOOD(graph_.core->load(rows_of(rows), {}));
@@ -65,12 +72,32 @@ TEST_F(DelayedIntent, KeepsTheHistorySinceItWasPreparedFromCleanup) {
 }
 
 // G7
-TEST_F(DelayedIntent, WhoseConfirmationIsDamagedOutlastsACleanup) {
-  graph_.damage_log_at(".arrow");
-  write_and_clean_up(others(0, 5));
-  graph_.damage_log_at(",arrow");  // the same bit
+TEST_F(DelayedIntent, IsGivenUpWhereNothingElseMakesRoomForIt) {
+  graph_.core->failpoints().arm(Failpoint::recovery_after_takeover,
+                                [] { return Status(Error(ErrorCode::no_space, "no room")); });
+  EXPECT_EQ(write_and_clean_up(others(0, 5) + many_items(10, 15)), 2U);
+  graph_.core->failpoints().disarm(Failpoint::recovery_after_takeover);
 
+  expect_applied_once();
+}
+
+TEST_F(DelayedIntent, IsPublishedByACleanupThatMadeRoomWithoutItsHistory) {
+  graph_.core->failpoints().arm(Failpoint::recovery_after_takeover, [&] {
+    graph_.core->failpoints().disarm(Failpoint::recovery_after_takeover);
+    return Status(Error(ErrorCode::no_space, "no room yet"));
+  });
+  EXPECT_EQ(write_and_clean_up(others(0, 5)), 0U);
+
+  EXPECT_TRUE(graph_.intents().empty());
   expect_published();
+}
+
+TEST_F(DelayedIntent, WhoseConfirmationIsDamagedKeepsNoHistory) {
+  graph_.damage_log_at(".arrow");
+  EXPECT_EQ(write_and_clean_up(others(0, 5)), 2U);  // of the first item, too
+  graph_.damage_log_at(",arrow");                   // the same bit
+
+  expect_applied_once();
 }
 
 TEST_F(DelayedIntent, DoesNotWaitForUnreadableFilesOfOtherTablesOrBranches) {
@@ -87,6 +114,36 @@ TEST_F(DelayedIntent, DoesNotWaitForUnreadableFilesOfOtherTablesOrBranches) {
   }
 
   expect_published();
+}
+
+// Taking it over would need room, which only its files can make.
+TEST(IntentThatCanNeverBePublished, IsRolledBackWithoutATakeover) {
+  using Others = std::function<void(engine::GraphCore&)>;
+  const std::map<std::string, Others> ends = {
+      {"not_found", [](engine::GraphCore& core) { EXPECT_GOOD(core.delete_branch("aside", {})); }},
+      {"precondition_failed", [](engine::GraphCore& core) {
+         LoadOptions options;
+         options.branch = "aside";
+         EXPECT_GOOD(core.load(rows_of(item("moved", 1)), options));
+       }}};
+  for (const auto& [reason, others_come] : ends) {
+    StagingGraph graph(Confirms::all);
+    ASSERT_GOOD(graph.core->create_branch("aside", {}));
+    LoadOptions options = keyed("k");
+    options.branch = "aside";
+    options.if_commit = (*graph.core->root())->branch("aside")->head->id;
+    graph.die_at(Failpoint::staging_after_confirm);
+    EXPECT_FALSE(graph.core->load(rows_of(many_items(0, 5)), options).ok());
+    graph.crash_and_open();
+    others_come(*graph.core);
+    const Position before = graph.last();
+
+    ASSERT_GOOD(graph.core->intents().end_all());
+
+    EXPECT_EQ(graph.types_after(before).size(), 2U);  // rolling back, rolled back
+    EXPECT_EQ(graph.core->recoveries()->at(0).reason, reason);
+    EXPECT_EQ(graph.files(), std::vector<std::string>());
+  }
 }
 
 /// Nothing can be read of it.

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -281,6 +282,25 @@ TEST(LogFiles, ReadOnlyOpenWorksInADirectoryThatMayNotBeWritten) {
   EXPECT_GOOD((*reader)->verify());
   EXPECT_EQ(*env.files.list(directory), names);
   fs::permissions(directory, fs::perms::owner_all);
+}
+
+// Else a record would take the room that is kept for those which make some.
+TEST(SegmentMakerOnThreads, ReserveThatTheBackgroundFailsToMakeMeanwhileIsNotTakenForMade) {
+  constexpr std::uint64_t kReserveBytes = 8 * kBlockBytes;
+  env::SimFileSystem files({.capacity_bytes = kReserveBytes / 2});
+  ASSERT_TRUE(files.create_directory("/log").ok());
+  SegmentMaker maker(files, "/log");
+  std::atomic<bool> is_over{false};
+  std::thread background([&] {
+    while (!is_over) maker.step();
+  });
+
+  int made = 0;
+  for (int i = 0; i < 20'000; ++i) made += maker.make_reserve_now(kReserveBytes).ok() ? 1 : 0;
+
+  is_over = true;
+  background.join();
+  EXPECT_EQ(made, 0);
 }
 
 }  // namespace
