@@ -540,8 +540,8 @@ class Graph {
   Result<OptimizeReport> optimize(const OptimizeOptions& options = {});
   /// Gives up history, then removes whatever nobody can read any more. Snapshots that are held, and
   /// branches, keep what they show; a confirmed load that recovery could not publish yet keeps all
-  /// since it began, unless the disk stays full. `log` and the rows of small commits in `show` stay
-  /// for ever.
+  /// since it began, unless the disk stays full or its record is damaged. `log` and the rows of
+  /// small commits in `show` stay for ever.
   /// `bad_request` for options out of bounds, `locked` while another process reads the graph,
   /// `denied`, `read_only`, errors of the file system: repeat it then.
   Result<CleanupReport> cleanup(const CleanupOptions& options = {});

@@ -7,8 +7,8 @@
 //   G6  A fold is published only if no other changed the table's layers since it was worked out.
 //   G7  A floor is raised only to a fold that every held root knows, and that lies at or before
 //       whatever they, living forks, the asked-for retention and, unless the disk stays full,
-//       confirmed writes may read; and whose files are, byte for byte, what was written: what they
-//       were made from goes.
+//       confirmed writes with whole records may read; and whose files are, byte for byte, what was
+//       written: what they were made from goes.
 //   G8  An entry of the state is erased only if a durable record has raised the floor beyond it, or
 //       has deleted its branch and nobody was forked from it later (C12).
 // Threads: any, for every public function; one piece of work at a time.

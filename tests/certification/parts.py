@@ -34,6 +34,7 @@ class Part:
     points: typing.Callable          # (arena, subject): [(label, point)]
     judge: typing.Callable           # (arena, subject, point): what was found, for the evidence
     is_sampled: bool = True
+    is_raced: bool = False           # its points are calls, of the background too
     quick: list = None               # the subjects that --quick takes; None: all
     why_not: typing.Callable = never  # the reason why this machine cannot run it
 
@@ -56,13 +57,13 @@ PARTS = {
     "recoveries": Part(list(recoveries.SUBJECTS), recoveries.points, recoveries.judge,
                        quick=["abandoned", "refused"]),
     "large": Part(list(large.SIZES), large.points, large.judge, is_sampled=False, quick=["100MB"]),
-    "kills": of_families(crashes.kills, crashes.judge_kill),
-    "errors": of_families(errors.points, errors.judge),
-    "power": of_families(power.points, power.judge, why_not=power.why_not,
+    "kills": of_families(crashes.kills, crashes.judge_kill, is_raced=True),
+    "errors": of_families(errors.points, errors.judge, is_raced=True),
+    "power": of_families(power.points, power.judge, why_not=power.why_not, is_raced=True,
                          quick=QUICK[::4]),
     "clocks": of_families(clocks.points, clocks.judge, why_not=clocks.why_not,
                           quick=QUICK[::4]),
-    "streams": Part(["two_branches"], streams.points, streams.judge),
+    "streams": Part(["two_branches"], streams.points, streams.judge, is_raced=True),
     "flips": Part(list(flips.SUBJECTS), flips.points, flips.judge),
     "selftest": Part(["harness", "striker"], selftest.points, selftest.judge, is_sampled=False),
 }

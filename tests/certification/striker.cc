@@ -296,7 +296,11 @@ class Striker {
   }
 
   bool is_due(const Call& call) {
-    if (count_ == aim_.number) return matches(aim_.then, std::string(call.kind) + " " + call.path);
+    if (count_ == aim_.number) {
+      // Without flags it does nothing, and no disk can fail it: programs ask so whether it exists.
+      const bool is_probe = call.kind == "sync_file_range" && call.arguments[3] == 0;
+      return !is_probe && matches(aim_.then, std::string(call.kind) + " " + call.path);
+    }
     return call.kind == aim_.kind && (call.thread == first_) == aim_.is_first_thread &&
            matches(aim_.path, call.path) && ++count_ == aim_.number;
   }
