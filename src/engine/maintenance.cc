@@ -64,6 +64,14 @@ std::uint64_t row_bytes(std::string_view key, std::string_view value) {
   return key.size() + (place && *place ? (*place)->size_bytes : 0);
 }
 
+// Whoever holds the root itself keeps all files of that time from a cleanup, also for the moment
+// that copying takes.
+manifest::Root copy_of_root(Maintenance& maintenance, const manifest::RootHolder& roots) {
+  manifest::Root copy;
+  maintenance.while_paused([&] { copy = *roots.get(); });
+  return copy;
+}
+
 }  // namespace
 
 Maintenance::Maintenance(const Parts& parts, const MaintenanceOptions& options)
@@ -210,8 +218,7 @@ void Maintenance::note_applied(const std::vector<state::StateWrite>& writes) {
 }
 
 void Maintenance::survey() {
-  // A copy: whoever holds the root itself keeps all files of that time from a cleanup.
-  const manifest::Root root = *parts_.roots.get();
+  const manifest::Root root = copy_of_root(*this, parts_.roots);
   const auto& tables = root.layers->tables();
   std::map<Table, std::uint64_t> bytes;
   const std::string rows(1, static_cast<char>(state::KeyFamily::row));
@@ -240,7 +247,7 @@ void Maintenance::survey() {
 std::optional<Maintenance::Table> Maintenance::most_urgent() {
   const std::int64_t now_ns = parts_.core.env().clock.steady_ns();
   std::erase_if(not_before_ns_, [&](const auto& table) { return table.second <= now_ns; });
-  const manifest::Root root = *parts_.roots.get();  // a copy, as in survey()
+  const manifest::Root root = copy_of_root(*this, parts_.roots);
   for (const auto& [key, layers] : root.layers->tables()) {
     if (not_before_ns_.contains(key) || root.branch(key.second) == nullptr) continue;
     const Position folded = layers->folds.empty() ? Position{} : layers->folds.back()->up_to;
