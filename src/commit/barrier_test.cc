@@ -154,6 +154,16 @@ TEST(Barrier, ThatItsOwnerAsksForAgainStandsUntilTheFirstOneGoes) {
   EXPECT_EQ(answer, "ok");
 }
 
+TEST(Barrier, ThatStandsTooLongMakesWhoIsStoppedHearBusy) {
+  Bench bench({}, {.barrier_wait_ns = 1});
+  auto barrier = bench.sequencer->hold(bench.prepare({aged("a", 2)}, "owner"));
+
+  EXPECT_EQ(code_of(bench.load({aged("a", 3)}, "other")), "busy");
+  EXPECT_EQ(bench.persons(), "");
+  barrier.reset();
+  EXPECT_EQ(code_of(bench.load({aged("a", 3)}, "other")), "ok");
+}
+
 TEST(Barrier, KeepsNobodyWhenTheGraphIsClosed) {
   Bench bench;
   const auto barrier = bench.sequencer->hold(bench.prepare({aged("a", 2)}, "owner"));

@@ -350,6 +350,44 @@ TEST_F(AdmittedWrites, WaitAtACrowdedBarrier) {
   EXPECT_EQ(bench_.persons(), other == "busy" ? "b=1" : "a=1 b=1");
 }
 
+class WritesAtALastingBarrier : public StagedWrites {
+ protected:
+  WritesAtALastingBarrier() : StagedWrites({.barrier_wait_ns = 1}) {
+    EXPECT_EQ(code_of(arm(change_.batch)), "ok");
+    EXPECT_EQ(code_of(confirm(change_)), "ok");
+  }
+
+  PreparedChange change_ = staged(bench_, {aged("b", 1)}, "k");
+  std::unique_ptr<Sequencer::Barrier> barrier_ =
+      bench_.sequencer->hold(bench_.prepare({aged("b", 9)}, "owner"));
+};
+
+// Their files may have taken minutes.
+TEST_F(WritesAtALastingBarrier, OfALivingOwnerWaitItOut) {
+  std::string heard;
+  std::atomic<bool> is_answered{false};
+  std::thread owner([&] {
+    heard = code_of(bench_.commit(std::move(change_)));
+    is_answered = true;
+  });
+  for (int seen = 0; seen < 100 && !is_answered; std::this_thread::yield()) {
+    seen += bench_.sequencer->waiting() == 1;
+  }
+  barrier_.reset();
+  owner.join();
+
+  EXPECT_EQ(heard, "ok");
+}
+
+// Whoever closes the graph would wait with them.
+TEST_F(WritesAtALastingBarrier, ThatWereTakenOverComeAgainLater) {
+  change_.intent->epoch = 2;
+
+  EXPECT_EQ(bench_.sequencer->hold(change_), nullptr);
+  EXPECT_EQ(code_of(bench_.commit(std::move(change_))), "busy");
+  EXPECT_EQ(intent()->phase, IntentPhase::confirmed);
+}
+
 TEST_F(StagedWrites, OfRecordsThatDoNotFollowAreCorrupt) {
   const PreparedChange change = staged(bench_, {aged("a", 1)}, "k");
   ASSERT_TRUE(arm(change.batch).ok());

@@ -33,9 +33,6 @@ constexpr int kEarlyLooksMax = 3;
 // The last one is behind a barrier, however long it takes.
 constexpr int kOwnRowsLooksMax = 8;
 
-// As long as one waits for another process that has the graph.
-constexpr std::int64_t kBarrierWaitNs = 10'000'000'000;
-
 std::vector<std::uint64_t> hashes_of(const std::vector<std::string>& keys) {
   std::vector<std::uint64_t> hashes;
   hashes.reserve(keys.size());
@@ -203,7 +200,8 @@ std::unique_ptr<Sequencer::Barrier> Sequencer::hold(const PreparedChange& change
     const env::Lock lock(mutex_);
     if (barrier_ != nullptr && barrier_->is_for(change)) return barrier;
     while (barrier_ != nullptr && !closed_) {
-      if (!barrier_gone_.wait_for(mutex_, kBarrierWaitNs) && is_taken_over(change)) return nullptr;
+      const bool is_told = barrier_gone_.wait_for(mutex_, options_.barrier_wait_ns);
+      if (!is_told && is_taken_over(change)) return nullptr;
     }
     if (closed_) return barrier;
     barrier_ = barrier.get();
@@ -219,7 +217,7 @@ Status Sequencer::wait_at_barrier(const PreparedChange& change) {  // C14
       return too_many_wait(options_.queue_batches_max);
     }
     ++at_barrier_;
-    const bool is_told = barrier_gone_.wait_for(mutex_, kBarrierWaitNs);
+    const bool is_told = barrier_gone_.wait_for(mutex_, options_.barrier_wait_ns);
     --at_barrier_;
     if (!is_told && (!change.intent || is_taken_over(change))) return barrier_in_the_way();
   }

@@ -51,6 +51,8 @@ namespace braid::commit {
 struct SequencerOptions {
   /// Batches that may wait in line, and as many at a barrier; then `busy`.
   std::uint32_t queue_batches_max = 4'096;
+  /// How long one waits at a barrier; then `busy`. As for another process that has the graph.
+  std::int64_t barrier_wait_ns = 10'000'000'000;
   /// Records the state may lag behind the log; then `busy`.
   std::uint32_t state_lag_records_max = 65'536;
   /// Bytes of effects that wait to be applied; then `busy`.
