@@ -64,8 +64,8 @@ struct OpenOptions {
   /// Takes no lock, changes no file, follows a live writer: sees a change with the next one, or up
   /// to about 100 ms after it was acknowledged.
   bool read_only = false;
-  /// How long to wait in all for whoever holds the graph: another process, or a snapshot or call
-  /// that outlives close(), also of this process. Then `locked` {holder}.
+  /// How long opening waits for whoever holds the graph: another process, or a snapshot or call
+  /// that outlives close(). Then `locked` {holder}. init() and cleanup() may wait as long again.
   std::uint32_t lock_wait_ms = 10'000;
   /// Batches that may wait for the sequencer; then `busy`. 1 … 65,536.
   std::uint32_t queue_batches_max = 4'096;

@@ -54,6 +54,15 @@ Status check_conditions(const MutationBatch& batch, const std::optional<CommitId
   return check_head(if_commit, branch);
 }
 
+Status check_conditions(const PreparedChange& change, const manifest::BranchMap& branches) {
+  const manifest::Branch* const branch = branches.find(change.token.branch);
+  if (branch == nullptr || branch->name != change.batch.scope.name) {
+    return Error(ErrorCode::not_found, "the branch is not there any more")
+        .with("branch", change.batch.scope.name);
+  }
+  return check_conditions(change.batch, change.if_commit, *branch);
+}
+
 bool raises_fence(const MutationBatch& batch, const manifest::Branch& branch) {
   return branch.fence < fence_of(batch);
 }

@@ -11,6 +11,7 @@
 #include <optional>
 
 #include "commit/batch.h"
+#include "commit/prepared_change.h"
 #include "manifest/branch.h"
 #include "manifest/branch_map.h"
 
@@ -23,6 +24,10 @@ Status check_fence(const MutationBatch& batch, const manifest::Branch& branch);
 /// `precondition_failed`, both {expected, actual}; `unsupported` for a version of a native scope.
 Status check_conditions(const MutationBatch& batch, const std::optional<CommitId>& if_commit,
                         const manifest::Branch& branch);
+
+/// The same of a change that was prepared for the branch a while ago; `not_found` {branch} if that
+/// is gone.
+Status check_conditions(const PreparedChange& change, const manifest::BranchMap& branches);
 
 /// Whether the batch has a higher fence than the branch: that is worth a record by itself.
 bool raises_fence(const MutationBatch& batch, const manifest::Branch& branch);

@@ -62,7 +62,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(PreparedChan
   note_last();
   BRAID_ASSIGN(auto replay, find_replay(change.batch, change.key_unused_at, change.intent));
   if (replay) return std::optional(std::move(*replay));
-  BRAID_TRY(check_preconditions(change));
+  BRAID_TRY(check_conditions(change, heads_.branches));
   BRAID_ASSIGN(const std::uint32_t attempts, settle(change));
   if (!change.built.changes.empty() || !change.pins.empty()) return bind_commit(change, attempts);
   if (change.key_is_callers || raises_fence(change.batch, branch_of(change))) {
@@ -197,15 +197,6 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::find_replay(
   BRAID_ASSIGN(auto outcome, find_outcome(*root_, parts_.log, batch));
   if (!outcome) return std::optional<Verdict>();
   return std::optional(Verdict{std::move(*outcome), false});
-}
-
-Status GroupDecision::check_preconditions(const PreparedChange& change) const {
-  const manifest::Branch* const found = heads_.branches.find(change.token.branch);
-  if (found == nullptr || found->name != change.batch.scope.name) {
-    return Error(ErrorCode::not_found, "the branch is not there any more")
-        .with("branch", change.batch.scope.name);
-  }
-  return check_conditions(change.batch, change.if_commit, *found);
 }
 
 Result<std::uint32_t> GroupDecision::settle(PreparedChange& change) {

@@ -100,7 +100,6 @@ class GroupDecision {
   /// change for which the key may be reserved (C13).
   Result<std::optional<Verdict>> find_replay(const MutationBatch& batch, Position unused_at,
                                              const std::optional<IntentHolder>& holder = {}) const;
-  Status check_preconditions(const PreparedChange& change) const;
   /// Builds again on the group's image if others wrote what the change relied on; returns how often
   /// the change has been prepared.
   Result<std::uint32_t> settle(PreparedChange& change);

@@ -40,14 +40,6 @@ commit::IntentStep next_step(const Intent& intent, IntentPhase phase, FoundWrite
   return {intent.operation, intent.epoch + 1, phase, found, std::move(reason)};
 }
 
-// What the committer would refuse for good. Asking it needs room on the disk; rolling back does
-// not.
-Status check_branch(const manifest::Root& root, const commit::PreparedChange& change) {
-  const manifest::Branch* const branch = root.branch(change.token.branch);
-  if (branch == nullptr) return Error(ErrorCode::not_found, "the branch is not there any more");
-  return commit::check_conditions(change.batch, change.if_commit, *branch);
-}
-
 // Those which leave more in the state than themselves: the committer needs them.
 Result<std::vector<table::TableChanges>> indexed_rows(
     const std::vector<table::Pin>& pins, const std::shared_ptr<const schema::Schema>& schema,
@@ -138,12 +130,13 @@ Status IntentRecovery::recover_log() {
 Status IntentRecovery::end_all() {
   const env::Lock ending(ending_);
   BRAID_ASSIGN(const std::vector<Intent> dead, this->dead());
-  Status first_failure = Unit{};
+  Status failure = Unit{};
   for (const Intent& intent : dead) {
     Status ended = end(intent);
-    if (!ended && first_failure) first_failure = std::move(ended);
+    if (ended) continue;
+    if (failure || ended.error().code() == ErrorCode::no_space) failure = std::move(ended);
   }
-  return first_failure;
+  return failure;
 }
 
 Result<std::vector<Intent>> IntentRecovery::dead() {
@@ -215,7 +208,9 @@ Status IntentRecovery::roll_forward(const Intent& intent) {
   const std::shared_ptr<const schema::Schema> schema(root->catalog, &root->catalog->schema());
   BRAID_ASSIGN(commit::PreparedChange change,
                commit::read_confirmed(core_.log(), intent, *schema, core_.env().random));
-  if (const Status fits = check_branch(*root, change); !fits) {
+  // What the committer would refuse for good. Asking it needs room on the disk; rolling back does
+  // not.
+  if (const Status fits = commit::check_conditions(change, root->branches); !fits) {
     return roll_back(intent, FoundWrite::confirmed, std::string(name_of(fits.error().code())));
   }
   std::vector<Status> whole(change.pins.size(), Unit{});

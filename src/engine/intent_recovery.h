@@ -41,7 +41,8 @@ class IntentRecovery {
   /// `busy` {operation_id} while its owner lives, or where it cannot be ended now; `corrupt`
   /// {operation_id} if its records are damaged.
   Status free_key(const base::Digest& batch_id) BRAID_EXCLUDES(ending_, mutex_);
-  /// Ends all that have no owner; the first error if some stay.
+  /// Ends all that have no owner. If some stay: `no_space` if any waits for room, else the first
+  /// error.
   Status end_all() BRAID_EXCLUDES(ending_, mutex_);
   /// Ends what is left, if it can, and starts no more.
   void stop();

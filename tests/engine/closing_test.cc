@@ -93,6 +93,14 @@ std::set<std::string> answers_while_closing(const Change& change) {
 // Any other refusal would say that the change has had no effect.
 TEST(RetryWhileTheGraphIsClosed, GetsItsReceiptOrUnavailable) {
   const std::vector<Change> changes = {
+      [](engine::GraphCore& core) -> Status {
+        BRAID_ASSIGN(const Receipt first, core.load(rows_of(item("first", 1)), keyed("first")));
+        MutateOptions options;
+        options.key = "k";
+        options.if_commit = first.commit;
+        return status_of(
+            core.mutate(R"(query q() { insert Item { slug: "a", count: 1 } })", {}, options));
+      },
       [](engine::GraphCore& core) {
         MutateOptions options;
         options.key = "k";

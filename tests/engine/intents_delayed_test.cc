@@ -81,6 +81,32 @@ TEST_F(DelayedIntent, IsGivenUpWhereNothingElseMakesRoomForIt) {
   expect_applied_once();
 }
 
+TEST(TwoDelayedIntents, AreGivenUpIfEitherWaitsForRoom) {
+  for (const bool first_lacks_room : {false, true}) {
+    StagingGraph graph(Confirms::all, kTwoTypes);
+    graph.die_after_confirming("k");
+    graph.die_at(Failpoint::staging_after_confirm);
+    EXPECT_FALSE(graph.core->load(rows_of(others(0, 5)), keyed("l")).ok());
+    graph.crash_and_open();
+    ASSERT_EQ(graph.intents().size(), 2U);
+    bool lacks_room = !first_lacks_room;
+    graph.core->failpoints().arm(Failpoint::recovery_after_takeover, [&] {
+      lacks_room = !lacks_room;
+      return Status(Error(lacks_room ? ErrorCode::no_space : ErrorCode::io_error, "not now"));
+    });
+    ASSERT_GOOD(graph.core->load(rows_of(many_items(10, 15)), {}));
+    ASSERT_GOOD(graph.core->optimize({.compact_all = true}));
+
+    CleanupOptions retention;
+    retention.keep_commits = 1;
+    const auto cleaned = graph.core->cleanup(retention);
+
+    graph.core->failpoints().disarm(Failpoint::recovery_after_takeover);
+    ASSERT_GOOD(cleaned);
+    EXPECT_EQ(cleaned->tables_cleaned, 1U) << first_lacks_room;
+  }
+}
+
 TEST_F(DelayedIntent, IsPublishedByACleanupThatMadeRoomWithoutItsHistory) {
   graph_.core->failpoints().arm(Failpoint::recovery_after_takeover, [&] {
     graph_.core->failpoints().disarm(Failpoint::recovery_after_takeover);
@@ -121,10 +147,17 @@ TEST(IntentThatCanNeverBePublished, IsRolledBackWithoutATakeover) {
   using Others = std::function<void(engine::GraphCore&)>;
   const std::map<std::string, Others> ends = {
       {"not_found", [](engine::GraphCore& core) { EXPECT_GOOD(core.delete_branch("aside", {})); }},
-      {"precondition_failed", [](engine::GraphCore& core) {
+      {"precondition_failed",
+       [](engine::GraphCore& core) {
          LoadOptions options;
          options.branch = "aside";
          EXPECT_GOOD(core.load(rows_of(item("moved", 1)), options));
+       }},
+      {"stale_fence", [](engine::GraphCore& core) {
+         LoadOptions options;
+         options.branch = "aside";
+         options.fence = Fence{};
+         EXPECT_GOOD(core.load(rows_of(item("fenced", 1)), options));
        }}};
   for (const auto& [reason, others_come] : ends) {
     StagingGraph graph(Confirms::all);
