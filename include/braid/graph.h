@@ -528,6 +528,10 @@ class Graph {
   /// at which they began; those under way, too, and those that have lost a file. Looks at no byte
   /// of the files: verify() does.
   Result<std::vector<RecoveryInfo>> recoveries() const;
+  /// Whether this handle, which only reads, lacks the last changes of a writer that is gone without
+  /// close(). They may have been acknowledged, and show once anybody has opened the graph for
+  /// writing: only a writer can make sure that they are on the disk. Errors of the file system.
+  Result<bool> awaits_recovery() const;
 
   /// Re-checks frames, chain, content hashes, files and folds against the commits that they stand
   /// for, that edges have both ends and unique values one row, the state against the log, and that

@@ -80,7 +80,7 @@ class Command {
   /// After the answer: whatever becomes of the log's last mark, the change is done. A status other
   /// than 0 would have it sent again.
   void close(Graph& graph);
-  void note(const std::string& notice);
+  void note(const std::string& notice) const;
   ExportSink to_output();
 
   const Invocation& asked_;
@@ -106,7 +106,7 @@ Result<int> Command::run() {
   return run_once();
 }
 
-void Command::note(const std::string& notice) {
+void Command::note(const std::string& notice) const {
   console_.message(asked_.json ? json_line(Value(Value::Object{{"notice"}, {notice}}))
                                : fmt::format("note: {}\n", notice));
 }
@@ -187,7 +187,11 @@ Result<Graph> Command::open_to_read() const {
   options.read_only = true;
   options.renew_state = without_state_;
   if (asked_.action == Action::export_rows) options.up_to = asked_.up_to;
-  return Graph::open(asked_.graph, options);
+  BRAID_ASSIGN(Graph graph, Graph::open(asked_.graph, options));
+  if (const auto is_behind = graph.awaits_recovery(); is_behind && *is_behind) {
+    note("the graph was not closed: its last changes show after the next command that writes");
+  }
+  return graph;
 }
 
 Status Command::write_object(const Value::Object& object) {

@@ -222,6 +222,10 @@ Result<std::vector<RecoveryInfo>> Graph::recoveries() const {
   return guarded([&] { return core_->recoveries(); });
 }
 
+Result<bool> Graph::awaits_recovery() const {
+  return guarded([&] { return core_->awaits_recovery(); });
+}
+
 Result<VerifyReport> Graph::verify() const {
   return guarded([&] { return core_->verify(); });
 }

@@ -267,7 +267,9 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
 
 Result<std::shared_ptr<state::State>> GraphCore::open_to_read(const GraphDirectory& directory) {
   BRAID_ASSIGN(reading_, directory.share({options_.open.lock_wait_ms, {}}));
-  BRAID_ASSIGN(log_, log::FileLog::open_read_only(env_, directory.log_path(), graph_));
+  BRAID_ASSIGN(auto followed, log::FileLog::open_read_only(env_, directory.log_path(), graph_));
+  followed_log_ = followed.get();
+  log_ = std::move(followed);
   if (options_.memory_state || options_.open.up_to != Position{}) {
     return std::make_shared<state::MemoryState>(graph_);
   }
@@ -376,6 +378,16 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
     reopen_at_bytes_ = 2 * roots_.get()->overlay->bytes();
   }
   return roots_.get();
+}
+
+Result<bool> GraphCore::awaits_recovery() {
+  BRAID_TRY(root());
+  const auto withheld = followed_log_ == nullptr ? std::nullopt : followed_log_->withheld();
+  if (!withheld) return false;
+  BRAID_ASSIGN(const bool has_writer, GraphDirectory(env_, path_).has_writer());
+  if (has_writer) return false;
+  BRAID_TRY(root());  // its writer may have closed the graph between the two looks
+  return followed_log_->withheld() == withheld;
 }
 
 Result<std::unique_ptr<state::State>> GraphCore::read_state() {

@@ -4,7 +4,7 @@
 //
 // Invariants
 //   G1  Every change goes through the sequencer: nothing else appends to the log of an open graph.
-//   G2  A read-only core changes no file, and takes no lock but the shared one on FORMAT, which
+//   G2  A read-only core changes no file, and holds no lock but the shared one on FORMAT, which
 //       keeps nobody but a cleanup of another process waiting.
 // Threads: any, for every public function.
 #pragma once
@@ -33,6 +33,7 @@
 #include "env/failpoints.h"
 #include "exec/run.h"
 #include "exec/views.h"
+#include "log/file_log.h"
 #include "log/log.h"
 #include "log/log_writer.h"
 #include "manifest/root.h"
@@ -108,6 +109,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<std::string> prove(std::string_view commit, Position up_to);
   Result<std::string> prove_continuation(Position since, Position up_to);
   Result<std::vector<RecoveryInfo>> recoveries();
+  Result<bool> awaits_recovery();
   Result<VerifyReport> verify();
   Result<OptimizeReport> optimize(const OptimizeOptions& options);
   Result<CleanupReport> cleanup(const CleanupOptions& options);
@@ -202,6 +204,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<env::FileLock> reading_;
   std::string path_;  // of a graph with a directory
   std::unique_ptr<log::CommitLog> log_;
+  log::FileLog* followed_log_ = nullptr;  // log_, of a handle that only reads
   std::shared_ptr<state::State> state_;
   std::unique_ptr<const Checkpoints> checkpoints_;  // of a state in files
   std::unique_ptr<Names> names_;

@@ -290,6 +290,24 @@ TEST_F(GraphCoreTest, ReadOnlyHandleBesideAWriterThenItFollows) {
   EXPECT_EQ(count_of(**old, "a"), std::nullopt);
 }
 
+TEST_F(GraphCoreTest, WriterGoneAfterItsAnswerThenAReaderKnowsWhatItAwaits) {
+  const auto reader = *GraphCore::open(machine_.env, kPath, reading());
+  ASSERT_GOOD(load(item("a", 1), "k1"));
+  ASSERT_EQ(count_of(*reader, "a"), std::nullopt);
+  EXPECT_FALSE(*reader->awaits_recovery());  // its writer will prove it
+  EXPECT_FALSE(*core_->awaits_recovery());
+
+  machine_.files.halt_after(0);
+  core_.reset();
+  machine_.files.kill_writer();
+  EXPECT_EQ(count_of(*reader, "a"), std::nullopt);
+  EXPECT_TRUE(*reader->awaits_recovery());
+
+  ASSERT_GOOD((*GraphCore::open(machine_.env, kPath, small_options()))->close());
+  EXPECT_FALSE(*reader->awaits_recovery());
+  EXPECT_EQ(count_of(*reader, "a"), 1);
+}
+
 TEST_F(GraphCoreTest, OptionsOutOfBoundsThenBadRequest) {
   const auto refuses = [&](auto change) {
     CoreOptions options = reading();

@@ -122,6 +122,13 @@ void FileLog::confirm(Position last, const base::Digest& hash) {
   if (durable.last > tail().last) reader_.publish_tail(durable);
 }
 
+std::optional<Position> FileLog::withheld() {
+  const env::Lock lock(follow_mutex_);
+  if (!followed_ || !followed_->unproven) return std::nullopt;
+  const Position end = followed_->end.tail().last;
+  return end > tail().last ? std::optional(end) : std::nullopt;
+}
+
 Result<LogTail> FileLog::refresh() {
   if (writer_ != nullptr) return tail();
   const env::Lock lock(follow_mutex_);

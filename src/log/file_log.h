@@ -71,6 +71,10 @@ class FileLog final : public CommitLog {
   /// The destructor without close() is an unclean stop.
   Status close() override;
 
+  /// Of a read-only handle: where the whole group ends that it found behind its tail when it last
+  /// looked, and does not show for lack of a proof (L5).
+  std::optional<Position> withheld();
+
   /// Zeros in a read-only handle.
   LogStats stats() const;
 

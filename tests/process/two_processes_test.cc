@@ -206,6 +206,9 @@ TEST_F(TwoProcesses, AReaderAfterAnUncleanStopReadsAndChangesNothing) {  // G2
   ASSERT_GOOD(commits);
   // One is of SetUp.
   EXPECT_GE(commits->size() - 1 + 2, acknowledged);
+  const bool is_behind = *reader->awaits_recovery();
+  EXPECT_TRUE(is_behind || commits->size() - 1 >= acknowledged);
+  EXPECT_EQ(asked.err.find("was not closed") != std::string::npos, is_behind) << asked.err;
   EXPECT_EQ(files(), before);
 }
 
