@@ -31,6 +31,7 @@ class Arena:
         self.anchors = {}
         for branch in self.model.branches:
             self.anchors |= checks.check_history(program, folder, self.model, branch, {})
+        self.records_count = len(checks.check_journal(folder, self.model))
         (folder / "graph").rename(folder / "fixture")
         self.inventories, self.traces = {}, {}
 
@@ -112,6 +113,7 @@ class Arena:
         program, folder, branch = self.program, self.folder, family.branch
         after = self.after(family)
         seen = self.look(family, after)
+        is_warned = not seen and checks.is_warned(program, folder)
         receipt, was_there = self.retry(family)
         if family.name == "init":
             was_there = seen
@@ -120,6 +122,13 @@ class Arena:
         if receipt and answered:
             answered.pop("replayed")
             demand(was_there and answered == receipt, "answered", f"{answered}, then {receipt}")
+        if receipt:
+            # What was only confirmed is not published before the next writer comes.
+            may_lag = is_warned or (family.route == "confirmed" and not answered)
+            demand(seen == was_there or (was_there and may_lag), "seen",
+                   f"seen: {seen}, there: {was_there}")
+        if not seen:
+            demand(self.look(family, after), "seen", "not even after the retry")
         if branch in after.branches:
             checks.check_history(program, folder, after, branch,
                                  {} if family.name == "init" else self.anchors)
@@ -130,10 +139,14 @@ class Arena:
         demand(not files - expected and not missing, "strays",
                f"{dict(files - expected)} too many, {missing} missing")
         checks.check_rebuilt(program, folder, after)
+        if receipt:
+            again = self.again(family)
+            is_same = again.pop("replayed") and again == receipt
+            demand(is_same, "rebuilt", f"{receipt}, then {again}")
         return was_there
 
     def look(self, family, after):
-        """What a reader sees before anybody writes: all of the change, or nothing. Gives which."""
+        """What a reader sees: all of the change, or nothing. Gives which."""
         state = checks.rows_now(self.program, self.folder, family.branch)
         if state == checks.expected_rows(after, family.branch):
             return True

@@ -18,6 +18,7 @@ NAMES = {
     "typed": "an error has a code, an answer is JSON",
     "works": "what is asked after the fault succeeds",
     "state": "rows, branches and commits are those of before the change, or of after it",
+    "seen": "a reader sees no change that is not there; one that is, or hears why not yet",
     "answered": "what was answered before the fault is there, with that receipt",
     "receipt": "the retry with the same key gives the receipt; again, the same one",
     "decided": "the fault's place decides whether the change is there",
@@ -28,7 +29,7 @@ NAMES = {
     "verify": "verify finds nothing",
     "silent": "a flipped bit is found by verify, or changes nothing that anybody reads",
     "strays": "after optimize and cleanup there are the files of an undisturbed run",
-    "rebuilt": "the state, made again from nothing, has the same rows and branches",
+    "rebuilt": "the state, made again from nothing, has the same rows, branches and receipt",
 }
 
 # A process that ends while it makes a reserve leaves that to the next writer (docs/formats/log.md).
@@ -52,6 +53,11 @@ def rows_now(program, folder, branch=None):
             export = program.ask(["export", "graph", "--branch", name, "--json"], folder)
             state[name] = rows_of(json.loads(line) for line in export.out.splitlines())
     return state
+
+
+def is_warned(program, folder):
+    """Whether readers hear that the last changes are withheld until a writer has recovered them."""
+    return "was not closed" in program.run(["branch", "list", "graph", "--json"], folder).err
 
 
 def expected_rows(model, branch=None):

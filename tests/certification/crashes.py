@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """SIGKILL at the four boundaries of a commit, and at every call that changes the disk."""
 
+from checks import check_journal, demand
 from tracing import KILL, Missed, is_change, is_group
 
 BLOCK = 4096  # of a log: docs/formats/log.md
 
 BOUNDARIES = ("before_rows", "after_rows_before_metadata", "before_commit",
               "after_commit_before_ack")
+
+# Recovers the log, and adds nothing to it.
+IDLE_WRITER = ["mutate", "graph", "--json", "-e", 'query q() { delete City where slug = "none" }']
 
 
 def index_of(calls, holds, begin=0):
@@ -80,21 +84,37 @@ def tear(folder, call):
         file.write(bytes(size - size // 2))
 
 
+def types_of_records(arena):
+    arena.program.ask(IDLE_WRITER, arena.folder)
+    return [record.kind for record in check_journal(arena.folder, arena.model).values()]
+
+
+def check_maintenance(arena, family, landed):
+    """Neither rows nor a receipt tell whether it is there: its records do, one a group."""
+    arena.look(family, arena.model)
+    made = types_of_records(arena)[arena.records_count:]
+    is_there = len(made) == len(groups(arena.trace(family))) and made[-1:] == [family.record]
+    demand(is_there == landed, "decided", f"records of the types {made}")
+
+
 def judge_boundary(arena, family, name):
     """One of the four, or a control: the change undisturbed, or refused."""
+    calls = arena.trace(family)
+    arena.fresh(family)
     if name == "undisturbed":
-        arena.trace(family)
-        return True
-    if name == "refused":
+        arena.answer.write_text(arena.program.ask(family.arguments(), arena.folder).out)
+    elif name == "refused":
         arena.refuse(family)
         arena.answer.write_bytes(b"")
-        return arena.settle(family, landed=False)
-    calls = arena.trace(family)
-    index = boundary_point(calls, family, name)
-    arena.strike(family, index, KILL)
+    else:
+        arena.strike(family, boundary_point(calls, family, name), KILL)
     if name == "after_rows_before_metadata":
         tear(arena.folder, calls[commit_point(calls, family)])
-    return arena.settle(family, landed=name in BOUNDARIES[2:])
+    landed = name in ("undisturbed", *BOUNDARIES[2:])
+    if family.record:
+        check_maintenance(arena, family, landed)
+    arena.settle(family, landed)
+    return landed
 
 
 def boundaries(_arena, _family):

@@ -9,6 +9,8 @@ import dataclasses
 import json
 import typing
 
+import journal
+
 SCHEMA = """
 node Person { slug: String @key  name: String  note: String?  count: I64? }
 node City { slug: String @key  size: I64? }
@@ -35,6 +37,7 @@ class Family:
     has_key: bool = True
     commits: bool = True               # it is listed by `log`
     first: typing.Callable = None      # of two records: what the first one does
+    record: int = None                 # what changes no row: the type of its last record
     route: str = "inline"              # "staged": by files of its own; "confirmed": large ones
 
     def arguments(self):
@@ -198,11 +201,11 @@ FAMILIES = [
     Family("branch_delete", ["branch", "delete", "graph", "side", "--yes"],
            lambda m: m.branches.pop("side"), refused=WITHOUT_YES, commits=False),
     Family("optimize", ["optimize", "graph", "--all"], nothing, refused=None, has_key=False,
-           commits=False),
+           commits=False, record=journal.FOLD),
     Family("checkpoint", ["optimize", "graph", "--checkpoint"], nothing, refused=None,
-           has_key=False, commits=False),
+           has_key=False, commits=False, record=journal.CHECKPOINT),
     Family("cleanup", ["cleanup", "graph", "--keep", "1", "--yes"], nothing, refused=WITHOUT_YES,
-           has_key=False, commits=False),
+           has_key=False, commits=False, record=journal.FLOOR_RAISED),
     Family("init", ["init", "graph", "--schema", "schema.pg"], nothing, refused=None,
            has_key=False, commits=False),
 ]

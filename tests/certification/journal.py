@@ -8,6 +8,7 @@ import struct
 
 READER = pathlib.Path(__file__).resolve().parent.parent / "compat/v1/log/check.py"
 COMMITS = {2, 6}               # docs/formats/records.md: types of records, tags of sections
+CHECKPOINT, FOLD, FLOOR_RAISED = 5, 7, 8
 BOUND, OUTBOX = 3, 5
 OF_A_GRAPH = 1
 EVENT = "engine.projection.rebuild"

@@ -34,7 +34,11 @@ class PoweredArena(Arena):
             file.truncate(DISK_BYTES)
         self.why_not = call("mkfs.ext4", "-q", "-F", self.image) or self.mount()
         if not self.why_not:
-            super().__init__(program, self.disk, folder / "answer")
+            try:
+                super().__init__(program, self.disk, folder / "answer")
+            except BaseException:
+                self.close()
+                raise
 
     def mount(self):
         return call("mount", "-o", "loop,commit=300", self.image, self.disk)

@@ -19,6 +19,7 @@ from program import Failed
 
 FAMILY = FAMILIES[0]
 STAGED = next(family for family in FAMILIES if family.name == "load_staged")
+CLEANUP = next(family for family in FAMILIES if family.name == "cleanup")
 
 # name of the assertion: what a wrapper does before it hands over to the program ($BRAID)
 LIARS = {
@@ -27,6 +28,8 @@ LIARS = {
     "works": """[ "$1" != mutate ] || { echo '{"code":"io_error"}' >&2; exit 6; }""",
     "state": '[ "$1" != export ] || { "$BRAID" "$@" | sed 3d; exit 0; }',
     "rebuilt": '[ "$1" != export ] || [ -d graph/state ] || { "$BRAID" "$@" | sed 3d; exit 0; }',
+    "rebuilt: receipts": '[ "$1" != mutate ] || [ -d graph/state ] || '
+                         '{ "$BRAID" "$@" | sed s/true/false/; exit 0; }',
     "receipt": '[ "$1" != mutate ] || { shift 4; set -- mutate graph -e "$LAST" --json; }',
     "chain": """[ "$1" != log ] || { "$BRAID" "$@" | sed 's/"record_hash":"../&00/'; exit 0; }""",
 }
@@ -49,6 +52,32 @@ def lie(arena, line, judge):
 def lie_about_a_change(arena, name):
     arena.answer.write_bytes(b"")
     lie(arena, LIARS[name], lambda: arena.settle(FAMILY))
+
+
+def show_another_graph(arena, is_there):
+    """Readers are shown a graph with the change if this one lacks it, and the other way round."""
+    other = arena.folder / "other"
+    if not is_there:
+        arena.again(FAMILY)
+    shutil.rmtree(other, ignore_errors=True)
+    shutil.copytree(arena.folder / "graph", other)
+    arena.fresh(FAMILY)
+    arena.answer.write_text(arena.program.ask(FAMILY.arguments(), arena.folder).out
+                            if is_there else "")
+    lie(arena, '[ "$1" != export ] || { shift 2; set -- export other "$@"; }',
+        lambda: arena.settle(FAMILY, landed=is_there))
+
+
+def hide_the_warning(arena):
+    """The change was synced, and readers lack it without a word."""
+    arena.strike(FAMILY, crashes.answer_point(arena.trace(FAMILY)), tracing.KILL)
+    lie(arena, '[ "$1" != branch ] || exec 2>/dev/null', lambda: arena.settle(FAMILY))
+
+
+def clean_nothing_up(arena):
+    arena.trace(CLEANUP)
+    lie(arena, """[ "$1" != cleanup ] || exec echo '{}'""",
+        lambda: crashes.judge_boundary(arena, CLEANUP, "undisturbed"))
 
 
 def lose_what_was_answered(arena):
@@ -135,6 +164,10 @@ FAULTS = {
     "answered": lose_what_was_answered,
     "answered: a stream": lose_a_stream,
     "decided": lose_a_write,
+    "decided: maintenance": clean_nothing_up,
+    "seen: what was refused": lambda arena: show_another_graph(arena, is_there=False),
+    "seen: no warning": hide_the_warning,
+    "seen: not what was answered": lambda arena: show_another_graph(arena, is_there=True),
     "outbox: a hole": lambda arena: forge_records(arena, lambda commits: commits[1].events.clear()),
     "outbox: order": lambda arena: forge_records(arena, swap_events),
     "outbox: twice": lambda arena: forge_records(
