@@ -528,9 +528,9 @@ class Graph {
   /// at which they began; those under way, too, and those that have lost a file. Looks at no byte
   /// of the files: verify() does.
   Result<std::vector<RecoveryInfo>> recoveries() const;
-  /// Whether this handle, which only reads, lacks the last changes of a writer that is gone without
-  /// close(). They may have been acknowledged, and show once anybody has opened the graph for
-  /// writing: only a writer can make sure that they are on the disk. Errors of the file system.
+  /// Of a handle that only reads: waits, a quarter of a second at most, until it shows all that was
+  /// acknowledged by now. True if it may not: the writer is held up, or is gone without close().
+  /// Then its last changes show once anybody has opened the graph for writing. Errors of read().
   Result<bool> awaits_recovery() const;
 
   /// Re-checks frames, chain, content hashes, files and folds against the commits that they stand

@@ -73,6 +73,8 @@ class Command {
   /// Of all the data, unless that shows only when it is read.
   std::optional<std::uint64_t> text_bytes() const;
   OpenOptions open_options(std::string_view words) const;
+  /// Has the handle show all that was acknowledged, or says that it does not.
+  void catch_up(const Graph& graph) const;
   Result<Graph> open_to_read() const;
   Status write_object(const Value::Object& object);
   /// Tells at once of a change that is done, so that nobody thinks that it is to be done again.
@@ -182,15 +184,21 @@ OpenOptions Command::open_options(std::string_view words) const {
   return options;
 }
 
+void Command::catch_up(const Graph& graph) const {
+  const auto is_behind = graph.awaits_recovery();  // an error comes again with the first read
+  if (!is_behind || !*is_behind) return;
+  note(
+      "the last changes do not show yet: their writer is held up or gone; if gone, they show "
+      "after the next command that writes");
+}
+
 Result<Graph> Command::open_to_read() const {
   OpenOptions options;
   options.read_only = true;
   options.renew_state = without_state_;
   if (asked_.action == Action::export_rows) options.up_to = asked_.up_to;
   BRAID_ASSIGN(Graph graph, Graph::open(asked_.graph, options));
-  if (const auto is_behind = graph.awaits_recovery(); is_behind && *is_behind) {
-    note("the graph was not closed: its last changes show after the next command that writes");
-  }
+  catch_up(graph);
   return graph;
 }
 
@@ -214,6 +222,7 @@ Result<int> Command::init() {
   OpenOptions opening = open_options("init");
   opening.read_only = true;  // a graph that is there already may have its writer
   BRAID_ASSIGN(Graph graph, Graph::init(asked_.graph, schema, options, opening));
+  catch_up(graph);
   BRAID_ASSIGN(const Snapshot snapshot, graph.read());
   const CommitId head = snapshot.commit();
   const Value commit = head.ulid.is_zero() ? Value() : Value(head.to_string());
@@ -512,7 +521,8 @@ Result<int> Command::recovery_list() {
 }
 
 Result<int> Command::doctor() {
-  BRAID_ASSIGN(const Value::Object report, examine(console_.files(), asked_.graph));
+  BRAID_ASSIGN(const Graph graph, open_to_read());
+  BRAID_ASSIGN(const Value::Object report, examine(graph, console_.files(), asked_.graph));
   BRAID_TRY(write_object(report));
   return 0;
 }
@@ -544,11 +554,6 @@ Result<int> Command::version() {
   return 0;
 }
 
-/// Whether a wrong command line is to be answered in JSON.
-bool wants_json(const std::vector<std::string>& arguments) {
-  return std::find(arguments.begin(), arguments.end(), "--json") != arguments.end();
-}
-
 }  // namespace
 
 int report(const Error& given, const std::optional<Source>& source, bool json, Console& console) {
@@ -571,27 +576,6 @@ int run(const Invocation& invocation, Console& console) {
   }
   if (!flushed) return report(flushed.error(), {}, invocation.json, console);  // (K3)
   return *done;
-}
-
-int main_with(const std::vector<std::string>& arguments, const Surroundings& surroundings,
-              Console& console) {
-  const auto parsed = parse_arguments(arguments, surroundings);
-  if (const auto* invocation = std::get_if<Invocation>(&parsed)) return run(*invocation, console);
-  const auto& usage = std::get<Usage>(parsed);
-  if (usage.exit_status == 0) {
-    const Status written = console.write(usage.text);
-    const Status flushed = console.flush();
-    const Status& failed = written ? flushed : written;
-    return failed ? 0 : report(failed.error(), {}, wants_json(arguments), console);
-  }
-  if (wants_json(arguments)) {
-    console.message(json_line(
-        Value(Value::Object{{"code", "kind", "message", "details", "span"},
-                            {"usage", "invalid", usage.message, Value::Object{}, Value()}})));
-  } else {
-    console.message(usage.text);
-  }
-  return usage.exit_status;
 }
 
 }  // namespace braid::cli

@@ -53,10 +53,8 @@ Value limits() {
 
 }  // namespace
 
-Result<Value::Object> examine(env::FileSystem& files, const std::string& graph) {
-  OpenOptions options;
-  options.read_only = true;
-  BRAID_ASSIGN(const Graph opened, Graph::open(graph, options));
+Result<Value::Object> examine(const Graph& opened, env::FileSystem& files,
+                              const std::string& graph) {
   BRAID_ASSIGN(const Snapshot snapshot, opened.read());
   BRAID_ASSIGN(const std::vector<BranchInfo> branches, opened.branches());
   const CommitId head = snapshot.commit();

@@ -7,13 +7,15 @@
 
 #include <string>
 
+#include "braid/graph.h"
 #include "braid/result.h"
 #include "braid/value.h"
 #include "env/file_system.h"
 
 namespace braid::cli {
 
-/// Errors: of opening the graph to read.
-Result<Value::Object> examine(env::FileSystem& files, const std::string& graph);
+/// `graph`: where `opened` is. Errors: of reading it.
+Result<Value::Object> examine(const Graph& opened, env::FileSystem& files,
+                              const std::string& graph);
 
 }  // namespace braid::cli

@@ -17,6 +17,9 @@
 namespace braid::engine {
 namespace {
 
+// A living writer proves its last group within about 100 ms (docs/decisions/0029).
+constexpr std::int64_t kProofWaitMs = 250;
+
 constexpr std::int64_t kPlaceSeenNs = 100'000'000;
 
 Status create_or_keep(env::FileSystem& files, const std::string& path) {
@@ -382,12 +385,16 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
 
 Result<bool> GraphCore::awaits_recovery() {
   BRAID_TRY(root());
-  const auto withheld = followed_log_ == nullptr ? std::nullopt : followed_log_->withheld();
+  if (followed_log_ == nullptr || options_.open.up_to != Position{}) return false;
+  const std::optional<Position> withheld = followed_log_->withheld();
   if (!withheld) return false;
-  BRAID_ASSIGN(const bool has_writer, GraphDirectory(env_, path_).has_writer());
-  if (has_writer) return false;
-  BRAID_TRY(root());  // its writer may have closed the graph between the two looks
-  return followed_log_->withheld() == withheld;
+  const Status proven = try_for(env_.clock, kProofWaitMs, [&]() -> Status {
+    BRAID_TRY(root());
+    if (followed_log_->withheld() != withheld) return Unit{};
+    return Error(ErrorCode::locked, "the last group has no proof yet");
+  });
+  if (!proven && proven.error().code() != ErrorCode::locked) return proven.error();
+  return !proven;
 }
 
 Result<std::unique_ptr<state::State>> GraphCore::read_state() {

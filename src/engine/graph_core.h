@@ -4,7 +4,7 @@
 //
 // Invariants
 //   G1  Every change goes through the sequencer: nothing else appends to the log of an open graph.
-//   G2  A read-only core changes no file, and holds no lock but the shared one on FORMAT, which
+//   G2  A read-only core changes no file, and takes no lock but the shared one on FORMAT, which
 //       keeps nobody but a cleanup of another process waiting.
 // Threads: any, for every public function.
 #pragma once

@@ -290,22 +290,64 @@ TEST_F(GraphCoreTest, ReadOnlyHandleBesideAWriterThenItFollows) {
   EXPECT_EQ(count_of(**old, "a"), std::nullopt);
 }
 
-TEST_F(GraphCoreTest, WriterGoneAfterItsAnswerThenAReaderKnowsWhatItAwaits) {
-  const auto reader = *GraphCore::open(machine_.env, kPath, reading());
-  ASSERT_GOOD(load(item("a", 1), "k1"));
-  ASSERT_EQ(count_of(*reader, "a"), std::nullopt);
-  EXPECT_FALSE(*reader->awaits_recovery());  // its writer will prove it
-  EXPECT_FALSE(*core_->awaits_recovery());
+/// A second passes whenever it is asked how long something takes. Threads: one.
+class HastyClock final : public env::Clock {
+ public:
+  explicit HastyClock(const env::Clock& wall) : wall_(wall) {}
+  std::int64_t now_ms() const override { return wall_.now_ms(); }
+  std::int64_t steady_ns() const override {
+    if (meanwhile) std::exchange(meanwhile, nullptr)();
+    return ++seconds_ * 1'000'000'000;
+  }
 
+  mutable std::function<void()> meanwhile;
+
+ private:
+  const env::Clock& wall_;
+  mutable std::int64_t seconds_ = 0;
+};
+
+class ReaderOfAGroupWithoutProof : public GraphCoreTest {
+ protected:
+  void SetUp() override {
+    GraphCoreTest::SetUp();
+    reader_ = *GraphCore::open(env_, kPath, reading());
+    ASSERT_GOOD(load(item("a", 1), "k1"));
+    ASSERT_EQ(count_of(*reader_, "a"), std::nullopt);
+  }
+
+  HastyClock clock_{machine_.clock};
+  env::Env env_{machine_.files, clock_, machine_.random, machine_.workers};
+  std::shared_ptr<GraphCore> reader_;
+};
+
+TEST_F(ReaderOfAGroupWithoutProof, WaitsForThatGroupAndNoLaterOne) {
+  clock_.meanwhile = [&] { EXPECT_GOOD(load(item("b", 2), "k2")); };
+
+  EXPECT_FALSE(*reader_->awaits_recovery());
+
+  EXPECT_EQ(count_of(*reader_, "a"), 1);
+  EXPECT_EQ(count_of(*reader_, "b"), std::nullopt);
+  EXPECT_FALSE(*core_->awaits_recovery());
+}
+
+TEST_F(ReaderOfAGroupWithoutProof, LacksNothingIfItAskedForLess) {
+  CoreOptions options = reading();
+  options.open.up_to = Position{1};
+
+  EXPECT_FALSE(*(*GraphCore::open(env_, kPath, options))->awaits_recovery());
+}
+
+TEST_F(ReaderOfAGroupWithoutProof, KnowsThatItLacksSomethingUntilAWriterHasCome) {
   machine_.files.halt_after(0);
   core_.reset();
   machine_.files.kill_writer();
-  EXPECT_EQ(count_of(*reader, "a"), std::nullopt);
-  EXPECT_TRUE(*reader->awaits_recovery());
+  EXPECT_TRUE(*reader_->awaits_recovery());
+  EXPECT_EQ(count_of(*reader_, "a"), std::nullopt);
 
   ASSERT_GOOD((*GraphCore::open(machine_.env, kPath, small_options()))->close());
-  EXPECT_FALSE(*reader->awaits_recovery());
-  EXPECT_EQ(count_of(*reader, "a"), 1);
+  EXPECT_FALSE(*reader_->awaits_recovery());
+  EXPECT_EQ(count_of(*reader_, "a"), 1);
 }
 
 TEST_F(GraphCoreTest, OptionsOutOfBoundsThenBadRequest) {

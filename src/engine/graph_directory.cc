@@ -164,12 +164,6 @@ Result<std::unique_ptr<env::FileLock>> GraphDirectory::lock(const LockRequest& r
       .with("holder", holder == nullptr ? "" : *holder);
 }
 
-Result<bool> GraphDirectory::has_writer() const {
-  const auto shared = env_->files.try_share(path_, env::Sharing::kShared);
-  if (!shared && shared.error().code() != ErrorCode::locked) return shared.error();
-  return !shared;
-}
-
 Result<std::unique_ptr<env::FileLock>> GraphDirectory::share(const LockRequest& request) const {
   auto lock = try_for(env_->clock, request.wait_ms,
                       [&] { return env_->files.try_share(format_path(), env::Sharing::kShared); });

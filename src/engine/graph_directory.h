@@ -66,9 +66,6 @@ class GraphDirectory {
   /// Alone, without any who read; waits for them to end.
   Result<std::unique_ptr<env::FileLock>> exclude_readers(const LockRequest& request) const;
 
-  /// Whether anybody holds lock(). If not, nobody can take it for the moment that asking takes.
-  Result<bool> has_writer() const;
-
   /// Creates the directory if it is absent. `already_exists` if it holds a finished graph or
   /// anything that is none of ours, `bad_request` if it would be inside another graph.
   Status prepare_for_init() const;

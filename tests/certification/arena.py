@@ -112,8 +112,8 @@ class Arena:
         the fault's place says so. Gives whether it was."""
         program, folder, branch = self.program, self.folder, family.branch
         after = self.after(family)
-        seen = self.look(family, after)
-        is_warned = not seen and checks.is_warned(program, folder)
+        warnings = []
+        seen = self.look(family, after, warnings)
         receipt, was_there = self.retry(family)
         if family.name == "init":
             was_there = seen
@@ -124,11 +124,13 @@ class Arena:
             demand(was_there and answered == receipt, "answered", f"{answered}, then {receipt}")
         if receipt:
             # What was only confirmed is not published before the next writer comes.
-            may_lag = is_warned or (family.route == "confirmed" and not answered)
+            may_lag = all(warnings) or (family.route == "confirmed" and not answered)
             demand(seen == was_there or (was_there and may_lag), "seen",
                    f"seen: {seen}, there: {was_there}")
         if not seen:
-            demand(self.look(family, after), "seen", "not even after the retry")
+            warnings = []
+            demand(self.look(family, after, warnings), "seen", "not even after the retry")
+            demand(not any(warnings), "seen", "readers are warned after the retry")
         if branch in after.branches:
             checks.check_history(program, folder, after, branch,
                                  {} if family.name == "init" else self.anchors)
@@ -145,9 +147,9 @@ class Arena:
             demand(is_same, "rebuilt", f"{receipt}, then {again}")
         return was_there
 
-    def look(self, family, after):
+    def look(self, family, after, warnings=None):
         """What a reader sees: all of the change, or nothing. Gives which."""
-        state = checks.rows_now(self.program, self.folder, family.branch)
+        state = checks.rows_now(self.program, self.folder, family.branch, warnings)
         if state == checks.expected_rows(after, family.branch):
             return True
         before = self.before(family)

@@ -41,23 +41,21 @@ def demand(holds, name, text):
         raise Failed(name, text)
 
 
-def rows_now(program, folder, branch=None):
-    """{branch: its rows}, of one branch or of all; those not asked for are None. No graph: None."""
-    answer = program.run(["branch", "list", "graph", "--json"], folder)
-    if answer.error == "not_found":
+def rows_now(program, folder, branch=None, warnings=None):
+    """{branch: its rows}, of one branch or of all; those not asked for are None. No graph: None.
+    `warnings` gets, for each command, whether it said that it withholds the last changes."""
+    answers = [program.run(["branch", "list", "graph", "--json"], folder)]
+    if answers[0].error == "not_found":
         return None
-    demand(answer.status == 0, "works", answer.err[:500])
-    state = dict.fromkeys(row["branch"] for row in answer.json["rows"])
+    demand(answers[0].status == 0, "works", answers[0].err[:500])
+    state = dict.fromkeys(row["branch"] for row in answers[0].json["rows"])
     for name in state:
         if branch in (None, name):
-            export = program.ask(["export", "graph", "--branch", name, "--json"], folder)
-            state[name] = rows_of(json.loads(line) for line in export.out.splitlines())
+            answers.append(program.ask(["export", "graph", "--branch", name, "--json"], folder))
+            state[name] = rows_of(json.loads(line) for line in answers[-1].out.splitlines())
+    if warnings is not None:
+        warnings += ["do not show yet" in answer.err for answer in answers]
     return state
-
-
-def is_warned(program, folder):
-    """Whether readers hear that the last changes are withheld until a writer has recovered them."""
-    return "was not closed" in program.run(["branch", "list", "graph", "--json"], folder).err
 
 
 def expected_rows(model, branch=None):

@@ -20,6 +20,8 @@ from program import Failed
 FAMILY = FAMILIES[0]
 STAGED = next(family for family in FAMILIES if family.name == "load_staged")
 CLEANUP = next(family for family in FAMILIES if family.name == "cleanup")
+WARN = "echo do not show yet >&2"
+WARN_ONCE = f'[ "$1" != mutate ] || : >graph/retried; [ -e graph/retried ] || {WARN}'
 
 # name of the assertion: what a wrapper does before it hands over to the program ($BRAID)
 LIARS = {
@@ -54,7 +56,7 @@ def lie_about_a_change(arena, name):
     lie(arena, LIARS[name], lambda: arena.settle(FAMILY))
 
 
-def show_another_graph(arena, is_there):
+def show_another_graph(arena, is_there, first=":"):
     """Readers are shown a graph with the change if this one lacks it, and the other way round."""
     other = arena.folder / "other"
     if not is_there:
@@ -64,14 +66,16 @@ def show_another_graph(arena, is_there):
     arena.fresh(FAMILY)
     arena.answer.write_text(arena.program.ask(FAMILY.arguments(), arena.folder).out
                             if is_there else "")
-    lie(arena, '[ "$1" != export ] || { shift 2; set -- export other "$@"; }',
+    lie(arena, first + '\n[ "$1" != export ] || { shift 2; set -- export other "$@"; }',
         lambda: arena.settle(FAMILY, landed=is_there))
 
 
-def hide_the_warning(arena):
-    """The change was synced, and readers lack it without a word."""
+def kill_before_the_seal(arena, line):
+    """The change is synced, and readers lack it."""
     arena.strike(FAMILY, crashes.answer_point(arena.trace(FAMILY)), tracing.KILL)
-    lie(arena, '[ "$1" != branch ] || exec 2>/dev/null', lambda: arena.settle(FAMILY))
+    if arena.look(FAMILY, arena.after(FAMILY)):
+        raise tracing.Missed("an idle log seals itself")
+    lie(arena, line, lambda: arena.settle(FAMILY))
 
 
 def clean_nothing_up(arena):
@@ -166,7 +170,10 @@ FAULTS = {
     "decided": lose_a_write,
     "decided: maintenance": clean_nothing_up,
     "seen: what was refused": lambda arena: show_another_graph(arena, is_there=False),
-    "seen: no warning": hide_the_warning,
+    "seen: no warning": lambda arena: kill_before_the_seal(
+        arena, '[ "$1" != export ] || exec 2>/dev/null'),
+    "seen: always a warning": lambda arena: kill_before_the_seal(arena, WARN),
+    "seen: never": lambda arena: show_another_graph(arena, is_there=True, first=WARN_ONCE),
     "seen: not what was answered": lambda arena: show_another_graph(arena, is_there=True),
     "outbox: a hole": lambda arena: forge_records(arena, lambda commits: commits[1].events.clear()),
     "outbox: order": lambda arena: forge_records(arena, swap_events),

@@ -208,7 +208,7 @@ TEST_F(TwoProcesses, AReaderAfterAnUncleanStopReadsAndChangesNothing) {  // G2
   EXPECT_GE(commits->size() - 1 + 2, acknowledged);
   const bool is_behind = *reader->awaits_recovery();
   EXPECT_TRUE(is_behind || commits->size() - 1 >= acknowledged);
-  EXPECT_EQ(asked.err.find("was not closed") != std::string::npos, is_behind) << asked.err;
+  EXPECT_EQ(asked.err.find("do not show yet") != std::string::npos, is_behind) << asked.err;
   EXPECT_EQ(files(), before);
 }
 
