@@ -7,6 +7,8 @@ import os
 import pathlib
 import subprocess
 
+TIMEOUT_S = 300
+
 
 class Failed(Exception):
     """An assertion of the certification does not hold. `name` is one of those in checks.NAMES."""
@@ -58,9 +60,12 @@ class Program:
         return hashlib.sha256(pathlib.Path(self.binary).read_bytes()).hexdigest()
 
     def run(self, arguments, folder):
-        done = subprocess.run([self.binary, *arguments], cwd=folder, capture_output=True,
-                              stdin=subprocess.DEVNULL, timeout=300, check=False,
-                              env=self.environment)
+        try:
+            done = subprocess.run([self.binary, *arguments], cwd=folder, capture_output=True,
+                                  stdin=subprocess.DEVNULL, timeout=TIMEOUT_S, check=False,
+                                  env=self.environment)
+        except subprocess.TimeoutExpired:
+            raise Failed("works", f"{arguments[0]} has not ended after {TIMEOUT_S} s") from None
         answer = Answer(arguments, done.returncode, done.stdout.decode(), done.stderr.decode())
         if done.returncode < 0 or done.returncode > 6:
             raise Failed("signal", f"{answer.command} ended with {done.returncode}: "
