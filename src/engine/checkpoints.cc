@@ -14,7 +14,7 @@ namespace {
 /// What is being made, restored or removed: under the name of a position there is a whole
 /// checkpoint or none. RocksDB fills the second before it has the first name.
 constexpr std::string_view kWorkInProgress = "unfinished";
-constexpr std::string_view kWorkOfRocksDb = "unfinished.tmp";
+constexpr std::string_view kWorkOfRocksDb = "unfinished.tmp";  // of earlier builds
 constexpr std::string_view kFailedAttempt = "failed";
 constexpr std::uint64_t kPositionDigitsMax = 20;
 constexpr std::uint64_t kStateFileBytesMax = std::uint64_t{1} << 30;

@@ -53,10 +53,6 @@ class RocksEnv final : public rocksdb::EnvWrapper {
   rocksdb::Status LockFile(const std::string& name, rocksdb::FileLock** lock) override {
     return env::as_owner(name, [&] { return EnvWrapper::LockFile(name, lock); }, kIsRefused);
   }
-  /// Likewise for the directory of a checkpoint.
-  rocksdb::Status CreateDir(const std::string& name) override {
-    return env::as_owner(name, [&] { return EnvWrapper::CreateDir(name); }, kIsRefused);
-  }
 };
 
 }  // namespace

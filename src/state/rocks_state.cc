@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <rocksdb/db.h>
 #include <rocksdb/perf_level.h>
-#include <rocksdb/utilities/checkpoint.h>
 #include <rocksdb/write_batch.h>
 
 #include "base/assert.h"
@@ -22,6 +21,7 @@ using Found = std::optional<std::pair<std::string, std::string>>;
 
 // RocksDB names the manifest in use there; without it no state opens.
 constexpr std::string_view kCurrentFile = "CURRENT";
+constexpr std::string_view kManifestPrefix = "MANIFEST-";
 constexpr std::uint64_t kFileBytesMax = 1ull << 30;
 // A writer may remove a file between our reading its name and opening it.
 constexpr int kReaderAttemptsMax = 5;
@@ -143,6 +143,33 @@ struct RocksState::Database {
     return *applied;
   }
   rocksdb::Status flush() const { return db->Flush(rocksdb::FlushOptions()); }
+  Result<std::string> read_live_file(env::FileSystem& files, std::string_view name) const {
+    auto bytes = env::read_file(files, env::join(directory, name), kFileBytesMax);
+    if (bytes || bytes.error().code() != ErrorCode::not_found) return bytes;
+    return error(rocksdb::Status::Corruption("a file is missing", name));
+  }
+  // Not by rocksdb::Checkpoint: it asks for the log's files, of which there are none, and in 7.8
+  // can then wait for ever for a reader that tidies up (facebook/rocksdb#14069).
+  // Requires: no file is deleted meanwhile.
+  Status copy_live_files(env::FileSystem& files, std::string_view to) const {
+    std::vector<std::string> live;
+    std::uint64_t manifest_bytes = 0;
+    const rocksdb::Status status = db->GetLiveFiles(live, &manifest_bytes, false);
+    if (!status.ok()) return error(status);
+    std::string manifest;
+    for (const std::string& path : live) {
+      const std::string name = path.substr(path.rfind('/') + 1);
+      if (name == kCurrentFile) continue;  // it may name a newer manifest by now
+      BRAID_ASSIGN(std::string bytes, read_live_file(files, name));
+      if (name.starts_with(kManifestPrefix)) {
+        manifest = name;
+        bytes.resize(std::min<std::size_t>(bytes.size(), manifest_bytes));  // it grows on
+      }
+      BRAID_TRY(env::replace_file(files, env::join(to, name), bytes));
+    }
+    BRAID_TRY(env::replace_file(files, env::join(to, kCurrentFile), manifest + "\n"));
+    return files.sync_directory(env::parent_of(to));
+  }
 };
 
 namespace {
@@ -446,27 +473,12 @@ Status RocksState::flush() {
 Status RocksState::checkpoint(std::string_view directory) {
   BRAID_TRY(database_->require_writable());
   BRAID_TRY(flush());
-  if (const auto present = env_.files.stat(directory)) {
-    return Error(ErrorCode::already_exists, "the directory of the checkpoint exists")
-        .with("directory", std::string(directory));
-  }
-  rocksdb::Checkpoint* made = nullptr;
-  rocksdb::Status status = rocksdb::Checkpoint::Create(database_->db.get(), &made);
-  const std::unique_ptr<rocksdb::Checkpoint> checkpoint(made);
-  const std::string system_path = env_.files.system_path(directory);
-  if (status.ok()) status = checkpoint->CreateCheckpoint(system_path);
-  if (!status.ok()) return error_of(status, directory, system_path);
-  // RocksDB links files that never change; rewriting gives the checkpoint bytes of its own.
-  const auto unlink_files = [&]() -> Status {
-    BRAID_ASSIGN(const auto names, env_.files.list(directory));
-    for (const std::string& name : names) {
-      const std::string path = env::join(directory, name);
-      BRAID_ASSIGN(const std::string bytes, env::read_file(env_.files, path, kFileBytesMax));
-      BRAID_TRY(env::replace_file(env_.files, path, bytes));
-    }
-    return Unit{};
-  };
-  const Status copied = unlink_files();
+  BRAID_TRY(env_.files.create_directory(directory));
+  const rocksdb::Status kept = database_->db->DisableFileDeletions();
+  BRAID_ASSERT(kept.ok());  // it only counts
+  const Status copied = database_->copy_live_files(env_.files, directory);
+  // It tells only of files that could not be removed; those go later.
+  database_->db->EnableFileDeletions(/*force=*/false).PermitUncheckedError();
   if (!copied) static_cast<void>(destroy(env_, directory));
   return copied;
 }

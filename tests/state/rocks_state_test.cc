@@ -330,6 +330,22 @@ TEST_F(RocksStateTest, CheckpointSharesNoFileWithTheState) {
   }
 }
 
+TEST_F(RocksStateTest, CheckpointOfAStateThatHasLostAFileIsCorruptAndLeavesNothing) {
+  auto state = create();
+  ASSERT_TRUE(state->apply({{"b", "1"}}, applied_of(1)));
+  ASSERT_TRUE(state->flush());
+  for (const std::string& name : names_in(directory_)) {
+    if (!name.ends_with(".sst")) continue;
+    ASSERT_TRUE(machine().files.remove(env::join(directory_, name)));
+  }
+
+  const Status made = state->checkpoint(scratch_.path("checkpoint"));
+
+  ASSERT_FALSE(made);
+  EXPECT_EQ(made.error().code(), ErrorCode::corrupt);
+  EXPECT_FALSE(machine().files.stat(scratch_.path("checkpoint")));
+}
+
 TEST_F(RocksStateTest, CheckpointNeverReplacesADirectory) {
   auto state = create();
   const Status made = state->checkpoint(directory_);
