@@ -27,6 +27,11 @@ constexpr std::size_t kSchemaBytesMax = std::size_t{16} << 20U;
 constexpr std::size_t kParametersBytesMax = std::size_t{64} << 20U;
 constexpr std::string_view kStandardInput = "-";
 
+void note(const std::string& notice, bool json, Console& console) {
+  console.message(json ? json_line(Value(Value::Object{{"notice"}, {notice}}))
+                       : fmt::format("note: {}\n", notice));
+}
+
 class Command {
  public:
   Command(const Invocation& invocation, Console& console) : asked_(invocation), console_(console) {}
@@ -73,8 +78,6 @@ class Command {
   /// Of all the data, unless that shows only when it is read.
   std::optional<std::uint64_t> text_bytes() const;
   OpenOptions open_options(std::string_view words) const;
-  /// Has the handle show all that was acknowledged, or says that it does not.
-  void catch_up(const Graph& graph) const;
   Result<Graph> open_to_read() const;
   Status write_object(const Value::Object& object);
   /// Tells at once of a change that is done, so that nobody thinks that it is to be done again.
@@ -82,7 +85,7 @@ class Command {
   /// After the answer: whatever becomes of the log's last mark, the change is done. A status other
   /// than 0 would have it sent again.
   void close(Graph& graph);
-  void note(const std::string& notice) const;
+  void note(const std::string& notice) const { cli::note(notice, asked_.json, console_); }
   ExportSink to_output();
 
   const Invocation& asked_;
@@ -106,11 +109,6 @@ Result<int> Command::run() {
   if (done || is_begun_ || !is_of_state(done.error())) return done;
   renew_state();
   return run_once();
-}
-
-void Command::note(const std::string& notice) const {
-  console_.message(asked_.json ? json_line(Value(Value::Object{{"notice"}, {notice}}))
-                               : fmt::format("note: {}\n", notice));
 }
 
 void Command::close(Graph& graph) {
@@ -184,21 +182,13 @@ OpenOptions Command::open_options(std::string_view words) const {
   return options;
 }
 
-void Command::catch_up(const Graph& graph) const {
-  const auto is_behind = graph.awaits_recovery();  // an error comes again with the first read
-  if (!is_behind || !*is_behind) return;
-  note(
-      "the last changes do not show yet: their writer is held up or gone; if gone, they show "
-      "after the next command that writes");
-}
-
 Result<Graph> Command::open_to_read() const {
   OpenOptions options;
   options.read_only = true;
   options.renew_state = without_state_;
   if (asked_.action == Action::export_rows) options.up_to = asked_.up_to;
   BRAID_ASSIGN(Graph graph, Graph::open(asked_.graph, options));
-  catch_up(graph);
+  catch_up(graph, asked_.json, console_);
   return graph;
 }
 
@@ -222,7 +212,7 @@ Result<int> Command::init() {
   OpenOptions opening = open_options("init");
   opening.read_only = true;  // a graph that is there already may have its writer
   BRAID_ASSIGN(Graph graph, Graph::init(asked_.graph, schema, options, opening));
-  catch_up(graph);
+  catch_up(graph, asked_.json, console_);
   BRAID_ASSIGN(const Snapshot snapshot, graph.read());
   const CommitId head = snapshot.commit();
   const Value commit = head.ulid.is_zero() ? Value() : Value(head.to_string());
@@ -555,6 +545,15 @@ Result<int> Command::version() {
 }
 
 }  // namespace
+
+void catch_up(const Graph& graph, bool json, Console& console) {
+  const auto is_behind = graph.awaits_recovery();  // an error comes again with the first read
+  if (!is_behind || !*is_behind) return;
+  note(
+      "the last changes do not show yet: their writer is held up or gone; if gone, they show "
+      "after the next command that writes",
+      json, console);
+}
 
 int report(const Error& given, const std::optional<Source>& source, bool json, Console& console) {
   const int status = exit_status_of(given.code());

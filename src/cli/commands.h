@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "braid/graph.h"
 #include "cli/arguments.h"
 #include "cli/console.h"
 #include "cli/error_text.h"
@@ -27,5 +28,8 @@ int run(const Invocation& invocation, Console& console);
 /// Reads the arguments (without the program's name) and runs what they say.
 int main_with(const std::vector<std::string>& arguments, const Surroundings& surroundings,
               Console& console);
+
+/// Has a handle that only reads show all that was acknowledged, or says that it does not.
+void catch_up(const Graph& graph, bool json, Console& console);
 
 }  // namespace braid::cli

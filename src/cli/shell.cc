@@ -120,6 +120,7 @@ class Shell {
     OpenOptions options;
     options.read_only = true;
     BRAID_ASSIGN(const Graph graph, Graph::open(asked_.graph, options));
+    catch_up(graph, asked_.json, console_);
     BRAID_ASSIGN(const Snapshot snapshot, graph.read(asked_.at.branch));
     BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(snapshot.schema()));
     const auto add = [&words](const schema::RecordType& type) {
@@ -177,6 +178,7 @@ class Shell {
       OpenOptions options;
       options.read_only = true;
       BRAID_ASSIGN(const Graph graph, Graph::open(asked_.graph, options));
+      catch_up(graph, asked_.json, console_);
       BRAID_TRY(graph.read(name));
       return Unit{};
     };

@@ -12,7 +12,7 @@ namespace braid::engine {
 namespace {
 
 /// What is being made, restored or removed: under the name of a position there is a whole
-/// checkpoint or none. RocksDB fills the second before it has the first name.
+/// checkpoint or none.
 constexpr std::string_view kWorkInProgress = "unfinished";
 constexpr std::string_view kWorkOfRocksDb = "unfinished.tmp";  // of earlier builds
 constexpr std::string_view kFailedAttempt = "failed";

@@ -150,7 +150,8 @@ struct RocksState::Database {
   }
   // Not by rocksdb::Checkpoint: it asks for the log's files, of which there are none, and in 7.8
   // can then wait for ever for a reader that tidies up (facebook/rocksdb#14069).
-  // Requires: no file is deleted meanwhile.
+  // Requires: deletions are disabled. Resuming after a failed write enables them again: a file that
+  // goes then is taken for lost, which costs the checkpoint and at worst a renewal of the state.
   Status copy_live_files(env::FileSystem& files, std::string_view to) const {
     std::vector<std::string> live;
     std::uint64_t manifest_bytes = 0;
