@@ -6,4 +6,6 @@ braid_test(state_store SOURCES state_conformance_test.cc state_view_test.cc rock
 braid_test(state_threads SOURCES state_threads_test.cc LAYERS state LABELS threads)
 if(NOT BRAID_SANITIZE)  # a sanitizer has its own pthread_mutex_unlock
   braid_test(state_preemption SOURCES rocks_preemption_test.cc LAYERS state LIBS ${CMAKE_DL_LIBS} LABELS unit)
+else()
+  add_custom_target(state_preemption_unbuilt SOURCES rocks_preemption_test.cc)
 endif()
