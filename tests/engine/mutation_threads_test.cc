@@ -71,9 +71,25 @@ TEST_F(ManyMutations, OfTheSameNewKeysLeaveOneRowEach) {
   EXPECT_EQ(findings_of(core_->verify()), "");
 }
 
+TEST_F(ManyMutations, OfTheirOwnNewKeysAreBuiltOnce) {
+  std::atomic<int> builds{0};
+  run_all([&](int client) {
+    for (int key = 0; key < kKeys; ++key) {
+      EXPECT_GOOD(put_counted(fmt::format("c{}-{}", client, key), client, builds));
+    }
+  });
+
+  EXPECT_EQ(builds, 1);
+  const std::string rows = export_of(*core_);
+  EXPECT_EQ(std::count(rows.begin(), rows.end(), '\n'), kClients * kKeys);
+}
+
 TEST_F(ManyMutations, OfTheirOwnRowsNeverConflict) {
   std::string text;
-  for (int client = 0; client < kClients; ++client) text += item(fmt::format("c{}", client), 0);
+  for (int client = 0; client < kClients; ++client) {
+    const std::string slug = fmt::format("c{}", client);
+    text += item(slug, 0) + link(slug, slug);
+  }
   ASSERT_GOOD(core_->load(rows_of(text), {}));
   std::atomic<int> errors{0};
   run_all([&](int client) {

@@ -17,6 +17,7 @@ struct Cost {
   std::uint64_t syncs = 0;
   /// Of directories, but for those in which folders were made: once for each of 256.
   std::uint64_t name_syncs = 0;
+  /// Nothing else is opened.
   std::uint64_t files_made = 0;
   /// One for each key or range that is looked for.
   std::uint64_t state_reads = 0;
@@ -58,6 +59,7 @@ class OperationCounts : public testing::TestWithParam<Size> {
     options.log.segment_bytes_min += 4096 * static_cast<std::uint64_t>(GetParam().commits);
     options.log.segment_bytes_max = options.log.segment_bytes_min;
     options.inline_budget.rows_max = 3;
+    choose_route(options);
     auto made = engine::GraphCore::init(machine_.env, kPath, schema, {}, options);
     ASSERT_GOOD(made);
     core_ = *std::move(made);
@@ -74,6 +76,14 @@ class OperationCounts : public testing::TestWithParam<Size> {
     });
   }
 
+  virtual void choose_route(engine::CoreOptions& /*options*/) const {}
+
+  /// From `a` to so many of the old items.
+  static std::string links(int count) {
+    std::string text;
+    for (int i = 0; i < count; ++i) text += link("a", "old" + std::to_string(i));
+    return text;
+  }
   static std::string items(const std::string& prefix, int count, std::int64_t value = 0) {
     std::string text;
     for (int i = 0; i < count; ++i) text += item(prefix + std::to_string(i), value);
@@ -90,10 +100,12 @@ class OperationCounts : public testing::TestWithParam<Size> {
     machine_.files.reset_counters();
     EXPECT_GOOD(change());
     const env::FileCounters counters = machine_.files.counters();
+    const std::size_t made = count_files(kPath) - files;
+    EXPECT_EQ(counters.of(env::FileOperation::open), made);
     return {log_writes_, counters.of(env::FileOperation::sync),
             counters.of(env::FileOperation::sync_directory) -
                 counters.of(env::FileOperation::create_directory),
-            count_files(kPath) - files, state_reads() - reads};
+            made, state_reads() - reads};
   }
   Cost cost_of_load(const std::string& text, LoadMode mode) {
     return cost_of([&] { return core_->load(rows_of(text), keyed(fresh_key(), mode)); });
@@ -125,9 +137,22 @@ class OperationCounts : public testing::TestWithParam<Size> {
   int keys_ = 0;
 };
 
-INSTANTIATE_TEST_SUITE_P(WhateverTheSize, OperationCounts,
-                         testing::Values(Size{}, Size{.types = 200},
-                                         Size{.commits = many_commits()}));
+/// Whatever is staged is confirmed.
+class ConfirmedOperationCounts : public OperationCounts {
+  void choose_route(engine::CoreOptions& options) const override { options.confirm_bytes_min = 1; }
+};
+
+/// Each source of two rows is a piece.
+class PiecewiseOperationCounts : public OperationCounts {
+  void choose_route(engine::CoreOptions& options) const override { options.load.piece_rows = 2; }
+};
+
+auto sizes() {
+  return testing::Values(Size{}, Size{.types = 200}, Size{.commits = many_commits()});
+}
+INSTANTIATE_TEST_SUITE_P(WhateverTheSize, OperationCounts, sizes());
+INSTANTIATE_TEST_SUITE_P(WhateverTheSize, ConfirmedOperationCounts, sizes());
+INSTANTIATE_TEST_SUITE_P(WhateverTheSize, PiecewiseOperationCounts, sizes());
 
 // One record, by one write and one sync. A key that the client chose is looked up once; the
 // committer knows what was written since.
@@ -144,6 +169,32 @@ TEST_P(OperationCounts, OfInlineChangesAreOneWriteAndOneSync) {
   // Whether there ever was an edge that would go with it.
   constexpr std::uint64_t kEdges = 1;
   EXPECT_EQ(cost_of_mutation("delete Item where slug = \"a\""), inlined(kKey + 2 * kRow + kEdges));
+}
+
+TEST_P(OperationCounts, OfInlineEdgesAreOneWriteAndOneSync) {
+  const auto inlined = [](std::uint64_t state_reads) { return Cost{1, 1, 0, 0, state_reads}; };
+  constexpr std::uint64_t kKey = 1;
+  constexpr std::uint64_t kRow = 1;
+  constexpr std::uint64_t kEnds = 2;
+  EXPECT_EQ(cost_of_load(links(1), LoadMode::kAppend), inlined(kKey + kRow + kEnds));
+  EXPECT_EQ(cost_of_mutation("insert Link { from: \"a\", to: \"old1\" }"),
+            inlined(kKey + kRow + kEnds));
+  // `where` goes over the edges of that end and looks where each is; then as for a node.
+  constexpr std::uint64_t kScan = 1;
+  EXPECT_EQ(cost_of_mutation("delete Link where to = \"old1\""), inlined(kKey + kScan + 2 * kRow));
+  // Whether there ever was an edge; those of the node in each direction; the one that it has.
+  constexpr std::uint64_t kEdges = 1 + 2 * kScan + kRow;
+  EXPECT_EQ(cost_of_mutation("delete Item where slug = \"a\""), inlined(kKey + 2 * kRow + kEdges));
+}
+
+// What changes no row has a receipt all the same. A retry reads that, and writes nothing.
+TEST_P(OperationCounts, OfNoMatchAreOneRecordAndOfARetryNone) {
+  EXPECT_EQ(cost_of_mutation("delete Item where slug = \"none\""), (Cost{1, 1, 0, 0, 2}));
+  keys_ -= 1;
+  EXPECT_EQ(cost_of_mutation("delete Item where slug = \"none\""), (Cost{0, 0, 0, 0, 1}));
+  // A load asks whether its key was used before it reads its input, and then for the answer.
+  EXPECT_EQ(cost_of([&] { return core_->load(rows_of(items("old", 4)), keyed("old")); }),
+            (Cost{0, 0, 0, 0, 2}));
 }
 
 // One record however large the graph is. Its key is looked up in the committer, too, which is not
@@ -176,6 +227,66 @@ TEST_P(OperationCounts, OfStagedChangesAreARecordAndAFileMore) {
   EXPECT_EQ(cost_of_mutation("update Item set { count: 3 }" + where), staged(kKey + kScan + kRows));
   constexpr std::uint64_t kEdges = 1;  // as inline
   EXPECT_EQ(cost_of_mutation("delete Item" + where), staged(kKey + kScan + kRows + kEdges));
+}
+
+// The branch is a record of its own, whose drawn key is looked up in the committer. That of the
+// load is looked up again once the branch is there, and the row on it and on the one it was forked
+// from.
+TEST_P(OperationCounts, OfALoadThatMakesItsBranchAreARecordMore) {
+  LoadOptions options = keyed(fresh_key());
+  options.branch = "b";
+  options.from = "main";
+  constexpr std::uint64_t kKeys = 1 + 2;
+  constexpr std::uint64_t kRow = 2;
+  EXPECT_EQ(cost_of([&] { return core_->load(rows_of(item("n", 1)), options); }),
+            (Cost{2, 2, 0, 0, kKeys + kRow}));
+}
+
+// One file for the edges, one for their adjacency. That can be made again: its name is not synced.
+TEST_P(OperationCounts, OfStagedEdgesAreAFileMoreThanOfNodes) {
+  constexpr std::uint64_t kKey = 2;
+  constexpr std::uint64_t kRows = 4;
+  constexpr std::uint64_t kEnds = 2 * kRows;
+  EXPECT_EQ(cost_of_load(links(4), LoadMode::kAppend), (Cost{2, 4, 1, 2, kKey + kRows + kEnds}));
+}
+
+// What is not in the load is found by going over the table.
+TEST_P(OperationCounts, OfOverwritingAreAScanMoreThanOfMerging) {
+  constexpr std::uint64_t kScan = 1;
+  constexpr std::uint64_t kRows = 5;
+  const std::string rest = items("old", 4);
+  EXPECT_EQ(cost_of_load(item("a", 2) + rest, LoadMode::kOverwrite),
+            (Cost{1, 1, 0, 0, 1 + kRows + kScan}));
+  EXPECT_EQ(cost_of_load(item("a", 3) + items("old", 4, 7), LoadMode::kOverwrite),
+            (Cost{2, 3, 1, 1, 2 + kRows + kScan}));
+}
+
+// Three records: armed, confirmed, published.
+TEST_P(ConfirmedOperationCounts, AreARecordMoreThanOfStagedChanges) {
+  const auto confirmed = [](std::uint64_t state_reads) { return Cost{3, 4, 1, 1, state_reads}; };
+  constexpr std::uint64_t kKey = 2;
+  constexpr std::uint64_t kRows = 4;
+  EXPECT_EQ(cost_of_load(items("n", 4), LoadMode::kAppend), confirmed(kKey + kRows));
+  EXPECT_EQ(cost_of_load(items("old", 4, 7), LoadMode::kMerge), confirmed(kKey + kRows));
+  constexpr std::uint64_t kScan = 1;
+  const std::string where = " where slug in [\"old0\", \"old1\", \"old2\", \"old3\"]";
+  EXPECT_EQ(cost_of_mutation("update Item set { count: 3 }" + where),
+            confirmed(kKey + kScan + kRows));
+  constexpr std::uint64_t kEdges = 1;
+  EXPECT_EQ(cost_of_mutation("delete Item" + where), confirmed(kKey + kScan + kRows + kEdges));
+}
+
+// The records of one staged change, and a file for each piece.
+TEST_P(PiecewiseOperationCounts, AreAFileForEachPiece) {
+  constexpr std::uint64_t kKey = 2;
+  constexpr std::uint64_t kRows = 4;
+  const auto cost_of_two_sources = [&](std::int64_t value, LoadMode mode) {
+    std::vector<LoadSource> sources = rows_of(items("m", 2, value));
+    sources.push_back(LoadSource::from_text("more", items("n", 2, value)));
+    return cost_of([&] { return core_->load(std::move(sources), keyed(fresh_key(), mode)); });
+  };
+  EXPECT_EQ(cost_of_two_sources(0, LoadMode::kAppend), (Cost{2, 4, 2, 2, kKey + kRows}));
+  EXPECT_EQ(cost_of_two_sources(7, LoadMode::kMerge), (Cost{2, 4, 2, 2, kKey + kRows}));
 }
 
 }  // namespace

@@ -88,6 +88,8 @@ class OneKeyOfTwoProcesses : public IntentsOfKilledProcesses,
 
 TEST_P(OneKeyOfTwoProcesses, IsAppliedOnce) {
   const auto [point, dies] = GetParam();
+  const bool recovers = point == Failpoint::recovery_after_takeover;
+  if (recovers) load_and_die_at(Failpoint::staging_after_confirm);
   const ScratchDirectory of_first;
   Process first({from_environment("BRAID_STAGED_LOAD"), path_, "k", rows_path_,
                  std::string(name_of(point)), "hold"},
@@ -114,7 +116,7 @@ TEST_P(OneKeyOfTwoProcesses, IsAppliedOnce) {
   EXPECT_TRUE(second.out().starts_with("commit: " + commit)) << second.out();
   EXPECT_EQ(first.out().ends_with(commit + "\n"), !dies);
   const bool is_confirmed =
-      point == Failpoint::staging_after_confirm || point == Failpoint::commit_after_publish;
+      point != Failpoint::staging_after_arm && point != Failpoint::staging_after_files;
   EXPECT_EQ(second.out().ends_with("replayed: true\n"), is_confirmed || !dies);
 }
 
@@ -122,7 +124,8 @@ INSTANTIATE_TEST_SUITE_P(AtEachStep, OneKeyOfTwoProcesses,
                          testing::Combine(testing::Values(Failpoint::staging_after_arm,
                                                           Failpoint::staging_after_files,
                                                           Failpoint::staging_after_confirm,
-                                                          Failpoint::commit_after_publish),
+                                                          Failpoint::commit_after_publish,
+                                                          Failpoint::recovery_after_takeover),
                                           testing::Bool()));
 
 }  // namespace

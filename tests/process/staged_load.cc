@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "engine/graph_core.h"
+#include "env/manual.h"
 
 int main(int count, char** words) {
   if (count != 5 && count != 6) return 2;
@@ -20,7 +21,12 @@ int main(int count, char** words) {
   if (point == braid::env::kFailpoints.end()) return 2;
   braid::engine::CoreOptions options;
   options.confirm_bytes_min = 1;
-  auto core = braid::engine::GraphCore::open(braid::env::real_env(), words[1], options);
+  // Recovery in the background could pass its points before they are armed: the load is to do it.
+  braid::env::Env& real = braid::env::real_env();
+  braid::env::ManualWorkers idle(real.clock);
+  braid::env::Env env{real.files, real.clock, real.random,
+                      name.starts_with("recovery_") ? idle : real.workers};
+  auto core = braid::engine::GraphCore::open(env, words[1], options);
   if (!core) return 3;
   const auto die = []() -> braid::Status {
     ::kill(::getpid(), SIGKILL);
