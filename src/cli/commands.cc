@@ -32,6 +32,16 @@ void note(const std::string& notice, bool json, Console& console) {
                        : fmt::format("note: {}\n", notice));
 }
 
+/// Has a handle that only reads show all that was acknowledged, or says that it does not.
+void catch_up(const Graph& graph, bool json, Console& console) {
+  const auto is_behind = graph.awaits_recovery();  // an error comes again with the first read
+  if (!is_behind || !*is_behind) return;
+  note(
+      "the last changes do not show yet: their writer is held up or gone; if gone, they show "
+      "after the next command that writes",
+      json, console);
+}
+
 class Command {
  public:
   Command(const Invocation& invocation, Console& console) : asked_(invocation), console_(console) {}
@@ -184,12 +194,9 @@ OpenOptions Command::open_options(std::string_view words) const {
 
 Result<Graph> Command::open_to_read() const {
   OpenOptions options;
-  options.read_only = true;
   options.renew_state = without_state_;
   if (asked_.action == Action::export_rows) options.up_to = asked_.up_to;
-  BRAID_ASSIGN(Graph graph, Graph::open(asked_.graph, options));
-  catch_up(graph, asked_.json, console_);
-  return graph;
+  return cli::open_to_read(asked_, console_, options);
 }
 
 Status Command::write_object(const Value::Object& object) {
@@ -546,13 +553,11 @@ Result<int> Command::version() {
 
 }  // namespace
 
-void catch_up(const Graph& graph, bool json, Console& console) {
-  const auto is_behind = graph.awaits_recovery();  // an error comes again with the first read
-  if (!is_behind || !*is_behind) return;
-  note(
-      "the last changes do not show yet: their writer is held up or gone; if gone, they show "
-      "after the next command that writes",
-      json, console);
+Result<Graph> open_to_read(const Invocation& asked, Console& console, OpenOptions options) {
+  options.read_only = true;
+  BRAID_ASSIGN(Graph graph, Graph::open(asked.graph, options));
+  catch_up(graph, asked.json, console);
+  return graph;
 }
 
 int report(const Error& given, const std::optional<Source>& source, bool json, Console& console) {

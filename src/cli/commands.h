@@ -29,7 +29,8 @@ int run(const Invocation& invocation, Console& console);
 int main_with(const std::vector<std::string>& arguments, const Surroundings& surroundings,
               Console& console);
 
-/// Has a handle that only reads show all that was acknowledged, or says that it does not.
-void catch_up(const Graph& graph, bool json, Console& console);
+/// The graph that `asked` names, to be read: it shows all that was acknowledged, or a note has said
+/// that it does not. `options.read_only` is implied. Errors of Graph::open().
+Result<Graph> open_to_read(const Invocation& asked, Console& console, OpenOptions options = {});
 
 }  // namespace braid::cli

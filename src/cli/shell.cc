@@ -117,10 +117,7 @@ class Shell {
   /// Names of the schema beside the words of the language. Fails if the graph cannot be read.
   Status offer_words() {
     std::vector<std::string> words(std::begin(kWords), std::end(kWords));
-    OpenOptions options;
-    options.read_only = true;
-    BRAID_ASSIGN(const Graph graph, Graph::open(asked_.graph, options));
-    catch_up(graph, asked_.json, console_);
+    BRAID_ASSIGN(const Graph graph, open_to_read(asked_, console_));
     BRAID_ASSIGN(const Snapshot snapshot, graph.read(asked_.at.branch));
     BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(snapshot.schema()));
     const auto add = [&words](const schema::RecordType& type) {
@@ -175,10 +172,7 @@ class Shell {
       return kUsageExitStatus;
     }
     const auto look = [&]() -> Status {
-      OpenOptions options;
-      options.read_only = true;
-      BRAID_ASSIGN(const Graph graph, Graph::open(asked_.graph, options));
-      catch_up(graph, asked_.json, console_);
+      BRAID_ASSIGN(const Graph graph, open_to_read(asked_, console_));
       BRAID_TRY(graph.read(name));
       return Unit{};
     };

@@ -32,6 +32,7 @@ class ForwardingLog : public log::CommitLog {
   Position first() const override { return below_.first(); }
   Status seal() override { return below_.seal(); }
   Result<log::LogTail> refresh() override { return below_.refresh(); }
+  std::optional<Position> withheld() override { return below_.withheld(); }
   Status verify() const override { return below_.verify(); }
   Status close() override { return below_.close(); }
 

@@ -55,7 +55,7 @@ bool is_taken_over(const PreparedChange& change) {
 
 Error cannot_recover(const Error& cause) {
   return Error(ErrorCode::unavailable,
-               "the log cannot be recovered yet and nothing was written; try again")
+               "the log cannot be recovered yet, and this attempt wrote nothing; try again")
       .with("cause", to_string(cause));
 }
 
@@ -455,9 +455,9 @@ Sequencer::Turn Sequencer::end_turn(bool undisturbed, std::uint32_t turns, Waite
 
 bool Sequencer::recover_for(const Group& group) {
   if (!group.has_recovery) return true;
-  must_recover_ = true;
   const Status recovered = catch_up();
   if (recovered) return false;  // what came meanwhile was decided on the root before
+  must_recover_ = true;
   for (const auto& waiter : group.waiters) waiter->result = cannot_recover(recovered.error());
   return false;
 }

@@ -25,6 +25,7 @@
 // Threads: commit() from any number of threads; close() once.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <memory>
@@ -138,6 +139,9 @@ class Sequencer {
   /// too, but may not come. Blocks until readers of the newest root see all that is in the log.
   /// Harmless at any other time. `unavailable`: it cannot be recovered yet.
   Status recover_log() BRAID_EXCLUDES(mutex_);
+  /// Whether the log may hold a group that no root shows and nobody waits for: from before anybody
+  /// hears `outcome_unknown` until after a root shows what recovery found.
+  bool is_in_doubt() const { return must_recover_; }
 
   /// How many are in line behind the group in flight, or wait at a barrier.
   std::size_t waiting() const BRAID_EXCLUDES(mutex_);
@@ -228,8 +232,8 @@ class Sequencer {
   bool leading_ BRAID_GUARDED_BY(mutex_) = false;
   bool closed_ BRAID_GUARDED_BY(mutex_) = false;
 
-  // The leader's alone; leadership hands over under mutex_.
-  bool must_recover_ = false;
+  // Only the leader changes these; leadership hands over under mutex_.
+  std::atomic<bool> must_recover_{false};
   /// The log was recovered while the group was appended.
   bool was_disturbed_ = false;
 };

@@ -91,10 +91,22 @@ Result<commit::MutationBatch> Gateway::make_batch(Method method, const manifest:
   return batch;
 }
 
-Result<std::optional<commit::Outcome>> Gateway::find_answer(
+Result<std::shared_ptr<const manifest::Root>> Gateway::root_for_key(
     const commit::MutationBatch& batch) const {
   BRAID_TRY(core_->intents().free_key(batch.batch_id));
-  return stored_answer(batch);
+  if (!sequencer_->is_in_doubt()) return core_->root();
+  // Earlier receipts are given again although the log cannot be recovered.
+  BRAID_ASSIGN(auto root, core_->root());
+  BRAID_ASSIGN(const auto used, root->view().get(commit::idempotency_state_key(batch.batch_id)));
+  if (used) return root;
+  BRAID_TRY(sequencer_->recover_log());  // G16
+  return core_->root();
+}
+
+Result<std::optional<commit::Outcome>> Gateway::find_answer(
+    const commit::MutationBatch& batch) const {
+  BRAID_ASSIGN(const auto root, root_for_key(batch));
+  return commit::find_outcome(*root, core_->log(), batch);
 }
 
 Result<std::optional<commit::Outcome>> Gateway::stored_answer(

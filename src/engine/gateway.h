@@ -18,11 +18,14 @@
 //       the core itself started.
 //   G14 Who is denied changes nothing and learns nothing of the graph: not whether a branch is
 //       there, nor what a key was answered with.
+//   G16 A key counts as unused only if the log has no record of it, also while the outcome of a
+//       group is unknown: a refusal of what a retry asks for says that no earlier attempt is there.
 // Threads: any.
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string_view>
 
@@ -83,10 +86,14 @@ class Gateway {
   /// `bad_request`, `resource_limit`.
   Result<commit::MutationBatch> make_batch(Method method, const manifest::Branch& branch,
                                            const WriteOptions& options) const;
-  /// What the batch's key was answered with, if it was used; a dead owner's intent on it is ended
-  /// first. `idempotency_conflict`, `busy`.
+  /// A root that knows whether the batch's key was used: a dead owner's intent on it is ended, and
+  /// a log that may have it unseen is recovered (G16). `busy`, `unavailable`.
+  Result<std::shared_ptr<const manifest::Root>> root_for_key(
+      const commit::MutationBatch& batch) const;
+  /// What the batch's key was answered with, if it was used. `idempotency_conflict`; errors of
+  /// root_for_key().
   Result<std::optional<commit::Outcome>> find_answer(const commit::MutationBatch& batch) const;
-  /// The same without a look at intents. `unavailable`: a closed graph knows no keys.
+  /// The same of the newest root as it is. `unavailable`: a closed graph knows no keys.
   Result<std::optional<commit::Outcome>> stored_answer(const commit::MutationBatch& batch) const;
 
  private:

@@ -270,9 +270,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
 
 Result<std::shared_ptr<state::State>> GraphCore::open_to_read(const GraphDirectory& directory) {
   BRAID_ASSIGN(reading_, directory.share({options_.open.lock_wait_ms, {}}));
-  BRAID_ASSIGN(auto followed, log::FileLog::open_read_only(env_, directory.log_path(), graph_));
-  followed_log_ = followed.get();
-  log_ = std::move(followed);
+  BRAID_ASSIGN(log_, log::FileLog::open_read_only(env_, directory.log_path(), graph_));
   if (options_.memory_state || options_.open.up_to != Position{}) {
     return std::make_shared<state::MemoryState>(graph_);
   }
@@ -383,18 +381,16 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
   return roots_.get();
 }
 
-Result<bool> GraphCore::awaits_recovery() {
+Result<bool> GraphCore::awaits_recovery() {  // G15
   BRAID_TRY(root());
-  if (followed_log_ == nullptr || options_.open.up_to != Position{}) return false;
-  const std::optional<Position> withheld = followed_log_->withheld();
-  if (!withheld) return false;
-  const Status proven = try_for(env_.clock, kProofWaitMs, [&]() -> Status {
+  const std::optional<Position> withheld = log_->withheld();
+  if (!withheld || options_.open.up_to != Position{}) return false;
+  const auto is_still_withheld = [&]() -> Result<bool> {
     BRAID_TRY(root());
-    if (followed_log_->withheld() != withheld) return Unit{};
-    return Error(ErrorCode::locked, "the last group has no proof yet");
-  });
-  if (!proven && proven.error().code() != ErrorCode::locked) return proven.error();
-  return !proven;
+    return log_->withheld() == withheld;
+  };
+  return poll_for(env_.clock, kProofWaitMs, is_still_withheld,
+                  [](const Result<bool>& is_withheld) { return is_withheld && *is_withheld; });
 }
 
 Result<std::unique_ptr<state::State>> GraphCore::read_state() {

@@ -6,6 +6,8 @@
 //   G1  Every change goes through the sequencer: nothing else appends to the log of an open graph.
 //   G2  A read-only core changes no file, and takes no lock but the shared one on FORMAT, which
 //       keeps nobody but a cleanup of another process waiting.
+//   G15 Once awaits_recovery() has said no, a core shows all that was acknowledged before it was
+//       asked, up to the position that it was opened for.
 // Threads: any, for every public function.
 #pragma once
 
@@ -33,7 +35,6 @@
 #include "env/failpoints.h"
 #include "exec/run.h"
 #include "exec/views.h"
-#include "log/file_log.h"
 #include "log/log.h"
 #include "log/log_writer.h"
 #include "manifest/root.h"
@@ -166,7 +167,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
                                                const LoadOptions& options,
                                                const CommitOnRoot& commit);
   /// The stored answer, if the key was used; the sources have been read then.
-  Result<std::optional<Receipt>> answered(const commit::MutationBatch& batch,
+  Result<std::optional<Receipt>> answered(const Gateway& gateway,
+                                          const commit::MutationBatch& batch,
                                           std::vector<LoadSource>& sources,
                                           const LoadOptions& options, ProgressTeller& progress);
   /// Of a handle that only reads: the root up to the log's tail.
@@ -204,7 +206,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<env::FileLock> reading_;
   std::string path_;  // of a graph with a directory
   std::unique_ptr<log::CommitLog> log_;
-  log::FileLog* followed_log_ = nullptr;  // log_, of a handle that only reads
   std::shared_ptr<state::State> state_;
   std::unique_ptr<const Checkpoints> checkpoints_;  // of a state in files
   std::unique_ptr<Names> names_;

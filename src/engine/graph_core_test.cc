@@ -321,7 +321,7 @@ class ReaderOfAGroupWithoutProof : public GraphCoreTest {
   std::shared_ptr<GraphCore> reader_;
 };
 
-TEST_F(ReaderOfAGroupWithoutProof, WaitsForThatGroupAndNoLaterOne) {
+TEST_F(ReaderOfAGroupWithoutProof, WaitsForThatGroupAndNoLaterOne) {  // G15
   clock_.meanwhile = [&] { EXPECT_GOOD(load(item("b", 2), "k2")); };
 
   EXPECT_FALSE(*reader_->awaits_recovery());
@@ -331,14 +331,14 @@ TEST_F(ReaderOfAGroupWithoutProof, WaitsForThatGroupAndNoLaterOne) {
   EXPECT_FALSE(*core_->awaits_recovery());
 }
 
-TEST_F(ReaderOfAGroupWithoutProof, LacksNothingIfItAskedForLess) {
+TEST_F(ReaderOfAGroupWithoutProof, LacksNothingIfItAskedForLess) {  // G15
   CoreOptions options = reading();
   options.open.up_to = Position{1};
 
   EXPECT_FALSE(*(*GraphCore::open(env_, kPath, options))->awaits_recovery());
 }
 
-TEST_F(ReaderOfAGroupWithoutProof, KnowsThatItLacksSomethingUntilAWriterHasCome) {
+TEST_F(ReaderOfAGroupWithoutProof, KnowsThatItLacksSomethingUntilAWriterHasCome) {  // G15
   machine_.files.halt_after(0);
   core_.reset();
   machine_.files.kill_writer();

@@ -8,7 +8,6 @@
 
 #include "commit/conditions.h"
 #include "engine/graph_core.h"
-#include "engine/intent_recovery.h"
 #include "engine/load_input.h"
 #include "engine/load_pieces.h"
 #include "engine/snapshot_core.h"
@@ -189,14 +188,13 @@ Status check_memory(const LoadOptions& options) {
 }  // namespace
 
 // A retry is answered before anything is parsed; nothing: the key is unused.
-Result<std::optional<Receipt>> GraphCore::answered(const commit::MutationBatch& batch,
+Result<std::optional<Receipt>> GraphCore::answered(const Gateway& gateway,
+                                                   const commit::MutationBatch& batch,
                                                    std::vector<LoadSource>& sources,
                                                    const LoadOptions& options,
                                                    ProgressTeller& progress) {
-  BRAID_TRY(intents_->free_key(batch.batch_id));
-  const std::string key = commit::idempotency_state_key(batch.batch_id);
-  BRAID_ASSIGN(const auto root, this->root());
-  BRAID_ASSIGN(const auto used, root->view().get(key));
+  BRAID_ASSIGN(const auto root, gateway.root_for_key(batch));
+  BRAID_ASSIGN(const auto used, root->view().get(commit::idempotency_state_key(batch.batch_id)));
   if (!used) return std::optional<Receipt>();
   std::vector<base::Digest> digests;
   for (LoadSource& source : sources) {
@@ -224,7 +222,7 @@ Result<Receipt> GraphCore::load(std::vector<LoadSource> sources, const LoadOptio
   if (!options.from.empty()) branch.incarnation = {};  // the branch is meant by its name
   BRAID_ASSIGN(commit::MutationBatch batch, gateway.make_batch(Method::load, branch, options));
   if (!options.key.empty()) {
-    BRAID_ASSIGN(auto receipt, answered(batch, sources, options, progress));
+    BRAID_ASSIGN(auto receipt, answered(gateway, batch, sources, options, progress));
     if (receipt) return *std::move(receipt);
   }
   // Not before the key is known to be unused: a retry may come when all of it is gone.

@@ -66,14 +66,11 @@ class FileLog final : public CommitLog {
   void show(Position last) override;
   Status seal() override;
   Result<LogTail> refresh() override;
+  std::optional<Position> withheld() override;
   void confirm(Position last, const base::Digest& hash) override;
   Status verify() const override { return reader_.verify(); }
   /// The destructor without close() is an unclean stop.
   Status close() override;
-
-  /// Of a read-only handle: where the whole group ends that it found behind its tail when it last
-  /// looked, and does not show for lack of a proof (L5).
-  std::optional<Position> withheld();
 
   /// Zeros in a read-only handle.
   LogStats stats() const;

@@ -122,6 +122,9 @@ class CommitLog {
 
   /// For followers (read-only handles): looks for what the writer has made durable since.
   virtual Result<LogTail> refresh() = 0;
+  /// Of a follower: where the whole group ends that it found behind its tail when it last looked,
+  /// and does not show for lack of a proof (L5).
+  virtual std::optional<Position> withheld() { return std::nullopt; }
 
   /// Tells a follower of somebody who keeps durable records only, and whose last one is this: it
   /// may be of the last group, which proves nothing by itself (L11). If it is of another log, it

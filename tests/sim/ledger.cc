@@ -37,6 +37,13 @@ bool is_expected(const Request& request, ErrorCode code, bool has_twin) {
   }
 }
 
+/// Refusals that come only of a key that is unused: they speak of earlier attempts, too.
+bool is_final(ErrorCode code) {
+  return code == ErrorCode::key_conflict || code == ErrorCode::constraint_violation ||
+         code == ErrorCode::precondition_failed || code == ErrorCode::stale_version ||
+         code == ErrorCode::stale_fence;
+}
+
 std::string described(const Request& request) {
   return fmt::format("{} on {}: {}", request.key, request.branch, request.change.text());
 }
@@ -83,13 +90,14 @@ void Ledger::heard(const Attempt& attempt, const Result<Receipt>& answer, std::u
   request.in_flight -= 1;
   if (answer) return acknowledge(attempt, *answer);
   const ErrorCode code = answer.error().code();
+  const bool has_company = attempt.has_company || request.attempts != attempt.attempts;
   if (code == ErrorCode::outcome_unknown) request.is_unknown = true;
+  if (is_final(code) && !has_company) request.is_unknown = false;  // G16
   if (is_disturbed) return;
   if (attempt.was_answered && request.branch == "main" && code != ErrorCode::busy) {
     note(Check::receipts,
          described(request) + " had a receipt, and now " + to_string(answer.error()));
   }
-  const bool has_company = attempt.has_company || request.attempts != attempt.attempts;
   if (!is_expected(request, code, has_company)) {
     return note(Check::answers, described(request) + "\n" + to_string(answer.error()));
   }
