@@ -64,9 +64,9 @@ Result<std::shared_ptr<const manifest::Intents>> intents_of(const state::State& 
   return std::make_shared<const manifest::Intents>(std::move(all));
 }
 
-Result<commit::Heads> heads_at(const state::State& state, const log::CommitLog& log) {
+/// All but the catalog, which is in the log. Requires: something was applied.
+Result<commit::Heads> heads_in(const state::State& state) {
   commit::Heads heads;
-  if (state.applied().position == Position{}) return heads;
   Status status = Unit{};
   const std::string prefix = state::branch_prefix();
   BRAID_TRY(state.scan(prefix, prefix, [&](std::string_view, std::string_view value) {
@@ -86,6 +86,12 @@ Result<commit::Heads> heads_at(const state::State& state, const log::CommitLog& 
   }
   BRAID_ASSIGN(heads.layers, layers_of(state));
   BRAID_ASSIGN(heads.intents, intents_of(state));
+  return heads;
+}
+
+Result<commit::Heads> heads_at(const state::State& state, const log::CommitLog& log) {
+  if (state.applied().position == Position{}) return commit::Heads{};
+  BRAID_ASSIGN(commit::Heads heads, heads_in(state));
   BRAID_ASSIGN(const log::Record record, log::read_one(log, heads.counters.catalog));
   BRAID_ASSIGN(auto created, commit::decode_graph_created(record, log.graph()));
   heads.catalog = std::make_shared<const schema::Catalog>(std::move(created.catalog));
@@ -152,9 +158,15 @@ class EffectSink {
 Result<bool> is_believable(const state::State& state, const log::CommitLog& log) {
   const state::Applied applied = state.applied();
   if (applied.position == Position{}) return true;
-  if (applied.position > log.tail().last || applied.position < log.first()) return false;
+  const auto is_in_log = [&](Position at) { return at >= log.first() && at <= log.tail().last; };
+  if (!is_in_log(applied.position)) return false;
   BRAID_ASSIGN(const log::Record record, log::read_one(log, applied.position));
-  return record.hash == applied.hash && heads_at(state, log).ok();
+  if (record.hash != applied.hash) return false;
+  const auto heads = heads_in(state);
+  if (!heads || !is_in_log(heads->counters.catalog)) return false;
+  // A log that cannot be read says nothing against the state.
+  BRAID_ASSIGN(const log::Record catalog, log::read_one(log, heads->counters.catalog));
+  return commit::decode_graph_created(catalog, log.graph()).ok();
 }
 
 Status check_for_loss(const state::Applied& applied, const log::CommitLog& log) {

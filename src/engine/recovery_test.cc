@@ -67,6 +67,24 @@ TEST_F(RecoveryTest, NoStateThenAFreshOne) {  // R1
   EXPECT_EQ((*state)->applied().position, Position{});
 }
 
+TEST(StateOfAGraph, AnyReadOfTheLogFailsThenItIsNotBlamed) {
+  graph_test::SimMachine machine;
+  const auto core = *GraphCore::init(machine.env, "/g", kSchema, {}, graph_test::manual_options());
+  ASSERT_GOOD(core->load(rows_of(item("a", 1)), keyed("a")));
+  ASSERT_GOOD(core->drain_state());
+  const std::shared_ptr<const state::State> state = (*core->root())->state;
+  ASSERT_TRUE(*is_believable(*state, core->log()));
+  machine.files.reset_counters();
+  ASSERT_TRUE(*is_believable(*state, core->log()));
+  const std::uint64_t reads = machine.files.counters().of(env::FileOperation::read);
+  ASSERT_GE(reads, 2U);  // its last record, and the catalog
+
+  for (std::uint64_t good = 0; good < reads; ++good) {
+    machine.files.fail({.operation = env::FileOperation::read, .after_calls = good});
+    EXPECT_EQ(code_of(is_believable(*state, core->log())), ErrorCode::io_error) << good;
+  }
+}
+
 TEST_F(RecoveryTest, StateAheadOfTheLogThenItProvesALoss) {  // R3
   const state::Applied present{log().tail().last, log().tail().hash};
   EXPECT_GOOD(check_for_loss(present, log()));
