@@ -16,13 +16,14 @@ namespace {
 
 using Kind = ir::Statement::Kind;
 
-// As the client sent it.
+// As the client sent it. `all` is consent and no part of it: who was asked for that at the first
+// attempt sends the retry without.
 base::Digest digest_of(std::string_view text, const Parameters& parameters,
                        const MutateOptions& options) {
   base::ByteWriter writer;
   writer.bytes(text);
   writer.bytes(options.name);
-  writer.u8(options.all ? 1 : 0);
+  writer.u8(0);  // where `all` stood, so that the keys of earlier builds still fit
   writer.varint(parameters.size());
   for (const auto& [name, value] : parameters) {
     std::string json;

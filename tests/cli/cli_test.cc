@@ -112,13 +112,14 @@ TEST_F(CliProgram, LoadReplacesWholeTypes) {
 
 TEST_F(CliProgram, MutationsPrintTheirReceipt) {
   const std::string graph = make_graph();
-  const Words forget = {"mutate", graph, "-e", "query q() { delete Person }"};
+  const Words forget = {"mutate", graph, "-e", "query q() { delete Person }", "--key", "k"};
 
   EXPECT_EQ(braid(forget).status, 1);
   Words meant = forget;
   meant.emplace_back("--yes");
   EXPECT_EQ(member(done(meant), "nodes_deleted"), "2");
   EXPECT_EQ(done({"export", graph, "--type", "Person"}), "");
+  EXPECT_EQ(member(done(forget), "replayed"), "true");  // as after a yes at the terminal
 }
 
 TEST_F(CliProgram, BranchesAreMadeReadAndDeleted) {

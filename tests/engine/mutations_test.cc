@@ -232,6 +232,23 @@ TEST_F(MutationsTest, OfAllRowsWantToBeConfirmed) {
             ErrorCode::bad_request);
 }
 
+TEST_F(MutationsTest, OfAllRowsAreTheSameRequestConfirmedOrNot) {
+  load(item("a", 1));
+  MutateOptions options;
+  options.key = "k";
+  options.all = true;
+  ASSERT_GOOD(core_->mutate("query q() { delete Item }", {}, options));
+  load(item("b", 2));
+
+  for (const bool all : {false, true}) {
+    options.all = all;
+    const auto again = core_->mutate("query q() { delete Item }", {}, options);
+    ASSERT_GOOD(again);
+    EXPECT_TRUE(again->replayed);
+  }
+  EXPECT_EQ(count_of(*core_, "b"), 2);
+}
+
 TEST_F(MutationsTest, RefusedOnesLeaveNothing) {
   load(item("a", 1));
   const std::uint64_t before = records();
