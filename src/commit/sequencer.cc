@@ -338,8 +338,10 @@ bool Sequencer::decide(const std::shared_ptr<Waiter>& waiter) {
   } else {
     return false;
   }
-  // C10. A recovery has shown more than this group rests on, and the client may have seen that.
-  waiter->needs_append = waiter->needs_append || group.last() < parts_.roots.get()->position;
+  // C10. A recovery may yet show more than this group rests on; or it has, and the client may have
+  // seen that. In this order: a recovery publishes its root before it ends the doubt.
+  waiter->needs_append =
+      waiter->needs_append || must_recover_ || group.last() < parts_.roots.get()->position;
   if (waiter->needs_append) {
     open_->waiters.push_back(waiter);
   } else if (open_->waiters.empty()) {
@@ -477,6 +479,7 @@ bool Sequencer::append_group(const Group& group) {
   if (!failure) return undisturbed;
   return fail([&](const Waiter& waiter) -> Result<Outcome> {  // all or nothing: one frame (C7)
     if (waiter.has_nothing() && !must_recover_) return Outcome{};
+    if (waiter.has_nothing()) return cannot_recover(*failure);  // it has no outcome to be unknown
     if (failure->code() != ErrorCode::outcome_unknown) return *failure;
     if (!waiter.branch && !waiter.change) return *failure;
     const MutationBatch& batch = waiter.branch ? waiter.branch->batch : waiter.change->batch;

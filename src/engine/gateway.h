@@ -19,7 +19,8 @@
 //   G14 Who is denied changes nothing and learns nothing of the graph: not whether a branch is
 //       there, nor what a key was answered with.
 //   G16 A key counts as unused only if the log has no record of it, also while the outcome of a
-//       group is unknown: a refusal of what a retry asks for says that no earlier attempt is there.
+//       group is unknown: a refusal of what a retry asks for says that no attempt which had
+//       ended before it began is there.
 // Threads: any.
 #pragma once
 

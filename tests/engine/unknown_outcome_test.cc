@@ -30,11 +30,16 @@ class UnknownOutcomeInTheLog : public testing::Test {
     options.actor = "tester";
     return core_->create_branch(name, options);
   }
+  void wait_for_line(std::size_t length) {
+    const engine::Gateway gateway = *core_->enter(engine::Method::load, {});
+    while (gateway->waiting() < length) std::this_thread::yield();
+  }
 
   /// After so many groups, one is synced and not published, and its recovery cannot read it.
-  void lose_sight_after(int groups) {
-    core_->failpoints().arm(Failpoint::commit_after_append, [this, groups]() mutable -> Status {
+  void lose_sight_after(int groups, const std::function<void()>& meanwhile = [] {}) {
+    core_->failpoints().arm(Failpoint::commit_after_append, [=, this]() mutable -> Status {
       if (groups-- > 0) return Unit{};
+      meanwhile();
       machine_.files.fail(
           {.operation = env::FileOperation::read, .path_part = "/log/", .times = 1'000});
       return Error(ErrorCode::io_error, "planted");
@@ -55,10 +60,6 @@ class UnknownOutcomeInTheLog : public testing::Test {
 };
 
 TEST_F(UnknownOutcomeInTheLog, IsAReceiptAlthoughItRestsOnAnotherOfItsGroup) {  // G16
-  const engine::Gateway gateway = *core_->enter(engine::Method::load, {});
-  const auto wait_for_line = [&](std::size_t length) {
-    while (gateway->waiting() < length) std::this_thread::yield();
-  };
   // It has its snapshot, which lacks the row, when it asks for its text.
   env::Signal has_snapshot;
   env::Signal may_read;
@@ -93,6 +94,33 @@ TEST_F(UnknownOutcomeInTheLog, IsAReceiptAlthoughItRestsOnAnotherOfItsGroup) {  
   ASSERT_GOOD(again);
   EXPECT_TRUE(again->replayed);
   EXPECT_EQ(count_of(*core_, "a"), 2);
+}
+
+TEST_F(UnknownOutcomeInTheLog, IsNotRefusedToWhoWaitsBehindItWithItsKey) {  // G16
+  ASSERT_GOOD(create_branch("b", "first"));
+  env::HeldAt ahead(core_->failpoints(), Failpoint::commit_before_append);
+  std::thread leads([&] { EXPECT_GOOD(load(item("b", 1), "ahead")); });
+  ahead.wait();
+  std::thread deletes(
+      [&] { EXPECT_EQ(code_of(core_->delete_branch("b", {})), ErrorCode::outcome_unknown); });
+  wait_for_line(1);
+  std::thread creates(
+      [&] { EXPECT_EQ(code_of(create_branch("b", "k")), ErrorCode::outcome_unknown); });
+  wait_for_line(2);
+  std::thread retries;
+  lose_sight_after(1, [&] {
+    retries =
+        std::thread([&] { EXPECT_EQ(code_of(create_branch("b", "k")), ErrorCode::unavailable); });
+    wait_for_line(1);
+  });
+  ahead.let_go_on();
+  for (std::thread* thread : {&leads, &deletes, &creates, &retries}) thread->join();
+  mend();
+
+  const auto again = create_branch("b", "k");
+
+  ASSERT_GOOD(again);
+  EXPECT_TRUE(again->replayed);
 }
 
 TEST_F(UnknownOutcomeInTheLog, HasUsedItsKeyForALoad) {  // G16

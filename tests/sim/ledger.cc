@@ -136,6 +136,7 @@ void Ledger::heard(BranchRequest& request, const Result<BranchReceipt>& answer, 
     const ErrorCode code = answer.error().code();
     if (code == ErrorCode::outcome_unknown) request.is_unknown = true;
     const ErrorCode expected = request.deletes ? ErrorCode::not_found : ErrorCode::already_exists;
+    if (!is_disturbed && code == expected) request.is_unknown = false;  // G16
     if (!is_disturbed && code != expected) {
       note(Check::answers, what + ": " + to_string(answer.error()));
     }
