@@ -34,7 +34,7 @@ Result<std::optional<commit::Outcome>> StagedWrite::arm(const commit::MutationBa
   auto armed = gateway_->take_step(commit::arm_request(id(), batch, core_.env().random));
   if (!armed && is_unknown(armed.error())) {
     leave();
-    return Error(ErrorCode::unavailable, "the log failed before anything was written; try again")
+    return Error(ErrorCode::unavailable, "the log failed before any row was written; try again")
         .with("cause", to_string(armed.error()));
   }
   if (!armed) return std::move(armed).error();
