@@ -154,8 +154,8 @@ inline constexpr std::uint64_t kLoadMemoryBytesMin = std::uint64_t{64} << 20;
 struct LoadOptions : WriteOptions {
   LoadMode mode = LoadMode::kAppend;
   /// Where the branch begins if it is not there yet: another branch, as it is now, or a commit that
-  /// one has. A load that is refused leaves no new branch behind; a crash or a failing disk may.
-  /// Empty: the branch must be there.
+  /// one has. A load that is refused leaves no new branch behind; a crash, a failing disk, a full
+  /// queue or close() may. Empty: the branch must be there.
   std::string from = {};
   /// How many threads may work on it; 0: as many as the machine can run. The outcome, errors too,
   /// does not depend on it.

@@ -23,7 +23,7 @@ base::Digest digest_of(std::string_view text, const Parameters& parameters,
   base::ByteWriter writer;
   writer.bytes(text);
   writer.bytes(options.name);
-  writer.u8(0);  // where `all` stood, so that the keys of earlier builds still fit
+  writer.u8(0);  // where `all` stood: keys that earlier builds stored without it still fit
   writer.varint(parameters.size());
   for (const auto& [name, value] : parameters) {
     std::string json;
