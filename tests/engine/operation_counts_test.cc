@@ -53,6 +53,7 @@ class OperationCounts : public testing::TestWithParam<Size> {
     for (int i = 2; i < GetParam().types; ++i) {
       schema += fmt::format("node Other{} {{ slug: String @key }}\n", i);
     }
+    schema += "edge Tie: Other2 -> Other2 { weight: I64 }\n";
     engine::CoreOptions options = manual_options();
     options.log = {};
     // No segment ends here.
@@ -115,6 +116,34 @@ class OperationCounts : public testing::TestWithParam<Size> {
     options.key = fresh_key();
     options.actor = "tester";
     return cost_of([&] { return core_->mutate("query q() { " + statements + " }", {}, options); });
+  }
+  /// Of inserting, updating and deleting so many edges of one node, each by one mutation. `route`
+  /// has all but the reads of rows. What is updated and deleted was written inline.
+  void expect_of_edges(std::uint64_t count, const Cost& route) {
+    const auto with = [&](std::uint64_t reads) {
+      Cost cost = route;
+      cost.state_reads += reads;
+      return cost;
+    };
+    const auto tie = [](const char* from) {
+      return fmt::format(R"(insert Tie {{ from: "{}", to: "y", weight: 1 }} )", from);
+    };
+    cost_of_mutation(R"(insert Other2 { slug: "x" } insert Other2 { slug: "y" })");
+    std::string inserts;
+    for (std::uint64_t i = 0; i < count; ++i) {
+      cost_of_mutation(tie("x"));
+      inserts += tie("y");
+    }
+    const std::uint64_t ends = 2 * count;
+    // The edges of that end, where each is, and each by its id.
+    const std::uint64_t found = 1 + 2 * count;
+    EXPECT_EQ(cost_of_mutation(R"(update Tie set { weight: 2 } where from = "x")"),
+              with(found + ends));
+    for (std::uint64_t i = 0; i < count; ++i) {
+      cost_of_mutation(R"(insert Other2 { slug: "z" } )" + tie("z"));
+    }
+    EXPECT_EQ(cost_of_mutation(R"(delete Tie where from = "z")"), with(found));
+    EXPECT_EQ(cost_of_mutation(inserts), with(count + ends));
   }
   std::string fresh_key() { return "k" + std::to_string(++keys_); }
 
@@ -260,6 +289,10 @@ TEST_P(OperationCounts, OfOverwritingAreAScanMoreThanOfMerging) {
   EXPECT_EQ(cost_of_load(item("a", 3) + items("old", 4, 7), LoadMode::kOverwrite),
             (Cost{2, 3, 1, 1, 2 + kRows + kScan}));
 }
+
+TEST_P(OperationCounts, OfEachStatementOnInlineEdges) { expect_of_edges(1, {1, 1, 0, 0, 1}); }
+TEST_P(OperationCounts, OfEachStatementOnStagedEdges) { expect_of_edges(4, {2, 4, 1, 2, 2}); }
+TEST_P(ConfirmedOperationCounts, OfEachStatementOnEdges) { expect_of_edges(4, {3, 5, 1, 2, 2}); }
 
 // Three records: armed, confirmed, published.
 TEST_P(ConfirmedOperationCounts, AreARecordMoreThanOfStagedChanges) {
