@@ -62,6 +62,7 @@ class ForgetfulLog final : public ForwardingLog {
   Result<log::LogTail> recover() override {
     if (std::exchange(recovery_fails_, false)) return Error(ErrorCode::io_error, "not yet");
     if (on_recover) std::exchange(on_recover, nullptr)();
+    if (std::exchange(fails_again, false)) return Error(ErrorCode::io_error, "still not");
     return ForwardingLog::recover();
   }
   void show(Position /*last*/) override {
@@ -71,6 +72,8 @@ class ForgetfulLog final : public ForwardingLog {
   /// Each is called once.
   std::function<void()> on_recover;
   std::function<void()> on_show;
+  /// The second recovery fails too, after `on_recover`.
+  bool fails_again = false;
 
  private:
   bool forgets_next_ = true;

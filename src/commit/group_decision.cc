@@ -41,6 +41,7 @@ GroupDecision::GroupDecision(const SequencerParts& parts, const SequencerOptions
   members_.reserve(kUsualMembers);
   batch_ids_.reserve(kUsualMembers);
   drafts_.reserve(kUsualMembers);
+  moved_.reserve(kUsualMembers);
   writes_.reserve(kUsualMembers * kUsualWrites);
 }
 
@@ -288,7 +289,7 @@ void GroupDecision::note_last() {
   }
   const bool is_fence_kept = advance_fence(heads_.branches, change.batch);
   BRAID_ASSERT(is_fence_kept);  // C16
-  moved_.insert(change.token.branch);
+  if (moved_.empty() || moved_.back() != change.token.branch) moved_.push_back(change.token.branch);
   retire_intent(heads_, change.batch.batch_id, member.position, writes_);
   // Noted before it is durable: if it never will be, a change or two is prepared again for nothing.
   recent_.add(member.position, std::span(writes_).subspan(writes_before), tables,

@@ -11,7 +11,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -137,7 +136,7 @@ class GroupDecision {
   std::vector<log::RecordDraft> drafts_;
   std::uint64_t bytes_ = 0;
   std::vector<state::StateWrite> writes_;
-  std::set<BranchIncarnation> moved_;  // branches
+  std::vector<BranchIncarnation> moved_;  // branches
   std::shared_ptr<manifest::Root> next_root_;
   std::shared_ptr<const manifest::Root> pending_root_;
   std::atomic<bool> is_sealed_{false};

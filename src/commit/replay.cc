@@ -209,14 +209,16 @@ void append_branch_effects(const Heads& heads, std::vector<state::StateWrite>& w
 }
 
 void append_branch_effects(const manifest::BranchMap& branches, const manifest::Counters& counters,
-                           const std::set<BranchIncarnation>& moved,
+                           std::span<const BranchIncarnation> moved,
                            std::vector<state::StateWrite>& writes) {
   const auto append = [&](BranchIncarnation incarnation) {
     const manifest::Branch* const branch = branches.find(incarnation);
     if (branch != nullptr) writes.push_back(branch_record(*branch, counters));
   };
-  if (!moved.contains(kMainIncarnation)) append(kMainIncarnation);  // it carries the counters
-  for (const BranchIncarnation incarnation : moved) append(incarnation);
+  append(kMainIncarnation);  // it carries the counters
+  for (const BranchIncarnation incarnation : moved) {
+    if (incarnation != kMainIncarnation) append(incarnation);
+  }
 }
 
 Status Replay::apply(const log::Record& record, std::vector<state::StateWrite>& writes) {

@@ -11,7 +11,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -81,9 +80,10 @@ Status advance_layers(Heads& heads, const LayersChange& change, Position positio
                       std::vector<state::StateWrite>& writes);
 /// The branch records as of the heads.
 void append_branch_effects(const Heads& heads, std::vector<state::StateWrite>& writes);
-/// Those that groups may have moved: of the main branch, which has the counters, and of these.
+/// Those that groups may have moved: of the main branch, which has the counters, and of these,
+/// which are distinct.
 void append_branch_effects(const manifest::BranchMap& branches, const manifest::Counters& counters,
-                           const std::set<BranchIncarnation>& moved,
+                           std::span<const BranchIncarnation> moved,
                            std::vector<state::StateWrite>& writes);
 
 class Replay {

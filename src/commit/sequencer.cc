@@ -360,14 +360,16 @@ void Sequencer::open_group() {
       std::make_shared<GroupDecision>(parts_, options_, recent_, std::move(base), in_flight_);
 }
 
-void Sequencer::decide_again(Waiters& answered) {  // C10
+void Sequencer::undecide() {
   if (open_) open_->decision->give_back();
   // What was noted may not have come to be, what recovery found was not noted.
   recent_ = RecentWrites(parts_.roots.get()->position);
-  if (!open_) return;
-  const Group undone = std::move(*open_);
+  if (open_) deferred_.insert(deferred_.begin(), open_->waiters.begin(), open_->waiters.end());
   open_.reset();
-  deferred_.insert(deferred_.begin(), undone.waiters.begin(), undone.waiters.end());
+}
+
+void Sequencer::decide_again(Waiters& answered) {  // C10
+  undecide();
   take_deferred(answered);
 }
 
@@ -414,16 +416,20 @@ void Sequencer::lead(const std::shared_ptr<Waiter>& self) noexcept {
 }
 
 void Sequencer::recover(Waiters& answered) {
+  std::size_t earlier_count = 0;  // C17
+  {
+    const env::Lock lock(mutex_);
+    earlier_count = in_line();
+  }
   const Status recovered = catch_up();
   const env::Lock lock(mutex_);
-  if (recovered) return decide_again(answered);
-  const Error refusal = cannot_recover(recovered.error());
-  if (open_) answered.insert(answered.end(), open_->waiters.begin(), open_->waiters.end());
-  answered.insert(answered.end(), deferred_.begin(), deferred_.end());
-  for (const auto& waiter : answered) waiter->result = refusal;
-  open_.reset();
-  deferred_.clear();
-  recent_ = RecentWrites(parts_.roots.get()->position);  // what they noted did not come to be
+  undecide();
+  for (; !recovered && earlier_count > 0; --earlier_count) {
+    answered.push_back(std::move(deferred_.front()));
+    deferred_.pop_front();
+    answered.back()->result = cannot_recover(recovered.error());
+  }
+  take_deferred(answered);  // C10
 }
 
 Sequencer::Group Sequencer::close_group(Waiters& answered) {
@@ -535,9 +541,10 @@ Status Sequencer::publish(GroupDecision& decision, const base::Digest& last_hash
   BRAID_TRY(parts_.failpoints.hit(env::Failpoint::commit_after_append));
   decision.remember_in(parts_.changes);
   parts_.roots.publish(decision.take_root(last_hash));
-  parts_.log.show(decision.last());  // C15
   parts_.applier.add(decision.take_group(last_hash));
-  return parts_.failpoints.hit(env::Failpoint::commit_after_publish);
+  BRAID_TRY(parts_.failpoints.hit(env::Failpoint::commit_after_publish));
+  parts_.log.show(decision.last());  // C15
+  return Unit{};
 }
 
 Status Sequencer::catch_up() {
@@ -553,7 +560,7 @@ Status Sequencer::catch_up() {
                          followed.root->branches,
                          followed.root->counters};
     for (const manifest::Branch* const branch : group.branches.list()) {
-      group.moved.insert(branch->incarnation);  // any of them may have
+      group.moved.push_back(branch->incarnation);  // any of them may have
     }
     {
       const env::Lock lock(mutex_);

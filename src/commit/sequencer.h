@@ -22,6 +22,7 @@
 //       with the owner's, or writes to a table on all of which the owner relied.
 //   C15 Followers can see a group only after the root of this process shows it: nobody sees less
 //       here than elsewhere.
+//   C17 Nobody is refused for a recovery that began before they were in line.
 // Threads: commit() from any number of threads; close() once.
 #pragma once
 
@@ -179,6 +180,8 @@ class Sequencer {
   bool decide(const std::shared_ptr<Waiter>& waiter) BRAID_REQUIRES(mutex_);
   void open_group() BRAID_REQUIRES(mutex_);
   std::size_t in_line() const BRAID_REQUIRES(mutex_);
+  /// Puts the members of the open group back in line, first.
+  void undecide() BRAID_REQUIRES(mutex_);
   /// C10. After a group that failed, or whose log was recovered. Appends to `answered` whoever need
   /// not wait any more.
   void decide_again(Waiters& answered) BRAID_REQUIRES(mutex_);
@@ -188,7 +191,8 @@ class Sequencer {
   static void tell(const Waiters& answered);
   /// Appends group after group, until nobody waits or another leads.
   void lead(const std::shared_ptr<Waiter>& self) noexcept BRAID_EXCLUDES(mutex_);
-  /// After an unknown outcome, before anything else is appended. Refuses all if it cannot.
+  /// After an unknown outcome, before anything else is appended. If it cannot, refuses those who
+  /// were in line when it began.
   void recover(Waiters& answered) BRAID_EXCLUDES(mutex_);
   /// Closes the open group, which is in flight from then on.
   Group close_group(Waiters& answered) BRAID_EXCLUDES(mutex_);

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "commit/sequencer.h"
 
+#include <thread>
+
 #include <gtest/gtest.h>
 
 #include "commit/commit_fixture.h"
+#include "commit/forwarding_log.h"
 
 namespace braid::commit {
 namespace {
@@ -538,6 +541,26 @@ TEST(InlineBudget, MoreBytesThanARecordCarriesAreNotInline) {
   };
   EXPECT_FALSE(*prepare_inline(change, bench.image(), bench.random));
   EXPECT_TRUE(change.encoded.bytes.empty());
+}
+
+// C17: the disk may have been mended before it came.
+TEST(FailingLog, RefusesNobodyForARecoveryThatBeganBeforeTheyCame) {
+  Bench bench;
+  ForgetfulLog log(bench.log());
+  Sequencer sequencer(with_log(bench.parts(), log), bench.options());
+  PreparedChange late = bench.prepare({aged("late", 2)});
+  ASSERT_EQ(code_of(sequencer.commit(bench.prepare({aged("lost", 1)}))), "outcome_unknown");
+
+  std::thread client;
+  log.fails_again = true;
+  log.on_recover = [&] {
+    client = std::thread([&] { EXPECT_EQ(code_of(sequencer.commit(std::move(late))), "ok"); });
+    while (sequencer.waiting() < 2) std::this_thread::yield();
+  };
+  EXPECT_EQ(code_of(sequencer.recover_log()), "unavailable");
+  client.join();
+  EXPECT_EQ(bench.persons(), "late=2 lost=1");
+  sequencer.close();
 }
 
 }  // namespace

@@ -17,12 +17,18 @@ constexpr std::int64_t kRetryDelayMs = 200;
 // What is applied in one turn takes about as long as a client works on a change of its own, since
 // whoever comes back from a sync meanwhile may stand in line for this processor.
 constexpr std::uint64_t kTurnWritesMin = 64;
+// A turn writes the record of each branch that moved in it. Where many move, turns of that size
+// would write one for nearly each commit: they are longer, up to so many branches.
+constexpr std::uint64_t kTurnWritesPerBranch = 32;
+constexpr std::uint64_t kTurnBranchesMax = 32;
 
 // If the state lags twice as far, four times as much is applied in a turn: where clients leave no
 // processor idle, turns are rare. Large records count as several.
-std::uint64_t turn_writes(std::uint64_t lag_records, std::uint64_t lag_bytes) {
+std::uint64_t turn_writes(std::uint64_t lag_records, std::uint64_t lag_bytes,
+                          std::uint64_t branches_count) {
   const std::uint64_t lag = std::max(lag_records, lag_bytes / 4'096);
-  return std::max(kTurnWritesMin, lag * lag / 65'536);
+  return std::max({kTurnWritesMin, lag * lag / 65'536,
+                   kTurnWritesPerBranch * std::min(branches_count, kTurnBranchesMax)});
 }
 
 }  // namespace
@@ -56,7 +62,7 @@ std::optional<Error> StateApplier::last_error() const {
 }
 
 void StateApplier::take_some() noexcept {  // memory that runs out half-way would lose a group
-  const std::uint64_t writes_max = turn_writes(lag_records(), lag_bytes());
+  const std::uint64_t writes_max = turn_writes(lag_records(), lag_bytes(), moved_count_);
   std::vector<PublishedGroup> taken;
   {
     const env::Lock lock(mutex_);  // who publishes a group waits for it
@@ -66,25 +72,27 @@ void StateApplier::take_some() noexcept {  // memory that runs out half-way woul
       waiting_.pop_front();
     }
   }
+  if (taken.empty()) return;
+  std::vector<BranchIncarnation>& moved = in_flight_.moved;
   for (PublishedGroup& group : taken) {
     in_flight_bytes_ += group.bytes();
     std::move(group.writes.begin(), group.writes.end(), std::back_inserter(in_flight_.writes));
-    in_flight_.moved.merge(group.moved);
+    moved.insert(moved.end(), group.moved.begin(), group.moved.end());
     in_flight_.last = group.last;
     in_flight_.hash = group.hash;
     in_flight_.records += group.records;
     in_flight_.branches = std::move(group.branches);
     in_flight_.counters = group.counters;
   }
+  std::sort(moved.begin(), moved.end());
+  moved.erase(std::unique(moved.begin(), moved.end()), moved.end());
+  moved_count_ = moved.size();
+  append_branch_effects(in_flight_.branches, in_flight_.counters, moved, in_flight_.writes);
 }
 
 Result<bool> StateApplier::apply_some() {
   const env::Lock applying(apply_mutex_);
-  if (in_flight_.records == 0) {
-    take_some();
-    append_branch_effects(in_flight_.branches, in_flight_.counters, in_flight_.moved,
-                          in_flight_.writes);
-  }
+  if (in_flight_.records == 0) take_some();
   if (in_flight_.records == 0) return false;
   Status status = failpoints_.hit(env::Failpoint::state_before_apply);
   if (status) status = state_.apply(in_flight_.writes, {in_flight_.last, in_flight_.hash});

@@ -12,7 +12,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "env/failpoints.h"
@@ -31,7 +30,8 @@ struct PublishedGroup {
   /// Without branch records: one of a branch that moves in many groups is written once for all that
   /// are applied together.
   std::vector<state::StateWrite> writes;
-  std::set<BranchIncarnation> moved;
+  /// In any order, and perhaps several times.
+  std::vector<BranchIncarnation> moved;
   /// As they are after it.
   manifest::BranchMap branches;
   manifest::Counters counters;
@@ -78,6 +78,8 @@ class StateApplier {
   PublishedGroup in_flight_ BRAID_GUARDED_BY(apply_mutex_);
   /// What they counted for when they were added.
   std::uint64_t in_flight_bytes_ BRAID_GUARDED_BY(apply_mutex_) = 0;
+  /// How many branches had moved in the last turn.
+  std::uint64_t moved_count_ BRAID_GUARDED_BY(apply_mutex_) = 0;
   mutable env::Mutex mutex_;
   std::deque<PublishedGroup> waiting_ BRAID_GUARDED_BY(mutex_);
   std::atomic<std::uint64_t> lag_records_{0};

@@ -163,6 +163,7 @@ Status Maintenance::raise(std::vector<table::Floor> floors) {
 }
 
 Status Maintenance::show_what_went() {
+  parts_.log.show(parts_.roots.get()->position);  // who published it may not have come to that
   const Status sealed = parts_.log.seal();
   if (sealed || sealed.error().code() != ErrorCode::outcome_unknown) return sealed;
   BRAID_TRY(parts_.sequencer.recover_log());

@@ -103,7 +103,10 @@ Result<std::unique_ptr<FileLog>> FileLog::open_read_only(env::Env& env, std::str
   log->reader_.publish(survey.table, survey.proven_tail());
   log->followed_ = std::move(survey);
   FileLog* const self = log.get();
-  log->reader_.set_on_doubt([self] { static_cast<void>(self->refresh().ok()); });
+  log->reader_.set_on_doubt([self]() -> Status {
+    BRAID_TRY(self->refresh());
+    return Unit{};
+  });
   return log;
 }
 
@@ -141,7 +144,10 @@ Result<LogTail> FileLog::refresh() {
     return tail();
   }
   BRAID_ASSIGN(Survey survey, survey_beside_writer(env_.files, directory_, graph_));
-  const LogTail found = durable_tail(survey);
+  // A seal that was seen has proven its group, also if it failed and is gone again (L11).
+  const LogTail end = survey.end.tail();
+  const bool was_proven = end.last == before.last && end.hash == before.hash;
+  const LogTail found = was_proven ? end : durable_tail(survey);
   if (found.last < before.last || (found.last == before.last && found.hash != before.hash)) {
     return corrupt_at(survey.last().path, survey.end.offset, "durable records are gone",
                       std::to_string(before.last.value), std::to_string(found.last.value));  // L4

@@ -99,7 +99,7 @@ class CommitLog {
 
   /// Tells that the caller shows everything up to `last`, as an append() right behind it does, too.
   /// Followers see a group only when something stands behind it, and nothing will before this: they
-  /// never see more than the caller's own process (C15). Cheap.
+  /// never see more than the caller's own process (C15). Cheap; from any thread, in any order.
   virtual void show([[maybe_unused]] Position last) {}
 
   /// Visits the durable records from `first` to `last`, inclusive; stops early at the durable end.

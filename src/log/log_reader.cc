@@ -36,6 +36,18 @@ Result<std::vector<Record>> decode_group(const SegmentFile& segment, SegmentWalk
   return records;
 }
 
+/// That nothing but markers stand between `state` and a `continued` frame.
+Status verify_continued(const ReadableSegment& opened, WalkState state) {
+  SegmentWalker walker(opened.file(), opened.segment(), kPointWindowBytes);
+  while (state.last_kind != FrameKind::kContinued) {
+    BRAID_ASSIGN(const std::optional<FrameHeader> frame, walker.step(state));
+    if (frame.has_value() && frame->kind != FrameKind::kRecords) continue;
+    // A superseded group, or nothing.
+    return walker.missing_frame(state, "the frame that leads to the next log segment is missing");
+  }
+  return Unit{};
+}
+
 }  // namespace
 
 ReadableSegment::ReadableSegment(std::shared_ptr<const SegmentFile> segment,
@@ -68,13 +80,28 @@ Result<WalkState> ReadableSegment::locate(Position position) {
 void LogReader::publish(SegmentTable table, const LogTail& tail) {
   auto shared = std::make_shared<const SegmentTable>(std::move(table));
   const env::Lock lock(mutex_);
-  if (!is_same(*table_, *shared)) table_ = std::move(shared);
   tail_ = tail;
+  if (is_same(*table_, *shared)) return;
+  table_ = std::move(shared);
+  held_.reset();
 }
 
-bool LogReader::has_changed_since(const View& before) const {
-  if (on_doubt_) on_doubt_();
-  return view().table != before.table;
+Status LogReader::hold_open(Position first) {
+  const auto table = view().table;
+  if (table->segments.empty() || table->segments.back()->header.first != first) return Unit{};
+  BRAID_ASSIGN(auto opened, open(table->segments.back()));
+  const env::Lock lock(mutex_);
+  held_ = std::move(opened);
+  return Unit{};
+}
+
+Status LogReader::excuse(const Error& failure, const View& before) const {
+  const Status looked = on_doubt_ ? on_doubt_() : Status(Unit{});
+  if (view().table != before.table) return Unit{};
+  // Who could not look whether the writer has replaced a segment does not know of any damage.
+  const bool is_unproven =
+      failure.code() == ErrorCode::corrupt && !looked && looked.error().code() != failure.code();
+  return is_unproven ? looked : Status(failure);
 }
 
 void LogReader::publish_tail(const LogTail& tail) {
@@ -97,16 +124,20 @@ Position LogReader::first() const {
   return table_->first;
 }
 
+std::shared_ptr<ReadableSegment> LogReader::find_open(const SegmentHeader& header) const {
+  const env::Lock lock(mutex_);
+  if (held_ != nullptr && held_->segment().header.key.life == header.key.life) return held_;
+  for (auto it = open_.begin(); it != open_.end(); ++it) {
+    if ((*it)->segment().header.key.life != header.key.life) continue;
+    open_.splice(open_.begin(), open_, it);
+    return open_.front();
+  }
+  return nullptr;
+}
+
 Result<std::shared_ptr<ReadableSegment>> LogReader::open(
     const std::shared_ptr<const SegmentFile>& segment) const {
-  {
-    const env::Lock lock(mutex_);
-    for (auto it = open_.begin(); it != open_.end(); ++it) {
-      if ((*it)->segment().header.key.life != segment->header.key.life) continue;
-      open_.splice(open_.begin(), open_, it);
-      return open_.front();
-    }
-  }
+  if (auto opened = find_open(segment->header)) return opened;
   auto file = files_.open(segment->path, env::OpenMode::kRead);
   if (!file) {
     if (file.error().code() != ErrorCode::not_found) return std::move(file).error();
@@ -114,6 +145,7 @@ Result<std::shared_ptr<ReadableSegment>> LogReader::open(
   }
   BRAID_ASSIGN(const SegmentHeader header, read_segment_header(**file, segment->path));
   if (!(header == segment->header)) {
+    if (auto held = find_open(segment->header)) return held;  // since it was looked for (L18)
     return corrupt_at(segment->path, 0, "a log segment was replaced",
                       fmt::format("life {:016x}", segment->header.key.life),
                       fmt::format("life {:016x}", header.key.life));
@@ -141,7 +173,8 @@ Status LogReader::read(Position first, Position last, const RecordVisitor& visit
     const Position end = std::min(stop, last_of(table, index, now.tail.last));
     Status done = read_segment(now, index, end, visit, progress);
     if (done) continue;
-    if (progress.was_refused || !has_changed_since(now)) return done;
+    if (progress.was_refused) return done;
+    BRAID_TRY(excuse(done.error(), now));
   }
 }
 
@@ -181,7 +214,8 @@ Status LogReader::verify() const {
     for (std::size_t i = 0; good.ok() && i < now.table->segments.size(); ++i) {
       good = verify_segment(now, i);
     }
-    if (good.ok() || !has_changed_since(now)) return good;
+    if (good) return good;
+    BRAID_TRY(excuse(good.error(), now));
   }
 }
 
@@ -205,15 +239,11 @@ Status LogReader::verify_segment(const View& view, std::size_t index) const {
     return corrupt_at(next.path, 0, "a log segment does not continue the one before it",
                       base::hex_of(state.hash), base::hex_of(next.header.hash_before));
   }
-  while (state.last_kind != FrameKind::kContinued) {
-    BRAID_ASSIGN(const std::optional<FrameHeader> frame, walker.step(state));
-    if (frame.has_value() && frame->kind != FrameKind::kRecords) continue;
-    // A superseded group, or nothing: the writer that made the next segment has not come back yet.
-    BRAID_ASSIGN(const bool is_unfinished, has_only_initial_frames(next));
-    if (is_unfinished) return Unit{};
-    return walker.missing_frame(state, "the frame that leads to the next log segment is missing");
-  }
-  return Unit{};
+  const Status continued = verify_continued(*opened, state);
+  if (continued || continued.error().code() != ErrorCode::corrupt) return continued;
+  // The writer that made the next segment may not have come back yet, or only just.
+  BRAID_ASSIGN(const bool is_unfinished, has_only_initial_frames(next));
+  return is_unfinished ? Status(Unit{}) : verify_continued(*opened, state);
 }
 
 Result<bool> LogReader::has_only_initial_frames(const SegmentFile& segment) const {

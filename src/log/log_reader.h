@@ -3,6 +3,7 @@
 //
 // Invariants
 //   L5 (log.h) is kept here by reading nothing behind the published tail.
+//   L18 What was published stays readable while its segment is replaced, even if that fails.
 // A read that fails while segments change (a recovery replaced one, a truncation removed one) looks
 // again at the new ones; an error is reported only if the segments it was found in are still those
 // of the log.
@@ -55,10 +56,13 @@ class LogReader {
 
   /// Called when a read fails, before it is decided whether segments changed: a follower refreshes.
   /// Set before the first read.
-  void set_on_doubt(std::function<void()> on_doubt) { on_doubt_ = std::move(on_doubt); }
+  void set_on_doubt(std::function<Status()> on_doubt) { on_doubt_ = std::move(on_doubt); }
 
   void publish(SegmentTable table, const LogTail& tail);
   void publish_tail(const LogTail& tail);
+  /// Before the name of the segment that begins at `first` goes to another file: if that is the
+  /// last published one, it stays open until other segments are published (L18).
+  Status hold_open(Position first);
 
   LogTail tail() const;
   Position first() const;
@@ -81,25 +85,28 @@ class LogReader {
   static constexpr std::size_t kOpenSegmentsMax = 64;
 
   View view() const;
-  /// Whether the segments changed since, so that what failed is worth another try.
-  bool has_changed_since(const View& before) const;
+  /// Success if the segments changed since, so that what failed is worth another try.
+  Status excuse(const Error& failure, const View& before) const;
   Status read_segment(const View& view, std::size_t index, Position last,
                       const RecordVisitor& visit, Progress& progress) const;
   Status verify_segment(const View& view, std::size_t index) const;
   /// Behind the published tail there may be frames in flight, but no damage before one.
   Status verify_end(const ReadableSegment& opened, WalkState state) const;
   Result<bool> has_only_initial_frames(const SegmentFile& segment) const;
+  /// nullptr if it is not open.
+  std::shared_ptr<ReadableSegment> find_open(const SegmentHeader& header) const;
   Result<std::shared_ptr<ReadableSegment>> open(
       const std::shared_ptr<const SegmentFile>& segment) const;
 
   env::FileSystem& files_;
-  std::function<void()> on_doubt_;
+  std::function<Status()> on_doubt_;
   mutable env::Mutex mutex_;
   std::shared_ptr<const SegmentTable> table_ BRAID_GUARDED_BY(mutex_) =
       std::make_shared<const SegmentTable>();
   LogTail tail_ BRAID_GUARDED_BY(mutex_);
   /// The most recently read segments, by life; the front is the latest.
   mutable std::list<std::shared_ptr<ReadableSegment>> open_ BRAID_GUARDED_BY(mutex_);
+  std::shared_ptr<ReadableSegment> held_ BRAID_GUARDED_BY(mutex_);
 };
 
 }  // namespace braid::log

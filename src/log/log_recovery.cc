@@ -133,6 +133,7 @@ Status LogWriter::rebuild_tail(const Survey& survey, Room room) {
       survey.unproven.has_value() ? survey.unproven->header.frame_bytes() : 0;
   const std::uint64_t needed_bytes = kBlockBytes + copy_bytes + kSessionRoomBytes;
   const std::uint64_t wanted_bytes = std::max(needed_bytes, options_.segment_bytes_min);
+  BRAID_TRY(reader_.hold_open(place.next));  // L18
   BRAID_ASSIGN(FreshFile fresh, room == Room::kReserve
                                     ? maker_.take_for_recovery(needed_bytes, wanted_bytes)
                                     : maker_.take(needed_bytes, wanted_bytes));

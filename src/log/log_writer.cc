@@ -139,7 +139,9 @@ Status LogWriter::open_session() {
 }
 
 void LogWriter::show(Position last) {
-  shown_ = last.value;
+  std::uint64_t before = shown_;
+  while (before < last.value && !shown_.compare_exchange_weak(before, last.value)) {
+  }
   if (waits_for_show_ && waits_for_show_.exchange(false)) seal_job_->wake();
 }
 
@@ -266,6 +268,7 @@ Result<FreshFile> LogWriter::take_file(std::uint64_t bytes_min, Room room) {
 }
 
 Status LogWriter::switch_segment(std::uint64_t bytes_min, Room room) {
+  BRAID_TRY(reader_.hold_open(at_.next));  // L18
   BRAID_ASSIGN(FreshFile fresh, take_file(bytes_min, room));
   const SegmentHeader header = new_header(at_, fresh, 0);
   bool was_named = false;

@@ -31,5 +31,5 @@ braid_test(engine_fences SOURCES fences_test.cc LAYERS engine LIBS fmt::fmt LABE
 braid_test(engine_checkpoints SOURCES checkpoints_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_authorisation SOURCES authorisation_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_degraded SOURCES degraded_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
-braid_test(engine_killed_cleanup SOURCES killed_cleanup_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
+braid_test(engine_killed_cleanup SOURCES killed_cleanup_test.cc LAYERS engine LIBS fmt::fmt LABELS "unit;threads")
 braid_test(engine_wide_load SOURCES wide_load_test.cc LAYERS engine LIBS fmt::fmt LABELS "unit;threads")
