@@ -309,6 +309,25 @@ TEST_P(ConfirmedOperationCounts, AreARecordMoreThanOfStagedChanges) {
   EXPECT_EQ(cost_of_mutation("delete Item" + where), confirmed(kKey + kScan + kRows + kEdges));
 }
 
+TEST_P(ConfirmedOperationCounts, OfOverwritingAreAScanMoreThanOfMerging) {
+  constexpr std::uint64_t kKey = 2;
+  constexpr std::uint64_t kRows = 5;
+  constexpr std::uint64_t kScan = 1;
+  EXPECT_EQ(cost_of_load(item("a", 3) + items("old", 4, 7), LoadMode::kOverwrite),
+            (Cost{3, 4, 1, 1, kKey + kRows + kScan}));
+}
+
+// Each piece has the two files of staged edges.
+TEST_P(PiecewiseOperationCounts, OfEdgesAreTwoFilesForEachPiece) {
+  constexpr std::uint64_t kKey = 2;
+  constexpr std::uint64_t kRows = 4;
+  constexpr std::uint64_t kEnds = 2 * kRows;
+  std::vector<LoadSource> sources = rows_of(links(2));
+  sources.push_back(LoadSource::from_text("more", link("a", "old2") + link("a", "old3")));
+  EXPECT_EQ(cost_of([&] { return core_->load(std::move(sources), keyed(fresh_key())); }),
+            (Cost{2, 6, 2, 4, kKey + kRows + kEnds}));
+}
+
 // The records of one staged change, and a file for each piece.
 TEST_P(PiecewiseOperationCounts, AreAFileForEachPiece) {
   constexpr std::uint64_t kKey = 2;
