@@ -48,25 +48,40 @@ Status read_through(const state::State& state) {
   return state.scan("", "", [](std::string_view, std::string_view) { return true; });
 }
 
+/// Their names. `corrupt` for one that no state has: reading it might take for ever.
+Result<std::vector<std::string>> state_files_in(env::FileSystem& files,
+                                                const std::string& directory) {
+  BRAID_ASSIGN(auto names, files.list(directory));
+  for (const std::string& name : names) {
+    const std::string path = env::join(directory, name);
+    BRAID_ASSIGN(const env::FileInfo info, files.stat(path));
+    if (info.size_bytes <= kStateFileBytesMax) continue;
+    return Error(ErrorCode::corrupt, "a file of a checkpoint is too large").with("file", path);
+  }
+  return names;
+}
+
 Result<base::Digest> digest_of_files(env::FileSystem& files, const std::string& directory) {
-  BRAID_ASSIGN(const auto names, files.list(directory));
+  BRAID_ASSIGN(const auto names, state_files_in(files, directory));
   base::ByteWriter listing;
   for (const std::string& name : names) {
-    BRAID_ASSIGN(const std::string bytes,
-                 env::read_file(files, env::join(directory, name), kStateFileBytesMax));
+    base::Sha256 sum;
+    const auto add = [&](std::uint64_t /*offset*/, std::string_view piece) -> Status {
+      sum.update(piece);
+      return Unit{};
+    };
+    BRAID_TRY(env::read_pieces(files, env::join(directory, name), add));
     listing.bytes(name);
-    listing.array(base::sha256(bytes));
+    listing.array(sum.finish());
   }
   return base::sha256(listing.view());
 }
 
 Status copy_files(env::FileSystem& files, const std::string& from, const std::string& to) {
-  BRAID_ASSIGN(const auto names, files.list(from));
+  BRAID_ASSIGN(const auto names, state_files_in(files, from));
   BRAID_TRY(files.create_directory(to));
   for (const std::string& name : names) {
-    BRAID_ASSIGN(const std::string bytes,
-                 env::read_file(files, env::join(from, name), kStateFileBytesMax));
-    BRAID_TRY(env::replace_file(files, env::join(to, name), bytes));
+    BRAID_TRY(env::copy_file(files, env::join(from, name), env::join(to, name)));
   }
   return Unit{};
 }

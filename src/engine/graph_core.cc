@@ -425,6 +425,13 @@ Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view
 
 Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
   BRAID_TRY(enter(Method::optimize, for_whole_graph(options.actor)));
+  if (options.checkpoint && checkpoints_ != nullptr) {
+    BRAID_ASSIGN(const auto present, root());
+    if (dynamic_cast<const state::MemoryState*>(present->state.get()) != nullptr) {
+      return Error(ErrorCode::no_space, "the state found no room when the graph was opened")
+          .with("remedy", "make room, and open the graph again for a checkpoint");
+    }
+  }
   return maintenance_->optimize(options);
 }
 

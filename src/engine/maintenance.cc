@@ -177,9 +177,7 @@ Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
 
 Result<Position> Maintenance::checkpoint() {
   if (parts_.checkpoints == nullptr) {
-    return Error(ErrorCode::unsupported,
-                 "a state in memory has no checkpoints: the graph has no directory, or was opened "
-                 "on a full disk");
+    return Error(ErrorCode::unsupported, "a state in memory has no checkpoints");
   }
   // Also if this one fails: a disk that has no room for it is not filled again and again.
   plan_checkpoint_after(parts_.roots.get()->position.next());

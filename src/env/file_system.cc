@@ -9,7 +9,11 @@
 namespace braid::env {
 namespace {
 
-Status write_new_file(FileSystem& files, std::string_view path, std::string_view bytes) {
+constexpr std::uint64_t kPieceBytes = std::uint64_t{1} << 20;
+
+using Filler = std::function<Status(File&)>;
+
+Status write_new_file(FileSystem& files, std::string_view path, const Filler& fill) {
   Result<std::unique_ptr<File>> file = files.open(path, OpenMode::kCreateNew);
   if (!file && file.error().code() == ErrorCode::already_exists) {
     // A crash left it behind. Its bytes may be clean in the cache and lost on disk (E2).
@@ -17,8 +21,20 @@ Status write_new_file(FileSystem& files, std::string_view path, std::string_view
     file = files.open(path, OpenMode::kCreateNew);
   }
   if (!file) return std::move(file).error();
-  BRAID_TRY((*file)->write_at(0, bytes));
+  BRAID_TRY(fill(**file));
   return (*file)->sync();
+}
+
+Status replace_filled(FileSystem& files, std::string_view path, const Filler& fill) {
+  const std::string staged = std::string(path) + ".new";
+  Status done = write_new_file(files, staged, fill);
+  if (done) done = files.rename(staged, path);
+  if (!done) {
+    // The first failure is the news; what cannot be removed is replaced by the next call.
+    static_cast<void>(files.remove(staged));
+    return done;
+  }
+  return files.sync_directory(parent_of(path));  // the bytes were durable before their name (E1)
 }
 
 }  // namespace
@@ -57,16 +73,32 @@ Result<std::string> read_file(FileSystem& files, std::string_view path,
   return read_exactly(*file, path, 0, static_cast<std::size_t>(size));
 }
 
-Status replace_file(FileSystem& files, std::string_view path, std::string_view bytes) {
-  const std::string staged = std::string(path) + ".new";
-  Status done = write_new_file(files, staged, bytes);
-  if (done) done = files.rename(staged, path);
-  if (!done) {
-    // The first failure is the news; what cannot be removed is replaced by the next call.
-    static_cast<void>(files.remove(staged));
-    return done;
+Status read_pieces(FileSystem& files, std::string_view path, const PieceVisitor& visit,
+                   std::uint64_t end) {
+  BRAID_ASSIGN(const std::unique_ptr<File> file, files.open(path, OpenMode::kRead));
+  BRAID_ASSIGN(const std::uint64_t size, file->size());
+  end = std::min(end, size);
+  for (std::uint64_t offset = 0; offset < end; offset += kPieceBytes) {
+    const auto piece_bytes = static_cast<std::size_t>(std::min(kPieceBytes, end - offset));
+    BRAID_ASSIGN(const std::string piece, read_exactly(*file, path, offset, piece_bytes));
+    BRAID_TRY(visit(offset, piece));
   }
-  return files.sync_directory(parent_of(path));  // the bytes were durable before their name (E1)
+  return Unit{};
+}
+
+Status replace_file(FileSystem& files, std::string_view path, std::string_view bytes) {
+  return replace_filled(files, path, [&](File& file) { return file.write_at(0, bytes); });
+}
+
+Status copy_file(FileSystem& files, std::string_view from, std::string_view to, std::uint64_t end) {
+  return replace_filled(files, to, [&](File& copy) {
+    const auto write = [&](std::uint64_t offset, std::string_view piece) -> Status {
+      BRAID_TRY(copy.write_at(offset, piece));
+      copy.start_writeback(offset, piece.size());  // or commits wait for all of it at the sync
+      return Unit{};
+    };
+    return read_pieces(files, from, write, end);
+  });
 }
 
 Result<std::string> read_exactly(const File& file, std::string_view path, std::uint64_t offset,

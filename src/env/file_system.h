@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -130,9 +131,17 @@ class FileSystem {
 /// The whole file; `resource_limit` beyond `size_bytes_max`.
 Result<std::string> read_file(FileSystem& files, std::string_view path,
                               std::uint64_t size_bytes_max);
+using PieceVisitor = std::function<Status(std::uint64_t offset, std::string_view piece)>;
+/// Visits the bytes before the offset `end` in order, at most a MiB at a time. An error of `visit`
+/// stops that and is passed on.
+Status read_pieces(FileSystem& files, std::string_view path, const PieceVisitor& visit,
+                   std::uint64_t end = UINT64_MAX);
 /// Writes `path`.new, syncs it, renames it to `path` and syncs the directory: the file at `path` is
 /// the old or the new one after any crash.
 Status replace_file(FileSystem& files, std::string_view path, std::string_view bytes);
+/// As replace_file(), with the bytes of `from` before the offset `end`; a MiB at a time.
+Status copy_file(FileSystem& files, std::string_view from, std::string_view to,
+                 std::uint64_t end = UINT64_MAX);
 /// Reads exactly `size` bytes; `corrupt` with file and offset if the file is shorter.
 Result<std::string> read_exactly(const File& file, std::string_view path, std::uint64_t offset,
                                  std::size_t size);

@@ -58,7 +58,7 @@ class FileSystems : public testing::Test {
     EXPECT_TRUE(open(name, OpenMode::kCreateNew)->write_at(0, bytes));
   }
   std::string content(std::string_view name) {
-    const auto bytes = read_file(files(), path(name), 1 << 20);
+    const auto bytes = read_file(files(), path(name), 4 << 20);
     EXPECT_TRUE(bytes);
     return bytes ? *bytes : "";
   }
@@ -420,6 +420,36 @@ TYPED_TEST(FileSystems, ReplaceFileReplacesAndClearsWhatACrashLeft) {
 
   EXPECT_EQ(this->content("a"), "two");
   EXPECT_THAT(this->names(), ElementsAre("a"));
+}
+
+TYPED_TEST(FileSystems, LargeFileIsReadAndCopiedAMebibyteAtATime) {
+  constexpr std::size_t kMebibyte = std::size_t{1} << 20;
+  std::string bytes;
+  for (int i = 0; bytes.size() < 2 * kMebibyte + 5; ++i) bytes += std::to_string(i);
+  bytes.resize(2 * kMebibyte + 5);
+  this->create("a", bytes);
+
+  std::vector<std::size_t> sizes;
+  const auto compare = [&](std::uint64_t offset, std::string_view piece) -> Status {
+    EXPECT_TRUE(piece == std::string_view(bytes).substr(offset, piece.size()));
+    sizes.push_back(piece.size());
+    return Unit{};
+  };
+  ASSERT_TRUE(read_pieces(this->files(), this->path("a"), compare));
+  ASSERT_TRUE(copy_file(this->files(), this->path("a"), this->path("all")));
+  ASSERT_TRUE(copy_file(this->files(), this->path("a"), this->path("part"), kMebibyte + 1));
+
+  EXPECT_THAT(sizes, ElementsAre(kMebibyte, kMebibyte, 5));
+  EXPECT_TRUE(this->content("all") == bytes);
+  EXPECT_TRUE(this->content("part") == bytes.substr(0, kMebibyte + 1));
+}
+
+TYPED_TEST(FileSystems, CopyOfAMissingFileNamesItAndLeavesNothing) {
+  const Status copied = copy_file(this->files(), this->path("none"), this->path("b"));
+
+  EXPECT_EQ(code_of(copied), ErrorCode::not_found);
+  EXPECT_EQ(*copied.error().detail("file"), this->path("none"));
+  EXPECT_THAT(this->names(), ElementsAre());
 }
 
 TEST(Paths, JoinPutsOneSlashBetween) {

@@ -22,7 +22,6 @@ using Found = std::optional<std::pair<std::string, std::string>>;
 // RocksDB names the manifest in use there; without it no state opens.
 constexpr std::string_view kCurrentFile = "CURRENT";
 constexpr std::string_view kManifestPrefix = "MANIFEST-";
-constexpr std::uint64_t kFileBytesMax = 1ull << 30;
 // A writer may remove a file between our reading its name and opening it.
 constexpr int kReaderAttemptsMax = 5;
 constexpr std::uint64_t kWriteBufferBytesMin = 64ull << 10;
@@ -143,9 +142,13 @@ struct RocksState::Database {
     return *applied;
   }
   rocksdb::Status flush() const { return db->Flush(rocksdb::FlushOptions()); }
-  Result<std::string> read_live_file(env::FileSystem& files, std::string_view name) const {
-    auto bytes = env::read_file(files, env::join(directory, name), kFileBytesMax);
-    if (bytes || bytes.error().code() != ErrorCode::not_found) return bytes;
+  Status copy_live_file(env::FileSystem& files, std::string_view name, std::string_view to,
+                        std::uint64_t end) const {
+    const std::string path = env::join(directory, name);
+    const Status copied = env::copy_file(files, path, env::join(to, name), end);
+    if (copied || copied.error().code() != ErrorCode::not_found) return copied;
+    const std::string* const missing = copied.error().detail("file");
+    if (missing == nullptr || *missing != path) return copied;
     return error(rocksdb::Status::Corruption("a file is missing", name));
   }
   // Not by rocksdb::Checkpoint: it asks for the log's files, of which there are none, and in 7.8
@@ -161,12 +164,9 @@ struct RocksState::Database {
     for (const std::string& path : live) {
       const std::string name = path.substr(path.rfind('/') + 1);
       if (name == kCurrentFile) continue;  // it may name a newer manifest by now
-      BRAID_ASSIGN(std::string bytes, read_live_file(files, name));
-      if (name.starts_with(kManifestPrefix)) {
-        manifest = name;
-        bytes.resize(std::min<std::size_t>(bytes.size(), manifest_bytes));  // it grows on
-      }
-      BRAID_TRY(env::replace_file(files, env::join(to, name), bytes));
+      const bool is_manifest = name.starts_with(kManifestPrefix);  // it grows on
+      if (is_manifest) manifest = name;
+      BRAID_TRY(copy_live_file(files, name, to, is_manifest ? manifest_bytes : UINT64_MAX));
     }
     BRAID_TRY(env::replace_file(files, env::join(to, kCurrentFile), manifest + "\n"));
     return files.sync_directory(env::parent_of(to));
@@ -184,6 +184,7 @@ class PrefixIterator {
     // There are none. Looking for them, RocksDB 7.8 drops a level whose next file cannot be read,
     // and reports success (facebook/rocksdb#11782).
     options.ignore_range_deletions = true;
+    options.fill_cache = !prefix.empty();  // who reads all of it reads no block twice
     if (end_) {
       end_slice_ = *end_;
       options.iterate_upper_bound = &end_slice_;

@@ -185,6 +185,15 @@ TEST_F(Checkpointed, TheyCannotBeRemovedThenTheStateIsRenewedAllTheSame) {
   EXPECT_EQ(names(), Names{made});
 }
 
+TEST_F(Checkpointed, AFileHasGrownBeyondAllReasonThenItIsNeitherReadNorCopied) {
+  add();
+  const std::string name = checkpoint();
+  fs::resize_file(folder_ + name + "/CURRENT", std::uint64_t{1} << 40);  // a hole
+
+  EXPECT_EQ(restored_position(), 0U);
+  EXPECT_NE(findings_of(core_->verify()).find("not what the log has recorded"), std::string::npos);
+}
+
 TEST_F(Checkpointed, TheTwoNewestWholeOnesStay) {
   add();
   checkpoint();

@@ -171,6 +171,7 @@ TEST_F(FullDisk, CleanupMakesRoomWhereTheStateFindsNone) {
 
   auto again = Graph::open(disk_->path("g"));
   ASSERT_GOOD(again);
+  EXPECT_EQ(code_of(again->optimize({.checkpoint = true})), ErrorCode::no_space);
   CleanupOptions options;
   options.keep_commits = 1;
   const auto cleaned = again->cleanup(options);
