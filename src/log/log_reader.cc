@@ -36,16 +36,17 @@ Result<std::vector<Record>> decode_group(const SegmentFile& segment, SegmentWalk
   return records;
 }
 
-/// That nothing but markers stand between `state` and a `continued` frame.
-Status verify_continued(const ReadableSegment& opened, WalkState state) {
+/// What is amiss, unless nothing but markers stand between `state` and a `continued` frame.
+Result<std::optional<Error>> lack_of_end(const ReadableSegment& opened, WalkState state) {
   SegmentWalker walker(opened.file(), opened.segment(), kPointWindowBytes);
   while (state.last_kind != FrameKind::kContinued) {
     BRAID_ASSIGN(const std::optional<FrameHeader> frame, walker.step(state));
     if (frame.has_value() && frame->kind != FrameKind::kRecords) continue;
     // A superseded group, or nothing.
-    return walker.missing_frame(state, "the frame that leads to the next log segment is missing");
+    return std::optional(
+        walker.missing_frame(state, "the frame that leads to the next log segment is missing"));
   }
-  return Unit{};
+  return std::optional<Error>();
 }
 
 }  // namespace
@@ -239,11 +240,13 @@ Status LogReader::verify_segment(const View& view, std::size_t index) const {
     return corrupt_at(next.path, 0, "a log segment does not continue the one before it",
                       base::hex_of(state.hash), base::hex_of(next.header.hash_before));
   }
-  const Status continued = verify_continued(*opened, state);
-  if (continued || continued.error().code() != ErrorCode::corrupt) return continued;
+  BRAID_ASSIGN(std::optional<Error> lack, lack_of_end(*opened, state));
+  if (!lack) return Unit{};
   // The writer that made the next segment may not have come back yet, or only just.
   BRAID_ASSIGN(const bool is_unfinished, has_only_initial_frames(next));
-  return is_unfinished ? Status(Unit{}) : verify_continued(*opened, state);
+  if (is_unfinished) return Unit{};
+  BRAID_ASSIGN(lack, lack_of_end(*opened, state));
+  return lack ? Status(*lack) : Status(Unit{});
 }
 
 Result<bool> LogReader::has_only_initial_frames(const SegmentFile& segment) const {

@@ -22,6 +22,8 @@ using Found = std::optional<std::pair<std::string, std::string>>;
 // RocksDB names the manifest in use there; without it no state opens.
 constexpr std::string_view kCurrentFile = "CURRENT";
 constexpr std::string_view kManifestPrefix = "MANIFEST-";
+// Of a file that is no table. The largest, the manifest, is begun anew at 4 MiB.
+constexpr std::uint64_t kSmallFileBytesMax = 256ull << 20;
 // A writer may remove a file between our reading its name and opening it.
 constexpr int kReaderAttemptsMax = 5;
 constexpr std::uint64_t kWriteBufferBytesMin = 64ull << 10;
@@ -49,6 +51,9 @@ Status require_file(env::FileSystem& files, const std::string& path) {
   const auto info = files.stat(path);
   if (!info && info.error().code() == ErrorCode::not_found) return Unit{};  // RocksDB looks for it
   if (!info) return info.error();
+  if (info->size_bytes > kSmallFileBytesMax && !path.ends_with(".sst")) {  // it may read it whole
+    return Error(ErrorCode::corrupt, "a file of the state is too large").with("file", path);
+  }
   if (!info->is_special && !info->is_directory) return Unit{};
   return Error(ErrorCode::corrupt, "a file of the state is a directory, a pipe or a device")
       .with("file", path);

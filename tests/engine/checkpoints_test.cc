@@ -192,6 +192,13 @@ TEST_F(Checkpointed, AFileHasGrownBeyondAllReasonThenItIsNeitherReadNorCopied) {
 
   EXPECT_EQ(restored_position(), 0U);
   EXPECT_NE(findings_of(core_->verify()).find("not what the log has recorded"), std::string::npos);
+  lose_state_and_open();
+
+  core_.reset();
+  fs::resize_file(path_ + "/state/CURRENT", std::uint64_t{1} << 40);
+  const auto reopened = engine::GraphCore::open(env_, path_, options_);
+  ASSERT_GOOD(reopened);
+  EXPECT_EQ(export_of(**reopened), rows_);
 }
 
 TEST_F(Checkpointed, TheTwoNewestWholeOnesStay) {
