@@ -52,15 +52,21 @@ def first_effect(calls, family):
     return next(places, commit)
 
 
+def next_sync(calls, family, begin):
+    """The index of the committing thread's first sync from there on. RocksDB's may come between."""
+    thread = calls[commit_point(calls, family)].thread
+    return index_of(
+        calls, lambda call: call.kind in ("fdatasync", "fsync") and call.thread == thread, begin)
+
+
 def boundary_point(calls, family, name):
     """The index of the call at which the process is killed."""
     if name == "before_rows":
         return first_effect(calls, family)
     if name == "after_rows_before_metadata":
-        return index_of(calls, lambda call: call.kind == "fdatasync", commit_point(calls, family))
+        return next_sync(calls, family, commit_point(calls, family))
     if name == "before_commit":
-        return index_of(calls, lambda call: call.kind in ("fdatasync", "fsync"),
-                        becomes_visible(calls, family))
+        return next_sync(calls, family, becomes_visible(calls, family))
     return answer_point(calls)
 
 

@@ -85,7 +85,7 @@ def judge(arena, family, index):
     arena = powered(arena)
     calls = arena.trace(family)
     visible = crashes.becomes_visible(calls, family)
-    synced = crashes.index_of(calls, lambda c: c.kind in ("fdatasync", "fsync"), visible)
+    synced = crashes.next_sync(calls, family, visible)
     if index is None:
         return judge_lie(arena, family, visible)
     arena.strike(family, index, KILL)

@@ -3,6 +3,7 @@
 nothing. What lies is either the program, through a wrapper, or the disk. And the striker, shown to
 strike the call that it is told and no other, on a program whose every call is known."""
 
+import dataclasses
 import shutil
 import sys
 
@@ -258,6 +259,18 @@ def miss_another_group(arena):
     raise Failed("selftest", "the first group was taken for the second")
 
 
+def pass_over_a_foreign_sync(arena):
+    """Another thread syncs between the write of a group and its sync: no boundary is there."""
+    calls = list(arena.trace(FAMILY))
+    commit = crashes.commit_point(calls, FAMILY)
+    own = calls[crashes.boundary_point(calls, FAMILY, "before_commit")]
+    calls.insert(commit + 1, dataclasses.replace(own, thread=own.thread + 1))
+    for name in ("after_rows_before_metadata", "before_commit"):
+        found = calls[crashes.boundary_point(calls, FAMILY, name)]
+        checks.demand(found is own, "selftest", f"{name} is at {found.label}")
+    return "as told"
+
+
 # Ends while a thread that it has woken is still at work.
 HASTY = """
 import hashlib, os, threading
@@ -283,6 +296,7 @@ def let_the_background_win(arena):
 STRIKER = {
     **{name: lambda arena, name=name: judge_striker(arena, *STRIKES[name]) for name in STRIKES},
     "misses another group": miss_another_group,
+    "passes over a foreign sync": pass_over_a_foreign_sync,
     "lets the background win": let_the_background_win,
 }
 
