@@ -78,8 +78,6 @@ class StateApplier {
   PublishedGroup in_flight_ BRAID_GUARDED_BY(apply_mutex_);
   /// What they counted for when they were added.
   std::uint64_t in_flight_bytes_ BRAID_GUARDED_BY(apply_mutex_) = 0;
-  /// How many branches had moved in the last turn.
-  std::uint64_t moved_count_ BRAID_GUARDED_BY(apply_mutex_) = 0;
   mutable env::Mutex mutex_;
   std::deque<PublishedGroup> waiting_ BRAID_GUARDED_BY(mutex_);
   std::atomic<std::uint64_t> lag_records_{0};

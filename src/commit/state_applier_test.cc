@@ -160,21 +160,6 @@ TEST_F(Applying, TurnIsTheLargerTheFartherTheStateLags) {
   EXPECT_EQ(applier.lag_records(), 0U);
 }
 
-TEST_F(Applying, TurnIsTheLargerTheMoreBranchesMovedInTheOneBefore) {
-  for (std::uint64_t position = 2; position < 11; ++position) {
-    PublishedGroup group{Position{position}, {}, 1, {64, {"k", "v"}}, {}, {}, {}};
-    for (const std::uint64_t branch : {7U, 8U, 9U, 7U, 10U, 11U, 12U, 13U, 14U}) {
-      group.moved.push_back(BranchIncarnation{branch});
-    }
-    publish(position, group.writes);
-    applier.add(std::move(group));
-  }
-  let_it_rest();
-
-  // 64 writes; then 32 for each of eight branches.
-  EXPECT_EQ(state.batches, (std::vector<std::uint64_t>{2, 6, 10}));
-}
-
 TEST_F(Applying, LaterGroupsWakeItAgain) {
   add(2, {{"k", "first"}});
   let_it_rest();
