@@ -20,7 +20,6 @@ const Branch* BranchMap::find(std::string_view name) const {
 }
 
 const Branch* BranchMap::find(BranchIncarnation incarnation) const {
-  if (const Branch* const moved = moves_.find(incarnation)) return moved;
   const auto* const branch = branches_.find(incarnation);
   return branch == nullptr ? nullptr : branch->get();
 }
@@ -37,10 +36,7 @@ std::vector<const Branch*> BranchMap::list() const {
 void BranchMap::put(Branch branch) {
   const BranchIncarnation incarnation = branch.incarnation;
   const Branch* const same = find(incarnation);
-  const bool has_moved = same != nullptr && same->name == branch.name;
-  if (has_moved && moves_.take(branch)) return;
-  settle();
-  if (!has_moved) {
+  if (same == nullptr || same->name != branch.name) {
     const BranchIncarnation* const present = names_.find(branch.name);
     if (present != nullptr) branches_.erase(*present);
     names_.put(branch.name, incarnation);
@@ -52,16 +48,8 @@ void BranchMap::erase(std::string_view name) {
   const std::string kept(name);  // it may be that of a branch in here
   const BranchIncarnation* const incarnation = names_.find(kept);
   if (incarnation == nullptr) return;
-  settle();
   branches_.erase(*incarnation);
   names_.erase(kept);
-}
-
-void BranchMap::settle() {
-  for (const Branch* const moved : moves_.list()) {
-    branches_.put(moved->incarnation, std::make_shared<const Branch>(*moved));
-  }
-  moves_ = {};
 }
 
 bool operator==(const BranchMap& a, const BranchMap& b) {

@@ -14,7 +14,6 @@
 #include "base/hash.h"
 #include "base/persistent_map.h"
 #include "manifest/branch.h"
-#include "manifest/branch_moves.h"
 
 namespace braid::manifest {
 
@@ -44,11 +43,6 @@ class BranchMap {
     std::uint64_t operator()(BranchIncarnation incarnation) const;
   };
 
-  /// Puts those that moved into the tree.
-  void settle();
-
-  /// Newer than what `branches_` has of them.
-  BranchMoves moves_;
   base::PersistentMap<BranchIncarnation, std::shared_ptr<const Branch>, HashOfIncarnation>
       branches_;
   base::PersistentMap<std::string, BranchIncarnation, HashOfName> names_;
