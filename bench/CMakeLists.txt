@@ -5,4 +5,6 @@ target_include_directories(braid_bench PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJE
 target_link_libraries(braid_bench PRIVATE braid_engine braid_index fmt::fmt)
 braid_program(braid_bench)
 braid_lay_out(braid_bench sh -ec
-  "braid_bench commit --only-clients 1 --repetitions 5 && braid_bench commit --only-clients 32 --repetitions 1")
+  "braid_bench commit --only-clients 1 --repetitions 5 \
+  && braid_bench commit --only-clients 32 --repetitions 1 \
+  && braid_bench commit --only-clients 32 --branches 32 --repetitions 1")

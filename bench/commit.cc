@@ -182,7 +182,7 @@ class Contest {
   }
 
   void print() const {
-    fmt::print("{} turns of {} ms for each\n", options_.repetitions, options_.duration_ms);
+    fmt::print("at least {} turns of {} ms for each\n", options_.repetitions, options_.duration_ms);
     print_limit("1/F", figures_.syncs.pace);
     print_row("braid, 1 client", figures_.one, figures_.syncs.pace, "1/F (target 0.7)");
     const auto p99_in_syncs = [&](const Run& run) {
@@ -218,13 +218,18 @@ class Contest {
  private:
   using Turns = std::vector<std::function<Status()>>;
 
-  /// The order changes with each round: whoever follows the greatest writer meets what that left.
+  /// A turn meets what the one before it left to be applied and flushed. So each follows each,
+  /// itself too, equally often: a de Bruijn sequence of order 2, by concatenating Lyndon words
+  /// (H. Fredricksen, J. Maiorana, 1978). A pass of it has as many rounds as there are turns.
   Status run_rounds(const Turns& turns) {
-    for (std::uint32_t round = 0; round < options_.repetitions; ++round) {
-      const std::size_t count = turns.size();
-      for (std::size_t turn = 0; turn < count; ++turn) {
-        const std::size_t at = round % 2 == 0 ? turn : count - 1 - turn;
-        BRAID_TRY(turns[(at + round / 2) % count]());
+    const std::size_t count = turns.size();
+    for (std::size_t rounds = 0; rounds < options_.repetitions; rounds += count) {
+      for (std::size_t first = 0; first < count; ++first) {
+        BRAID_TRY(turns[first]());
+        for (std::size_t second = first + 1; second < count; ++second) {
+          BRAID_TRY(turns[first]());
+          BRAID_TRY(turns[second]());
+        }
       }
     }
     return Unit{};

@@ -12,8 +12,9 @@ namespace braid::bench {
 struct CommitBenchOptions {
   /// On the disk that is to be measured; not there yet.
   std::string directory;
-  /// Rounds, in each of which everything has its turn.
-  std::uint32_t repetitions = 40;
+  /// Rounds, in each of which everything has its turn. Rounded up to a multiple of how many take
+  /// turns: 2, 3 or 4.
+  std::uint32_t repetitions = 48;
   /// Of a turn. Short: disks have spells and budgets, which all are to share alike.
   std::int64_t duration_ms = 200;
   /// What one of the graphs has behind it, to show that history costs nothing.
