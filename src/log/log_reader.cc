@@ -102,7 +102,7 @@ Status LogReader::excuse(const Error& failure, const View& before) const {
   // Who could not look whether the writer has replaced a segment does not know of any damage.
   const bool is_unproven =
       failure.code() == ErrorCode::corrupt && !looked && looked.error().code() != failure.code();
-  return is_unproven ? looked : Status(failure);
+  return is_unproven ? looked.error().with("suspected", to_string(failure)) : failure;
 }
 
 void LogReader::publish_tail(const LogTail& tail) {

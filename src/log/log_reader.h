@@ -61,7 +61,8 @@ class LogReader {
   void publish(SegmentTable table, const LogTail& tail);
   void publish_tail(const LogTail& tail);
   /// Before the name of the segment that begins at `first` goes to another file: if that is the
-  /// last published one, it stays open until other segments are published (L18).
+  /// last published one, it stays open until other segments are published (L18). Errors: those of
+  /// opening it, and then the name must stay.
   Status hold_open(Position first);
 
   LogTail tail() const;

@@ -85,6 +85,7 @@ TEST_F(LogRecovery, IsNoDamageToAFollowerThatCannotLookAgain) {
 
   ASSERT_FALSE(unread.ok());
   EXPECT_EQ(unread.error().code(), ErrorCode::io_error);
+  EXPECT_NE(unread.error().detail("suspected"), nullptr);
   EXPECT_EQ(what_is_read(*follower), "2 records, success");
 }
 
