@@ -11,6 +11,7 @@
 #include "engine/graph_core.h"
 #include "engine/verify_rows.h"
 #include "log/damage.h"
+#include "state/keys.h"
 #include "state/registry.h"
 #include "table/row_hash.h"
 
@@ -60,6 +61,14 @@ Status check_publication(const log::CommitLog& log, const manifest::Intents& bef
       .with("operation_id", operation);
 }
 
+/// An idempotency key by its hash, and the record that answers it.
+struct UsedKey {
+  std::uint64_t high = 0;
+  std::uint64_t low = 0;
+  Position position;
+  friend auto operator<=>(const UsedKey&, const UsedKey&) = default;
+};
+
 class Verifier {
  public:
   Verifier(const Verified& verified, StateImage state)
@@ -84,6 +93,7 @@ class Verifier {
                .with("remedy", "close the graph and delete its state directory"));
     }
     if (read) finish_rows();
+    check_keys();
     report_.rows = rows_.count();
     return std::move(report_);
   }
@@ -99,10 +109,32 @@ class Verifier {
     const std::shared_ptr<const manifest::Intents> intents = replay_.heads().intents;
     BRAID_TRY(replay_.apply(record, writes));
     report_.records += 1;
+    note_keys(writes, record.position);
     if (record.position <= state_.applied().position) state_.expect(writes);
     BRAID_TRY(check_rows(record, *intents));
     if (record.position == state_.applied().position) compare_state(record);
     return Unit{};
+  }
+
+  void note_keys(const std::vector<state::StateWrite>& writes, Position position) {
+    for (const state::StateWrite& write : writes) {
+      if (state::key_family_of(write.key.front()) != state::KeyFamily::idempotency) continue;
+      const base::Hash128 hash = base::xxh3_128(write.key);
+      keys_.push_back({hash.high, hash.low, position});
+    }
+  }
+
+  // C8. The committer asks the state: one that was tampered with could have let a key pass again.
+  void check_keys() {
+    std::sort(keys_.begin(), keys_.end());
+    for (std::size_t i = 1; i < keys_.size(); ++i) {
+      const UsedKey& earlier = keys_[i - 1];
+      if (keys_[i].high != earlier.high || keys_[i].low != earlier.low) continue;
+      note(Error(ErrorCode::corrupt, "two records answer one idempotency key")
+               .with("position", keys_[i].position.value)
+               .with("earlier", earlier.position.value)
+               .with("remedy", "look at both, and undo by a new commit what is there twice"));
+    }
   }
 
   // Rows that were replaced since are needed again where a branch was forked before that.
@@ -164,6 +196,7 @@ class Verifier {
   VerifiedState state_;
   commit::Replay replay_;
   bool compared_ = false;
+  std::vector<UsedKey> keys_;
   VerifyReport report_;
   VerifiedRows rows_;
 };

@@ -170,6 +170,21 @@ TEST_F(VerifyTest, MoreFindingsThanAreListedThenSaidSo) {
   EXPECT_TRUE(some.findings_truncated);
 }
 
+TEST_F(VerifyTest, KeyPassedTwiceThenFoundByBothRecords) {  // C8
+  std::vector<std::string> forgotten;
+  for (const auto& [key, value] : entries_) {
+    if (key.starts_with(state::idempotency_prefix())) forgotten.push_back(key);
+  }
+  ASSERT_GOOD(std::const_pointer_cast<state::State>(state_)->erase(forgotten));
+  ASSERT_FALSE(core_->load(rows_of(item("c", 4)), keyed("k1"))->replayed);
+
+  const VerifyReport report = verify_log(core_->log(), core_->fragments());
+
+  ASSERT_EQ(report.findings.size(), 1U);
+  EXPECT_EQ(*report.findings[0].detail("earlier"), "2");
+  EXPECT_EQ(*report.findings[0].detail("position"), "4");
+}
+
 TEST_F(VerifyTest, StateAheadOfTheLogThenFound) {
   EXPECT_FALSE(verify(entries_, 1).findings.empty());
 }
