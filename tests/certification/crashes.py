@@ -53,10 +53,16 @@ def first_effect(calls, family):
 
 
 def next_sync(calls, family, begin):
-    """The index of the committing thread's first sync from there on. RocksDB's may come between."""
-    thread = calls[commit_point(calls, family)].thread
-    return index_of(
-        calls, lambda call: call.kind in ("fdatasync", "fsync") and call.thread == thread, begin)
+    """The index of the committing thread's first sync from there on; RocksDB's may come between.
+    It must come before the answer, and be of what was written: a sync of any other file takes the
+    change to a test's disk as well, and to a real one only by luck."""
+    written = calls[commit_point(calls, family)]
+    is_renamed = family.name == "init" and begin >= becomes_visible(calls, family)
+    path = written.path.rpartition("/")[0] if is_renamed else written.path
+    syncs = [i for i in range(begin, answer_point(calls)) if is_change(calls[i])
+             and calls[i].kind in ("fdatasync", "fsync") and calls[i].thread == written.thread]
+    demand(syncs and calls[syncs[0]].path == path, "answered", f"before a sync of {path}")
+    return syncs[0]
 
 
 def boundary_point(calls, family, name):

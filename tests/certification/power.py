@@ -99,7 +99,9 @@ def judge_lie(arena, family, visible):
     """A disk that says synced and is not loses what was answered: that must be seen, if not by
     Braid, whose state may prove that the log has lost its end."""
     calls = arena.trace(family)  # sync_file_range alone would take the group to this disk
-    arena.strike(family, crashes.index_of(calls, lambda c: "sync" in c.kind, visible), LIE)
+    thread = calls[visible - 1].thread
+    first = crashes.index_of(calls, lambda c: "sync" in c.kind and c.thread == thread, visible)
+    arena.strike(family, first, LIE)
     arena.cut_power()
     try:
         arena.settle(family)

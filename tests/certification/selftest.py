@@ -92,6 +92,17 @@ def lose_what_was_answered(arena):
     arena.settle(FAMILY)
 
 
+def sync_amiss(arena, is_late):
+    """The committing thread syncs another file, or the right one after the answer."""
+    calls = list(arena.trace(FAMILY))
+    at, answer = (crashes.boundary_point(calls, FAMILY, name) for name in crashes.BOUNDARIES[2:])
+    if is_late:
+        calls.insert(answer, calls.pop(at))
+    else:
+        calls[at] = dataclasses.replace(calls[at], path=calls[at].path + ".other")
+    crashes.boundary_point(calls, FAMILY, "before_commit")
+
+
 def lose_a_write(arena):
     """The group never reaches the file, and is taken for written."""
     calls = arena.trace(FAMILY)
@@ -167,6 +178,8 @@ def leave_a_file(arena):
 FAULTS = {
     **{name: lambda arena, name=name: lie_about_a_change(arena, name) for name in LIARS},
     "answered": lose_what_was_answered,
+    "answered: another file is synced": lambda arena: sync_amiss(arena, is_late=False),
+    "answered: the sync comes late": lambda arena: sync_amiss(arena, is_late=True),
     "answered: a stream": lose_a_stream,
     "decided": lose_a_write,
     "decided: maintenance": clean_nothing_up,
