@@ -7,6 +7,7 @@
 #include "base/coding.h"
 #include "engine/recovery.h"
 #include "state/rocks_state.h"
+#include "state/state_files.h"
 
 namespace braid::engine {
 namespace {
@@ -17,7 +18,6 @@ constexpr std::string_view kWorkInProgress = "unfinished";
 constexpr std::string_view kWorkOfRocksDb = "unfinished.tmp";  // of earlier builds
 constexpr std::string_view kFailedAttempt = "failed";
 constexpr std::uint64_t kPositionDigitsMax = 20;
-constexpr std::uint64_t kStateFileBytesMax = std::uint64_t{1} << 30;
 
 /// 0 unless the text is exactly a position's.
 Position position_named(std::string_view text) {
@@ -48,21 +48,8 @@ Status read_through(const state::State& state) {
   return state.scan("", "", [](std::string_view, std::string_view) { return true; });
 }
 
-/// Their names. `corrupt` for one that no state has: reading it might take for ever.
-Result<std::vector<std::string>> state_files_in(env::FileSystem& files,
-                                                const std::string& directory) {
-  BRAID_ASSIGN(auto names, files.list(directory));
-  for (const std::string& name : names) {
-    const std::string path = env::join(directory, name);
-    BRAID_ASSIGN(const env::FileInfo info, files.stat(path));
-    if (info.size_bytes <= kStateFileBytesMax) continue;
-    return Error(ErrorCode::corrupt, "a file of a checkpoint is too large").with("file", path);
-  }
-  return names;
-}
-
 Result<base::Digest> digest_of_files(env::FileSystem& files, const std::string& directory) {
-  BRAID_ASSIGN(const auto names, state_files_in(files, directory));
+  BRAID_ASSIGN(const auto names, state::files_to_copy(files, directory));
   base::ByteWriter listing;
   for (const std::string& name : names) {
     base::Sha256 sum;
@@ -78,7 +65,7 @@ Result<base::Digest> digest_of_files(env::FileSystem& files, const std::string& 
 }
 
 Status copy_files(env::FileSystem& files, const std::string& from, const std::string& to) {
-  BRAID_ASSIGN(const auto names, state_files_in(files, from));
+  BRAID_ASSIGN(const auto names, state::files_to_copy(files, from));
   BRAID_TRY(files.create_directory(to));
   for (const std::string& name : names) {
     BRAID_TRY(env::copy_file(files, env::join(from, name), env::join(to, name)));
@@ -149,8 +136,7 @@ Result<commit::Checkpoint> Checkpoints::examine(const std::string& path) const {
 }
 
 Result<Position> Checkpoints::add(state::State& state, const Recorder& record) const {
-  const Status created = env_.files.create_directory(directory_);
-  if (!created && created.error().code() != ErrorCode::already_exists) return created.error();
+  BRAID_TRY(env::ensure_directory(env_.files, directory_));
   BRAID_TRY(env_.files.sync_directory(env::parent_of(directory_)));
   const std::string unfinished = env::join(directory_, kWorkInProgress);
   BRAID_TRY(state.checkpoint(unfinished));

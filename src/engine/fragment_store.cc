@@ -216,8 +216,7 @@ Status FragmentStore::make_directory(const std::string& path) {
     const env::Lock lock(mutex_);
     if (durable_directories_.contains(path)) return Unit{};
   }
-  Status made = files_.create_directory(path);
-  if (!made && made.error().code() != ErrorCode::already_exists) return made;
+  BRAID_TRY(env::ensure_directory(files_, path));
   BRAID_TRY(files_.sync_directory(env::parent_of(path)));
   const env::Lock lock(mutex_);
   durable_directories_.insert(path);

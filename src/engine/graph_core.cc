@@ -22,12 +22,6 @@ constexpr std::int64_t kProofWaitMs = 250;
 
 constexpr std::int64_t kPlaceSeenNs = 100'000'000;
 
-Status create_or_keep(env::FileSystem& files, const std::string& path) {
-  Status created = files.create_directory(path);
-  if (created || created.error().code() == ErrorCode::already_exists) return Unit{};
-  return created;
-}
-
 // D1: whatever FORMAT says, a log with commits in it is not what an interrupted init left; nor may
 // one go that cannot be looked into. What only an open graph makes tells that also of a damaged
 // log.
@@ -79,6 +73,17 @@ WriteOptions for_whole_graph(const std::string& actor) {
   who.branch.clear();
   who.actor = actor;
   return who;
+}
+
+/// `checkpoints`: null if the state was meant to be in memory.
+Result<const Checkpoints*> checkpoints_for(const state::State& state,
+                                           const Checkpoints* checkpoints) {
+  if (checkpoints == nullptr) {
+    return Error(ErrorCode::unsupported, "a state in memory has no checkpoints");
+  }
+  if (dynamic_cast<const state::MemoryState*>(&state) == nullptr) return checkpoints;
+  return Error(ErrorCode::no_space, "the state found no room when the graph was opened")
+      .with("remedy", "make room, and open the graph again for a checkpoint");
 }
 
 /// What init() found, if it has this schema.
@@ -159,11 +164,9 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   sequencer_ = std::make_unique<commit::Sequencer>(
       commit::SequencerParts{env_, *log_, roots_, *changes_, *fragments_, *applier_, failpoints_},
       options);
-  // On a full disk the state is in memory.
-  const bool has_files = dynamic_cast<state::MemoryState*>(state_.get()) == nullptr;
   maintenance_ = std::make_unique<Maintenance>(
       Maintenance::Parts{*this, roots_, *sequencer_, *applier_, *state_, *log_,
-                         has_files ? checkpoints_.get() : nullptr},
+                         checkpoints_for(*state_, checkpoints_.get())},
       options_.maintenance);
   intents_->start(*sequencer_);
   return Unit{};
@@ -218,8 +221,8 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
       FormatStamp stamp;
       stamp.graph = GraphId{env::make_ulid(env.clock, env.random)};
       BRAID_TRY(directory.write_format(stamp));
-      BRAID_TRY(create_or_keep(env.files, directory.log_path()));
-      BRAID_TRY(create_or_keep(env.files, directory.names_path()));
+      BRAID_TRY(env::ensure_directory(env.files, directory.log_path()));
+      BRAID_TRY(env::ensure_directory(env.files, directory.names_path()));
       BRAID_TRY(env.files.sync_directory(directory.path()));
       BRAID_ASSIGN(auto log,
                    log::FileLog::create(env, directory.log_path(), stamp.graph, options.log));
@@ -425,13 +428,6 @@ Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view
 
 Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
   BRAID_TRY(enter(Method::optimize, for_whole_graph(options.actor)));
-  if (options.checkpoint && checkpoints_ != nullptr) {
-    BRAID_ASSIGN(const auto present, root());
-    if (dynamic_cast<const state::MemoryState*>(present->state.get()) != nullptr) {
-      return Error(ErrorCode::no_space, "the state found no room when the graph was opened")
-          .with("remedy", "make room, and open the graph again for a checkpoint");
-    }
-  }
   return maintenance_->optimize(options);
 }
 

@@ -76,7 +76,7 @@ manifest::Root copy_of_root(Maintenance& maintenance, const manifest::RootHolder
 
 Maintenance::Maintenance(const Parts& parts, const MaintenanceOptions& options)
     : parts_(parts), options_(options) {
-  if (parts_.checkpoints != nullptr) plan_checkpoint_after(parts_.checkpoints->last_attempt());
+  if (parts_.checkpoints) plan_checkpoint_after((*parts_.checkpoints)->last_attempt());
   job_ = parts_.core.env().workers.start("maintenance", [this] { return step(); });
   if (options_.in_background) job_->wake();
 }
@@ -176,12 +176,10 @@ Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
 }
 
 Result<Position> Maintenance::checkpoint() {
-  if (parts_.checkpoints == nullptr) {
-    return Error(ErrorCode::unsupported, "a state in memory has no checkpoints");
-  }
+  BRAID_ASSIGN(const Checkpoints* const checkpoints, parts_.checkpoints);
   // Also if this one fails: a disk that has no room for it is not filled again and again.
   plan_checkpoint_after(parts_.roots.get()->position.next());
-  return parts_.checkpoints->make(parts_.state, [this](const commit::Checkpoint& made) {
+  return checkpoints->make(parts_.state, [this](const commit::Checkpoint& made) {
     return parts_.sequencer.record_checkpoint(made);
   });
 }

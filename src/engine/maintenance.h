@@ -62,8 +62,8 @@ class Maintenance {
     commit::StateApplier& applier;
     state::State& state;
     log::CommitLog& log;
-    /// Null for a state in memory.
-    const Checkpoints* checkpoints;
+    /// Or why this state can have none.
+    Result<const Checkpoints*> checkpoints;
   };
 
   Maintenance(const Parts& parts, const MaintenanceOptions& options);

@@ -42,7 +42,7 @@ Status Names::remember(std::string_view principal, std::string_view name) {
       Status written = env::replace_file(files_, path_of(principal), name);
       if (!written && written.error().code() == ErrorCode::not_found) {
         // The directory may have been removed, with all that it said.
-        BRAID_TRY(files_.create_directory(*directory_));
+        BRAID_TRY(env::ensure_directory(files_, *directory_));
         BRAID_TRY(files_.sync_directory(env::parent_of(*directory_)));
         written = env::replace_file(files_, path_of(principal), name);
       }

@@ -112,6 +112,19 @@ Result<std::string> read_exactly(const File& file, std::string_view path, std::u
       .with("offset", offset);
 }
 
+Status ensure_directory(FileSystem& files, std::string_view path) {
+  Status created = files.create_directory(path);
+  if (created || created.error().code() != ErrorCode::already_exists) return created;
+  const auto found = files.stat(path);
+  if (found && found->is_directory) return Unit{};
+  const bool is_bad_link = !found && (found.error().code() == ErrorCode::not_found ||
+                                      found.error().code() == ErrorCode::bad_request);
+  if (!found && !is_bad_link) return found.error();
+  return Error(ErrorCode::corrupt, "something else is where the graph keeps a directory")
+      .with("path", std::string(path))
+      .with("remedy", "move it away, and put the directory back if there was one");
+}
+
 Status refuse_link(FileSystem& files, std::string_view path) {
   const auto resolved = files.canonical(path);
   if (!resolved) return Unit{};

@@ -133,18 +133,22 @@ Result<std::string> read_file(FileSystem& files, std::string_view path,
                               std::uint64_t size_bytes_max);
 using PieceVisitor = std::function<Status(std::uint64_t offset, std::string_view piece)>;
 /// Visits the bytes before the offset `end` in order, at most a MiB at a time. An error of `visit`
-/// stops that and is passed on.
+/// stops that and is passed on, as are those of opening and reading.
 Status read_pieces(FileSystem& files, std::string_view path, const PieceVisitor& visit,
                    std::uint64_t end = UINT64_MAX);
 /// Writes `path`.new, syncs it, renames it to `path` and syncs the directory: the file at `path` is
 /// the old or the new one after any crash.
 Status replace_file(FileSystem& files, std::string_view path, std::string_view bytes);
-/// As replace_file(), with the bytes of `from` before the offset `end`; a MiB at a time.
+/// As replace_file(), with the bytes of `from` before the offset `end`; a MiB at a time. Errors:
+/// those of read_pieces() and replace_file(); {file} tells which side failed.
 Status copy_file(FileSystem& files, std::string_view from, std::string_view to,
                  std::uint64_t end = UINT64_MAX);
 /// Reads exactly `size` bytes; `corrupt` with file and offset if the file is shorter.
 Result<std::string> read_exactly(const File& file, std::string_view path, std::uint64_t offset,
                                  std::size_t size);
+/// Creates a directory of a graph unless it is there; does not sync. `corrupt` {path, remedy} if
+/// something else has its name; otherwise the errors of FileSystem::create_directory().
+Status ensure_directory(FileSystem& files, std::string_view path);
 /// `bad_request` {path, target} if the last name of `path` is a symbolic link: before what lies
 /// there is deleted. Success if there is nothing.
 Status refuse_link(FileSystem& files, std::string_view path);

@@ -49,9 +49,11 @@ Error lost_records(Position known, const LogTail& tail) {
                            known.value, tail.last.value))
       .with("position", known.value)
       .with("last", tail.last.value)
-      .with("remedy",
-            "bring the directory log back from a copy; to go on without what is lost, remove the "
-            "directory state, and checkpoints if it is there");
+      .with(
+          "remedy",
+          "bring the directory log back from a copy; to go on without what is lost, or if state "
+          "came from another copy of the graph, remove the directory state, and checkpoints if it "
+          "is there");
 }
 
 Status check_group(std::span<const RecordDraft> group, const GroupLimits& limits) {

@@ -13,17 +13,13 @@
 #include "state/keys.h"
 #include "state/range.h"
 #include "state/rocks_options.h"
+#include "state/state_files.h"
 
 namespace braid::state {
 namespace {
 
 using Found = std::optional<std::pair<std::string, std::string>>;
 
-// RocksDB names the manifest in use there; without it no state opens.
-constexpr std::string_view kCurrentFile = "CURRENT";
-constexpr std::string_view kManifestPrefix = "MANIFEST-";
-// Of a file that is no table. The largest, the manifest, is begun anew at 4 MiB.
-constexpr std::uint64_t kSmallFileBytesMax = 256ull << 20;
 // A writer may remove a file between our reading its name and opening it.
 constexpr int kReaderAttemptsMax = 5;
 constexpr std::uint64_t kWriteBufferBytesMin = 64ull << 10;
@@ -36,45 +32,6 @@ rocksdb::WriteOptions without_log() {
   rocksdb::WriteOptions options;
   options.disableWAL = true;
   return options;
-}
-
-// Other things may stand beside them, such as the folders that some file servers make.
-bool is_name_of_rocksdb(std::string_view name) {
-  return name == kCurrentFile || name == "LOCK" || name == "IDENTITY" ||
-         name.starts_with("MANIFEST-") || name.starts_with("OPTIONS-") || name.ends_with(".sst") ||
-         name.ends_with(".log");
-}
-
-// RocksDB would wait for ever at a pipe, and calls a directory in a file's place an error of the
-// disk.
-Status require_file(env::FileSystem& files, const std::string& path) {
-  const auto info = files.stat(path);
-  if (!info && info.error().code() == ErrorCode::not_found) return Unit{};  // RocksDB looks for it
-  if (!info) return info.error();
-  if (info->size_bytes > kSmallFileBytesMax && !path.ends_with(".sst")) {  // it may read it whole
-    return Error(ErrorCode::corrupt, "a file of the state is too large").with("file", path);
-  }
-  if (!info->is_special && !info->is_directory) return Unit{};
-  return Error(ErrorCode::corrupt, "a file of the state is a directory, a pipe or a device")
-      .with("file", path);
-}
-
-// `not_found` where no state was ever made, `corrupt` where a part of one is.
-Status require_present(env::FileSystem& files, std::string_view directory) {
-  BRAID_ASSIGN(const auto names, files.list(directory));
-  if (names.empty()) {
-    return Error(ErrorCode::not_found, "there is no state")
-        .with("directory", std::string(directory));
-  }
-  if (!std::binary_search(names.begin(), names.end(), kCurrentFile)) {
-    return Error(ErrorCode::corrupt, "the state is incomplete")
-        .with("directory", std::string(directory))
-        .with("file", env::join(directory, kCurrentFile));
-  }
-  for (const std::string& name : names) {
-    if (is_name_of_rocksdb(name)) BRAID_TRY(require_file(files, env::join(directory, name)));
-  }
-  return Unit{};
 }
 
 // RocksDB inserts neighbours one after another at half the cost; writes of one key keep their
@@ -150,6 +107,7 @@ struct RocksState::Database {
   Status copy_live_file(env::FileSystem& files, std::string_view name, std::string_view to,
                         std::uint64_t end) const {
     const std::string path = env::join(directory, name);
+    BRAID_TRY(check_file_to_copy(files, path));
     const Status copied = env::copy_file(files, path, env::join(to, name), end);
     if (copied || copied.error().code() != ErrorCode::not_found) return copied;
     const std::string* const missing = copied.error().detail("file");
@@ -291,7 +249,7 @@ Result<std::unique_ptr<RocksState>> RocksState::open(env::Env& env, std::string_
                                                      const GraphId& graph,
                                                      const RocksOptions& options) {
   BRAID_TRY(validate(options));
-  BRAID_TRY(require_present(env.files, directory));
+  BRAID_TRY(check_state_directory(env.files, directory));
   BRAID_TRY(remove_unfinished(env.files, directory));
   try_threads(env.workers);
   auto database = std::make_unique<Database>();
@@ -316,7 +274,7 @@ Result<std::unique_ptr<RocksState>> RocksState::open_read_only(env::Env& env,
                                                                const GraphId& graph,
                                                                const RocksOptions& options) {
   BRAID_TRY(validate(options));
-  BRAID_TRY(require_present(env.files, directory));
+  BRAID_TRY(check_state_directory(env.files, directory));
   auto database = std::make_unique<Database>();
   database->directory = directory;
   database->system_path = env.files.system_path(directory);
@@ -334,7 +292,7 @@ Result<std::unique_ptr<RocksState>> RocksState::open_read_only(env::Env& env,
 }
 
 Status RocksState::destroy(env::Env& env, std::string_view directory) {
-  const auto names = env.files.list(directory);
+  const auto names = list_state(env.files, directory);
   if (!names) {
     if (names.error().code() != ErrorCode::not_found) return names.error();
     // Nothing, or a file or a link that leads nowhere, in the directory's place.

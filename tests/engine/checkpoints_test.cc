@@ -201,6 +201,21 @@ TEST_F(Checkpointed, AFileHasGrownBeyondAllReasonThenItIsNeitherReadNorCopied) {
   EXPECT_EQ(export_of(**reopened), rows_);
 }
 
+TEST_F(Checkpointed, AFileOfTheOpenStateHasGrownThenItIsNamedAndNotCopied) {
+  add();
+  checkpoint();
+  for (const auto& file : fs::directory_iterator(path_ + "/state")) {
+    if (file.path().extension() != ".sst") continue;
+    fs::resize_file(file.path(), (std::uint64_t{1} << 30) + 1);  // a hole
+  }
+
+  const auto refused = core_->optimize({.checkpoint = true});
+
+  ASSERT_EQ(code_of(refused), ErrorCode::corrupt);
+  EXPECT_NE(refused.error().detail("file")->find("/state/"), std::string::npos);
+  add();
+}
+
 TEST_F(Checkpointed, TheTwoNewestWholeOnesStay) {
   add();
   checkpoint();

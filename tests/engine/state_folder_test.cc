@@ -329,6 +329,7 @@ constexpr Damage kOtherThings[] = {
     {"a file", [](const std::string& file) { std::ofstream(file) << "nothing"; }},
     {"a pipe", [](const std::string& file) { ASSERT_EQ(mkfifo(file.c_str(), 0600), 0); }},
     {"a link to nowhere", [](const std::string& file) { fs::create_symlink("nowhere", file); }},
+    {"a link to itself", [](const std::string& file) { fs::create_symlink(file, file); }},
 };
 
 TEST_F(StateFolder, OtherThingsInTheirPlacesThenMadeAgain) {  // R1
@@ -347,6 +348,77 @@ TEST_F(StateFolder, OtherThingsInTheirPlacesThenMadeAgain) {  // R1
       other.apply(path + "/state" + place);
       expect_sound(path, expected_of(2, 1));
     }
+  }
+}
+
+TEST_F(StateFolder, AFileWithANumberBeyondReasonThenMadeAgain) {  // R1
+  const std::string pristine = scratch_.path("pristine");
+  const std::string path = scratch_.path("g");
+  make(pristine, 2, 1);
+  for (const char* const name :
+       {"18446744073709551615.log", "4611686018427387904.log", "4611686018427387904.sst",
+        "4611686018427387904.ldb", "4611686018427387904.blob", "MANIFEST-4611686018427387904",
+        "OPTIONS-4611686018427387904", "METADB-4611686018427387904"}) {
+    SCOPED_TRACE(name);
+    copy(pristine, path);
+    std::ofstream(path + "/state/" + name).close();
+
+    expect_sound(path, expected_of(2, 1));
+
+    EXPECT_FALSE(fs::exists(path + "/state/" + name));
+  }
+}
+
+TEST_F(StateFolder, NamesThatMeanNothingToRocksDbThenKept) {
+  const std::string path = scratch_.path("g");
+  make(path, 2, 1);
+  const std::vector<std::string> names = {"notes.log", "._000004.log", ".log", "4.log.txt"};
+  for (const std::string& name : names) std::ofstream(path + "/state/" + name) << "nothing";
+
+  expect_sound(path, expected_of(2, 1));
+
+  for (const std::string& name : names) EXPECT_TRUE(fs::exists(path + "/state/" + name)) << name;
+}
+
+// R1. A record of RocksDB's own log, with its sum: it deletes the range of all idempotency keys.
+TEST_F(StateFolder, AWriteAheadFileThenNotReplayed) {
+  using std::string_view_literals::operator""sv;
+  const std::string path = scratch_.path("g");
+  make(path, 2, 1);
+  std::ofstream(path + "/state/000999.log", std::ios::binary)
+      << "\xf6\x37\x57\x29\x11\0\x01\x40\x42\x0f\0\0\0\0\0\x01\0\0\0\x0f\x01i\x01j"sv;
+
+  auto graph = Graph::open(path);
+  ASSERT_GOOD(graph);
+  add_commits(*graph, 0, 2, 1);
+
+  const auto report = graph->verify();
+  EXPECT_EQ(findings_of(report), "");
+  EXPECT_EQ(report->records, 3U);
+}
+
+TEST_F(StateFolder, OtherThingsInPlaceOfItsNeighboursThenNamedWithARemedy) {
+  const std::string path = scratch_.path("g");
+  for (const std::string place : {"/names", "/objects", "/checkpoints"}) {
+    SCOPED_TRACE(place);
+    fs::remove_all(path);
+    make(path, 2, 1);
+    fs::remove_all(path + place);
+    std::ofstream(path + place) << "nothing";
+    auto graph = Graph::open(path);
+    ASSERT_GOOD(graph);
+    const auto write_everywhere = [&]() -> Status {
+      BRAID_TRY(graph->load(rows_of(item("more", 5)), keyed("more")));
+      BRAID_TRY(graph->optimize({.checkpoint = true}));
+      return Unit{};
+    };
+
+    const Status refused = write_everywhere();
+
+    ASSERT_EQ(code_of(refused), ErrorCode::corrupt) << text_of(refused);
+    EXPECT_TRUE(refused.error().detail("path")->ends_with(place));
+    fs::remove(path + place);
+    EXPECT_GOOD(write_everywhere());
   }
 }
 
