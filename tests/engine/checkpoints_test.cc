@@ -212,6 +212,7 @@ TEST_F(Checkpointed, AFileOfTheOpenStateHasGrownThenItIsNamedAndNotCopied) {
   const auto refused = core_->optimize({.checkpoint = true});
 
   ASSERT_EQ(code_of(refused), ErrorCode::corrupt);
+  ASSERT_NE(refused.error().detail("file"), nullptr);
   EXPECT_NE(refused.error().detail("file")->find("/state/"), std::string::npos);
   add();
 }
