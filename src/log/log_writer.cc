@@ -189,6 +189,7 @@ AppendResult LogWriter::append(Position first, std::span<const RecordDraft> grou
 }
 
 void LogWriter::look_ahead() {
+  ++appends_count_;
   if (options_.seal_idle_ms > 0 && !is_seal_due_) {
     is_seal_due_ = true;
     seal_job_->wake();
@@ -217,6 +218,12 @@ Status LogWriter::prove_last() {
 }
 
 env::NextStep LogWriter::seal_step() {
+  // Not under the mutex: appends would have to wake this job, and wait for it where others keep it
+  // from a processor. Two looks at the same group are needed, so half the time between them.
+  const std::uint64_t appends = appends_count_;
+  if (std::exchange(appends_seen_, appends) != appends) {
+    return env::NextStep::after_ms(std::max<std::int64_t>(1, options_.seal_idle_ms / 2));
+  }
   const env::Lock lock(mutex_);
   if (is_closed_) return env::NextStep::when_woken();
   const bool is_failure_new = poisoned_.has_value() && mend_delay_ms_ == 0;
@@ -225,10 +232,7 @@ env::NextStep LogWriter::seal_step() {
     return env::NextStep::after_ms(mend_delay_ms_);
   }
   const bool is_proven = is_session_open_ && at_.last_kind != FrameKind::kRecords;
-  if (!is_proven && std::exchange(seal_watch_, at_.next) != at_.next) {
-    // Two looks at the same group are needed, so half the time between them.
-    return env::NextStep::after_ms(std::max<std::int64_t>(1, options_.seal_idle_ms / 2));
-  }
+  if (appends_count_ != appends) return env::NextStep::now();  // one was under way
   if (!is_proven) {
     waits_for_show_ = true;
     if (!is_last_shown()) return env::NextStep::when_woken();  // L16

@@ -165,8 +165,9 @@ class LogWriter {
   std::uint64_t spare_due_bytes_ BRAID_GUARDED_BY(mutex_) = 0;
   /// The seal job will look at the log again by itself.
   bool is_seal_due_ BRAID_GUARDED_BY(mutex_) = false;
-  /// The next position when it looked last.
-  Position seal_watch_ BRAID_GUARDED_BY(mutex_);
+  /// Groups that were appended, and how many when the seal job looked last; that is its alone.
+  std::atomic<std::uint64_t> appends_count_{0};
+  std::uint64_t appends_seen_ = 0;
   LogStats stats_ BRAID_GUARDED_BY(mutex_);
 
   // Last: they stop before anything that their steps use goes away.

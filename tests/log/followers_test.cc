@@ -62,6 +62,21 @@ TEST_F(FollowersTest, BusyLogIsNotSealed) {
   EXPECT_EQ(log->stats().markers, 0U);
 }
 
+// It would wait for ever here, where it runs on the thread that appends.
+TEST_F(FollowersTest, SealJobDoesNotWaitForAnAppendOfABusyLog) {
+  const auto log = create();
+  expect_done(append_some(*log));
+  const auto beside_the_sync = [&] {
+    machine_.clock.advance_ms(25);
+    machine_.workers.run_due();
+  };
+  for (int i = 0; i < 3; ++i) {
+    const auto group = make_group(machine_.random, 1, 500, "g");
+    expect_done(log->append(log->tail().last.next(), group, log->clock_ms(), beside_the_sync));
+  }
+  EXPECT_EQ(log->stats().markers, 0U);
+}
+
 TEST_F(FollowersTest, FollowersSeeWhatARecoveryFoundWhenItIsShown) {  // C15, L16
   const auto log = create();
   expect_done(append_some(*log));
