@@ -26,12 +26,12 @@ struct FreshFile {
   bool is_reserve = false;
 };
 
-/// How much of the spare is to be there while a segment fills. It grows with it: groups meet its
-/// writes evenly, and a session of a few commits makes none for nothing.
+/// How much of the spare is to be there while a segment fills. It grows with it: a session of a
+/// few commits makes none for nothing.
 struct SparePace {
-  /// What falls due at once. A burst delays about two groups, whatever its size: they are to be far
-  /// fewer than one in a hundred.
-  static constexpr std::uint64_t kBurstBytes = std::uint64_t{4} << 20;
+  /// What falls due at once. Few large bursts delay fewer groups than many small ones (decision
+  /// 0021); half of the largest segment, so that the last one has time to end.
+  static constexpr std::uint64_t kBurstBytes = std::uint64_t{32} << 20;
 
   /// The offset in the segment at which the growing begins.
   std::uint64_t from = 0;

@@ -53,7 +53,7 @@ TEST_F(FileLogTest, SegmentSwitchUsesTheSpareThatTheBackgroundMade) {
 }
 
 TEST_F(FileLogTest, SpareGrowsWithTheSegmentBeforeIt) {
-  constexpr std::uint64_t kSegmentBytes = 3 * SparePace::kBurstBytes;
+  constexpr std::uint64_t kSegmentBytes = 2 * SparePace::kBurstBytes;
   const auto log = create(segments_of(kSegmentBytes));
   idle();
   const auto spare_bytes_at = [&](std::uint64_t offset) -> std::uint64_t {
@@ -101,7 +101,7 @@ TEST_F(FileLogTest, SegmentSwitchWithoutASpareMakesTheFileItself) {
 }
 
 TEST_F(FileLogTest, SegmentSwitchFinishesTheSpareThatIsUnderWay) {
-  constexpr std::uint64_t kSegmentBytes = 3 * SparePace::kBurstBytes;
+  constexpr std::uint64_t kSegmentBytes = 2 * SparePace::kBurstBytes;
   const auto log = create(segments_of(kSegmentBytes));
   const auto unfinished = [&] { return machine_.files.stat(env::join(kDirectory, "spare.tmp")); };
   while (!unfinished()) {
