@@ -117,6 +117,14 @@ Status Checkpoints::check(const std::string& path, Position record) const {
 }
 
 void Checkpoints::verify(const std::function<void(const Error&)>& found) const {
+  const auto folder = env_.files.stat(directory_);  // first: a writer may make it meanwhile
+  if (!folder && folder.error().code() == ErrorCode::not_found) return;
+  if (const auto names = env_.files.list(directory_); !names) {
+    if (may_pass(names.error())) return found(names.error());
+    return found(Error(ErrorCode::corrupt, "something else is where the checkpoints belong")
+                     .with("file", directory_)
+                     .with("remedy", "move it away"));
+  }
   for (const Position record : list()) {
     if (record > log_.tail().last) continue;  // of a writer that is ahead of us
     const Status whole = check(path_of(record), record);

@@ -145,6 +145,7 @@ Result<std::optional<Maintenance::Folded>> Maintenance::fold(const Table& table,
 Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
   const env::Lock lock(mutex_);
   BRAID_TRY(check_running());
+  if (options.checkpoint && !parts_.checkpoints) return parts_.checkpoints.error();
   table::FoldOptions fold_options = options_.fold;
   fold_options.compact_all = options.compact_all;
   OptimizeReport report;

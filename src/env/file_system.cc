@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "env/system_error.h"
+
 namespace braid::env {
 namespace {
 
@@ -117,8 +119,8 @@ Status ensure_directory(FileSystem& files, std::string_view path) {
   if (created || created.error().code() != ErrorCode::already_exists) return created;
   const auto found = files.stat(path);
   if (found && found->is_directory) return Unit{};
-  const bool is_bad_link = !found && (found.error().code() == ErrorCode::not_found ||
-                                      found.error().code() == ErrorCode::bad_request);
+  const bool is_bad_link =
+      !found && (found.error().code() == ErrorCode::not_found || is_link_loop(found.error()));
   if (!found && !is_bad_link) return found.error();
   return Error(ErrorCode::corrupt, "something else is where the graph keeps a directory")
       .with("path", std::string(path))

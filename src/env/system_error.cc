@@ -42,6 +42,11 @@ Error system_error(int error_number, std::string_view operation, std::string_vie
                 {"errno", std::to_string(error_number)}});
 }
 
+bool is_link_loop(const Error& error) {
+  const std::string* const number = error.detail("errno");
+  return number != nullptr && *number == std::to_string(ELOOP);
+}
+
 Error locked_error(std::string_view path, std::string_view holder) {
   return Error(ErrorCode::locked, fmt::format("{} is locked by {}", path,
                                               holder.empty() ? "an unknown holder" : holder))

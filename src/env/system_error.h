@@ -16,6 +16,8 @@ ErrorCode code_of_system_error(int error_number);
 
 /// Details `file`, `operation` and `errno`; the text says what the system says.
 Error system_error(int error_number, std::string_view operation, std::string_view path);
+/// Whether it is one of those, for symbolic links that lead in a circle.
+bool is_link_loop(const Error& error);
 
 /// `locked` with detail `holder`.
 Error locked_error(std::string_view path, std::string_view holder);

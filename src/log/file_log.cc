@@ -46,10 +46,7 @@ Status check_holds_nothing(env::FileSystem& files, const std::string& path) {
 /// Makes the directory, or checks that a create() may go on in it. Returns its names.
 Result<std::vector<std::string>> prepare_directory(env::FileSystem& files,
                                                    const std::string& directory) {
-  Status created = files.create_directory(directory);
-  if (!created && created.error().code() != ErrorCode::already_exists) {
-    return std::move(created).error();
-  }
+  BRAID_TRY(env::ensure_directory(files, directory));
   BRAID_TRY(files.sync_directory(env::parent_of(directory)));
   BRAID_ASSIGN(std::vector<std::string> names, files.list(directory));
   for (const std::string& name : names) {

@@ -51,8 +51,8 @@ bool KeyFilter::Layer::has(const base::Hash128& hash) const {
   return true;
 }
 
-KeyFilter::KeyFilter(std::size_t layers_max) : layers_max_(layers_max) {
-  BRAID_ASSERT(layers_max >= 1 && layers_max <= kLayersMax);
+KeyFilter::KeyFilter(std::uint64_t bytes_max) : bytes_max_(bytes_max) {
+  BRAID_ASSERT(bytes_max >= kFirstLayerKeys * kBitsPerKey / 8);
   layers_[0] = std::make_unique<Layer>(kFirstLayerKeys);
   layers_count_.store(1, std::memory_order_release);
 }
@@ -63,8 +63,11 @@ void KeyFilter::add(std::string_view key) {
   const env::Lock lock(mutex_);
   std::size_t count = layers_count_.load(std::memory_order_relaxed);
   if (newest_keys_ == layers_[count - 1]->keys_max) {
-    if (count == layers_max_) return full_.store(true, std::memory_order_release);  // S12
-    layers_[count] = std::make_unique<Layer>(layers_[count - 1]->keys_max * 2);
+    const std::uint64_t keys = newest_keys_ * 2;
+    if (count == kLayersMax || memory_bytes() + keys * kBitsPerKey / 8 > bytes_max_) {
+      return full_.store(true, std::memory_order_release);  // S12
+    }
+    layers_[count] = std::make_unique<Layer>(keys);
     newest_keys_ = 0;
     layers_count_.store(++count, std::memory_order_release);
   }

@@ -3,7 +3,7 @@
 // (the usual case for new rows and fresh idempotency keys) costs nanoseconds and not a seek.
 //
 // A filter grows by layers, each twice as large as the one before; a key lies in one of them. When
-// the last one is full it says "maybe" of everything, and the filters of the state's files answer.
+// no more fit it says "maybe" of everything, and the filters of the state's files answer.
 // Within a layer all bits of a key lie in one cache line (F. Putze, P. Sanders, J. Singler,
 // "Cache-, hash- and space-efficient Bloom filters", 2007).
 //
@@ -26,11 +26,8 @@ namespace braid::state {
 
 class KeyFilter {
  public:
-  /// 32 MiB, for 16 million keys.
-  static constexpr std::size_t kLayersMax = 10;
-
-  /// Requires: 1 to kLayersMax.
-  explicit KeyFilter(std::size_t layers_max = kLayersMax);
+  /// Room for a key takes two bytes. Requires: at least 32 KiB, for the first layer.
+  explicit KeyFilter(std::uint64_t bytes_max);
 
   /// Adds a key of the state: a versioned one counts by its version prefix.
   void add(std::string_view key) BRAID_EXCLUDES(mutex_);
@@ -46,6 +43,8 @@ class KeyFilter {
   std::uint64_t memory_bytes() const;
 
  private:
+  /// 2 GiB.
+  static constexpr std::size_t kLayersMax = 16;
   static constexpr std::uint64_t kFirstLayerKeys = std::uint64_t{1} << 14;
   static constexpr std::uint64_t kBitsPerKey = 16;
 
@@ -67,7 +66,7 @@ class KeyFilter {
 
   bool may_contain(const base::Hash128& hash) const;
 
-  const std::size_t layers_max_;
+  const std::uint64_t bytes_max_;
   env::Mutex mutex_;
   std::uint64_t newest_keys_ BRAID_GUARDED_BY(mutex_) = 0;
   /// The first layers_count_ are there and stay.

@@ -12,6 +12,7 @@ namespace {
 
 constexpr TableId kTable{7};
 constexpr BranchIncarnation kBranch{1};
+constexpr std::uint64_t kRoomBytes = 16 << 20;
 
 std::string key_of(std::size_t number, Position position) {
   return row_key(kTable, kBranch, "row-" + std::to_string(number), position);
@@ -24,7 +25,7 @@ std::string prefix_of(std::size_t number) {
 // S12
 TEST(KeyFilter, ManyLayersOfKeysThenEachIsFoundByItsPrefixInAnyVersion) {
   constexpr std::size_t kKeys = 200'000;  // four layers
-  KeyFilter filter;
+  KeyFilter filter(kRoomBytes);
   for (std::size_t i = 0; i < kKeys; ++i) filter.add(key_of(i, Position{i + 1}));
 
   for (std::size_t i = 0; i < kKeys; ++i) {
@@ -35,7 +36,7 @@ TEST(KeyFilter, ManyLayersOfKeysThenEachIsFoundByItsPrefixInAnyVersion) {
 
 TEST(KeyFilter, KeysThatWereNotAddedThenFewAreSaidToBeThere) {
   constexpr std::size_t kKeys = 200'000;
-  KeyFilter filter;
+  KeyFilter filter(kRoomBytes);
   for (std::size_t i = 0; i < kKeys; ++i) filter.add(key_of(i, Position{1}));
 
   std::size_t wrong = 0;
@@ -48,7 +49,7 @@ TEST(KeyFilter, KeysThatWereNotAddedThenFewAreSaidToBeThere) {
 }
 
 TEST(KeyFilter, KeyWithoutVersionsThenFoundWhole) {
-  KeyFilter filter;
+  KeyFilter filter(kRoomBytes);
   CommitId commit;
   commit.ulid.bytes[3] = 5;
   filter.add(commit_key(commit));
@@ -58,7 +59,7 @@ TEST(KeyFilter, KeyWithoutVersionsThenFoundWhole) {
 }
 
 TEST(KeyFilter, MemoryThenAboutTwoBytesAKey) {
-  KeyFilter filter;
+  KeyFilter filter(kRoomBytes);
   for (std::size_t i = 0; i < 100'000; ++i) filter.add(key_of(i, Position{1}));
 
   EXPECT_LE(filter.memory_bytes(), 100'000U * 2 * 4);
@@ -67,7 +68,7 @@ TEST(KeyFilter, MemoryThenAboutTwoBytesAKey) {
 // S12
 TEST(KeyFilter, MoreKeysThanItHasRoomForThenAllAreFoundAndItGrowsNoMore) {
   constexpr std::size_t kKeys = 100'000;
-  KeyFilter filter(2);
+  KeyFilter filter(200 << 10);  // a third layer would make it 224
   for (std::size_t i = 0; i < kKeys; ++i) {
     if (i == 40'000) {
       EXPECT_FALSE(filter.is_full());
@@ -82,7 +83,7 @@ TEST(KeyFilter, MoreKeysThanItHasRoomForThenAllAreFoundAndItGrowsNoMore) {
 }
 
 TEST(KeyFilter, NewThenNotComplete) {
-  KeyFilter filter;
+  KeyFilter filter(kRoomBytes);
   EXPECT_FALSE(filter.is_complete());
   filter.mark_complete();
   EXPECT_TRUE(filter.is_complete());

@@ -503,7 +503,7 @@ Status check_key(std::string_view key) {
     case KeyFamily::commit: return status_of(decode_commit_key(key));
     case KeyFamily::idempotency: return status_of(decode_idempotency_key(key));
     case KeyFamily::meta:
-      if (key == kStampKey || key == kAppliedKey) return Unit{};
+      if (key == kStampKey || key == kAppliedKey || key == kCoveredKey) return Unit{};
       break;
     case KeyFamily::fold: return status_of(decode_fold_key(key));
     case KeyFamily::intent: return status_of(decode_intent_key(key));

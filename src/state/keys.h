@@ -78,6 +78,8 @@ struct Stamp {
 };
 inline constexpr std::string_view kStampKey = "m/format";
 inline constexpr std::string_view kAppliedKey = "m/applied";
+/// Of a state on disk: for how many positions it has the batches. A value as position_value().
+inline constexpr std::string_view kCoveredKey = "m/covered";
 std::string stamp_value(const Stamp& stamp);
 /// `format_mismatch` {found, supported} for a format that this program does not read.
 Result<Stamp> decode_stamp_value(std::string_view value);

@@ -86,6 +86,7 @@ TEST(StateKeysGolden, AdjacencyKeyNamesTheEndpointThenTheEdge) {
 TEST(StateKeysGolden, MetaEntriesHoldStampAndAppliedPosition) {
   EXPECT_EQ(kStampKey, "m/format");
   EXPECT_EQ(kAppliedKey, "m/applied");
+  EXPECT_EQ(kCoveredKey, "m/covered");
   EXPECT_EQ(base::hex(stamp_value({.format = 2, .graph = {counting_ulid()}})),
             "02000000" "a0a1a2a3a4a5a6a7a8a9aaabacadaeaf");
   Applied applied{.position = Position{0x0102}, .hash = {}};

@@ -12,6 +12,7 @@
 #include <rocksdb/cache.h>
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
+#include <rocksdb/merge_operator.h>
 #include <rocksdb/slice_transform.h>
 #include <rocksdb/table.h>
 
@@ -61,9 +62,24 @@ class NeighbourhoodTransform final : public rocksdb::SliceTransform {
   }
 };
 
+// Of kCoveredKey, the only one that is merged. False makes RocksDB report damage.
+class PositionSum final : public rocksdb::AssociativeMergeOperator {
+ public:
+  const char* Name() const override { return "braid.position_sum"; }
+  bool Merge(const rocksdb::Slice& /*key*/, const rocksdb::Slice* so_far,
+             const rocksdb::Slice& added, std::string* sum, rocksdb::Logger*) const override {
+    const Result<Position> left =
+        so_far == nullptr ? Position{} : decode_position_value(so_far->ToStringView());
+    const Result<Position> right = decode_position_value(added.ToStringView());
+    if (!left || !right) return false;
+    *sum = position_value({left->value + right->value});
+    return true;
+  }
+};
+
 rocksdb::BlockBasedTableOptions table_options(const RocksOptions& options) {
   rocksdb::BlockBasedTableOptions table;
-  table.block_cache = rocksdb::NewLRUCache(options.block_cache_bytes, 4);
+  table.block_cache = rocksdb::NewLRUCache(options.cache_bytes, 4);
   table.block_size = kBlockBytes;
   table.cache_index_and_filter_blocks = true;  // so that the cache bounds them too
   // Whole, those of one file take megabytes: they push one another out of the cache, and each
@@ -157,6 +173,7 @@ rocksdb::Options writer_options(const RocksOptions& options) {
   out.level_compaction_dynamic_level_bytes = true;
   out.compression = rocksdb::kLZ4Compression;
   out.prefix_extractor = std::make_shared<VersionPrefixTransform>();
+  out.merge_operator = std::make_shared<PositionSum>();
   out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table_options(options)));
   return out;
 }
@@ -165,6 +182,10 @@ rocksdb::Options reader_options(const RocksOptions& options) {
   rocksdb::Options out = writer_options(options);
   out.max_open_files = -1;
   return out;
+}
+
+rocksdb::Cache& block_cache_of(const rocksdb::Options& options) {
+  return *options.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>()->block_cache;
 }
 
 Error error_of(const rocksdb::Status& status, std::string_view directory,

@@ -19,6 +19,8 @@ namespace braid::state {
 rocksdb::Options writer_options(const RocksOptions& options);
 /// The same for a reader, which opens every file at once: the writer may remove any of them later.
 rocksdb::Options reader_options(const RocksOptions& options);
+/// Of one of those; it lives as long as they do, or a database that was opened with them.
+rocksdb::Cache& block_cache_of(const rocksdb::Options& options);
 
 /// What the system refused (permission, descriptors, memory) has the code that env gives it, see
 /// system_error.h. Requires: !status.ok(). Details: directory, reason. `system_path`: what RocksDB

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <rocksdb/cache.h>
 #include <rocksdb/db.h>
 #include <rocksdb/perf_level.h>
 #include <rocksdb/write_batch.h>
@@ -23,7 +24,7 @@ using Found = std::optional<std::pair<std::string, std::string>>;
 // A writer may remove a file between our reading its name and opening it.
 constexpr int kReaderAttemptsMax = 5;
 constexpr std::uint64_t kWriteBufferBytesMin = 64ull << 10;
-constexpr std::uint64_t kBlockCacheBytesMin = 1ull << 20;
+constexpr std::uint64_t kCacheBytesMin = 1ull << 20;
 constexpr std::uint32_t kOpenFilesMin = 16;
 /// Of an open writer: a timer, and those that flush and compact.
 constexpr int kRocksThreads = 4;
@@ -55,6 +56,11 @@ void try_threads(env::Workers& workers) {
   }
 }
 
+// Commits are looked for seldom, and then mostly found: they would only fill the filter.
+bool is_filtered(std::string_view key) {
+  return !is_meta_key(key) && !key.starts_with(static_cast<char>(KeyFamily::commit));
+}
+
 Error with_directory(const Error& error, std::string_view directory) {
   return error.with("directory", std::string(directory));
 }
@@ -63,11 +69,33 @@ Error with_directory(const Error& error, std::string_view directory) {
 
 // RocksDB's handle and where it stands.
 struct RocksState::Database {
-  std::string directory;
+  enum class Access : std::uint8_t { kRead, kWrite };
+  Database(env::FileSystem& files, std::string_view path, const RocksOptions& options,
+           Access access)
+      : directory(path),
+        system_path(files.system_path(path)),
+        writable(access == Access::kWrite),
+        cache_bytes(options.cache_bytes),
+        settings(writable ? writer_options(options) : reader_options(options)) {}
+
+  const std::string directory;
   /// Of the same directory, for RocksDB.
-  std::string system_path;
-  bool writable = false;
+  const std::string system_path;
+  const bool writable;
+  const std::uint64_t cache_bytes;
+  rocksdb::Options settings;
   std::unique_ptr<rocksdb::DB> db;
+  /// The sum of kCoveredKey: the applied position, or 0 in a state of a build that kept none.
+  Position covered;
+
+  rocksdb::Status open() {
+    rocksdb::DB* opened = nullptr;
+    rocksdb::Status status = writable
+                                 ? rocksdb::DB::Open(settings, system_path, &opened)
+                                 : rocksdb::DB::OpenForReadOnly(settings, system_path, &opened);
+    db.reset(opened);
+    return status;
+  }
 
   Error error(const rocksdb::Status& status) const {
     return error_of(status, directory, system_path);
@@ -84,8 +112,16 @@ struct RocksState::Database {
     if (!status.ok()) return error(status);
     return std::optional<std::string>(std::move(value));
   }
+  Status check_covered(Position applied) {  // S13
+    BRAID_ASSIGN(const auto stored, get(kCoveredKey));
+    if (!stored) return Unit{};
+    const auto sum = decode_position_value(*stored);
+    if (!sum || *sum != applied) return error(rocksdb::Status::Corruption("a flush is missing"));
+    covered = applied;
+    return Unit{};
+  }
   /// What the state says about itself; S10.
-  Result<Applied> check_stamp(const GraphId& graph) const {
+  Result<Applied> check_stamp(const GraphId& graph) {
     BRAID_ASSIGN(const auto stored_stamp, get(kStampKey));
     BRAID_ASSIGN(const auto stored_applied, get(kAppliedKey));
     if (!stored_stamp || !stored_applied) {
@@ -101,6 +137,7 @@ struct RocksState::Database {
     }
     const auto applied = decode_applied_value(*stored_applied);
     if (!applied) return with_directory(applied.error(), directory);
+    BRAID_TRY(check_covered(applied->position));
     return *applied;
   }
   rocksdb::Status flush() const { return db->Flush(rocksdb::FlushOptions()); }
@@ -183,9 +220,9 @@ Status validate(const RocksOptions& options) {
     return Error(ErrorCode::bad_request, "write_buffer_bytes is too small")
         .with("minimum", kWriteBufferBytesMin);
   }
-  if (options.block_cache_bytes < kBlockCacheBytesMin) {
-    return Error(ErrorCode::bad_request, "block_cache_bytes is too small")
-        .with("minimum", kBlockCacheBytesMin);
+  if (options.cache_bytes < kCacheBytesMin) {
+    return Error(ErrorCode::bad_request, "cache_bytes is too small")
+        .with("minimum", kCacheBytesMin);
   }
   if (options.open_files_max < kOpenFilesMin || options.open_files_max > INT32_MAX) {
     return Error(ErrorCode::bad_request, "open_files_max is out of bounds")
@@ -198,33 +235,23 @@ Result<std::unique_ptr<RocksState>> RocksState::create(env::Env& env, std::strin
                                                        const GraphId& graph,
                                                        const RocksOptions& options) {
   BRAID_TRY(validate(options));
-  const Status made = env.files.create_directory(directory);
-  if (!made && made.error().code() != ErrorCode::already_exists) return made.error();
-  if (!made) {
-    BRAID_ASSIGN(const auto names, env.files.list(directory));
-    if (!names.empty()) {
-      return Error(ErrorCode::already_exists, "the directory is not empty")
-          .with("directory", std::string(directory));
-    }
+  BRAID_TRY(env::ensure_directory(env.files, directory));
+  BRAID_ASSIGN(const auto names, env.files.list(directory));
+  if (!names.empty()) {
+    return Error(ErrorCode::already_exists, "the directory is not empty")
+        .with("directory", std::string(directory));
   }
 
   try_threads(env.workers);
-  rocksdb::Options settings = writer_options(options);
-  settings.create_if_missing = true;
-  settings.error_if_exists = true;
-  auto database = std::make_unique<Database>();
-  database->directory = directory;
-  database->system_path = env.files.system_path(directory);
-  database->writable = true;
-  rocksdb::DB* opened = nullptr;
-  rocksdb::Status status = rocksdb::DB::Open(settings, database->system_path, &opened);
-  if (!status.ok()) return database->error(status);
-  database->db.reset(opened);
-
+  auto database =
+      std::make_unique<Database>(env.files, directory, options, Database::Access::kWrite);
+  database->settings.create_if_missing = true;
+  database->settings.error_if_exists = true;
+  rocksdb::Status status = database->open();
   rocksdb::WriteBatch batch;
-  status = batch.Put(kStampKey, stamp_value({.format = kStateFormat, .graph = graph}));
+  if (status.ok()) status = batch.Put(kStampKey, stamp_value({.graph = graph}));
   if (status.ok()) status = batch.Put(kAppliedKey, applied_value({}));
-  if (status.ok()) status = opened->Write(without_log(), &batch);
+  if (status.ok()) status = database->db->Write(without_log(), &batch);
   if (status.ok()) status = database->flush();
   if (!status.ok()) return database->error(status);
   auto state = std::make_unique<RocksState>(Token{}, env, std::move(database), Applied{});
@@ -252,15 +279,9 @@ Result<std::unique_ptr<RocksState>> RocksState::open(env::Env& env, std::string_
   BRAID_TRY(check_state_directory(env.files, directory));
   BRAID_TRY(remove_unfinished(env.files, directory));
   try_threads(env.workers);
-  auto database = std::make_unique<Database>();
-  database->directory = directory;
-  database->system_path = env.files.system_path(directory);
-  database->writable = true;
-  rocksdb::DB* opened = nullptr;
-  const rocksdb::Status status =
-      rocksdb::DB::Open(writer_options(options), database->system_path, &opened);
-  if (!status.ok()) return database->error(status);
-  database->db.reset(opened);
+  auto database =
+      std::make_unique<Database>(env.files, directory, options, Database::Access::kWrite);
+  if (const rocksdb::Status status = database->open(); !status.ok()) return database->error(status);
   BRAID_ASSIGN(const Applied applied, database->check_stamp(graph));
   auto state = std::make_unique<RocksState>(Token{}, env, std::move(database), applied);
   state->filter_job_ =
@@ -275,18 +296,15 @@ Result<std::unique_ptr<RocksState>> RocksState::open_read_only(env::Env& env,
                                                                const RocksOptions& options) {
   BRAID_TRY(validate(options));
   BRAID_TRY(check_state_directory(env.files, directory));
-  auto database = std::make_unique<Database>();
-  database->directory = directory;
-  database->system_path = env.files.system_path(directory);
-  rocksdb::DB* opened = nullptr;
+  auto database =
+      std::make_unique<Database>(env.files, directory, options, Database::Access::kRead);
   rocksdb::Status status;
   // Without a lock (S11), what the writer does meanwhile is met by trying again.
   for (int attempt = 0; attempt < kReaderAttemptsMax; ++attempt) {
-    status = rocksdb::DB::OpenForReadOnly(reader_options(options), database->system_path, &opened);
+    status = database->open();
     if (status.ok()) break;
   }
   if (!status.ok()) return database->error(status);
-  database->db.reset(opened);
   BRAID_ASSIGN(const Applied applied, database->check_stamp(graph));
   return std::make_unique<RocksState>(Token{}, env, std::move(database), applied);
 }
@@ -319,7 +337,10 @@ Status RocksState::destroy(env::Env& env, std::string_view directory) {
 
 RocksState::RocksState(Token, env::Env& env, std::unique_ptr<Database> database,
                        const Applied& applied)
-    : env_(env), database_(std::move(database)), applied_(applied) {}
+    : env_(env),
+      database_(std::move(database)),
+      filter_(database_->cache_bytes / 2),
+      applied_(applied) {}
 
 RocksState::~RocksState() { static_cast<void>(close()); }
 
@@ -353,18 +374,33 @@ Status RocksState::apply(const std::vector<StateWrite>& writes, const Applied& a
   rocksdb::WriteBatch batch;
   rocksdb::Status status;
   for (const StateWrite* write : in_key_order(writes)) {
-    BRAID_ASSERT(!is_meta_key(write->key));  // S1
-    filter_.add(write->key);                 // before it can be found (S12)
+    BRAID_ASSERT(!is_meta_key(write->key));                // S1
+    if (is_filtered(write->key)) filter_.add(write->key);  // before it can be found (S12)
     status = write->value ? batch.Put(write->key, *write->value) : batch.Delete(write->key);
     if (!status.ok()) return database_->error(status);
   }
+  charge_filter();
   status = batch.Put(kAppliedKey, applied_value(applied));
+  const Position added{applied.position.value - database_->covered.value};
+  if (status.ok()) status = batch.Merge(kCoveredKey, position_value(added));  // S13
   rocksdb::SetPerfLevel(rocksdb::kDisable);  // of this thread: nobody reads what it would count
   if (status.ok()) status = database_->db->Write(without_log(), &batch);
   const env::Lock lock(mutex_);
   if (!status.ok()) return remember(status);
   applied_ = applied;
+  database_->covered = applied.position;
   return Unit{};
+}
+
+void RocksState::charge_filter() {  // S14
+  const env::Lock lock(mutex_);     // the applier and the filter's job may come at once
+  rocksdb::Cache& blocks = block_cache_of(database_->settings);
+  const std::uint64_t left_bytes = database_->cache_bytes - filter_.memory_bytes();
+  if (left_bytes < blocks.GetCapacity()) blocks.SetCapacity(left_bytes);
+}
+
+std::uint64_t RocksState::cached_bytes() const {
+  return block_cache_of(database_->settings).GetUsage() + filter_.memory_bytes();
 }
 
 Status RocksState::erase(const std::vector<std::string>& keys) {
@@ -386,8 +422,9 @@ env::NextStep RocksState::fill_filter_step() {
   constexpr std::size_t kEntriesAStep = 16'384;
   PrefixIterator iterator(*database_->db, filter_from_, "");
   for (std::size_t i = 0; i < kEntriesAStep && iterator.valid(); ++i, iterator.next()) {
-    filter_.add(iterator.key());
+    if (is_filtered(iterator.key())) filter_.add(iterator.key());
   }
+  charge_filter();
   if (iterator.valid() && !filter_.is_full()) {
     filter_from_ = iterator.key();
     return env::NextStep::now();
@@ -398,7 +435,7 @@ env::NextStep RocksState::fill_filter_step() {
 }
 
 Result<std::optional<std::string>> RocksState::get(std::string_view key) const {
-  if (filter_.is_complete() && !is_meta_key(key) && !filter_.may_contain_key(key)) {
+  if (filter_.is_complete() && is_filtered(key) && !filter_.may_contain_key(key)) {
     return std::optional<std::string>();
   }
   return database_->get(key);

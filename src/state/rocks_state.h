@@ -6,6 +6,9 @@
 // Invariants: S1 to S3 (state.h), and
 //   S10  A directory is used only if its stamp names this graph and this format.
 //   S11  A reader creates, changes and locks nothing in the directory.
+//   S13  A directory is used only if it has the batches of all positions up to its own: each adds
+//        to a sum, which falls short if the manifest has lost a flush in its middle.
+//   S14  Cached blocks and the filter of keys share one limit, however many keys there are.
 // Any error of open() with kind `corrupt` or `not_found` has one remedy: destroy() and rebuild from
 // the log. RocksDB reads and writes its files itself, not through env; simulations use MemoryState.
 // Keys of versioned families must be as keys.h makes them: look-ups of versions use a filter over
@@ -28,13 +31,12 @@ namespace braid::state {
 struct RocksOptions {
   /// A full write buffer is flushed; at most two exist.
   std::uint64_t write_buffer_bytes = 16ull << 20;
-  /// Blocks, filters and indexes of files, together.
-  std::uint64_t block_cache_bytes = 32ull << 20;
+  /// Blocks, filters and indexes of files, and a writer's filter of keys, which takes up to half.
+  std::uint64_t cache_bytes = 32ull << 20;
   /// Files that a writer keeps open; a reader opens all at once and keeps them.
   std::uint32_t open_files_max = 512;
 };
-/// `bad_request` for a write buffer below 64 KiB, a block cache below 1 MiB, or fewer than 16
-/// files.
+/// `bad_request` for a write buffer below 64 KiB, a cache below 1 MiB, or fewer than 16 files.
 Status validate(const RocksOptions& options);
 
 class RocksState final : public State {
@@ -85,12 +87,17 @@ class RocksState final : public State {
   /// Files of its own, also on the file system of the state: damage to one is no damage to both.
   /// `already_exists` if the directory exists.
   Status checkpoint(std::string_view directory) override;
+  /// What RocksOptions::cache_bytes limits. Blocks that are being read may come on top, and so
+  /// may the filters and indexes of the few files that were flushed and not compacted yet.
+  std::uint64_t cached_bytes() const;
   /// Flushes and closes; after it, only the destructor may be called. Safe to repeat.
   Status close();
 
  private:
   Status recover_from_failure() BRAID_EXCLUDES(mutex_);
   Error remember(const rocksdb::Status& status) BRAID_REQUIRES(mutex_);
+  /// After keys were added: what the filter has grown by is taken from the cache of blocks.
+  void charge_filter() BRAID_EXCLUDES(mutex_);
   /// Adds what the state held when it was opened to the filter, a bounded part a step.
   env::NextStep fill_filter_step();
 

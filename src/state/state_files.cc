@@ -5,12 +5,16 @@
 #include <cstdint>
 #include <optional>
 
+#include "base/coding.h"
+#include "env/system_error.h"
+
 namespace braid::state {
 namespace {
 
 constexpr std::uint64_t kLineBytesMax = 4'096;
 constexpr std::uint64_t kListBytesMax = 256ull << 20;  // the manifest is begun anew at 4 MiB
-constexpr std::uint64_t kCopiedBytesMax = 1ull << 30;
+constexpr std::uint64_t kUsualBytesMax = 1ull << 30;
+constexpr std::uint64_t kTableMagic = 0x88e241b785f4cff7;  // the end of RocksDB's block-based table
 // RocksDB counts on from the highest number that it finds, and has 62 bits for it.
 constexpr std::ptrdiff_t kNumberDigitsMax = 15;
 
@@ -36,7 +40,18 @@ Error no_state_in(std::string_view directory) {
   return Error(ErrorCode::not_found, "there is no state").with("directory", std::string(directory));
 }
 
-Status check_file(env::FileSystem& files, const std::string& path, std::uint64_t bytes_max) {
+// One batch is one table, however large; one that has grown by accident ends otherwise.
+Result<bool> is_large_table(env::FileSystem& files, const std::string& path,
+                            std::uint64_t size_bytes) {
+  if (!path.ends_with(".sst")) return false;
+  BRAID_ASSIGN(const auto file, files.open(path, env::OpenMode::kRead));
+  BRAID_ASSIGN(const std::string end,
+               env::read_exactly(*file, path, size_bytes - sizeof kTableMagic, sizeof kTableMagic));
+  return base::ByteReader(end).u64() == kTableMagic;
+}
+
+Status check_file(env::FileSystem& files, const std::string& path,
+                  std::uint64_t bytes_max) {  // S15
   const auto damaged = [&](std::string_view how) {
     return Error(ErrorCode::corrupt, "a file of the state " + std::string(how))
         .with("directory", env::parent_of(path))
@@ -48,18 +63,19 @@ Status check_file(env::FileSystem& files, const std::string& path, std::uint64_t
   }
   const auto info = files.stat(path);
   if (!info && info.error().code() == ErrorCode::not_found) return Unit{};
-  if (!info && info.error().code() == ErrorCode::bad_request) return damaged("is a loop of links");
+  if (!info && env::is_link_loop(info.error())) return damaged("is a loop of links");
   if (!info) return info.error();
   if (info->is_special || info->is_directory) return damaged("is a directory, a pipe or a device");
-  if (info->size_bytes > bytes_max) return damaged("is too large");
-  return Unit{};
+  if (info->size_bytes <= bytes_max) return Unit{};
+  BRAID_ASSIGN(const bool is_table, is_large_table(files, path, info->size_bytes));
+  return is_table ? Status(Unit{}) : damaged("is too large");
 }
 
 }  // namespace
 
 Result<std::vector<std::string>> list_state(env::FileSystem& files, std::string_view directory) {
   auto names = files.list(directory);
-  if (!names && names.error().code() == ErrorCode::bad_request) return no_state_in(directory);
+  if (!names && env::is_link_loop(names.error())) return no_state_in(directory);
   return names;
 }
 
@@ -79,8 +95,8 @@ Status check_state_directory(env::FileSystem& files, std::string_view directory)
 }
 
 Status check_file_to_copy(env::FileSystem& files, const std::string& path) {
-  const std::uint64_t bytes_max = bytes_max_of(name_in(path)).value_or(kCopiedBytesMax);
-  return check_file(files, path, std::min(bytes_max, kCopiedBytesMax));
+  const std::uint64_t bytes_max = bytes_max_of(name_in(path)).value_or(kUsualBytesMax);
+  return check_file(files, path, std::min(bytes_max, kUsualBytesMax));
 }
 
 Result<std::vector<std::string>> files_to_copy(env::FileSystem& files, std::string_view directory) {

@@ -2,6 +2,9 @@
 // What the files of a state can be, checked before RocksDB or a copy meets them. RocksDB believes a
 // directory: it waits for ever at a pipe, reads some files whole, replays a write-ahead file though
 // its own are off, and ends the process at a file number beyond its range.
+//
+// Invariants
+//   S15  A file that no state can have is neither given to RocksDB nor copied.
 // Threads: any.
 #pragma once
 
@@ -25,8 +28,8 @@ Result<std::vector<std::string>> list_state(env::FileSystem& files, std::string_
 /// to RocksDB may stand beside them, such as the folders that some file servers make.
 Status check_state_directory(env::FileSystem& files, std::string_view directory);
 
-/// Before a file of a state is read to its end: `corrupt` {file} if no state has such a one, or a
-/// table has more than a GiB. Success if there is nothing.
+/// Before a file of a state is read to its end: `corrupt` {file} if no state has such a one, or if
+/// it has more than a GiB and does not end as a table. Success if there is nothing.
 Status check_file_to_copy(env::FileSystem& files, const std::string& path);
 
 /// The names in a copy of a state, ascending. Errors: those of listing, and check_file_to_copy().

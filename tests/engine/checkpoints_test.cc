@@ -217,6 +217,19 @@ TEST_F(Checkpointed, AFileOfTheOpenStateHasGrownThenItIsNamedAndNotCopied) {
   add();
 }
 
+TEST_F(Checkpointed, TheirFolderCannotBeListedThenVerifySaysSo) {
+  add();
+  const std::string folder = path_ + "/checkpoints";
+  EXPECT_EQ(findings_of(core_->verify()), "");  // there is none yet
+
+  std::ofstream(folder).close();
+  EXPECT_NE(findings_of(core_->verify()).find("checkpoints"), std::string::npos);
+
+  fs::remove(folder);
+  fs::create_symlink(folder, folder);
+  EXPECT_NE(findings_of(core_->verify()).find("checkpoints"), std::string::npos);
+}
+
 TEST_F(Checkpointed, TheTwoNewestWholeOnesStay) {
   add();
   checkpoint();

@@ -332,7 +332,7 @@ constexpr Damage kOtherThings[] = {
     {"a link to itself", [](const std::string& file) { fs::create_symlink(file, file); }},
 };
 
-TEST_F(StateFolder, OtherThingsInTheirPlacesThenMadeAgain) {  // R1
+TEST_F(StateFolder, OtherThingsInTheirPlacesThenMadeAgain) {  // S15
   const std::string pristine = scratch_.path("pristine");
   const std::string path = scratch_.path("g");
   make(pristine, 2, 1);
@@ -351,7 +351,7 @@ TEST_F(StateFolder, OtherThingsInTheirPlacesThenMadeAgain) {  // R1
   }
 }
 
-TEST_F(StateFolder, AFileWithANumberBeyondReasonThenMadeAgain) {  // R1
+TEST_F(StateFolder, AFileWithANumberBeyondReasonThenMadeAgain) {  // S15
   const std::string pristine = scratch_.path("pristine");
   const std::string path = scratch_.path("g");
   make(pristine, 2, 1);
@@ -380,7 +380,7 @@ TEST_F(StateFolder, NamesThatMeanNothingToRocksDbThenKept) {
   for (const std::string& name : names) EXPECT_TRUE(fs::exists(path + "/state/" + name)) << name;
 }
 
-// R1. A record of RocksDB's own log, with its sum: it deletes the range of all idempotency keys.
+// S15. A record of RocksDB's own log, with its sum: it deletes the range of all idempotency keys.
 TEST_F(StateFolder, AWriteAheadFileThenNotReplayed) {
   using std::string_view_literals::operator""sv;
   const std::string path = scratch_.path("g");

@@ -60,7 +60,7 @@ bool is_adjacency_key(std::string_view key, Direction direction) {
 /// does not compile.
 bool is_key_of(KeyFamily family, std::string_view key) {
   switch (family) {
-    case KeyFamily::meta: return key == kStampKey || key == kAppliedKey;
+    case KeyFamily::meta: return key == kStampKey || key == kAppliedKey || key == kCoveredKey;
     case KeyFamily::branch: return encodes_again(key, decode_branch_key(key), branch_key);
     case KeyFamily::commit: return encodes_again(key, decode_commit_key(key), commit_key);
     case KeyFamily::idempotency:

@@ -3,6 +3,7 @@
 // what that position had, or a read says `corrupt`. Never a wrong answer.
 #include <gtest/gtest.h>
 
+#include "base/coding.h"
 #include "state/state_fixture.h"
 
 namespace braid::state {
@@ -13,12 +14,16 @@ constexpr std::uint64_t kPositions = 60;
 // The files of a state with several table files, closed, and the history that it holds.
 class RocksDamage : public ::testing::Test {
  protected:
-  void SetUp() override {
+  void SetUp() override { make(25); }
+  /// A table for the stamp, and one for each `flushed_positions`; RocksDB compacts four.
+  void make(std::uint64_t flushed_positions) {
+    files_.clear();
+    ASSERT_TRUE(RocksState::destroy(machine_, origin_));
     auto made = RocksState::create(machine_, origin_, graph_of(1));
     ASSERT_TRUE(made) << to_string(made.error());
     for (std::uint64_t position = 1; position <= kPositions; ++position) {
       ASSERT_TRUE((*made)->apply(history_.writes[position], applied_of(position)));
-      if (position % 25 == 0) {
+      if (position % flushed_positions == 0) {
         ASSERT_TRUE((*made)->flush());
       }
     }
@@ -51,6 +56,7 @@ class RocksDamage : public ::testing::Test {
                                   : RocksState::open(machine_, directory, graph_of(1));
     if (opened) return expect_a_known_position(**opened);
     ++refused_;
+    refusals_ += to_string(opened.error());
     EXPECT_EQ(opened.error().kind(), ErrorKind::kCorrupt) << to_string(opened.error());
   }
 
@@ -85,6 +91,7 @@ class RocksDamage : public ::testing::Test {
   const std::string origin_ = scratch_.path("origin");
   std::map<std::string, std::string> files_;
   int refused_ = 0;
+  std::string refusals_;
 };
 
 TEST_F(RocksDamage, UndamagedStateIsAnswered) {
@@ -131,6 +138,28 @@ TEST_F(RocksDamage, AnyBitMayBeFlipped) {
     }
   }
   EXPECT_GT(refused_, 0);
+}
+
+// S13. What is left has valid sums. A record: sum u32, size u16, kind u8, and so many bytes.
+TEST_F(RocksDamage, AnyRecordsOfTheManifestMayBeLost) {
+  make(kPositions / 2);
+  const std::string name = files_["CURRENT"].substr(0, files_["CURRENT"].size() - 1);
+  const std::string manifest = files_.at(name);
+  std::vector<std::size_t> bounds = {0};
+  while (bounds.back() < manifest.size()) {
+    base::ByteReader size(std::string_view(manifest).substr(bounds.back() + 4));
+    bounds.push_back(bounds.back() + 7 + size.u16());
+  }
+  for (std::size_t first = 0; first < bounds.size(); ++first) {
+    for (std::size_t end = first + 1; end < bounds.size(); ++end) {
+      SCOPED_TRACE(std::to_string(first) + " up to " + std::to_string(end));
+      auto files = files_;
+      files[name] = manifest.substr(0, bounds[first]) + manifest.substr(bounds[end]);
+      expect_no_wrong_answer(files, true);
+      expect_no_wrong_answer(files, false);
+    }
+  }
+  EXPECT_NE(refusals_.find("a flush is missing"), std::string::npos);
 }
 
 TEST_F(RocksDamage, TablesOfAnotherLifeAreRefused) {

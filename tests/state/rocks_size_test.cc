@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // A state that is far larger than its cache, or has many files in one level: a look-up reads a few
 // blocks, and damage is never taken for the absence of a key.
+#include <algorithm>
+
 #include <gtest/gtest.h>
 #include <rocksdb/db.h>
 #include <rocksdb/perf_context.h>
 #include <rocksdb/perf_level.h>
 
 #include "env/manual.h"
+#include "env/real.h"
 #include "state/rocks_options.h"
 #include "state/rocks_state.h"
+#include "state/state_files.h"
 #include "state/state_fixture.h"
 
 namespace braid::state {
@@ -65,7 +69,7 @@ class LargeState : public testing::Test {
   void SetUp() override {
     make_state(scratch_.path("state"), kRows, 16 << 20);
     state_ = *RocksState::open_read_only(env::real_env(), scratch_.path("state"), graph_of(1),
-                                         {.block_cache_bytes = 1 << 20});
+                                         {.cache_bytes = 1 << 20});
   }
 
   ScratchDirectory scratch_;
@@ -94,6 +98,76 @@ TEST_F(LargeState, ALookUpReadsThreeBlocksAtMost) {
     all_bytes += rocksdb::get_perf_context()->block_read_byte;
   }
   EXPECT_GT(all_bytes, 0U);
+}
+
+TEST(StateOfAWriter, MoreKeysAndBlocksThanFitThenTheyShareOneLimit) {  // S14
+  constexpr std::uint64_t kCacheBytes = 2 << 20;
+  const ScratchDirectory scratch;
+  make_state(scratch.path("state"), 4 * kRows, 16 << 20);
+  env::ManualClock clock;
+  env::ManualWorkers workers(clock);
+  env::Env machine{env::posix_file_system(), clock, env::system_random(), workers};
+  const auto state =
+      *RocksState::open(machine, scratch.path("state"), graph_of(1), {.cache_bytes = kCacheBytes});
+  const auto cached_after_reading = [&] {
+    for (std::size_t row = 0; row < 4 * kRows; row += 50) EXPECT_EQ(row_at(*state, row, 9), "4");
+    return state->cached_bytes();
+  };
+
+  while (workers.next_due_ns()) workers.run_due();  // the filter learns the keys that are there
+  EXPECT_LE(cached_after_reading(), kCacheBytes);
+
+  std::vector<StateWrite> writes;
+  for (std::size_t row = 0; row < kRows; ++row) writes.push_back({key_of(4 * kRows + row, 5), ""});
+  ASSERT_TRUE(state->apply(writes, applied_of(5)));
+  EXPECT_LE(cached_after_reading(), kCacheBytes);
+  EXPECT_GT(state->cached_bytes(), kCacheBytes * 3 / 4);
+}
+
+TEST(StateOfAWriter, OfABuildThatKeptNoSumThenOpenedAndSummedFromThenOn) {  // S13
+  const ScratchDirectory scratch;
+  const std::string directory = scratch.path("state");
+  make_state(directory, 10, 1 << 20);
+  rocksdb::DB* db = nullptr;
+  ASSERT_TRUE(rocksdb::DB::Open(writer_options({}), directory, &db).ok());
+  rocksdb::WriteOptions without_log;
+  without_log.disableWAL = true;
+  EXPECT_TRUE(std::unique_ptr<rocksdb::DB>(db)->Delete(without_log, kCoveredKey).ok());
+
+  for (const std::uint64_t position : {7U, 9U}) {
+    const auto state = RocksState::open(env::real_env(), directory, graph_of(1));
+    ASSERT_TRUE(state) << to_string(state.error());
+    EXPECT_EQ((*state)->get(kCoveredKey)->has_value(), position == 9);
+    ASSERT_TRUE((*state)->apply({}, applied_of(position)));
+    EXPECT_EQ(*(*state)->get(kCoveredKey), position_value(Position{position}));
+  }
+}
+
+TEST(FileToCopy, TableOfMoreThanAGibibyteThenRefusedUnlessItEndsAsOne) {  // S15
+  const ScratchDirectory scratch;
+  env::FileSystem& files = env::real_env().files;
+  make_state(scratch.path("state"), 10, 1 << 20);
+  const auto names = *files.list(scratch.path("state"));
+  const auto name = std::ranges::find_if(names, [](auto& one) { return one.ends_with(".sst"); });
+  ASSERT_NE(name, names.end());
+  const std::string path = env::join(scratch.path("state"), *name);
+  const std::string table = *env::read_file(files, path, 1 << 20);
+  const auto file = *files.open(path, env::OpenMode::kReadWrite);
+
+  ASSERT_TRUE(file->write_at(1 << 30, table));  // behind a hole
+  EXPECT_TRUE(check_file_to_copy(files, path));
+
+  ASSERT_TRUE(file->write_at((1 << 30) + table.size(), "x"));
+  const Status grown = check_file_to_copy(files, path);
+  ASSERT_FALSE(grown);
+  EXPECT_EQ(grown.error().code(), ErrorCode::corrupt);
+}
+
+TEST(FileToCopy, NameThatIsTooLongThenNotTakenForALoopOfLinks) {
+  const ScratchDirectory scratch;
+  const std::string path = scratch.path(std::string(300, 'x'));
+  EXPECT_EQ(check_file_to_copy(env::real_env().files, path).error().code(), ErrorCode::bad_request);
+  EXPECT_EQ(list_state(env::real_env().files, path).error().code(), ErrorCode::bad_request);
 }
 
 /// One level of several files, one of which is damaged in one place.

@@ -213,7 +213,7 @@ TEST_F(RocksStateTest, DirectoryHoldsNoMessagesOfTheLibrary) {
 
 TEST_F(RocksStateTest, OptionsOutOfBoundsAreRefused) {
   for (const RocksOptions& options :
-       {RocksOptions{.write_buffer_bytes = 1}, RocksOptions{.block_cache_bytes = 1},
+       {RocksOptions{.write_buffer_bytes = 1}, RocksOptions{.cache_bytes = 1},
         RocksOptions{.open_files_max = 1}, RocksOptions{.open_files_max = ~0u}}) {
     const auto made = RocksState::create(machine(), directory_, graph_of(1), options);
     ASSERT_FALSE(made);
