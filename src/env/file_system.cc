@@ -39,6 +39,18 @@ Status replace_filled(FileSystem& files, std::string_view path, const Filler& fi
   return files.sync_directory(parent_of(path));  // the bytes were durable before their name (E1)
 }
 
+Status visit_pieces(const File& file, std::string_view path, const PieceVisitor& visit,
+                    std::uint64_t end) {
+  BRAID_ASSIGN(const std::uint64_t size, file.size());
+  end = std::min(end, size);
+  for (std::uint64_t offset = 0; offset < end; offset += kPieceBytes) {
+    const auto piece_bytes = static_cast<std::size_t>(std::min(kPieceBytes, end - offset));
+    BRAID_ASSIGN(const std::string piece, read_exactly(file, path, offset, piece_bytes));
+    BRAID_TRY(visit(offset, piece));
+  }
+  return Unit{};
+}
+
 }  // namespace
 
 Status File::write_zeros(std::uint64_t offset, std::uint64_t size_bytes) {
@@ -78,14 +90,23 @@ Result<std::string> read_file(FileSystem& files, std::string_view path,
 Status read_pieces(FileSystem& files, std::string_view path, const PieceVisitor& visit,
                    std::uint64_t end) {
   BRAID_ASSIGN(const std::unique_ptr<File> file, files.open(path, OpenMode::kRead));
-  BRAID_ASSIGN(const std::uint64_t size, file->size());
-  end = std::min(end, size);
-  for (std::uint64_t offset = 0; offset < end; offset += kPieceBytes) {
-    const auto piece_bytes = static_cast<std::size_t>(std::min(kPieceBytes, end - offset));
-    BRAID_ASSIGN(const std::string piece, read_exactly(*file, path, offset, piece_bytes));
-    BRAID_TRY(visit(offset, piece));
-  }
-  return Unit{};
+  return visit_pieces(*file, path, visit, end);
+}
+
+Status copy_bytes(const File& from, std::string_view path, File& to, std::uint64_t end) {
+  const auto write = [&](std::uint64_t offset, std::string_view piece) -> Status {
+    BRAID_TRY(to.write_at(offset, piece));
+    to.start_writeback(offset, piece.size());  // or commits wait for all of it at the sync
+    return Unit{};
+  };
+  return visit_pieces(from, path, write, end);
+}
+
+Result<bool> leads_to(FileSystem& files, std::string_view path, const File& file) {
+  const Result<FileInfo> found = files.stat(path);
+  if (found) return file.is(*found);
+  if (found.error().code() == ErrorCode::not_found) return false;
+  return found.error();
 }
 
 Status replace_file(FileSystem& files, std::string_view path, std::string_view bytes) {
@@ -93,13 +114,9 @@ Status replace_file(FileSystem& files, std::string_view path, std::string_view b
 }
 
 Status copy_file(FileSystem& files, std::string_view from, std::string_view to, std::uint64_t end) {
-  return replace_filled(files, to, [&](File& copy) {
-    const auto write = [&](std::uint64_t offset, std::string_view piece) -> Status {
-      BRAID_TRY(copy.write_at(offset, piece));
-      copy.start_writeback(offset, piece.size());  // or commits wait for all of it at the sync
-      return Unit{};
-    };
-    return read_pieces(files, from, write, end);
+  return replace_filled(files, to, [&](File& copy) -> Status {
+    BRAID_ASSIGN(const std::unique_ptr<File> file, files.open(from, OpenMode::kRead));
+    return copy_bytes(*file, from, copy, end);
   });
 }
 

@@ -62,6 +62,8 @@ class File {
                                [[maybe_unused]] std::uint64_t size_bytes) {}
   virtual Result<std::uint64_t> size() const = 0;
   virtual Status truncate(std::uint64_t size_bytes) = 0;
+  /// Whether stat() found this very file. Asks nothing of the system.
+  virtual bool is(const FileInfo& found) const = 0;
 };
 
 /// The bytes of a file as they were when it was mapped. Shared by whoever looks at them: the last
@@ -136,6 +138,13 @@ using PieceVisitor = std::function<Status(std::uint64_t offset, std::string_view
 /// stops that and is passed on, as are those of opening and reading.
 Status read_pieces(FileSystem& files, std::string_view path, const PieceVisitor& visit,
                    std::uint64_t end = UINT64_MAX);
+/// Writes the bytes of `from`, which was opened at `path`, before the offset `end` to the same
+/// offsets of `to`, a MiB at a time; does not sync. Errors: those of reading and writing.
+Status copy_bytes(const File& from, std::string_view path, File& to,
+                  std::uint64_t end = UINT64_MAX);
+/// Whether the name is still the open file's: false if another has it, or none. Other errors of
+/// stat() are passed on.
+Result<bool> leads_to(FileSystem& files, std::string_view path, const File& file);
 /// Writes `path`.new, syncs it, renames it to `path` and syncs the directory: the file at `path` is
 /// the old or the new one after any crash.
 Status replace_file(FileSystem& files, std::string_view path, std::string_view bytes);

@@ -93,6 +93,7 @@ class MemoryFile final : public File {
     node_->bytes.resize(size_bytes);
     return Unit{};
   }
+  bool is(const FileInfo& found) const override { return found.inode == node_->number; }
 
  private:
   static constexpr std::uint64_t kSizeMax = std::numeric_limits<std::int64_t>::max();

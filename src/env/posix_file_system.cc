@@ -12,6 +12,7 @@
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 #include <utility>
 
@@ -65,19 +66,27 @@ std::string link_to(const Descriptor& file) {
   return fmt::format("/proc/thread-self/fd/{}", file.number());
 }
 
-FileInfo info_of(const struct ::stat& info) {
-  return {.size_bytes = static_cast<std::uint64_t>(info.st_size),
-          .device = info.st_dev,
-          .inode = info.st_ino,
-          .is_directory = S_ISDIR(info.st_mode),
-          .is_special = !S_ISREG(info.st_mode) && !S_ISDIR(info.st_mode),
-          .links_count = S_ISREG(info.st_mode) ? info.st_nlink : 1};
+/// Nothing, with errno, if it fails. Never asks for times: once they were seen, Linux (6.13 on)
+/// gives the next write an exact one, and so an inode to put into the journal.
+std::optional<FileInfo> info_at(int directory, const char* name, int flags) {
+  struct ::statx info{};
+  constexpr unsigned kWanted = STATX_TYPE | STATX_INO | STATX_SIZE | STATX_NLINK;
+  if (::statx(directory, name, flags, kWanted, &info) != 0) return std::nullopt;
+  return FileInfo{.size_bytes = info.stx_size,
+                  .device = makedev(info.stx_dev_major, info.stx_dev_minor),
+                  .inode = info.stx_ino,
+                  .is_directory = S_ISDIR(info.stx_mode),
+                  .is_special = !S_ISREG(info.stx_mode) && !S_ISDIR(info.stx_mode),
+                  .links_count = S_ISREG(info.stx_mode) ? info.stx_nlink : 1};
 }
 
 Result<FileInfo> info_of(const Descriptor& file, std::string_view path) {
-  struct ::stat info{};
-  if (::fstat(file.number(), &info) != 0) return system_error(errno, "stat", path);
-  return info_of(info);
+  if (const auto info = info_at(file.number(), "", AT_EMPTY_PATH)) return *info;
+  return system_error(errno, "stat", path);
+}
+
+bool are_one_file(const FileInfo& a, const FileInfo& b) {
+  return a.device == b.device && a.inode == b.inode;
 }
 
 Result<std::size_t> read_fully(const Descriptor& file, std::string_view path, std::uint64_t offset,
@@ -113,7 +122,8 @@ Status write_fully(const Descriptor& file, std::string_view path, std::uint64_t 
 
 class PosixFile final : public File {
  public:
-  PosixFile(Descriptor file, std::string path) : file_(std::move(file)), path_(std::move(path)) {}
+  PosixFile(Descriptor file, std::string path, const FileInfo& opened)
+      : file_(std::move(file)), path_(std::move(path)), opened_(opened) {}
 
   Result<std::size_t> read_at(std::uint64_t offset, char* out, std::size_t size) const override {
     return read_fully(file_, path_, offset, out, size);
@@ -145,10 +155,12 @@ class PosixFile final : public File {
     }
     return Unit{};
   }
+  bool is(const FileInfo& found) const override { return are_one_file(found, opened_); }
 
  private:
   Descriptor file_;
   std::string path_;
+  FileInfo opened_;
 };
 
 class PosixMapping final : public MappedFile {
@@ -310,7 +322,7 @@ class PosixFileSystem final : public FileSystem {
     BRAID_ASSIGN(Descriptor file, open_descriptor(path, flags));
     BRAID_ASSIGN(const FileInfo info, info_of(file, path));
     if (info.is_directory) return no_file("open", path);
-    return std::make_unique<PosixFile>(std::move(file), std::string(path));
+    return std::make_unique<PosixFile>(std::move(file), std::string(path), info);
   }
 
   Result<std::shared_ptr<const MappedFile>> map(std::string_view path) override {
@@ -345,9 +357,8 @@ class PosixFileSystem final : public FileSystem {
 
   Result<FileInfo> stat(std::string_view path) override {
     BRAID_ASSIGN(const std::string name, checked_path("stat", path));
-    struct ::stat info{};
-    if (::stat(name.c_str(), &info) != 0) return system_error(errno, "stat", path);
-    return info_of(info);
+    if (const auto info = info_at(AT_FDCWD, name.c_str(), 0)) return *info;
+    return system_error(errno, "stat", path);
   }
 
   Status create_directory(std::string_view path) override {
@@ -415,9 +426,8 @@ class PosixFileSystem final : public FileSystem {
   }
 
   static bool leads_to(const std::string& path, const FileInfo& held) {
-    struct ::stat found{};
-    return ::stat(path.c_str(), &found) == 0 && found.st_dev == held.device &&
-           found.st_ino == held.inode;
+    const auto found = info_at(AT_FDCWD, path.c_str(), 0);
+    return found && are_one_file(*found, held);
   }
 
   /// A path for the system, which ends it at the first zero byte: a path with one names another
@@ -432,8 +442,7 @@ class PosixFileSystem final : public FileSystem {
   Result<Descriptor> open_descriptor(std::string_view path, int flags) const {
     BRAID_ASSIGN(const std::string name, checked_path("open", path));
     // A pipe or a device has no size and no offsets, and opening a pipe may wait for ever.
-    struct ::stat there{};
-    if (::stat(name.c_str(), &there) == 0 && info_of(there).is_special) {
+    if (const auto there = info_at(AT_FDCWD, name.c_str(), 0); there && there->is_special) {
       if (is_held(path)) return no_file("open", path);
       return Error(ErrorCode::bad_request,
                    fmt::format("open {}: is a pipe or a device, not a file", path))

@@ -120,6 +120,8 @@ class SimFile final : public File {
     return Unit{};
   }
 
+  bool is(const FileInfo& found) const override { return found.inode == node_->number; }
+
  private:
   bool is_dead() const BRAID_REQUIRES(files_.mutex_) {
     return generation_ != (is_writable_ ? files_.generation_ : files_.reading_generation_);

@@ -14,6 +14,8 @@ namespace {
 
 constexpr std::size_t kReadWindowBytes = std::size_t{256} << 10;
 constexpr std::size_t kPointWindowBytes = std::size_t{16} << 10;
+/// In one call. Where the numbers of files are not stable, each would seem to be replaced.
+constexpr int kReopeningsMax = 3;
 
 /// The last position that segment `index` answers for.
 Position last_of(const SegmentTable& table, std::size_t index, Position tail) {
@@ -96,13 +98,30 @@ Status LogReader::hold_open(Position first) {
   return Unit{};
 }
 
-Status LogReader::excuse(const Error& failure, const View& before) const {
+Status LogReader::excuse(const Error& failure, const View& before, int& reopenings_left) const {
   const Status looked = on_doubt_ ? on_doubt_() : Status(Unit{});
   if (view().table != before.table) return Unit{};
+  const bool may_be_stale = failure.code() == ErrorCode::corrupt && looked;
+  if (may_be_stale && reopenings_left-- > 0 && close_replaced_files()) return Unit{};
   // Who could not look whether the writer has replaced a segment does not know of any damage.
   const bool is_unproven =
       failure.code() == ErrorCode::corrupt && !looked && looked.error().code() != failure.code();
   return is_unproven ? looked.error().with("suspected", to_string(failure)) : failure;
+}
+
+bool LogReader::close_replaced_files() const {
+  std::list<std::shared_ptr<ReadableSegment>> replaced;
+  {
+    const env::Lock lock(mutex_);
+    replaced = open_;
+  }
+  replaced.remove_if([&](const auto& opened) {
+    const Result<env::FileInfo> found = files_.stat(opened->segment().path);
+    return !found || opened->file().is(*found);
+  });
+  const env::Lock lock(mutex_);
+  for (const auto& opened : replaced) open_.remove(opened);
+  return !replaced.empty();
 }
 
 void LogReader::publish_tail(const LogTail& tail) {
@@ -161,6 +180,7 @@ Result<std::shared_ptr<ReadableSegment>> LogReader::open(
 Status LogReader::read(Position first, Position last, const RecordVisitor& visit) const {
   Progress progress;
   progress.next = first;
+  int reopenings_left = kReopeningsMax;
   while (true) {
     const View now = view();
     const SegmentTable& table = *now.table;
@@ -175,7 +195,7 @@ Status LogReader::read(Position first, Position last, const RecordVisitor& visit
     Status done = read_segment(now, index, end, visit, progress);
     if (done) continue;
     if (progress.was_refused) return done;
-    BRAID_TRY(excuse(done.error(), now));
+    BRAID_TRY(excuse(done.error(), now, reopenings_left));
   }
 }
 
@@ -209,6 +229,7 @@ Status LogReader::read_segment(const View& view, std::size_t index, Position las
 }
 
 Status LogReader::verify() const {
+  int reopenings_left = kReopeningsMax;
   while (true) {
     const View now = view();
     Status good = Unit{};
@@ -216,7 +237,7 @@ Status LogReader::verify() const {
       good = verify_segment(now, i);
     }
     if (good) return good;
-    BRAID_TRY(excuse(good.error(), now));
+    BRAID_TRY(excuse(good.error(), now, reopenings_left));
   }
 }
 

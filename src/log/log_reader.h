@@ -83,11 +83,15 @@ class LogReader {
     /// The visitor's own refusal: passed on, never retried.
     bool was_refused = false;
   };
-  static constexpr std::size_t kOpenSegmentsMax = 64;
+  /// Each keeps up to 100 KiB of places.
+  static constexpr std::size_t kOpenSegmentsMax = 16;
 
   View view() const;
-  /// Success if the segments changed since, so that what failed is worth another try.
-  Status excuse(const Error& failure, const View& before) const;
+  /// Success if the segments or their files changed since, so that what failed is worth another
+  /// try.
+  Status excuse(const Error& failure, const View& before, int& reopenings_left) const;
+  /// Those whose name another file has now, which may have more (L19). Whether there were any.
+  bool close_replaced_files() const;
   Status read_segment(const View& view, std::size_t index, Position last,
                       const RecordVisitor& visit, Progress& progress) const;
   Status verify_segment(const View& view, std::size_t index) const;

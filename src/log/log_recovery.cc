@@ -5,6 +5,8 @@
 #include <bit>
 #include <span>
 
+#include <fmt/format.h>
+
 #include "base/assert.h"
 #include "base/coding.h"
 #include "log/append_result.h"
@@ -54,12 +56,15 @@ Status LogWriter::install(FreshFile& fresh, const SegmentHeader& header, std::st
                           bool& was_named) {
   was_named = false;
   const std::string bytes = encode_segment_header(header) + std::string(frames);
-  Status durable = write_and_sync(*fresh.file, 0, bytes);
+  Status durable = write_and_sync(*fresh.file, fresh.path, 0, bytes);
   if (!durable) {
     maker_.discard(std::move(fresh));
     return durable;
   }
   was_named = true;  // or half so: only a survey can tell from here on
+  if (file_ != nullptr && table_.segments.back()->header.first == header.first) {
+    is_name_given_away_ = true;
+  }
   BRAID_TRY(maker_.install(fresh, env::join(directory_, segment_name(header.first))));  // L9
   stats_.segments_started += 1;
   return env_.files.sync_directory(directory_);  // L14
@@ -71,6 +76,7 @@ void LogWriter::begin_segment(std::shared_ptr<const SegmentFile> segment,
   bytes_total_ += segment->header.segment_bytes;
   table_.segments.push_back(std::move(segment));
   file_ = std::move(file);
+  is_name_given_away_ = false;
   spare_from_ = at_.offset;
   spare_due_bytes_ = 0;
   if (maker_.want_reserve(options_.segment_bytes_min)) maker_job_->wake();
@@ -191,7 +197,8 @@ Status LogWriter::end_segment(const SegmentFile& segment, const WalkState& place
   stats_.markers += 1;
   // Frees the superseded rest; also without, the frame ends the segment.
   static_cast<void>(file->truncate(place.offset + kBlockBytes).ok());
-  return write_and_sync(*file, place.offset, encode_frame(segment.header.key, header, {}).bytes);
+  return write_and_sync(*file, segment.path, place.offset,
+                        encode_frame(segment.header.key, header, {}).bytes);
 }
 
 Status LogWriter::remove_leftovers(const std::vector<std::string>& names) {
@@ -213,8 +220,24 @@ Result<LogTail> LogWriter::recover() {
   return tail();
 }
 
+Status LogWriter::restore_last_segment() {  // L19
+  if (is_name_given_away_) return Unit{};
+  const std::string& path = table_.segments.back()->path;
+  BRAID_ASSIGN(const bool has_name, env::leads_to(env_.files, path, *file_));
+  if (has_name) return Unit{};
+  BRAID_TRY(env_.files.check_place());  // where a directory cannot be held, it may be another's
+  BRAID_ASSIGN(FreshFile copy, maker_.copy(*file_, path));
+  const Status moved =
+      env_.files.rename(path, fmt::format("{}.replaced-{:016x}", path, env_.random.u64()));
+  if (!moved && moved.error().code() != ErrorCode::not_found) return moved;
+  BRAID_TRY(maker_.install(copy, path));
+  file_ = std::move(copy.file);
+  return env_.files.sync_directory(directory_);
+}
+
 Status LogWriter::mend(Room room) {
   if (!poisoned_.has_value()) return Unit{};
+  BRAID_TRY(restore_last_segment());
   const LogTail acknowledged = reader_.tail();
   const Error cause = *poisoned_;
   BRAID_ASSIGN(const Survey survey, survey_log(env_.files, directory_, graph_));

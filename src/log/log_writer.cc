@@ -104,12 +104,18 @@ FrameHeader LogWriter::next_header(FrameKind kind) const {
   return header;
 }
 
-Status LogWriter::write_and_sync(env::File& file, std::uint64_t offset, std::string_view bytes,
-                                 const CommitLog::Work& work) {
+Status LogWriter::write_and_sync(env::File& file, const std::string& path, std::uint64_t offset,
+                                 std::string_view bytes, const CommitLog::Work& work) {
   BRAID_TRY(file.write_at(offset, bytes));
   if (work != nullptr) {
     file.start_writeback(offset, bytes.size());  // or nothing would happen before the sync
     work();
+  }
+  // While the disk works. Who takes the name after this is found out by the next frame.
+  BRAID_ASSIGN(const bool has_name, env::leads_to(env_.files, path, file));
+  if (!has_name) {  // L19
+    return Error(ErrorCode::io_error, "a file of the log was replaced or removed while it was open")
+        .with("file", path);
   }
   stats_.bytes_written += bytes.size();
   stats_.syncs += 1;
@@ -119,7 +125,8 @@ Status LogWriter::write_and_sync(env::File& file, std::uint64_t offset, std::str
 Status LogWriter::write_frame(const EncodedFrame& frame, const CommitLog::Work& work) {
   BRAID_ASSERT(!poisoned_.has_value());             // L13
   BRAID_ASSERT(frame.header.offset == at_.offset);  // L6
-  Status durable = write_and_sync(*file_, frame.header.offset, frame.bytes, work);
+  const std::string& path = table_.segments.back()->path;
+  Status durable = write_and_sync(*file_, path, frame.header.offset, frame.bytes, work);
   if (!durable) return poison(std::move(durable).error());
   advance(at_, frame.header);
   return Unit{};
@@ -182,6 +189,7 @@ AppendResult LogWriter::append(Position first, std::span<const RecordDraft> grou
   const SegmentKey& key = table_.segments.back()->header.key;
   if (!write_frame(encode_group(key, header, group), work)) return leave_unknown();
   stats_.groups += 1;
+  ++appends_count_;
   stats_.records += group.size();
   reader_.publish_tail(tail());  // L3, L5
   look_ahead();
@@ -189,7 +197,6 @@ AppendResult LogWriter::append(Position first, std::span<const RecordDraft> grou
 }
 
 void LogWriter::look_ahead() {
-  ++appends_count_;
   if (options_.seal_idle_ms > 0 && !is_seal_due_) {
     is_seal_due_ = true;
     seal_job_->wake();
@@ -331,7 +338,14 @@ Status LogWriter::close() {
   // Also if that failed: whoever closes lets go of the directory next, and another may own it.
   seal_job_->stop();
   maker_job_->stop();
-  return closed;
+  if (closed) return closed;
+  const env::Lock lock(mutex_);
+  const Status restored = restore_last_segment();
+  if (restored) return closed;
+  return closed.error()
+      .with("not_restored", to_string(restored.error()))
+      .with("acknowledged", reader_.tail().last.value)
+      .with("remedy", "run \"braid verify\": the end of the log may be lost with its open file");
 }
 
 Status LogWriter::mark_clean_stop() {

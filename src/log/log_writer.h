@@ -11,6 +11,9 @@
 //   L16 Only an append, whose caller has shown all before it, or the end of the session writes a
 //       frame behind a group that was not shown: it would prove the group to followers.
 //   L17 A session writes into no file that had a second name when the session began.
+//   L19 A frame counts as written only if, after the write, the file still had its name. Else the
+//       last segment gets it back, with all that was written to it. Earlier segments, and bytes
+//       that others write into this very file, are not watched; nothing is, between two frames.
 // Threads: one lock over everything that writes; the background jobs take it too. Readers do not.
 #pragma once
 
@@ -119,8 +122,13 @@ class LogWriter {
   Status mend(Room room) BRAID_REQUIRES(mutex_);
   SegmentHeader new_header(const WalkState& at, const FreshFile& fresh,
                            std::uint32_t initial_frames) const BRAID_REQUIRES(mutex_);
-  Status write_and_sync(env::File& file, std::uint64_t offset, std::string_view bytes,
-                        const CommitLog::Work& work = nullptr) BRAID_REQUIRES(mutex_);
+  /// `io_error` also if `path` no longer leads to the file (L19).
+  Status write_and_sync(env::File& file, const std::string& path, std::uint64_t offset,
+                        std::string_view bytes, const CommitLog::Work& work = nullptr)
+      BRAID_REQUIRES(mutex_);
+  /// Puts a copy of the open file in the place of the last segment, if that is another (L19). That
+  /// one is kept under another name: it may be somebody's only one.
+  Status restore_last_segment() BRAID_REQUIRES(mutex_);
   /// Writes header and frames, syncs, gives the file its name, makes the name durable.
   Status install(FreshFile& fresh, const SegmentHeader& header, std::string_view frames,
                  bool& was_named) BRAID_REQUIRES(mutex_);
@@ -148,6 +156,8 @@ class LogWriter {
   std::uint64_t bytes_total_ BRAID_GUARDED_BY(mutex_) = 0;
   /// Why no more may be written to this file (L13).
   std::optional<Error> poisoned_ BRAID_GUARDED_BY(mutex_);
+  /// The name of file_ may be that of this writer's next file by now.
+  bool is_name_given_away_ BRAID_GUARDED_BY(mutex_) = false;
   /// How long the seal job waits until it recovers the log, so that what was acknowledged reaches
   /// followers although nobody appends; 0: it has not seen yet that the log failed.
   std::int64_t mend_delay_ms_ BRAID_GUARDED_BY(mutex_) = 0;

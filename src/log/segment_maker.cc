@@ -132,6 +132,16 @@ Result<FreshFile> SegmentMaker::take_for_recovery(std::uint64_t bytes_min,
   return take(bytes_min, bytes_wanted);
 }
 
+Result<FreshFile> SegmentMaker::copy(const env::File& file, std::string_view path) {
+  BRAID_ASSIGN(const std::uint64_t size_bytes, file.size());
+  BRAID_ASSIGN(FreshFile fresh, create(kNextUnfinished, size_bytes));
+  Status copied = env::copy_bytes(file, path, *fresh.file);
+  if (copied) copied = fresh.file->sync();
+  if (copied) return fresh;
+  discard(std::move(fresh));
+  return std::move(copied).error();
+}
+
 Status SegmentMaker::install(const FreshFile& fresh, const std::string& path) {
   const env::Lock lock(mutex_);
   if (fresh.is_reserve) reserve_in_use_ = false;

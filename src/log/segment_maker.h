@@ -57,6 +57,8 @@ class SegmentMaker {
   Result<FreshFile> take(std::uint64_t bytes_min, std::uint64_t bytes_wanted);
   /// The reserve, else the spare, else a new file, of at least `bytes_min`.
   Result<FreshFile> take_for_recovery(std::uint64_t bytes_min, std::uint64_t bytes_wanted);
+  /// A new file with the bytes of one that was opened at `path`, synced.
+  Result<FreshFile> copy(const env::File& file, std::string_view path);
   /// Gives it its name. The caller has synced it, and syncs the directory.
   Status install(const FreshFile& fresh, const std::string& path);
   /// A file that could not be used.

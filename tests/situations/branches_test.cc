@@ -45,7 +45,8 @@ TEST(Situation11, ABranchCostsOneAppendAndOneSyncWhateverTheGraphHas) {
     EXPECT_EQ(cost.records, 1U);
     EXPECT_EQ(cost.files.of(env::FileOperation::write), 1U);
     EXPECT_EQ(cost.files.of(env::FileOperation::sync), 1U);
-    EXPECT_EQ(cost.files.total(), 2U);
+    EXPECT_EQ(cost.files.of(env::FileOperation::stat), 1U);  // the segment has its name (L19)
+    EXPECT_EQ(cost.files.total(), 3U);
   }
 }
 

@@ -62,6 +62,7 @@ class LyingFileSystem final : public FileSystem {
     Status sync() override { return Unit{}; }
     Result<std::uint64_t> size() const override { return file_->size(); }
     Status truncate(std::uint64_t size_bytes) override { return file_->truncate(size_bytes); }
+    bool is(const FileInfo& found) const override { return file_->is(found); }
 
    private:
     std::unique_ptr<File> file_;
