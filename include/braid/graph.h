@@ -340,6 +340,14 @@ struct ReadAt {
   std::optional<std::int64_t> time_ms;
 };
 
+/// What has an idempotency key.
+struct KeyUse {
+  /// Of a large change that has reserved the key and is not ended; else the key has its answer.
+  std::optional<Ulid> operation;
+  /// Of the record that reserved the key, or that has the answer.
+  Position position;
+};
+
 /// A change that is, or was, written by files of its own, and did not come to its end by itself, or
 /// has lost a file since.
 struct RecoveryInfo {
@@ -529,6 +537,10 @@ class Graph {
   /// at which they began; those under way, too, and those that have lost a file. Looks at no byte
   /// of the files: verify() does.
   Result<std::vector<RecoveryInfo>> recoveries() const;
+  /// What has this actor's key, as far as the handle shows; for who cannot write now. Nothing does
+  /// not prove that no change with it is under way or unknown: only sending it again does. Errors
+  /// of read().
+  Result<std::optional<KeyUse>> find_key(std::string_view key, std::string_view actor) const;
   /// Of a handle that only reads: waits, a quarter of a second at most, until it shows all that was
   /// acknowledged by now. True if it may not: the writer is held up, or is gone without close().
   /// Then its last changes show once anybody has opened the graph for writing. Errors of read().

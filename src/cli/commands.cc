@@ -11,6 +11,7 @@
 #include "cli/error_text.h"
 #include "cli/json_parameters.h"
 #include "cli/load_meter.h"
+#include "cli/opening.h"
 #include "cli/reports.h"
 #include "cli/rows.h"
 #include "cli/shell.h"
@@ -301,7 +302,7 @@ Result<int> Command::load() {
   options.from = asked_.from;
   describe(options);
   options.memory_bytes = asked_.memory_bytes;
-  BRAID_ASSIGN(Graph graph, Graph::open(asked_.graph, open_options("load")));
+  BRAID_ASSIGN(Graph graph, open_to_change(asked_, open_options("load")));
   const LoadMeter meter(text_bytes(), console_.steady_ns());
   options.progress = [this, &meter](const LoadProgress& progress) {
     console_.show_progress(meter.line(progress, console_.steady_ns()));
@@ -369,7 +370,7 @@ Result<int> Command::mutate() {
   options.name = asked_.query_name;
   options.all = asked_.yes;
   options.memory_bytes_max = asked_.query.memory_bytes_max;
-  BRAID_ASSIGN(Graph graph, Graph::open(asked_.graph, open_options("mutate")));
+  BRAID_ASSIGN(Graph graph, open_to_change(asked_, open_options("mutate")));
   Result<Receipt> changed = graph.mutate(text, given, options);
   if (!changed && changed.error().code() == ErrorCode::confirmation_required) {
     BRAID_TRY(confirm(console_, changed.error().message()));
@@ -478,7 +479,7 @@ Result<int> Command::branch_create() {
   BranchOptions options;
   if (!asked_.from.empty()) options.from = asked_.from;
   describe(options);
-  BRAID_ASSIGN(Graph graph, Graph::open(asked_.graph, open_options("branch create")));
+  BRAID_ASSIGN(Graph graph, open_to_change(asked_, open_options("branch create")));
   BRAID_ASSIGN(const BranchReceipt branch, graph.create_branch(asked_.branch, options));
   BRAID_TRY(write_object(branch_receipt_object(branch)));
   close(graph);
@@ -500,7 +501,7 @@ Result<int> Command::branch_delete() {
   }
   BranchOptions options;
   describe(options);
-  BRAID_ASSIGN(Graph graph, Graph::open(asked_.graph, open_options("branch delete")));
+  BRAID_ASSIGN(Graph graph, open_to_change(asked_, open_options("branch delete")));
   BRAID_ASSIGN(const BranchReceipt branch, graph.delete_branch(asked_.branch, options));
   Value::Object receipt = branch_receipt_object(branch);
   receipt.names.front() = "deleted";

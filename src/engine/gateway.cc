@@ -7,6 +7,7 @@
 #include "engine/callers_function.h"
 #include "engine/graph_core.h"
 #include "engine/intent_recovery.h"
+#include "state/keys.h"
 
 namespace braid::engine {
 namespace {
@@ -59,6 +60,19 @@ Result<Gateway> GraphCore::enter(Method method, const WriteOptions& options) {  
   BRAID_TRY(check_options(options));
   BRAID_TRY(authorise(options_.open, method, options));  // G14
   return Gateway(method, *this, *sequencer_);
+}
+
+Result<std::optional<KeyUse>> GraphCore::find_key(std::string_view key, std::string_view actor) {
+  BRAID_ASSIGN(const auto present, root());
+  const base::Digest batch_id =
+      commit::batch_id_of(graph_, names_->principal_of(graph_, actor), key);
+  if (const manifest::Intent* const intent = present->intents->reserving(batch_id)) {
+    return std::optional(KeyUse{intent->operation, intent->armed});
+  }
+  BRAID_ASSIGN(const auto used, present->view().get(commit::idempotency_state_key(batch_id)));
+  if (!used) return std::optional<KeyUse>();
+  BRAID_ASSIGN(const Position position, state::decode_position_value(*used));
+  return std::optional(KeyUse{std::nullopt, position});
 }
 
 Result<commit::MutationBatch> Gateway::make_batch(Method method, const manifest::Branch& branch,

@@ -222,6 +222,10 @@ Result<std::vector<RecoveryInfo>> Graph::recoveries() const {
   return guarded([&] { return core_->recoveries(); });
 }
 
+Result<std::optional<KeyUse>> Graph::find_key(std::string_view key, std::string_view actor) const {
+  return guarded([&] { return core_->find_key(key, actor); });
+}
+
 Result<bool> Graph::awaits_recovery() const {
   return guarded([&] { return core_->awaits_recovery(); });
 }

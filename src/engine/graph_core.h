@@ -110,6 +110,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<std::string> prove(std::string_view commit, Position up_to);
   Result<std::string> prove_continuation(Position since, Position up_to);
   Result<std::vector<RecoveryInfo>> recoveries();
+  Result<std::optional<KeyUse>> find_key(std::string_view key, std::string_view actor);
   Result<bool> awaits_recovery();
   Result<VerifyReport> verify();
   Result<OptimizeReport> optimize(const OptimizeOptions& options);

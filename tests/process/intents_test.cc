@@ -100,7 +100,9 @@ TEST_P(OneKeyOfTwoProcesses, IsAppliedOnce) {
                  "k",      "--as", "loop", "--wait", seconds};
   };
 
-  EXPECT_TRUE(run(retry("0"), scratch_.path()).err.starts_with("error[locked]"));
+  const std::string refusal = run(retry("0"), scratch_.path()).err;
+  EXPECT_TRUE(refusal.starts_with("error[busy]")) << refusal;
+  EXPECT_NE(refusal.find("operation_id"), std::string::npos) << refusal;
   Process second(retry("120"), scratch_.path());
   if (dies) {
     first.kill();

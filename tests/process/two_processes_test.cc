@@ -127,6 +127,34 @@ TEST_F(TwoProcesses, AWriterThatGivesUpNamesTheHolder) {  // D2
   EXPECT_EQ(run(load(link(), "1"), folder("two"), item("b", 1)).status, 0);
 }
 
+TEST_F(TwoProcesses, ARetryThatGivesUpHearsThatItsKeyIsUsed) {
+  auto graph = Graph::open(path());
+  ASSERT_GOOD(graph);
+  LoadOptions options = keyed("k2");
+  options.actor = "ada";
+  const auto receipt = graph->load(rows_of(item("b", 1)), options);
+  ASSERT_GOOD(receipt);
+  const auto refusal = [&](Words words, const std::string& key, const std::string& actor) {
+    words.insert(words.begin(), binary());
+    words.insert(words.end(), {"--key", key, "--as", actor, "--wait", "0", "--json"});
+    const Ran ran = run(words, folder("two"), item("b", 1));
+    EXPECT_EQ(ran.status, 5) << ran.err;
+    return ran.err;
+  };
+
+  for (const Words& command :
+       {Words{"load", path(), "--data", "-"},
+        Words{"mutate", path(), "-e", "insert Item { slug: \"c\" }"},
+        Words{"branch", "create", path(), "b"}, Words{"branch", "delete", path(), "b", "--yes"}}) {
+    const std::string used = refusal(command, "k2", "ada");
+    EXPECT_THAT(used, HasSubstr("\"code\":\"busy\""));
+    EXPECT_THAT(used, HasSubstr(fmt::format("\"position\":\"{}\"", receipt->position.value)));
+    EXPECT_THAT(used, HasSubstr(fmt::format("(process {})", ::getpid())));
+    EXPECT_THAT(refusal(command, "k3", "ada"), HasSubstr("\"code\":\"locked\""));
+    EXPECT_THAT(refusal(command, "k2", "bob"), HasSubstr("\"code\":\"locked\""));
+  }
+}
+
 TEST_F(TwoProcesses, AHandleOfThisProcessKeepsOthersOutAndOtherHandlesToo) {  // D2
   auto graph = Graph::open(path());
   ASSERT_GOOD(graph);
