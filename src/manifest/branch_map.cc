@@ -20,16 +20,14 @@ const Branch* BranchMap::find(std::string_view name) const {
 }
 
 const Branch* BranchMap::find(BranchIncarnation incarnation) const {
-  const auto* const branch = branches_.find(incarnation);
-  return branch == nullptr ? nullptr : branch->get();
+  return branches_.find(incarnation);
 }
 
 std::vector<const Branch*> BranchMap::list() const {
   std::vector<const Branch*> out;
   out.reserve(size());
-  names_.for_each([&](const std::string& /*name*/, BranchIncarnation incarnation) {
-    out.push_back(find(incarnation));
-  });
+  branches_.for_each([&](BranchIncarnation, const Branch& branch) { out.push_back(&branch); });
+  std::ranges::sort(out, {}, &Branch::name);
   return out;
 }
 
@@ -41,7 +39,7 @@ void BranchMap::put(Branch branch) {
     if (present != nullptr) branches_.erase(*present);
     names_.put(branch.name, incarnation);
   }
-  branches_.put(incarnation, std::make_shared<const Branch>(std::move(branch)));
+  branches_.put(incarnation, std::move(branch));
 }
 
 void BranchMap::erase(std::string_view name) {

@@ -6,7 +6,6 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,8 +42,7 @@ class BranchMap {
     std::uint64_t operator()(BranchIncarnation incarnation) const;
   };
 
-  base::PersistentMap<BranchIncarnation, std::shared_ptr<const Branch>, HashOfIncarnation>
-      branches_;
+  base::PersistentMap<BranchIncarnation, Branch, HashOfIncarnation> branches_;
   base::PersistentMap<std::string, BranchIncarnation, HashOfName> names_;
 };
 
