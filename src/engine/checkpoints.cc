@@ -26,11 +26,11 @@ Position position_named(std::string_view text) {
   return std::to_string(position.value) == text ? position : Position{};
 }
 
-std::vector<Position> positions_in(env::FileSystem& files, const std::string& directory) {
+/// The newest first.
+Result<std::vector<Position>> positions_in(env::FileSystem& files, const std::string& directory) {
+  BRAID_ASSIGN(const auto names, files.list(directory));
   std::vector<Position> records;
-  const auto names = files.list(directory);
-  if (!names) return records;
-  for (const std::string& name : *names) {
+  for (const std::string& name : names) {
     if (const Position record = position_named(name); record.value > 0) records.push_back(record);
   }
   std::sort(records.rbegin(), records.rend());
@@ -78,7 +78,9 @@ Status copy_files(env::FileSystem& files, const std::string& from, const std::st
 std::optional<state::Applied> checkpointed_beyond(Position known, env::Env& env,
                                                   const std::string& directory,
                                                   const GraphId& graph) {
-  for (const Position record : positions_in(env.files, directory)) {
+  const auto records = positions_in(env.files, directory);
+  if (!records) return std::nullopt;
+  for (const Position record : *records) {
     if (record <= known.next()) break;  // it has applied only what came before its record
     const std::string path = env::join(directory, std::to_string(record.value));
     const auto copy = state::RocksState::open_read_only(env, path, graph);
@@ -91,7 +93,10 @@ std::string Checkpoints::path_of(Position record) const {
   return env::join(directory_, std::to_string(record.value));
 }
 
-std::vector<Position> Checkpoints::list() const { return positions_in(env_.files, directory_); }
+std::vector<Position> Checkpoints::list() const {
+  auto records = positions_in(env_.files, directory_);
+  return records ? *std::move(records) : std::vector<Position>();
+}
 
 Position Checkpoints::last_attempt() const {
   std::vector<Position> attempts = list();
@@ -119,13 +124,14 @@ Status Checkpoints::check(const std::string& path, Position record) const {
 void Checkpoints::verify(const std::function<void(const Error&)>& found) const {
   const auto folder = env_.files.stat(directory_);  // first: a writer may make it meanwhile
   if (!folder && folder.error().code() == ErrorCode::not_found) return;
-  if (const auto names = env_.files.list(directory_); !names) {
-    if (may_pass(names.error())) return found(names.error());
+  const auto records = positions_in(env_.files, directory_);
+  if (!records) {
+    if (may_pass(records.error())) return found(records.error());
     return found(Error(ErrorCode::corrupt, "something else is where the checkpoints belong")
                      .with("file", directory_)
                      .with("remedy", "move it away"));
   }
-  for (const Position record : list()) {
+  for (const Position record : *records) {
     if (record > log_.tail().last) continue;  // of a writer that is ahead of us
     const Status whole = check(path_of(record), record);
     if (!whole && env_.files.stat(path_of(record))) found(whole.error());  // or it went meanwhile
