@@ -38,6 +38,7 @@ edge Link: Item -> Item { weight: I64
 constexpr std::int64_t kMaintainEveryMs = 5'000;
 constexpr std::int64_t kHoldMs = 20'000;
 constexpr std::int64_t kProbeEveryMs = 5;
+constexpr std::int64_t kWatchEveryMs = 50;
 constexpr std::uint64_t kCommitsKept = 1'000;
 constexpr std::size_t kProbeBytes = 4'096;
 
@@ -252,17 +253,19 @@ class Churn {
     return Unit{};
   }
 
+  /// Memory rises and falls with each write buffer: of each twentieth of the run, the most counts.
   void watch() {
-    const std::int64_t every_ms = std::max<std::int64_t>(options_.duration_ms / 20, 10);
-    std::int64_t next_ns = now_ns();
-    while (!is_over()) {
-      rest_ms(10);
-      if (now_ns() < next_ns) continue;
-      next_ns += every_ms * 1'000'000;
-      resident_.push_back(resident_mib());
+    const std::int64_t every_ns = std::max<std::int64_t>(options_.duration_ms / 20, 1) * 1'000'000;
+    for (std::int64_t next_ns = now_ns() + every_ns; !is_over(); next_ns += every_ns) {
+      double most_mib = 0;
+      do {
+        rest_ms(kWatchEveryMs);
+        most_mib = std::max(most_mib, resident_mib());
+      } while (now_ns() < next_ns && !is_over());
+      resident_.push_back(most_mib);
       fmt::print(
           "{:>8} commits  {:>7.1f} MiB resident  worst commit {:>7.1f} ms, sync {:>7.1f} ms\n",
-          commits_.count(), resident_.back(), commits_.worst(), probes_.worst());
+          commits_.count(), most_mib, commits_.worst(), probes_.worst());
       std::fflush(stdout);
     }
   }
@@ -292,8 +295,12 @@ class Churn {
       return *std::max_element(resident_.begin() + static_cast<std::ptrdiff_t>(from),
                                resident_.begin() + static_cast<std::ptrdiff_t>(to));
     };
-    fmt::print("resident at most {:.1f} MiB in the first half, {:.1f} MiB in the second\n",
-               most(0, half), most(half, resident_.size()));
+    const double first_mib = most(0, half);
+    const double second_mib = most(half, resident_.size());
+    fmt::print(
+        "resident at most {:.1f} MiB in the first half, {:.1f} MiB in the second: {:.2f} "
+        "(flat: up to 1.05)\n",
+        first_mib, second_mib, second_mib / first_mib);
   }
 
   Graph& graph_;

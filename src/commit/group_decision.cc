@@ -218,6 +218,9 @@ std::string GroupDecision::touched_part(const PreparedChange& change) const {
   if (change.built_in_group) return "group";
   const table::Footprint& footprint = change.built.footprint;
   const Position since = change.token.based_on;
+  // A footprint is of its own branch alone, and only a commit on that writes there.
+  const std::optional<manifest::CommitRef>& head = branch_of(change).head;
+  if (change.pins.empty() && head && head->position <= since) return {};
   const auto in_files = [this, &change](std::string_view key) {
     return change.built.footprint.keys.size() > kKeysInFilesMax ||
            may_be_pinned_after(change.token.based_on, key, *heads_.layers,
@@ -415,7 +418,8 @@ PublishedGroup GroupDecision::take_group(const base::Digest& last_hash) {
           std::move(writes_),
           std::move(moved_),
           std::move(heads_.branches),
-          heads_.counters};
+          heads_.counters,
+          bytes_};
 }
 
 }  // namespace braid::commit

@@ -17,12 +17,12 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -86,6 +86,12 @@ class RecentWrites {
   bool may_be_written_after(Position since, std::string_view key) const;
 
  private:
+  using Table = std::pair<TableId, BranchIncarnation>;
+  struct HashOfTable {
+    std::size_t operator()(const Table& table) const noexcept {
+      return table.first.value * 0x9E3779B97F4A7C15 + table.second.value;
+    }
+  };
   /// Of one table of a branch.
   struct TableWrites {
     Position last;
@@ -113,7 +119,7 @@ class RecentWrites {
   std::size_t slots_max_;
   std::size_t keys_noted_ = 0;
   std::vector<Position> slots_;  // a power of two
-  std::map<std::pair<TableId, BranchIncarnation>, TableWrites> tables_;
+  std::unordered_map<Table, TableWrites, HashOfTable> tables_;
   std::deque<Staged> staged_;  // oldest first
   std::size_t staged_rows_ = 0;
   Position last_staged_;

@@ -70,6 +70,34 @@ Status advance(Heads& heads, const manifest::CommitMeta& meta, Position position
   return Unit{};
 }
 
+bool is_commit_or_receipt(const log::Record& record) {
+  const auto type = state::record_type_of(record.type);
+  return type == RecordType::commit || type == RecordType::staged_commit ||
+         type == RecordType::receipt_only;
+}
+
+Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, const GraphId& graph) {
+  BRAID_ASSIGN(CommitRecord commit, decode_commit(record, graph));
+  table::ChangeSet changes;
+  table::EncodedChangeSet encoded;
+  if (commit.meta) {
+    BRAID_ASSIGN(const std::string* body,
+                 section_of(record, state::number_of(SectionTag::changes)));
+    BRAID_ASSIGN(changes, table::decode_change_set(*body, heads.catalog->schema()));
+    encoded = table::encode(changes, heads.catalog->schema());
+    BRAID_TRY(check_event_link(heads, commit, record.position));
+    if (encoded.bytes != *body) return does_not_follow(record.position, "encoding");
+    if (!commit.pins.empty() && !changes.tables.empty()) {
+      return does_not_follow(record.position, "change set");
+    }
+    BRAID_TRY(advance(heads, *commit.meta, record.position, changes, commit.outbox.size()));
+  }
+  if (!advance_fence(heads.branches, commit.batch)) {
+    return does_not_follow(record.position, "fence");
+  }
+  return ReplayedCommit{std::move(commit), std::move(changes), std::move(encoded)};
+}
+
 manifest::TableCounts count_of(const table::TableChanges& changes) {
   manifest::TableCounts counts;
   counts.table = changes.table;
@@ -224,10 +252,7 @@ void append_branch_effects(const manifest::BranchMap& branches, const manifest::
 Status Replay::apply(const log::Record& record, std::vector<state::StateWrite>& writes) {
   const auto type = state::record_type_of(record.type);
   if (type == RecordType::graph_created) return apply_created(record);
-  if (type == RecordType::commit || type == RecordType::staged_commit ||
-      type == RecordType::receipt_only) {
-    return apply_commit(record, writes);
-  }
+  if (is_commit_or_receipt(record)) return apply_commit(record, writes);
   if (type == RecordType::branch_changed) {
     if (heads_.catalog == nullptr) return does_not_follow(record.position, "type");
     BRAID_ASSIGN(const BranchRequest request, decode_branch_changed(record, graph_));
@@ -269,26 +294,11 @@ Status Replay::apply_created(const log::Record& record) {
 // committer calls.
 Status Replay::apply_commit(const log::Record& record, std::vector<state::StateWrite>& writes) {
   if (heads_.catalog == nullptr) return does_not_follow(record.position, "type");
-  BRAID_ASSIGN(const CommitRecord commit, decode_commit(record, graph_));
-  table::ChangeSet changes;
-  table::EncodedChangeSet encoded;
-  if (commit.meta) {
-    BRAID_ASSIGN(const std::string* body,
-                 section_of(record, state::number_of(SectionTag::changes)));
-    BRAID_ASSIGN(changes, table::decode_change_set(*body, heads_.catalog->schema()));
-    encoded = table::encode(changes, heads_.catalog->schema());
-    BRAID_TRY(check_event_link(heads_, commit, record.position));
-    if (encoded.bytes != *body) return does_not_follow(record.position, "encoding");
-    if (!commit.pins.empty() && !changes.tables.empty()) {
-      return does_not_follow(record.position, "change set");
-    }
-    BRAID_TRY(advance(heads_, *commit.meta, record.position, changes, commit.outbox.size()));
-  }
-  if (!advance_fence(heads_.branches, commit.batch)) {
-    return does_not_follow(record.position, "fence");
-  }
+  BRAID_ASSIGN(const ReplayedCommit replayed, advance_over(heads_, record, graph_));
+  const CommitRecord& commit = replayed.commit;
   append_commit_effects({commit.batch.batch_id, commit.meta ? &*commit.meta : nullptr, commit.pins},
-                        record.position, changes, encoded, heads_.catalog->schema(), writes);
+                        record.position, replayed.changes, replayed.encoded,
+                        heads_.catalog->schema(), writes);
   retire_intent(heads_, commit.batch.batch_id, record.position, writes);
   return commit.pins.empty() ? Status(Unit{}) : apply_pins(commit, record.position, writes);
 }
@@ -369,6 +379,7 @@ Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,
   Replay replay(log.graph(), heads_of(root), fragments);
   BRAID_TRY(log.read(root.position.next(), tail.last, [&](const log::Record& record) {
     ++followed.records;
+    for (const log::Section& section : record.sections) followed.log_bytes += section.size_bytes;
     return replay.apply(record, followed.writes);
   }));
   BRAID_TRY(replay.finish());

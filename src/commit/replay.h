@@ -44,6 +44,18 @@ Error does_not_follow(Position position, std::string_view what);
 Status advance(Heads& heads, const manifest::CommitMeta& meta, Position position,
                const table::ChangeSet& changes, std::size_t outbox_events);
 
+/// Whether it is one that advance_over() takes.
+bool is_commit_or_receipt(const log::Record& record);
+/// Such a record, decoded.
+struct ReplayedCommit {
+  CommitRecord commit;
+  table::ChangeSet changes;
+  table::EncodedChangeSet encoded;
+};
+/// Moves branches and counters over it, and nothing else. `corrupt`: as of advance(), or it cannot
+/// be decoded, or its fence is too low. Requires: the heads have a catalog.
+Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, const GraphId& graph);
+
 /// How many rows of each table were inserted, updated and removed.
 std::vector<manifest::TableCounts> counts_of(const table::ChangeSet& changes);
 manifest::TableCounts count_of(const table::TableChanges& changes);
@@ -135,6 +147,8 @@ struct Followed {
   /// Without branch records, which nobody reads but who opens a state: there may be thousands.
   std::vector<state::StateWrite> writes;
   std::uint64_t records = 0;
+  /// Of their sections.
+  std::uint64_t log_bytes = 0;
 };
 /// Replays the records from `root` to the log's tail; their effects are in the overlay.
 Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,

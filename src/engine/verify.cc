@@ -8,6 +8,7 @@
 
 #include "commit/committed_rows.h"
 #include "commit/replay.h"
+#include "commit/trailing_branches.h"
 #include "engine/graph_core.h"
 #include "engine/verify_rows.h"
 #include "log/damage.h"
@@ -112,7 +113,9 @@ class Verifier {
     note_keys(writes, record.position);
     if (record.position <= state_.applied().position) state_.expect(writes);
     BRAID_TRY(check_rows(record, *intents));
-    if (record.position == state_.applied().position) compare_state(record);
+    const Position applied = state_.applied().position;
+    if (record.position == state_.trailing_since().value_or(applied)) expect_branches();
+    if (record.position == applied) compare_state(record);
     return Unit{};
   }
 
@@ -185,10 +188,13 @@ class Verifier {
       note(Error(ErrorCode::corrupt, "the state names another hash than the record has")
                .with("position", record.position.value));
     }
-    std::vector<state::StateWrite> branches;
-    commit::append_branch_effects(replay_.heads(), branches);
-    state_.expect(branches);
     state_.compare();
+  }
+
+  void expect_branches() {
+    std::vector<state::StateWrite> writes{commit::trailing_mark(state_.trailing_since())};
+    commit::append_branch_effects(replay_.heads(), writes);
+    state_.expect(writes);
   }
 
   const log::CommitLog& log_;

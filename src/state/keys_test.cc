@@ -178,9 +178,9 @@ TEST(StateKeys, MalformedValueIsRefusedAsCorrupt) {
   for (const std::string& value : {std::string(), std::string(7, 'x'), std::string(9, 'x')}) {
     EXPECT_EQ(decode_position_value(value).error().code(), ErrorCode::corrupt);
   }
-  EXPECT_EQ(decode_stamp_value(std::string("\5\0\0\0", 4) + std::string(15, 'x')).error().code(),
+  EXPECT_EQ(decode_stamp_value(std::string("\6\0\0\0", 4) + std::string(15, 'x')).error().code(),
             ErrorCode::corrupt);
-  EXPECT_EQ(decode_stamp_value(std::string("\5\0\0\0", 4) + std::string(17, 'x')).error().code(),
+  EXPECT_EQ(decode_stamp_value(std::string("\6\0\0\0", 4) + std::string(17, 'x')).error().code(),
             ErrorCode::corrupt);
   EXPECT_EQ(decode_stamp_value("\1").error().code(), ErrorCode::corrupt);
   EXPECT_EQ(decode_applied_value(std::string(39, 'x')).error().code(), ErrorCode::corrupt);

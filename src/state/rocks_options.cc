@@ -12,6 +12,7 @@
 #include <rocksdb/cache.h>
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
+#include <rocksdb/listener.h>
 #include <rocksdb/merge_operator.h>
 #include <rocksdb/slice_transform.h>
 #include <rocksdb/table.h>
@@ -75,6 +76,25 @@ class PositionSum final : public rocksdb::AssociativeMergeOperator {
     *sum = position_value({left->value + right->value});
     return true;
   }
+};
+
+// RocksDB 7.8 keeps the blocks of files that a compaction has replaced until others push them out:
+// a small graph that is changed for long would fill the whole cache with them (S14). It cannot drop
+// just those. So all go, after a compaction that has read more than the cache holds: to read the
+// others again costs less than that did.
+class CacheSweeper final : public rocksdb::EventListener {
+ public:
+  explicit CacheSweeper(std::shared_ptr<rocksdb::Cache> blocks) : blocks_(std::move(blocks)) {}
+  const char* Name() const override { return "braid.cache_sweeper"; }
+  void OnCompactionCompleted(rocksdb::DB*, const rocksdb::CompactionJobInfo& job) override {
+    const std::uint64_t read_bytes =
+        job.stats.total_input_raw_key_bytes + job.stats.total_input_raw_value_bytes;
+    const std::size_t pinned_bytes = blocks_->GetPinnedUsage();
+    if (read_bytes + pinned_bytes >= blocks_->GetUsage()) blocks_->EraseUnRefEntries();
+  }
+
+ private:
+  const std::shared_ptr<rocksdb::Cache> blocks_;
 };
 
 rocksdb::BlockBasedTableOptions table_options(const RocksOptions& options) {
@@ -174,7 +194,9 @@ rocksdb::Options writer_options(const RocksOptions& options) {
   out.compression = rocksdb::kLZ4Compression;
   out.prefix_extractor = std::make_shared<VersionPrefixTransform>();
   out.merge_operator = std::make_shared<PositionSum>();
-  out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table_options(options)));
+  const rocksdb::BlockBasedTableOptions table = table_options(options);
+  out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  out.listeners.push_back(std::make_shared<CacheSweeper>(table.block_cache));
   return out;
 }
 

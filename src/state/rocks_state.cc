@@ -85,8 +85,6 @@ struct RocksState::Database {
   const std::uint64_t cache_bytes;
   rocksdb::Options settings;
   std::unique_ptr<rocksdb::DB> db;
-  /// The sum of kCoveredKey: the applied position, or 0 in a state of a build that kept none.
-  Position covered;
 
   rocksdb::Status open() {
     rocksdb::DB* opened = nullptr;
@@ -112,16 +110,13 @@ struct RocksState::Database {
     if (!status.ok()) return error(status);
     return std::optional<std::string>(std::move(value));
   }
-  Status check_covered(Position applied) {  // S13
+  Status check_covered(Position applied) const {  // S13
     BRAID_ASSIGN(const auto stored, get(kCoveredKey));
-    if (!stored) return Unit{};
-    const auto sum = decode_position_value(*stored);
-    if (!sum || *sum != applied) return error(rocksdb::Status::Corruption("a flush is missing"));
-    covered = applied;
-    return Unit{};
+    if (stored == position_value(applied)) return Unit{};
+    return error(rocksdb::Status::Corruption("a flush is missing"));
   }
   /// What the state says about itself; S10.
-  Result<Applied> check_stamp(const GraphId& graph) {
+  Result<Applied> check_stamp(const GraphId& graph) const {
     BRAID_ASSIGN(const auto stored_stamp, get(kStampKey));
     BRAID_ASSIGN(const auto stored_applied, get(kAppliedKey));
     if (!stored_stamp || !stored_applied) {
@@ -251,6 +246,7 @@ Result<std::unique_ptr<RocksState>> RocksState::create(env::Env& env, std::strin
   rocksdb::WriteBatch batch;
   if (status.ok()) status = batch.Put(kStampKey, stamp_value({.graph = graph}));
   if (status.ok()) status = batch.Put(kAppliedKey, applied_value({}));
+  if (status.ok()) status = batch.Put(kCoveredKey, position_value({}));
   if (status.ok()) status = database->db->Write(without_log(), &batch);
   if (status.ok()) status = database->flush();
   if (!status.ok()) return database->error(status);
@@ -369,7 +365,8 @@ Error RocksState::remember(const rocksdb::Status& status) {
 
 Status RocksState::apply(const std::vector<StateWrite>& writes, const Applied& applied) {
   BRAID_TRY(database_->require_writable());
-  BRAID_ASSERT(applied.position > this->applied().position);  // S2
+  const Position before = this->applied().position;
+  BRAID_ASSERT(applied.position > before);  // S2
   BRAID_TRY(recover_from_failure());
   rocksdb::WriteBatch batch;
   rocksdb::Status status;
@@ -381,22 +378,21 @@ Status RocksState::apply(const std::vector<StateWrite>& writes, const Applied& a
   }
   charge_filter();
   status = batch.Put(kAppliedKey, applied_value(applied));
-  const Position added{applied.position.value - database_->covered.value};
+  const Position added{applied.position.value - before.value};
   if (status.ok()) status = batch.Merge(kCoveredKey, position_value(added));  // S13
   rocksdb::SetPerfLevel(rocksdb::kDisable);  // of this thread: nobody reads what it would count
   if (status.ok()) status = database_->db->Write(without_log(), &batch);
   const env::Lock lock(mutex_);
   if (!status.ok()) return remember(status);
   applied_ = applied;
-  database_->covered = applied.position;
   return Unit{};
 }
 
 void RocksState::charge_filter() {  // S14
-  const env::Lock lock(mutex_);     // the applier and the filter's job may come at once
-  rocksdb::Cache& blocks = block_cache_of(database_->settings);
-  const std::uint64_t left_bytes = database_->cache_bytes - filter_.memory_bytes();
-  if (left_bytes < blocks.GetCapacity()) blocks.SetCapacity(left_bytes);
+  if (filter_.memory_bytes() == charged_bytes_) return;
+  const env::Lock lock(mutex_);  // the applier and the filter's job may come at once
+  charged_bytes_ = filter_.memory_bytes();
+  block_cache_of(database_->settings).SetCapacity(database_->cache_bytes - charged_bytes_);
 }
 
 std::uint64_t RocksState::cached_bytes() const {

@@ -8,7 +8,8 @@
 //   S11  A reader creates, changes and locks nothing in the directory.
 //   S13  A directory is used only if it has the batches of all positions up to its own: each adds
 //        to a sum, which falls short if the manifest has lost a flush in its middle.
-//   S14  Cached blocks and the filter of keys share one limit, however many keys there are.
+//   S14  Cached blocks that nothing pins and the filter of keys share one limit, however many keys
+//        there are; blocks of files that were compacted away are not kept up to that limit.
 // Any error of open() with kind `corrupt` or `not_found` has one remedy: destroy() and rebuild from
 // the log. RocksDB reads and writes its files itself, not through env; simulations use MemoryState.
 // Keys of versioned families must be as keys.h makes them: look-ups of versions use a filter over
@@ -16,6 +17,8 @@
 // RocksDB runs two background threads for the whole process (flush, compaction) and a timer.
 // Threads: as State; close() when no other call runs.
 #pragma once
+
+#include <atomic>
 
 #include "env/env.h"
 #include "env/mutex.h"
@@ -105,6 +108,8 @@ class RocksState final : public State {
   std::unique_ptr<Database> database_;
   /// Of a writer: complete at once for a new state, after a scan for an old one (S12).
   KeyFilter filter_;
+  /// What of the filter the cache of blocks has made room for; changed under the mutex.
+  std::atomic<std::uint64_t> charged_bytes_{0};
   /// Where the scan goes on; its job's alone.
   std::string filter_from_;
   std::unique_ptr<env::Job> filter_job_;

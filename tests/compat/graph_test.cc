@@ -388,13 +388,16 @@ TEST(RemovingFragmentCompat, IsReadAndFolded) {
 }
 
 // tests/compat/v1/fenced/make.py
-TEST(FencedCompat, HasItsFenceFromStateFromCheckpointAndFromLog) {
+class FencedCompat : public testing::TestWithParam<const char*> {};
+INSTANTIATE_TEST_SUITE_P(StateFormats, FencedCompat, testing::Values("fenced", "summed"));
+
+TEST_P(FencedCompat, HasItsFenceFromStateFromCheckpointAndFromLog) {
   for (const std::vector<std::string>& lost :
        {std::vector<std::string>{},
         {"g/state"},
         std::vector<std::string>{"g/state", "g/checkpoints"}}) {
     const ScratchDirectory scratch;
-    unpack("fenced", scratch);
+    unpack(GetParam(), scratch);
     for (const std::string& folder : lost) std::filesystem::remove_all(scratch.path(folder));
     auto graph = Graph::open(scratch.path("g"), {.accept_clock = true});
     ASSERT_GOOD(graph);

@@ -124,7 +124,27 @@ TEST(StateOfAWriter, MoreKeysAndBlocksThanFitThenTheyShareOneLimit) {  // S14
   EXPECT_GT(state->cached_bytes(), kCacheBytes * 3 / 4);
 }
 
-TEST(StateOfAWriter, OfABuildThatKeptNoSumThenOpenedAndSummedFromThenOn) {  // S13
+TEST(StateOfAWriter, FilesThatAreCompactedAwayThenTheirBlocksLeaveTheCache) {  // S14
+  const ScratchDirectory scratch;
+  make_state(scratch.path("state"), kRows, 16 << 20);
+  const rocksdb::Options options = writer_options({});
+  rocksdb::DB* opened = nullptr;
+  ASSERT_TRUE(rocksdb::DB::Open(options, scratch.path("state"), &opened).ok());
+  const std::unique_ptr<rocksdb::DB> db(opened);
+  std::string value;
+  for (std::size_t row = 0; row < kRows; row += 50) {
+    ASSERT_TRUE(db->Get({}, key_of(row, 4), &value).ok());
+  }
+  ASSERT_GT(block_cache_of(options).GetUsage(), 1U << 20);
+
+  rocksdb::CompactRangeOptions all;
+  all.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForce;
+  ASSERT_TRUE(db->CompactRange(all, nullptr, nullptr).ok());
+
+  EXPECT_LT(block_cache_of(options).GetUsage(), 64U << 10);
+}
+
+TEST(StateOfAWriter, WithoutItsSumThenCorrupt) {  // S13
   const ScratchDirectory scratch;
   const std::string directory = scratch.path("state");
   make_state(directory, 10, 1 << 20);
@@ -134,13 +154,10 @@ TEST(StateOfAWriter, OfABuildThatKeptNoSumThenOpenedAndSummedFromThenOn) {  // S
   without_log.disableWAL = true;
   EXPECT_TRUE(std::unique_ptr<rocksdb::DB>(db)->Delete(without_log, kCoveredKey).ok());
 
-  for (const std::uint64_t position : {7U, 9U}) {
-    const auto state = RocksState::open(env::real_env(), directory, graph_of(1));
-    ASSERT_TRUE(state) << to_string(state.error());
-    EXPECT_EQ((*state)->get(kCoveredKey)->has_value(), position == 9);
-    ASSERT_TRUE((*state)->apply({}, applied_of(position)));
-    EXPECT_EQ(*(*state)->get(kCoveredKey), position_value(Position{position}));
-  }
+  const auto state = RocksState::open(env::real_env(), directory, graph_of(1));
+
+  ASSERT_FALSE(state);
+  EXPECT_EQ(state.error().code(), ErrorCode::corrupt);
 }
 
 TEST(FileToCopy, TableOfMoreThanAGibibyteThenRefusedUnlessItEndsAsOne) {  // S15

@@ -4,6 +4,7 @@
 
     python3 tests/compat/v1/fenced/make.py build/release/bin/braid
 
+and ../summed/graph.tar.gz with the first of state format 6, by naming that folder last.
 What must be read of it follows from these commands, and stands in tests/compat/graph_test.cc.
 """
 import pathlib
@@ -22,6 +23,7 @@ tar -czf "$1" g
 """
 
 with tempfile.TemporaryDirectory() as folder:
-    packed = pathlib.Path(__file__).resolve().with_name("graph.tar.gz")
+    corpus = pathlib.Path(sys.argv[2]) if len(sys.argv) > 2 else pathlib.Path(__file__).parent
+    packed = corpus.resolve() / "graph.tar.gz"
     subprocess.run(["sh", "-ec", COMMANDS, pathlib.Path(sys.argv[1]).resolve(), packed],
                    cwd=folder, check=True)
