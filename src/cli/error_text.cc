@@ -68,7 +68,7 @@ std::string_view hint_for(const Error& error) {
       return "choose another directory, or leave an existing graph as it is with --if-not-exists";
     case ErrorCode::key_conflict:
       return "\"--mode merge\" updates rows that exist, but adds edges without a key once more; a "
-             "load that had a --key can be sent again with it";
+             "load that had a --key can be sent again with it, by the same actor";
     case ErrorCode::idempotency_conflict:
       return "a key stands for one request: send the very same one again, or use a new key";
     case ErrorCode::precondition_failed: return "\"braid log\" shows the head that is there now";

@@ -25,6 +25,7 @@ class TrailingBranches : public testing::Test {
   void SetUp() override {
     for (int i = 0; i < kBranches; ++i) ASSERT_GOOD(core_->create_branch(name_of(i), {}));
     ASSERT_GOOD(core_->drain_state());
+    note_root();
   }
   static std::string name_of(int number) { return fmt::format("b{}", number % kBranches); }
   /// On each branch in turn; some raise its fence, and some do nothing else.
@@ -37,8 +38,10 @@ class TrailingBranches : public testing::Test {
           fmt::format(R"({{"type":"Item","data":{{"slug":"i{0}","count":{0},"note":"{1}"}}}})",
                       next_, std::string(note_bytes, '.'));
       ASSERT_GOOD(core_->load(rows_of(next_ % 7 == 0 ? "" : row), options));
+      note_root();
     }
   }
+  void note_root() { roots_[(*core_->root())->position] = *core_->root(); }
   /// `change` is written over it.
   StatePointer copy_of(const state::State& state, std::vector<state::StateWrite> change = {}) {
     std::vector<state::StateWrite> writes;
@@ -90,13 +93,17 @@ class TrailingBranches : public testing::Test {
   const std::shared_ptr<GraphCore> core_ =
       *GraphCore::in_memory(machine_.env, graph_test::kSchema, graph_test::manual_options());
   int next_ = 0;
+  /// As they were published.
+  std::map<Position, std::shared_ptr<const manifest::Root>> roots_;
 };
 
 TEST_F(TrailingBranches, EachStateBetweenTwoTurnsVerifiesAndOpensAsTheGraphIs) {  // C18
   commit(100);
   ASSERT_GOOD(core_->create_branch("new", {}));
+  note_root();
   commit(100);
   ASSERT_GOOD(core_->delete_branch("new", {}));
+  note_root();
   commit(70);
   const auto present = *core_->root();
 
@@ -106,6 +113,11 @@ TEST_F(TrailingBranches, EachStateBetweenTwoTurnsVerifiesAndOpensAsTheGraphIs) {
     trailing_count += trail_of(*state) > 0 ? 1 : 0;
     EXPECT_EQ(findings_in(*state), "");
     EXPECT_TRUE(*is_believable(*state, core_->log()));
+    const Position at = state->applied().position;
+    const auto then =
+        recover_root(core_->log(), state, ReplayInto::overlay, core_->fragments(), {.up_to = at});
+    ASSERT_GOOD(then);
+    EXPECT_EQ((*then)->branches, roots_.at(at)->branches);
     for (const ReplayInto into : {ReplayInto::overlay, ReplayInto::state}) {
       const auto root = recover_root(core_->log(), state, into, core_->fragments());
       ASSERT_GOOD(root);
