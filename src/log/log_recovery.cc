@@ -5,12 +5,11 @@
 #include <bit>
 #include <span>
 
-#include <fmt/format.h>
-
 #include "base/assert.h"
 #include "base/coding.h"
 #include "log/append_result.h"
 #include "log/log_writer.h"
+#include "log/lost_name.h"
 
 namespace braid::log {
 namespace {
@@ -62,10 +61,9 @@ Status LogWriter::install(FreshFile& fresh, const SegmentHeader& header, std::st
     return durable;
   }
   was_named = true;  // or half so: only a survey can tell from here on
-  if (file_ != nullptr && table_.segments.back()->header.first == header.first) {
-    is_name_given_away_ = true;
-  }
-  BRAID_TRY(maker_.install(fresh, env::join(directory_, segment_name(header.first))));  // L9
+  const std::string path = env::join(directory_, segment_name(header.first));
+  unended_.erase(path);
+  BRAID_TRY(maker_.install(fresh, path));  // L9
   stats_.segments_started += 1;
   return env_.files.sync_directory(directory_);  // L14
 }
@@ -76,7 +74,7 @@ void LogWriter::begin_segment(std::shared_ptr<const SegmentFile> segment,
   bytes_total_ += segment->header.segment_bytes;
   table_.segments.push_back(std::move(segment));
   file_ = std::move(file);
-  is_name_given_away_ = false;
+  unended_[table_.segments.back()->path] = file_;
   spare_from_ = at_.offset;
   spare_due_bytes_ = 0;
   if (maker_.want_reserve(options_.segment_bytes_min)) maker_job_->wake();
@@ -121,6 +119,7 @@ Status LogWriter::start(const Survey& survey) {
 
 Status LogWriter::resume_clean(const Survey& survey) {
   BRAID_ASSIGN(file_, env_.files.open(survey.last().path, env::OpenMode::kReadWrite));
+  unended_[survey.last().path] = file_;
   epoch_ = survey.epoch().next();
   table_ = survey.table;
   bytes_total_ = survey.bytes_total;
@@ -179,6 +178,7 @@ Status LogWriter::rebuild_tail(const Survey& survey, Room room) {
         end_segment(before, *survey.continued_place, old.header.first, old.header.hash_before));
   }
   if (!replaces_old) BRAID_TRY(end_segment(old, place, header.first, header.hash_before));
+  BRAID_TRY(forget_ended());
   poisoned_.reset();
   is_session_open_ = false;
   return Unit{};
@@ -220,24 +220,33 @@ Result<LogTail> LogWriter::recover() {
   return tail();
 }
 
-Status LogWriter::restore_last_segment() {  // L19
-  if (is_name_given_away_) return Unit{};
-  const std::string& path = table_.segments.back()->path;
-  BRAID_ASSIGN(const bool has_name, env::leads_to(env_.files, path, *file_));
-  if (has_name) return Unit{};
-  BRAID_TRY(env_.files.check_place());  // where a directory cannot be held, it may be another's
-  BRAID_ASSIGN(FreshFile copy, maker_.copy(*file_, path));
-  const Status moved =
-      env_.files.rename(path, fmt::format("{}.replaced-{:016x}", path, env_.random.u64()));
-  if (!moved && moved.error().code() != ErrorCode::not_found) return moved;
-  BRAID_TRY(maker_.install(copy, path));
-  file_ = std::move(copy.file);
-  return env_.files.sync_directory(directory_);
+Result<bool> LogWriter::restore_segments() {  // L19
+  bool has_restored = false;
+  for (auto& [path, file] : unended_) {
+    BRAID_ASSIGN(const bool has_name, env::leads_to(env_.files, path, *file));
+    if (has_name) continue;
+    BRAID_TRY(env_.files.check_place());  // where a directory cannot be held, it may be another's
+    BRAID_ASSIGN(FreshFile copy, maker_.copy(*file, path));
+    BRAID_TRY(set_aside(env_, path, copy.size_bytes));
+    BRAID_TRY(maker_.install(copy, path));
+    file = std::move(copy.file);
+    BRAID_TRY(env_.files.sync_directory(directory_));
+    has_restored = true;
+  }
+  return has_restored;
+}
+
+Status LogWriter::forget_ended() {
+  while (unended_.size() > 1) {  // names ascend as positions do
+    BRAID_TRY(check_name(env_.files, unended_.begin()->first, *unended_.begin()->second));
+    unended_.erase(unended_.begin());
+  }
+  return Unit{};
 }
 
 Status LogWriter::mend(Room room) {
   if (!poisoned_.has_value()) return Unit{};
-  BRAID_TRY(restore_last_segment());
+  BRAID_TRY(restore_segments());
   const LogTail acknowledged = reader_.tail();
   const Error cause = *poisoned_;
   BRAID_ASSIGN(const Survey survey, survey_log(env_.files, directory_, graph_));

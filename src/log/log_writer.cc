@@ -7,6 +7,7 @@
 #include "base/assert.h"
 #include "base/coding.h"
 #include "log/append_result.h"
+#include "log/lost_name.h"
 
 namespace braid::log {
 namespace {
@@ -112,11 +113,7 @@ Status LogWriter::write_and_sync(env::File& file, const std::string& path, std::
     work();
   }
   // While the disk works. Who takes the name after this is found out by the next frame.
-  BRAID_ASSIGN(const bool has_name, env::leads_to(env_.files, path, file));
-  if (!has_name) {  // L19
-    return Error(ErrorCode::io_error, "a file of the log was replaced or removed while it was open")
-        .with("file", path);
-  }
+  BRAID_TRY(check_name(env_.files, path, file));  // L19
   stats_.bytes_written += bytes.size();
   stats_.syncs += 1;
   return file.sync();
@@ -297,6 +294,7 @@ Status LogWriter::switch_segment(std::uint64_t bytes_min, Room room) {
     // Frees what the last group did not need; also without, the frame ends the segment.
     static_cast<void>(file_->truncate(at_.offset + kBlockBytes).ok());
     BRAID_TRY(write_marker(FrameKind::kContinued));  // L14
+    unended_.erase(table_.segments.back()->path);
     bytes_total_ -= table_.segments.back()->header.segment_bytes - at_.offset;
   }
   const LogTail unchanged = tail();
@@ -334,18 +332,26 @@ Status LogWriter::truncate_below(Position keep_from) {
 }
 
 Status LogWriter::close() {
-  const Status closed = mark_clean_stop();
+  Status closed = mark_clean_stop();
+  if (!closed) closed = restore_and_stop(closed.error());
   // Also if that failed: whoever closes lets go of the directory next, and another may own it.
   seal_job_->stop();
   maker_job_->stop();
-  if (closed) return closed;
-  const env::Lock lock(mutex_);
-  const Status restored = restore_last_segment();
-  if (restored) return closed;
-  return closed.error()
-      .with("not_restored", to_string(restored.error()))
-      .with("acknowledged", reader_.tail().last.value)
-      .with("remedy", "run \"braid verify\": the end of the log may be lost with its open file");
+  return closed;
+}
+
+Status LogWriter::restore_and_stop(const Error& failure) {
+  {
+    const env::Lock lock(mutex_);
+    const Result<bool> has_restored = restore_segments();
+    if (has_restored && !*has_restored) return failure;
+    if (!has_restored) {
+      return failure.with("not_restored", to_string(has_restored.error()))
+          .with("acknowledged", reader_.tail().last.value)
+          .with("remedy", "run \"braid verify\": the end of the log may be lost with its file");
+    }
+  }
+  return mark_clean_stop();
 }
 
 Status LogWriter::mark_clean_stop() {

@@ -11,14 +11,16 @@
 //   L16 Only an append, whose caller has shown all before it, or the end of the session writes a
 //       frame behind a group that was not shown: it would prove the group to followers.
 //   L17 A session writes into no file that had a second name when the session began.
-//   L19 A frame counts as written only if, after the write, the file still had its name. Else the
-//       last segment gets it back, with all that was written to it. Earlier segments, and bytes
-//       that others write into this very file, are not watched; nothing is, between two frames.
+//   L19 A frame counts as written only if, after the write, the file still had its name. Else a
+//       segment that the writer has not ended gets it back, with all that was written to it. Ended
+//       ones, and bytes that others write into the very file, are not watched; nor is anything
+//       between two frames.
 // Threads: one lock over everything that writes; the background jobs take it too. Readers do not.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -97,6 +99,8 @@ class LogWriter {
   Status prove_last() BRAID_REQUIRES(mutex_);
   bool is_last_shown() const BRAID_REQUIRES(mutex_);
   Status mark_clean_stop() BRAID_EXCLUDES(mutex_);
+  /// After that has failed: once more, if a segment had to be put back.
+  Status restore_and_stop(const Error& failure) BRAID_EXCLUDES(mutex_);
   /// What may be used when the disk is full.
   enum class Room : std::uint8_t { kFree, kReserve };
   Status make_room(std::uint64_t bytes, Room room) BRAID_REQUIRES(mutex_);
@@ -126,9 +130,12 @@ class LogWriter {
   Status write_and_sync(env::File& file, const std::string& path, std::uint64_t offset,
                         std::string_view bytes, const CommitLog::Work& work = nullptr)
       BRAID_REQUIRES(mutex_);
-  /// Puts a copy of the open file in the place of the last segment, if that is another (L19). That
-  /// one is kept under another name: it may be somebody's only one.
-  Status restore_last_segment() BRAID_REQUIRES(mutex_);
+  /// Puts copies of the open files in the place of those of unended_ that have lost their names
+  /// (L19). Whether there were any.
+  Result<bool> restore_segments() BRAID_REQUIRES(mutex_);
+  /// All of unended_ but the last have their `continued` frames by now, unless others have their
+  /// names: then `io_error`.
+  Status forget_ended() BRAID_REQUIRES(mutex_);
   /// Writes header and frames, syncs, gives the file its name, makes the name durable.
   Status install(FreshFile& fresh, const SegmentHeader& header, std::string_view frames,
                  bool& was_named) BRAID_REQUIRES(mutex_);
@@ -150,14 +157,15 @@ class LogWriter {
   mutable env::Mutex mutex_;
   Epoch epoch_ BRAID_GUARDED_BY(mutex_);
   SegmentTable table_ BRAID_GUARDED_BY(mutex_);
-  std::unique_ptr<env::File> file_ BRAID_GUARDED_BY(mutex_);
+  std::shared_ptr<env::File> file_ BRAID_GUARDED_BY(mutex_);
+  /// By their paths: the last segment, and during a recovery those before it that lack their end.
+  /// Not one whose name may be that of this writer's next file by now.
+  std::map<std::string, std::shared_ptr<env::File>> unended_ BRAID_GUARDED_BY(mutex_);
   /// Where the next frame goes, in the last segment of table_.
   WalkState at_ BRAID_GUARDED_BY(mutex_);
   std::uint64_t bytes_total_ BRAID_GUARDED_BY(mutex_) = 0;
   /// Why no more may be written to this file (L13).
   std::optional<Error> poisoned_ BRAID_GUARDED_BY(mutex_);
-  /// The name of file_ may be that of this writer's next file by now.
-  bool is_name_given_away_ BRAID_GUARDED_BY(mutex_) = false;
   /// How long the seal job waits until it recovers the log, so that what was acknowledged reaches
   /// followers although nobody appends; 0: it has not seen yet that the log failed.
   std::int64_t mend_delay_ms_ BRAID_GUARDED_BY(mutex_) = 0;

@@ -92,7 +92,7 @@ TEST_P(LastSegmentReplacedBy, ThenSoDoesOneThatBeginsTheNextSegment) {
 TEST_P(LastSegmentReplacedBy, ThenSoDoesClosing) {  // L19
   meet_fate(machine_);
 
-  EXPECT_EQ(log_->close().error().code(), ErrorCode::io_error);
+  EXPECT_GOOD(log_->close());
 
   EXPECT_EQ(what_is_left_after_a_power_cut(machine_, std::move(log_)), "2 records, success");
 }
@@ -140,6 +140,29 @@ TEST_P(LastSegmentReplacedBy, ThenItIsPutBackWhicheverCallFailsAtFirst) {  // L1
   }
 }
 
+TEST_P(LastSegmentReplacedBy, ThenAlsoIfThatHappensWhileItIsRecovered) {  // L19
+  for (int call = 0;; ++call) {
+    SimMachine machine;
+    auto log = log_of_two(machine);
+    machine.files.fail({.operation = FileOperation::write});
+    ASSERT_FALSE(log->seal());
+    int calls_left = call;
+    machine.files.set_hook([&](FileOperation, std::string_view) {
+      if (calls_left-- == 0) meet_fate(machine);
+    });
+
+    const bool is_recovered = log->recover().ok();
+    machine.files.set_hook(nullptr);
+    if (calls_left >= 0) break;
+
+    if (!is_recovered) {
+      ASSERT_GOOD(log->recover());
+    }
+    ASSERT_EQ(what_is_left_after_a_power_cut(machine, std::move(log)), "2 records, success")
+        << "at call " << call;
+  }
+}
+
 TEST_P(LastSegmentReplacedBy, ThenAlsoAfterAnotherFailure) {
   machine_.files.fail({.operation = FileOperation::write});
   ASSERT_FALSE(log_->seal());
@@ -164,6 +187,25 @@ TEST_P(LastSegmentReplacedBy, ThenAClosingThatCannotPutItBackSaysWhatIsAtStake) 
 
 INSTANTIATE_TEST_SUITE_P(Fates, LastSegmentReplacedBy, testing::ValuesIn(kFates),
                          [](const auto& of) { return of.param.name; });
+
+TEST(LastSegment, ReplacedByAnEqualCopyThenACrashWhileItIsPutBackLosesNothing) {  // L19
+  for (std::uint64_t call = 0;; ++call) {
+    SimMachine machine(call);
+    auto log = *FileLog::create(machine.env, kDirectory, test_graph(), segments_of(64 << 10));
+    ASSERT_GOOD(append_for_good(machine, *log));
+    ASSERT_GOOD(replace_by_itself(machine.files, kSegment));
+    ASSERT_GOOD(machine.files.sync_directory(kDirectory));
+    ASSERT_FALSE(log->seal());
+
+    machine.files.fail({.after_calls = call, .times = UINT32_MAX});
+    const bool is_recovered = log->recover().ok();
+    machine.files.clear_faults();
+
+    ASSERT_EQ(what_is_left_after_a_power_cut(machine, std::move(log)), "1 records, success")
+        << "from call " << call;
+    if (is_recovered) break;
+  }
+}
 
 TEST_F(FileLogTest, WhatHadTakenTheNameOfTheLastSegmentIsKept) {
   const auto log = create();

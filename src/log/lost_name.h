@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Others may take the name of a file that a writer has open, as `rsync` does (L19, log_writer.h).
+// Threads: any.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "env/env.h"
+
+namespace braid::log {
+
+/// `io_error` {file} unless the path leads to the open file; errors of stat().
+Status check_name(env::FileSystem& files, const std::string& path, const env::File& file);
+
+/// Before the name goes to another file: keeps what has it, if anything, as `path`.replaced-…, for
+/// it may be somebody's only one. A file of up to `bytes_max` is copied, so that a crash finds it
+/// in its place still; what is larger, or cannot be copied, is renamed. Errors: those of rename().
+Status set_aside(env::Env& env, const std::string& path, std::uint64_t bytes_max);
+
+}  // namespace braid::log
