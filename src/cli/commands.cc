@@ -93,9 +93,9 @@ class Command {
   Status write_object(const Value::Object& object);
   /// Tells at once of a change that is done, so that nobody thinks that it is to be done again.
   Status tell(const Receipt& receipt);
-  /// After the answer: whatever becomes of the log's last mark, the change is done. A status other
-  /// than 0 would have it sent again.
-  void close(Graph& graph);
+  /// After the answer: whatever becomes of the log's last mark, the change is done, and a status
+  /// other than 0 would have it sent again. But `io_error` if the log's file itself is gone.
+  Status close(Graph& graph);
   void note(const std::string& notice) const { cli::note(notice, asked_.json, console_); }
   ExportSink to_output();
 
@@ -122,11 +122,19 @@ Result<int> Command::run() {
   return run_once();
 }
 
-void Command::close(Graph& graph) {
-  if (graph.close()) return;
+Status Command::close(Graph& graph) {
+  const Status closed = graph.close();
+  if (closed) return Unit{};
+  if (closed.error().detail("not_restored") != nullptr) {
+    return Error(ErrorCode::io_error,
+                 "the change may be lost after all: the log's last file could not be put back")
+        .with("cause", to_string(closed.error()))
+        .with("remedy", "run \"braid verify\" before anything else is written");
+  }
   note(
       "it is done, but the graph's log could not be closed: commands that read may not show it "
       "before the next one that writes");
+  return Unit{};
 }
 
 void Command::renew_state() {
@@ -226,7 +234,7 @@ Result<int> Command::init() {
   const Value commit = head.ulid.is_zero() ? Value() : Value(head.to_string());
   BRAID_TRY(write_object(
       {{"graph", "commit", "version"}, {asked_.graph, commit, snapshot.version().value}}));
-  close(graph);
+  BRAID_TRY(close(graph));
   // What has no effect is easier to mend now than when there are rows.
   const LintReport report = lint_schema(schema);
   if (!asked_.json && !report.findings.empty()) console_.message(lint_text(report, *source_));
@@ -311,7 +319,7 @@ Result<int> Command::load() {
   console_.show_progress("");
   BRAID_ASSIGN(const Receipt receipt, loaded);
   BRAID_TRY(tell(receipt));
-  close(graph);
+  BRAID_TRY(close(graph));
   return 0;
 }
 
@@ -379,7 +387,7 @@ Result<int> Command::mutate() {
   }
   BRAID_ASSIGN(const Receipt receipt, changed);
   BRAID_TRY(tell(receipt));
-  close(graph);
+  BRAID_TRY(close(graph));
   return 0;
 }
 
@@ -441,7 +449,7 @@ Result<int> Command::optimize() {
   BRAID_ASSIGN(const OptimizeReport report,
                graph.optimize({asked_.compact_all, asked_.checkpoint}));
   BRAID_TRY(write_object(optimize_object(report)));
-  close(graph);
+  BRAID_TRY(close(graph));
   return 0;
 }
 
@@ -454,7 +462,7 @@ Result<int> Command::cleanup() {
   BRAID_ASSIGN(Graph graph, Graph::open(asked_.graph, open_options("cleanup")));
   BRAID_ASSIGN(const CleanupReport report, graph.cleanup(retention));
   BRAID_TRY(write_object(cleanup_object(report)));
-  close(graph);
+  BRAID_TRY(close(graph));
   return 0;
 }
 
@@ -482,7 +490,7 @@ Result<int> Command::branch_create() {
   BRAID_ASSIGN(Graph graph, open_to_change(asked_, open_options("branch create")));
   BRAID_ASSIGN(const BranchReceipt branch, graph.create_branch(asked_.branch, options));
   BRAID_TRY(write_object(branch_receipt_object(branch)));
-  close(graph);
+  BRAID_TRY(close(graph));
   return 0;
 }
 
@@ -506,7 +514,7 @@ Result<int> Command::branch_delete() {
   Value::Object receipt = branch_receipt_object(branch);
   receipt.names.front() = "deleted";
   BRAID_TRY(write_object(receipt));
-  close(graph);
+  BRAID_TRY(close(graph));
   return 0;
 }
 

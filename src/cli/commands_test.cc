@@ -103,6 +103,27 @@ TEST_F(CliCommand, AChangeThatIsDoneSucceedsAlsoIfTheGraphCannotBeClosed) {
   std::filesystem::remove_all(graph);
 }
 
+TEST_F(CliCommand, ButNotIfTheLogsFileIsGoneAndCannotBePutBack) {
+  const std::string graph = testing::TempDir() + "cli_command_not_put_back";
+  std::filesystem::remove_all(graph);
+  console_.input = "node P { a: String @key }";
+  ASSERT_EQ(run_words({"init", graph, "--schema", "-"}), 0) << console_.messages;
+  std::optional<NoWrites> no_writes;
+  console_.when_flushed = [&] {
+    if (no_writes) return;
+    no_writes.emplace();
+    EXPECT_TRUE(std::filesystem::remove(graph + "/log/00000000000000000001.seg"));
+  };
+
+  const int status = run_words({"mutate", graph, "-e", "insert P { a: \"x\" }"});
+
+  no_writes.reset();
+  console_.when_flushed = nullptr;
+  EXPECT_EQ(status, 6);
+  EXPECT_THAT(console_.messages, StartsWith("error[io_error]: the change may be lost"));
+  std::filesystem::remove_all(graph);
+}
+
 TEST_F(CliCommand, WhatCannotBeTakenBackIsAskedOrRefused) {
   const std::vector<std::string> words = {"branch", "delete", "/nonexistent", "dev"};
   EXPECT_EQ(run_words(words), 1);

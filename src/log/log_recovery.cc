@@ -56,6 +56,8 @@ Status LogWriter::install(FreshFile& fresh, const SegmentHeader& header, std::st
   was_named = false;
   const std::string bytes = encode_segment_header(header) + std::string(frames);
   Status durable = write_and_sync(*fresh.file, fresh.path, 0, bytes);
+  // Again, since the sync was long: the rename takes whatever has the name.
+  if (durable) durable = check_name(env_.files, fresh.path, *fresh.file);
   if (!durable) {
     maker_.discard(std::move(fresh));
     return durable;
@@ -64,17 +66,18 @@ Status LogWriter::install(FreshFile& fresh, const SegmentHeader& header, std::st
   const std::string path = env::join(directory_, segment_name(header.first));
   unended_.erase(path);
   BRAID_TRY(maker_.install(fresh, path));  // L9
+  unended_[path] = {fresh.file, header.segment_bytes};
   stats_.segments_started += 1;
-  return env_.files.sync_directory(directory_);  // L14
+  BRAID_TRY(check_name(env_.files, path, *fresh.file));  // L19: before another one is ended for it
+  return env_.files.sync_directory(directory_);          // L14
 }
 
 void LogWriter::begin_segment(std::shared_ptr<const SegmentFile> segment,
-                              std::unique_ptr<env::File> file) {
+                              std::shared_ptr<env::File> file) {
   at_ = start_of(segment->header);
   bytes_total_ += segment->header.segment_bytes;
   table_.segments.push_back(std::move(segment));
   file_ = std::move(file);
-  unended_[table_.segments.back()->path] = file_;
   spare_from_ = at_.offset;
   spare_due_bytes_ = 0;
   if (maker_.want_reserve(options_.segment_bytes_min)) maker_job_->wake();
@@ -119,7 +122,7 @@ Status LogWriter::start(const Survey& survey) {
 
 Status LogWriter::resume_clean(const Survey& survey) {
   BRAID_ASSIGN(file_, env_.files.open(survey.last().path, env::OpenMode::kReadWrite));
-  unended_[survey.last().path] = file_;
+  unended_[survey.last().path] = {file_, survey.last().header.segment_bytes};
   epoch_ = survey.epoch().next();
   table_ = survey.table;
   bytes_total_ = survey.bytes_total;
@@ -193,7 +196,12 @@ Status LogWriter::end_segment(const SegmentFile& segment, const WalkState& place
   header.first = next;
   header.time_ms = place.time_ms;
   header.hash_before = header.hash_after = hash;
-  BRAID_ASSIGN(const auto file, env_.files.open(segment.path, env::OpenMode::kReadWrite));
+  // Not by its name, if that can be helped: it may be another file's by now.
+  const auto watched = unended_.find(segment.path);
+  std::shared_ptr<env::File> file = watched == unended_.end() ? nullptr : watched->second.file;
+  if (file == nullptr) {
+    BRAID_ASSIGN(file, env_.files.open(segment.path, env::OpenMode::kReadWrite));
+  }
   stats_.markers += 1;
   // Frees the superseded rest; also without, the frame ends the segment.
   static_cast<void>(file->truncate(place.offset + kBlockBytes).ok());
@@ -221,24 +229,33 @@ Result<LogTail> LogWriter::recover() {
 }
 
 Result<bool> LogWriter::restore_segments() {  // L19
-  bool has_restored = false;
-  for (auto& [path, file] : unended_) {
-    BRAID_ASSIGN(const bool has_name, env::leads_to(env_.files, path, *file));
+  for (auto& [path, segment] : unended_) {
+    BRAID_ASSIGN(const bool has_name, env::leads_to(env_.files, path, *segment.file));
     if (has_name) continue;
+    is_restore_owed_ = true;
     BRAID_TRY(env_.files.check_place());  // where a directory cannot be held, it may be another's
-    BRAID_ASSIGN(FreshFile copy, maker_.copy(*file, path));
-    BRAID_TRY(set_aside(env_, path, copy.size_bytes));
-    BRAID_TRY(maker_.install(copy, path));
-    file = std::move(copy.file);
-    BRAID_TRY(env_.files.sync_directory(directory_));
-    has_restored = true;
+    // If it gets no further, the copy stays: when this process ends, it is the only one.
+    BRAID_ASSIGN(FreshFile copy, maker_.copy(*segment.file, path));
+    BRAID_TRY(take_name_back(env_, path, segment.segment_bytes,
+                             [&, &name = path] { return maker_.install(copy, name); }));
+    segment.file = std::move(copy.file);
   }
-  return has_restored;
+  if (!is_restore_owed_) return false;
+  BRAID_TRY(env_.files.sync_directory(directory_));
+  is_restore_owed_ = false;
+  return true;
+}
+
+Status LogWriter::check_names() const {
+  for (const auto& [path, segment] : unended_) {
+    BRAID_TRY(check_name(env_.files, path, *segment.file));
+  }
+  return Unit{};
 }
 
 Status LogWriter::forget_ended() {
   while (unended_.size() > 1) {  // names ascend as positions do
-    BRAID_TRY(check_name(env_.files, unended_.begin()->first, *unended_.begin()->second));
+    BRAID_TRY(check_name(env_.files, unended_.begin()->first, *unended_.begin()->second.file));
     unended_.erase(unended_.begin());
   }
   return Unit{};
@@ -250,6 +267,7 @@ Status LogWriter::mend(Room room) {
   const LogTail acknowledged = reader_.tail();
   const Error cause = *poisoned_;
   BRAID_ASSIGN(const Survey survey, survey_log(env_.files, directory_, graph_));
+  BRAID_TRY(check_names());  // or it has read what somebody else put there
   const LogTail found = survey.unproven.has_value() ? survey.end.tail() : survey.proven_tail();
   const bool is_same = found.last > acknowledged.last || found.hash == acknowledged.hash;
   if (found.last < acknowledged.last || !is_same) {  // L4

@@ -294,7 +294,7 @@ Status LogWriter::switch_segment(std::uint64_t bytes_min, Room room) {
     // Frees what the last group did not need; also without, the frame ends the segment.
     static_cast<void>(file_->truncate(at_.offset + kBlockBytes).ok());
     BRAID_TRY(write_marker(FrameKind::kContinued));  // L14
-    unended_.erase(table_.segments.back()->path);
+    if (Status ended = forget_ended(); !ended) return poison(std::move(ended).error());
     bytes_total_ -= table_.segments.back()->header.segment_bytes - at_.offset;
   }
   const LogTail unchanged = tail();
@@ -344,7 +344,8 @@ Status LogWriter::restore_and_stop(const Error& failure) {
   {
     const env::Lock lock(mutex_);
     const Result<bool> has_restored = restore_segments();
-    if (has_restored && !*has_restored) return failure;
+    // A disk that answers nothing has lost no name.
+    if (has_restored ? !*has_restored : !is_restore_owed_) return failure;
     if (!has_restored) {
       return failure.with("not_restored", to_string(has_restored.error()))
           .with("acknowledged", reader_.tail().last.value)

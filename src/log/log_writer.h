@@ -131,15 +131,17 @@ class LogWriter {
                         std::string_view bytes, const CommitLog::Work& work = nullptr)
       BRAID_REQUIRES(mutex_);
   /// Puts copies of the open files in the place of those of unended_ that have lost their names
-  /// (L19). Whether there were any.
+  /// (L19). Whether this call has finished that for any.
   Result<bool> restore_segments() BRAID_REQUIRES(mutex_);
+  /// `io_error` if one of unended_ has lost its name.
+  Status check_names() const BRAID_REQUIRES(mutex_);
   /// All of unended_ but the last have their `continued` frames by now, unless others have their
   /// names: then `io_error`.
   Status forget_ended() BRAID_REQUIRES(mutex_);
   /// Writes header and frames, syncs, gives the file its name, makes the name durable.
   Status install(FreshFile& fresh, const SegmentHeader& header, std::string_view frames,
                  bool& was_named) BRAID_REQUIRES(mutex_);
-  void begin_segment(std::shared_ptr<const SegmentFile> segment, std::unique_ptr<env::File> file)
+  void begin_segment(std::shared_ptr<const SegmentFile> segment, std::shared_ptr<env::File> file)
       BRAID_REQUIRES(mutex_);
   Status resume_clean(const Survey& survey) BRAID_REQUIRES(mutex_);
   Status rebuild_tail(const Survey& survey, Room room) BRAID_REQUIRES(mutex_);
@@ -158,9 +160,16 @@ class LogWriter {
   Epoch epoch_ BRAID_GUARDED_BY(mutex_);
   SegmentTable table_ BRAID_GUARDED_BY(mutex_);
   std::shared_ptr<env::File> file_ BRAID_GUARDED_BY(mutex_);
-  /// By their paths: the last segment, and during a recovery those before it that lack their end.
-  /// Not one whose name may be that of this writer's next file by now.
-  std::map<std::string, std::shared_ptr<env::File>> unended_ BRAID_GUARDED_BY(mutex_);
+  struct Unended {
+    std::shared_ptr<env::File> file;
+    /// As it was made: it is cut before it is ended.
+    std::uint64_t segment_bytes = 0;
+  };
+  /// By their paths: the last segment, and while the next begins those that lack their end. Not one
+  /// whose name may be that of this writer's next file by now.
+  std::map<std::string, Unended> unended_ BRAID_GUARDED_BY(mutex_);
+  /// One of them was seen without its name, and is not durably back yet.
+  bool is_restore_owed_ BRAID_GUARDED_BY(mutex_) = false;
   /// Where the next frame goes, in the last segment of table_.
   WalkState at_ BRAID_GUARDED_BY(mutex_);
   std::uint64_t bytes_total_ BRAID_GUARDED_BY(mutex_) = 0;

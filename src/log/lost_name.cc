@@ -12,13 +12,22 @@ Status check_name(env::FileSystem& files, const std::string& path, const env::Fi
       .with("file", path);
 }
 
-Status set_aside(env::Env& env, const std::string& path, std::uint64_t bytes_max) {
+Status take_name_back(env::Env& env, const std::string& path, std::uint64_t bytes_max,
+                      const std::function<Status()>& take) {
   const std::string aside = fmt::format("{}.replaced-{:016x}", path, env.random.u64());
   const Result<env::FileInfo> found = env.files.stat(path);
   const bool is_small = found && found->size_bytes <= bytes_max;
-  if (is_small && env::copy_file(env.files, path, aside)) return Unit{};
-  const Status moved = env.files.rename(path, aside);
-  return moved || moved.error().code() == ErrorCode::not_found ? Status(Unit{}) : moved;
+  if (!is_small || !env::copy_file(env.files, path, aside)) {
+    Status moved = env.files.rename(path, aside);
+    if (!moved && moved.error().code() != ErrorCode::not_found) return moved;
+    return take();
+  }
+  Status taken = take();
+  if (taken) return taken;
+  const Result<env::FileInfo> left = env.files.stat(path);
+  const bool is_in_place = left && left->device == found->device && left->inode == found->inode;
+  if (is_in_place) static_cast<void>(env.files.remove(aside).ok());  // or each attempt leaves one
+  return taken;
 }
 
 }  // namespace braid::log

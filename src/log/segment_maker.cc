@@ -29,12 +29,11 @@ Status SegmentMaker::adopt(const std::vector<std::string>& names) {
   for (const std::string& name : names) {
     if (name == kSpareName || name == kReserveName) {
       BRAID_ASSIGN(const env::FileInfo info, files_.stat(path_of(name)));
-      if (info.links_count > 1) {  // L17
+      if (info.links_count > 1 || info.size_bytes % kBlockBytes != 0) {  // L17, L20
         BRAID_TRY(files_.remove(path_of(name)));
         continue;
       }
-      (name == kSpareName ? spare_bytes_ : reserve_bytes_) =
-          info.size_bytes / kBlockBytes * kBlockBytes;
+      (name == kSpareName ? spare_bytes_ : reserve_bytes_) = info.size_bytes;
     } else if (name.ends_with(kUnfinishedSuffix)) {
       BRAID_TRY(files_.remove(path_of(name)));
     }
@@ -75,11 +74,12 @@ Result<FreshFile> SegmentMaker::open_made(std::string_view name, std::uint64_t s
   fresh.size_bytes = size_bytes;
   BRAID_ASSIGN(fresh.file, files_.open(fresh.path, env::OpenMode::kReadWrite));
   BRAID_ASSIGN(const env::FileInfo info, files_.stat(fresh.path));
-  if (info.links_count > 1) {  // since adopt(): by a tool that links equal files, say
-    BRAID_TRY(files_.remove(fresh.path));
-    return Error(ErrorCode::read_only, "a file for the next segment has a second name");
+  // Since adopt(): by a tool that links equal files, say, or that copies another graph over this.
+  if (fresh.file->is(info) && info.links_count <= 1 && info.size_bytes == size_bytes) {  // L20
+    return fresh;
   }
-  return fresh;
+  BRAID_TRY(files_.remove(fresh.path));
+  return Error(ErrorCode::io_error, "a file for the next segment is not as it was made");
 }
 
 void SegmentMaker::finish_spare(std::uint64_t bytes_min) {

@@ -3,6 +3,10 @@
 // metadata of the file system. One ahead of need (the spare) and one for what must be written on a
 // full disk, too (the reserve), are made in the background, a chunk a step. What stands in such a
 // file does not matter (L7): only its blocks do.
+//
+// Invariants
+//   L20 A file that is handed out has exactly its `size_bytes`, whatever others made of the spare
+//       and the reserve: the segment's header says so, and one of another size is damaged (L12).
 // Threads: any. The background job holds its own lock while it writes: only who needs the file that
 // it makes waits for that.
 #pragma once
@@ -20,7 +24,7 @@ namespace braid::log {
 
 /// A file that has no segment's name yet.
 struct FreshFile {
-  std::unique_ptr<env::File> file;
+  std::shared_ptr<env::File> file;
   std::string path;
   std::uint64_t size_bytes = 0;
   bool is_reserve = false;
@@ -48,8 +52,8 @@ class SegmentMaker {
 
   SegmentMaker(env::FileSystem& files, std::string directory);
 
-  /// Takes over the spare and the reserve of an earlier session, unless they have a second name:
-  /// then they are removed, as unfinished files are.
+  /// Takes over the spare and the reserve of an earlier session, unless they have a second name or
+  /// end within a block: then they are removed, as unfinished files are.
   Status adopt(const std::vector<std::string>& names);
 
   /// The spare, if it holds `bytes_min`, once it is finished; else a new file of `bytes_wanted`, or

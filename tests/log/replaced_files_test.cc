@@ -41,6 +41,10 @@ Status append_for_good(SimMachine& machine, FileLog& log, std::size_t body_bytes
   return Unit{};
 }
 
+std::string bytes_of(const env::File& file) {
+  return *env::read_exactly(file, "", 0, *file.size());
+}
+
 std::string what_is_read(const FileLog& log) {
   const auto records = read_all(log);
   if (!records) return text_of(records);
@@ -86,6 +90,23 @@ TEST_P(LastSegmentReplacedBy, ThenSoDoesOneThatBeginsTheNextSegment) {
 
   ASSERT_GOOD(append_for_good(machine_, *log_, 60'000));
 
+  EXPECT_EQ(what_is_left_after_a_power_cut(machine_, std::move(log_)), "3 records, success");
+}
+
+TEST_P(LastSegmentReplacedBy, ThenAlsoIfThatHappensWhileItsEndIsSynced) {
+  bool has_met = false;
+  machine_.files.set_hook([&](FileOperation operation, std::string_view) {
+    const bool is_next_there = operation == FileOperation::sync && !has_met &&
+                               machine_.files.stat(env::join(kDirectory, segment_name({3})));
+    if (!is_next_there) return;
+    has_met = true;
+    meet_fate(machine_);
+  });
+
+  ASSERT_GOOD(append_for_good(machine_, *log_, 60'000));
+
+  machine_.files.set_hook(nullptr);
+  EXPECT_TRUE(has_met);
   EXPECT_EQ(what_is_left_after_a_power_cut(machine_, std::move(log_)), "3 records, success");
 }
 
@@ -163,6 +184,37 @@ TEST_P(LastSegmentReplacedBy, ThenAlsoIfThatHappensWhileItIsRecovered) {  // L19
   }
 }
 
+TEST_P(LastSegmentReplacedBy, ThenAGroupInDoubtIsJudgedByOurFileAndTheirsIsNotWritten) {  // L19
+  for (int call = 0;; ++call) {
+    SimMachine machine;
+    auto log = log_of_two(machine);
+    EXPECT_GOOD(env::copy_file(machine.files, kSegment, kCopy));  // all that was acknowledged
+    machine.files.fail({.operation = FileOperation::sync});
+    ASSERT_EQ(append(*log, make_group(machine.random, 1, 500, "g")).outcome,
+              AppendOutcome::kUnknown);
+    int calls_left = call;
+    std::unique_ptr<env::File> theirs;
+    std::string their_bytes;
+    machine.files.set_hook([&](FileOperation, std::string_view) {
+      if (calls_left-- != 0) return;
+      meet_fate(machine);
+      auto file = machine.files.open(kSegment, env::OpenMode::kRead);
+      if (file) theirs = *std::move(file);
+      if (file) their_bytes = bytes_of(*theirs);
+    });
+
+    const bool is_recovered = log->recover().ok();
+    machine.files.set_hook(nullptr);
+    if (calls_left >= 0) break;
+
+    ASSERT_TRUE(is_recovered || log->recover()) << "at call " << call;
+    ASSERT_TRUE(theirs == nullptr || bytes_of(*theirs) == their_bytes) << "at call " << call;
+    theirs.reset();
+    ASSERT_EQ(what_is_left_after_a_power_cut(machine, std::move(log)), "3 records, success")
+        << "at call " << call;
+  }
+}
+
 TEST_P(LastSegmentReplacedBy, ThenAlsoAfterAnotherFailure) {
   machine_.files.fail({.operation = FileOperation::write});
   ASSERT_FALSE(log_->seal());
@@ -173,6 +225,25 @@ TEST_P(LastSegmentReplacedBy, ThenAlsoAfterAnotherFailure) {
   ASSERT_GOOD(log_->recover());
 
   EXPECT_EQ(what_is_left_after_a_power_cut(machine_, std::move(log_)), "2 records, success");
+}
+
+TEST_P(LastSegmentReplacedBy, ThenClosingSyncsTheNameThatARecoveryCouldNot) {
+  meet_fate(machine_);
+  ASSERT_EQ(append(*log_, make_group(machine_.random, 1, 500, "g")).outcome,
+            AppendOutcome::kUnknown);
+  machine_.files.set_hook([&](FileOperation operation, std::string_view path) {
+    if (operation != FileOperation::rename || !path.ends_with("next.tmp")) return;
+    machine_.files.fail({.operation = FileOperation::sync_directory});
+  });
+  ASSERT_FALSE(log_->recover());
+  machine_.files.set_hook(nullptr);
+
+  static_cast<void>(log_->close());
+
+  machine_.files.crash(1, env::CrashMode::kLoseUnsynced);
+  log_.reset();
+  const auto again = FileLog::open(machine_.env, kDirectory, test_graph());
+  EXPECT_EQ(again ? what_is_read(**again) : text_of(again), "3 records, success");
 }
 
 TEST_P(LastSegmentReplacedBy, ThenAClosingThatCannotPutItBackSaysWhatIsAtStake) {
@@ -219,6 +290,27 @@ TEST_F(FileLogTest, WhatHadTakenTheNameOfTheLastSegmentIsKept) {
     kept.push_back(*env::read_file(machine_.files, env::join(kDirectory, name), 100));
   }
   EXPECT_EQ(kept, std::vector<std::string>{"somebody's only copy"});
+}
+
+TEST_F(FileLogTest, ClosingOnADiskThatAnswersNothingSpeaksOfNoLoss) {
+  const auto log = create();
+  expect_done(append_some(*log));
+  machine_.files.fail({.times = UINT32_MAX});
+
+  EXPECT_EQ(log->close().error().detail("not_restored"), nullptr);
+}
+
+TEST_F(FileLogTest, AttemptsThatCannotTakeTheNameBackLeaveOnlyOurCopy) {
+  const auto log = create();
+  ASSERT_GOOD(replace_by_itself(machine_.files, kSegment));
+  std::vector<std::string> expected = names();
+  expected.insert(expected.begin() + 1, "next.tmp");
+  ASSERT_EQ(append_some(*log).outcome, AppendOutcome::kUnknown);
+  machine_.files.fail({.operation = FileOperation::rename, .path_part = "next.tmp", .times = 3});
+
+  for (int i = 0; i < 3; ++i) ASSERT_FALSE(log->recover());
+
+  EXPECT_EQ(names(), expected);
 }
 
 TEST(NextSegment, ReplacedWhileItIsMadeThenAnotherIsTaken) {  // L19
