@@ -86,6 +86,23 @@ TEST(Group, UpsertsOfOneRowAreLaidOverEachOther) {
   EXPECT_EQ(row->stamp, Position{3});
 }
 
+// As after a recovery: nothing is remembered of what was written since the change was prepared.
+TEST(Group, ChangeIsPreparedAgainOnlyIfItsOwnBranchHasMoved) {
+  for (const bool has_moved : {false, true}) {
+    Bench bench;
+    ASSERT_TRUE(bench.load({aged("a", 1)}).ok());
+    std::vector<PreparedChange> changes;
+    changes.push_back(bench.prepare({aged("a", 2)}));
+    ASSERT_TRUE(bench.load({aged("a", has_moved ? 3 : 1)}, "k").ok());  // the same: a receipt
+    ASSERT_EQ(bench.roots.get()->position, Position{3});
+
+    const Verdicts verdicts = commit_group(bench, changes);
+
+    EXPECT_EQ(outcome_of(verdicts, 0).attempts, has_moved ? 2U : 1U);
+    EXPECT_EQ(bench.persons(), "a=2");
+  }
+}
+
 TEST(Group, AppendsOfOneNewRowGiveOneRow) {
   Bench bench;
   std::vector<PreparedChange> changes;

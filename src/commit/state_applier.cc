@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/assert.h"
 #include "commit/replay.h"
 #include "commit/trailing_branches.h"
 #include "state/keys.h"
@@ -16,9 +17,6 @@ namespace {
 // then.
 constexpr std::int64_t kIdleDelayMs = 20;
 constexpr std::int64_t kRetryDelayMs = 200;
-// What is applied in one turn takes about as long as a client works on a change of its own, since
-// whoever comes back from a sync meanwhile may stand in line for this processor.
-constexpr std::uint64_t kTurnWritesMin = 64;
 // How far branch records may trail: whoever opens the state then reads so much of the log again.
 constexpr std::uint64_t kTrailRecordsMax = 1'024;
 constexpr std::uint64_t kTrailBytesMax = std::uint64_t{2} << 20;
@@ -31,14 +29,19 @@ bool makes_or_deletes_branch(const state::StateWrite& write) {
 // processor idle, turns are rare. Large records count as several.
 std::uint64_t turn_writes(std::uint64_t lag_records, std::uint64_t lag_bytes) {
   const std::uint64_t lag = std::max(lag_records, lag_bytes / 4'096);
-  return std::max(kTurnWritesMin, lag * lag / 65'536);
+  return lag * lag / 65'536;
 }
 
 }  // namespace
 
 StateApplier::StateApplier(state::State& state, manifest::RootHolder& roots, env::Workers& workers,
-                           env::Failpoints& failpoints, Told told)
-    : state_(state), roots_(roots), failpoints_(failpoints), told_(std::move(told)) {
+                           env::Failpoints& failpoints, Told told, std::uint64_t turn_writes_min)
+    : state_(state),
+      roots_(roots),
+      failpoints_(failpoints),
+      told_(std::move(told)),
+      turn_writes_min_(turn_writes_min) {
+  BRAID_ASSERT(turn_writes_min > 0);
   job_ = workers.start("state-apply", [this] { return step(); });
 }
 
@@ -65,7 +68,8 @@ std::optional<Error> StateApplier::last_error() const {
 }
 
 void StateApplier::take_some() noexcept {  // memory that runs out half-way would lose a group
-  const std::uint64_t writes_max = turn_writes(lag_records(), lag_bytes());
+  const std::uint64_t writes_max =
+      std::max(turn_writes_min_, turn_writes(lag_records(), lag_bytes()));
   std::vector<PublishedGroup> taken;
   bool is_followed = false;
   {

@@ -44,10 +44,15 @@ struct PublishedGroup {
 
 class StateApplier {
  public:
+  /// What is applied in one turn takes about as long as a client works on a change of its own,
+  /// since whoever comes back from a sync meanwhile may stand in line for this processor.
+  static constexpr std::uint64_t kTurnWritesMin = 64;
+
   /// Told, by one thread at a time, of what was applied.
   using Told = std::function<void(const std::vector<state::StateWrite>& writes)>;
   StateApplier(state::State& state, manifest::RootHolder& roots, env::Workers& workers,
-               env::Failpoints& failpoints, Told told = nullptr);
+               env::Failpoints& failpoints, Told told = nullptr,
+               std::uint64_t turn_writes_min = kTurnWritesMin);
   ~StateApplier();
 
   void add(PublishedGroup group) BRAID_EXCLUDES(mutex_);
@@ -86,6 +91,7 @@ class StateApplier {
   manifest::RootHolder& roots_;
   env::Failpoints& failpoints_;
   const Told told_;
+  const std::uint64_t turn_writes_min_;
   env::Mutex apply_mutex_;  // one applier at a time; taken before mutex_
   /// Groups that are being applied, as one; empty when none are.
   PublishedGroup in_flight_ BRAID_GUARDED_BY(apply_mutex_);

@@ -157,7 +157,8 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
     static_cast<void>(fragments_->sweep([&] { return std::vector{layers}; }).ok());
   applier_ = std::make_unique<commit::StateApplier>(
       *state_, roots_, env_.workers, failpoints_,
-      [this](const std::vector<state::StateWrite>& writes) { maintenance_->note_applied(writes); });
+      [this](const std::vector<state::StateWrite>& writes) { maintenance_->note_applied(writes); },
+      options_.apply_turn_writes_min);
   commit::SequencerOptions options;
   options.queue_batches_max = options_.open.queue_batches_max;
   options.state_lag_records_max = options_.open.state_lag_records_max;

@@ -46,6 +46,7 @@ engine::CoreOptions any_options(env::Xoshiro256& chance) {
   if (chance.one_in(2)) options.followed_bytes_max = 1'000;
   if (chance.one_in(2)) options.inline_budget.rows_max = 2;
   if (chance.one_in(2)) options.confirm_bytes_min = 1;
+  if (chance.one_in(2)) options.apply_turn_writes_min = 1;
   if (chance.one_in(4)) {
     options.load = {.rows_bytes = 250, .piece_rows = 2, .keys_max = chance.below(2)};
   }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "commit/trailing_branches.h"
 #include "engine/intent_recovery.h"
 #include "engine/snapshot_core.h"
 #include "sim/founding.h"
@@ -288,7 +289,10 @@ void Universe::die() {
   files_.halt_after(0);
   tell([] { return "the process dies"; });
   // Or right after the flush with which it ends.
-  if (real_state_ != nullptr && !chance_.one_in(3)) real_state_->kill();
+  if (real_state_ != nullptr && !chance_.one_in(3)) {
+    if (chance_.one_in(2)) flush_between_turns();
+    real_state_->kill();
+  }
   is_closed_ = true;
   scheduler_.wait_until([this] { return visitors_ == 0; });
   core_.reset();
@@ -296,6 +300,24 @@ void Universe::die() {
   reopen([this] { return engine::GraphCore::open(env_, kGraphPath, life_options()); });
   is_disturbed_ = false;
   is_closed_ = core_ == nullptr || is_over_;
+}
+
+void Universe::flush_between_turns() {
+  if (core_ == nullptr) return;
+  const auto root = core_->root();
+  if (!root) return;
+  core_->failpoints().arm(env::Failpoint::state_before_apply,
+                          [turns = 1 + chance_.below(2)]() mutable -> Status {
+                            if (turns == 0) return Error(ErrorCode::io_error, "it is dead");
+                            turns -= 1;
+                            return Unit{};
+                          });
+  static_cast<void>(core_->drain_state().ok());
+  // No call of a graph does it: RocksDB does, when its write buffer is full.
+  const auto state = std::const_pointer_cast<state::State>((*root)->state);
+  if (!state->flush()) return;
+  const auto since = commit::trailing_since(*state);
+  if (since && *since) tally_["deaths with branches that trail"] += 1;
 }
 
 void Universe::reopen(const Opening& open) {

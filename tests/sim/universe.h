@@ -76,6 +76,8 @@ class Universe {
   void mislead_clock();
   /// The process ends, or the machine with it; another process opens the graph.
   void die();
+  /// The last that a process with a real state did: it applied some of what waits, and flushed.
+  void flush_between_turns();
   using Opening = std::function<Result<std::shared_ptr<engine::GraphCore>>()>;
   void reopen(const Opening& open);
   void end();
