@@ -62,6 +62,8 @@ class Scene {
     EXPECT_EQ(log_->stats().segments_started, syncs_before == 0 ? 1U : 2U);
   }
 
+  ~Scene() { machine.files.set_hook(nullptr); }  // the log ends after what the hook uses
+
   /// Before that call from now; the machine stops after so many more, if it is to.
   void intrude_at(int call, std::optional<std::uint64_t> stop_after = {}) {
     machine.files.set_hook([=, this](FileOperation operation, std::string_view path) mutable {
