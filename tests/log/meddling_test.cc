@@ -170,8 +170,9 @@ TEST_P(Meddling, AtAnyCallLosesNothing) {  // L19, L20
   }
 }
 
-TEST_P(Meddling, NorDoesACrashAtAnyCallAfterThat) {       // L19, L20
-  if (intruder_.bytes == Bytes::kAsOneRecordAgo) return;  // until it is put back, that is the log
+TEST_P(Meddling, NorDoesACrashAtAnyCallAfterThat) {  // L19, L20
+  if (intruder_.bytes == Bytes::kAsOneRecordAgo)
+    GTEST_SKIP() << "until it is put back, that is the log";
   for (int call = 0;; ++call) {
     for (std::uint64_t more = 0;; ++more) {
       Scene scene(work_, intruder_);
