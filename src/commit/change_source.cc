@@ -11,7 +11,7 @@ namespace braid::commit {
 namespace {
 
 std::size_t cost_of(const std::string& changes) {
-  return changes.size() + LogChangeSource::kEntryBytes;
+  return changes.capacity() + LogChangeSource::kEntryBytes;
 }
 
 }  // namespace

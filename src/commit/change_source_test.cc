@@ -111,6 +111,18 @@ TEST_F(ChangeSourceTest, TheLeastRecentlyUsedBytesMakeRoom) {
   EXPECT_EQ(log_.reads(), 4U);
 }
 
+TEST_F(ChangeSourceTest, RoomThatAChangeSetHoldsAndDoesNotUseCountsToo) {
+  const LogChangeSource source(log_, 2 * kEntrySize);
+  expect_at(source, 1);
+  std::string roomy = text_at(2);
+  roomy.reserve(2 * kSize);
+
+  source.remember(Position{2}, std::make_shared<const std::string>(std::move(roomy)));
+
+  expect_at(source, 1);
+  EXPECT_EQ(log_.reads(), 2U);
+}
+
 TEST_F(ChangeSourceTest, WhatIsLargerThanTheCacheLeavesTheOthersThere) {
   const LogChangeSource source(log_, 2 * kEntrySize);
   expect_at(source, 1);

@@ -384,6 +384,8 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_receipt(PreparedChange
 void GroupDecision::seal() {
   if (is_sealed()) return;
   note_last();
+  // They wait for the applier, whose limit counts what is written and not what was reserved.
+  if (writes_.size() < writes_.capacity() / 4) writes_.shrink_to_fit();
   next_root_ = std::make_shared<manifest::Root>();
   next_root_->position = last();
   next_root_->counters = heads_.counters;

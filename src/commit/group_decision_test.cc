@@ -68,6 +68,25 @@ TEST(Group, OneKeyForTwoRequestsIsAConflictOfTheSecond) {
   EXPECT_EQ(bench.persons(), "a=1");
 }
 
+TEST(Group, SmallOneBehindAnotherHandsNoUnusedRoomToTheApplier) {
+  Bench bench;
+  PreparedChange early = bench.prepare({aged("a", 1)});
+  PreparedChange late = bench.prepare({aged("b", 1)});
+  RecentWrites recent(bench.roots.get()->position);
+  const SequencerParts parts = bench.parts();
+  const auto first =
+      std::make_shared<GroupDecision>(parts, bench.options(), recent, bench.roots.get(), nullptr);
+  ASSERT_TRUE(first->decide(early).ok());
+  first->seal();
+  GroupDecision second(parts, bench.options(), recent, first->pending_root(), first);
+  ASSERT_TRUE(second.decide(late).ok());
+
+  second.seal();
+
+  const PublishedGroup group = second.take_group({});
+  EXPECT_LE(group.writes.capacity(), 4 * group.writes.size());
+}
+
 TEST(Group, UpsertsOfOneRowAreLaidOverEachOther) {
   Bench bench;
   std::vector<PreparedChange> changes;
