@@ -7,8 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "commit/change_source.h"
 #include "commit/committed_rows.h"
 #include "commit/own_rows.h"
+#include "commit/predicate_check.h"
 #include "commit/record.h"
 #include "commit/replay.h"
 #include "commit/written_keys.h"
@@ -28,7 +30,7 @@ bool is_lost(const Error& error) {
 
 // C2. Not for errors of the state: that can be made again.
 Result<std::string> touched_if_lost(Error error) {
-  if (is_lost(error)) return std::string("history");
+  if (is_lost(error)) return std::string(kForgottenHistory);
   return error;
 }
 
@@ -118,6 +120,23 @@ class PastWrites {
   RecentWrites recent_;
 };
 
+// Keeps the error of a read, which a predicate only counts as a match.
+class WatchedChanges final : public table::ChangeSource {
+ public:
+  WatchedChanges(const log::CommitLog& log, std::optional<Error>& failure)
+      : changes_(log), failure_(failure) {}
+
+  Result<std::shared_ptr<const std::string>> changes_at(Position position) const override {
+    auto read = changes_.changes_at(position);
+    if (!read) failure_ = read.error();
+    return read;
+  }
+
+ private:
+  LogChangeSource changes_;
+  std::optional<Error>& failure_;
+};
+
 Result<std::string> touched_keys(const PreparedChange& change, const log::CommitLog& log,
                                  const manifest::Root& root,
                                  const table::FragmentSource& fragments) {
@@ -136,7 +155,11 @@ Result<std::string> touched_keys(const PreparedChange& change, const log::Commit
   std::string member =
       past.recent().touched(change.built.footprint, since, confirm, change.token.branch);
   if (failure) return *failure;
-  return member;
+  if (!member.empty()) return member;
+  const WatchedChanges changes(log, failure);
+  member = met_predicate(past.recent(), change.built.footprint, change.token.branch,
+                         {since, root.position}, changes, root.catalog->schema());
+  return failure ? touched_if_lost(*failure) : member;
 }
 
 }  // namespace
@@ -145,6 +168,12 @@ bool is_told_by_own_rows(const PreparedChange& change) {
   const table::Footprint& footprint = change.built.footprint;
   return change.reliance != Reliance::kAnyRow && !footprint.tables.empty() &&
          footprint.keys.empty() && footprint.predicates.empty();
+}
+
+bool is_forgotten_history(const Error& refusal) {
+  const std::string* const member = refusal.detail("member");
+  return refusal.code() == ErrorCode::read_set_changed && member != nullptr &&
+         *member == kForgottenHistory;
 }
 
 Result<std::string> touched_since(const PreparedChange& change, const log::CommitLog& log,

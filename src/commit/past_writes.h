@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What was written after a position, from the log: for a change that was prepared by a process that
-// is gone, and with it the memory of recent writes; or whose keys are too many to list.
+// is gone, or before a group that failed, and with them the memory of recent writes; or whose keys
+// are too many to list.
 // Threads: pure functions.
 #pragma once
 
@@ -17,6 +18,9 @@ namespace braid::commit {
 /// Whether its footprint is tables, and its files tell better than those what it needs
 /// (own_rows.h).
 bool is_told_by_own_rows(const PreparedChange& change);
+
+/// Whether a change was refused for being older than the memory of recent writes.
+bool is_forgotten_history(const Error& refusal);
 
 /// Names what of the change's footprint others wrote since it was prepared and up to the root's
 /// position; empty if nothing. What is lost or damaged of log and fragments counts as written (C2).

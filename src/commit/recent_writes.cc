@@ -140,7 +140,7 @@ bool RecentWrites::may_be_written_after(Position since, std::string_view key) co
 std::string RecentWrites::touched(const table::Footprint& footprint, Position since,
                                   const Confirm& confirm, BranchIncarnation branch,
                                   const Confirm& in_files) const {
-  if (since < floor_) return "history";  // too old to check counts as touched (C2)
+  if (since < floor_) return kForgottenHistory;  // too old to check counts as touched (C2)
   for (const std::string& key : footprint.keys) {
     if (may_be_staged_after(since, key, in_files)) return "key " + base::hex(key);
     if (!may_be_written_after(since, key)) continue;

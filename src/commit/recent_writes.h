@@ -45,6 +45,9 @@ class KeySet {
   std::vector<std::uint64_t> hashes_;  // ascending
 };
 
+/// In place of what was touched, where that cannot be told any more.
+inline constexpr char kForgottenHistory[] = "history";
+
 class RecentWrites {
  public:
   /// Rows of staged records that are remembered.

@@ -33,6 +33,9 @@ constexpr int kEarlyLooksMax = 3;
 // The last one is behind a barrier, however long it takes.
 constexpr int kOwnRowsLooksMax = 8;
 
+// Each further one takes another group that failed meanwhile.
+constexpr int kPastLooksMax = 3;
+
 std::vector<std::uint64_t> hashes_of(const std::vector<std::string>& keys) {
   std::vector<std::uint64_t> hashes;
   hashes.reserve(keys.size());
@@ -122,9 +125,21 @@ Result<Outcome> Sequencer::commit(PreparedChange&& change) {
   if (!change.pins.empty() && change.built.footprint.keys.size() >= kEarlyKeysMin) {
     look_early(change);
   }
-  const auto waiter = std::make_shared<Waiter>();
-  waiter->change = &change;
-  return decide_and_wait(waiter);
+  std::string touched;
+  for (int looks = 0;; ++looks) {
+    const auto waiter = std::make_shared<Waiter>();
+    waiter->change = &change;
+    Result<Outcome> outcome = decide_and_wait(waiter);
+    if (outcome || change.built_in_group || !is_forgotten_history(outcome.error())) return outcome;
+    const auto root = parts_.roots.get();
+    if (!touched.empty()) return read_set_changed(change, touched, root->position);
+    if (looks == kPastLooksMax) {
+      return Error(ErrorCode::unavailable, "the log keeps failing; nothing was written; try again");
+    }
+    // C22. Also what is touched gets in line again: a twin may have used its key meanwhile (C8).
+    BRAID_ASSIGN(touched, touched_since(change, parts_.log, *root, parts_.fragments));
+    if (touched.empty()) note_untouched(change, root->position);
+  }
 }
 
 Status Sequencer::publish_layers(LayersRequest request) {

@@ -23,6 +23,8 @@
 //   C15 Followers can see a group only after the root of this process shows it: nobody sees less
 //       here than elsewhere.
 //   C17 Nobody is refused for a recovery that began before they were in line.
+//   C22 A change that is older than the memory of recent writes is judged by the log: a group
+//       that failed is no conflict.
 // Threads: commit() from any number of threads; close() once.
 #pragma once
 
@@ -86,10 +88,10 @@ class Sequencer {
   Status admit() const;
 
   /// Blocks until the change is durable and visible, or refused. Errors: `busy`, `unavailable`
-  /// (closed), whatever deciding finds (`idempotency_conflict`, `precondition_failed`,
-  /// `stale_version`, `stale_fence`, `read_set_changed`, `not_found` for the branch, those of
-  /// building again), `no_space`, `fenced`, `outcome_unknown` {batch_id, key}. Of the change, its
-  /// batch is left after.
+  /// (closed, or the log fails), those of reading the log (C22), whatever deciding finds
+  /// (`idempotency_conflict`, `precondition_failed`, `stale_version`, `stale_fence`,
+  /// `read_set_changed`, `not_found` for the branch, those of building again), `no_space`,
+  /// `fenced`, `outcome_unknown` {batch_id, key}. Of the change, its batch is left after.
   Result<Outcome> commit(PreparedChange&& change) BRAID_EXCLUDES(mutex_);
 
   /// As commit(), of folds or floors, which change no content. Blocks until readers of the newest

@@ -143,6 +143,7 @@ class History {
     const std::uint64_t commits_before = tally_["ok"];
     const auto others = [&] {
       for (std::uint64_t i = chance_.below(4); depth < 2 && i > 0; --i) run(depth + 1);
+      if (chance_.one_in(5)) graph_.fail_a_group();  // C22
     };
     const bool inserts = operation.text.starts_with("insert");
     const auto receipt = graph_.mutate(operation.text, others, inserts);

@@ -175,8 +175,13 @@ class RandomHistory {
 // C20. BRAID_HISTORIES: how many; 2,000 otherwise.
 TEST_F(Interleaved, RandomHistoriesEqualOneAfterTheOther) {
   const auto histories = static_cast<int>(histories_wanted(2'000));
+  env::Xoshiro256 disk(8);
   RandomHistory history(7, [&](const Operation& operation, const std::function<void()>& meanwhile) {
-    return mutate(operation.text(), meanwhile, operation.kind == Operation::Kind::put);
+    const auto disturbed = [&] {
+      meanwhile();
+      if (disk.one_in(5)) fail_a_group();  // C22
+    };
+    return mutate(operation.text(), disturbed, operation.kind == Operation::Kind::put);
   });
   for (int i = 0; i < histories && !HasFailure(); ++i) {
     history.run(0);

@@ -101,9 +101,7 @@ void Ledger::heard(const Attempt& attempt, const Result<Receipt>& answer, std::u
   if (!is_expected(request, code, has_company)) {
     return note(Check::answers, described(request) + "\n" + to_string(answer.error()));
   }
-  // Nobody knows what was written before the log was recovered: that is a reason, too.
-  const std::string* const member = answer.error().detail("member");
-  if (request.branch != "main" || (member != nullptr && *member == "history")) return;
+  if (request.branch != "main") return;
   refusals_.push_back({&request, code, attempt.told_before, head});
 }
 

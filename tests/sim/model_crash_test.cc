@@ -153,13 +153,6 @@ class ModelCrashRun {
     }
   }
 
-  /// The log was recovered between the reading of a change and its commit, for a staged write that
-  /// was left earlier: nobody knows any more what was written since.
-  static bool is_too_old(const Error& error) {
-    const std::string* const member = error.detail("member");
-    return error.code() == ErrorCode::read_set_changed && member != nullptr && *member == "history";
-  }
-
   // What clients want.
 
   void change() {
@@ -184,7 +177,6 @@ class ModelCrashRun {
       if (!request.from.empty()) look_for_rest(request, tally_["asked again"] > asked_again);
       return;
     }
-    if (!answer && is_too_old(answer.error())) return;
     if (!answer) return note("refused: " + text_of(answer));
     if (answer->replayed) tally_["landed unheard"] += 1;
     const auto counts = model::difference(before, outcome.after);

@@ -24,7 +24,7 @@ class Interleaving {
 
   /// The statements, between whose reading and commit, the first time, `meanwhile` happens.
   Result<Receipt> mutate(const std::string& statements, const std::function<void()>& meanwhile,
-                         bool inserts = false) {
+                         bool inserts = false, const WriteOptions& options = {}) {
     const std::string text = "query q() { " + statements + " }";
     const auto is_first = std::make_shared<bool>(true);
     const std::string fresh_id = fmt::format("fresh{}", ++mutations_);
@@ -41,13 +41,21 @@ class Interleaving {
     return core_->write(
         request_of(*core_, text, steps,
                    inserts ? engine::WhenTouched::kPreparedAgain : engine::WhenTouched::kRefused),
-        {});
+        options);
+  }
+  /// It changes nothing, but the committer forgets what was written lately.
+  void fail_a_group() {
+    core_->failpoints().arm(env::Failpoint::commit_before_append,
+                            [] { return Status(Error(ErrorCode::io_error, "the disk failed")); });
+    EXPECT_EQ(code_of(core_->create_branch("never", {})), ErrorCode::io_error);
+    core_->failpoints().disarm(env::Failpoint::commit_before_append);
   }
   /// Lets the background work, or the state would lag for ever.
   void rest() {
     machine_.clock.advance_ms(30);
     machine_.workers.run_until_idle();
   }
+  env::SimFileSystem& files() { return machine_.files; }
   engine::GraphCore& core() { return *core_; }
 
  private:
