@@ -565,7 +565,8 @@ class Graph {
 
   /// Writes what is pending and marks the log as cleanly closed; other calls are `unavailable` from
   /// then on. Repeating it gives the first call's answer. An error here loses no commit: the next
-  /// open recovers.
+  /// open recovers. The exception has the detail `not_restored`: somebody replaced the log's last
+  /// file, and it could not be put back (docs/user/files.md).
   /// Let snapshots go first: while one is alive or a call is under way, whoever opens the graph for
   /// writing waits (OpenOptions::lock_wait_ms).
   Status close();

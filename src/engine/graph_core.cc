@@ -289,6 +289,7 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(const GraphDirect
   BRAID_ASSIGN(lock_, directory.lock({options_.open.lock_wait_ms, options_.open.process_name}));
   const std::int64_t left_ms =
       options_.open.lock_wait_ms - (env_.clock.steady_ns() - start_ns) / 1'000'000;
+  BRAID_TRY(directory.refuse_linked_folders());
   // The stamp may be in the cache only, of an init that died in its last step: were it lost after
   // this session's commits, the next init would delete them (D1).
   BRAID_TRY(env_.files.sync_directory(directory.path()));

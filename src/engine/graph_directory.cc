@@ -117,6 +117,13 @@ Status GraphDirectory::write_format(const FormatStamp& stamp) const {
   return env::replace_file(env_->files, format_path(), print(stamp));
 }
 
+Status GraphDirectory::refuse_linked_folders() const {  // D3
+  for (const std::string& folder : {log_path(), objects_path(), names_path(), state_path()}) {
+    BRAID_TRY(env::refuse_link(env_->files, folder));
+  }
+  return Unit{};
+}
+
 namespace {
 
 /// LOCK names the holder to others; who deletes it does not open the graph to a second writer,
@@ -237,10 +244,11 @@ Status GraphDirectory::prepare_for_init() const {
         .with("path", path_)
         .with("graph", stamp.graph.to_string());
   }
-  // An init that was interrupted before its stamp leaves these two only.
-  constexpr std::array<std::string_view, 2> kOurs = {"LOCK", "FORMAT.new"};
+  // An init that was interrupted before its stamp leaves the first two; a fresh volume has the
+  // last.
+  constexpr std::array<std::string_view, 3> kHarmless = {"LOCK", "FORMAT.new", "lost+found"};
   for (const std::string& name : names) {
-    if (std::find(kOurs.begin(), kOurs.end(), name) != kOurs.end()) continue;
+    if (std::ranges::find(kHarmless, name) != kHarmless.end()) continue;
     return Error(ErrorCode::already_exists,
                  fmt::format("{} is not empty and holds no graph", path_))
         .with("path", path_)

@@ -7,6 +7,7 @@
 //       interrupted init may start over, afterwards nothing here ever deletes the log.
 //   D2  One process at a time writes: it holds LOCK, also when it came through a link, and the
 //       directory itself, should somebody remove LOCK.
+//   D3  No writer opens a graph of which a folder is a link: a copy of the graph would share it.
 // Threads: values; LOCK belongs to its holder.
 #pragma once
 
@@ -58,6 +59,9 @@ class GraphDirectory {
   /// `not_found` when there is no graph or its init was not finished; the message says which.
   Result<FormatStamp> read_format() const;
   Status write_format(const FormatStamp& stamp) const;
+  /// `bad_request` {path, target} if `log`, `objects`, `names` or `state` is a symbolic link (D3).
+  /// One in place of `checkpoints` is never written through.
+  Status refuse_linked_folders() const;
   /// Waits up to wait_ms, in line with others who do; then `locked` {holder}.
   Result<std::unique_ptr<env::FileLock>> lock(const LockRequest& request) const;
   /// Among those who only read; waits, as above, for a cleanup.

@@ -328,6 +328,43 @@ TEST_F(Directory, NamedByALinkOrADotThenItIsWhereThatLeads) {
   EXPECT_EQ(init_at("graph/."), ErrorCode::already_exists);
 }
 
+TEST_F(Directory, AFolderIsALinkThenItIsReadAndReportedButNotWritten) {  // D3
+  namespace fs = std::filesystem;
+  env::Env env{env::posix_file_system(), machine_.clock, machine_.random, machine_.workers};
+  CoreOptions to_read = small_options();
+  to_read.open.read_only = true;
+  for (const std::string name : {"log", "objects", "names", "state"}) {
+    SCOPED_TRACE(name);
+    const ScratchDirectory scratch;
+    const std::string graph = scratch.path("graph");
+    const std::string folder = env::join(graph, name);
+    ASSERT_GOOD(GraphCore::init(env, graph, kSchema, {}, small_options()));
+    fs::create_directory(folder);  // if nothing has needed it yet
+    fs::rename(folder, scratch.path("elsewhere"));
+    fs::create_directory_symlink(scratch.path("elsewhere"), folder);
+
+    EXPECT_EQ(code_of(GraphCore::open(env, graph, small_options())), ErrorCode::bad_request);
+    const auto reader = GraphCore::open(env, graph, to_read);
+    ASSERT_GOOD(reader);
+    EXPECT_NE(findings_of((*reader)->verify()).find("graph/" + name), std::string::npos);
+
+    fs::remove(folder);
+    fs::rename(scratch.path("elsewhere"), folder);
+    EXPECT_GOOD(GraphCore::open(env, graph, small_options()));
+  }
+}
+
+TEST_F(Directory, TheRootOfAFreshVolumeThenItTakesAGraph) {
+  ASSERT_GOOD(machine_.files.create_directory(kPath));
+  ASSERT_GOOD(machine_.files.create_directory("/graph/lost+found"));
+
+  const auto made = init();
+
+  ASSERT_GOOD(made);
+  EXPECT_EQ(findings_of((*made)->verify()), "");
+  EXPECT_GOOD(machine_.files.stat("/graph/lost+found"));
+}
+
 TEST_F(Directory, LostLogThenCorruptAndNeverAnEmptyGraph) {
   make();
   const std::vector<std::string> names = *machine_.files.list("/graph/log");

@@ -254,6 +254,10 @@ Result<VerifyReport> GraphCore::verify_still() {
   }
   if (!report.findings.empty() && !path_.empty()) add_log_damage(report, env_.files, path_);
   const auto note = [&report](const Error& found) { add_finding(report, found); };
+  if (!path_.empty()) {
+    const Status own = GraphDirectory(env_, path_).refuse_linked_folders();
+    if (!own) note(own.error());
+  }
   names_->verify(graph_, note);
   if (checkpoints_ != nullptr) checkpoints_->verify(note);
   return report;
