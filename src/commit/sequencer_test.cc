@@ -397,10 +397,13 @@ TEST(UnknownOutcome, ThatCouldNotBeSettledLeavesNoConflictsBehind) {
     bench.log().heal();
     PreparedChange strict = bench.prepare({aged("b", 2)});
     strict.build = nullptr;
+    PreparedChange same_row = bench.prepare({aged("a", 2)});
+    same_row.build = nullptr;
 
-    // Prepared before recovery, it may have to be checked against what that found; no more.
-    const std::string code = code_of(bench.commit(std::move(strict)));
+    // Prepared before recovery, they are checked against what that found; no more (C22).
+    EXPECT_EQ(code_of(bench.commit(std::move(strict))), "ok") << seed;
     const bool landed = bench.persons().find("a=1") != std::string::npos;
+    const std::string code = code_of(bench.commit(std::move(same_row)));
     EXPECT_EQ(code, landed ? "read_set_changed" : "ok") << seed;
   }
 }
