@@ -20,8 +20,6 @@ namespace {
 
 constexpr std::size_t kUsualMembers = 32;
 constexpr std::size_t kUsualWrites = 3;  // a member's key, commit and row
-// Of a footprint with more keys, none is looked for in fragments: all others wait meanwhile.
-constexpr std::size_t kKeysInFilesMax = 256;
 
 }  // namespace
 

@@ -37,6 +37,9 @@ inline constexpr std::uint64_t kShortLookPinnedRowsMax = std::uint64_t{1} << 14;
 /// Whether touched_own_row() has no more than that to read.
 bool is_short_look(const PreparedChange& change, const manifest::Root& root);
 
+/// Of a footprint with more keys, none is looked for in fragments: others may wait meanwhile.
+inline constexpr std::size_t kKeysInFilesMax = 256;
+
 /// For who comes after such a load: whether a fragment that was pinned after `since` has the row of
 /// this key of a footprint. True of other keys than those of rows, and if it cannot be told (C2).
 /// Requires: the layers have no floor beyond `since`.

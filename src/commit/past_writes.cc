@@ -152,8 +152,13 @@ Result<std::string> touched_keys(const PreparedChange& change, const log::Commit
     if (!is_written) failure = is_written.error();
     return !is_written || *is_written;
   };
+  const auto in_files = [&](std::string_view key) {
+    return change.built.footprint.keys.size() > kKeysInFilesMax ||
+           may_be_pinned_after(since, key, *root.layers, {root.catalog, &root.catalog->schema()},
+                               fragments);
+  };
   std::string member =
-      past.recent().touched(change.built.footprint, since, confirm, change.token.branch);
+      past.recent().touched(change.built.footprint, since, confirm, change.token.branch, in_files);
   if (failure) return *failure;
   if (!member.empty()) return member;
   const WatchedChanges changes(log, failure);

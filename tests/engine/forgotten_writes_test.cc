@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A group that fails takes the committer's memory of recent writes with it. Changes that were
 // prepared before are judged as if it had not: a disk's error is no conflict, and hides none.
+#include "commit/recent_writes.h"
 #include "support/interleaving.h"
 #include "support/staging_graph.h"
 
@@ -11,8 +12,32 @@ using env::FileOperation;
 
 const std::string kUpdate = "update Item set { count: 7 } where count < 4";
 
-/// Each call of this kind on the log fails in turn, once, under an update of five rows.
-void update_beside_each_failure(Confirms confirms, FileOperation operation, ErrorCode code) {
+/// A staged change of a StagingGraph after its load, which is refused where others touch it.
+struct StrictChange {
+  const char* name;
+  Result<Receipt> (*make)(engine::GraphCore& core);
+  /// The counts of the items i000003 and i000004 afterwards.
+  std::optional<std::int64_t> third;
+  std::optional<std::int64_t> fourth;
+};
+
+Result<Receipt> update_five(engine::GraphCore& core) {
+  return core.mutate("query q() { " + kUpdate + " }", {}, {});
+}
+Result<Receipt> delete_five(engine::GraphCore& core) {
+  return core.mutate("query q() { delete Item where count < 4 }", {}, {});
+}
+Result<Receipt> overwrite_all(engine::GraphCore& core) {
+  return core.load(rows_of(many_items(1, 4) + many_items(5, 9)), keyed("k", LoadMode::kOverwrite));
+}
+
+constexpr StrictChange kStrictChanges[] = {{"update", update_five, 7, 4},
+                                           {"delete", delete_five, std::nullopt, 4},
+                                           {"overwrite", overwrite_all, 3, std::nullopt}};
+
+/// Each call of this kind on the log fails in turn, once, under the change.
+void make_beside_each_failure(const StrictChange& change, Confirms confirms,
+                              FileOperation operation, ErrorCode code) {
   const std::uint64_t records = confirms == Confirms::all ? 3 : 2;
   for (std::uint64_t call = 0; call < records; ++call) {
     SCOPED_TRACE(fmt::format("{} {} of {}: {}", name_of(operation), call, records, name_of(code)));
@@ -21,22 +46,43 @@ void update_beside_each_failure(Confirms confirms, FileOperation operation, Erro
     graph.machine.files.fail(
         {.operation = operation, .path_part = "log/", .after_calls = call, .code = code});
 
-    const auto receipt = graph.core->mutate("query q() { " + kUpdate + " }", {}, {});
+    ASSERT_GOOD(change.make(*graph.core));
 
-    ASSERT_GOOD(receipt);
-    EXPECT_EQ(receipt->nodes_updated, 5U);
-    EXPECT_EQ(count_of(*graph.core, "i000003"), 7);
-    EXPECT_EQ(count_of(*graph.core, "i000004"), 4);
+    EXPECT_EQ(count_of(*graph.core, "i000003"), change.third);
+    EXPECT_EQ(count_of(*graph.core, "i000004"), change.fourth);
     EXPECT_EQ(findings_of(graph.core->verify()), "");
   }
 }
 
 TEST(ForgottenWrites, TheLogFailsOnceUnderALoneStagedChangeThenItIsCommitted) {  // C22
-  for (const Confirms confirms : {Confirms::none, Confirms::all}) {
-    update_beside_each_failure(confirms, FileOperation::write, ErrorCode::no_space);
-    update_beside_each_failure(confirms, FileOperation::write, ErrorCode::io_error);
-    update_beside_each_failure(confirms, FileOperation::sync, ErrorCode::io_error);
+  for (const StrictChange& change : kStrictChanges) {
+    SCOPED_TRACE(change.name);
+    for (const Confirms confirms : {Confirms::none, Confirms::all}) {
+      make_beside_each_failure(change, confirms, FileOperation::write, ErrorCode::no_space);
+      make_beside_each_failure(change, confirms, FileOperation::write, ErrorCode::io_error);
+      make_beside_each_failure(change, confirms, FileOperation::sync, ErrorCode::io_error);
+    }
   }
+}
+
+TEST(ForgottenWrites, ALoadHadMoreRowsThanAreRememberedThenOnlyItsRowsAreRefused) {  // C22
+  Interleaving graph;
+  ASSERT_GOOD(graph.core().load(rows_of(item("a", 1) + item("z", 1)), {}));
+  const auto load_and_fail = [&] {
+    const std::string rows = many_items(0, commit::RecentWrites::kStagedRowsMax) + item("z", 50);
+    ASSERT_GOOD(graph.core().load(rows_of(rows), keyed("large", LoadMode::kMerge)));
+    graph.fail_a_group();
+  };
+
+  const auto untouched = graph.mutate("update Item set { count: 7 } where slug = \"a\"", [&] {
+    const auto touched =
+        graph.mutate("update Item set { count: 7 } where slug = \"z\"", load_and_fail);
+    EXPECT_EQ(code_of(touched), ErrorCode::read_set_changed) << text_of(touched);
+  });
+
+  EXPECT_GOOD(untouched);
+  EXPECT_EQ(count_of(graph.core(), "a"), 7);
+  EXPECT_EQ(count_of(graph.core(), "z"), 50);
 }
 
 TEST(ForgottenWrites, OthersWroteBeforeAGroupFailedThenOnlyWhatTheyTouchedIsRefused) {  // C22
