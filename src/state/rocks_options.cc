@@ -16,6 +16,7 @@
 #include <rocksdb/merge_operator.h>
 #include <rocksdb/slice_transform.h>
 #include <rocksdb/table.h>
+#include <rocksdb/utilities/table_properties_collectors.h>
 
 #include "base/assert.h"
 #include "env/system_error.h"
@@ -28,6 +29,10 @@ namespace {
 constexpr std::uint64_t kMebibyte = 1ull << 20;
 constexpr double kFilterBitsPerKey = 10;
 constexpr std::size_t kBlockBytes = 4096;
+// A cleanup leaves a tombstone for each version that it erases. Every scan of that table reads
+// them, and their blocks fill the cache (S14). So a file is compacted without waiting for others
+// if it has this many among twice as many entries in a row.
+constexpr std::size_t kDenseTombstones = 16'384;
 
 // Errors reach the caller as statuses; a file of messages would be one more file in the graph.
 class SilentLogger final : public rocksdb::Logger {
@@ -191,6 +196,8 @@ rocksdb::Options writer_options(const RocksOptions& options) {
   out.target_file_size_base = 16 * kMebibyte;
   out.max_bytes_for_level_base = 64 * kMebibyte;
   out.level_compaction_dynamic_level_bytes = true;
+  out.table_properties_collector_factories.push_back(
+      rocksdb::NewCompactOnDeletionCollectorFactory(2 * kDenseTombstones, kDenseTombstones));
   out.compression = rocksdb::kLZ4Compression;
   out.prefix_extractor = std::make_shared<VersionPrefixTransform>();
   out.merge_operator = std::make_shared<PositionSum>();

@@ -2,9 +2,13 @@
 // A state that is far larger than its cache, or has many files in one level: a look-up reads a few
 // blocks, and damage is never taken for the absence of a key.
 #include <algorithm>
+#include <chrono>
+#include <future>
+#include <mutex>
 
 #include <gtest/gtest.h>
 #include <rocksdb/db.h>
+#include <rocksdb/listener.h>
 #include <rocksdb/perf_context.h>
 #include <rocksdb/perf_level.h>
 
@@ -142,6 +146,46 @@ TEST(StateOfAWriter, FilesThatAreCompactedAwayThenTheirBlocksLeaveTheCache) {  /
   ASSERT_TRUE(db->CompactRange(all, nullptr, nullptr).ok());
 
   EXPECT_LT(block_cache_of(options).GetUsage(), 64U << 10);
+}
+
+/// RocksDB compacts on a thread of its own.
+class CompactionWatcher final : public rocksdb::EventListener {
+ public:
+  void OnCompactionCompleted(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
+    std::call_once(once_, [this] { compacted_.set_value(); });
+  }
+  bool await_first() {
+    return compacted_.get_future().wait_for(std::chrono::minutes(1)) == std::future_status::ready;
+  }
+
+ private:
+  std::once_flag once_;
+  std::promise<void> compacted_;
+};
+
+TEST(StateOfAWriter, ManyVersionsAreErasedThenScansSoonPassNoTombstones) {  // S14
+  const ScratchDirectory scratch;
+  make_state(scratch.path("state"), kRows, 16 << 20);
+  const auto watcher = std::make_shared<CompactionWatcher>();
+  rocksdb::Options options = writer_options({});
+  options.listeners.push_back(watcher);
+  rocksdb::DB* opened = nullptr;
+  ASSERT_TRUE(rocksdb::DB::Open(options, scratch.path("state"), &opened).ok());
+  const std::unique_ptr<rocksdb::DB> db(opened);
+  for (std::size_t row = 0; row < kRows; row += 2) ASSERT_TRUE(db->Delete({}, key_of(row, 2)).ok());
+  rocksdb::SetPerfLevel(rocksdb::kEnableCount);
+  const auto tombstones_passed = [&] {
+    rocksdb::get_perf_context()->Reset();
+    const std::unique_ptr<rocksdb::Iterator> all(db->NewIterator({}));
+    for (all->SeekToFirst(); all->Valid();) all->Next();
+    return rocksdb::get_perf_context()->internal_delete_skipped_count;
+  };
+  ASSERT_EQ(tombstones_passed(), kRows / 2);
+
+  ASSERT_TRUE(db->Flush({}).ok());
+
+  ASSERT_TRUE(watcher->await_first());
+  EXPECT_EQ(tombstones_passed(), 0U);
 }
 
 TEST(StateOfAWriter, WithoutItsSumThenCorrupt) {  // S13
