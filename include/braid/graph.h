@@ -476,7 +476,7 @@ class Graph {
   static Result<Graph> init(std::string_view path, std::string_view schema,
                             const InitOptions& init_options = {}, const OpenOptions& options = {});
   /// `not_found`, `locked` {holder}, `corrupt` {file, offset}, `format_mismatch`; for a writer,
-  /// `read_only` {file, links} if a copy by hard links shares the end of the log.
+  /// `read_only` {file, links} for a hard-linked log, `bad_request` {target} for a linked folder.
   static Result<Graph> open(std::string_view path, const OpenOptions& options = {});
   /// A graph without a directory; gone with its last handle.
   static Result<Graph> in_memory(std::string_view schema, const OpenOptions& options = {});

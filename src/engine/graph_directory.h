@@ -7,7 +7,7 @@
 //       interrupted init may start over, afterwards nothing here ever deletes the log.
 //   D2  One process at a time writes: it holds LOCK, also when it came through a link, and the
 //       directory itself, should somebody remove LOCK.
-//   D3  No writer opens a graph of which a folder is a link: a copy of the graph would share it.
+//   D3  No writer opens a graph whose log, objects, names or state lie behind a link in it.
 // Threads: values; LOCK belongs to its holder.
 #pragma once
 

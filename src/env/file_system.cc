@@ -152,7 +152,7 @@ Status refuse_link(FileSystem& files, std::string_view path) {
   const std::string_view name = path.substr(path.rfind('/') + 1);
   if (*resolved == join(*parent, name)) return Unit{};
   return Error(ErrorCode::bad_request,
-               "a directory of the graph is a link: put the directory itself in its place")
+               "a part of the graph is a symbolic link: put what it leads to in its place")
       .with("path", std::string(path))
       .with("target", *resolved);
 }

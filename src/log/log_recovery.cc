@@ -21,6 +21,7 @@ constexpr std::uint64_t kSessionRoomBytes = 4 * kBlockBytes;
 Status refuse_shared_segments(env::FileSystem& files, const Survey& survey) {
   const std::size_t written_count = survey.continued_place.has_value() ? 2 : 1;
   for (const auto& segment : std::span(survey.table.segments).last(written_count)) {
+    BRAID_TRY(env::refuse_link(files, segment->path));
     BRAID_ASSIGN(const env::FileInfo info, files.stat(segment->path));
     if (info.links_count <= 1) continue;
     return Error(ErrorCode::read_only,

@@ -29,7 +29,8 @@ Status SegmentMaker::adopt(const std::vector<std::string>& names) {
   for (const std::string& name : names) {
     if (name == kSpareName || name == kReserveName) {
       BRAID_ASSIGN(const env::FileInfo info, files_.stat(path_of(name)));
-      if (info.links_count > 1 || info.size_bytes % kBlockBytes != 0) {  // L17, L20
+      const bool is_shared = info.links_count > 1 || !env::refuse_link(files_, path_of(name));
+      if (is_shared || info.size_bytes % kBlockBytes != 0) {  // L17, L20
         BRAID_TRY(files_.remove(path_of(name)));
         continue;
       }
@@ -75,9 +76,8 @@ Result<FreshFile> SegmentMaker::open_made(std::string_view name, std::uint64_t s
   BRAID_ASSIGN(fresh.file, files_.open(fresh.path, env::OpenMode::kReadWrite));
   BRAID_ASSIGN(const env::FileInfo info, files_.stat(fresh.path));
   // Since adopt(): by a tool that links equal files, say, or that copies another graph over this.
-  if (fresh.file->is(info) && info.links_count <= 1 && info.size_bytes == size_bytes) {  // L20
-    return fresh;
-  }
+  const bool is_shared = info.links_count > 1 || !env::refuse_link(files_, fresh.path);
+  if (fresh.file->is(info) && !is_shared && info.size_bytes == size_bytes) return fresh;  // L20
   BRAID_TRY(files_.remove(fresh.path));
   return Error(ErrorCode::io_error, "a file for the next segment is not as it was made");
 }

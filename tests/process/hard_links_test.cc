@@ -91,6 +91,31 @@ TEST_F(HardLinks, SpareAndReserveOfAnotherGraphAreLeftToIt) {
   expect_whole(graph(), "c");
 }
 
+// L17. `cp -a` would give the same link to a copy.
+TEST_F(HardLinks, NoFileOfTheLogIsWrittenThroughASymbolicLinkEither) {
+  fs::copy_file(graph() + "/log/reserve.seg", graph() + "/log/spare.seg",
+                fs::copy_options::overwrite_existing);
+  const std::pair<std::string, std::optional<ErrorCode>> cases[] = {
+      {"00000000000000000001.seg", ErrorCode::bad_request},
+      {"spare.seg", std::nullopt},
+      {"reserve.seg", std::nullopt}};
+  for (const auto& [name, answer] : cases) {
+    SCOPED_TRACE(name);
+    fs::remove_all(copy());
+    fs::copy(graph(), copy(), fs::copy_options::recursive);
+    const std::string linked = copy() + "/log/" + name;
+    fs::remove(linked);
+    fs::create_symlink(graph() + "/log/" + name, linked);
+    const auto before = log_of(graph());
+
+    for (const char* slug : {"b", "c"}) EXPECT_EQ(code_of(write(copy(), large_item(slug))), answer);
+
+    EXPECT_TRUE(log_of(graph()) == before);
+    EXPECT_EQ(fs::is_symlink(linked), answer.has_value());
+    expect_whole(copy(), answer ? "a" : "c");
+  }
+}
+
 TEST_F(HardLinks, SpareThatIsLinkedBesideAWriterIsNotUsed) {
   const std::string spare = graph() + "/log/spare.seg";
   fs::copy_file(graph() + "/log/reserve.seg", spare, fs::copy_options::overwrite_existing);
@@ -105,6 +130,22 @@ TEST_F(HardLinks, SpareThatIsLinkedBesideAWriterIsNotUsed) {
   ASSERT_GOOD(writer->close());
 
   EXPECT_EQ(fs::hard_link_count(others), 1U);
+  EXPECT_EQ(contents_of(others).find_first_not_of('\0'), std::string::npos);
+  expect_whole(graph(), "c");
+}
+
+TEST_F(HardLinks, SpareThatBecomesASymbolicLinkBesideAWriterIsNotUsed) {  // L20
+  const std::string spare = graph() + "/log/spare.seg";
+  fs::copy_file(graph() + "/log/reserve.seg", spare, fs::copy_options::overwrite_existing);
+  auto writer = Graph::open(graph());
+  ASSERT_GOOD(writer);
+  const std::string others = scratch_.path("zeros");
+  fs::rename(spare, others);
+  fs::create_symlink(others, spare);
+
+  for (const char* slug : {"b", "c"}) ASSERT_GOOD(writer->load(rows_of(large_item(slug))));
+  ASSERT_GOOD(writer->close());
+
   EXPECT_EQ(contents_of(others).find_first_not_of('\0'), std::string::npos);
   expect_whole(graph(), "c");
 }
