@@ -70,7 +70,8 @@ std::string_view hint_for(const Error& error) {
       return "\"--mode merge\" updates rows that exist, but adds edges without a key once more; a "
              "load that had a --key can be sent again with it, by the same actor";
     case ErrorCode::idempotency_conflict:
-      return "a key stands for one request: send the very same one again, or use a new key";
+      return "to retry, send the very same request, which gets its receipt; with a new key this "
+             "is a second change";
     case ErrorCode::precondition_failed: return "\"braid log\" shows the head that is there now";
     case ErrorCode::locked:
       return "wait longer with --wait SECONDS, or let the other process finish";

@@ -84,7 +84,7 @@ Status check_replay_identity(const MutationBatch& stored, const MutationBatch& r
         .with("remedy", "look whether the change came with that branch before you send it anew");
   }
   return Error(ErrorCode::idempotency_conflict,
-               "this idempotency key was used for another request; take a new key")
+               "this idempotency key was used for another request, which is applied or under way")
       .with("key", retry.idempotency_key)
       .with("differs", differs);
 }

@@ -116,7 +116,10 @@ Status IntentRecovery::free_key(const base::Digest& batch_id) {
   if (ended.error().code() == ErrorCode::corrupt) {  // no waiting would help
     return ended.error().with("operation_id", intent->operation.to_string());
   }
-  return commit::key_is_reserved(*intent).with("cause", to_string(ended.error()));
+  Error busy = commit::key_is_reserved(*intent).with("cause", to_string(ended.error()));
+  if (ended.error().code() != ErrorCode::no_space) return busy;
+  const std::string* const remedy = ended.error().detail("remedy");
+  return busy.with("remedy", remedy != nullptr ? *remedy : "make room on the disk, then try again");
 }
 
 Status IntentRecovery::recover_log() {

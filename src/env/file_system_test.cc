@@ -205,7 +205,9 @@ TYPED_TEST(FileSystems, WriteBeyondTheLargestOffsetIsNoSpace) {
 
   EXPECT_EQ(code_of(file->write_at(~std::uint64_t{0} - 1, "yyyy")), ErrorCode::no_space);
   EXPECT_EQ(code_of(file->write_at(std::uint64_t{1} << 63, "y")), ErrorCode::no_space);
-  EXPECT_EQ(code_of(file->truncate(std::uint64_t{1} << 63)), ErrorCode::no_space);
+  const Status grown = file->truncate(std::uint64_t{1} << 63);
+  ASSERT_EQ(code_of(grown), ErrorCode::no_space);
+  EXPECT_NE(grown.error().detail("remedy"), nullptr) << "room on the disk would not help";
   EXPECT_EQ(this->content("a"), "x");
 }
 

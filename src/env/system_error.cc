@@ -36,10 +36,12 @@ Error system_error(int error_number, std::string_view operation, std::string_vie
   // Not strerror, which is not thread-safe everywhere.
   const std::string text =
       error_number == EISDIR ? "is a directory" : std::generic_category().message(error_number);
-  return Error(code_of_system_error(error_number), fmt::format("{} {}: {}", operation, path, text),
-               {{"file", std::string(path)},
-                {"operation", std::string(operation)},
-                {"errno", std::to_string(error_number)}});
+  Error error(code_of_system_error(error_number), fmt::format("{} {}: {}", operation, path, text),
+              {{"file", std::string(path)},
+               {"operation", std::string(operation)},
+               {"errno", std::to_string(error_number)}});
+  if (error_number != EFBIG) return error;
+  return error.with("remedy", "allow larger files (ulimit -f, or another file system)");
 }
 
 bool is_link_loop(const Error& error) {

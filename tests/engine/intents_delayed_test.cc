@@ -118,6 +118,19 @@ TEST_F(DelayedIntent, IsPublishedByACleanupThatMadeRoomWithoutItsHistory) {
   expect_published();
 }
 
+TEST_F(DelayedIntent, ThatWaitsForRoomSaysSoToWhoSendsItsKey) {
+  graph_.core->failpoints().arm(Failpoint::recovery_after_takeover,
+                                [] { return Status(Error(ErrorCode::no_space, "no room")); });
+
+  const auto again = graph_.load("k");
+
+  ASSERT_EQ(code_of(again), ErrorCode::busy);
+  ASSERT_NE(again.error().detail("remedy"), nullptr);
+  EXPECT_TRUE(again.error().detail("remedy")->starts_with("make room"));
+  graph_.core->failpoints().disarm(Failpoint::recovery_after_takeover);
+  expect_published();
+}
+
 TEST_F(DelayedIntent, WhoseConfirmationIsDamagedKeepsNoHistory) {
   graph_.damage_log_at(".arrow");
   EXPECT_EQ(write_and_clean_up(others(0, 5)), 2U);  // of the first item, too
