@@ -16,6 +16,7 @@ const std::string kUpdate = "update Item set { count: 7 } where count < 4";
 struct StrictChange {
   const char* name;
   Result<Receipt> (*make)(engine::GraphCore& core);
+  std::uint64_t nodes_updated;
   /// The counts of the items i000003 and i000004 afterwards.
   std::optional<std::int64_t> third;
   std::optional<std::int64_t> fourth;
@@ -31,9 +32,9 @@ Result<Receipt> overwrite_all(engine::GraphCore& core) {
   return core.load(rows_of(many_items(1, 4) + many_items(5, 9)), keyed("k", LoadMode::kOverwrite));
 }
 
-constexpr StrictChange kStrictChanges[] = {{"update", update_five, 7, 4},
-                                           {"delete", delete_five, std::nullopt, 4},
-                                           {"overwrite", overwrite_all, 3, std::nullopt}};
+constexpr StrictChange kStrictChanges[] = {{"update", update_five, 5, 7, 4},
+                                           {"delete", delete_five, 0, std::nullopt, 4},
+                                           {"overwrite", overwrite_all, 0, 3, std::nullopt}};
 
 /// Each call of this kind on the log fails in turn, once, under the change.
 void make_beside_each_failure(const StrictChange& change, Confirms confirms,
@@ -46,8 +47,10 @@ void make_beside_each_failure(const StrictChange& change, Confirms confirms,
     graph.machine.files.fail(
         {.operation = operation, .path_part = "log/", .after_calls = call, .code = code});
 
-    ASSERT_GOOD(change.make(*graph.core));
+    const auto receipt = change.make(*graph.core);
 
+    ASSERT_GOOD(receipt);
+    EXPECT_EQ(receipt->nodes_updated, change.nodes_updated);
     EXPECT_EQ(count_of(*graph.core, "i000003"), change.third);
     EXPECT_EQ(count_of(*graph.core, "i000004"), change.fourth);
     EXPECT_EQ(findings_of(graph.core->verify()), "");
