@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "env/system_error.h"
 #include "log/segment.h"
 
 namespace braid::log {
@@ -11,6 +12,16 @@ namespace {
 constexpr std::string_view kSpareUnfinished = "spare.tmp";
 constexpr std::string_view kReserveUnfinished = "reserve.tmp";
 constexpr std::string_view kNextUnfinished = "next.tmp";
+
+/// Whether writing the file could change what another graph has (L17).
+bool is_shared(env::FileSystem& files, const std::string& path, const env::FileInfo& info) {
+  return info.links_count > 1 || !env::refuse_link(files, path);
+}
+
+/// Of a name that its directory lists: it is a symbolic link to nothing.
+bool leads_nowhere(const Error& error) {
+  return error.code() == ErrorCode::not_found || env::is_link_loop(error);
+}
 
 }  // namespace
 
@@ -28,13 +39,14 @@ Status SegmentMaker::adopt(const std::vector<std::string>& names) {
   const env::Lock lock(mutex_);
   for (const std::string& name : names) {
     if (name == kSpareName || name == kReserveName) {
-      BRAID_ASSIGN(const env::FileInfo info, files_.stat(path_of(name)));
-      const bool is_shared = info.links_count > 1 || !env::refuse_link(files_, path_of(name));
-      if (is_shared || info.size_bytes % kBlockBytes != 0) {  // L17, L20
-        BRAID_TRY(files_.remove(path_of(name)));
+      const std::string path = path_of(name);
+      const auto info = files_.stat(path);
+      if (!info && !leads_nowhere(info.error())) return info.error();
+      if (!info || is_shared(files_, path, *info) || info->size_bytes % kBlockBytes != 0) {  // L20
+        BRAID_TRY(files_.remove(path));
         continue;
       }
-      (name == kSpareName ? spare_bytes_ : reserve_bytes_) = info.size_bytes;
+      (name == kSpareName ? spare_bytes_ : reserve_bytes_) = info->size_bytes;
     } else if (name.ends_with(kUnfinishedSuffix)) {
       BRAID_TRY(files_.remove(path_of(name)));
     }
@@ -76,8 +88,8 @@ Result<FreshFile> SegmentMaker::open_made(std::string_view name, std::uint64_t s
   BRAID_ASSIGN(fresh.file, files_.open(fresh.path, env::OpenMode::kReadWrite));
   BRAID_ASSIGN(const env::FileInfo info, files_.stat(fresh.path));
   // Since adopt(): by a tool that links equal files, say, or that copies another graph over this.
-  const bool is_shared = info.links_count > 1 || !env::refuse_link(files_, fresh.path);
-  if (fresh.file->is(info) && !is_shared && info.size_bytes == size_bytes) return fresh;  // L20
+  const bool is_ours = fresh.file->is(info) && !is_shared(files_, fresh.path, info);
+  if (is_ours && info.size_bytes == size_bytes) return fresh;  // L20
   BRAID_TRY(files_.remove(fresh.path));
   return Error(ErrorCode::io_error, "a file for the next segment is not as it was made");
 }

@@ -116,6 +116,26 @@ TEST_F(HardLinks, NoFileOfTheLogIsWrittenThroughASymbolicLinkEither) {
   }
 }
 
+// What such a link becomes when the other graph uses its spare up, or is removed.
+TEST_F(HardLinks, SpareOrReserveThatLeadsNowhereKeepsNoWriterOut) {
+  for (const std::string name : {"spare.seg", "reserve.seg"}) {
+    for (const std::string& target : {scratch_.path("gone"), name, graph() + "/LOCK/below"}) {
+      SCOPED_TRACE(name + " -> " + target);
+      fs::remove_all(copy());
+      fs::copy(graph(), copy(), fs::copy_options::recursive);
+      const std::string linked = copy() + "/log/" + name;
+      fs::remove(linked);
+      fs::create_symlink(target, linked);
+
+      ASSERT_GOOD(write(copy(), large_item("b")));
+
+      EXPECT_FALSE(fs::is_symlink(linked));
+      EXPECT_FALSE(fs::exists(scratch_.path("gone")));
+      expect_whole(copy(), "b");
+    }
+  }
+}
+
 TEST_F(HardLinks, SpareThatIsLinkedBesideAWriterIsNotUsed) {
   const std::string spare = graph() + "/log/spare.seg";
   fs::copy_file(graph() + "/log/reserve.seg", spare, fs::copy_options::overwrite_existing);
