@@ -128,11 +128,11 @@ bool is_lock_conflict(const std::string& text) {
 
 // What the system refused, if that is why: RocksDB has no codes for it and puts the system's words
 // at the end (env/io_posix.cc), often in a status of another kind that quotes the first.
-std::optional<ErrorCode> system_code_of(std::string_view text) {
+std::optional<int> error_number_of(std::string_view text) {
   text = text.substr(0, text.find_last_not_of(" \n") + 1);
   for (const int number : {EACCES, EPERM, EMFILE, ENFILE, ENOMEM, ENOSPC, EDQUOT, EFBIG, EROFS}) {
     if (text.ends_with(": " + std::generic_category().message(number))) {
-      return env::code_of_system_error(number);
+      return number;
     }
   }
   return std::nullopt;
@@ -140,7 +140,7 @@ std::optional<ErrorCode> system_code_of(std::string_view text) {
 
 ErrorCode code_of(const rocksdb::Status& status, const std::string& text) {
   if (status.IsIOError() && is_lock_conflict(text)) return ErrorCode::locked;
-  if (const auto code = system_code_of(text)) return *code;
+  if (const auto number = error_number_of(text)) return env::code_of_system_error(*number);
   if (status.IsNoSpace()) return ErrorCode::no_space;
   if (status.IsCorruption() || status.IsPathNotFound() || status.IsNotFound()) {
     return ErrorCode::corrupt;  // a file that must be there is damaged or gone
@@ -229,6 +229,10 @@ Error error_of(const rocksdb::Status& status, std::string_view directory,
   Error error = Error(code, std::string(what_of(code)) + ": " + text)
                     .with("directory", std::string(directory))
                     .with("reason", text);
+  if (const auto number = error_number_of(text)) {
+    const Error cause = env::system_error(*number, "use", directory);
+    if (const std::string* remedy = cause.detail("remedy")) return error.with("remedy", *remedy);
+  }
   if (code != ErrorCode::corrupt) return error;
   return error.with("remedy", "nothing is lost: remove this directory, and it is made again");
 }

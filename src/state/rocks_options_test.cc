@@ -63,6 +63,14 @@ TEST(RocksErrors, DamageSaysThatNothingIsLost) {
   EXPECT_EQ(error_of(Status::IOError("x"), "/g/state", "/g/state").detail("remedy"), nullptr);
 }
 
+TEST(RocksErrors, LimitOnTheSizeOfFilesHasItsOwnRemedy) {
+  const Error error =
+      error_of(Status::IOError("While x", "File too large"), "/g/state", "/g/state");
+  EXPECT_EQ(error.code(), ErrorCode::no_space);
+  ASSERT_NE(error.detail("remedy"), nullptr);
+  EXPECT_TRUE(error.detail("remedy")->starts_with("allow larger files"));
+}
+
 TEST(RocksErrors, TheReasonAndTheDirectoryAreDetails) {
   const Error error = error_of(Status::IOError("While x: /fd/7/state/1.sst", "Permission denied"),
                                "/g/state", "/fd/7/state");
