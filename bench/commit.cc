@@ -139,7 +139,8 @@ struct Figures {
   Pace raw_log;
   Run many;
   Run many_on_branches;
-  Run one_again;
+  Run one_of_empty;
+  Run one_of_young;
   Run one_of_old;
   Run one_of_typed;
   Run one_of_branched;
@@ -196,13 +197,7 @@ class Contest {
               "the raw log (target 0.5)");
     fmt::print("{:39} {:.2f} of one branch (target 1)\n", "",
                figures_.many_on_branches.pace.per_second() / figures_.many.pace.per_second());
-    fmt::print("1 client, of a graph like any other:\n");
-    print_row(fmt::format("  after {} commits", options_.old_commits), figures_.one_of_old,
-              figures_.one_again.pace, "it (target 0.9)");
-    print_row(fmt::format("  with {} types", kManyTypes), figures_.one_of_typed,
-              figures_.one_again.pace, "it (target 0.9)");
-    print_row(fmt::format("  with {} branches", kManyBranches), figures_.one_of_branched,
-              figures_.one_again.pace, "it (target 0.9)");
+    print_against_itself();
     print_limit("1/F again", figures_.syncs_again.pace);
     print_row("branch create, delete", figures_.branches, figures_.syncs_again.pace,
               "1/F (target 0.67)");
@@ -217,6 +212,22 @@ class Contest {
 
  private:
   using Turns = std::vector<std::function<Status()>>;
+
+  /// A graph that is new in each turn still grows its segments, and one that is new only once
+  /// gathers a history. Either could flatter the others, so the faster is the measure.
+  void print_against_itself() const {
+    const Pace& empty = figures_.one_of_empty.pace;
+    const Pace& young = figures_.one_of_young.pace;
+    print_limit("1 client, empty each turn", empty);
+    print_limit("1 client, empty at first", young);
+    const Pace& faster = empty.per_second() > young.per_second() ? empty : young;
+    const auto print = [&](const std::string& name, const Run& run) {
+      print_row(name, run, faster, "the faster (target 0.91)");
+    };
+    print(fmt::format("  after {} commits", options_.old_commits), figures_.one_of_old);
+    print(fmt::format("  with {} types", kManyTypes), figures_.one_of_typed);
+    print(fmt::format("  with {} branches", kManyBranches), figures_.one_of_branched);
+  }
 
   /// A turn meets what the one before it left to be applied and flushed. So each follows each,
   /// itself too, equally often: a de Bruijn sequence of order 2, by concatenating Lyndon words
@@ -264,10 +275,23 @@ class Contest {
     for (std::uint32_t i = 0; i < kManyBranches; ++i) {
       BRAID_TRY(branched_.create_branch(branch_of(i)));
     }
-    return run_rounds({[&] { return commit(plain_, {1}, figures_.one_again); },
-                       [&] { return commit(old_, {1}, figures_.one_of_old); },
-                       [&] { return commit(typed_, {1}, figures_.one_of_typed); },
-                       [&] { return commit(branched_, {1}, figures_.one_of_branched); }});
+    BRAID_ASSIGN(Graph young, make_empty());
+    BRAID_TRY(run_rounds({[&] { return commit_to_empty(); },
+                          [&] { return commit(young, {1}, figures_.one_of_young); },
+                          [&] { return commit(old_, {1}, figures_.one_of_old); },
+                          [&] { return commit(typed_, {1}, figures_.one_of_typed); },
+                          [&] { return commit(branched_, {1}, figures_.one_of_branched); }}));
+    return young.close();
+  }
+
+  Result<Graph> make_empty() {
+    return Graph::init(env::join(options_.directory, fmt::format("empty-{}", next_++)), kSchema);
+  }
+
+  Status commit_to_empty() {
+    BRAID_ASSIGN(Graph empty, make_empty());
+    BRAID_TRY(commit(empty, {1}, figures_.one_of_empty));
+    return empty.close();
   }
 
   Status sync(Run& sum) {
