@@ -72,6 +72,7 @@ Status MemoryState::scan(std::string_view from, std::string_view prefix,
   for (std::size_t count = kChunkEntriesFirst;; count = kChunkEntriesMax) {
     const std::vector<Entry> entries = chunk(next, prefix, count);
     for (const auto& [key, value] : entries) {
+      scanned_.fetch_add(1, std::memory_order_relaxed);
       if (!visit(key, value)) return Unit{};
     }
     if (entries.size() < count) return Unit{};

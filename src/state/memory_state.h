@@ -36,6 +36,8 @@ class MemoryState final : public State {
 
   /// How many times get(), seek() and scan() were called.
   std::uint64_t reads() const { return reads_; }
+  /// How many entries scan() has shown to its visitors.
+  std::uint64_t scanned() const { return scanned_; }
 
  private:
   using Entry = std::pair<std::string, std::string>;
@@ -46,6 +48,7 @@ class MemoryState final : public State {
   std::map<std::string, std::string, std::less<>> entries_ BRAID_GUARDED_BY(mutex_);
   Applied applied_ BRAID_GUARDED_BY(mutex_);
   mutable std::atomic<std::uint64_t> reads_{0};
+  mutable std::atomic<std::uint64_t> scanned_{0};
 };
 
 }  // namespace braid::state

@@ -57,7 +57,7 @@ class OperationCounts : public testing::TestWithParam<Size> {
     engine::CoreOptions options = manual_options();
     options.log = {};
     // No segment ends here.
-    options.log.segment_bytes_min += 4096 * static_cast<std::uint64_t>(GetParam().commits);
+    options.log.segment_bytes_min += 2 * 4096 * static_cast<std::uint64_t>(GetParam().commits);
     options.log.segment_bytes_max = options.log.segment_bytes_min;
     options.inline_budget.rows_max = 3;
     choose_route(options);
@@ -96,7 +96,7 @@ class OperationCounts : public testing::TestWithParam<Size> {
   Cost cost_of(const Change& change) {
     EXPECT_GOOD(core_->drain_state());
     const std::size_t files = count_files(kPath);
-    const std::uint64_t reads = state_reads();
+    const std::uint64_t reads = state().reads();
     log_writes_ = 0;
     machine_.files.reset_counters();
     EXPECT_GOOD(change());
@@ -106,7 +106,7 @@ class OperationCounts : public testing::TestWithParam<Size> {
     return {log_writes_, counters.of(env::FileOperation::sync),
             counters.of(env::FileOperation::sync_directory) -
                 counters.of(env::FileOperation::create_directory),
-            made, state_reads() - reads};
+            made, state().reads() - reads};
   }
   Cost cost_of_load(const std::string& text, LoadMode mode) {
     return cost_of([&] { return core_->load(rows_of(text), keyed(fresh_key(), mode)); });
@@ -147,8 +147,8 @@ class OperationCounts : public testing::TestWithParam<Size> {
   }
   std::string fresh_key() { return "k" + std::to_string(++keys_); }
 
-  std::uint64_t state_reads() {
-    return dynamic_cast<const state::MemoryState&>(*(*core_->root())->state).reads();
+  const state::MemoryState& state() {
+    return dynamic_cast<const state::MemoryState&>(*(*core_->root())->state);
   }
   std::size_t count_files(const std::string& path) {
     std::size_t count = 0;
@@ -224,6 +224,38 @@ TEST_P(OperationCounts, OfNoMatchAreOneRecordAndOfARetryNone) {
   // A load asks whether its key was used before it reads its input, and then for the answer.
   EXPECT_EQ(cost_of([&] { return core_->load(rows_of(items("old", 4)), keyed("old")); }),
             (Cost{0, 0, 0, 0, 2}));
+}
+
+// A scan is one read however long it is, so here its entries count too. The history is of the very
+// tables that are changed, and of the row `a` and its edges.
+TEST_P(OperationCounts, OfSmallChangesDoNotGrowWithTheHistoryOfTheirTables) {
+  const auto costs_with = [&](std::string_view slug) {
+    std::vector<std::pair<Cost, std::uint64_t>> costs;
+    for (const char* const statement : {
+             R"(insert Item {{ slug: "{}", count: 1 }})",
+             R"(update Item set {{ note: "{}" }} where slug = "a")",
+             R"(insert Link {{ from: "a", to: "{}" }})",
+             R"(insert Link {{ from: "{}", to: "a" }})",
+             R"(delete Link where to = "{}")",
+             R"(delete Item where slug = "{}")",
+         }) {
+      const std::uint64_t scanned = state().scanned();
+      const Cost cost = cost_of_mutation(fmt::format(fmt::runtime(statement), slug));
+      costs.emplace_back(cost, state().scanned() - scanned);
+    }
+    return costs;
+  };
+  const auto early = costs_with("early");
+  ASSERT_GT(early.back().second, 0u) << "the edges of a node are found by a scan";
+
+  for (int i = 0; i < GetParam().commits; ++i) {
+    const std::string slug = "past" + std::to_string(i);
+    const std::string rows = item("a", i) + item(slug, i) + link("a", slug);
+    ASSERT_GOOD(core_->load(rows_of(rows), keyed(fresh_key(), LoadMode::kMerge)));
+    if (i % 1'000 == 0) ASSERT_GOOD(core_->drain_state());
+  }
+
+  EXPECT_EQ(costs_with("late"), early);
 }
 
 // One record however large the graph is. Its key is looked up in the committer, too, which is not
