@@ -231,6 +231,8 @@ class Churn {
       BRAID_ASSIGN(const CleanupReport cleaned, graph_.cleanup(retention));
       maintenance_.add(ms_since(before_ns));
       folds_ += folded.tables_folded;
+      fragments_before_ += folded.fragments_before;
+      fragments_after_ += folded.fragments_after;
       files_removed_ += cleaned.files_removed;
       entries_erased_ += cleaned.entries_erased;
     }
@@ -289,6 +291,9 @@ class Churn {
         "{} tables folded, {} files removed, {} entries erased; held snapshots compared {} "
         "times\n",
         folds_.load(), files_removed_.load(), entries_erased_.load(), comparisons_.load());
+    fmt::print(
+        "those tables had {} fragments before and {} after; without compaction each adds one\n",
+        fragments_before_.load(), fragments_after_.load());
     if (resident_.size() < 4) return;
     const std::size_t half = resident_.size() / 2;
     const auto most = [&](std::size_t from, std::size_t to) {
@@ -314,6 +319,8 @@ class Churn {
   Times probes_;
   std::vector<double> resident_;
   std::atomic<std::uint64_t> folds_{0};
+  std::atomic<std::uint64_t> fragments_before_{0};
+  std::atomic<std::uint64_t> fragments_after_{0};
   std::atomic<std::uint64_t> files_removed_{0};
   std::atomic<std::uint64_t> entries_erased_{0};
   std::atomic<std::uint64_t> comparisons_{0};

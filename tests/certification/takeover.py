@@ -20,18 +20,17 @@ def points(_arena, family):
 
 
 def objects(graph):
-    """What is not derived from other files."""
-    return {path.relative_to(graph) for path in graph.glob("objects/**/*")
-            if path.is_file() and path.suffix != ".adj"}
+    return {path.relative_to(graph) for path in graph.glob("objects/**/*") if path.is_file()}
 
 
 def staged(arena):
+    """The files that the fixture has not, those of adjacency too."""
     return objects(arena.folder / "graph") - objects(arena.folder / "fixture")
 
 
 def spoil(arena):
     """One bit of the largest staged file."""
-    path = max((arena.folder / "graph" / name for name in staged(arena)),
+    path = max((arena.folder / "graph" / name for name in staged(arena) if name.suffix != ".adj"),
                key=lambda path: path.stat().st_size)
     with open(path, "r+b") as file:
         file.seek(path.stat().st_size // 2)
