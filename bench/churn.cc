@@ -18,6 +18,7 @@
 #include "base/hash.h"
 #include "braid/braid.h"
 #include "env/env.h"
+#include "env/freed_memory.h"
 #include "env/huge_pages.h"
 #include "env/manual.h"
 #include "env/real.h"
@@ -333,6 +334,7 @@ class Churn {
 
 Status bench_churn(const ChurnOptions& options) {
   env::stop_using_huge_pages();
+  env::return_freed_memory_soon();
   env::FileSystem& files = env::real_env().files;
   BRAID_TRY(files.create_directory(options.directory));
   BRAID_ASSIGN(auto graph, Graph::init(env::join(options.directory, "graph"), kSchema));

@@ -12,6 +12,7 @@
 #include "cli/json_parameters.h"
 #include "cli/statement.h"
 #include "cli/text.h"
+#include "env/freed_memory.h"
 #include "env/huge_pages.h"
 #include "lang/gq/syntax_parser.h"
 #include "schema/catalog.h"
@@ -217,6 +218,7 @@ Result<int> run_shell(const Invocation& asked, Console& console, LineReader& lin
 
 Result<int> run_shell(const Invocation& asked, Console& console) {
   env::stop_using_huge_pages();  // it may stay open for days
+  env::return_freed_memory_soon();
   const std::unique_ptr<LineReader> lines = make_line_reader(console);
   return run_shell(asked, console, *lines);
 }
