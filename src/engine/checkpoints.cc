@@ -235,7 +235,7 @@ Status Checkpoints::remove_unfinished() const {
   BRAID_TRY(env::refuse_link(env_.files, directory_));
   for (const std::string_view name : {kWorkInProgress, kWorkOfRocksDb}) {
     const std::string path = env::join(directory_, name);
-    const bool is_link = !env::refuse_link(env_.files, path);
+    const bool is_link = env_.files.is_link(path);
     BRAID_TRY(is_link ? env_.files.remove(path) : state::RocksState::destroy(env_, path));
   }
   return Unit{};

@@ -432,7 +432,7 @@ Status FragmentStore::find_files_in(const std::string& root, std::vector<FoundFi
   for (const std::string& shard : *shards) {
     const std::string directory = env::join(root, shard);
     // What a link leads to is not ours to delete.
-    if (!env::refuse_link(files_, directory)) continue;
+    if (files_.is_link(directory)) continue;
     BRAID_ASSIGN(const auto info, files_.stat(directory));
     if (!info.is_directory) continue;
     BRAID_ASSIGN(const auto names, files_.list(directory));

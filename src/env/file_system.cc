@@ -145,12 +145,9 @@ Status ensure_directory(FileSystem& files, std::string_view path) {
 }
 
 Status refuse_link(FileSystem& files, std::string_view path) {
+  if (!files.is_link(path)) return Unit{};
   const auto resolved = files.canonical(path);
   if (!resolved) return Unit{};
-  const auto parent = files.canonical(parent_of(path));
-  if (!parent) return Unit{};
-  const std::string_view name = path.substr(path.rfind('/') + 1);
-  if (*resolved == join(*parent, name)) return Unit{};
   return Error(ErrorCode::bad_request,
                "a part of the graph is a symbolic link: put what it leads to in its place")
       .with("path", std::string(path))
@@ -158,9 +155,12 @@ Status refuse_link(FileSystem& files, std::string_view path) {
 }
 
 std::string join(std::string_view directory, std::string_view name) {
-  std::string path(directory);
+  std::string path;
+  path.reserve(directory.size() + 1 + name.size());
+  path += directory;
   if (path.empty() || path.back() != '/') path += '/';
-  return path.append(name);
+  path += name;
+  return path;
 }
 
 std::string parent_of(std::string_view path) {

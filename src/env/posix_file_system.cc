@@ -419,6 +419,12 @@ class PosixFileSystem final : public FileSystem {
     return std::string(found.get());
   }
 
+  bool is_link(std::string_view path) override {
+    const auto name = checked_path("stat", path);
+    char first = 0;
+    return name && ::readlink(name->c_str(), &first, 1) >= 0;
+  }
+
  private:
   static Status checked(int status, std::string_view operation, std::string_view path) {
     if (status != 0) return system_error(errno, operation, path);

@@ -153,6 +153,26 @@ TEST_F(PosixFileSystem, LinkThenToldFromADirectory) {
   EXPECT_EQ(code_of(refuse_link(files_, path("link"))), ErrorCode::bad_request);
 }
 
+TEST_F(PosixFileSystem, LinkIsToldByItsLastNameWhereverItLeads) {
+  std::ofstream(path("file")) << "bytes";
+  std::filesystem::create_symlink(path("file"), path("to file"));
+  std::filesystem::create_symlink(root_, path("to root"));
+  std::filesystem::create_symlink(path("nothing"), path("to nothing"));
+  std::filesystem::create_symlink(path("to itself"), path("to itself"));
+  const auto held = files_.hold(root_);
+  ASSERT_TRUE(held.ok());
+
+  for (FileSystem* const files : {&files_, held->get()}) {
+    for (const char* name : {"to file", "to root", "to nothing", "to itself"}) {
+      EXPECT_TRUE(files->is_link(path(name))) << name;
+    }
+    for (const char* name : {"file", "nothing", "to root/file"}) {
+      EXPECT_FALSE(files->is_link(path(name))) << name;
+    }
+    EXPECT_FALSE(files->is_link(root_));
+  }
+}
+
 TEST_F(PosixFileSystem, PipeOrDeviceThenRefusedAtOnce) {
   ASSERT_EQ(::mkfifo(path("pipe").c_str(), 0600), 0);
 

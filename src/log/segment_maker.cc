@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "env/system_error.h"
 #include "log/segment.h"
 
 namespace braid::log {
@@ -15,12 +14,7 @@ constexpr std::string_view kNextUnfinished = "next.tmp";
 
 /// Whether writing the file could change what another graph has (L17).
 bool is_shared(env::FileSystem& files, const std::string& path, const env::FileInfo& info) {
-  return info.links_count > 1 || !env::refuse_link(files, path);
-}
-
-/// Of a name that its directory lists: it is a symbolic link to nothing.
-bool leads_nowhere(const Error& error) {
-  return error.code() == ErrorCode::not_found || env::is_link_loop(error);
+  return info.links_count > 1 || files.is_link(path);
 }
 
 }  // namespace
@@ -41,7 +35,7 @@ Status SegmentMaker::adopt(const std::vector<std::string>& names) {
     if (name == kSpareName || name == kReserveName) {
       const std::string path = path_of(name);
       const auto info = files_.stat(path);
-      if (!info && !leads_nowhere(info.error())) return info.error();
+      if (!info && !files_.is_link(path)) return info.error();
       if (!info || is_shared(files_, path, *info) || info->size_bytes % kBlockBytes != 0) {  // L20
         BRAID_TRY(files_.remove(path));
         continue;

@@ -316,7 +316,7 @@ Status RocksState::destroy(env::Env& env, std::string_view directory) {
   const auto remove = [&](std::string_view name) -> Status {
     const std::string path = env::join(directory, name);
     const auto info = env.files.stat(path);  // fails for a link that leads nowhere
-    const bool is_directory = info && info->is_directory && env::refuse_link(env.files, path);
+    const bool is_directory = info && info->is_directory && !env.files.is_link(path);
     return is_directory ? destroy(env, path) : env.files.remove(path);
   };
   // First the file without which the rest is no state: a crash in between leaves nothing that

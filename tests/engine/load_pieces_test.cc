@@ -303,7 +303,7 @@ TEST(LoadPieces, FullDiskLeavesTheGraphAsItWas) {
   std::string text = all_items();
   for (std::uint64_t i = 0; i < 40; ++i) text += link(slug_of(i), slug_of(39 - i));
   int refused = 0;
-  for (std::uint64_t calls = 0; calls < 60; calls += 2) {
+  for (std::uint64_t calls = 0; calls < 60; ++calls) {
     Loader loader(7);
     ASSERT_GOOD(loader.load(item("before", 1), LoadMode::kAppend, "first"));
     loader.machine.files.fail({.path_part = "objects",
@@ -323,7 +323,7 @@ TEST(LoadPieces, FullDiskLeavesTheGraphAsItWas) {
     loader.reopen();
     EXPECT_EQ(loader.runs(), std::vector<std::string>{});
   }
-  EXPECT_GT(refused, 10);
+  EXPECT_GT(refused, 15);
 }
 
 TEST(LoadPieces, PrivateFilesOfALoadThatDiedAreSwept) {
