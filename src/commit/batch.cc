@@ -177,7 +177,8 @@ std::size_t room_for(const MutationBatch& batch) {
   return room;
 }
 
-// Reads the fields of one map in any order; every named field exactly once (B1).
+// Reads the fields of one map in any order; fastest in that of the bytes. Requires: `field_count`
+// different names are asked for, so that a repeated or unknown field leaves one missing (B1).
 class MapReader {
  public:
   MapReader(const msgpack::object& object, std::string_view where, std::size_t field_count)
@@ -191,30 +192,21 @@ class MapReader {
 
   const msgpack::object* find(std::string_view name) {
     if (map_ == nullptr) return nullptr;
-    const msgpack::object* found = nullptr;
-    for (std::uint32_t i = 0; i < map_->size; ++i) {
-      const auto& entry = map_->ptr[i];
-      if (entry.key.type != msgpack::type::STR || view(entry.key) != name) continue;
-      if (found != nullptr) fail("no repeated field " + std::string(name));
-      found = &entry.val;
+    for (std::uint32_t tried = 0; tried < map_->size; ++tried) {
+      const auto& entry = map_->ptr[next_];
+      if (++next_ == map_->size) next_ = 0;
+      if (entry.key.type == msgpack::type::STR && view(entry.key) == name) return &entry.val;
     }
-    if (found == nullptr) fail("a field " + std::string(name));
-    return found;
+    fail("a field " + std::string(name));
+    return nullptr;
   }
 
-  std::string text(std::string_view name) {
-    const msgpack::object* value = find(name);
-    if (value == nullptr || value->type != msgpack::type::STR) {
-      fail("text in " + std::string(name));
-      return {};
-    }
-    return std::string(view(*value));
-  }
+  std::string text(std::string_view name) { return text_of(find(name), name); }
 
   std::optional<std::string> optional_text(std::string_view name) {
     const msgpack::object* value = find(name);
     if (value != nullptr && value->type == msgpack::type::NIL) return std::nullopt;
-    return text(name);
+    return text_of(value, name);
   }
 
   std::uint64_t number(std::string_view name) {
@@ -242,9 +234,7 @@ class MapReader {
       fail("32 bytes in " + std::string(name));
       return out;
     }
-    for (std::size_t i = 0; i < out.size(); ++i) {
-      out[i] = static_cast<std::uint8_t>(value->via.bin.ptr[i]);
-    }
+    std::memcpy(out.data(), value->via.bin.ptr, out.size());
     return out;
   }
 
@@ -259,7 +249,7 @@ class MapReader {
 
   void fail(std::string expected) {
     if (!error_.empty()) return;
-    error_ = where_ + ": expected " + std::move(expected);
+    error_ = std::string(where_) + ": expected " + std::move(expected);
   }
   Status status() const {
     if (error_.empty()) return Unit{};
@@ -271,8 +261,16 @@ class MapReader {
   }
 
  private:
-  std::string where_;
+  std::string text_of(const msgpack::object* value, std::string_view name) {
+    if (value != nullptr && value->type == msgpack::type::STR) return std::string(view(*value));
+    fail("text in " + std::string(name));
+    return {};
+  }
+
+  std::string_view where_;
   const msgpack::object_map* map_ = nullptr;
+  /// Behind the field that was found last.
+  std::uint32_t next_ = 0;
   std::string error_;
 };
 
@@ -356,17 +354,17 @@ Result<MutationBatch> get_batch(const msgpack::object& object) {
   if (map.number("schema_version") != kBatchSchemaVersion) map.fail("schema_version 2");
   MutationBatch batch;
   batch.batch_id = map.digest("batch_id");
+  const msgpack::object* context = map.find("context");
+  const msgpack::object* scope = map.find("scope");
   batch.placement_epoch = map.number("placement_epoch");
   batch.fencing_token = map.optional_text("fencing_token");
   batch.idempotency_key = map.text("idempotency_key");
-  batch.request_digest = map.digest("request_digest");
-  batch.created_at_ms = map.signed_number("created_at_ms");
-  const msgpack::object* context = map.find("context");
-  const msgpack::object* scope = map.find("scope");
   const msgpack::object* expected = map.find("expected_version");
+  batch.request_digest = map.digest("request_digest");
   const msgpack::object* state = map.find("authoritative_state");
   const msgpack::object_array* operations = map.array("operations");
   const msgpack::object_array* outbox = map.array("outbox");
+  batch.created_at_ms = map.signed_number("created_at_ms");
   BRAID_TRY(map.status());
   BRAID_ASSIGN(batch.context, get_context(*context));
   BRAID_ASSIGN(batch.scope, get_scope(*scope));

@@ -107,6 +107,7 @@ Status Output::push(Batch batch) {
   if (batch.size == 0) return Unit{};
   Work work(run_);
   auto results = std::make_shared<Results>(batch.results == nullptr ? Results() : *batch.results);
+  results->outputs.reserve(query.columns.size());
   for (const ir::Column& column : query.columns) {
     BRAID_ASSIGN(results->outputs.emplace_back(), run_.evaluator().evaluate(column.value, batch));
   }
@@ -118,6 +119,10 @@ Status Output::push(Batch batch) {
   }
   std::vector<std::uint32_t> places;
   std::vector<Row> rows;
+  if (query.order.empty() && !query.distinct) {
+    places.reserve(batch.size);
+    rows.reserve(batch.size);
+  }
   for (std::uint32_t i = 0; i < batch.size; ++i) {
     if (query.order.empty() && rows_.size() + rows.size() >= wanted()) break;
     Row row;
@@ -129,6 +134,7 @@ Status Output::push(Batch batch) {
       if (!is_first) continue;
     }
     places.push_back(i);
+    row.cells.reserve(query.columns.size());
     rows.push_back(std::move(row));
     BRAID_TRY(check_rows(rows_.size() + rows.size()));
   }
@@ -210,6 +216,7 @@ void Output::prune() {
 Result<std::vector<std::vector<Value>>> Output::finish() {
   const std::uint64_t end = std::min<std::uint64_t>(wanted(), rows_.size());
   std::vector<std::vector<Value>> out;
+  out.reserve(end - std::min(offset_, end));
   if (!run_.query().order.empty()) {
     BRAID_TRY(take_in_order(end, out));
     return out;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "state/memory_state.h"
 
+#include <algorithm>
+
 #include "base/assert.h"
 #include "state/keys.h"
 #include "state/range.h"
@@ -86,6 +88,7 @@ std::vector<MemoryState::Entry> MemoryState::chunk(std::string_view from, std::s
   const env::Lock lock(mutex_);
   for (auto at = entries_.lower_bound(range_begin(from, prefix));
        at != entries_.end() && at->first.starts_with(prefix) && out.size() < count_max; ++at) {
+    if (out.empty()) out.reserve(std::min(count_max, kChunkEntriesFirst));
     out.emplace_back(*at);
   }
   return out;

@@ -127,7 +127,9 @@ class Lexer {
 };
 
 Result<std::vector<Token>> Lexer::run() {
+  constexpr std::size_t kUsualTokens = 64;
   std::vector<Token> tokens;
+  tokens.reserve(kUsualTokens);
   for (;;) {
     BRAID_TRY(skip_blank());
     const SourceSpan start = here_;
