@@ -2,7 +2,10 @@
 # One interface target carries the warnings and instrumentation of every target.
 add_library(braid_options INTERFACE)
 target_compile_options(braid_options INTERFACE
-  -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror -fno-omit-frame-pointer)
+  -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror)
+if(NOT CMAKE_CXX_FLAGS MATCHES "-fomit-frame-pointer")
+  target_compile_options(braid_options INTERFACE -fno-omit-frame-pointer)  # for profilers
+endif()
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
   # Clang blames std::stable_sort for a deprecated function inside g++ 12's own library; g++ itself
   # still reports what we use ourselves.

@@ -14,6 +14,7 @@
 #include <mutex>
 #include <pthread.h>
 #include <sys/mman.h>
+#include <sys/single_threaded.h>
 #include <sys/syscall.h>
 #include <utility>
 
@@ -315,6 +316,8 @@ int __wrap_pthread_mutex_lock(pthread_mutex_t* mutex) {
   Scheduler* const scheduler = braid::sim::running;
   if (scheduler == nullptr) return __real_pthread_mutex_lock(mutex);
   scheduler->maybe_pause();
+  // In a process of one thread glibc locks without an atomic instruction, but does not try so.
+  if (__libc_single_threaded && mutex->__data.__lock == 0) return __real_pthread_mutex_lock(mutex);
   while (__real_pthread_mutex_trylock(mutex) != 0) {
     scheduler->wait_until([mutex] {
       return __real_pthread_mutex_trylock(mutex) == 0 && pthread_mutex_unlock(mutex) == 0;
