@@ -17,8 +17,8 @@
 
 namespace braid::base {
 
-/// `Hash` gives 64 bits, of keys and of whatever else is compared with them by `==`. The lowest
-/// should differ most: for each five of them that two keys share, their paths are a node longer.
+/// `Hash` gives 64 bits that are as good as random, of keys and of whatever else is compared with
+/// them by `==`.
 template <class Key, class Value, class Hash>
 class PersistentMap {
  public:

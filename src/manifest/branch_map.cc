@@ -6,6 +6,14 @@
 
 namespace braid::manifest {
 
+std::uint64_t BranchMap::HashOfIncarnation::operator()(BranchIncarnation incarnation) const {
+  // The finalizer of SplitMix64 (G. Steele, D. Lea, C. Flood, 2014).
+  std::uint64_t mixed = incarnation.value + 0x9E3779B97F4A7C15;
+  mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9;
+  mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EB;
+  return mixed ^ (mixed >> 31);
+}
+
 const Branch* BranchMap::find(std::string_view name) const {
   const BranchIncarnation* const incarnation = names_.find(name);
   return incarnation == nullptr ? nullptr : find(*incarnation);

@@ -38,10 +38,8 @@ class BranchMap {
   struct HashOfName {
     std::uint64_t operator()(std::string_view name) const { return base::xxh3_128(name).low; }
   };
-  /// Incarnations are positions of the log. Unmixed, those of branches that were made together fill
-  /// one node evenly, and a group that moves them all copies only that.
   struct HashOfIncarnation {
-    std::uint64_t operator()(BranchIncarnation incarnation) const { return incarnation.value; }
+    std::uint64_t operator()(BranchIncarnation incarnation) const;
   };
 
   base::PersistentMap<BranchIncarnation, Branch, HashOfIncarnation> branches_;
