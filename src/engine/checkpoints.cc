@@ -45,7 +45,7 @@ bool may_pass(const Error& error) {
 
 /// Reading a block checks its sum.
 Status read_through(const state::State& state) {
-  return state.scan("", "", [](std::string_view, std::string_view) { return true; });
+  return state.scan_uncached("", "", [](std::string_view, std::string_view) { return true; });
 }
 
 Result<base::Digest> digest_of_files(env::FileSystem& files, const std::string& directory) {
@@ -235,7 +235,7 @@ Status Checkpoints::remove_unfinished() const {
   BRAID_TRY(env::refuse_link(env_.files, directory_));
   for (const std::string_view name : {kWorkInProgress, kWorkOfRocksDb}) {
     const std::string path = env::join(directory_, name);
-    const bool is_link = env_.files.is_link(path);
+    BRAID_ASSIGN(const bool is_link, env_.files.is_link(path));
     BRAID_TRY(is_link ? env_.files.remove(path) : state::RocksState::destroy(env_, path));
   }
   return Unit{};

@@ -284,11 +284,15 @@ Result<std::uint64_t> Maintenance::erase_deleted_branches() {
     const std::string all(1, static_cast<char>(family));
     std::optional<std::string> from = all;
     while (from) {
-      // From one table of one branch to the next.
-      BRAID_ASSIGN(const auto next, parts_.state.seek(*from, all));
-      const auto table = next ? state::table_of_versioned_key(next->first) : std::nullopt;
+      // From one table of one branch to the next. A seek would cache all that was just erased.
+      std::optional<std::string> next;
+      BRAID_TRY(parts_.state.scan_uncached(*from, all, [&](std::string_view key, auto) {
+        next = key;
+        return false;
+      }));
+      const auto table = next ? state::table_of_versioned_key(*next) : std::nullopt;
       if (!table) break;
-      const std::string here = next->first.substr(0, state::kTablePrefixBytes);
+      const std::string here = next->substr(0, state::kTablePrefixBytes);
       from = state::after_prefix(here);
       // A branch is named by the position that created it (C11): later ones are not known here.
       if (table->second.value > seen.value) continue;
@@ -322,7 +326,7 @@ Result<std::uint64_t> Maintenance::erase_if(const std::string& prefix, const IsD
   for (bool more = true; more;) {
     more = false;
     std::vector<std::string> keys;
-    BRAID_TRY(parts_.state.scan(from, prefix, [&](std::string_view key, std::string_view) {
+    BRAID_TRY(parts_.state.scan_uncached(from, prefix, [&](std::string_view key, auto) {
       if (keys.size() == kEraseKeysMax) {
         from = key;
         more = true;

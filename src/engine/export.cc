@@ -78,7 +78,7 @@ class Exporter {
  private:
   template <class Append>
   Status rows(TableId table, const Append& append) {
-    return image_.scan(table, [&](const table::StoredRow& stored) -> Status {
+    return image_.uncached().scan(table, [&](const table::StoredRow& stored) -> Status {
       append(stored.row);
       return piece_.size() < kPieceBytes ? Status(Unit{}) : flush();
     });
@@ -245,12 +245,14 @@ Status SnapshotCore::export_arrow(std::string_view type, const ExportSink& sink)
   BRAID_ASSIGN(const ExportedType exported, type_named(image_.schema(), type));
   ArrowPieces pieces(sink);
   std::unique_ptr<table::FragmentWriter> writer;
-  BRAID_TRY(image_.scan(exported.type->id, [&](const table::StoredRow& stored) -> Status {
-    if (writer == nullptr) {
-      BRAID_ASSIGN(writer, table::FragmentWriter::begin(pieces, *exported.type, exported.is_edge));
-    }
-    return writer->append({.row = stored.row, .previous = {}, .stamp = {}, .removed = false});
-  }));
+  BRAID_TRY(
+      image_.uncached().scan(exported.type->id, [&](const table::StoredRow& stored) -> Status {
+        if (writer == nullptr) {
+          BRAID_ASSIGN(writer,
+                       table::FragmentWriter::begin(pieces, *exported.type, exported.is_edge));
+        }
+        return writer->append({.row = stored.row, .previous = {}, .stamp = {}, .removed = false});
+      }));
   if (writer != nullptr) {
     BRAID_TRY(writer->finish());
   } else {

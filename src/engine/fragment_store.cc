@@ -432,7 +432,8 @@ Status FragmentStore::find_files_in(const std::string& root, std::vector<FoundFi
   for (const std::string& shard : *shards) {
     const std::string directory = env::join(root, shard);
     // What a link leads to is not ours to delete.
-    if (files_.is_link(directory)) continue;
+    BRAID_ASSIGN(const bool is_link, files_.is_link(directory));
+    if (is_link) continue;
     BRAID_ASSIGN(const auto info, files_.stat(directory));
     if (!info.is_directory) continue;
     BRAID_ASSIGN(const auto names, files_.list(directory));

@@ -219,24 +219,20 @@ void Maintenance::survey() {
   const auto& tables = root.layers->tables();
   std::map<Table, std::uint64_t> bytes;
   const std::string rows(1, static_cast<char>(state::KeyFamily::row));
+  const auto meter = [&](std::string_view key, std::string_view value) {
+    const auto table = state::table_of_row_key(key);
+    const auto versions = state::version_prefix_of(key);
+    if (!table || !versions) return false;
+    const auto layers = tables.find(*table);
+    const bool has_fold = layers != tables.end() && !layers->second->folds.empty();
+    const Position folded = has_fold ? layers->second->folds.back()->up_to : Position{};
+    if (state::position_of_suffix(key.substr(versions->size())) > folded) {
+      bytes[*table] += row_bytes(key, value);
+    }
+    return !stopped_;
+  };
   // What cannot be read now is not metered: it is folded when more comes, or when asked.
-  static_cast<void>(
-      root.state
-          ->scan(rows, rows,
-                 [&](std::string_view key, std::string_view value) {
-                   const auto table = state::table_of_row_key(key);
-                   const auto versions = state::version_prefix_of(key);
-                   if (!table || !versions) return false;
-                   const auto layers = tables.find(*table);
-                   const bool has_fold = layers != tables.end() && !layers->second->folds.empty();
-                   const Position folded =
-                       has_fold ? layers->second->folds.back()->up_to : Position{};
-                   if (state::position_of_suffix(key.substr(versions->size())) > folded) {
-                     bytes[*table] += row_bytes(key, value);
-                   }
-                   return !stopped_;
-                 })
-          .ok());
+  static_cast<void>(root.state->scan_uncached(rows, rows, meter).ok());
   const env::Lock lock(meter_mutex_);
   for (const auto& [table, size] : bytes) delta_bytes_[table] += size;
 }

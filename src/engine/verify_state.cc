@@ -29,7 +29,7 @@ bool has_lower_key(const StateImage::Entry& a, const StateImage::Entry& b) {
 Result<StateImage> read_state_image(const state::State& state) {
   StateImage image{state.applied(), {}, &state};
   BRAID_ASSIGN(image.trailing_since, commit::trailing_since(state));
-  BRAID_TRY(state.scan("", "", [&](std::string_view key, std::string_view value) {
+  BRAID_TRY(state.scan_uncached("", "", [&](std::string_view key, std::string_view value) {
     if (!state::is_meta_key(key)) image.entries.push_back(entry_of(key, value));
     return true;
   }));
@@ -82,7 +82,7 @@ void VerifiedState::compare() {
 
 // One that a later record has removed meanwhile is not found again, and is no fault any more.
 void VerifiedState::note_unexpected() {
-  const Status scanned = image_.source->scan("", "", [&](std::string_view key, std::string_view) {
+  const Status scanned = image_.source->scan_uncached("", "", [&](std::string_view key, auto) {
     const std::optional<std::size_t> at = find(key);
     if (at && !is_expected_[*at] && !may_be_left(key)) {
       note_entry(key, "the state has an entry that the log does not make");

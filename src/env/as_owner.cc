@@ -47,9 +47,10 @@ void AsOwnerOf::end() {
   errno = before;
 }
 
-bool is_link(const std::string& path) {
+bool may_be_link(const std::string& path) {
   struct ::stat found{};
-  return ::lstat(path.c_str(), &found) == 0 && S_ISLNK(found.st_mode);
+  if (::lstat(path.c_str(), &found) != 0) return errno != ENOENT;
+  return S_ISLNK(found.st_mode);
 }
 
 }  // namespace braid::env

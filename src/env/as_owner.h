@@ -29,8 +29,8 @@ class AsOwnerOf {
   bool acts_ = false;
 };
 
-/// Whether the path itself is a link, wherever that leads.
-bool is_link(const std::string& path);
+/// Whether the path itself is a link, wherever that leads, or that cannot be told.
+bool may_be_link(const std::string& path);
 
 /// What `make` returns, which makes something new at `path`: as the owner of the directory that it
 /// is in, or as root if that is refused. Root follows no link that is there.
@@ -40,7 +40,7 @@ auto as_owner(const std::string& path, const Make& make, const IsRefused& is_ref
   auto made = make();
   if (!owner.acts() || !is_refused(made)) return made;
   owner.end();
-  if (is_link(path)) return made;
+  if (may_be_link(path)) return made;
   return make();
 }
 

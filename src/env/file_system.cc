@@ -145,9 +145,10 @@ Status ensure_directory(FileSystem& files, std::string_view path) {
 }
 
 Status refuse_link(FileSystem& files, std::string_view path) {
-  if (!files.is_link(path)) return Unit{};
+  BRAID_ASSIGN(const bool is_link, files.is_link(path));
+  if (!is_link) return Unit{};
   const auto resolved = files.canonical(path);
-  if (!resolved) return Unit{};
+  if (!resolved) return is_dead_end(resolved.error()) ? Status(Unit{}) : resolved.error();
   return Error(ErrorCode::bad_request,
                "a part of the graph is a symbolic link: put what it leads to in its place")
       .with("path", std::string(path))

@@ -119,8 +119,8 @@ class FileSystem {
   /// The absolute path without links; the path must exist.
   virtual Result<std::string> canonical(std::string_view path) = 0;
   /// Whether the last name of the path is a symbolic link, wherever that leads. False also if the
-  /// name cannot be looked at: whoever uses it next is told why.
-  virtual bool is_link(std::string_view path) = 0;
+  /// path leads to no name, or may not be taken. An error if the machine failed: it may be a link.
+  virtual Result<bool> is_link(std::string_view path) = 0;
 
   /// The same files, but all that lies below `directory` (an absolute path) is reached through the
   /// directory that has this name now, wherever it is moved and whatever takes its name. These very
@@ -162,7 +162,8 @@ Result<std::string> read_exactly(const File& file, std::string_view path, std::u
 /// something else has its name; otherwise the errors of FileSystem::create_directory().
 Status ensure_directory(FileSystem& files, std::string_view path);
 /// `bad_request` {path, target} if the last name of `path` is a symbolic link: before what lies
-/// there is deleted. Success if there is nothing, or a link to nothing.
+/// there is deleted. Success if there is nothing, or a link to nothing; the machine's error
+/// if it cannot tell.
 Status refuse_link(FileSystem& files, std::string_view path);
 /// `directory` + '/' + `name`.
 std::string join(std::string_view directory, std::string_view name);

@@ -37,7 +37,7 @@ class MemoryFileSystem final : public FileSystem {
                                              std::string_view holder) override;
   Result<std::unique_ptr<FileLock>> try_share(std::string_view path, Sharing sharing) override;
   Result<std::string> canonical(std::string_view path) override;
-  bool is_link(std::string_view /*path*/) override { return false; }  // there are none
+  Result<bool> is_link(std::string_view /*path*/) override { return false; }  // there are none
 
   /// The sizes of all files together, removed but open ones included.
   std::uint64_t used_bytes() const;

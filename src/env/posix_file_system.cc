@@ -419,10 +419,14 @@ class PosixFileSystem final : public FileSystem {
     return std::string(found.get());
   }
 
-  bool is_link(std::string_view path) override {
-    const auto name = checked_path("stat", path);
+  Result<bool> is_link(std::string_view path) override {
+    BRAID_ASSIGN(const auto name, checked_path("stat", path));
     char first = 0;
-    return name && ::readlink(name->c_str(), &first, 1) >= 0;
+    if (::readlink(name.c_str(), &first, 1) >= 0) return true;
+    if (errno == EINVAL) return false;
+    const Error error = system_error(errno, "stat", path);
+    if (is_dead_end(error)) return false;
+    return error;
   }
 
  private:

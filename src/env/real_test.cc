@@ -164,12 +164,12 @@ TEST_F(PosixFileSystem, LinkIsToldByItsLastNameWhereverItLeads) {
 
   for (FileSystem* const files : {&files_, held->get()}) {
     for (const char* name : {"to file", "to root", "to nothing", "to itself"}) {
-      EXPECT_TRUE(files->is_link(path(name))) << name;
+      EXPECT_TRUE(*files->is_link(path(name))) << name;
     }
     for (const char* name : {"file", "nothing", "to root/file"}) {
-      EXPECT_FALSE(files->is_link(path(name))) << name;
+      EXPECT_FALSE(*files->is_link(path(name))) << name;
     }
-    EXPECT_FALSE(files->is_link(root_));
+    EXPECT_FALSE(*files->is_link(root_));
   }
 }
 

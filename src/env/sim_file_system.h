@@ -123,7 +123,7 @@ class SimFileSystem final : public FileSystem {
                                              std::string_view holder) override;
   Result<std::unique_ptr<FileLock>> try_share(std::string_view path, Sharing sharing) override;
   Result<std::string> canonical(std::string_view path) override;
-  bool is_link(std::string_view /*path*/) override { return false; }  // there are none
+  Result<bool> is_link(std::string_view /*path*/) override { return false; }  // there are none
 
   /// The machine loses power and comes back: open files and locks are dead (`io_error`), and what
   /// was not synced is kept, lost or torn. Faults stay; a halt ends.

@@ -49,6 +49,11 @@ bool is_link_loop(const Error& error) {
   return number != nullptr && *number == std::to_string(ELOOP);
 }
 
+bool is_dead_end(const Error& error) {
+  return error.code() == ErrorCode::not_found || error.code() == ErrorCode::permission ||
+         error.code() == ErrorCode::bad_request;
+}
+
 Error locked_error(std::string_view path, std::string_view holder) {
   return Error(ErrorCode::locked, fmt::format("{} is locked by {}", path,
                                               holder.empty() ? "an unknown holder" : holder))

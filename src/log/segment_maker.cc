@@ -13,9 +13,7 @@ constexpr std::string_view kReserveUnfinished = "reserve.tmp";
 constexpr std::string_view kNextUnfinished = "next.tmp";
 
 /// Whether writing the file could change what another graph has (L17).
-bool is_shared(env::FileSystem& files, const std::string& path, const env::FileInfo& info) {
-  return info.links_count > 1 || files.is_link(path);
-}
+bool is_shared(const env::FileInfo& info, bool is_link) { return info.links_count > 1 || is_link; }
 
 }  // namespace
 
@@ -35,8 +33,9 @@ Status SegmentMaker::adopt(const std::vector<std::string>& names) {
     if (name == kSpareName || name == kReserveName) {
       const std::string path = path_of(name);
       const auto info = files_.stat(path);
-      if (!info && !files_.is_link(path)) return info.error();
-      if (!info || is_shared(files_, path, *info) || info->size_bytes % kBlockBytes != 0) {  // L20
+      BRAID_ASSIGN(const bool is_link, files_.is_link(path));
+      if (!info && !is_link) return info.error();
+      if (!info || is_shared(*info, is_link) || info->size_bytes % kBlockBytes != 0) {  // L20
         BRAID_TRY(files_.remove(path));
         continue;
       }
@@ -81,8 +80,9 @@ Result<FreshFile> SegmentMaker::open_made(std::string_view name, std::uint64_t s
   fresh.size_bytes = size_bytes;
   BRAID_ASSIGN(fresh.file, files_.open(fresh.path, env::OpenMode::kReadWrite));
   BRAID_ASSIGN(const env::FileInfo info, files_.stat(fresh.path));
+  BRAID_ASSIGN(const bool is_link, files_.is_link(fresh.path));
   // Since adopt(): by a tool that links equal files, say, or that copies another graph over this.
-  const bool is_ours = fresh.file->is(info) && !is_shared(files_, fresh.path, info);
+  const bool is_ours = fresh.file->is(info) && !is_shared(info, is_link);
   if (is_ours && info.size_bytes == size_bytes) return fresh;  // L20
   BRAID_TRY(files_.remove(fresh.path));
   return Error(ErrorCode::io_error, "a file for the next segment is not as it was made");

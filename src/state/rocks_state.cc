@@ -170,16 +170,18 @@ struct RocksState::Database {
 
 namespace {
 
+enum class Cache : std::uint8_t { kFill, kLeaveAlone };
+
 // An iterator over the keys with a prefix, from a key on, with what it borrows.
 class PrefixIterator {
  public:
-  PrefixIterator(rocksdb::DB& db, std::string_view from, std::string_view prefix)
+  PrefixIterator(rocksdb::DB& db, std::string_view from, std::string_view prefix, Cache cache)
       : begin_(range_begin(from, prefix)), end_(range_end(prefix)) {
     rocksdb::ReadOptions options;
     // There are none. Looking for them, RocksDB 7.8 drops a level whose next file cannot be read,
     // and reports success (facebook/rocksdb#11782).
     options.ignore_range_deletions = true;
-    options.fill_cache = !prefix.empty();  // who reads all of it reads no block twice
+    options.fill_cache = cache == Cache::kFill;
     if (end_) {
       end_slice_ = *end_;
       options.iterate_upper_bound = &end_slice_;
@@ -200,6 +202,13 @@ class PrefixIterator {
   std::string_view value() const { return iterator_->value().ToStringView(); }
   void next() { iterator_->Next(); }
   rocksdb::Status status() const { return iterator_->status(); }
+  /// Goes on to the end, or until `visit` has had enough.
+  rocksdb::Status visit_all(const EntryVisitor& visit) {
+    for (; valid(); next()) {
+      if (!visit(key(), value())) return rocksdb::Status::OK();
+    }
+    return status();
+  }
 
  private:
   std::string begin_;
@@ -316,8 +325,9 @@ Status RocksState::destroy(env::Env& env, std::string_view directory) {
   const auto remove = [&](std::string_view name) -> Status {
     const std::string path = env::join(directory, name);
     const auto info = env.files.stat(path);  // fails for a link that leads nowhere
-    const bool is_directory = info && info->is_directory && !env.files.is_link(path);
-    return is_directory ? destroy(env, path) : env.files.remove(path);
+    if (!info || !info->is_directory) return env.files.remove(path);
+    BRAID_ASSIGN(const bool is_link, env.files.is_link(path));
+    return is_link ? env.files.remove(path) : destroy(env, path);
   };
   // First the file without which the rest is no state: a crash in between leaves nothing that
   // opens.
@@ -416,7 +426,7 @@ Status RocksState::erase(const std::vector<std::string>& keys) {
 
 env::NextStep RocksState::fill_filter_step() {
   constexpr std::size_t kEntriesAStep = 16'384;
-  PrefixIterator iterator(*database_->db, filter_from_, "");
+  PrefixIterator iterator(*database_->db, filter_from_, "", Cache::kLeaveAlone);
   for (std::size_t i = 0; i < kEntriesAStep && iterator.valid(); ++i, iterator.next()) {
     if (is_filtered(iterator.key())) filter_.add(iterator.key());
   }
@@ -441,7 +451,7 @@ Result<Found> RocksState::seek(std::string_view from, std::string_view prefix) c
   if (filter_.is_complete() && is_version_prefix(prefix) && !filter_.may_contain_prefix(prefix)) {
     return Found();
   }
-  const PrefixIterator iterator(*database_->db, from, prefix);
+  const PrefixIterator iterator(*database_->db, from, prefix, Cache::kFill);
   if (iterator.valid()) {
     return Found({std::string(iterator.key()), std::string(iterator.value())});
   }
@@ -451,11 +461,16 @@ Result<Found> RocksState::seek(std::string_view from, std::string_view prefix) c
 
 Status RocksState::scan(std::string_view from, std::string_view prefix,
                         const EntryVisitor& visit) const {
-  PrefixIterator iterator(*database_->db, from, prefix);
-  for (; iterator.valid(); iterator.next()) {
-    if (!visit(iterator.key(), iterator.value())) return Unit{};
-  }
-  if (!iterator.status().ok()) return database_->error(iterator.status());
+  const auto status = PrefixIterator(*database_->db, from, prefix, Cache::kFill).visit_all(visit);
+  if (!status.ok()) return database_->error(status);
+  return Unit{};
+}
+
+Status RocksState::scan_uncached(std::string_view from, std::string_view prefix,
+                                 const EntryVisitor& visit) const {
+  const auto status =
+      PrefixIterator(*database_->db, from, prefix, Cache::kLeaveAlone).visit_all(visit);
+  if (!status.ok()) return database_->error(status);
   return Unit{};
 }
 

@@ -86,6 +86,8 @@ class RocksState final : public State {
   /// Sees one state of the entries, however many batches are applied meanwhile.
   Status scan(std::string_view from, std::string_view prefix,
               const EntryVisitor& visit) const override;
+  Status scan_uncached(std::string_view from, std::string_view prefix,
+                       const EntryVisitor& visit) const override;
   Status flush() override;
   /// Files of its own, also on the file system of the state: damage to one is no damage to both.
   /// `already_exists` if the directory exists.

@@ -57,6 +57,11 @@ class State {
   /// All entries whose key begins with `prefix`, from `from` (inclusive) on.
   virtual Status scan(std::string_view from, std::string_view prefix,
                       const EntryVisitor& visit) const = 0;
+  /// As scan(), for who passes over much, once: what it reads is not kept in any cache.
+  virtual Status scan_uncached(std::string_view from, std::string_view prefix,
+                               const EntryVisitor& visit) const {
+    return scan(from, prefix, visit);
+  }
   /// Makes what was applied survive a restart. Never needed for correctness.
   virtual Status flush() = 0;
   /// A byte copy at the present position in the new directory `directory`.

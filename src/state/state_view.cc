@@ -35,9 +35,21 @@ Result<FoundEntry> StateView::seek(std::string_view from, std::string_view prefi
   return in_state;
 }
 
+StateView StateView::uncached() const {
+  StateView view = *this;
+  view.is_cached_ = false;
+  return view;
+}
+
+Status StateView::scan_state(std::string_view from, std::string_view prefix,
+                             const EntryVisitor& visit) const {
+  return is_cached_ ? state_->scan(from, prefix, visit)
+                    : state_->scan_uncached(from, prefix, visit);
+}
+
 Status StateView::scan(std::string_view from, std::string_view prefix,
                        const EntryVisitor& visit) const {
-  if (overlay_->is_empty()) return state_->scan(from, prefix, visit);
+  if (overlay_->is_empty()) return scan_state(from, prefix, visit);
   Overlay::Cursor cursor(*overlay_, from, prefix);
   bool stopped = false;
   // An entry that the state has already taken from the overlay is met twice, and told once (S4).
@@ -58,7 +70,7 @@ Status StateView::scan(std::string_view from, std::string_view prefix,
     }
     return !stopped;
   };
-  BRAID_TRY(state_->scan(from, prefix, on_state_entry));
+  BRAID_TRY(scan_state(from, prefix, on_state_entry));
   emit_overlay([] { return true; });
   return Unit{};
 }

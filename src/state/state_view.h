@@ -31,13 +31,20 @@ class StateView {
                                                                   std::string_view prefix) const;
   /// All entries whose key begins with `prefix`, from `from` (inclusive) on, in key order.
   Status scan(std::string_view from, std::string_view prefix, const EntryVisitor& visit) const;
+  /// The same entries, scanned by State::scan_uncached().
+  StateView uncached() const;
+  bool is_cached() const { return is_cached_; }
 
   const Overlay& overlay() const { return *overlay_; }
   const State& state() const { return *state_; }
 
  private:
+  Status scan_state(std::string_view from, std::string_view prefix,
+                    const EntryVisitor& visit) const;
+
   std::shared_ptr<const Overlay> overlay_;
   std::shared_ptr<const State> state_;
+  bool is_cached_ = true;
 };
 
 /// One version of a row, value or edge.

@@ -90,7 +90,7 @@ class FoldBuilder {
       : image_(image), table_(table), options_(options), sink_(sink) {}
 
   Result<std::optional<Fold>> build() {
-    BRAID_ASSIGN(deltas_, image_.delta_versions(table_));
+    BRAID_ASSIGN(deltas_, image_.uncached().delta_versions(table_));
     BRAID_TRY(collect_sources());
     choose_rewritten(sources_, !deltas_.empty(), options_);
     if (!is_worth_it()) return std::optional<Fold>();

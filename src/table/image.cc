@@ -171,7 +171,8 @@ Result<std::optional<std::string>> Image::unique_holder(TableId table, std::uint
 // them the scan begins anew where they end.
 Status Image::collect_delta_versions(TableId table, const LineageStep& step, Position folded_up_to,
                                      DeltaVersions& newest_by_id) const {
-  constexpr int kStepsMax = 16;
+  // About what beginning anew costs, which without a cache is a block of each of the state's files.
+  const int steps_max = view_.is_cached() ? 16 : 256;
   const std::string prefix = state::row_prefix(table, step.branch);
   std::string row;
   bool is_settled = false;
@@ -185,7 +186,7 @@ Status Image::collect_delta_versions(TableId table, const LineageStep& step, Pos
         row = key_row;
         is_settled = false;
         steps = 0;
-      } else if (++steps > kStepsMax) {
+      } else if (++steps > steps_max) {
         steps = 0;
         from = is_settled ? state::range_end(row) : row + state::version_suffix(step.up_to);
         return false;

@@ -98,6 +98,8 @@ class Image {
 
   const schema::Schema& schema() const { return *schema_; }
   BranchIncarnation branch() const { return lineage_.front().branch; }
+  /// The same rows, for who reads whole tables once: through StateView::uncached().
+  Image uncached() const { return {view_.uncached(), lineage_, schema_, *source_, pinned_}; }
 
   /// Where the row is, without reading it; nullopt if there is none.
   Result<std::optional<RowPointer>> find(TableId table, std::string_view id) const;

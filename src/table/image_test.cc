@@ -74,6 +74,7 @@ class CountingState final : public state::State {
   }
   Status scan(std::string_view from, std::string_view prefix,
               const state::EntryVisitor& visit) const override {
+    ++scans;
     return below_.scan(from, prefix, [&](std::string_view key, std::string_view value) {
       ++visited;
       return visit(key, value);
@@ -83,15 +84,14 @@ class CountingState final : public state::State {
   Status checkpoint(std::string_view directory) override { return below_.checkpoint(directory); }
 
   mutable std::size_t visited = 0;
+  mutable std::size_t scans = 0;
 
  private:
   state::State& below_;
 };
 
-TEST(Image, ScanDoesNotGoOverTheVersionsOfRowsThatAreWrittenOften) {
-  World world;
-  constexpr std::uint64_t kRounds = 1'000;
-  for (std::uint64_t round = 0; round < kRounds; ++round) {
+void write_three_rows(World& world, std::uint64_t rounds) {
+  for (std::uint64_t round = 0; round < rounds; ++round) {
     for (const char* id : {"a", "b", "c"}) {
       const auto age = static_cast<std::int32_t>(round);
       world.commit_row(kPerson, round == 0
@@ -99,6 +99,24 @@ TEST(Image, ScanDoesNotGoOverTheVersionsOfRowsThatAreWrittenOften) {
                                     : update(Position{world.last().value - 2}, aged(id, age)));
     }
   }
+}
+
+TEST(Image, UncachedScanBeginsAnewOnlyPastHundredsOfVersions) {
+  for (const auto& [rounds, scans] : {std::pair{100U, 1U}, {1'000U, 4U}}) {
+    World world;
+    write_three_rows(world, rounds);
+    const auto counting = std::make_shared<CountingState>(world.state());
+    const Image image(state::StateView(counting), {{kMain, world.last()}}, test_schema(), world);
+
+    EXPECT_EQ(rows_of(image.uncached()),
+              rounds == 100 ? "a=99@298 b=99@299 c=99@300" : "a=999@2998 b=999@2999 c=999@3000");
+    EXPECT_EQ(counting->scans, scans);
+  }
+}
+
+TEST(Image, ScanDoesNotGoOverTheVersionsOfRowsThatAreWrittenOften) {
+  World world;
+  write_three_rows(world, 1'000);
   const auto counting = std::make_shared<CountingState>(world.state());
   const std::shared_ptr<const schema::Schema> schema = test_schema();
   const auto rows_at = [&](Position position) {

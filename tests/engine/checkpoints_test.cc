@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "env/real.h"
+#include "state/rocks_state.h"
 #include "support/flip.h"
 #include "support/graph_fixture.h"
 
@@ -83,6 +84,29 @@ TEST_F(Checkpointed, LostStateThenOnlyLaterRecordsAreReplayed) {
   options_.open.renew_state = true;
   EXPECT_EQ(code_of(engine::GraphCore::open(env_, path_, options_)), ErrorCode::corrupt);
   EXPECT_EQ(names(), Names{});
+}
+
+TEST_F(Checkpointed, ColdStateThenNoExportFoldOrCleanupFillsItsCache) {
+  add();
+  options_.inline_budget.rows_max = 500;
+  lose_state_and_open();
+  for (int commit = 0; commit < 40; ++commit) add(500);
+  ASSERT_GOOD(core_->close());
+  core_.reset();
+  core_ = *engine::GraphCore::open(env_, path_, options_);
+  const auto& state = dynamic_cast<const state::RocksState&>(*(*core_->root())->state);
+  const std::uint64_t bytes_max = state.cached_bytes() + (128 << 10);  // seeks keep their blocks
+
+  EXPECT_EQ(export_of(*core_).size(), rows_.size());
+  EXPECT_LT(state.cached_bytes(), bytes_max);
+
+  ASSERT_GOOD(core_->optimize({}));
+  EXPECT_LT(state.cached_bytes(), bytes_max);
+
+  CleanupOptions all_history;
+  all_history.keep_commits = 1;
+  EXPECT_GE(core_->cleanup(all_history)->entries_erased, 20'000U);
+  EXPECT_LT(state.cached_bytes(), bytes_max);
 }
 
 // R4

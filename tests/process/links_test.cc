@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // A link on the way to a graph is turned to another directory while a writer is open: the writer
 // goes on in the graph that it opened, or fails; the other directory is not its to touch.
+// Nor is it where the machine fails to tell a link from a directory.
+#include <fstream>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <map>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <thread>
 
 #include <gmock/gmock.h>
 
@@ -108,6 +115,41 @@ TEST_F(TurnedLink, TheNextOpenGoesWhereTheLinkLeads) {
   ASSERT_GOOD(writer->close());
   EXPECT_EQ(count_of(*Graph::open(scratch_.path("other/g"), options), "b"), std::nullopt);
   expect_in_mine({"a", "b"});
+}
+
+/// Runs `work` on a thread on which every readlink fails with the error.
+void with_failing_readlink(int error_number, const std::function<void()>& work) {
+  std::thread([&] {
+    std::vector<sock_filter> filter{
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_readlink, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | static_cast<unsigned>(error_number)),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+    const sock_fprog program{static_cast<unsigned short>(filter.size()), filter.data()};
+    ASSERT_EQ(::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), 0);
+    ASSERT_EQ(::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program), 0);
+    work();
+  }).join();
+}
+
+TEST_F(TurnedLink, ALinkThatCannotBeToldThenCleanupDeletesNothingBehindIt) {
+  auto writer = Graph::open(graph());
+  ASSERT_GOOD(writer);
+  fs::create_directories(scratch_.path("other/fragments/aa"));
+  const std::string theirs = scratch_.path("other/fragments/aa/" + std::string(64, 'a') + ".arrow");
+  std::ofstream(theirs) << "theirs";
+  fs::remove_all(mine() + "/objects");
+  fs::create_directory_symlink(scratch_.path("other"), mine() + "/objects");
+
+  for (const int number : {EIO, ENOMEM}) {
+    with_failing_readlink(number, [&] {
+      const auto cleaned = writer->cleanup({});
+      ASSERT_FALSE(cleaned);
+      EXPECT_EQ(cleaned.error().code(),
+                number == EIO ? ErrorCode::io_error : ErrorCode::resource_limit);
+    });
+    EXPECT_EQ(contents_of(theirs), "theirs");
+  }
 }
 
 }  // namespace

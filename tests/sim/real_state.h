@@ -101,7 +101,9 @@ class RealState final : public env::FileSystem {
     BRAID_TRY(stat(path));
     return std::string(path);
   }
-  bool is_link(std::string_view path) override { return at(path).is_link(system_path(path)); }
+  Result<bool> is_link(std::string_view path) override {
+    return at(path).is_link(system_path(path));
+  }
 
  private:
   static constexpr const char* kState = "/state";

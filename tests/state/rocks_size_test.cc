@@ -18,6 +18,7 @@
 #include "state/rocks_state.h"
 #include "state/state_files.h"
 #include "state/state_fixture.h"
+#include "state/state_view.h"
 
 namespace braid::state {
 namespace {
@@ -77,7 +78,7 @@ class LargeState : public testing::Test {
   }
 
   ScratchDirectory scratch_;
-  std::unique_ptr<RocksState> state_;
+  std::shared_ptr<RocksState> state_;
 };
 
 TEST_F(LargeState, EveryRowIsFoundAtEveryPositionAndNoOther) {
@@ -102,6 +103,22 @@ TEST_F(LargeState, ALookUpReadsThreeBlocksAtMost) {
     all_bytes += rocksdb::get_perf_context()->block_read_byte;
   }
   EXPECT_GT(all_bytes, 0U);
+}
+
+TEST_F(LargeState, UncachedScanSeesEveryVersionAndKeepsNoBlock) {
+  const auto versions_in = [](const StateView& view) {
+    const std::string rows = row_prefix(kTable, kBranch);
+    std::size_t versions = 0;
+    EXPECT_TRUE(view.scan(rows, rows, [&](auto, auto) { return ++versions > 0; }));
+    return versions;
+  };
+  const std::uint64_t before = state_->cached_bytes();
+
+  EXPECT_EQ(versions_in(StateView(state_).uncached()), kRows);
+  EXPECT_LT(state_->cached_bytes(), before + (64 << 10));  // parts of the index at most
+
+  EXPECT_EQ(versions_in(StateView(state_)), kRows);
+  EXPECT_GT(state_->cached_bytes(), before + (512 << 10));
 }
 
 TEST(StateOfAWriter, MoreKeysAndBlocksThanFitThenTheyShareOneLimit) {  // S14

@@ -48,7 +48,7 @@ class LyingFileSystem final : public FileSystem {
     return files_.try_share(path, sharing);
   }
   Result<std::string> canonical(std::string_view path) override { return files_.canonical(path); }
-  bool is_link(std::string_view path) override { return files_.is_link(path); }
+  Result<bool> is_link(std::string_view path) override { return files_.is_link(path); }
 
  private:
   class LyingFile final : public File {
