@@ -35,20 +35,28 @@ class ManyMutations : public testing::Test {
     }
     for (std::thread& thread : threads) thread.join();
   }
-  /// Upserts an item and counts how often that was built.
+  /// Returns when every client has come here as often.
+  void meet() {
+    const int all = (arrivals_++ / kClients + 1) * kClients;
+    while (arrivals_ < all && !has_failed_) std::this_thread::yield();
+  }
+  /// Upserts an item and counts how often that was built. No client commits before all have begun.
   Status put_counted(const std::string& slug, std::int64_t count, std::atomic<int>& builds) {
     const auto built = std::make_shared<std::atomic<int>>(0);
-    const Steps steps = [=](table::MutationBuilder& builder, const table::Image& image) {
-      built->fetch_add(1);
+    const Steps steps = [=, this](table::MutationBuilder& builder, const table::Image& image) {
+      if (built->fetch_add(1) == 0) meet();
       return builder.insert(item_row(image, slug, count));
     };
     const auto receipt =
         core_->write(request_of(*core_, slug, steps, engine::WhenTouched::kPreparedAgain), {});
+    if (!receipt) has_failed_ = true;
     int most = builds.load();
     while (most < *built && !builds.compare_exchange_weak(most, *built)) continue;
     return receipt ? Status(Unit{}) : Status(receipt.error());
   }
 
+  std::atomic<int> arrivals_{0};
+  std::atomic<bool> has_failed_{false};
   ScratchDirectory scratch_;
   env::Env env_ = machine();
   std::shared_ptr<engine::GraphCore> core_;
@@ -65,7 +73,7 @@ TEST_F(ManyMutations, OfTheSameNewKeysLeaveOneRowEach) {
   });
 
   EXPECT_EQ(errors, 0);
-  EXPECT_LE(builds, 2);
+  EXPECT_EQ(builds, 2);
   const std::string rows = export_of(*core_);
   EXPECT_EQ(std::count(rows.begin(), rows.end(), '\n'), kKeys);
   EXPECT_EQ(findings_of(core_->verify()), "");

@@ -269,6 +269,10 @@ TEST_P(OperationCounts, OfBranchesAreOneWriteAndOneSync) {
   EXPECT_EQ(cost_of([&] { return core_->delete_branch("b", options); }), (Cost{1, 1, 0, 0, 2}));
 }
 
+constexpr const char* kFourInserts = R"(
+    insert Item { slug: "m0", count: 1 } insert Item { slug: "m1", count: 1 }
+    insert Item { slug: "m2", count: 1 } insert Item { slug: "m3", count: 1 })";
+
 // Two records: armed, published. One file for the rows of one type, durable with its name before
 // the second. The key is looked up before, and again when it is reserved.
 TEST_P(OperationCounts, OfStagedChangesAreARecordAndAFileMore) {
@@ -277,11 +281,7 @@ TEST_P(OperationCounts, OfStagedChangesAreARecordAndAFileMore) {
   constexpr std::uint64_t kRows = 4;
   EXPECT_EQ(cost_of_load(items("n", 4), LoadMode::kAppend), staged(kKey + kRows));
   EXPECT_EQ(cost_of_load(items("old", 4, 7), LoadMode::kMerge), staged(kKey + kRows)) << "upsert";
-  std::string inserts;
-  for (const char* const slug : {"m0", "m1", "m2", "m3"}) {
-    inserts += fmt::format("insert Item {{ slug: \"{}\", count: 1 }} ", slug);
-  }
-  EXPECT_EQ(cost_of_mutation(inserts), staged(kKey + kRows));
+  EXPECT_EQ(cost_of_mutation(kFourInserts), staged(kKey + kRows));
   // `where` goes over the table, then the statement changes each row by its id.
   constexpr std::uint64_t kScan = 1;
   const std::string where = " where slug in [\"old0\", \"old1\", \"old2\", \"old3\"]";
@@ -333,6 +333,7 @@ TEST_P(ConfirmedOperationCounts, AreARecordMoreThanOfStagedChanges) {
   constexpr std::uint64_t kRows = 4;
   EXPECT_EQ(cost_of_load(items("n", 4), LoadMode::kAppend), confirmed(kKey + kRows));
   EXPECT_EQ(cost_of_load(items("old", 4, 7), LoadMode::kMerge), confirmed(kKey + kRows));
+  EXPECT_EQ(cost_of_mutation(kFourInserts), confirmed(kKey + kRows));
   constexpr std::uint64_t kScan = 1;
   const std::string where = " where slug in [\"old0\", \"old1\", \"old2\", \"old3\"]";
   EXPECT_EQ(cost_of_mutation("update Item set { count: 3 }" + where),

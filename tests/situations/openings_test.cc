@@ -144,6 +144,8 @@ TEST(Situation18, ARecordThatCannotBeReplayedIsNamedAtEveryOpening) {
     ASSERT_EQ(code_of(core), ErrorCode::corrupt);
     ASSERT_NE(core.error().detail("position"), nullptr) << text_of(core);
     EXPECT_EQ(*core.error().detail("position"), std::to_string(bad.value));
+    EXPECT_NE(text_of(core).find("its receipt names another position"), std::string::npos)
+        << text_of(core);
   }
   const auto log = log::FileLog::open_read_only(machine.env, "/g/log", std::nullopt);
   ASSERT_GOOD(log);
