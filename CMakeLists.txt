@@ -14,6 +14,7 @@ option(BRAID_FUZZ "Instrument the layers for libFuzzer and build its harnesses (
 option(BRAID_COVERAGE "Instrument for source-based coverage (clang only)" OFF)
 option(BRAID_UNITY "Compile the sources of a layer in groups: half the time of a whole build" OFF)
 option(BRAID_LAYOUT "Order the code of programs by a training run (needs bolt-22 and lld-22)" OFF)
+option(BRAID_SOAK "Tune the simulation for long runs (tools/soak)" OFF)
 option(BRAID_TESTS "Build the tests" ON)
 option(BRAID_BENCH "Build the benchmarks" ON)
 

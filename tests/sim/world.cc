@@ -2,7 +2,6 @@
 #include "sim/world.h"
 
 #include <algorithm>
-#include <initializer_list>
 #include <iterator>
 #include <string_view>
 
@@ -14,24 +13,16 @@ namespace {
 using Kind = Change::Kind;
 
 /// Universes write many rows, and formatting takes its time.
-void add(std::string& out, std::initializer_list<std::string_view> parts) {
-  for (const std::string_view part : parts) out += part;
-}
-void add_node(std::string& out, const char* type, const char* property, const std::string& slug,
-              std::int64_t value) {
+void add(std::string& out, const auto&... parts) { (out.append(parts), ...); }
+void add_node(std::string& out, std::string_view type, std::string_view property,
+              const std::string& slug, std::int64_t value) {
   const fmt::format_int number(value);
-  add(out, {R"({"type":")",
-            type,
-            R"(","data":{"slug":")",
-            slug,
-            R"(",")",
-            property,
-            "\":",
-            {number.data(), number.size()},
-            "}}\n"});
+  add(out, R"({"type":")", type, R"(","data":{"slug":")", slug, R"(",")", property,
+      "\":", std::string_view(number.data(), number.size()), "}}\n");
 }
-void add_edge(std::string& out, const char* type, const std::string& from, const std::string& to) {
-  add(out, {R"({"edge":")", type, R"(","from":")", from, R"(","to":")", to, "\"}\n"});
+void add_edge(std::string& out, std::string_view type, const std::string& from,
+              const std::string& to) {
+  add(out, R"({"edge":")", type, R"(","from":")", from, R"(","to":")", to, "\"}\n");
 }
 
 World::Pairs ring_of(const std::vector<std::string>& names) {
@@ -48,12 +39,17 @@ std::vector<std::string> seat_names() {
   return names;
 }
 
-World founded() {
+World make_founded() {
   World world;
   for (std::int64_t i = 0; i < kAccounts; ++i) world.accounts[fmt::format("a{}", i)] = kBalance;
   for (std::int64_t i = 0; i < kSeats; ++i) world.seats[fmt::format("s{}", i)] = i;
   world.next = ring_of(seat_names());
   return world;
+}
+
+const World& founded() {
+  static const World kFounded = make_founded();
+  return kFounded;
 }
 
 template <class Map>
@@ -78,10 +74,12 @@ std::uint64_t missing(const World::Pairs& some, const World::Pairs& others) {
 Effect difference(const World& before, const World& after) {
   Effect effect;
   for (const auto table : {&World::accounts, &World::items, &World::seats}) {
+    if (before.*table == after.*table) continue;
     compare(before.*table, after.*table, effect.nodes_inserted, effect.nodes_updated,
             effect.nodes_deleted);
   }
   for (const auto table : {&World::links, &World::next}) {
+    if (before.*table == after.*table) continue;
     effect.edges_inserted += missing(after.*table, before.*table);
     effect.edges_deleted += missing(before.*table, after.*table);
   }
