@@ -144,15 +144,19 @@ Status ensure_directory(FileSystem& files, std::string_view path) {
       .with("remedy", "move it away, and put the directory back if there was one");
 }
 
+bool leads_nowhere(FileSystem& files, std::string_view path) {
+  const auto found = files.stat(path);
+  return !found && is_dead_end(found.error());
+}
+
 Status refuse_link(FileSystem& files, std::string_view path) {
   BRAID_ASSIGN(const bool is_link, files.is_link(path));
-  if (!is_link) return Unit{};
+  if (!is_link || leads_nowhere(files, path)) return Unit{};
   const auto resolved = files.canonical(path);
-  if (!resolved) return is_dead_end(resolved.error()) ? Status(Unit{}) : resolved.error();
   return Error(ErrorCode::bad_request,
                "a part of the graph is a symbolic link: put what it leads to in its place")
       .with("path", std::string(path))
-      .with("target", *resolved);
+      .with("target", resolved ? *resolved : std::string("unknown"));
 }
 
 std::string join(std::string_view directory, std::string_view name) {

@@ -119,7 +119,7 @@ class FileSystem {
   /// The absolute path without links; the path must exist.
   virtual Result<std::string> canonical(std::string_view path) = 0;
   /// Whether the last name of the path is a symbolic link, wherever that leads. False also if the
-  /// path leads to no name, or may not be taken. An error if the machine failed: it may be a link.
+  /// name is not there, or lies in a directory that is closed to us. After an error it may be one.
   virtual Result<bool> is_link(std::string_view path) = 0;
 
   /// The same files, but all that lies below `directory` (an absolute path) is reached through the
@@ -161,6 +161,8 @@ Result<std::string> read_exactly(const File& file, std::string_view path, std::u
 /// Creates a directory of a graph unless it is there; does not sync. `corrupt` {path, remedy} if
 /// something else has its name; otherwise the errors of FileSystem::create_directory().
 Status ensure_directory(FileSystem& files, std::string_view path);
+/// Whether this process reaches nothing by the path, following links. False if it cannot tell.
+bool leads_nowhere(FileSystem& files, std::string_view path);
 /// `bad_request` {path, target} if the last name of `path` is a symbolic link: before what lies
 /// there is deleted. Success if there is nothing, or a link to nothing; the machine's error
 /// if it cannot tell.

@@ -425,7 +425,10 @@ class PosixFileSystem final : public FileSystem {
     if (::readlink(name.c_str(), &first, 1) >= 0) return true;
     if (errno == EINVAL) return false;
     const Error error = system_error(errno, "stat", path);
-    if (is_dead_end(error)) return false;
+    // A sandbox may forbid this call alone, and let others follow the link.
+    const bool is_unreachable =
+        error.code() == ErrorCode::permission ? leads_nowhere(*this, path) : is_dead_end(error);
+    if (is_unreachable) return false;
     return error;
   }
 

@@ -8,6 +8,14 @@
 #include <fmt/format.h>
 
 namespace braid::env {
+namespace {
+
+bool has_number(const Error& error, int error_number) {
+  const std::string* const number = error.detail("errno");
+  return number != nullptr && *number == std::to_string(error_number);
+}
+
+}  // namespace
 
 ErrorCode code_of_system_error(int error_number) {
   switch (error_number) {
@@ -44,12 +52,10 @@ Error system_error(int error_number, std::string_view operation, std::string_vie
   return error.with("remedy", "allow larger files (ulimit -f, or another file system)");
 }
 
-bool is_link_loop(const Error& error) {
-  const std::string* const number = error.detail("errno");
-  return number != nullptr && *number == std::to_string(ELOOP);
-}
+bool is_link_loop(const Error& error) { return has_number(error, ELOOP); }
 
 bool is_dead_end(const Error& error) {
+  if (has_number(error, EPERM)) return false;  // a forbidden call; a closed directory is EACCES
   return error.code() == ErrorCode::not_found || error.code() == ErrorCode::permission ||
          error.code() == ErrorCode::bad_request;
 }

@@ -19,7 +19,7 @@ Error system_error(int error_number, std::string_view operation, std::string_vie
 /// Whether it is one of those, for symbolic links that lead in a circle.
 bool is_link_loop(const Error& error);
 
-/// Whether the fault is the path's, not the machine's: no other call gets anywhere by it either.
+/// Whether the fault is the path's, not the machine's.
 bool is_dead_end(const Error& error);
 
 /// `locked` with detail `holder`.

@@ -12,6 +12,7 @@
 
 #include <gmock/gmock.h>
 
+#include "env/real.h"
 #include "process_support.h"
 
 namespace braid::graph_test {
@@ -117,12 +118,12 @@ TEST_F(TurnedLink, TheNextOpenGoesWhereTheLinkLeads) {
   expect_in_mine({"a", "b"});
 }
 
-/// Runs `work` on a thread on which every readlink fails with the error.
-void with_failing_readlink(int error_number, const std::function<void()>& work) {
+/// Runs `work` on a thread on which the system call fails with the error.
+void with_failing_call(unsigned call, int error_number, const std::function<void()>& work) {
   std::thread([&] {
     std::vector<sock_filter> filter{
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
-        BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_readlink, 0, 1),
+        BPF_JUMP(BPF_JMP | BPF_JEQ, call, 0, 1),
         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | static_cast<unsigned>(error_number)),
         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
     const sock_fprog program{static_cast<unsigned short>(filter.size()), filter.data()};
@@ -132,24 +133,60 @@ void with_failing_readlink(int error_number, const std::function<void()>& work) 
   }).join();
 }
 
+/// Puts a link to `target` in the place of a graph's objects. Returns a file behind it that looks
+/// like a fragment which nothing needs.
+std::string link_objects(const std::string& graph, const std::string& target) {
+  fs::create_directories(target + "/fragments/aa");
+  const std::string theirs = target + "/fragments/aa/" + std::string(64, 'a') + ".arrow";
+  std::ofstream(theirs) << "theirs";
+  fs::remove_all(graph + "/objects");
+  fs::create_directory_symlink(target, graph + "/objects");
+  return theirs;
+}
+
 TEST_F(TurnedLink, ALinkThatCannotBeToldThenCleanupDeletesNothingBehindIt) {
   auto writer = Graph::open(graph());
   ASSERT_GOOD(writer);
-  fs::create_directories(scratch_.path("other/fragments/aa"));
-  const std::string theirs = scratch_.path("other/fragments/aa/" + std::string(64, 'a') + ".arrow");
-  std::ofstream(theirs) << "theirs";
-  fs::remove_all(mine() + "/objects");
-  fs::create_directory_symlink(scratch_.path("other"), mine() + "/objects");
+  const std::string theirs = link_objects(mine(), scratch_.path("other"));
 
-  for (const int number : {EIO, ENOMEM}) {
-    with_failing_readlink(number, [&] {
+  const std::map<int, ErrorCode> faults{{EIO, ErrorCode::io_error},
+                                        {ENOMEM, ErrorCode::resource_limit},
+                                        {EPERM, ErrorCode::permission},
+                                        {EACCES, ErrorCode::permission}};
+  for (const auto& fault : faults) {
+    with_failing_call(SYS_readlink, fault.first, [&] {
       const auto cleaned = writer->cleanup({});
       ASSERT_FALSE(cleaned);
-      EXPECT_EQ(cleaned.error().code(),
-                number == EIO ? ErrorCode::io_error : ErrorCode::resource_limit);
+      EXPECT_EQ(cleaned.error().code(), fault.second);
     });
     EXPECT_EQ(contents_of(theirs), "theirs");
   }
+}
+
+TEST_F(TurnedLink, ALinkWhoseTargetIsTooLongToNameThenCleanupDeletesNothingBehindIt) {
+  auto writer = Graph::open(graph());
+  ASSERT_GOOD(writer);
+  std::string far;  // more than half of PATH_MAX
+  for (int i = 0; i < 12; ++i) far += "/" + std::string(200, 'd');
+  fs::create_directories(scratch_.path("out") + far);
+  fs::create_directory_symlink(scratch_.path("out") + far, scratch_.path("half"));
+  const std::string theirs = link_objects(mine(), scratch_.path("half") + far);
+
+  const auto cleaned = writer->cleanup({});
+  EXPECT_EQ(contents_of(theirs), "theirs");
+  ASSERT_FALSE(cleaned);
+  EXPECT_EQ(cleaned.error().code(), ErrorCode::bad_request);
+  EXPECT_THAT(cleaned.error().message(), testing::HasSubstr("is a symbolic link"));
+}
+
+TEST_F(TurnedLink, ASandboxThatForbidsEveryLookAtALinkDoesNotHideIt) {
+  with_failing_call(SYS_readlink, EPERM, [&] {
+    with_failing_call(SYS_statx, EPERM, [&] {
+      const Status own = env::refuse_link(env::real_env().files, scratch_.path("way"));
+      ASSERT_FALSE(own);
+      EXPECT_EQ(own.error().code(), ErrorCode::permission);
+    });
+  });
 }
 
 }  // namespace
