@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `new` and `delete` of the soak build alone (docs/decisions/0025-*.md). From a process's second
 // thread on, RocksDB's, the slabs are left as they are and everything comes from malloc().
+// RocksDB needs that: it asks malloc_usable_size() about what it has from `new`.
 #include <cstdlib>
 #include <new>
 #include <sys/single_threaded.h>
