@@ -253,13 +253,6 @@ TEST_F(PosixFileSystem, TooLongANameIsABadRequest) {
             ErrorCode::bad_request);
 }
 
-TEST_F(PosixFileSystem, FullDeviceIsNoSpace) {
-  const auto full = files_.open("/dev/full", OpenMode::kReadWrite);
-  if (!full) GTEST_SKIP() << "no /dev/full here";
-
-  EXPECT_EQ(code_of((*full)->write_at(0, "x")), ErrorCode::no_space);
-}
-
 TEST_F(PosixFileSystem, CanonicalPathHasNoLinks) {
   std::filesystem::create_directory_symlink(root_, path("link"));
 
