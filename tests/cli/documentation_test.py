@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What README.md and the language pages show works as they show it."""
+"""The examples of README.md, the manual and the language pages work as shown."""
 
 import json
 import os
@@ -23,10 +23,44 @@ def blocks(page):
     return {block.splitlines()[0]: block for block in found}
 
 
-class Readme(unittest.TestCase):
+def shell_examples(page):
+    """The page's `sh` blocks as one script. A line may end in `# exit status N`."""
+    script = "".join(re.findall(r"^```sh\n(.*?)^```$", page.read_text(), re.MULTILINE | re.DOTALL))
+    return re.sub(r"^(.*?) +# exit status (\d)$", r'code=0; \1 || code=$?; test "$code" = \2',
+                  script, flags=re.MULTILINE)
+
+
+class Manual(unittest.TestCase):
+    def run_script(self, script):
+        with tempfile.TemporaryDirectory() as folder:
+            programs = pathlib.Path(folder) / "bin"
+            programs.mkdir()
+            (programs / "braid").symlink_to(BRAID)
+            (programs / "braid-verify-proof").symlink_to(SOURCE / "tools/braid-verify-proof")
+            done = subprocess.run(
+                ["bash", "-eu", "-o", "pipefail", "-c", script], cwd=folder, check=False,
+                stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                env={**os.environ, "PATH": f"{programs}:{os.environ['PATH']}"})
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return done.stdout
+
+    def test_readme_example_prints_the_result_shown(self):
+        readme = SOURCE / "README.md"
+        shown = re.search(r"^```text\n(.*?)^```$", readme.read_text(), re.MULTILINE | re.DOTALL)
+        self.assertIn(shown.group(1), self.run_script(shell_examples(readme)))
+
+    def test_examples_of_each_page_run_on_the_sample_graph(self):
+        sample = shell_examples(SOURCE / "README.md")
+        for page in sorted((SOURCE / "docs/user").glob("*.md")):
+            if examples := shell_examples(page):
+                with self.subTest(page=page.name):
+                    self.run_script(sample + examples)
+
+
+class Tutorial(unittest.TestCase):
     def test_question_about_the_packages_of_this_machine(self):
-        readme = (SOURCE / "README.md").read_text()
-        commands = readme.split("examples/packages.py", 1)[1].split("\n\n", 1)[0]
+        tutorial = (SOURCE / "docs/user/tutorial.md").read_text()
+        commands = tutorial.split("    examples/packages.py", 1)[1].split("\n\n", 1)[0]
         with tempfile.TemporaryDirectory() as folder:
             program = pathlib.Path(folder) / "bin"
             program.mkdir()
