@@ -11,3 +11,5 @@ add_custom_command(OUTPUT ${wire_header}
   DEPENDS arrow/wire.fbs VERBATIM)
 target_sources(braid_columnar PRIVATE ${wire_header})
 target_include_directories(braid_columnar SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
+add_custom_target(generated_headers DEPENDS ${wire_header})  # for tools/lint
+add_dependencies(braid_columnar generated_headers)

@@ -1,0 +1,42 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs ruff, mypy and shellcheck. Each function returns whether the files are clean."""
+
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+
+def passes(root: Path, *command: str) -> bool:
+    return subprocess.run(command, cwd=root, check=False).returncode == 0
+
+
+def find_ruff() -> str | None:
+    """The ruff that tools/setup installed, or else the one on the PATH."""
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    return shutil.which("ruff", path=cache / "braid-tools/bin") or shutil.which("ruff")
+
+
+def ruff(root: Path, names: list[str]) -> bool:
+    program = find_ruff()
+    if program is None:
+        print("lint: ruff SKIPPED: it is not installed (tools/setup needs micromamba for it)")
+        return True
+    return passes(root, program, "check", "--quiet", "--no-cache", *names)
+
+
+def mypy(root: Path, names: list[str]) -> bool:
+    """One run for each folder, because two folders may have scripts of the same name."""
+    options = ["--strict", "--follow-imports=silent", "--scripts-are-modules", "--no-error-summary"]
+    results = []
+    for folder in sorted({Path(name).parent for name in names}):
+        together = [name for name in names if Path(name).parent == folder]
+        # A script imports from its own folder, unless that folder is a package.
+        search = folder.parent if (root / folder / "__init__.py").exists() else folder
+        mypy_command = ["env", f"MYPYPATH={search}", "mypy", "--cache-dir=build/mypy"]
+        results.append(passes(root, *mypy_command, *options, *together))
+    return all(results)
+
+
+def shellcheck(root: Path, names: list[str]) -> bool:
+    return passes(root, "shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *names)

@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs clang-tidy on groups of files, and reports only what it finds in those files.
+
+Parsing headers takes most of clang-tidy's time, so the files of one folder share a translation
+unit, as in the unity build. A test file is included as a copy with a namespace of its own.
+"""
+
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+GROUP_FILES_MAX = 24
+BUILD = "build/lint"
+DIAGNOSTIC = re.compile(r"^(?=\S+:\d+:\d+: (?:warning|error): )", re.MULTILINE)
+
+Flags = tuple[str, ...]
+Unit = tuple[Flags, list[str]]
+
+
+def configure(root: Path) -> dict[str, Flags]:
+    """The compiler flags of each source file, from a build that compiles each one alone."""
+    for command in (
+        ["cmake", "--preset", "clang", "-B", BUILD, "-DBRAID_TESTS=ON"],
+        ["cmake", "--build", BUILD, "--target", "generated_headers"],
+    ):
+        subprocess.run(command, cwd=root, stdout=subprocess.DEVNULL, check=True)
+    flags = {}
+    for entry in json.loads((root / BUILD / "compile_commands.json").read_text()):
+        words = shlex.split(entry["command"])
+        flags[os.path.relpath(entry["file"], root)] = tuple(words[1 : words.index("-o")])
+    return flags
+
+
+def flags_of(root: Path, name: str, known: dict[str, Flags]) -> Flags:
+    """A file that no target compiles, such as a header, borrows the flags of its neighbours."""
+    if name in known:
+        return known[name]
+    neighbours = [other for other in known if Path(other).parent == Path(name).parent]
+    if neighbours:
+        return known[min(neighbours, key=lambda other: (other.endswith("_test.cc"), other))]
+    return ("-std=c++20", *(f"-I{root / folder}" for folder in ("include", "src", "tests")))
+
+
+def plan_units(root: Path, names: list[str], known: dict[str, Flags]) -> list[Unit]:
+    groups: dict[tuple[Flags, str], list[str]] = {}
+    for name in names:
+        # Any other source may be a program, with a main() of its own.
+        shares = name.endswith((".h", "_test.cc")) or (
+            name.startswith("src/") and name in known and not name.endswith("/main.cc")
+        )
+        key = (flags_of(root, name, known), str(Path(name).parent) if shares else name)
+        groups.setdefault(key, []).append(name)
+    return [
+        (flags, files[first : first + GROUP_FILES_MAX])
+        for (flags, _), files in groups.items()
+        for first in range(0, len(files), GROUP_FILES_MAX)
+    ]
+
+
+def path_to_include(root: Path, name: str, scratch: Path) -> Path:
+    if not name.endswith("_test.cc"):
+        return root / name
+    copy = scratch / name
+    copy.parent.mkdir(parents=True, exist_ok=True)
+    own = re.sub(r"\W", "_", copy.name)
+    text = (root / name).read_text()
+    copy.write_text(re.sub(r"\nnamespace (braid[\w:]*) \{", rf"\nnamespace \1::{own} {{", text))
+    return copy
+
+
+def check_unit(root: Path, unit: Unit) -> list[str]:
+    """The diagnostics in the files of the unit, and compiler errors wherever they are."""
+    flags, names = unit
+    program = shutil.which("clang-tidy-22") or "clang-tidy"
+    with tempfile.TemporaryDirectory() as folder:
+        scratch = Path(folder)
+        main = scratch / "unit.cc"
+        main.write_text("".join(f'#include "{path_to_include(root, n, scratch)}"\n' for n in names))
+        options = [f"--config-file={root / '.clang-tidy'}", "--quiet", "--header-filter=.*"]
+        compiler_flags = [*flags, "-w", f"-iquote{(root / names[0]).parent}"]
+        command = [program, *options, str(main), "--", *compiler_flags]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+    output = done.stdout.replace(f"{scratch}/", "").replace(f"{root}/", "")
+    found = [
+        text
+        for text in DIAGNOSTIC.split(output)
+        if text.partition(":")[0] in names or "[clang-diagnostic-error]" in text
+    ]
+    if done.returncode != 0 and not found:
+        found.append(f"clang-tidy failed on {' '.join(names)}:\n{output}{done.stderr}")
+    return found
+
+
+def check(root: Path, names: list[str], known: dict[str, Flags]) -> list[str]:
+    jobs = int(os.environ.get("BRAID_JOBS") or os.cpu_count() or 1)
+    with ThreadPoolExecutor(jobs) as pool:
+        results = pool.map(lambda unit: check_unit(root, unit), plan_units(root, names, known))
+        return [text for found in results for text in found]
+
+
+def clang_tidy(root: Path, names: list[str]) -> bool:
+    found = check(root, names, configure(root))
+    print("".join(found), end="")
+    return not found
