@@ -17,9 +17,9 @@
 #include "cli/shell.h"
 #include "cli/statement.h"
 #include "cli/text.h"
-#include "engine/verify.h"
 #include "lang/gq/lexer.h"
 #include "schema/catalog.h"
+#include "verify/verify.h"
 
 namespace braid::cli {
 namespace {
@@ -430,7 +430,7 @@ Result<VerifyReport> Command::verified() const {
   if (graph) return graph->verify();
   const Error& why = graph.error();
   if (why.code() != ErrorCode::corrupt || is_of_state(why)) return why;
-  return engine::verify_unopened(console_.files(), asked_.graph, why);
+  return verify::verify_unopened(console_.files(), asked_.graph, why);
 }
 
 Result<int> Command::verify() {

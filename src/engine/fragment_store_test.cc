@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/fragment_store.h"
+#include "fragments/fragment_store.h"
 
 #include "env/memory_file_system.h"
 #include "schema/catalog.h"
@@ -39,7 +39,7 @@ class FragmentStoreTest : public testing::Test {
   }
 
   env::MemoryFileSystem files_;
-  FragmentStore store_{files_, "/g/objects"};
+  fragments::FragmentStore store_{files_, "/g/objects"};
   std::shared_ptr<const schema::Schema> schema_;
 };
 

@@ -8,10 +8,10 @@
 
 #include <fmt/format.h>
 
-#include "engine/callers_function.h"
 #include "engine/graph_core.h"
 #include "engine/snapshot_core.h"
 #include "env/real.h"
+#include "write/callers_function.h"
 
 namespace braid {
 
@@ -68,7 +68,7 @@ auto guarded(const Work& work) -> decltype(work()) {
 /// As the caller's, but for what it throws.
 ExportSink without_exceptions(const ExportSink& sink) {
   return [&sink](std::string_view piece) {
-    return engine::call_out("sink", [&] { return sink(piece); });
+    return write::call_out("sink", [&] { return sink(piece); });
   };
 }
 
@@ -113,7 +113,7 @@ Status Snapshot::export_arrow(std::string_view type, const ExportSink& sink) con
 
 namespace {
 
-using engine::Method;
+using write::Method;
 
 // Whoever waits for this process wants to know which one it is.
 engine::CoreOptions core_options(const OpenOptions& options) {

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/graph_core.h"
 
+#include "backend/lock_wait.h"
 #include "commit/record.h"
-#include "engine/intent_recovery.h"
-#include "engine/lock_wait.h"
-#include "engine/recovery.h"
-#include "engine/snapshot_core.h"
-#include "engine/write_operation.h"
 #include "env/memory_file_system.h"
 #include "log/file_log.h"
 #include "log/memory_log.h"
+#include "recovery/recovery.h"
 #include "schema/difference.h"
 #include "state/memory_state.h"
-#include "table/row_hash.h"
 
 namespace braid::engine {
 namespace {
@@ -20,12 +16,10 @@ namespace {
 // A living writer proves its last group within about 100 ms (docs/decisions/0029).
 constexpr std::int64_t kProofWaitMs = 250;
 
-constexpr std::int64_t kPlaceSeenNs = 100'000'000;
-
 // D1: whatever FORMAT says, a log with commits in it is not what an interrupted init left; nor may
 // one go that cannot be looked into. What only an open graph makes tells that also of a damaged
 // log.
-Status refuse_commits(env::Env& env, const GraphDirectory& directory) {
+Status refuse_commits(env::Env& env, const backend::GraphDirectory& directory) {
   const auto log = log::FileLog::open_read_only(env, directory.log_path(), std::nullopt);
   const ErrorCode code = log ? ErrorCode::not_found : log.error().code();
   if (code != ErrorCode::not_found && code != ErrorCode::corrupt) return log.error();
@@ -68,16 +62,9 @@ Status check_options(const OpenOptions& options) {
   return Unit{};
 }
 
-WriteOptions for_whole_graph(const std::string& actor) {
-  WriteOptions who;
-  who.branch.clear();
-  who.actor = actor;
-  return who;
-}
-
 /// `checkpoints`: null if the state was meant to be in memory.
-Result<const Checkpoints*> checkpoints_for(const state::State& state,
-                                           const Checkpoints* checkpoints) {
+Result<const recovery::Checkpoints*> checkpoints_for(const state::State& state,
+                                                     const recovery::Checkpoints* checkpoints) {
   if (checkpoints == nullptr) {
     return Error(ErrorCode::unsupported, "a state in memory has no checkpoints");
   }
@@ -123,8 +110,6 @@ GraphCore::GraphCore(Token, env::Env& env, std::shared_ptr<env::FileSystem> file
       env_{files_ == nullptr ? env.files : *files_, env.clock, env.random, env.workers},
       options_(options),
       graph_(graph),
-      graph_text_(graph.to_string()),
-      hash_salt_(table::content_hash_salt(graph)),
       views_(&env_.workers) {
   options_.log.failpoints = &failpoints_;
 }
@@ -138,19 +123,21 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   const bool read_only = options_.open.read_only;
   state_ = std::move(state);
   changes_ = std::make_unique<commit::LogChangeSource>(*log_);
-  const ReplayInto into = read_only ? ReplayInto::overlay : ReplayInto::state;
-  const ReplayLimits limits{.up_to = options_.open.up_to};
-  auto recovered = recover_root(*log_, state_, into, *fragments_, limits);
+  store_.emplace(history::Store{graph_, env_, *log_, *changes_, *fragments_, *names_, roots_});
+  const recovery::ReplayInto into =
+      read_only ? recovery::ReplayInto::overlay : recovery::ReplayInto::state;
+  const recovery::ReplayLimits limits{.up_to = options_.open.up_to};
+  auto recovered = recovery::recover_root(*log_, state_, into, *fragments_, limits);
   if (!recovered && recovered.error().code() == ErrorCode::no_space) {
     // What the state lacks does not fit on its disk: it stays behind, and a cleanup can make room.
     state_ = std::make_shared<state::MemoryState>(graph_);
-    recovered = recover_root(*log_, state_, into, *fragments_, limits);
+    recovered = recovery::recover_root(*log_, state_, into, *fragments_, limits);
   }
   BRAID_ASSIGN(auto root, std::move(recovered));
   const std::shared_ptr<const table::Layers> layers = root->layers;
   roots_.publish(std::move(root));
   if (read_only) return Unit{};  // without applier and sequencer nothing is changed (G1, G2)
-  intents_ = std::make_unique<IntentRecovery>(*this, roots_);
+  intents_ = std::make_unique<write::IntentRecovery>(*store_, failpoints_);
   // Files that cannot be removed now cost space and nothing else; the next open tries again. Who
   // only reads may still be where they were needed.
   if (const auto alone = lock_readers_out(0))
@@ -165,9 +152,15 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   sequencer_ = std::make_unique<commit::Sequencer>(
       commit::SequencerParts{env_, *log_, roots_, *changes_, *fragments_, *applier_, failpoints_},
       options);
-  maintenance_ = std::make_unique<Maintenance>(
-      Maintenance::Parts{*this, roots_, *sequencer_, *applier_, *state_, *log_,
-                         checkpoints_for(*state_, checkpoints_.get())},
+  writer_ = std::make_unique<write::Writer>(
+      write::Writer::Parts{*store_, *sequencer_, *intents_, failpoints_, closed_},
+      write::WriterOptions{options_.open, options_.log.accept_clock, options_.inline_budget,
+                           options_.load, options_.confirm_bytes_min});
+  maintenance_ = std::make_unique<maintenance::Maintenance>(
+      maintenance::Maintenance::Parts{
+          *writer_, roots_, *sequencer_, *applier_, *state_, *log_,
+          checkpoints_for(*state_, checkpoints_.get()),
+          [this] { return lock_readers_out(options_.open.lock_wait_ms); }},
       options_.maintenance);
   intents_->start(*sequencer_);
   return Unit{};
@@ -176,10 +169,10 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
 namespace {
 
 // Whoever closed the graph has it still, as long as a snapshot or a call of theirs lasts.
-Result<FoundState> wait_for_state(env::Env& env, const GraphDirectory& directory,
-                                  const GraphId& graph, std::int64_t wait_ms) {
-  auto found =
-      try_for(env.clock, wait_ms, [&] { return find_state(env, directory.state_path(), graph); });
+Result<recovery::FoundState> wait_for_state(env::Env& env, const backend::GraphDirectory& directory,
+                                            const GraphId& graph, std::int64_t wait_ms) {
+  auto found = backend::try_for(
+      env.clock, wait_ms, [&] { return recovery::find_state(env, directory.state_path(), graph); });
   if (found || found.error().code() != ErrorCode::locked) return found;
   const std::string holder = "a snapshot or a call that outlives close()";
   return Error(ErrorCode::locked,
@@ -202,7 +195,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
                                                    const CoreOptions& options) {
   BRAID_TRY(check_options(options.open));
   BRAID_ASSIGN(const auto checked_schema, schema::make_catalog(schema));
-  const GraphDirectory directory(env, std::string(path));
+  const backend::GraphDirectory directory(env, std::string(path));
   Status prepared = directory.prepare_for_init();
   if (!prepared) {
     const bool is_graph = prepared.error().detail("graph") != nullptr;
@@ -219,7 +212,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
     if (prepared) {
       BRAID_TRY(refuse_commits(env, directory));
       BRAID_TRY(directory.discard_unfinished_init());
-      FormatStamp stamp;
+      backend::FormatStamp stamp;
       stamp.graph = GraphId{env::make_ulid(env.clock, env.random)};
       BRAID_TRY(directory.write_format(stamp));
       BRAID_TRY(env::ensure_directory(env.files, directory.log_path()));
@@ -227,7 +220,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
       BRAID_TRY(env.files.sync_directory(directory.path()));
       BRAID_ASSIGN(auto log,
                    log::FileLog::create(env, directory.log_path(), stamp.graph, options.log));
-      Names names(env.files, directory.names_path());
+      history::Names names(env.files, directory.names_path());
       BRAID_TRY(names.remember(commit::principal_of(stamp.graph, init_options.actor),
                                init_options.actor));
       BRAID_TRY(append_creation(env, *log, checked_schema.text(), init_options.actor));
@@ -255,15 +248,17 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
   const std::string place = resolved ? *resolved : std::string(path);
   auto files = env.files.hold(place);
   if (!files) {
-    BRAID_TRY(GraphDirectory(env, place).read_format());  // says it better
+    BRAID_TRY(backend::GraphDirectory(env, place).read_format());  // says it better
     return std::move(files).error();
   }
   env::Env held{**files, env.clock, env.random, env.workers};
-  BRAID_ASSIGN(const FormatStamp stamp, GraphDirectory(held, place).read_format());
+  BRAID_ASSIGN(const backend::FormatStamp stamp,
+               backend::GraphDirectory(held, place).read_format());
   auto core = std::make_shared<GraphCore>(Token{}, env, *std::move(files), options, stamp.graph);
-  const GraphDirectory directory(core->env_, place);
-  core->names_ = std::make_unique<Names>(core->env_.files, directory.names_path());
-  core->fragments_ = std::make_unique<FragmentStore>(core->env_.files, directory.objects_path());
+  const backend::GraphDirectory directory(core->env_, place);
+  core->names_ = std::make_unique<history::Names>(core->env_.files, directory.names_path());
+  core->fragments_ =
+      std::make_unique<fragments::FragmentStore>(core->env_.files, directory.objects_path());
   core->state_directory_ = directory.state_path();
   core->path_ = directory.path();
   BRAID_ASSIGN(auto state, options.open.read_only ? core->open_to_read(directory)
@@ -272,19 +267,21 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
   return core;
 }
 
-Result<std::shared_ptr<state::State>> GraphCore::open_to_read(const GraphDirectory& directory) {
+Result<std::shared_ptr<state::State>> GraphCore::open_to_read(
+    const backend::GraphDirectory& directory) {
   BRAID_ASSIGN(reading_, directory.share({options_.open.lock_wait_ms, {}}));
   BRAID_ASSIGN(log_, log::FileLog::open_read_only(env_, directory.log_path(), graph_));
   if (options_.memory_state || options_.open.up_to != Position{}) {
     return std::make_shared<state::MemoryState>(graph_);
   }
-  checkpoints_ = std::make_unique<Checkpoints>(env_, directory.checkpoints_path(), *log_);
+  checkpoints_ = std::make_unique<recovery::Checkpoints>(env_, directory.checkpoints_path(), *log_);
   BRAID_ASSIGN(std::shared_ptr<state::State> state, read_state());
   if (options_.open.renew_state) state = std::make_shared<state::MemoryState>(graph_);
   return state;
 }
 
-Result<std::shared_ptr<state::State>> GraphCore::open_to_write(const GraphDirectory& directory) {
+Result<std::shared_ptr<state::State>> GraphCore::open_to_write(
+    const backend::GraphDirectory& directory) {
   const std::int64_t start_ns = env_.clock.steady_ns();
   BRAID_ASSIGN(lock_, directory.lock({options_.open.lock_wait_ms, options_.open.process_name}));
   const std::int64_t left_ms =
@@ -293,24 +290,25 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(const GraphDirect
   // The stamp may be in the cache only, of an init that died in its last step: were it lost after
   // this session's commits, the next init would delete them (D1).
   BRAID_TRY(env_.files.sync_directory(directory.path()));
-  FoundState found;
+  recovery::FoundState found;
   if (!options_.memory_state) {
     BRAID_ASSIGN(found, wait_for_state(env_, directory, graph_, left_ms));
-    const auto later = checkpointed_beyond(found.known, env_, directory.checkpoints_path(), graph_);
+    const auto later =
+        recovery::checkpointed_beyond(found.known, env_, directory.checkpoints_path(), graph_);
     if (later) found.known = later->position;
   }
   // Before the log is written to: a loss is found while it can still be looked into (R3).
   BRAID_ASSIGN(log_,
                log::FileLog::open(env_, directory.log_path(), graph_, options_.log, found.known));
   if (options_.memory_state) return std::make_shared<state::MemoryState>(graph_);
-  checkpoints_ = std::make_unique<Checkpoints>(env_, directory.checkpoints_path(), *log_);
+  checkpoints_ = std::make_unique<recovery::Checkpoints>(env_, directory.checkpoints_path(), *log_);
   static_cast<void>(checkpoints_->remove_unfinished().ok());  // it costs space and nothing else
   if (options_.open.renew_state) {
     found.state.reset();
     static_cast<void>(checkpoints_->remove_all().ok());  // those that stay are not used now
   }
-  BRAID_ASSIGN(auto state,
-               keep_or_replace(std::move(found.state), env_, directory.state_path(), *log_,
+  BRAID_ASSIGN(auto state, recovery::keep_or_replace(
+                               std::move(found.state), env_, directory.state_path(), *log_,
                                options_.open.renew_state ? nullptr : checkpoints_.get()));
   return std::shared_ptr<state::State>(std::move(state));
 }
@@ -320,9 +318,9 @@ Result<std::shared_ptr<GraphCore>> GraphCore::in_memory(env::Env& env, std::stri
   BRAID_TRY(check_options(options.open));
   const GraphId graph{env::make_ulid(env.clock, env.random)};
   auto core = std::make_shared<GraphCore>(Token{}, env, nullptr, options, graph);
-  core->names_ = std::make_unique<Names>(env.files, std::nullopt);
+  core->names_ = std::make_unique<history::Names>(env.files, std::nullopt);
   core->memory_files_ = std::make_unique<env::MemoryFileSystem>();
-  core->fragments_ = std::make_unique<FragmentStore>(*core->memory_files_, "objects");
+  core->fragments_ = std::make_unique<fragments::FragmentStore>(*core->memory_files_, "objects");
   core->log_ = std::make_unique<log::MemoryLog>(graph, env.clock);
   BRAID_TRY(append_creation(env, *core->log_, schema, "unknown"));
   BRAID_TRY(core->start(std::make_shared<state::MemoryState>(graph)));
@@ -339,20 +337,9 @@ exec::Counters GraphCore::queried() const {
   return counters_;
 }
 
-Status GraphCore::check_writable() const {
-  if (options_.open.read_only) {
-    return Error(ErrorCode::read_only, "the graph was opened for reading only");
-  }
-  BRAID_TRY(check_open());
-  // The log asks again, for each group. Here it is before hours of work that would come to nothing,
-  // and not for each of many small changes.
-  const std::int64_t now_ns = env_.clock.steady_ns();
-  if (now_ns - place_seen_ns_.load(std::memory_order_relaxed) >= kPlaceSeenNs) {
-    BRAID_TRY(env_.files.check_place());
-    place_seen_ns_.store(now_ns, std::memory_order_relaxed);
-  }
-  return options_.log.accept_clock ? Status(Unit{})
-                                   : log::check_clock(env_.clock.now_ms(), log_->tail());
+Result<const write::Writer*> GraphCore::writer() const {
+  if (writer_ != nullptr) return writer_.get();
+  return Error(ErrorCode::read_only, "the graph was opened for reading only");
 }
 
 Status GraphCore::check_open() const {
@@ -394,59 +381,40 @@ Result<bool> GraphCore::awaits_recovery() {  // G15
     BRAID_TRY(root());
     return log_->withheld() == withheld;
   };
-  return poll_for(env_.clock, kProofWaitMs, is_still_withheld,
-                  [](const Result<bool>& is_withheld) { return is_withheld && *is_withheld; });
+  return backend::poll_for(
+      env_.clock, kProofWaitMs, is_still_withheld,
+      [](const Result<bool>& is_withheld) { return is_withheld && *is_withheld; });
 }
 
 Result<std::unique_ptr<state::State>> GraphCore::read_state() {
-  auto found = open_state_read_only(env_, state_directory_, *log_);
-  const auto later = checkpointed_beyond(found.claimed.position, env_,
-                                         GraphDirectory(env_, path_).checkpoints_path(), graph_);
+  auto found = recovery::open_state_read_only(env_, state_directory_, *log_);
+  const auto later = recovery::checkpointed_beyond(
+      found.claimed.position, env_, backend::GraphDirectory(env_, path_).checkpoints_path(),
+      graph_);
   if (!later && found.state->applied().position != Position{}) return std::move(found.state);
   if (later) found.claimed = *later;
   // What a state has is durable. It may go beyond the log as it was when this handle looked, or
   // have the last group, of which the log itself has no proof.
   log_->confirm(found.claimed.position, found.claimed.hash);
   if (!log_->refresh()) return std::move(found.state);
-  BRAID_TRY(check_for_loss(found.claimed, *log_));
-  return std::move(open_state_read_only(env_, state_directory_, *log_).state);
+  BRAID_TRY(recovery::check_for_loss(found.claimed, *log_));
+  return std::move(recovery::open_state_read_only(env_, state_directory_, *log_).state);
 }
 
 Status GraphCore::reopen_state() {
   if (options_.memory_state || options_.open.renew_state) return Unit{};
   BRAID_ASSIGN(std::shared_ptr<state::State> newer, read_state());
   if (newer->applied().position <= roots_.get()->state->applied().position) return Unit{};
-  BRAID_ASSIGN(auto root, recover_root(*log_, newer, ReplayInto::overlay, *fragments_));
+  BRAID_ASSIGN(auto root,
+               recovery::recover_root(*log_, newer, recovery::ReplayInto::overlay, *fragments_));
   roots_.publish(std::move(root));
   state_ = std::move(newer);
   return Unit{};
 }
 
-Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view branch) {
-  BRAID_ASSIGN(auto present, root());
-  BRAID_ASSIGN(const manifest::Branch* found, find_branch(*present, branch));
-  return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(present), *found);
-}
-
-Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
-  BRAID_TRY(enter(Method::optimize, for_whole_graph(options.actor)));
-  return maintenance_->optimize(options);
-}
-
-Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options) {
-  BRAID_TRY(enter(Method::cleanup, for_whole_graph(options.actor)));
-  if (options.keep_commits == 0U || (options.older_than_ms && *options.older_than_ms < 0)) {
-    return Error(ErrorCode::bad_request, "a cleanup keeps at least one commit, and the present")
-        .with("option", options.keep_commits == 0U ? "keep_commits" : "older_than_ms")
-        .with("min", options.keep_commits == 0U ? 1 : 0);
-  }
-  static_cast<void>(intents_->end_all().ok());  // what cannot be ended now keeps its files
-  return maintenance_->cleanup(options);
-}
-
 Result<std::unique_ptr<env::FileLock>> GraphCore::lock_readers_out(std::uint32_t wait_ms) {
   if (path_.empty()) return std::unique_ptr<env::FileLock>();
-  return GraphDirectory(env_, path_).exclude_readers({wait_ms, {}});
+  return backend::GraphDirectory(env_, path_).exclude_readers({wait_ms, {}});
 }
 
 Status GraphCore::drain_state() {

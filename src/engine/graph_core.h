@@ -20,38 +20,30 @@
 #include <string_view>
 #include <vector>
 
-#include "braid/graph.h"
+#include "backend/graph_directory.h"
+#include "braid/graph_types.h"
 #include "commit/change_source.h"
 #include "commit/sequencer.h"
 #include "commit/state_applier.h"
-#include "engine/checkpoints.h"
-#include "engine/fragment_store.h"
-#include "engine/gateway.h"
-#include "engine/graph_directory.h"
-#include "engine/maintenance.h"
-#include "engine/names.h"
 #include "engine/query_cache.h"
 #include "env/env.h"
 #include "env/failpoints.h"
 #include "exec/run.h"
 #include "exec/views.h"
+#include "fragments/fragment_store.h"
+#include "history/names.h"
+#include "history/store.h"
 #include "log/log.h"
 #include "log/log_writer.h"
+#include "maintenance/maintenance.h"
 #include "manifest/root.h"
+#include "recovery/checkpoints.h"
+#include "write/write_operation.h"
+#include "write/writer.h"
 
 namespace braid::engine {
 
-class IntentRecovery;
-class ProgressTeller;
-struct WriteRequest;
-
-/// Of a load; 0: as LoadOptions::memory_bytes says. Small ones let small loads spill, in pieces.
-struct LoadSizes {
-  std::uint64_t rows_bytes = 0;
-  std::size_t piece_rows = 0;
-  /// Of more keys than that, the footprint of pieces has the tables.
-  std::size_t keys_max = 0;
-};
+class SnapshotCore;
 
 /// What tests and the simulator choose besides the public options.
 struct CoreOptions {
@@ -62,12 +54,12 @@ struct CoreOptions {
   log::LogOptions log = {};
   /// A small budget lets small loads be staged.
   commit::InlineBudget inline_budget = {};
-  LoadSizes load = {};
+  write::LoadSizes load = {};
   /// Staged writes with so many bytes of files are confirmed: after a crash others finish them.
   std::uint64_t confirm_bytes_min = std::uint64_t{64} << 20;
   /// Above 0. Short turns of the state's applier let branch records trail after a few commits.
   std::uint64_t apply_turn_writes_min = commit::StateApplier::kTurnWritesMin;
-  MaintenanceOptions maintenance = {};
+  maintenance::MaintenanceOptions maintenance = {};
   /// How queries are run; their limits come with each.
   exec::Run::Options query = {};
   /// A handle that only reads keeps what it followed in memory, up to so many bytes; then it looks
@@ -102,7 +94,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<Receipt> mutate(std::string_view text, const Parameters& parameters,
                          const MutateOptions& options);
   /// Commits what the request's plan builds; errors are those of Graph::mutate().
-  Result<Receipt> write(const WriteRequest& request, const WriteOptions& options);
+  Result<Receipt> write(const write::WriteRequest& request, const WriteOptions& options);
   Result<BranchReceipt> create_branch(std::string_view name, const BranchOptions& options);
   Result<BranchReceipt> delete_branch(std::string_view name, const BranchOptions& options);
   Result<std::vector<BranchInfo>> branches();
@@ -122,63 +114,39 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   env::Env& env() { return env_; }
   GraphId graph() const { return graph_; }
   const CoreOptions& options() const { return options_; }
-  /// As the log writes it.
-  const std::string& graph_text() const { return graph_text_; }
   env::Failpoints& failpoints() { return failpoints_; }
   const log::CommitLog& log() const { return *log_; }
-  const commit::LogChangeSource& changes() const { return *changes_; }
-  FragmentStore& fragments() const { return *fragments_; }
+  const history::Store& store() const { return *store_; }
+  fragments::FragmentStore& fragments() const { return *fragments_; }
   exec::Views& views() { return views_; }
   QueryCache& queries() { return queries_; }
   /// Adds what one query did to queried().
   void count(const exec::Counters& counters) BRAID_EXCLUDES(counters_mutex_);
   /// What all queries did since the graph was opened.
   exec::Counters queried() const BRAID_EXCLUDES(counters_mutex_);
-  const Names& names() const { return *names_; }
+  const history::Names& names() const { return *names_; }
   /// The root that readers get: of a read-only core, after looking for what the writer has done.
   Result<std::shared_ptr<const manifest::Root>> root();
   /// `unavailable` once close() has begun.
   Status check_open() const;
-  /// `read_only`, `unavailable` or `fenced` unless changes are possible.
-  Status check_writable() const;
-  /// The first steps of every change (gateway.h). As check_writable(); `bad_request` and
-  /// `resource_limit` for the options; `denied`.
-  Result<Gateway> enter(Method method, const WriteOptions& options);
+  /// `read_only` for a graph that was opened for reading.
+  Result<const write::Writer*> writer() const;
+  /// The first steps of every change (gateway.h). Errors: those of writer() and Writer::enter().
+  Result<write::Gateway> enter(write::Method method, const WriteOptions& options);
   /// Where everything committed so far has been applied to the state.
   Status drain_state();
-  Names& mutable_names() { return *names_; }
   /// Requires: not read-only.
-  IntentRecovery& intents() { return *intents_; }
+  write::IntentRecovery& intents() { return *intents_; }
   /// Keeps handles that only read from being opened while it is held; `locked` if there still is
   /// one after so long.
   Result<std::unique_ptr<env::FileLock>> lock_readers_out(std::uint32_t wait_ms);
 
  private:
-  /// What a branch would be at first: `from` is the name of one, or a commit that one has.
-  Result<manifest::Branch> forked_from(const manifest::Root& root, std::string_view from) const;
-  Result<manifest::Branch> forked_from(const manifest::Root& root, const CommitId& commit) const;
-  /// The branch that a load writes to, or what it will be at first: then without an incarnation.
-  Result<manifest::Branch> target_of(const manifest::Root& root, const LoadOptions& options) const;
-  /// create_branch(), for who has entered by it.
-  Result<BranchReceipt> make_branch(const Gateway& gateway, std::string_view name,
-                                    const BranchOptions& options);
-  using CommitOnRoot =
-      std::function<Result<commit::Outcome>(std::shared_ptr<const manifest::Root> root)>;
-  /// Makes the branch of a load before its commit, and removes it again if that is refused.
-  /// `gateway`: of create_branch().
-  Result<commit::Outcome> commit_on_new_branch(const Gateway& gateway, commit::MutationBatch& batch,
-                                               const LoadOptions& options,
-                                               const CommitOnRoot& commit);
-  /// The stored answer, if the key was used; the sources have been read then.
-  Result<std::optional<Receipt>> answered(const Gateway& gateway,
-                                          const commit::MutationBatch& batch,
-                                          std::vector<LoadSource>& sources,
-                                          const LoadOptions& options, ProgressTeller& progress);
   /// Of a handle that only reads: the root up to the log's tail.
   Result<std::shared_ptr<const manifest::Root>> follow();
   /// Takes the lock, then opens log and state.
-  Result<std::shared_ptr<state::State>> open_to_write(const GraphDirectory& directory);
-  Result<std::shared_ptr<state::State>> open_to_read(const GraphDirectory& directory);
+  Result<std::shared_ptr<state::State>> open_to_write(const backend::GraphDirectory& directory);
+  Result<std::shared_ptr<state::State>> open_to_read(const backend::GraphDirectory& directory);
   /// The writer's state as it was flushed, or an empty one. `corrupt` if the log has lost what that
   /// state has.
   Result<std::unique_ptr<state::State>> read_state();
@@ -200,8 +168,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   env::Env env_;
   CoreOptions options_;
   const GraphId graph_;
-  const std::string graph_text_;
-  const std::uint64_t hash_salt_;
   env::Failpoints failpoints_;
   std::string state_directory_;
   std::unique_ptr<env::FileLock> lock_;
@@ -210,27 +176,27 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::string path_;  // of a graph with a directory
   std::unique_ptr<log::CommitLog> log_;
   std::shared_ptr<state::State> state_;
-  std::unique_ptr<const Checkpoints> checkpoints_;  // of a state in files
-  std::unique_ptr<Names> names_;
+  std::unique_ptr<const recovery::Checkpoints> checkpoints_;  // of a state in files
+  std::unique_ptr<history::Names> names_;
   std::unique_ptr<commit::LogChangeSource> changes_;
   std::unique_ptr<env::FileSystem> memory_files_;  // of a graph without a directory
-  std::unique_ptr<FragmentStore> fragments_;
+  std::unique_ptr<fragments::FragmentStore> fragments_;
   exec::Views views_;
   QueryCache queries_;
   mutable env::Mutex counters_mutex_;
   exec::Counters counters_ BRAID_GUARDED_BY(counters_mutex_);
   manifest::RootHolder roots_;
+  std::optional<history::Store> store_;
   std::unique_ptr<commit::StateApplier> applier_;
   std::unique_ptr<commit::Sequencer> sequencer_;
-  std::unique_ptr<IntentRecovery> intents_;
-  std::unique_ptr<Maintenance> maintenance_;
+  std::unique_ptr<write::IntentRecovery> intents_;
+  std::unique_ptr<write::Writer> writer_;
+  std::unique_ptr<maintenance::Maintenance> maintenance_;
   env::Mutex follow_mutex_;  // one follower at a time, read-only cores only
   /// Bytes in memory at which to look at the writer's state.
   std::uint64_t reopen_at_bytes_ BRAID_GUARDED_BY(follow_mutex_) = 0;
   env::Mutex closing_mutex_;  // held while closing
   std::optional<Status> close_status_ BRAID_GUARDED_BY(closing_mutex_);
-  /// When the graph's directory was last seen to be where it was opened.
-  mutable std::atomic<std::int64_t> place_seen_ns_{INT64_MIN / 2};
   std::atomic<bool> closed_{false};
 };
 

@@ -198,8 +198,8 @@ TEST_F(GraphCoreTest, TextOfTheRequestThatIsNotUtf8ThenBadRequest) {
 TEST_F(GraphCoreTest, StampThatLostItsReadinessThenInitDestroysNoCommits) {  // D1
   ASSERT_GOOD(load(item("a", 1), "k1"));
   ASSERT_GOOD(core_->close());
-  const FormatStamp stamp{kFormat, core_->graph(), false};
-  const GraphDirectory directory(machine_.env, *machine_.files.canonical(kPath));
+  const backend::FormatStamp stamp{backend::kFormat, core_->graph(), false};
+  const backend::GraphDirectory directory(machine_.env, *machine_.files.canonical(kPath));
   ASSERT_GOOD(directory.write_format(stamp));
 
   const auto again = GraphCore::init(machine_.env, kPath, kSchema, {}, {});
@@ -478,7 +478,7 @@ TEST(LargeLoad, ThatOthersMadeTooLargeForARecordIsStaged) {
   }
   ASSERT_GOOD(load(before, "before", LoadMode::kAppend));
   env::HeldAt held(core->failpoints(), env::Failpoint::commit_before_append);
-  const auto gateway = core->enter(Method::load, {});
+  const auto gateway = core->enter(write::Method::load, {});
   ASSERT_GOOD(gateway);
   Result<Receipt> first = Error(ErrorCode::internal, "not run");
   Result<Receipt> second = Error(ErrorCode::internal, "not run");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/graph_directory.h"
+#include "backend/graph_directory.h"
 
 #include <atomic>
 #include <filesystem>
@@ -29,25 +29,25 @@ constexpr const char* kStampText =
     "braid graph\nformat: 1\ngraph: 01ARZ3NDEKTSV4RRFFQ69G5FAV\nstate: ready\n";
 
 TEST(FormatStampText, PrintsWhatTheFormatPrescribes) {
-  FormatStamp stamp;
+  backend::FormatStamp stamp;
   stamp.graph = GraphId{*Ulid::parse("01ARZ3NDEKTSV4RRFFQ69G5FAV")};
   stamp.ready = true;
   EXPECT_EQ(print(stamp), kStampText);
-  const auto parsed = parse_format_stamp(kStampText);
+  const auto parsed = backend::parse_format_stamp(kStampText);
   ASSERT_GOOD(parsed);
   EXPECT_EQ(*parsed, stamp);
 
   stamp.ready = false;
   EXPECT_EQ(print(stamp),
             "braid graph\nformat: 1\ngraph: 01ARZ3NDEKTSV4RRFFQ69G5FAV\nstate: initialising\n");
-  EXPECT_EQ(*parse_format_stamp(print(stamp)), stamp);
+  EXPECT_EQ(*backend::parse_format_stamp(print(stamp)), stamp);
 }
 
 TEST(FormatStampText, AnotherFormatIsToldApartFromDamage) {
   for (const char* number : {"0", "2", "4294967295", "4294967296", "99999999999999999999999"}) {
     // A later format may have other lines behind its number.
     const auto other =
-        parse_format_stamp(std::string("braid graph\nformat: ") + number + "\nnews: 1\n");
+        backend::parse_format_stamp(std::string("braid graph\nformat: ") + number + "\nnews: 1\n");
     ASSERT_EQ(code_of(other), ErrorCode::format_mismatch) << number;
     EXPECT_EQ(*other.error().detail("found"), number);
     EXPECT_EQ(*other.error().detail("supported"), "1");
@@ -70,17 +70,17 @@ TEST(FormatStampText, AnythingElseIsCorrupt) {
                                     std::string(5'000, 'x')};
   for (std::size_t size = 0; size < good.size(); ++size) texts.push_back(good.substr(0, size));
   for (const std::string& text : texts) {
-    EXPECT_EQ(code_of(parse_format_stamp(text)), ErrorCode::corrupt) << text;
+    EXPECT_EQ(code_of(backend::parse_format_stamp(text)), ErrorCode::corrupt) << text;
   }
 }
 
 TEST(FormatStampText, EveryFlippedBitIsNoticedOrIsAnotherGraph) {
   const std::string good = kStampText;
-  const FormatStamp stamp = *parse_format_stamp(good);
+  const backend::FormatStamp stamp = *backend::parse_format_stamp(good);
   for (std::size_t bit = 0; bit < good.size() * 8; ++bit) {
     std::string text = good;
     text[bit / 8] = static_cast<char>(text[bit / 8] ^ (1 << (bit % 8)));
-    const auto parsed = parse_format_stamp(text);
+    const auto parsed = backend::parse_format_stamp(text);
     if (parsed) {
       EXPECT_NE(parsed->graph, stamp.graph) << text;
       EXPECT_EQ(parsed->ready, stamp.ready) << text;
@@ -419,7 +419,7 @@ TEST_F(Directory, HeldByAWriterThenLockedAlsoWithoutItsFile) {
 // Or a process that writes again and again keeps all others out.
 TEST(GraphLock, WhoHasWaitedHasItBeforeWhoLetsGoAndComesBack) {
   const ScratchDirectory scratch;
-  const GraphDirectory directory(env::real_env(), scratch.path("g"));
+  const backend::GraphDirectory directory(env::real_env(), scratch.path("g"));
   std::filesystem::create_directories(directory.log_path());
   auto held = directory.lock({.process_name = "first"});
   ASSERT_GOOD(held);
@@ -446,7 +446,7 @@ TEST(GraphLock, WhoHasWaitedHasItBeforeWhoLetsGoAndComesBack) {
 
 TEST(GraphLock, WhoWaitsInVainIsToldTheHolder) {
   const ScratchDirectory scratch;
-  const GraphDirectory directory(env::real_env(), scratch.path("g"));
+  const backend::GraphDirectory directory(env::real_env(), scratch.path("g"));
   std::filesystem::create_directories(directory.log_path());
   const auto held = directory.lock({.process_name = "first"});
   ASSERT_GOOD(held);

@@ -6,10 +6,10 @@
 
 #include "columnar/value_text.h"
 #include "engine/graph_core.h"
-#include "engine/write_operation.h"
 #include "exec/mutation.h"
 #include "lang/gq/compile.h"
 #include "table/mutation_builder.h"
+#include "write/write_operation.h"
 
 namespace braid::engine {
 namespace {
@@ -46,11 +46,11 @@ Status check_confirmed(const ir::Mutation& mutation, bool all) {
 }
 
 // Who inserts means the rows as they are by then; who changes others has seen them.
-WhenTouched when_touched(const ir::Mutation& mutation) {
+write::WhenTouched when_touched(const ir::Mutation& mutation) {
   const bool inserts_only =
       std::all_of(mutation.statements.begin(), mutation.statements.end(),
                   [](const ir::Statement& statement) { return statement.kind == Kind::insert; });
-  return inserts_only ? WhenTouched::kPreparedAgain : WhenTouched::kRefused;
+  return inserts_only ? write::WhenTouched::kPreparedAgain : write::WhenTouched::kRefused;
 }
 
 // Where the end of an edge that an insert makes was written; nothing of other fields.
@@ -85,11 +85,11 @@ Error in_text(const Error& error, const ir::Mutation& mutation,
 
 Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& parameters,
                                   const MutateOptions& options) {
-  WriteRequest request;
-  request.method = Method::mutate;
+  write::WriteRequest request;
+  request.method = write::Method::mutate;
   request.digest = digest_of(text, parameters, options);
-  request.plan =
-      [&](const std::shared_ptr<const schema::Catalog>& catalog) -> Result<WriteRequest::Plan> {
+  request.plan = [&](const std::shared_ptr<const schema::Catalog>& catalog)
+      -> Result<write::WriteRequest::Plan> {
     BRAID_ASSIGN(const auto compiled, queries_.compile(text, options.name, catalog));
     const auto* const found = std::get_if<ir::Mutation>(&compiled->query);
     if (found == nullptr) {
@@ -102,7 +102,7 @@ Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& param
     for (std::size_t i = 0; i < found->statements.size(); ++i) {
       fresh_ids.push_back(env::make_ulid(env_.clock, env_.random).to_string());
     }
-    WriteRequest::Plan plan;
+    write::WriteRequest::Plan plan;
     plan.when_touched = when_touched(*found);
     // Whoever asks again gets the same time and ids (T6).
     plan.build = [this, catalog, compiled, found, values = std::move(values),
@@ -110,7 +110,7 @@ Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& param
                   memory_bytes = options.memory_bytes_max != 0 ? options.memory_bytes_max
                                                                : default_query_memory_bytes()](
                      const table::Image& image) -> Result<table::BuiltChanges> {
-      table::MutationBuilder builder(image, {hash_salt_});
+      table::MutationBuilder builder(image, {writer_->hash_salt()});
       exec::Request how{now, env_.clock, options_.query};
       how.options.limits.memory_bytes = memory_bytes;
       const Status applied = exec::apply(*found, values, fresh_ids, how, image, views_, builder);

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/recovery.h"
+#include "recovery/recovery.h"
 
 #include "engine/graph_core.h"
-#include "engine/verify.h"
 #include "env/real.h"
 #include "log/memory_log.h"
 #include "state/keys.h"
 #include "state/memory_state.h"
 #include "state/rocks_state.h"
 #include "support/graph_fixture.h"
+#include "verify/verify.h"
 
 namespace braid::engine {
 namespace {
@@ -43,12 +43,12 @@ class RecoveryTest : public testing::Test {
     ASSERT_GOOD((*state)->close());
   }
   Result<std::unique_ptr<state::State>> open_state() {
-    BRAID_ASSIGN(auto found, find_state(env_, directory(), log().graph()));
-    return keep_or_replace(std::move(found.state), env_, directory(), log());
+    BRAID_ASSIGN(auto found, recovery::find_state(env_, directory(), log().graph()));
+    return recovery::keep_or_replace(std::move(found.state), env_, directory(), log());
   }
   /// What is opened there knows nothing of what was planted.
   void expect_made_again() {
-    const auto reading = open_state_read_only(env_, directory(), log()).state;
+    const auto reading = recovery::open_state_read_only(env_, directory(), log()).state;
     EXPECT_EQ(reading->applied().position, Position{});
     const auto state = open_state();
     ASSERT_GOOD(state);
@@ -73,22 +73,22 @@ TEST(StateOfAGraph, AnyReadOfTheLogFailsThenItIsNotBlamed) {
   ASSERT_GOOD(core->load(rows_of(item("a", 1)), keyed("a")));
   ASSERT_GOOD(core->drain_state());
   const std::shared_ptr<const state::State> state = (*core->root())->state;
-  ASSERT_TRUE(*is_believable(*state, core->log()));
+  ASSERT_TRUE(*recovery::is_believable(*state, core->log()));
   machine.files.reset_counters();
-  ASSERT_TRUE(*is_believable(*state, core->log()));
+  ASSERT_TRUE(*recovery::is_believable(*state, core->log()));
   const std::uint64_t reads = machine.files.counters().of(env::FileOperation::read);
   ASSERT_GE(reads, 2U);  // its last record, and the catalog
 
   for (std::uint64_t good = 0; good < reads; ++good) {
     machine.files.fail({.operation = env::FileOperation::read, .after_calls = good});
-    EXPECT_EQ(code_of(is_believable(*state, core->log())), ErrorCode::io_error) << good;
+    EXPECT_EQ(code_of(recovery::is_believable(*state, core->log())), ErrorCode::io_error) << good;
   }
 }
 
 TEST_F(RecoveryTest, StateAheadOfTheLogThenItProvesALoss) {  // R3
   const state::Applied present{log().tail().last, log().tail().hash};
-  EXPECT_GOOD(check_for_loss(present, log()));
-  EXPECT_EQ(code_of(check_for_loss({present.position.next(), present.hash}, log())),
+  EXPECT_GOOD(recovery::check_for_loss(present, log()));
+  EXPECT_EQ(code_of(recovery::check_for_loss({present.position.next(), present.hash}, log())),
             ErrorCode::corrupt);
 }
 
@@ -108,15 +108,16 @@ TEST_F(RecoveryTest, StateWithoutBranchesThenMadeAgain) {  // R1
 }
 
 TEST_F(RecoveryTest, EmptyStateThenTheRootOfTheWholeLog) {
-  for (const ReplayInto into : {ReplayInto::state, ReplayInto::overlay}) {
+  for (const recovery::ReplayInto into :
+       {recovery::ReplayInto::state, recovery::ReplayInto::overlay}) {
     const auto state = std::make_shared<state::MemoryState>(log().graph());
-    const auto root = recover_root(log(), state, into, core_->fragments());
+    const auto root = recovery::recover_root(log(), state, into, core_->fragments());
     ASSERT_GOOD(root);
     EXPECT_EQ((*root)->position, log().tail().last);
     EXPECT_EQ((*root)->hash, log().tail().hash);
     EXPECT_EQ((*root)->branch("main")->version.value, 5U);
     EXPECT_EQ(state->applied().position,
-              into == ReplayInto::state ? log().tail().last : Position{});
+              into == recovery::ReplayInto::state ? log().tail().last : Position{});
     EXPECT_EQ((*root)->branches, (*core_->root())->branches);
     EXPECT_EQ((*root)->counters, (*core_->root())->counters);
   }
@@ -124,9 +125,10 @@ TEST_F(RecoveryTest, EmptyStateThenTheRootOfTheWholeLog) {
 
 TEST_F(RecoveryTest, LogThatDoesNotBeginWithACreationThenCorrupt) {
   const log::MemoryLog empty(log().graph(), env_.clock);
-  EXPECT_EQ(code_of(recover_root(empty, std::make_shared<state::MemoryState>(log().graph()),
-                                 ReplayInto::state, core_->fragments())),
-            ErrorCode::corrupt);
+  EXPECT_EQ(
+      code_of(recovery::recover_root(empty, std::make_shared<state::MemoryState>(log().graph()),
+                                     recovery::ReplayInto::state, core_->fragments())),
+      ErrorCode::corrupt);
 
   log::MemoryLog headless(log().graph(), env_.clock);
   ASSERT_GOOD(log().read({2}, {2}, [&](const log::Record& record) -> Status {
@@ -134,9 +136,10 @@ TEST_F(RecoveryTest, LogThatDoesNotBeginWithACreationThenCorrupt) {
     EXPECT_EQ(headless.append({1}, group, record.time_ms).outcome, log::AppendOutcome::kDone);
     return Unit{};
   }));
-  EXPECT_EQ(code_of(recover_root(headless, std::make_shared<state::MemoryState>(log().graph()),
-                                 ReplayInto::state, core_->fragments())),
-            ErrorCode::corrupt);
+  EXPECT_EQ(
+      code_of(recovery::recover_root(headless, std::make_shared<state::MemoryState>(log().graph()),
+                                     recovery::ReplayInto::state, core_->fragments())),
+      ErrorCode::corrupt);
 }
 
 /// Takes so many batches; then its process has died.
@@ -222,7 +225,7 @@ class RebuildTest : public testing::Test {
   }
   /// As whoever opens the graph finds the state.
   std::shared_ptr<state::State> reopened(const std::shared_ptr<state::State>& state) const {
-    const auto is_kept = is_believable(*state, log());
+    const auto is_kept = recovery::is_believable(*state, log());
     EXPECT_GOOD(is_kept);
     return *is_kept ? state : fresh();
   }
@@ -248,18 +251,20 @@ TEST_F(RebuildTest, StoppedAfterAnyBatchThenTheNextOneMakesItWhole) {  // R2
   for (std::size_t batches = 0;; ++batches) {
     SCOPED_TRACE(batches);
     const auto stopped = fresh();
-    const bool is_whole = recover_root(log(), std::make_shared<DyingState>(stopped, batches),
-                                       ReplayInto::state, core_->fragments(), {.writes_max = 1})
-                              .ok();
+    const bool is_whole =
+        recovery::recover_root(log(), std::make_shared<DyingState>(stopped, batches),
+                               recovery::ReplayInto::state, core_->fragments(), {.writes_max = 1})
+            .ok();
     const auto state = reopened(stopped);
     (state == stopped ? gone_on : begun_again) += 1;
-    const auto root =
-        recover_root(log(), state, ReplayInto::state, core_->fragments(), {.writes_max = 1});
+    const auto root = recovery::recover_root(log(), state, recovery::ReplayInto::state,
+                                             core_->fragments(), {.writes_max = 1});
     ASSERT_GOOD(root);
-    const auto image = read_state_image(*state);
+    const auto image = verify::read_state_image(*state);
     ASSERT_GOOD(image);
-    ASSERT_EQ(graph_test::findings_of(verify_graph({log(), **root, core_->fragments()}, *image)),
-              "");
+    ASSERT_EQ(
+        graph_test::findings_of(verify::verify_graph({log(), **root, core_->fragments()}, *image)),
+        "");
     if (is_whole) break;
   }
   EXPECT_GT(gone_on, 2U);
@@ -271,8 +276,8 @@ TEST_F(RebuildTest, FragmentThatIsLostThenEveryAttemptSaysSo) {  // R2
   auto state = fresh();
   for (int attempt = 0; attempt < 3; ++attempt) {
     state = reopened(state);
-    const auto root =
-        recover_root(log(), state, ReplayInto::state, LostFragments(), {.writes_max = 1});
+    const auto root = recovery::recover_root(log(), state, recovery::ReplayInto::state,
+                                             LostFragments(), {.writes_max = 1});
     EXPECT_EQ(code_of(root), ErrorCode::corrupt);
   }
 }

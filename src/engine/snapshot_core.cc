@@ -7,23 +7,6 @@
 
 namespace braid::engine {
 
-table::Image image_of(const GraphCore& core, const std::shared_ptr<const manifest::Root>& root,
-                      const manifest::Branch& branch) {
-  return image_of(core, root, branch, root->position);
-}
-
-table::Image image_of(const GraphCore& core, const std::shared_ptr<const manifest::Root>& root,
-                      const manifest::Branch& branch, Position up_to) {
-  std::vector<table::LineageStep> lineage = root->lineage(branch);
-  lineage.front().up_to = up_to;
-  std::shared_ptr<const schema::Schema> schema(root->catalog, &root->catalog->schema());
-  return {root->view(),
-          std::move(lineage),
-          std::move(schema),
-          core.changes(),
-          {root->layers, &core.fragments()}};
-}
-
 namespace {
 
 /// What an image shows, and where it has it from, follow from it.
@@ -43,7 +26,7 @@ SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
     : core_(std::move(core)),
       root_(std::move(root)),
       branch_(std::move(branch)),
-      image_(image_of(*core_, root_, branch_)),
+      image_(history::image_of(core_->store(), root_, branch_)),
       views_(core_->views().of_image(key_of(*root_, branch_))) {}
 
 namespace {

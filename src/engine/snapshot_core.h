@@ -53,11 +53,4 @@ class SnapshotCore {
   std::shared_ptr<exec::ImageViews> views_;
 };
 
-/// The image of a branch at a root, over the core's log.
-table::Image image_of(const GraphCore& core, const std::shared_ptr<const manifest::Root>& root,
-                      const manifest::Branch& branch);
-/// The same as of an earlier position of the branch's own history.
-table::Image image_of(const GraphCore& core, const std::shared_ptr<const manifest::Root>& root,
-                      const manifest::Branch& branch, Position up_to);
-
 }  // namespace braid::engine

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What counts as a difference between the state and the log, and what does not.
-#include "engine/verify_state.h"
+#include "verify/verify_state.h"
 
 #include "base/coding.h"
 #include "state/keys.h"
@@ -26,15 +26,17 @@ class VerifiedStateTest : public testing::Test {
     EXPECT_GOOD(state_.apply(writes, {state_.applied().position.next(), {}}));
   }
   /// The keys at which the image differs from what these writes make.
-  Keys differences(StateImage image, const Writes& writes) {
+  Keys differences(verify::StateImage image, const Writes& writes) {
     Keys keys;
-    VerifiedState verified(std::move(image), root_,
-                           [&](const Error& found) { keys.push_back(*found.detail("key")); });
+    verify::VerifiedState verified(
+        std::move(image), root_, [&](const Error& found) { keys.push_back(*found.detail("key")); });
     verified.expect(writes);
     verified.compare();
     return keys;
   }
-  Keys differences(const Writes& writes) { return differences(*read_state_image(state_), writes); }
+  Keys differences(const Writes& writes) {
+    return differences(*verify::read_state_image(state_), writes);
+  }
 
   const std::string a_ = key_of_commit(1);
   const std::string b_ = key_of_commit(2);
@@ -66,7 +68,7 @@ TEST_F(VerifiedStateTest, ValuesOfTwoKeysSwappedThenBothFound) {
 TEST_F(VerifiedStateTest, MoreIsAppliedMeanwhileThenOnlyTheImageCounts) {
   const std::string stray = key_of_commit(3);
   apply({{a_, "1"}, {stray, "1"}});
-  const StateImage image = *read_state_image(state_);
+  const verify::StateImage image = *verify::read_state_image(state_);
 
   apply({{a_, "2"}, {b_, "2"}});
 

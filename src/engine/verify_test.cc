@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Verify tells the truth about planted damage: to entries of the state, and to records whose own
 // digests are right.
-#include "engine/verify.h"
+#include "verify/verify.h"
 
 #include "commit/record.h"
 #include "commit/replay.h"
@@ -28,8 +28,8 @@ using graph_test::text_of;
 using Entries = std::map<std::string, std::string>;
 
 /// What verify says of a log that no graph has open.
-VerifyReport verify_log(const log::CommitLog& log, const FragmentStore& fragments,
-                        StateImage state = {}) {
+VerifyReport verify_log(const log::CommitLog& log, const fragments::FragmentStore& fragments,
+                        verify::StateImage state = {}) {
   commit::Replay replay(log.graph(), {}, fragments);
   static_cast<void>(log.read(log.first(), log.tail().last,
                              [&](const log::Record& record) {
@@ -41,7 +41,7 @@ VerifyReport verify_log(const log::CommitLog& log, const FragmentStore& fragment
   root.position = log.tail().last;
   root.branches = replay.heads().branches;
   root.layers = replay.heads().layers;
-  return verify_graph({log, root, fragments}, std::move(state));
+  return verify::verify_graph({log, root, fragments}, std::move(state));
 }
 
 class VerifyTest : public testing::Test {
@@ -70,7 +70,7 @@ class VerifyTest : public testing::Test {
     state::Applied applied = state_->applied();
     applied.position.value += ahead;
     EXPECT_GOOD(state.apply(writes, applied));
-    return verify_log(core_->log(), core_->fragments(), *read_state_image(state));
+    return verify_log(core_->log(), core_->fragments(), *verify::read_state_image(state));
   }
   /// What verify says of a log whose second record is this, chain and frames made anew.
   VerifyReport verify_with(const std::function<log::RecordDraft(const log::Record&)>& make) {

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "columnar/value_text.h"
-#include "engine/history.h"
+#include "history/history.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -135,7 +135,7 @@ TEST_F(Proofs, HeadsAreThoseOfTheDefinition) {
   std::string hashes;
   for (const log::Record& record : all) {
     hashes += ' ' + base::hex_of(record.hash);
-    questions.push_back(fmt::format("head {}{}", core_->graph_text(), hashes));
+    questions.push_back(fmt::format("head {}{}", core_->graph().to_string(), hashes));
   }
   const std::vector<std::string> expected = judged(questions);
   for (std::size_t i = 0; i < all.size(); ++i) {

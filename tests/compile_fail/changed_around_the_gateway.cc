@@ -4,12 +4,12 @@
 // expect: private
 #include "engine/graph_core.h"
 
-braid::Result<braid::engine::Gateway> run(braid::engine::GraphCore& core,
-                                          braid::commit::Sequencer& sequencer) {
+braid::Result<braid::write::Gateway> run(braid::engine::GraphCore& core,
+                                         braid::commit::Sequencer& sequencer) {
 #ifdef BRAID_MISTAKE
-  return braid::engine::Gateway(braid::engine::Method::load, core, sequencer);
+  return braid::write::Gateway(braid::write::Method::load, **core.writer(), sequencer);
 #else
   static_cast<void>(sequencer);
-  return core.enter(braid::engine::Method::load, {});
+  return core.enter(braid::write::Method::load, {});
 #endif
 }

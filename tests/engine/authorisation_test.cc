@@ -8,7 +8,7 @@
 namespace braid::graph_test {
 namespace {
 
-using engine::Method;
+using write::Method;
 using Question = std::tuple<std::string, Permission, std::string>;
 
 constexpr std::array kMethods = {

@@ -187,7 +187,7 @@ TEST_F(BranchesTest, RecreatedUnderItsNameIsAnother) {
     return builder.insert(item_row(image, "b", 1));
   };
   const auto refused = core_->write(
-      request_of(*core_, "q", recreate, engine::WhenTouched::kPreparedAgain), on_branch("dev"));
+      request_of(*core_, "q", recreate, write::WhenTouched::kPreparedAgain), on_branch("dev"));
 
   EXPECT_EQ(code_of(refused), ErrorCode::not_found);
   EXPECT_EQ(export_of(*core_, "dev"), item("a", 1));
@@ -385,7 +385,7 @@ TEST_F(BranchesTest, FoldOfAForkThatIsNotWhatItShowsIsFound) {
       table::Fold{items, dev.incarnation, dev.head->position, {loaded.begin(), loaded.end()}});
   commit::LayersRequest request;
   request.change.folds = {fold};
-  ASSERT_GOOD((*core_->enter(engine::Method::optimize, {}))->publish_layers(request));
+  ASSERT_GOOD((*core_->enter(write::Method::optimize, {}))->publish_layers(request));
 
   const auto report = core_->verify();
   ASSERT_GOOD(report);

@@ -50,7 +50,7 @@ class Checkpointed : public testing::Test {
   }
   /// Up to where a state would come from a checkpoint; 0: from none.
   std::uint64_t restored_position() {
-    const engine::Checkpoints checkpoints(env_, path_ + "/checkpoints", core_->log());
+    const recovery::Checkpoints checkpoints(env_, path_ + "/checkpoints", core_->log());
     const auto state = checkpoints.restore(scratch_.path("restored"));
     return state == nullptr ? 0 : state->applied().position.value;
   }

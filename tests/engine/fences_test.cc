@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A writer that was superseded changes nothing any more, on either route and after any restart; and
 // a change may demand a version.
-#include "engine/intent_recovery.h"
 #include "support/graph_fixture.h"
+#include "write/intent_recovery.h"
 
 namespace braid::graph_test {
 namespace {

@@ -3,9 +3,9 @@
 // made again, and does not wait for what it does not depend on.
 #include "commit/intent_change.h"
 #include "commit/past_writes.h"
-#include "engine/intent_recovery.h"
 #include "state/registry.h"
 #include "support/staging_graph.h"
+#include "write/intent_recovery.h"
 
 namespace braid::graph_test {
 namespace {
@@ -249,7 +249,7 @@ TEST(IntentWhoseConfirmationIsWholeAndSenseless, IsListedAsCorrupt) {
   commit::IntentRequest request = commit::confirm_request(nothing, graph.machine.random);
   request.draft.sections.back() =
       commit::make_section(state::SectionTag::prepared, "no change", graph.machine.random);
-  ASSERT_GOOD((*graph.core->enter(engine::Method::load, {}))->take_step(std::move(request)));
+  ASSERT_GOOD((*graph.core->enter(write::Method::load, {}))->take_step(std::move(request)));
 
   EXPECT_EQ(code_of(graph.load("k")), ErrorCode::corrupt);
   const RecoveryInfo listed = graph.core->recoveries()->at(0);

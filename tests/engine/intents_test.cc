@@ -2,10 +2,10 @@
 // Staged writes that do not come to their end: whoever opens the graph next publishes what was
 // confirmed, without its input, and leaves nothing of the rest.
 #include "commit/intent_change.h"
-#include "engine/intent_recovery.h"
 #include "env/file_system.h"
 #include "state/registry.h"
 #include "support/staging_graph.h"
+#include "write/intent_recovery.h"
 
 namespace braid::graph_test {
 namespace {
@@ -373,7 +373,7 @@ TEST(Intents, OfALivingOwnerAreLeftAloneByWhoWaitedForTheirKey) {
   ASSERT_GOOD(record);
   const auto batch = commit::decode_armed(*record, graph.core->graph());
   ASSERT_GOOD(batch);
-  const auto gateway = graph.core->enter(engine::Method::load, {});
+  const auto gateway = graph.core->enter(write::Method::load, {});
   ASSERT_GOOD(gateway);
   env::Random& random = graph.machine.random;
   const Ulid living = env::make_ulid(graph.machine.clock, random);

@@ -5,9 +5,9 @@
 #include <set>
 #include <thread>
 
-#include "engine/intent_recovery.h"
 #include "env/real.h"
 #include "support/graph_fixture.h"
+#include "write/intent_recovery.h"
 
 namespace braid::graph_test {
 namespace {

@@ -82,7 +82,7 @@ TEST(KilledWhileRemovingFiles, RightAfterTheRootOfADeletionWasPublishedLeavesRea
   SimMachine machine;
   const auto core = *engine::GraphCore::init(machine.env, kPath, kSchema, {}, manual_options());
   ASSERT_GOOD(core->create_branch("b", {}));
-  const engine::Gateway gateway = *core->enter(engine::Method::load, {});
+  const write::Gateway gateway = *core->enter(write::Method::load, {});
   env::Signal is_published;
   env::Signal may_go_on;
   std::thread deletes;

@@ -48,7 +48,7 @@ class ManyMutations : public testing::Test {
       return builder.insert(item_row(image, slug, count));
     };
     const auto receipt =
-        core_->write(request_of(*core_, slug, steps, engine::WhenTouched::kPreparedAgain), {});
+        core_->write(request_of(*core_, slug, steps, write::WhenTouched::kPreparedAgain), {});
     if (!receipt) has_failed_ = true;
     int most = builds.load();
     while (most < *built && !builds.compare_exchange_weak(most, *built)) continue;
@@ -131,7 +131,7 @@ TEST_F(ManyMutations, NeverMoveASnapshot) {
 }
 
 TEST_F(ManyMutations, OnABranchThatAFailingLoadHasJustMadeAreKept) {
-  const engine::Gateway gateway = *core_->enter(engine::Method::load, {});
+  const write::Gateway gateway = *core_->enter(write::Method::load, {});
   env::HeldAt created(core_->failpoints(), env::Failpoint::commit_after_publish);
   LoadOptions how;
   how.branch = "new";

@@ -87,7 +87,7 @@ TEST_F(MutationsTest, UpsertIsPreparedAgainWhenOthersGotInBetween) {
                 [&] { ASSERT_GOOD(put_item(*core_, "a", 7)); });
 
   const auto receipt =
-      core_->write(request_of(*core_, "q", steps, engine::WhenTouched::kPreparedAgain), {});
+      core_->write(request_of(*core_, "q", steps, write::WhenTouched::kPreparedAgain), {});
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->nodes_updated, 1U);
   EXPECT_EQ(count_of(*core_, "a"), 1);
@@ -100,7 +100,7 @@ TEST_F(MutationsTest, UpdateOfARowThatOthersChangedIsRefused) {
   };
   const auto refused = core_->write(
       request_of(*core_, "q", then_once(set, [&] { ASSERT_GOOD(put_item(*core_, "a", 7)); }),
-                 engine::WhenTouched::kRefused),
+                 write::WhenTouched::kRefused),
       {});
   EXPECT_EQ(code_of(refused), ErrorCode::read_set_changed);
   EXPECT_EQ(count_of(*core_, "a"), 7);
@@ -112,7 +112,7 @@ TEST_F(MutationsTest, UpdateOfARowThatOthersChangedIsRefused) {
     ASSERT_GOOD(put_item(*core_, "a", 9, on_branch("dev")));
   };
   EXPECT_GOOD(core_->write(
-      request_of(*core_, "q", then_once(set, go_on), engine::WhenTouched::kRefused), {}));
+      request_of(*core_, "q", then_once(set, go_on), write::WhenTouched::kRefused), {}));
   EXPECT_EQ(count_of(*core_, "a"), 2);
 }
 
@@ -124,14 +124,14 @@ TEST_F(MutationsTest, RemovedNodeThatGotAnEdgeMeanwhileIsRefused) {
   for (const std::string& edge : {link("a", "b"), link("b", "a")}) {
     const auto refused =
         core_->write(request_of(*core_, "q", then_once(remove, [&] { load(edge); }),
-                                engine::WhenTouched::kRefused),
+                                write::WhenTouched::kRefused),
                      {});
     EXPECT_EQ(code_of(refused), ErrorCode::read_set_changed);
   }
   // An edge between others does not matter.
   const auto removed =
       core_->write(request_of(*core_, "q", then_once(remove, [&] { load(link("b", "c")); }),
-                              engine::WhenTouched::kRefused),
+                              write::WhenTouched::kRefused),
                    {});
   ASSERT_GOOD(removed);
   EXPECT_EQ(removed->edges_deleted, 2U);
@@ -150,7 +150,7 @@ TEST_F(MutationsTest, MoreRowsThanARecordHoldsGoIntoFragmentsRemovedOnesToo) {
     return Unit{};
   };
   const auto receipt =
-      core_->write(request_of(*core_, "q", thin_out, engine::WhenTouched::kRefused), {});
+      core_->write(request_of(*core_, "q", thin_out, write::WhenTouched::kRefused), {});
 
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->nodes_deleted, 50U);
@@ -256,9 +256,9 @@ TEST_F(MutationsTest, RefusedOnesLeaveNothing) {
     BRAID_TRY(builder.insert(item_row(image, "b", 1)));
     return builder.update(table_named(image, "Item"), "a", {{1, Value()}});
   };
-  EXPECT_EQ(code_of(core_->write(
-                request_of(*core_, "q", steps, engine::WhenTouched::kPreparedAgain), {})),
-            ErrorCode::constraint_violation);
+  EXPECT_EQ(
+      code_of(core_->write(request_of(*core_, "q", steps, write::WhenTouched::kPreparedAgain), {})),
+      ErrorCode::constraint_violation);
   EXPECT_EQ(records(), before);
   EXPECT_EQ(export_of(*core_), item("a", 1));
 }

@@ -344,7 +344,7 @@ class StagedEdges : public StagedLoad {
   /// The last digits of the other ends of a node's links.
   std::string ends_of(const std::string& node, state::Direction direction) {
     const auto root = *core_->root();
-    const table::Image image = engine::image_of(*core_, root, *root->branch("main"));
+    const table::Image image = history::image_of(*core_, root, *root->branch("main"));
     const TableId links = image.schema().edge_type("Link")->id;
     std::set<std::string> ends;
     const Status status =
@@ -529,7 +529,7 @@ TEST_F(StagedLoad, BesideATrickleOfConflictingChangesIsCommitted) {
   const std::string others =
       "insert Item { slug: \"b\", count: 2 } insert Item { slug: \"c\", count: 2 }"
       " insert Item { slug: \"d\", count: 2 } }";
-  const auto gateway = core_->enter(engine::Method::load, {});
+  const auto gateway = core_->enter(write::Method::load, {});
   ASSERT_GOOD(gateway);
   for (const bool is_load : {true, false}) {
     std::vector<std::thread> clients;

@@ -4,12 +4,12 @@
 #include "commit/trailing_branches.h"
 
 #include "engine/graph_core.h"
-#include "engine/recovery.h"
-#include "engine/verify.h"
 #include "env/real.h"
+#include "recovery/recovery.h"
 #include "state/keys.h"
 #include "state/memory_state.h"
 #include "support/graph_fixture.h"
+#include "verify/verify.h"
 
 namespace braid::engine {
 namespace {
@@ -86,7 +86,7 @@ class TrailingBranches : public testing::Test {
   std::string findings_in(const state::State& state) {
     const auto root = *core_->root();
     return findings_of(
-        verify_graph({core_->log(), *root, core_->fragments()}, *read_state_image(state)));
+        verify::verify_graph({core_->log(), *root, core_->fragments()}, *read_state_image(state)));
   }
 
   graph_test::SimMachine machine_;
@@ -112,14 +112,15 @@ TEST_F(TrailingBranches, EachStateBetweenTwoTurnsVerifiesAndOpensAsTheGraphIs) {
     SCOPED_TRACE(state->applied().position.value);
     trailing_count += trail_of(*state) > 0 ? 1 : 0;
     EXPECT_EQ(findings_in(*state), "");
-    EXPECT_TRUE(*is_believable(*state, core_->log()));
+    EXPECT_TRUE(*recovery::is_believable(*state, core_->log()));
     const Position at = state->applied().position;
-    const auto then =
-        recover_root(core_->log(), state, ReplayInto::overlay, core_->fragments(), {.up_to = at});
+    const auto then = recovery::recover_root(core_->log(), state, recovery::ReplayInto::overlay,
+                                             core_->fragments(), {.up_to = at});
     ASSERT_GOOD(then);
     EXPECT_EQ((*then)->branches, roots_.at(at)->branches);
-    for (const ReplayInto into : {ReplayInto::overlay, ReplayInto::state}) {
-      const auto root = recover_root(core_->log(), state, into, core_->fragments());
+    for (const recovery::ReplayInto into :
+         {recovery::ReplayInto::overlay, recovery::ReplayInto::state}) {
+      const auto root = recovery::recover_root(core_->log(), state, into, core_->fragments());
       ASSERT_GOOD(root);
       EXPECT_EQ((*root)->branches, present->branches);
       EXPECT_EQ((*root)->counters, present->counters);
@@ -157,7 +158,7 @@ TEST_F(TrailingBranches, AMarkThatCannotBeIsNotBelieved) {
   for (const std::string& value : {std::string("x"), state::position_value({0}),
                                    state::position_value(state->applied().position)}) {
     const StatePointer damaged = copy_of(*state, {{state::trailing_branches_key(), value}});
-    EXPECT_FALSE(*is_believable(*damaged, core_->log()));
+    EXPECT_FALSE(*recovery::is_believable(*damaged, core_->log()));
   }
 }
 
@@ -174,7 +175,8 @@ TEST_F(TrailingBranches, OneThatTrailsAtTheEndOfTheLogIsMadeAgain) {
     }));
     EXPECT_GOOD(found->apply(writes, like->applied()));
     const graph_test::ScratchDirectory scratch;
-    return (*keep_or_replace(std::move(found), env::real_env(), scratch.path("s"), core_->log()))
+    return (*recovery::keep_or_replace(std::move(found), env::real_env(), scratch.path("s"),
+                                       core_->log()))
         ->applied()
         .position;
   };

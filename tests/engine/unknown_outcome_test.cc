@@ -31,7 +31,7 @@ class UnknownOutcomeInTheLog : public testing::Test {
     return core_->create_branch(name, options);
   }
   void wait_for_line(std::size_t length) {
-    const engine::Gateway gateway = *core_->enter(engine::Method::load, {});
+    const write::Gateway gateway = *core_->enter(write::Method::load, {});
     while (gateway->waiting() < length) std::this_thread::yield();
   }
 

@@ -7,9 +7,9 @@
 #include <thread>
 
 #include "commit/own_rows.h"
-#include "engine/intent_recovery.h"
 #include "env/real.h"
 #include "support/interleaving.h"
+#include "write/intent_recovery.h"
 
 namespace braid::graph_test {
 namespace {
@@ -63,12 +63,12 @@ Rows forty(const std::string& suffix) {
 }
 
 /// A load of more than two rows is built in pieces, and has tables for its keys.
-constexpr engine::LoadSizes kAllAreWide{.piece_rows = 2, .keys_max = 1};
+constexpr write::LoadSizes kAllAreWide{.piece_rows = 2, .keys_max = 1};
 
 /// A graph, and plain maps to which the same is done, one thing after the other.
 class Pair {
  public:
-  explicit Pair(const Rows& first, engine::LoadSizes sizes = kAllAreWide)
+  explicit Pair(const Rows& first, write::LoadSizes sizes = kAllAreWide)
       : sizes_(sizes),
         core_(*engine::GraphCore::init(machine_.env, kPath, kKeyedSchema, {}, options())) {
     merge(first);
@@ -179,7 +179,7 @@ class Pair {
     return rows;
   }
 
-  const engine::LoadSizes sizes_;
+  const write::LoadSizes sizes_;
   SimMachine machine_;
   std::shared_ptr<engine::GraphCore> core_;
   Rows model_;
@@ -263,7 +263,7 @@ TEST(KilledWideLoad, IsFinishedAlthoughARowThatCameAfterItChangesBetweenTwoLooks
 }
 
 TEST(KilledLoad, IsFinishedWhicheverReadOfItsRecoveryFailsOnce) {
-  for (const engine::LoadSizes sizes : {kAllAreWide, engine::LoadSizes{}}) {
+  for (const write::LoadSizes sizes : {kAllAreWide, write::LoadSizes{}}) {
     for (const auto failing : {env::FileOperation::read, env::FileOperation::map}) {
       std::uint64_t calls = 0;
       for (bool has_failed = true; has_failed; ++calls) {
@@ -282,7 +282,7 @@ TEST(KilledLoad, IsFinishedWhicheverReadOfItsRecoveryFailsOnce) {
 
 // A recovery of the log makes the committer forget what was written before it.
 TEST(KilledLoad, AfterItsTakeoverIsRolledBackForAWriteOfItsRowsAndNoOther) {
-  for (const engine::LoadSizes sizes : {kAllAreWide, engine::LoadSizes{}}) {
+  for (const write::LoadSizes sizes : {kAllAreWide, write::LoadSizes{}}) {
     for (const bool forgets : {false, true}) {
       for (const std::string slug : {"7", "apart"}) {
         Pair pair({{{"first", 1}}}, sizes);
@@ -369,7 +369,7 @@ std::string update_before(const std::vector<std::string>& slugs, const Rows& loa
     BRAID_TRY(core->load(rows_of(load.text()), merge));
     return core->optimize({}) ? Status(Unit{}) : Error(ErrorCode::internal, "not folded");
   };
-  const auto receipt = core->write(request_of(*core, "", steps, engine::WhenTouched::kRefused), {});
+  const auto receipt = core->write(request_of(*core, "", steps, write::WhenTouched::kRefused), {});
   return receipt ? "committed" : std::string(name_of(receipt.error().code()));
 }
 

@@ -8,8 +8,8 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "engine/intent_recovery.h"
 #include "support/graph_fixture.h"
+#include "write/intent_recovery.h"
 
 namespace braid::graph_test {
 namespace {

@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 
 #include "commit/trailing_branches.h"
-#include "engine/intent_recovery.h"
 #include "engine/snapshot_core.h"
 #include "sim/founding.h"
 #include "support/graph_fixture.h"
+#include "write/intent_recovery.h"
 
 namespace braid::sim {
 namespace {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Situations in which other databases lost or undid what was committed, because a cleanup, another
 // writer or an error came at the wrong moment.
-#include "engine/intent_recovery.h"
 #include "situation_fixture.h"
+#include "write/intent_recovery.h"
 
 namespace braid::graph_test {
 namespace {

@@ -4,7 +4,7 @@
 #include <bit>
 #include <list>
 
-#include "engine/graph_directory.h"
+#include "backend/graph_directory.h"
 #include "env/file_system.h"
 #include "log/file_log.h"
 #include "situation_fixture.h"
@@ -101,8 +101,8 @@ TEST(Situation16, WhatCannotBeReadIsNeverAnEmptyGraph) {
 TEST(Situation16, AnInitRemovesNoLogThatItCannotRead) {
   SimMachine machine;
   const std::string rows = make_graph(machine);
-  const engine::GraphDirectory directory(machine.env, kPath);
-  engine::FormatStamp stamp = *directory.read_format();
+  const backend::GraphDirectory directory(machine.env, kPath);
+  backend::FormatStamp stamp = *directory.read_format();
   stamp.ready = false;
   ASSERT_GOOD(directory.write_format(stamp));
   for (const ErrorCode code : {ErrorCode::io_error, ErrorCode::permission}) {

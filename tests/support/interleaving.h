@@ -40,7 +40,7 @@ class Interleaving {
     };
     return core_->write(
         request_of(*core_, text, steps,
-                   inserts ? engine::WhenTouched::kPreparedAgain : engine::WhenTouched::kRefused),
+                   inserts ? write::WhenTouched::kPreparedAgain : write::WhenTouched::kRefused),
         options);
   }
   /// It changes nothing, but the committer forgets what was written lately.

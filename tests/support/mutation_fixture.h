@@ -6,29 +6,29 @@
 #include <string>
 #include <utility>
 
-#include "engine/write_operation.h"
 #include "support/graph_fixture.h"
 #include "table/mutation_builder.h"
 #include "table/row_hash.h"
+#include "write/write_operation.h"
 
 namespace braid::graph_test {
 
 using Steps = std::function<Status(table::MutationBuilder&, const table::Image&)>;
 
-inline engine::WriteRequest request_of(engine::GraphCore& core, std::string text, Steps steps,
-                                       engine::WhenTouched when_touched) {
+inline write::WriteRequest request_of(engine::GraphCore& core, std::string text, Steps steps,
+                                      write::WhenTouched when_touched) {
   const std::uint64_t salt = table::content_hash_salt(core.graph());
-  engine::WriteRequest request;
+  write::WriteRequest request;
   request.digest = base::sha256(text);
   request.plan = [=](const std::shared_ptr<const schema::Catalog>&) {
-    engine::WriteRequest::Plan plan;
+    write::WriteRequest::Plan plan;
     plan.when_touched = when_touched;
     plan.build = [=](const table::Image& image) -> Result<table::BuiltChanges> {
       table::MutationBuilder builder(image, {salt});
       BRAID_TRY(steps(builder, image));
       return std::move(builder).finish();
     };
-    return Result<engine::WriteRequest::Plan>(std::move(plan));
+    return Result<write::WriteRequest::Plan>(std::move(plan));
   };
   return request;
 }
@@ -53,7 +53,7 @@ inline Result<Receipt> put_item(engine::GraphCore& core, const std::string& slug
     return builder.insert(item_row(image, slug, count));
   };
   return core.write(request_of(core, fmt::format("put {} {}", slug, count), steps,
-                               engine::WhenTouched::kPreparedAgain),
+                               write::WhenTouched::kPreparedAgain),
                     options);
 }
 
@@ -64,7 +64,7 @@ inline Result<Receipt> set_count(engine::GraphCore& core, const std::string& slu
     return builder.update(table_named(image, "Item"), slug, {{1, count}});
   };
   return core.write(
-      request_of(core, fmt::format("set {} {}", slug, count), steps, engine::WhenTouched::kRefused),
+      request_of(core, fmt::format("set {} {}", slug, count), steps, write::WhenTouched::kRefused),
       options);
 }
 
@@ -73,7 +73,7 @@ inline Result<Receipt> remove_item(engine::GraphCore& core, const std::string& s
   const auto steps = [=](table::MutationBuilder& builder, const table::Image& image) {
     return builder.remove(table_named(image, "Item"), slug);
   };
-  return core.write(request_of(core, "remove " + slug, steps, engine::WhenTouched::kRefused),
+  return core.write(request_of(core, "remove " + slug, steps, write::WhenTouched::kRefused),
                     options);
 }
 

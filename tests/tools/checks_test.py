@@ -37,7 +37,7 @@ TREE = {
                                     "  int read(int at = {}) const;\n"
                                     "  int load(int rows, int options = {});\n"
                                     "  int close();\n\n private:\n  int grow();\n};\n",
-    "src/engine/gateway.h": SPDX + "// The table.\n#pragma once\n#define METHODS(X) \\\n"
+    "src/write/gateway.h": SPDX + "// The table.\n#pragma once\n#define METHODS(X) \\\n"
                                    "  X(load, 1)\n",
     "src/lang/gq/parser.h": SPDX + '// Parser.\n#pragma once\n#include "base/text.h"\n',
     "tools/allow.txt": "",
@@ -274,8 +274,8 @@ class Gateway(CheckTest):
         self.red("include/braid/graph.h:9: gateway: merge")
 
     def test_a_row_of_a_method_that_only_reads_is_red(self):
-        self.append("src/engine/gateway.h", "  X(read, 2)\n")
-        self.red("src/engine/gateway.h:6: gateway: read")
+        self.append("src/write/gateway.h", "  X(read, 2)\n")
+        self.red("src/write/gateway.h:6: gateway: read")
 
 
 class Failpoints(CheckTest):

@@ -1,0 +1,420 @@
+// SPDX-License-Identifier: Apache-2.0
+// Options and results of the methods of Graph and Snapshot (graph.h).
+//
+// Layer: columnar.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/error.h"
+#include "braid/ids.h"
+#include "braid/result.h"
+#include "braid/value.h"
+
+namespace braid {
+
+struct InitOptions {
+  /// Succeeds without a change when the graph is already there with this schema.
+  bool if_not_exists = false;
+  /// Who creates it; a pseudonym of this name goes into the log.
+  std::string actor = "unknown";
+};
+
+/// What a change needs leave for.
+enum class Permission : std::uint8_t {
+  kChangeRows,    ///< load(), mutate()
+  kCreateBranch,  ///< create_branch(), and a load() with `from`
+  kDeleteBranch,
+  kOptimize,
+  kCleanup,
+};
+
+/// Who wants to do what, and where. The views end with the call that they are given to.
+struct Access {
+  std::string_view actor;
+  Permission permission = Permission::kChangeRows;
+  /// As the caller named it: there may be none such. Empty for optimize() and cleanup().
+  std::string_view branch;
+};
+
+struct OpenOptions {
+  /// Takes no lock, changes no file, follows a live writer: sees a change with the next one, or up
+  /// to about 100 ms after it was acknowledged.
+  bool read_only = false;
+  /// How long opening waits for whoever holds the graph: another process, or a snapshot or call
+  /// that outlives close(). Then `locked` {holder}. init() and cleanup() may wait as long again.
+  std::uint32_t lock_wait_ms = 10'000;
+  /// Batches that may wait for the sequencer; then `busy`. 1 … 65,536.
+  std::uint32_t queue_batches_max = 4'096;
+  /// Commits the state may lag behind the log; then `busy`. 1,024 … 1,048,576.
+  std::uint32_t state_lag_records_max = 65'536;
+  /// What this process is called in `locked` errors of others, e.g. its command line.
+  std::string process_name = "braid";
+  /// Changes are dated by the machine's clock even if it is more than a day behind the graph's last
+  /// change, or more than 366 days ahead of it. Otherwise they are `unavailable` {clock, last}
+  /// then: a graph's time never goes back, so one change under a wrong clock would date all later
+  /// ones.
+  bool accept_clock = false;
+  /// Does without the state that is there, which may be damaged: it is made again from the log, by
+  /// a handle that only reads for itself alone. A writer removes its checkpoints, too.
+  bool renew_state = false;
+  /// With `read_only`: the graph as it was after this record, made from the log alone; no writer is
+  /// followed. It saves the rows of a graph whose next record cannot be replayed. `not_found`
+  /// beyond the log's end, `bad_request` for a writer. 0: all of it.
+  Position up_to = {};
+  /// Asked for each change through this handle, a retry too, before anything is looked up; false
+  /// makes it `denied` {actor, method, branch}. On the caller's thread, so on many at once; it may
+  /// read the graph. Empty: all is allowed. See docs/user/authorisation.md.
+  std::function<bool(const Access&)> authorise = {};
+};
+
+/// One input of a load.
+struct LoadSource {
+  /// For error messages. If it ends in `.gz` or `.zst`, the bytes are gzip or Zstandard.
+  std::string name;
+  /// Fills the buffer with the next bytes and returns how many; 0 at the end. Asked by one thread
+  /// at a time, perhaps not the caller of load(), and never after load() has returned.
+  std::function<Result<std::size_t>(char* out, std::size_t size)> read;
+
+  static LoadSource from_text(std::string name, std::string text);
+  /// Opened when the load starts.
+  static LoadSource from_file(std::string path);
+};
+
+enum class LoadMode : std::uint8_t {
+  kAppend,  ///< an id that exists is `key_conflict`
+  kMerge,   ///< upsert by id: named properties are set, others keep their value
+  /// The types that have rows here have these rows and no others afterwards; `constraint_violation`
+  /// if an edge of another type would lose an end.
+  kOverwrite,
+};
+
+/// Shuts out a writer that was superseded and does not know it (docs/user/fences.md). A branch
+/// keeps the highest fence of its changes, by epoch and then by token, and refuses each change with
+/// a lower one or none: `stale_fence` {branch, expected, actual}. Its forks begin without one.
+struct Fence {
+  /// Of the placement: who hands out tokens. From 1.
+  std::uint64_t epoch = 1;
+  /// Grows with each new owner within an epoch.
+  std::uint64_t token = 0;
+};
+
+/// What every change may say about itself.
+struct WriteOptions {
+  std::string branch = "main";
+  /// The idempotency key: a retry by the same actor with the same key and the same request gets the
+  /// first receipt. Empty: a fresh one is made.
+  std::string key;
+  /// Terminal precondition: the branch's head must be exactly this commit.
+  std::optional<CommitId> if_commit;
+  /// Who; a pseudonym of this name goes into the log, the name into the erasable directory.
+  std::string actor = "unknown";
+  /// Why; part of the replay identity.
+  std::string purpose;
+  /// Terminal precondition: the branch's head must have this version, 0 without a commit; else
+  /// `stale_version` {expected, actual}.
+  std::optional<Version> if_version = {};
+  /// No part of the replay identity: a stored receipt is given under any fence.
+  std::optional<Fence> fence = {};
+};
+
+/// How far a load is.
+struct LoadProgress {
+  /// Of text, after decompression.
+  std::uint64_t bytes_read = 0;
+  /// All rows are parsed before the first is written.
+  std::uint64_t rows_parsed = 0;
+};
+
+inline constexpr std::uint64_t kLoadMemoryBytesMin = std::uint64_t{64} << 20;
+
+struct LoadOptions : WriteOptions {
+  LoadMode mode = LoadMode::kAppend;
+  /// Where the branch begins if it is not there yet: another branch, as it is now, or a commit that
+  /// one has. A load that is refused leaves no new branch behind; a crash, a failing disk, a full
+  /// queue or close() may. Empty: the branch must be there.
+  std::string from = {};
+  /// How many threads may work on it; 0: as many as the machine can run. The outcome, errors too,
+  /// does not depend on it.
+  std::uint32_t threads = 0;
+  /// How much memory it may take, roughly; at least kLoadMemoryBytesMin. Rows that do not fit wait
+  /// in private files of the graph's. A load needs all its rows in memory, and is `resource_limit`
+  /// if they do not fit, where it overwrites, or where they have unique constraints or limits of
+  /// cardinality. It remembers the ids that it gives: one for each 96 bytes. A record may take a
+  /// quarter of it as text, and no more than 256 MiB.
+  std::uint64_t memory_bytes = std::uint64_t{1} << 30;
+  /// Told now and then, once for each MiB of text or so; each number only grows. By one thread at a
+  /// time, perhaps not the caller's, and never after load() has returned. May not use the graph.
+  std::function<void(const LoadProgress&)> progress = {};
+};
+
+/// What a committed (or replayed) change is answered with.
+struct Receipt {
+  /// Absent when nothing had to change.
+  std::optional<CommitId> commit;
+  Version version;
+  Position position;
+  Sequence sequence;
+  std::uint64_t nodes_inserted = 0;
+  std::uint64_t nodes_updated = 0;
+  std::uint64_t edges_inserted = 0;
+  std::uint64_t edges_updated = 0;
+  /// With the edges that went because their node did.
+  std::uint64_t nodes_deleted = 0;
+  std::uint64_t edges_deleted = 0;
+  std::string key;
+  /// 0: the key is not kept (nothing was committed, and the caller gave none).
+  std::int64_t key_valid_until_ms = 0;
+  /// True when this is the stored answer to an earlier call with the same key.
+  bool replayed = false;
+  friend bool operator==(const Receipt&, const Receipt&) = default;
+};
+
+/// Where a parameter comes from: its name (without '$') to its value.
+using Parameters = std::map<std::string, Value, std::less<>>;
+
+/// What a query may take unless it is told otherwise: half of the machine's memory, or of what this
+/// process may have of it. Asked once.
+std::uint64_t default_query_memory_bytes();
+
+/// What a query may take. 0: as much as it wants, but for memory.
+struct QueryOptions {
+  /// Which query of the text; may be empty if there is one.
+  std::string name;
+  /// Of results, groups, sorts and joins; beyond it, `resource_limit`.
+  std::uint64_t memory_bytes_max = default_query_memory_bytes();
+  /// Of the answer; beyond it, `resource_limit`.
+  std::uint64_t rows_max = 0;
+  /// Beyond it, `deadline_exceeded`.
+  std::uint64_t time_ms_max = 0;
+  enum class Mode : std::uint8_t {
+    kRun,
+    kExplain,  ///< the plan instead of the answer: one column, an operation a row
+    kProfile,  ///< runs the query, and answers with the plan and what came out of each operation
+  };
+  /// `explain` and `profile` in the text mean the same.
+  Mode mode = Mode::kRun;
+};
+
+struct QueryResult {
+  std::vector<std::string> columns;
+  std::vector<std::vector<Value>> rows;
+};
+
+/// Rows of one type that a commit touched.
+struct TypeChange {
+  std::string type;
+  bool is_edge = false;
+  std::uint64_t inserted = 0;
+  std::uint64_t updated = 0;
+  std::uint64_t deleted = 0;
+  friend bool operator==(const TypeChange&, const TypeChange&) = default;
+};
+
+/// One changed row, for `show`.
+struct RowChange {
+  enum class Kind : std::uint8_t { kInserted, kUpdated, kDeleted };
+  Kind kind = Kind::kInserted;
+  std::string type;
+  bool is_edge = false;
+  std::string id;
+  /// Of an edge.
+  std::string from;
+  std::string to;
+  /// The row after the change: properties in schema order, nulls left out.
+  Value::Object after;
+  /// Of an updated row, each property that changed as it was, perhaps null; of a deleted one, the
+  /// row. Nothing if a cleanup has given that up.
+  std::optional<Value::Object> before = {};
+};
+
+/// A commit as `log` lists it.
+struct CommitInfo {
+  CommitId id;
+  std::vector<CommitId> parents;
+  Version version;
+  Position position;
+  Sequence sequence;
+  std::string branch;
+  /// "principal:sha256:…".
+  std::string principal;
+  /// The name behind it, if the directory of names still has it.
+  std::optional<std::string> actor;
+  /// "init", "load", …
+  std::string surface;
+  std::string purpose;
+  std::string key;
+  std::int64_t authored_ms = 0;
+  std::int64_t committed_ms = 0;
+  /// Hexadecimal: 32 digits for the content of the branch after it, 64 for its link in the audit
+  /// chain.
+  std::string content_hash;
+  std::string record_hash;
+  std::vector<TypeChange> changes;
+};
+
+struct CommitDetail {
+  CommitInfo info;
+  std::vector<RowChange> rows;
+};
+
+/// One hash for all that the log has up to a position. Who keeps it elsewhere can have any commit
+/// proven that was there then, and sees if one was changed or left out.
+struct AuditHead {
+  Position position;
+  /// 64 hexadecimal digits.
+  std::string hash;
+  friend bool operator==(const AuditHead&, const AuditHead&) = default;
+};
+
+struct MutateOptions : WriteOptions {
+  /// Which query of the text; may be empty if there is one.
+  std::string name = {};
+  /// Statements that change or remove every row of a type are meant.
+  bool all = false;
+  /// Of what updates and deletes look for, as in QueryOptions; 0: default_query_memory_bytes().
+  std::uint64_t memory_bytes_max = 0;
+};
+
+struct BranchInfo {
+  std::string name;
+  /// Its newest commit, which may be older than the branch; none in an empty graph.
+  std::optional<CommitId> commit;
+  Version version;
+  /// When that was committed, milliseconds since 1970.
+  std::int64_t committed_ms = 0;
+  friend bool operator==(const BranchInfo&, const BranchInfo&) = default;
+};
+
+struct BranchOptions {
+  /// Of a new branch, where it begins: another branch, as it is now, or a commit that one has.
+  std::string from = "main";
+  /// As in WriteOptions.
+  std::string actor = "unknown";
+  std::string purpose = {};
+  std::string key = {};
+  /// To delete a branch that has one. A new branch takes none: `bad_request`.
+  std::optional<Fence> fence = {};
+};
+
+/// What is answered to who made or deleted a branch, and to whoever sends the same again: the
+/// branch as it was then.
+struct BranchReceipt : BranchInfo {
+  Position position;
+  std::string key;
+  std::int64_t key_valid_until_ms = 0;
+  /// True when this is the stored answer to an earlier call with the same key.
+  bool replayed = false;
+  friend bool operator==(const BranchReceipt&, const BranchReceipt&) = default;
+};
+
+/// Which state of the graph a snapshot shows: the newest one, or one of the past.
+struct ReadAt {
+  std::string branch = "main";
+  /// The graph as this commit left it, whatever its branch.
+  std::optional<CommitId> commit;
+  /// The branch as it was at this time, milliseconds since 1970 by the graph's clock.
+  std::optional<std::int64_t> time_ms;
+};
+
+/// What has an idempotency key.
+struct KeyUse {
+  /// Of a large change that has reserved the key and is not ended; else the key has its answer.
+  std::optional<Ulid> operation;
+  /// Of the record that reserved the key, or that has the answer.
+  Position position;
+};
+
+/// A change that is, or was, written by files of its own, and did not come to its end by itself, or
+/// has lost a file since.
+struct RecoveryInfo {
+  enum class Outcome : std::uint8_t {
+    kUnderWay,    ///< not ended: its process is at work, or is gone and recovery is still to come
+    kPublished,   ///< finished as it was meant: `commit`
+    kRolledBack,  ///< nothing is left of it; sent again, it runs
+  };
+  Ulid operation;
+  Outcome outcome = Outcome::kUnderWay;
+  /// Of one under way its phase: "armed", "confirmed", "rolling_back". Else what was found:
+  /// "no_effect" (no file), "partial" (some), "confirmed" (all), "foreign" (a file was missing or
+  /// another one). "violation": it was published, and `file` is missing or cut short now. What
+  /// needs that is `corrupt`, to be read or to be checked by a change; all else goes on.
+  std::string state;
+  /// Why it was rolled back or is a violation, by the name of an error's code; empty if it was not
+  /// confirmed. Of one under way, "corrupt": a record of it is damaged. If it was confirmed, it
+  /// keeps its files and its key until `file` is restored.
+  std::string reason;
+  /// Of a violation, or of a damaged record.
+  std::string file;
+  std::optional<CommitId> commit;
+  std::string branch;
+  std::string principal;
+  /// As in CommitInfo.
+  std::optional<std::string> actor;
+  std::string surface;
+  std::string key;
+  std::int64_t authored_ms = 0;
+  /// When it was published or began to be rolled back; 0: it was not.
+  std::int64_t recovered_ms = 0;
+};
+
+struct VerifyReport {
+  std::uint64_t records = 0;
+  std::uint64_t commits = 0;
+  std::uint64_t rows = 0;
+  /// Empty: everything holds.
+  std::vector<Error> findings;
+  /// There are more than are listed.
+  bool findings_truncated = false;
+};
+
+struct OptimizeOptions {
+  /// Writes every table again, into as few fragments as there can be.
+  bool compact_all = false;
+  /// Then copies the state, so that it is soon made again should it be lost; the background does so
+  /// in long histories. `unsupported` for a graph in memory.
+  bool checkpoint = false;
+  /// For OpenOptions::authorise; it is not recorded.
+  std::string actor = "unknown";
+};
+struct OptimizeReport {
+  std::uint64_t tables_folded = 0;
+  /// Of those tables.
+  std::uint64_t fragments_before = 0;
+  std::uint64_t fragments_after = 0;
+  /// Of its record, if one was asked for.
+  std::optional<Position> checkpoint = {};
+};
+
+/// Which history may be given up: what neither option keeps. Without options, none.
+struct CleanupOptions {
+  /// The last so many commits of each branch stay readable; at least 1.
+  std::optional<std::uint64_t> keep_commits;
+  /// As does every branch as it was at any time since so many milliseconds ago.
+  std::optional<std::int64_t> older_than_ms;
+  /// For OpenOptions::authorise; it is not recorded.
+  std::string actor = "unknown";
+};
+struct CleanupReport {
+  /// Tables of branches whose older history was given up.
+  std::uint64_t tables_cleaned = 0;
+  std::uint64_t entries_erased = 0;
+  std::uint64_t files_removed = 0;
+  std::uint64_t bytes_removed = 0;
+};
+
+/// What an export takes, and where it goes.
+struct ExportOptions {
+  /// Names of node and edge types; empty: all. A name that both kinds have means both.
+  std::vector<std::string> types;
+};
+/// Takes the next piece, of JSON Lines whole lines; an error ends the export and is passed on.
+using ExportSink = std::function<Status(std::string_view piece)>;
+
+}  // namespace braid

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+// The operations of GraphCore. Each passes the parts that it needs to the layer that implements it.
+#include <utility>
+
+#include "engine/graph_core.h"
+#include "engine/snapshot_core.h"
+#include "history/branches.h"
+#include "history/history.h"
+#include "verify/proof.h"
+#include "verify/verify.h"
+#include "write/branch_operation.h"
+#include "write/load_operation.h"
+
+namespace braid::engine {
+namespace {
+
+WriteOptions for_whole_graph(const std::string& actor) {
+  WriteOptions who;
+  who.branch.clear();
+  who.actor = actor;
+  return who;
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view branch) {
+  BRAID_ASSIGN(auto present, root());
+  BRAID_ASSIGN(const manifest::Branch* found, history::find_branch(*present, branch));
+  return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(present), *found);
+}
+
+Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
+  BRAID_TRY(enter(write::Method::optimize, for_whole_graph(options.actor)));
+  return maintenance_->optimize(options);
+}
+
+Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options) {
+  BRAID_TRY(enter(write::Method::cleanup, for_whole_graph(options.actor)));
+  if (options.keep_commits == 0U || (options.older_than_ms && *options.older_than_ms < 0)) {
+    return Error(ErrorCode::bad_request, "a cleanup keeps at least one commit, and the present")
+        .with("option", options.keep_commits == 0U ? "keep_commits" : "older_than_ms")
+        .with("min", options.keep_commits == 0U ? 1 : 0);
+  }
+  static_cast<void>(intents_->end_all().ok());  // what cannot be ended now keeps its files
+  return maintenance_->cleanup(options);
+}
+
+Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at) {
+  if (!at.commit && !at.time_ms) return snapshot(at.branch);
+  BRAID_ASSIGN(const auto present, root());
+  BRAID_ASSIGN(history::PastBranch past, history::past_branch(*store_, *present, at));
+  return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(past.root),
+                                              std::move(past.branch));
+}
+
+Result<std::vector<BranchInfo>> GraphCore::branches() {
+  BRAID_ASSIGN(const auto present, root());
+  std::vector<BranchInfo> out;
+  for (const manifest::Branch* const branch : present->branches.list()) {
+    out.push_back(history::info_of(*branch));
+  }
+  return out;
+}
+
+Result<write::Gateway> GraphCore::enter(write::Method method, const WriteOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, writer());
+  return side->enter(method, options);
+}
+
+Result<Receipt> GraphCore::load(std::vector<LoadSource> sources, const LoadOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, writer());
+  return write::commit_load(*side, std::move(sources), options);
+}
+
+Result<Receipt> GraphCore::write(const write::WriteRequest& request, const WriteOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, writer());
+  return write::commit_request(*side, request, options);
+}
+
+Result<BranchReceipt> GraphCore::create_branch(std::string_view name,
+                                               const BranchOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, writer());
+  return write::create_branch(*side, name, options);
+}
+
+Result<BranchReceipt> GraphCore::delete_branch(std::string_view name,
+                                               const BranchOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, writer());
+  return write::delete_branch(*side, name, options);
+}
+
+Result<std::vector<CommitInfo>> GraphCore::history(std::string_view branch, std::uint64_t limit) {
+  BRAID_ASSIGN(const auto present, root());
+  return history::list_commits(*store_, *present, branch, limit);
+}
+
+Result<CommitDetail> GraphCore::show(std::string_view commit) {
+  BRAID_ASSIGN(const auto present, root());
+  return history::show_commit(*store_, *present, commit);
+}
+
+Result<std::vector<RecoveryInfo>> GraphCore::recoveries() {
+  BRAID_ASSIGN(const auto present, root());
+  return history::list_recoveries(*store_, *present);
+}
+
+Result<std::optional<KeyUse>> GraphCore::find_key(std::string_view key, std::string_view actor) {
+  BRAID_ASSIGN(const auto present, root());
+  return history::find_key(*store_, *present, key, actor);
+}
+
+Result<AuditHead> GraphCore::audit_head(Position up_to) {
+  BRAID_ASSIGN(const auto present, root());
+  return verify::audit_head(*store_, *present, up_to);
+}
+
+Result<std::string> GraphCore::prove(std::string_view commit, Position up_to) {
+  BRAID_ASSIGN(const auto present, root());
+  return verify::prove(*store_, *present, commit, up_to);
+}
+
+Result<std::string> GraphCore::prove_continuation(Position since, Position up_to) {
+  BRAID_ASSIGN(const auto present, root());
+  return verify::prove_continuation(*store_, *present, since, up_to);
+}
+
+Result<VerifyReport> GraphCore::verify() {
+  Result<VerifyReport> report = VerifyReport{};
+  const auto work = [&] { report = verify_still(); };
+  if (maintenance_ != nullptr) {
+    maintenance_->while_paused(work);
+  } else {
+    work();
+  }
+  return report;
+}
+
+Result<VerifyReport> GraphCore::verify_still() {
+  BRAID_TRY(root());
+  // A state that cannot be brought up to date is compared at the position where it stands.
+  static_cast<void>(drain_state().ok());
+  const auto before = roots_.get();
+  Result<verify::StateImage> image = verify::StateImage{};
+  const auto read = [&] { image = verify::read_state_image(*before->state); };
+  if (applier_ != nullptr) {
+    applier_->while_paused(read);
+  } else {
+    read();
+  }
+  BRAID_ASSIGN(const auto present, root());  // not before the state, whatever was applied since
+  const Status readable = image ? Status(Unit{}) : Status(image.error());
+  VerifyReport report = verify::verify_graph({*log_, *present, *fragments_},
+                                             image ? *std::move(image) : verify::StateImage{});
+  if (!readable) {
+    verify::add_finding(
+        report, readable.error().with("remedy", "close the graph and delete its state directory"));
+  }
+  if (!report.findings.empty() && !path_.empty()) verify::add_log_damage(report, env_.files, path_);
+  const auto note = [&report](const Error& found) { verify::add_finding(report, found); };
+  if (!path_.empty()) {
+    const Status own = backend::GraphDirectory(env_, path_).refuse_linked_folders();
+    if (!own) note(own.error());
+  }
+  names_->verify(graph_, note);
+  if (checkpoints_ != nullptr) checkpoints_->verify(note);
+  return report;
+}
+
+}  // namespace braid::engine

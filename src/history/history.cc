@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: Apache-2.0
+// Graph::log and Graph::show: commits as people see them, read from their records.
+#include "history/history.h"
+
+#include <algorithm>
+
+#include "columnar/value_codec.h"
+#include "commit/committed_rows.h"
+#include "commit/replay.h"
+#include "history/branches.h"
+#include "state/keys.h"
+#include "state/registry.h"
+#include "table/change_set.h"
+
+namespace braid::history {
+namespace {
+
+Result<ReadCommit> read_commit(const Store& store, Position position) {
+  BRAID_ASSIGN(log::Record record, log::read_one(store.log, position));
+  BRAID_ASSIGN(commit::CommitRecord decoded, commit::decode_commit(record, store.graph));
+  if (!decoded.meta) {
+    return Error(ErrorCode::corrupt, "a commit's position holds no commit")
+        .with("position", position.value);
+  }
+  return ReadCommit{std::move(record), std::move(decoded)};
+}
+
+std::string hex_of(const base::Hash128& hash) {
+  std::string bytes;
+  base::put_big_endian(bytes, hash.high);
+  base::put_big_endian(bytes, hash.low);
+  return base::hex(bytes);
+}
+
+CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCommit& read) {
+  const manifest::CommitMeta& meta = *read.commit.meta;
+  const schema::Schema& schema = root.catalog->schema();
+  CommitInfo info;
+  info.id = meta.id;
+  for (const manifest::CommitRef& parent : meta.parents) info.parents.push_back(parent.id);
+  info.version = meta.version;
+  info.position = read.record.position;
+  info.sequence = meta.sequence;
+  info.branch = read.commit.batch.scope.name;
+  info.principal = read.commit.batch.context.principal;
+  info.actor = signer_of(store, info.principal);
+  info.surface = read.commit.batch.operations.front().surface;
+  info.purpose = read.commit.batch.context.purpose.value_or("");
+  info.key = read.commit.batch.idempotency_key;
+  info.authored_ms = meta.authored_ms;
+  info.committed_ms = meta.committed_ms;
+  info.content_hash = hex_of(meta.content_hash);
+  info.record_hash = base::hex_of(read.record.hash);
+  for (const manifest::TableCounts& counts : meta.tables) {
+    const schema::RecordType* type = table::type_of(schema, counts.table);
+    info.changes.push_back({type == nullptr ? "?" : type->name,
+                            schema.edge_type(counts.table) != nullptr, counts.inserted,
+                            counts.updated, counts.removed});
+  }
+  return info;
+}
+
+Value::Object object_of(const std::vector<Value>& values, const schema::RecordType& type) {
+  Value::Object out;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (values[i].is_null()) continue;
+    out.names.push_back(type.properties[i].name);
+    out.values.push_back(values[i]);
+  }
+  return out;
+}
+
+/// The changed rows of one commit, as people see them.
+class ShownRows {
+ public:
+  /// `parent`: the graph before the commit; nullptr if it was empty, or a cleanup has given it up.
+  ShownRows(const schema::Schema& schema, const table::Image* parent)
+      : schema_(schema), parent_(parent) {}
+
+  Status add(TableId table, const table::RowChange& change) {
+    const schema::RecordType* const type = table::type_of(schema_, table);
+    if (type == nullptr) return Error(ErrorCode::corrupt, "a change names a table that is no more");
+    RowChange out;
+    switch (change.kind) {
+      case table::ChangeKind::insert: out.kind = RowChange::Kind::kInserted; break;
+      case table::ChangeKind::update: out.kind = RowChange::Kind::kUpdated; break;
+      case table::ChangeKind::remove: out.kind = RowChange::Kind::kDeleted; break;
+    }
+    out.type = type->name;
+    out.is_edge = schema_.edge_type(table) != nullptr;
+    out.id = change.row.id;
+    out.from = change.row.src;
+    out.to = change.row.dst;
+    out.after = object_of(change.row.values, *type);
+    if (change.kind != table::ChangeKind::insert && parent_ != nullptr) {
+      BRAID_ASSIGN(const auto before, parent_->row(table, change.row.id));
+      if (before) out.before = what_was(before->row.values, change, *type);
+    }
+    rows_.push_back(std::move(out));
+    return Unit{};
+  }
+  std::vector<RowChange> take() && { return std::move(rows_); }
+
+ private:
+  static Value::Object what_was(const std::vector<Value>& before, const table::RowChange& change,
+                                const schema::RecordType& type) {
+    if (change.kind == table::ChangeKind::remove) return object_of(before, type);
+    Value::Object out;
+    for (std::size_t i = 0; i < before.size(); ++i) {
+      if (columnar::same_value(before[i], change.row.values[i])) continue;
+      out.names.push_back(type.properties[i].name);
+      out.values.push_back(before[i]);
+    }
+    return out;
+  }
+
+  const schema::Schema& schema_;
+  const table::Image* const parent_;
+  std::vector<RowChange> rows_;
+};
+
+// The rows of a fragment, as changes.
+Status append_rows(const fragments::FragmentStore& fragments, const table::Pin& pin,
+                   const std::shared_ptr<const schema::Schema>& schema, ShownRows& rows) {
+  const std::shared_ptr<const schema::RecordType> type(schema, table::type_of(*schema, pin.table));
+  if (type == nullptr) return Error(ErrorCode::corrupt, "a pin names a table that is not there");
+  const bool is_edge = schema->edge_type(pin.table) != nullptr;
+  BRAID_ASSIGN(const auto fragment, fragments.fragment(pin, type, is_edge));
+  table::FragmentCursor cursor(fragment);
+  BRAID_TRY(cursor.seek(""));
+  while (cursor.valid()) {
+    BRAID_ASSIGN(table::FragmentRow row, cursor.row());
+    const table::ChangeKind kind = table::kind_of(row);
+    BRAID_TRY(rows.add(pin.table, {kind, row.previous, std::move(row.row)}));
+    BRAID_TRY(cursor.next());
+  }
+  return Unit{};
+}
+
+// The last record that was written up to the time; 0: none.
+Result<Position> last_position_at(const log::CommitLog& log, Position up_to, std::int64_t time_ms) {
+  Position none = Position{log.first().value - 1};
+  while (none < up_to) {
+    const Position middle{up_to.value - (up_to.value - none.value) / 2};
+    BRAID_ASSIGN(const log::Record record, log::read_one(log, middle));
+    if (record.time_ms <= time_ms) {
+      none = middle;
+    } else {
+      up_to = Position{middle.value - 1};
+    }
+  }
+  return up_to;
+}
+
+bool is_in_history(const manifest::Branch& branch, const manifest::CommitMeta& meta,
+                   Position position) {
+  if (meta.branch == branch.incarnation) return true;
+  return std::any_of(branch.forks.begin(), branch.forks.end(), [&](const manifest::Fork& fork) {
+    return fork.branch == meta.branch && position <= fork.position;
+  });
+}
+
+// The branch's last commit among these records.
+Result<std::optional<manifest::CommitRef>> last_commit_in(const log::CommitLog& log, Position first,
+                                                          Position last,
+                                                          const manifest::Branch& branch) {
+  std::optional<manifest::CommitRef> found;
+  BRAID_TRY(log.read(first, last, [&](const log::Record& record) -> Status {
+    const std::string* bound = record.section(state::number_of(state::SectionTag::bound));
+    if (bound == nullptr) return Unit{};
+    BRAID_ASSIGN(const manifest::CommitMeta meta, manifest::decode_commit_meta(*bound));
+    if (is_in_history(branch, meta, record.position)) {
+      found = manifest::CommitRef{meta.id, record.position};
+    }
+    return Unit{};
+  }));
+  return found;
+}
+
+}  // namespace
+
+Result<CommitId> commit_id_of(std::string_view text) {
+  if (const auto ulid = Ulid::parse(text)) return CommitId{*ulid};
+  return Error(ErrorCode::bad_request, "a commit id has 26 letters and digits, as log prints them")
+      .with("value", std::string(text.substr(0, 80)));
+}
+
+std::optional<std::string> signer_of(const Store& store, std::string_view principal) {
+  std::optional<std::string> name = store.names.find(principal);
+  // Whatever else stands in names/, nobody has signed with it.
+  if (name && commit::principal_of(store.graph, *name) != principal) name.reset();
+  return name;
+}
+
+Result<manifest::CommitMeta> meta_at(const log::CommitLog& log, Position position) {
+  BRAID_ASSIGN(const log::Record record, log::read_one(log, position));
+  BRAID_ASSIGN(const std::string* bound,
+               commit::section_of(record, state::number_of(state::SectionTag::bound)));
+  return manifest::decode_commit_meta(*bound);
+}
+
+Result<std::optional<manifest::CommitRef>> head_at(const Store& store, const manifest::Root& root,
+                                                   const manifest::Branch& branch,
+                                                   std::int64_t time_ms) {
+  const log::CommitLog& log = store.log;
+  BRAID_ASSIGN(Position last, last_position_at(log, root.position, time_ms));
+  std::optional<manifest::CommitRef> at = branch.head;
+  // From the present head down, and from that time back, in turn: whichever is nearer is found.
+  for (std::uint64_t steps = 16;; steps *= 2) {
+    for (std::uint64_t i = 0; i < steps; ++i) {
+      if (!at || at->position <= last) return at;
+      BRAID_ASSIGN(const manifest::CommitMeta meta, meta_at(log, at->position));
+      at = meta.parents.empty() ? std::nullopt : std::optional(meta.parents.front());
+    }
+    if (last < log.first()) return std::optional<manifest::CommitRef>();
+    const Position first{last.value - std::min(steps - 1, last.value - log.first().value)};
+    BRAID_ASSIGN(const auto found, last_commit_in(log, first, last, branch));
+    if (found) return found;
+    last = Position{first.value - 1};
+  }
+}
+
+Result<ReadCommit> find_commit(const Store& store, const manifest::Root& root,
+                               const CommitId& commit) {
+  BRAID_ASSIGN(const auto value, root.view().get(state::commit_key(commit)));
+  if (!value) {
+    return Error(ErrorCode::not_found, "there is no such commit")
+        .with("commit", commit.to_string());
+  }
+  BRAID_ASSIGN(const Position position, state::decode_position_value(*value));
+  BRAID_ASSIGN(ReadCommit read, read_commit(store, position));
+  if (read.commit.meta->id != commit) {
+    return Error(ErrorCode::corrupt, "the state names the wrong record for a commit")
+        .with("position", position.value);
+  }
+  return read;
+}
+
+Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest::Root& root,
+                                             std::string_view branch, std::uint64_t limit) {
+  BRAID_ASSIGN(const manifest::Branch* found, find_branch(root, branch));
+  std::vector<CommitInfo> commits;
+  std::optional<manifest::CommitRef> at = found->head;
+  while (at && (limit == 0 || commits.size() < limit)) {
+    BRAID_ASSIGN(const ReadCommit read, read_commit(store, at->position));
+    commits.push_back(to_info(store, root, read));
+    const auto& parents = read.commit.meta->parents;
+    at = parents.empty() ? std::nullopt : std::optional(parents.front());
+  }
+  return commits;
+}
+
+namespace {
+
+// The graph before a commit; nullopt if nothing was, or a cleanup has given it up.
+Result<std::optional<PastBranch>> parent_of(const Store& store, const manifest::Root& root,
+                                            const manifest::CommitMeta& meta) {
+  if (meta.parents.empty()) return std::optional<PastBranch>();
+  ReadAt at;
+  at.commit = meta.parents.front().id;
+  auto parent = past_branch(store, root, at);
+  if (parent) return std::optional(*std::move(parent));
+  if (parent.error().code() != ErrorCode::history_reclaimed) return std::move(parent).error();
+  return std::optional<PastBranch>();
+}
+
+}  // namespace
+
+Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
+                                 std::string_view commit) {
+  BRAID_ASSIGN(const CommitId id, commit_id_of(commit));
+  BRAID_ASSIGN(const ReadCommit read, find_commit(store, root, id));
+  CommitDetail detail;
+  detail.info = to_info(store, root, read);
+  const schema::Schema& schema = root.catalog->schema();
+  BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(read.record, schema));
+  BRAID_ASSIGN(const auto parent, parent_of(store, root, *read.commit.meta));
+  std::optional<table::Image> before;
+  if (parent) before.emplace(image_of(store, parent->root, parent->branch));
+  ShownRows rows(schema, before ? &*before : nullptr);
+  for (const table::TableChanges& table : changes.tables) {
+    for (const table::RowChange& change : table.rows) BRAID_TRY(rows.add(table.table, change));
+  }
+  const std::shared_ptr<const schema::Schema> shared(root.catalog, &schema);
+  for (const table::Pin& pin : read.commit.pins) {
+    if (!root.layers->names(pin.object)) {
+      return Error(ErrorCode::history_reclaimed,
+                   "the rows of this commit have been cleaned up; log still lists it")
+          .with("commit", id.to_string());
+    }
+    BRAID_TRY(append_rows(store.fragments, pin, shared, rows));
+  }
+  detail.rows = std::move(rows).take();
+  return detail;
+}
+
+Result<std::optional<KeyUse>> find_key(const Store& store, const manifest::Root& root,
+                                       std::string_view key, std::string_view actor) {
+  const base::Digest batch_id =
+      commit::batch_id_of(store.graph, store.names.principal_of(store.graph, actor), key);
+  if (const manifest::Intent* const intent = root.intents->reserving(batch_id)) {
+    return std::optional(KeyUse{intent->operation, intent->armed});
+  }
+  BRAID_ASSIGN(const auto used, root.view().get(commit::idempotency_state_key(batch_id)));
+  if (!used) return std::optional<KeyUse>();
+  BRAID_ASSIGN(const Position position, state::decode_position_value(*used));
+  return std::optional(KeyUse{std::nullopt, position});
+}
+
+}  // namespace braid::history

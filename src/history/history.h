@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// Commits, read from their records. Threads: any.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/graph_types.h"
+#include "commit/record.h"
+#include "history/store.h"
+#include "log/log.h"
+#include "manifest/root.h"
+
+namespace braid::history {
+
+struct ReadCommit {
+  log::Record record;
+  /// With `meta`.
+  commit::CommitRecord commit;
+};
+
+/// What the record of a commit says of it besides its rows.
+Result<manifest::CommitMeta> meta_at(const log::CommitLog& log, Position position);
+
+/// `bad_request` for what is no commit id.
+Result<CommitId> commit_id_of(std::string_view text);
+
+/// The name of whoever signed with the pseudonym; nullopt if the directory of names does not have
+/// it any more.
+std::optional<std::string> signer_of(const Store& store, std::string_view principal);
+
+/// `not_found` if there is no such commit.
+Result<ReadCommit> find_commit(const Store& store, const manifest::Root& root,
+                               const CommitId& commit);
+
+/// The branch's head as it was at a time by the log's clock, along what it was forked from; nullopt
+/// before its first commit. Costs some look-ups in the log, and the smaller number of records of
+/// these two: commits of the branch since then, and anything between that head and then.
+Result<std::optional<manifest::CommitRef>> head_at(const Store& store, const manifest::Root& root,
+                                                   const manifest::Branch& branch,
+                                                   std::int64_t time_ms);
+
+/// Graph::log().
+Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest::Root& root,
+                                             std::string_view branch, std::uint64_t limit);
+/// Graph::show().
+Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
+                                 std::string_view commit);
+/// Graph::recoveries().
+Result<std::vector<RecoveryInfo>> list_recoveries(const Store& store, const manifest::Root& root);
+/// Graph::find_key().
+Result<std::optional<KeyUse>> find_key(const Store& store, const manifest::Root& root,
+                                       std::string_view key, std::string_view actor);
+
+}  // namespace braid::history

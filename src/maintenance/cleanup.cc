@@ -1,0 +1,348 @@
+// SPDX-License-Identifier: Apache-2.0
+// Maintenance::cleanup: raises floors, then removes the files and erases the entries below them.
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "commit/intent_change.h"
+#include "history/history.h"
+#include "maintenance/maintenance.h"
+#include "state/keys.h"
+#include "table/effects.h"
+#include "write/intent_recovery.h"
+#include "write/write_operation.h"
+
+namespace braid::maintenance {
+
+Result<Position> Maintenance::horizon_of(const manifest::Branch& branch,
+                                         const CleanupOptions& options) const {
+  if (!options.keep_commits && !options.older_than_ms) return Position{};
+  const std::int64_t now_ms = parts_.log.clock_ms();
+  const auto is_kept = [&](std::uint64_t count, std::int64_t committed_ms) {
+    return (options.keep_commits && count <= *options.keep_commits) ||
+           (options.older_than_ms && committed_ms > now_ms - *options.older_than_ms);
+  };
+  // The last commit that must stay readable; what was before it may go.
+  Position horizon;
+  std::optional<manifest::CommitRef> at = branch.head;
+  for (std::uint64_t count = 1; at; ++count) {
+    BRAID_ASSIGN(const manifest::CommitMeta commit, history::meta_at(parts_.log, at->position));
+    horizon = at->position;
+    // Older than everything that is kept, this one shows how the graph was then.
+    if (!is_kept(count, commit.committed_ms)) break;
+    // The last that is asked for: what was before it is needed for nothing.
+    if (!options.older_than_ms && count == options.keep_commits) break;
+    if (commit.parents.empty()) return Position{};
+    at = commit.parents.front();
+  }
+  return horizon;
+}
+
+namespace {
+
+constexpr std::size_t kEraseKeysMax = 4'096;
+
+using Horizons = std::map<BranchIncarnation, Position>;
+
+void lower(Horizons& horizons, BranchIncarnation branch, Position to) {
+  Position& horizon = horizons.try_emplace(branch, to).first->second;
+  horizon = std::min(horizon, to);
+}
+
+// The earliest positions at which branches are read: by themselves (`own`), and by what was forked
+// from them, whose history may go back before its fork.
+Horizons earliest_reads(const manifest::Root& root, const Horizons& own) {
+  Horizons earliest = own;
+  for (const manifest::Branch* const branch : root.branches.list()) {
+    for (const manifest::Fork& fork : branch->forks) {
+      lower(earliest, fork.branch, std::min(fork.position, own.at(branch->incarnation)));
+    }
+  }
+  return earliest;
+}
+
+// The same for whoever holds a root: also by branches that were deleted since.
+class HeldReads {
+ public:
+  explicit HeldReads(const std::vector<std::shared_ptr<const manifest::Root>>& held)
+      : oldest_(held.back()->position) {
+    for (const auto& root : held) {
+      oldest_ = std::min(oldest_, root->position);
+      for (const manifest::Branch* const branch : root->branches.list()) {
+        for (const manifest::Fork& fork : branch->forks) lower(forks_, fork.branch, fork.position);
+      }
+    }
+  }
+  Position earliest(BranchIncarnation branch) const {
+    const auto fork = forks_.find(branch);
+    return fork == forks_.end() ? oldest_ : std::min(oldest_, fork->second);
+  }
+
+ private:
+  Position oldest_;
+  Horizons forks_;
+};
+
+// Whoever takes a confirmed write over looks at all that was written since it was prepared.
+Result<Position> earliest_confirmed(const history::Store& store, const manifest::Root& root) {
+  Position earliest = root.position;
+  for (const manifest::Intent& intent : root.intents->all()) {
+    if (intent.phase != manifest::IntentPhase::confirmed) continue;
+    const auto change =
+        commit::read_confirmed(store.log, intent, root.catalog->schema(), store.env.random);
+    if (change) earliest = std::min(earliest, change->token.based_on);
+    // One whose record is damaged may never end.
+    if (!change && change.error().code() != ErrorCode::corrupt) return change.error();
+  }
+  return earliest;
+}
+
+}  // namespace
+
+Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOptions& options,
+                                                               Confirmed confirmed) {
+  const auto held = parts_.roots.held();
+  const manifest::Root& root = *held.back();
+  Horizons own;
+  for (const manifest::Branch* const branch : root.branches.list()) {
+    BRAID_ASSIGN(own[branch->incarnation], horizon_of(*branch, options));
+  }
+  const Horizons earliest = earliest_reads(root, own);
+  const HeldReads held_reads(held);
+  Position for_writes = root.position;
+  if (confirmed == Confirmed::kKept) {
+    BRAID_ASSIGN(for_writes, earliest_confirmed(parts_.writer.store(), root));
+  }
+  std::vector<table::Floor> floors;
+  for (const auto& [key, layers] : root.layers->tables()) {
+    if (!own.contains(key.second)) continue;  // its branch is gone
+    const Position horizon =
+        std::min({earliest.at(key.second), held_reads.earliest(key.second), for_writes});
+    table::Floor floor{key.first, key.second, {}};
+    for (const auto& fold : layers->folds) {
+      if (fold->up_to <= horizon) floor.position = fold->up_to;
+    }
+    const bool is_higher = floor.position > layers->floor;
+    if (is_higher && std::all_of(held.begin(), held.end(), [&](const auto& other) {
+          return other->layers->can_raise(floor);  // G7
+        })) {
+      floors.push_back(floor);
+    }
+  }
+  return floors;
+}
+
+Status Maintenance::check_folds(const std::vector<table::Floor>& floors) {
+  const auto root = parts_.roots.get();
+  for (const table::Floor& floor : floors) {
+    const auto layers = root->layers->tables().find({floor.table, floor.branch});
+    if (layers == root->layers->tables().end()) continue;  // its branch was deleted meanwhile
+    for (const auto& fold : layers->second->folds) {
+      if (fold->up_to != floor.position) continue;
+      for (const table::PinnedFragment& fragment : fold->fragments) {
+        BRAID_TRY(parts_.writer.fragments().check_whole(*fragment.pin));
+        if (fragment.deletes == nullptr) continue;
+        BRAID_TRY(parts_.writer.fragments().verify_deletes(fragment));
+      }
+    }
+  }
+  return Unit{};
+}
+
+Status Maintenance::raise(std::vector<table::Floor> floors) {
+  if (floors.empty()) return Unit{};
+  commit::LayersRequest request;
+  const auto root = parts_.roots.get();
+  for (const table::Floor& floor : floors) {
+    request.based_on.push_back(
+        commit::LayersRequest::basis_of(*root->layers, floor.table, floor.branch));
+  }
+  request.change.floors = std::move(floors);
+  return parts_.sequencer.publish_layers(std::move(request));
+}
+
+Status Maintenance::show_what_went() {
+  parts_.log.show(parts_.roots.get()->position);  // who published it may not have come to that
+  const Status sealed = parts_.log.seal();
+  if (sealed || sealed.error().code() != ErrorCode::outcome_unknown) return sealed;
+  BRAID_TRY(parts_.sequencer.recover_log());
+  return parts_.log.seal();
+}
+
+Result<std::uint64_t> Maintenance::raise_floors(const CleanupOptions& options,
+                                                Confirmed confirmed) {
+  for (int attempt = 1;; ++attempt) {
+    BRAID_ASSIGN(std::vector<table::Floor> floors, floors_to_raise(options, confirmed));
+    BRAID_TRY(check_folds(floors));
+    const std::uint64_t count = floors.size();
+    const Status raised = raise(std::move(floors));
+    if (raised) return count;
+    // Branches came or went meanwhile.
+    const bool is_touched = raised.error().code() == ErrorCode::read_set_changed;
+    if (!is_touched || attempt == write::kAttemptsMax) return raised.error();
+  }
+}
+
+Status Maintenance::give_history_up(const CleanupOptions& options, Confirmed confirmed,
+                                    CleanupReport& report) {
+  BRAID_ASSIGN(const std::uint64_t tables, raise_floors(options, confirmed));
+  report.tables_cleaned += tables;
+  return sweep(report);
+}
+
+Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options) {
+  const env::Lock lock(mutex_);
+  BRAID_TRY(check_running());
+  BRAID_ASSIGN(const auto alone, parts_.exclude_readers());
+  CleanupReport report;
+  // Before any record is written, too: on a full disk that makes the room for the rest; a seal
+  // needs none. What stops it, a log that cannot be recovered say, is told by the second one.
+  static_cast<void>(sweep(report).ok());
+  BRAID_TRY(give_history_up(options, Confirmed::kKept, report));
+  // A write that waits for room must not keep what alone would make it.
+  const Status ended = parts_.writer.intents().end_all();
+  if (!ended && ended.error().code() == ErrorCode::no_space) {
+    BRAID_TRY(give_history_up(options, Confirmed::kGivenUp, report));
+  }
+  // Before this, entries may still come that are to be erased.
+  BRAID_TRY(parts_.applier.drain());
+  BRAID_ASSIGN(const std::uint64_t below_floors, erase_below_floors());
+  BRAID_ASSIGN(const std::uint64_t of_branches, erase_deleted_branches());
+  report.entries_erased = below_floors + of_branches;
+  return report;
+}
+
+Status Maintenance::sweep(CleanupReport& report) {
+  const auto live = [this]() -> fragments::FragmentStore::LiveLayers::result_type {
+    std::vector<std::shared_ptr<const table::Layers>> layers;
+    for (const auto& held : parts_.roots.held()) layers.push_back(held->layers);
+    // After the look: whatever these do not name any more was given up before the seal.
+    BRAID_TRY(show_what_went());
+    return layers;
+  };
+  BRAID_ASSIGN(const fragments::FragmentStore::Swept swept, parts_.writer.fragments().sweep(live));
+  report.files_removed += swept.files;
+  report.bytes_removed += swept.bytes;
+  return Unit{};
+}
+
+Result<std::uint64_t> Maintenance::erase_below_floors() {
+  std::uint64_t erased = 0;
+  const auto root = parts_.roots.get();
+  const HeldReads held_reads(parts_.roots.held());
+  for (const auto& [key, layers] : root->layers->tables()) {
+    // Whoever came to read the past just before the floor was raised sees all of it or is refused.
+    const bool is_read = held_reads.earliest(key.second) < layers->floor;
+    if (layers->floor == Position{} || is_read) continue;
+    BRAID_ASSIGN(const std::uint64_t count, erase_below({key.first, key.second, layers->floor}));
+    erased += count;
+  }
+  return erased;
+}
+
+Result<std::uint64_t> Maintenance::erase_below(const table::Floor& floor) {
+  using state::Direction;
+  std::uint64_t erased = 0;
+  std::vector<std::string> prefixes = {state::row_prefix(floor.table, floor.branch)};
+  const auto root = parts_.roots.get();
+  const schema::Schema& schema = root->catalog->schema();
+  if (schema.edge_type(floor.table) != nullptr) {
+    for (const Direction direction : {Direction::kOut, Direction::kIn}) {
+      prefixes.push_back(state::adjacency_prefix(direction, floor.table, floor.branch));
+    }
+  }
+  for (const std::string& prefix : prefixes) {
+    BRAID_ASSIGN(const std::uint64_t count, erase_versions(prefix, floor, false));
+    erased += count;
+  }
+  // Unique values have no other place: the last one that took a value stays.
+  const schema::RecordType* type = table::type_of(schema, floor.table);
+  for (std::uint32_t ordinal = 0; type != nullptr && ordinal < type->uniques.size(); ++ordinal) {
+    BRAID_ASSIGN(
+        const std::uint64_t count,
+        erase_versions(state::unique_prefix(floor.table, floor.branch, ordinal), floor, true));
+    erased += count;
+  }
+  return erased;
+}
+
+Result<std::uint64_t> Maintenance::erase_deleted_branches() {
+  table::Readers readers;  // whoever holds a root reads all branches that it has
+  const auto held = parts_.roots.held();
+  for (const auto& root : held) {
+    for (const auto& [branch, up_to] : manifest::readers_of(root->branches)) {
+      readers[branch] = std::max(readers[branch], up_to);
+    }
+  }
+  const Position seen = held.back()->position;
+  using state::KeyFamily;
+  std::uint64_t erased = 0;
+  for (const KeyFamily family :
+       {KeyFamily::row, KeyFamily::unique, KeyFamily::out_adjacency, KeyFamily::in_adjacency}) {
+    const std::string all(1, static_cast<char>(family));
+    std::optional<std::string> from = all;
+    while (from) {
+      // From one table of one branch to the next. A seek would cache all that was just erased.
+      std::optional<std::string> next;
+      BRAID_TRY(parts_.state.scan_uncached(*from, all, [&](std::string_view key, auto) {
+        next = key;
+        return false;
+      }));
+      const auto table = next ? state::table_of_versioned_key(*next) : std::nullopt;
+      if (!table) break;
+      const std::string here = next->substr(0, state::kTablePrefixBytes);
+      from = state::after_prefix(here);
+      // A branch is named by the position that created it (C11): later ones are not known here.
+      if (table->second.value > seen.value) continue;
+      const auto reader = readers.find(table->second);
+      const Position up_to = reader == readers.end() ? Position{} : reader->second;
+      if (up_to == table::kNoLimit) continue;
+      const auto is_unread = [&](std::string_view, Position position) { return position > up_to; };
+      BRAID_ASSIGN(const std::uint64_t count, erase_if(here, is_unread));  // C12
+      erased += count;
+    }
+  }
+  return erased;
+}
+
+Result<std::uint64_t> Maintenance::erase_versions(const std::string& prefix,
+                                                  const table::Floor& floor, bool keeps_newest) {
+  std::string kept;  // version prefix of the newest entry at or below the floor
+  return erase_if(prefix, [&](std::string_view versions, Position position) {
+    if (position > floor.position) return false;
+    if (keeps_newest && kept != versions) {
+      kept = versions;
+      return false;
+    }
+    return true;
+  });
+}
+
+Result<std::uint64_t> Maintenance::erase_if(const std::string& prefix, const IsDoomed& is_doomed) {
+  std::uint64_t erased = 0;
+  std::string from = prefix;
+  for (bool more = true; more;) {
+    more = false;
+    std::vector<std::string> keys;
+    BRAID_TRY(parts_.state.scan_uncached(from, prefix, [&](std::string_view key, auto) {
+      if (keys.size() == kEraseKeysMax) {
+        from = key;
+        more = true;
+        return false;
+      }
+      const auto versions = state::version_prefix_of(key);
+      if (!versions) return true;
+      const Position position = state::position_of_suffix(key.substr(versions->size()));
+      if (is_doomed(*versions, position)) keys.emplace_back(key);
+      return true;
+    }));
+    if (keys.empty()) continue;
+    erased += keys.size();
+    Status status = Unit{};
+    parts_.applier.while_paused([&] { status = parts_.state.erase(keys); });  // G8 C12
+    BRAID_TRY(std::move(status));
+  }
+  return erased;
+}
+
+}  // namespace braid::maintenance

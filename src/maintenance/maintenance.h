@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps a graph compact: folds delta rows into fragments and merges small or sparse fragments, in
+// the background or when asked (`optimize`); gives up history and removes what nobody can read any
+// more (`cleanup`); has checkpoints made. Content never changes (docs/decisions/0010).
+//
+// Invariants
+//   G6  A fold is published only if no other changed the table's layers since it was worked out.
+//   G7  A floor is raised only to a fold that every held root knows, and that lies at or before
+//       whatever they, living forks, the asked-for retention and, unless the disk stays full,
+//       confirmed writes with whole records may read; and whose files are, byte for byte, what was
+//       written: what they were made from goes.
+//   G8  An entry of the state is erased only if a durable record has raised the floor beyond it, or
+//       has deleted its branch and nobody was forked from it later (C12).
+// Threads: any, for every public function; one piece of work at a time.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "braid/graph_types.h"
+#include "commit/sequencer.h"
+#include "commit/state_applier.h"
+#include "env/env.h"
+#include "env/mutex.h"
+#include "fragments/fragment_store.h"
+#include "manifest/root.h"
+#include "recovery/checkpoints.h"
+#include "table/fold_builder.h"
+#include "write/writer.h"
+
+namespace braid::maintenance {
+
+struct MaintenanceOptions {
+  /// Folds without being asked.
+  bool in_background = true;
+  /// Bytes of a table's delta rows at which it is folded; of the fragments pinned since its last
+  /// fold, how many that may have the same id, and how many in all: a large load makes many that
+  /// are apart, of which a look-up asks one.
+  std::uint64_t fold_bytes = std::uint64_t{32} << 20;
+  std::size_t fold_fragments = 16;
+  std::size_t fold_fragments_apart = 256;
+  table::FoldOptions fold = {};
+  /// A checkpoint is due so many records after the last one, or half as many as that one covers:
+  /// each copies the whole state, and all together cost no more than a few times the last.
+  std::uint64_t checkpoint_records = 500'000;
+};
+
+class Maintenance {
+ public:
+  /// What it works on outlives it.
+  struct Parts {
+    const write::Writer& writer;
+    const manifest::RootHolder& roots;
+    commit::Sequencer& sequencer;
+    commit::StateApplier& applier;
+    state::State& state;
+    log::CommitLog& log;
+    /// Or why this state can have none.
+    Result<const recovery::Checkpoints*> checkpoints;
+    /// Keeps read-only handles from opening while the lock is held; `locked` if one is open.
+    std::function<Result<std::unique_ptr<env::FileLock>>()> exclude_readers;
+  };
+
+  Maintenance(const Parts& parts, const MaintenanceOptions& options);
+  ~Maintenance();
+
+  /// Folds every table of every branch that gains by it.
+  Result<OptimizeReport> optimize(const OptimizeOptions& options) BRAID_EXCLUDES(mutex_);
+  /// `locked` while another process reads the graph.
+  Result<CleanupReport> cleanup(const CleanupOptions& options) BRAID_EXCLUDES(mutex_);
+  /// Runs `work` while nothing is folded or cleaned.
+  void while_paused(const std::function<void()>& work) BRAID_EXCLUDES(mutex_);
+
+  /// Told of what the state has applied, in order. Threads: one.
+  void note_applied(const std::vector<state::StateWrite>& writes) BRAID_EXCLUDES(meter_mutex_);
+  /// Ends a fold that is under way, which is discarded, and waits for other work. Whoever comes
+  /// later hears `unavailable`.
+  void stop() BRAID_EXCLUDES(mutex_);
+
+ private:
+  using Table = std::pair<TableId, BranchIncarnation>;
+
+  /// What the folding of a table came to.
+  struct Folded {
+    std::size_t fragments_before = 0;
+    std::size_t fragments_after = 0;
+  };
+  /// nullopt: nothing is gained.
+  Result<std::optional<Folded>> fold(const Table& table, const table::FoldOptions& options)
+      BRAID_REQUIRES(mutex_);
+  Status publish(const table::Fold& fold, const manifest::Root& root) BRAID_REQUIRES(mutex_);
+
+  /// Whether the history stays that confirmed writes need to be published.
+  enum class Confirmed : std::uint8_t { kKept, kGivenUp };
+  /// The newest fold of each table up to which nobody reads any more (G7).
+  Result<std::vector<table::Floor>> floors_to_raise(const CleanupOptions& options,
+                                                    Confirmed confirmed) BRAID_REQUIRES(mutex_);
+  /// The last position of the branch's history that retention lets go, 0: none.
+  Result<Position> horizon_of(const manifest::Branch& branch, const CleanupOptions& options) const;
+  /// `corrupt` {file} unless all files of the folds at these floors are what was written (G7).
+  Status check_folds(const std::vector<table::Floor>& floors) BRAID_REQUIRES(mutex_);
+  Status raise(std::vector<table::Floor> floors) BRAID_REQUIRES(mutex_);
+  /// Both; how many tables it was.
+  Result<std::uint64_t> raise_floors(const CleanupOptions& options, Confirmed confirmed)
+      BRAID_REQUIRES(mutex_);
+  /// Raises floors and removes the files below them.
+  Status give_history_up(const CleanupOptions& options, Confirmed confirmed, CleanupReport& report)
+      BRAID_REQUIRES(mutex_);
+  /// Whoever opens the graph to read from here on knows the floors, and which branches are gone.
+  Status show_what_went();
+  /// Removes the files that nobody can reach.
+  Status sweep(CleanupReport& report) BRAID_REQUIRES(mutex_);
+  /// Of all tables, but for what somebody reads still.
+  Result<std::uint64_t> erase_below_floors() BRAID_REQUIRES(mutex_);
+  /// Erases what the state has of a table below its floor (G8); returns how many entries.
+  Result<std::uint64_t> erase_below(const table::Floor& floor) BRAID_REQUIRES(mutex_);
+  Result<std::uint64_t> erase_versions(const std::string& prefix, const table::Floor& floor,
+                                       bool keeps_newest) BRAID_REQUIRES(mutex_);
+  /// Erases what the state has of deleted branches beyond what others were forked from.
+  Result<std::uint64_t> erase_deleted_branches() BRAID_REQUIRES(mutex_);
+  /// Asked about each entry, in order: its version prefix and its position.
+  using IsDoomed = std::function<bool(std::string_view versions, Position position)>;
+  Result<std::uint64_t> erase_if(const std::string& prefix, const IsDoomed& is_doomed)
+      BRAID_REQUIRES(mutex_);
+
+  /// After stop() the state may be gone.
+  Status check_running() const BRAID_REQUIRES(mutex_);
+  /// Returns the position of its record.
+  Result<Position> checkpoint() BRAID_REQUIRES(mutex_);
+  void plan_checkpoint_after(Position last);
+  bool is_checkpoint_due() const;
+
+  env::NextStep step() BRAID_EXCLUDES(mutex_);
+  /// Meters what the state had when the graph was opened.
+  void survey() BRAID_EXCLUDES(meter_mutex_);
+  std::optional<Table> most_urgent() BRAID_EXCLUDES(meter_mutex_);
+  /// So many metered bytes of each table are folded.
+  void forget_metered(const std::map<Table, std::uint64_t>& folded) BRAID_EXCLUDES(meter_mutex_);
+
+  Parts parts_;
+  const MaintenanceOptions options_;
+  env::Mutex mutex_;
+  std::atomic<bool> stopped_{false};
+  /// The position of the state from which on a checkpoint is due.
+  std::atomic<std::uint64_t> checkpoint_at_{UINT64_MAX};
+  env::Mutex meter_mutex_;
+  // The job's alone.
+  bool surveyed_ = false;
+  /// Tables whose fold failed, or gained nothing: they wait, and the others do not wait for them.
+  std::map<Table, std::int64_t> not_before_ns_;
+  /// About how many bytes of delta rows came since the last fold.
+  std::map<Table, std::uint64_t> delta_bytes_ BRAID_GUARDED_BY(meter_mutex_);
+  std::unique_ptr<env::Job> job_;
+};
+
+}  // namespace braid::maintenance

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "verify/verify.h"
+
+#include <algorithm>
+#include <memory>
+
+#include <fmt/format.h>
+
+#include "commit/committed_rows.h"
+#include "commit/replay.h"
+#include "commit/trailing_branches.h"
+#include "log/damage.h"
+#include "state/keys.h"
+#include "state/registry.h"
+#include "table/row_hash.h"
+#include "verify/verify_rows.h"
+
+namespace braid::verify {
+namespace {
+
+constexpr std::size_t kFindingsMax = 100;
+
+// What was published is what its staged write had announced: files of that operation and, if it was
+// confirmed, exactly those.
+Status check_publication(const log::CommitLog& log, const manifest::Intents& before,
+                         const commit::CommitRecord& commit, Position position) {
+  const manifest::Intent* const intent = before.reserving(commit.batch.batch_id);
+  if (intent == nullptr) return Unit{};
+  const std::string operation = intent->operation.to_string();
+  bool is_same = std::all_of(commit.pins.begin(), commit.pins.end(), [&](const table::Pin& pin) {
+    return pin.object.starts_with(operation + '-');
+  });
+  if (intent->phase == manifest::IntentPhase::confirmed) {
+    BRAID_ASSIGN(const log::Record confirmed, log::read_one(log, intent->confirmed));
+    BRAID_ASSIGN(const std::string* pins,
+                 commit::section_of(confirmed, state::number_of(state::SectionTag::pins)));
+    is_same = is_same && table::encode_pins(commit.pins) == *pins;
+  }
+  if (is_same) return Unit{};
+  return Error(ErrorCode::corrupt, "a commit pins other files than its staged write announced")
+      .with("position", position.value)
+      .with("operation_id", operation);
+}
+
+/// An idempotency key by its hash, and the record that answers it.
+struct UsedKey {
+  std::uint64_t high = 0;
+  std::uint64_t low = 0;
+  Position position;
+  friend auto operator<=>(const UsedKey&, const UsedKey&) = default;
+};
+
+class Verifier {
+ public:
+  Verifier(const Verified& verified, StateImage state)
+      : log_(verified.log),
+        root_(verified.root),
+        state_(std::move(state), verified.root, [this](const Error& error) { note(error); }),
+        replay_(verified.log.graph(), {}, verified.fragments),
+        rows_(table::content_hash_salt(verified.log.graph()), *verified.root.layers,
+              verified.fragments, [this](const Error& error) { note(error); }) {}
+
+  VerifyReport run() && {
+    note(log_.verify());
+    note(find_forks());
+    compared_ = state_.is_blank();
+    const Status read = log_.read(log_.first(), root_.position,
+                                  [&](const log::Record& record) { return visit(record); });
+    note(read);
+    note(replay_.finish());
+    if (!compared_ && report_.findings.empty()) {
+      note(Error(ErrorCode::corrupt, "the state is at a position that the log does not have")
+               .with("position", state_.applied().position.value)
+               .with("remedy", "close the graph and delete its state directory"));
+    }
+    if (read) finish_rows();
+    check_keys();
+    report_.rows = rows_.count();
+    return std::move(report_);
+  }
+
+ private:
+  void note(const Status& status) {
+    if (!status) note(status.error());
+  }
+  void note(const Error& error) { add_finding(report_, error); }
+
+  Status visit(const log::Record& record) {
+    std::vector<state::StateWrite> writes;
+    const std::shared_ptr<const manifest::Intents> intents = replay_.heads().intents;
+    BRAID_TRY(replay_.apply(record, writes));
+    report_.records += 1;
+    note_keys(writes, record.position);
+    if (record.position <= state_.applied().position) state_.expect(writes);
+    BRAID_TRY(check_rows(record, *intents));
+    const Position applied = state_.applied().position;
+    if (record.position == state_.trailing_since().value_or(applied)) expect_branches();
+    if (record.position == applied) compare_state(record);
+    return Unit{};
+  }
+
+  void note_keys(const std::vector<state::StateWrite>& writes, Position position) {
+    for (const state::StateWrite& write : writes) {
+      if (state::key_family_of(write.key.front()) != state::KeyFamily::idempotency) continue;
+      const base::Hash128 hash = base::xxh3_128(write.key);
+      keys_.push_back({hash.high, hash.low, position});
+    }
+  }
+
+  // C8. The committer asks the state: one that was tampered with could have let a key pass again.
+  void check_keys() {
+    std::sort(keys_.begin(), keys_.end());
+    for (std::size_t i = 1; i < keys_.size(); ++i) {
+      const UsedKey& earlier = keys_[i - 1];
+      if (keys_[i].high != earlier.high || keys_[i].low != earlier.low) continue;
+      note(Error(ErrorCode::corrupt, "two records answer one idempotency key")
+               .with("position", keys_[i].position.value)
+               .with("earlier", earlier.position.value)
+               .with("remedy", "look at both, and undo by a new commit what is there twice"));
+    }
+  }
+
+  // Rows that were replaced since are needed again where a branch was forked before that.
+  Status find_forks() {
+    return log_.read(log_.first(), root_.position, [&](const log::Record& record) -> Status {
+      if (record.type != state::number_of(state::RecordType::branch_changed)) return Unit{};
+      BRAID_ASSIGN(const auto request, commit::decode_branch_changed(record, log_.graph()));
+      rows_.expect_forks(request.change.branch);
+      return Unit{};
+    });
+  }
+
+  /// `intents`: as they were before it.
+  Status check_rows(const log::Record& record, const manifest::Intents& intents) {
+    const auto& catalog = replay_.heads().catalog;
+    if (record.type == state::number_of(state::RecordType::branch_changed)) {
+      BRAID_ASSIGN(const auto request, commit::decode_branch_changed(record, log_.graph()));
+      rows_.branch(record.position, request.change);
+      return Unit{};
+    }
+    if (record.type == state::number_of(state::RecordType::fold)) {
+      BRAID_ASSIGN(const commit::LayersChange change, commit::decode_layers_change(record));
+      for (const auto& fold : change.folds) rows_.fold(record.position, *fold, catalog);
+    }
+    if (record.type != state::number_of(state::RecordType::commit) &&
+        record.type != state::number_of(state::RecordType::staged_commit)) {
+      return Unit{};
+    }
+    report_.commits += 1;
+    BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, log_.graph()));
+    note(check_publication(log_, intents, commit, record.position));
+    BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(record, catalog->schema()));
+    rows_.commit(record.position, commit, changes, catalog);
+    return Unit{};
+  }
+
+  void finish_rows() {
+    const auto& heads = replay_.heads();
+    if (heads.catalog == nullptr) return;
+    for (const manifest::Branch* const branch : heads.branches.list()) {
+      rows_.finish(*branch, heads.catalog->schema());
+    }
+  }
+
+  void compare_state(const log::Record& record) {
+    compared_ = true;
+    if (record.hash != state_.applied().hash) {
+      note(Error(ErrorCode::corrupt, "the state names another hash than the record has")
+               .with("position", record.position.value));
+    }
+    state_.compare();
+  }
+
+  void expect_branches() {
+    std::vector<state::StateWrite> writes{commit::trailing_mark(state_.trailing_since())};
+    commit::append_branch_effects(replay_.heads(), writes);
+    state_.expect(writes);
+  }
+
+  const log::CommitLog& log_;
+  const manifest::Root& root_;
+  VerifiedState state_;
+  commit::Replay replay_;
+  bool compared_ = false;
+  std::vector<UsedKey> keys_;
+  VerifyReport report_;
+  VerifiedRows rows_;
+};
+
+}  // namespace
+
+void add_finding(VerifyReport& report, const Error& error) {
+  if (report.findings_truncated) return;
+  // Two passes over the log meet the same damage.
+  for (const Error& known : report.findings) {
+    if (to_string(known) == to_string(error)) return;
+  }
+  if (report.findings.size() < kFindingsMax) {
+    report.findings.push_back(error);
+  } else {
+    report.findings_truncated = true;
+  }
+}
+
+// Whoever reads the log ends at the first damaged record.
+void add_log_damage(VerifyReport& report, env::FileSystem& files, const std::string& path) {
+  log::find_damage(files, env::join(path, "log"),
+                   [&report](const Error& found) { add_finding(report, found); });
+}
+
+VerifyReport verify_graph(const Verified& verified, StateImage state) {
+  return Verifier(verified, std::move(state)).run();
+}
+
+VerifyReport verify_unopened(env::FileSystem& files, const std::string& path, const Error& why) {
+  VerifyReport report;
+  const auto resolved = files.canonical(path);  // as open() names its files
+  add_log_damage(report, files, resolved ? *resolved : path);
+  add_finding(report, why);
+  return report;
+}
+
+}  // namespace braid::verify

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "verify/verify_state.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "base/coding.h"
+#include "commit/trailing_branches.h"
+#include "state/keys.h"
+
+namespace braid::verify {
+namespace {
+
+/// A wrong entry may have been copied.
+constexpr const char* kMakeStateAnew =
+    "close the graph and delete its state directory, and checkpoints/ if it has one";
+
+StateImage::Entry entry_of(std::string_view key, std::string_view value) {
+  return {base::xxh3_128(key, 0), base::xxh3_128(value, 0).low};
+}
+
+bool has_lower_key(const StateImage::Entry& a, const StateImage::Entry& b) {
+  return std::tie(a.key.high, a.key.low) < std::tie(b.key.high, b.key.low);
+}
+
+}  // namespace
+
+Result<StateImage> read_state_image(const state::State& state) {
+  StateImage image{state.applied(), {}, &state};
+  BRAID_ASSIGN(image.trailing_since, commit::trailing_since(state));
+  BRAID_TRY(state.scan_uncached("", "", [&](std::string_view key, std::string_view value) {
+    if (!state::is_meta_key(key)) image.entries.push_back(entry_of(key, value));
+    return true;
+  }));
+  return image;
+}
+
+VerifiedState::VerifiedState(StateImage image, const manifest::Root& root, Note note)
+    : image_(std::move(image)),
+      root_(root),
+      readers_(manifest::readers_of(root.branches)),
+      note_(std::move(note)),
+      is_expected_(image_.entries.size()) {
+  std::sort(image_.entries.begin(), image_.entries.end(), has_lower_key);  // not while paused
+}
+
+std::optional<std::size_t> VerifiedState::find(std::string_view key) const {
+  const auto& entries = image_.entries;
+  const StateImage::Entry wanted = entry_of(key, {});
+  const auto at = std::lower_bound(entries.begin(), entries.end(), wanted, has_lower_key);
+  if (at == entries.end() || at->key != wanted.key) return std::nullopt;
+  return static_cast<std::size_t>(at - entries.begin());
+}
+
+void VerifiedState::expect(const std::vector<state::StateWrite>& writes) {
+  for (const state::StateWrite& write : writes) expect(write);
+}
+
+void VerifiedState::expect(const state::StateWrite& write) {
+  differences_.erase(write.key);
+  const std::optional<std::size_t> at = find(write.key);
+  if (at) is_expected_[*at] = write.value.has_value();
+  if (!write.value) return;
+  if (!at) {
+    if (!may_be_erased(write.key)) differences_[write.key] = Difference::kMissing;
+  } else if (image_.entries[*at].value != entry_of({}, *write.value).value) {
+    differences_[write.key] = Difference::kOtherValue;
+  }
+}
+
+void VerifiedState::compare() {
+  for (const auto& [key, difference] : differences_) {
+    note_entry(key, difference == Difference::kMissing
+                        ? "the state lacks an entry that the log makes"
+                        : "the state has another value than the log makes");
+  }
+  if (std::find(is_expected_.begin(), is_expected_.end(), false) != is_expected_.end()) {
+    note_unexpected();
+  }
+}
+
+// One that a later record has removed meanwhile is not found again, and is no fault any more.
+void VerifiedState::note_unexpected() {
+  const Status scanned = image_.source->scan_uncached("", "", [&](std::string_view key, auto) {
+    const std::optional<std::size_t> at = find(key);
+    if (at && !is_expected_[*at] && !may_be_left(key)) {
+      note_entry(key, "the state has an entry that the log does not make");
+    }
+    return true;
+  });
+  if (!scanned) note_(scanned.error());
+}
+
+void VerifiedState::note_entry(std::string_view key, std::string message) const {
+  note_(Error(ErrorCode::corrupt, std::move(message))
+            .with("key", base::hex(key))
+            .with("remedy", kMakeStateAnew));
+}
+
+Position VerifiedState::floor_of(TableId table, BranchIncarnation branch) const {
+  const auto& tables = root_.layers->tables();
+  const auto found = tables.find({table, branch});
+  return found == tables.end() ? Position{} : found->second->floor;
+}
+
+bool VerifiedState::is_unread(std::string_view key) const {
+  const auto table = state::table_of_versioned_key(key);
+  const auto versions = state::version_prefix_of(key);
+  if (!table || !versions) return false;
+  const auto reader = readers_.find(table->second);
+  const Position up_to = reader == readers_.end() ? Position{} : reader->second;
+  return state::position_of_suffix(key.substr(versions->size())) > up_to;
+}
+
+bool VerifiedState::may_be_erased(std::string_view key) const {  // G8
+  if (is_unread(key)) return true;
+  if (const auto row = state::decode_row_key(key)) {
+    return row->position <= floor_of(row->table, row->branch);
+  }
+  if (const auto edge = state::decode_adjacency_key(key)) {
+    return edge->position <= floor_of(edge->edge_table, edge->branch);
+  }
+  const auto unique = state::decode_unique_key(key);
+  if (!unique) return false;
+  const Position floor = floor_of(unique->table, unique->branch);
+  if (unique->position > floor) return false;
+  const std::string versions = state::unique_version_prefix(unique->table, unique->branch,
+                                                            unique->constraint, unique->tuple);
+  const auto newest = image_.source->seek(versions + state::version_suffix(floor), versions);  // S3
+  if (!newest) note_(newest.error());
+  return !newest || (*newest && (*newest)->first < key);
+}
+
+bool VerifiedState::may_be_left(std::string_view key) const {
+  if (is_unread(key)) return true;
+  const auto unique = state::decode_unique_key(key);
+  return unique && unique->position <= floor_of(unique->table, unique->branch);
+}
+
+}  // namespace braid::verify

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "write/gateway.h"
+
+#include <fmt/format.h>
+
+#include "base/utf8.h"
+#include "state/keys.h"
+#include "write/callers_function.h"
+#include "write/writer.h"
+
+namespace braid::write {
+namespace {
+
+// They go into JSON and onto terminals one day.
+Status check_utf8(std::string_view name, std::string_view text) {
+  const std::size_t end = base::utf8_end(text);
+  if (end == text.size()) return Unit{};
+  return Error(ErrorCode::bad_request, fmt::format("the {} is not UTF-8", name))
+      .with("field", std::string(name))
+      .with("byte", end);
+}
+
+/// `bad_request` or `resource_limit` for what no batch can hold.
+Status check_options(const WriteOptions& options) {
+  BRAID_TRY(check_utf8("branch", options.branch));
+  BRAID_TRY(check_utf8("key", options.key));
+  BRAID_TRY(check_utf8("actor", options.actor));
+  BRAID_TRY(check_utf8("purpose", options.purpose));
+  if (options.fence && options.fence->epoch == 0) {
+    return Error(ErrorCode::bad_request, "the epoch of a fence counts from 1")
+        .with("field", "fence");
+  }
+  constexpr std::size_t kKeyBytesMax = 1024;
+  if (options.key.size() <= kKeyBytesMax) return Unit{};
+  return Error(ErrorCode::resource_limit, "the idempotency key is too long")
+      .with("resource", "idempotency_key_bytes")
+      .with("limit", kKeyBytesMax)
+      .with("actual", options.key.size());
+}
+
+Status authorise(const OpenOptions& opened, Method method, const WriteOptions& options) {
+  if (!opened.authorise) return Unit{};
+  const MethodTraits traits = traits_of(method);
+  return call_out("authorise", [&]() -> Status {
+    if (opened.authorise({options.actor, traits.permission, options.branch})) return Unit{};
+    const Error error = Error(ErrorCode::denied, "this actor may not make this change")
+                            .with("actor", options.actor)
+                            .with("method", std::string(traits.surface));
+    return options.branch.empty() ? error : error.with("branch", options.branch);
+  });
+}
+
+}  // namespace
+
+Result<Gateway> Writer::enter(Method method, const WriteOptions& options) const {  // G13
+  BRAID_TRY(check_writable());
+  // Only rows: what deletes and cleans up may be what lets the state go on.
+  if (traits_of(method).writes == Writes::rows) BRAID_TRY(parts_.sequencer.admit());
+  BRAID_TRY(check_options(options));
+  BRAID_TRY(authorise(options_.open, method, options));  // G14
+  return Gateway(method, *this, parts_.sequencer);
+}
+
+Result<commit::MutationBatch> Gateway::make_batch(Method method, const manifest::Branch& branch,
+                                                  const WriteOptions& options) const {
+  env::Env& env = writer_->env();
+  commit::MutationBatch batch;
+  batch.context.request_id = env::make_ulid(env.clock, env.random).to_string();
+  batch.context.principal =
+      writer_->store().names.principal_of(writer_->store().graph, options.actor);
+  if (!options.purpose.empty()) batch.context.purpose = options.purpose;
+  batch.scope.name = branch.name;
+  batch.scope.incarnation = writer_->graph_text();
+  batch.scope.branch = branch.incarnation;
+  batch.idempotency_key =
+      options.key.empty() ? env::make_ulid(env.clock, env.random).to_string() : options.key;
+  batch.batch_id =
+      commit::batch_id_of(writer_->store().graph, batch.context.principal, batch.idempotency_key);
+  if (options.fence) {
+    batch.placement_epoch = options.fence->epoch;
+    batch.fencing_token = std::to_string(options.fence->token);
+  }
+  if (options.if_version) {
+    batch.expected_version = {commit::ExpectedVersion::Kind::graph, options.if_version->value};
+  }
+  const bool has_rows = traits_of(method).writes == Writes::rows;
+  batch.operations.push_back({0, std::string(traits_of(method).surface),
+                              has_rows ? commit::Domain::graph_rows : commit::Domain::lifecycle});
+  if (has_rows) batch.outbox.emplace_back(commit::kProjectionRebuild);
+  batch.created_at_ms = env.clock.now_ms();
+  BRAID_TRY(commit::validate_fields(batch));
+  return batch;
+}
+
+Result<std::shared_ptr<const manifest::Root>> Gateway::root_for_key(
+    const commit::MutationBatch& batch) const {
+  BRAID_TRY(writer_->intents().free_key(batch.batch_id));
+  if (!sequencer_->is_in_doubt()) return writer_->root();
+  // Earlier receipts are given again although the log cannot be recovered.
+  BRAID_ASSIGN(auto root, writer_->root());
+  BRAID_ASSIGN(const auto used, root->view().get(commit::idempotency_state_key(batch.batch_id)));
+  if (used) return root;
+  BRAID_TRY(sequencer_->recover_log());  // G16
+  return writer_->root();
+}
+
+Result<std::optional<commit::Outcome>> Gateway::find_answer(
+    const commit::MutationBatch& batch) const {
+  BRAID_ASSIGN(const auto root, root_for_key(batch));
+  return commit::find_outcome(*root, writer_->store().log, batch);
+}
+
+Result<std::optional<commit::Outcome>> Gateway::stored_answer(
+    const commit::MutationBatch& batch) const {
+  BRAID_ASSIGN(const auto root, writer_->root());
+  return commit::find_outcome(*root, writer_->store().log, batch);
+}
+
+}  // namespace braid::write

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "write/write_operation.h"
+
+#include "commit/conditions.h"
+#include "history/branches.h"
+#include "table/effects.h"
+#include "write/staged_write.h"
+#include "write/writer.h"
+
+namespace braid::write {
+namespace {
+
+/// Puts the rows of a change that was built into fragments, which the change pins then.
+Status stage(const Writer& writer, commit::PreparedChange& change, const schema::Schema& schema,
+             const Ulid& operation, const env::Crew& crew) {
+  std::vector<table::TableChanges>& tables = change.built.changes.tables;
+  commit::StagedRows rows(change.built.changes, change.token.branch);
+  const auto written = [&](std::size_t i) {
+    rows.note(i);
+    const schema::RecordType* type = table::type_of(schema, tables[i].table);
+    if (table::has_index_effects(*type)) return;  // the committer needs its rows
+    std::vector<table::RowChange>().swap(tables[i].rows);
+  };
+  BRAID_ASSIGN(auto pins,
+               writer.fragments().stage(operation, tables, schema, {crew.for_files(), 0, written}));
+  commit::prepare_staged(change, std::move(pins), rows.counts(), rows.keys(), schema,
+                         writer.env().random);
+  return Unit{};
+}
+
+/// A change that has not been built yet. `attempt` counts from 1.
+commit::PreparedChange begin_change(commit::MutationBatch&& batch, const CommitId& commit,
+                                    const WriteOptions& options, const manifest::Root& root,
+                                    const manifest::Branch& branch, int attempt) {
+  commit::PreparedChange change;
+  change.batch = std::move(batch);
+  change.commit_id = commit;
+  change.token = {root.position, branch.incarnation,
+                  branch.head ? std::optional(branch.head->id) : std::nullopt,
+                  root.counters.catalog};
+  change.if_commit = options.if_commit;
+  change.key_is_callers = !options.key.empty();
+  // A chosen key was looked up in the first root or a later one; one that was drawn is new. Of a
+  // later attempt, nobody looked it up.
+  change.key_unused_at = attempt == 1 ? root.position : Position{};
+  return change;
+}
+
+}  // namespace
+
+Receipt to_receipt(const commit::Outcome& outcome, const std::string& key) {
+  const commit::StoredReceipt& stored = outcome.receipt;
+  Receipt receipt;
+  receipt.commit = stored.commit;
+  receipt.version = stored.version;
+  receipt.position = stored.position;
+  receipt.sequence = stored.sequence;
+  receipt.nodes_inserted = stored.counts.nodes_inserted;
+  receipt.nodes_updated = stored.counts.nodes_updated;
+  receipt.edges_inserted = stored.counts.edges_inserted;
+  receipt.edges_updated = stored.counts.edges_updated;
+  receipt.nodes_deleted = stored.counts.nodes_deleted;
+  receipt.edges_deleted = stored.counts.edges_deleted;
+  receipt.key = key;
+  receipt.key_valid_until_ms = stored.key_valid_until_ms;
+  receipt.replayed = outcome.replayed;
+  return receipt;
+}
+
+Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedChange& change,
+                                     const table::Image& image, WhenTouched when_touched,
+                                     const env::Crew& crew) {
+  const Writer& writer = gateway.writer();
+  env::Env& env = writer.env();
+  BRAID_ASSIGN(const bool is_inline,
+               commit::prepare_inline(change, image, env.random, writer.options().inline_budget));
+  if (when_touched == WhenTouched::kRefused) change.build = nullptr;
+  if (is_inline) return gateway->commit(std::move(change));
+  StagedWrite staged(gateway);
+  BRAID_ASSIGN(auto answered, staged.arm(change.batch));
+  if (answered) return *std::move(answered);
+  BRAID_TRY(writer.check_open());  // whoever opens the graph next waits for this call
+  BRAID_TRY(stage(writer, change, image.schema(), staged.id(), crew));
+  return staged.commit(change);
+}
+
+Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::MutationBatch& batch,
+                                        const WriteOptions& options,
+                                        std::shared_ptr<const manifest::Root> root,
+                                        const Attempts& attempts) {
+  const Writer& writer = gateway.writer();
+  const CommitId commit{env::make_ulid(writer.env().clock, writer.env().random)};
+  std::unique_ptr<commit::Sequencer::Barrier> barrier;
+  for (int attempt = 1;; ++attempt) {
+    const manifest::Branch* branch = root->branch(batch.scope.branch);  // C11
+    if (branch == nullptr) {
+      return Error(ErrorCode::not_found, "the branch is not there any more")
+          .with("branch", batch.scope.name);
+    }
+    commit::PreparedChange change =
+        begin_change(std::move(batch), commit, options, *root, *branch, attempt);
+    auto outcome = attempts.commit(change, history::image_of(writer.store(), root, *branch));
+    const bool is_repeated = !outcome && outcome.error().code() == ErrorCode::read_set_changed &&
+                             attempts.when_touched == WhenTouched::kPreparedAgain &&
+                             attempt < kAttemptsMax;
+    if (is_repeated && attempt == kAttemptsBesideOthers) barrier = gateway->hold(change);
+    batch = std::move(change.batch);
+    if (!is_repeated) return outcome;
+    BRAID_ASSIGN(root, writer.root());
+    // Nobody held the key meanwhile. Whoever used it has written the rows that are to be built now:
+    // they would be in the way.
+    BRAID_ASSIGN(auto answered, gateway.stored_answer(batch));
+    if (answered) return *std::move(answered);
+  }
+}
+
+Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request,
+                               const WriteOptions& options) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(request.method, options));
+  BRAID_ASSIGN(auto root, writer.root());
+  BRAID_ASSIGN(
+      commit::MutationBatch batch,
+      gateway.make_batch(request.method, history::branch_or_name(*root, options.branch), options));
+  batch.request_digest = request.digest;
+  if (!options.key.empty()) {
+    BRAID_ASSIGN(const auto answered, gateway.find_answer(batch));
+    if (answered) return to_receipt(*answered, options.key);
+  }
+  BRAID_ASSIGN(const manifest::Branch* branch, history::find_branch(*root, options.branch));
+  BRAID_TRY(commit::check_conditions(batch, options.if_commit, *branch));
+  BRAID_ASSIGN(const WriteRequest::Plan plan, request.plan(root->catalog));
+  BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
+  const auto commit = [&](commit::PreparedChange& change, const table::Image& image) {
+    change.build = plan.build;
+    return commit_built(gateway, change, image, plan.when_touched,
+                        env::Crew(writer.env().workers, 0));
+  };
+  const Attempts attempts{plan.when_touched, std::cref(commit)};  // a copy would be allocated
+  BRAID_ASSIGN(const commit::Outcome outcome,
+               commit_attempts(gateway, batch, options, std::move(root), attempts));
+  return to_receipt(outcome, batch.idempotency_key);
+}
+
+}  // namespace braid::write

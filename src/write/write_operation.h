@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// What all changes of content have in common, whatever they write: attempts, receipt,
+// and the way to their record: within it, or by fragments that it pins.
+// Threads: pure functions, but for those that commit, which any thread may call.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "braid/graph_types.h"
+#include "commit/prepared_change.h"
+#include "fragments/fragment_store.h"
+#include "manifest/root.h"
+#include "write/gateway.h"
+
+namespace braid::write {
+
+/// How often a change whose rows others keep changing is prepared before it says so.
+inline constexpr int kAttemptsMax = 5;
+/// So often beside others. From then on these wait (C14).
+inline constexpr int kAttemptsBesideOthers = 2;
+
+/// What the caller is told of an outcome.
+Receipt to_receipt(const commit::Outcome& outcome, const std::string& key);
+
+/// What becomes of a change when others have written what it relied on.
+enum class WhenTouched : std::uint8_t {
+  kPreparedAgain,  ///< by the committer, if it fits into a record; else `read_set_changed`
+  kRefused,        ///< `read_set_changed`
+};
+/// Builds the change on the image by its `build`, and commits it. If its rows are too many for a
+/// record they are put into fragments before. Of the change, its batch is left after.
+Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedChange& change,
+                                     const table::Image& image, WhenTouched when_touched,
+                                     const env::Crew& crew);
+
+struct Attempts {
+  WhenTouched when_touched = WhenTouched::kRefused;
+  /// Builds the change on the image and commits it, once. It leaves the change its batch.
+  std::function<Result<commit::Outcome>(commit::PreparedChange&, const table::Image&)> commit;
+};
+/// Commits on the batch's branch as `root` has it, and on later roots as often as it takes and is
+/// allowed. `not_found` if the branch has gone; otherwise what the last attempt said.
+Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::MutationBatch& batch,
+                                        const WriteOptions& options,
+                                        std::shared_ptr<const manifest::Root> root,
+                                        const Attempts& attempts);
+
+/// A change that knows what it does once it has seen the schema.
+struct WriteRequest {
+  struct Plan {
+    commit::BuildFunction build;
+    WhenTouched when_touched = WhenTouched::kRefused;
+  };
+  Method method = Method::mutate;
+  /// Of what the client sent.
+  base::Digest digest{};
+  /// Asked once, unless the key was used before.
+  std::function<Result<Plan>(const std::shared_ptr<const schema::Catalog>& catalog)> plan;
+};
+
+/// Commits what the request's plan builds. Errors: those of Graph::mutate().
+Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request,
+                               const WriteOptions& options);
+
+}  // namespace braid::write

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// The write side of an open graph: admits requests and hands out the Gateway to the sequencer. A
+// read-only graph has no Writer.
+// Threads: any.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "braid/graph_types.h"
+#include "commit/sequencer.h"
+#include "env/failpoints.h"
+#include "history/store.h"
+#include "table/row_hash.h"
+#include "write/gateway.h"
+#include "write/intent_recovery.h"
+
+namespace braid::write {
+
+/// Overrides the sizes that a load derives from LoadOptions::memory_bytes; 0 keeps the derived
+/// size. Tests use small values to make small loads spill.
+struct LoadSizes {
+  std::uint64_t rows_bytes = 0;
+  std::size_t piece_rows = 0;
+  /// Above this many keys, the footprint lists tables in place of keys.
+  std::size_t keys_max = 0;
+};
+
+struct WriterOptions {
+  OpenOptions open;
+  bool accept_clock = false;
+  commit::InlineBudget inline_budget;
+  LoadSizes load;
+  /// A bulk write with at least this many bytes of files is confirmed before it is published.
+  std::uint64_t confirm_bytes_min = 0;
+};
+
+class Writer {
+ public:
+  /// Every part outlives the Writer.
+  struct Parts {
+    const history::Store& store;
+    commit::Sequencer& sequencer;
+    IntentRecovery& intents;
+    env::Failpoints& failpoints;
+    /// Set when the graph begins to close.
+    const std::atomic<bool>& is_closed;
+  };
+  Writer(const Parts& parts, WriterOptions options) : parts_(parts), options_(std::move(options)) {}
+
+  /// The first steps of every change (gateway.h). Errors: those of check_writable(); `busy`;
+  /// `bad_request` and `resource_limit` for the options; `denied`.
+  Result<Gateway> enter(Method method, const WriteOptions& options) const;
+
+  /// `unavailable` once the graph has begun to close.
+  Status check_open() const;
+  /// Also fails if the graph's directory has moved or the clock is far from the graph's time.
+  Status check_writable() const;
+  /// The current root. Errors: those of check_open().
+  Result<std::shared_ptr<const manifest::Root>> root() const;
+
+  const history::Store& store() const { return parts_.store; }
+  env::Env& env() const { return parts_.store.env; }
+  fragments::FragmentStore& fragments() const { return parts_.store.fragments; }
+  IntentRecovery& intents() const { return parts_.intents; }
+  env::Failpoints& failpoints() const { return parts_.failpoints; }
+  const WriterOptions& options() const { return options_; }
+  /// The graph's id as a batch stores it.
+  const std::string& graph_text() const { return graph_text_; }
+  /// The salt of the graph's content hash.
+  std::uint64_t hash_salt() const { return hash_salt_; }
+
+ private:
+  Parts parts_;
+  WriterOptions options_;
+  std::string graph_text_ = parts_.store.graph.to_string();
+  std::uint64_t hash_salt_ = table::content_hash_salt(parts_.store.graph);
+  /// When the graph's directory was last found at the path where it was opened.
+  mutable std::atomic<std::int64_t> place_seen_ns_{INT64_MIN / 2};
+};
+
+}  // namespace braid::write
