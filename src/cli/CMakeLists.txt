@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The program: CLI11 stands behind arguments.cc alone.
+# The program: only arguments.cc includes CLI11.
 if(NOT TARGET braid_engine)
   return()
 endif()

@@ -4,6 +4,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "cli/groups.h"
+#include "cli/options.h"
+#include "cli/words.h"
+
 namespace braid::cli {
 namespace {
 
@@ -15,188 +19,225 @@ using Words = std::vector<std::string>;
 const Surroundings kPlain{std::nullopt, "ann"};
 const Surroundings kWithGraph{"env.braid", "ann"};
 
-Invocation parsed(const Words& words, const Surroundings& surroundings = kPlain) {
-  const auto result = parse_arguments(words, surroundings);
-  if (const auto* usage = std::get_if<Usage>(&result)) {
-    ADD_FAILURE() << testing::PrintToString(words) << "\n" << usage->text;
-    return {};
-  }
-  return std::get<Invocation>(result);
+/// Commands with shapes that the program's own commands do not have.
+const Commands& sample_commands() {
+  static const Commands kSamples = [] {
+    const auto run = [](Context&) -> Result<int> { return 0; };
+    const Option key{.name = "KEY", .help = "The key", .is_required = true};
+    const Option value{.name = "VALUE", .help = "The value", .check = nullptr, .is_required = true};
+    const Option rest{
+        .name = "COMMAND", .help = "The program", .is_required = true, .repeats = true};
+    return Commands{{.name = "map"},
+                    {.name = "map put", .options = options(kGraph, key, value), .run = run},
+                    {.name = "spawn", .options = options(kGraph, rest), .run = run}};
+  }();
+  return kSamples;
 }
 
-Usage refused(const Words& words, const Surroundings& surroundings = kPlain) {
-  const auto result = parse_arguments(words, surroundings);
+Arguments parsed(const Words& words, const Surroundings& surroundings = kPlain,
+                 const Commands& commands = all_commands()) {
+  const auto result = parse_arguments(commands, words, surroundings);
+  if (const auto* usage = std::get_if<Usage>(&result)) {
+    ADD_FAILURE() << testing::PrintToString(words) << "\n" << usage->text;
+    return Arguments(commands.front());
+  }
+  return std::get<Arguments>(result);
+}
+
+Usage refused(const Words& words, const Surroundings& surroundings = kPlain,
+              const Commands& commands = all_commands()) {
+  const auto result = parse_arguments(commands, words, surroundings);
   EXPECT_TRUE(std::holds_alternative<Usage>(result)) << testing::PrintToString(words);
   return std::holds_alternative<Usage>(result) ? std::get<Usage>(result) : Usage{};
 }
 
-TEST(CliArguments, InitTakesASchema) {
-  const Invocation init = parsed({"init", "g", "--schema", "s.pg"});
-  EXPECT_EQ(init.action, Action::init);
-  EXPECT_EQ(init.graph, "g");
-  EXPECT_EQ(init.schema_path, "s.pg");
-  EXPECT_FALSE(init.if_not_exists);
-  EXPECT_EQ(init.actor, "ann");
-  EXPECT_EQ(init.wait_ms, 10'000U);
-  EXPECT_FALSE(init.json);
+/// The value of an option, or the default that the command declares for it.
+std::string value_of(const Arguments& arguments, std::string_view name) {
+  const Option* const option = arguments.command().find(name);
+  return option == nullptr ? "undeclared" : arguments.text(*option);
+}
 
-  const Invocation more = parsed(
+TEST(CliArguments, InitTakesASchema) {
+  const Arguments init = parsed({"init", "g", "--schema", "s.pg"});
+  EXPECT_EQ(init.command().name, "init");
+  EXPECT_EQ(graph_of(init), "g");
+  EXPECT_EQ(value_of(init, "--schema"), "s.pg");
+  EXPECT_FALSE(init.has({"--if-not-exists"}));
+  EXPECT_EQ(init.text(kActor), "ann");
+  EXPECT_EQ(milliseconds_of(init, kWait), 10'000U);
+  EXPECT_FALSE(prints_json(init));
+
+  const Arguments more = parsed(
       {"init", "--schema", "-", "g", "--if-not-exists", "--as", "bob", "--wait", "0.5", "--json"});
-  EXPECT_TRUE(more.if_not_exists);
-  EXPECT_EQ(more.actor, "bob");
-  EXPECT_EQ(more.wait_ms, 500U);
-  EXPECT_TRUE(more.json);
+  EXPECT_TRUE(more.has({"--if-not-exists"}));
+  EXPECT_EQ(more.text(kActor), "bob");
+  EXPECT_EQ(milliseconds_of(more, kWait), 500U);
+  EXPECT_TRUE(prints_json(more));
+  EXPECT_EQ(milliseconds_of(parsed({"optimize", "g", "--wait", "86400"}), kWait), 86'400'000U);
 }
 
 TEST(CliArguments, LoadTakesFilesOneByOne) {
-  const Invocation load = parsed({"load", "--data", "a.jsonl", "g", "--data", "-"});
-  EXPECT_EQ(load.action, Action::load);
-  EXPECT_EQ(load.graph, "g");
-  EXPECT_THAT(load.data_paths, ElementsAre("a.jsonl", "-"));
-  EXPECT_EQ(load.mode, LoadMode::kAppend);
-  EXPECT_FALSE(load.if_commit.has_value());
+  const Arguments load = parsed({"load", "--data", "a.jsonl", "g", "--data", "-"});
+  EXPECT_EQ(graph_of(load), "g");
+  EXPECT_THAT(load.texts({"--data"}), ElementsAre("a.jsonl", "-"));
+  EXPECT_EQ(value_of(load, "--mode"), "append");
+  EXPECT_EQ(memory_of(value_of(load, "--memory")), std::uint64_t{1} << 30);
+  EXPECT_FALSE(load.has(kYes));
 
-  const Invocation more = parsed({"load", "g", "--data", "a", "--mode", "merge", "--key", "k",
-                                  "--if-commit", "01ARZ3NDEKTSV4RRFFQ69G5FAV", "--purpose", "why"});
-  EXPECT_EQ(more.mode, LoadMode::kMerge);
-  EXPECT_EQ(more.key, "k");
-  EXPECT_EQ(more.if_commit->to_string(), "01ARZ3NDEKTSV4RRFFQ69G5FAV");
-  EXPECT_EQ(more.purpose, "why");
+  const Arguments more = parsed({"load", "g", "--data", "rows.jsonl.gz", "--mode", "overwrite",
+                                 "--yes", "--branch", "dev", "--from", "main", "--memory", "512M"});
+  EXPECT_EQ(value_of(more, "--mode"), "overwrite");
+  EXPECT_EQ(value_of(more, "--from"), "main");
+  EXPECT_EQ(memory_of(value_of(more, "--memory")), std::uint64_t{512} << 20);
+  EXPECT_TRUE(more.has(kYes));
+  EXPECT_FALSE(parsed({"load", "g", "--data", "a", "--yes=false"}).has(kYes));
+}
 
-  const Invocation whole = parsed({"load", "g", "--data", "rows.jsonl.gz", "--mode", "overwrite"});
-  EXPECT_EQ(whole.mode, LoadMode::kOverwrite);
-  EXPECT_FALSE(whole.yes);
-  EXPECT_TRUE(parsed({"load", "g", "--data", "a", "--mode", "overwrite", "--yes"}).yes);
-  EXPECT_EQ(whole.from, "");
-  EXPECT_EQ(parsed({"load", "g", "--data", "a", "--branch", "dev", "--from", "main"}).from, "main");
-  EXPECT_EQ(whole.memory_bytes, std::uint64_t{1} << 30);
-  EXPECT_EQ(parsed({"load", "g", "--data", "a", "--memory", "512M"}).memory_bytes,
-            std::uint64_t{512} << 20);
-  EXPECT_EQ(parsed({"load", "g", "--data", "a", "--memory", "3G"}).memory_bytes,
-            std::uint64_t{3} << 30);
+TEST(CliArguments, WriteOptionsAreConverted) {
+  const WriteOptions plain = write_options_of(parsed({"load", "g", "--data", "a"}));
+  EXPECT_EQ(plain.branch, "main");
+  EXPECT_EQ(plain.actor, "ann");
+  EXPECT_FALSE(plain.if_commit || plain.if_version || plain.fence);
+
+  const WriteOptions all = write_options_of(
+      parsed({"load", "g", "--data", "a", "--key", "k", "--if-commit", "01ARZ3NDEKTSV4RRFFQ69G5FAV",
+              "--purpose", "why", "--if-version", "0", "--fence", "2:17", "--branch", "dev"}));
+  EXPECT_EQ(all.key, "k");
+  EXPECT_EQ(all.if_commit->to_string(), "01ARZ3NDEKTSV4RRFFQ69G5FAV");
+  EXPECT_EQ(all.purpose, "why");
+  EXPECT_EQ(all.if_version, Version{0});
+  EXPECT_EQ(all.fence->token, 17U);
+  EXPECT_EQ(all.branch, "dev");
 }
 
 TEST(CliArguments, BranchesAreNamedBehindTheGraph) {
-  const Invocation create = parsed({"branch", "create", "g", "dev", "--from", "fix", "--key", "k"});
-  EXPECT_EQ(create.action, Action::branch_create);
-  EXPECT_EQ(create.graph, "g");
-  EXPECT_EQ(create.branch, "dev");
-  EXPECT_EQ(create.key, "k");
-  EXPECT_EQ(create.from, "fix");
-  EXPECT_EQ(parsed({"branch", "create", "dev"}, kWithGraph).branch, "dev");
-  EXPECT_EQ(parsed({"branch", "delete", "g", "dev", "--yes"}).action, Action::branch_delete);
-  EXPECT_EQ(parsed({"branch", "list", "g", "--json"}).format, Format::json);
+  const Arguments create = parsed({"branch", "create", "g", "dev", "--from", "fix", "--key", "k"});
+  EXPECT_EQ(create.command().name, "branch create");
+  EXPECT_EQ(graph_of(create), "g");
+  EXPECT_EQ(value_of(create, "NAME"), "dev");
+  EXPECT_EQ(value_of(create, "--from"), "fix");
+  EXPECT_EQ(value_of(parsed({"branch", "create", "dev"}, kWithGraph), "NAME"), "dev");
+  EXPECT_EQ(value_of(parsed({"branch", "create", "g", "list"}), "NAME"), "list");
+  EXPECT_EQ(parsed({"branch", "delete", "g", "dev", "--yes"}).command().name, "branch delete");
+  EXPECT_EQ(format_of(parsed({"branch", "list", "g", "--json"})), Format::json);
   refused({"branch", "create", "g"});
   refused({"branch", "g"});
 }
 
 TEST(CliArguments, RecoveriesAreListedInAnyFormat) {
-  const Invocation list = parsed({"recovery", "list", "g", "--format", "csv"});
-  EXPECT_EQ(list.action, Action::recovery_list);
-  EXPECT_EQ(list.graph, "g");
-  EXPECT_EQ(list.format, Format::csv);
+  const Arguments list = parsed({"recovery", "list", "g", "--format", "csv"});
+  EXPECT_EQ(graph_of(list), "g");
+  EXPECT_EQ(format_of(list), Format::csv);
   refused({"recovery", "g"});
 }
 
 TEST(CliArguments, ThePastIsACommitOrATime) {
-  const Words query = {"query", "g", "-e", "q", "--branch", "dev", "--at"};
-  const auto at = [&](std::string word) {
-    Words words = query;
-    words.push_back(std::move(word));
-    return words;
+  const auto words = [](const std::string& at) {
+    return Words{"query", "g", "-e", "q", "--branch", "dev", "--at", at};
   };
-  EXPECT_EQ(parsed(at("2026-12-17")).at.time_ms, 1'797'465'600'000);
-  EXPECT_EQ(parsed(at("2026-12-17T00:00:01Z")).at.time_ms, 1'797'465'601'000);
-  EXPECT_EQ(parsed(at("2026-12-17 00:02")).at.time_ms, 1'797'465'720'000);  // as `log` prints it
-  EXPECT_EQ(parsed(at("2026-12-17")).at.branch, "dev");
-  const Invocation commit = parsed(at("01ARZ3NDEKTSV4RRFFQ69G5FAV"));
-  EXPECT_EQ(commit.at.commit->to_string(), "01ARZ3NDEKTSV4RRFFQ69G5FAV");
-  EXPECT_EQ(commit.at.time_ms, std::nullopt);
-  refused(at("yesterday"));
-  refused(at(""));
+  const auto at = [&](const std::string& word) { return read_at_of(parsed(words(word))); };
+  EXPECT_EQ(at("2026-12-17").time_ms, 1'797'465'600'000);
+  EXPECT_EQ(at("2026-12-17T00:00:01Z").time_ms, 1'797'465'601'000);
+  EXPECT_EQ(at("2026-12-17 00:02").time_ms, 1'797'465'720'000);  // as `log` prints it
+  EXPECT_EQ(at("2026-12-17").branch, "dev");
+  const ReadAt commit = at("01ARZ3NDEKTSV4RRFFQ69G5FAV");
+  EXPECT_EQ(commit.commit->to_string(), "01ARZ3NDEKTSV4RRFFQ69G5FAV");
+  EXPECT_EQ(commit.time_ms, std::nullopt);
+  refused(words("yesterday"));
+  refused(words(""));
 }
 
 TEST(CliArguments, QueryTakesATextOrAFile) {
-  const Invocation query = parsed({"query", "g", "-e", "query q() {}", "q", "--params", "{}"});
-  EXPECT_EQ(query.action, Action::query);
-  EXPECT_EQ(query.query_text, "query q() {}");
-  EXPECT_EQ(query.query_name, "q");
-  EXPECT_EQ(query.parameters, "{}");
-  EXPECT_EQ(query.format, Format::table);
+  const Arguments query = parsed({"query", "g", "-e", "query q() {}", "q", "--params", "{}"});
+  EXPECT_EQ(value_of(query, "-e"), "query q() {}");
+  EXPECT_EQ(value_of(query, "NAME"), "q");
+  EXPECT_EQ(value_of(query, "--params"), "{}");
+  EXPECT_EQ(format_of(query), Format::table);
 
-  const Invocation file = parsed({"query", "g", "--file", "q.gq", "--params-file", "p.json",
-                                  "--format", "csv", "--json-safe-integers"});
-  EXPECT_FALSE(file.query_text.has_value());
-  EXPECT_EQ(file.query_path, "q.gq");
-  EXPECT_EQ(file.parameters_path, "p.json");
-  EXPECT_EQ(file.format, Format::csv);
-  EXPECT_FALSE(file.arrow);
-  EXPECT_TRUE(parsed({"query", "g", "-e", "q", "--format", "arrow"}).arrow);
-  EXPECT_FALSE(file.json);
-  EXPECT_TRUE(file.json_safe_integers);
-  EXPECT_TRUE(parsed({"query", "g", "-e", ""}).query_text.has_value());
+  const Arguments file = parsed({"query", "g", "--file", "q.gq", "--params-file", "p.json",
+                                 "--format", "csv", "--json-safe-integers"});
+  EXPECT_FALSE(file.has({"-e"}));
+  EXPECT_EQ(value_of(file, "--file"), "q.gq");
+  EXPECT_EQ(value_of(file, "--params-file"), "p.json");
+  EXPECT_EQ(format_of(file), Format::csv);
+  EXPECT_FALSE(prints_json(file));
+  EXPECT_TRUE(file.has(kJsonSafeIntegers));
+  EXPECT_EQ(parsed({"query", "g", "-e", "q", "--format", "arrow"}).text(kFormat), "arrow");
+  EXPECT_TRUE(parsed({"query", "g", "-e", ""}).has({"-e"}));
 }
 
 TEST(CliArguments, JsonIsAFormat) {
   for (const Words& words : {Words{"log", "g", "--json"}, Words{"log", "g", "--format", "json"}}) {
-    EXPECT_EQ(parsed(words).format, Format::json);
-    EXPECT_TRUE(parsed(words).json);
+    EXPECT_EQ(format_of(parsed(words)), Format::json);
+    EXPECT_TRUE(prints_json(parsed(words)));
   }
-  EXPECT_EQ(parsed({"log", "g", "--format", "jsonl"}).format, Format::jsonl);
-  EXPECT_EQ(parsed({"log", "g", "--format", "kv"}).format, Format::kv);
+  EXPECT_EQ(format_of(parsed({"log", "g", "--format", "jsonl"})), Format::jsonl);
+  EXPECT_EQ(format_of(parsed({"log", "g", "--format", "kv"})), Format::kv);
+  EXPECT_FALSE(prints_json(parsed({"export", "g", "--format", "jsonl"})));
 }
 
 TEST(CliArguments, TheOtherCommandsAreRead) {
-  EXPECT_EQ(parsed({"log", "g", "--limit", "3"}).limit, 3U);
-  EXPECT_EQ(parsed({"log", "g"}).limit, 0U);
-  EXPECT_EQ(parsed({"log", "g", "--limit", "18446744073709551615"}).limit, UINT64_MAX);
-  EXPECT_EQ(parsed({"init", "g", "--schema", "s", "--wait", "86400"}).wait_ms, 86'400'000U);
-  EXPECT_EQ(parsed({"show", "g", "c"}).commit, "c");
-  EXPECT_FALSE(parsed({"show", "g", "c"}).proof);
-  EXPECT_TRUE(parsed({"show", "g", "c", "--proof"}).proof);
-  EXPECT_EQ(parsed({"show", "g", "c", "--proof", "--up-to", "7"}).up_to, Position{7});
-  EXPECT_EQ(parsed({"audit", "g"}).action, Action::audit);
-  EXPECT_EQ(parsed({"audit", "g"}).up_to, Position{});
-  EXPECT_EQ(parsed({"audit", "g", "--up-to", "7"}).up_to, Position{7});
-  EXPECT_EQ(parsed({"audit", "g", "--since", "7"}).since, Position{7});
-  EXPECT_EQ(parsed({"verify", "g"}).action, Action::verify);
-  EXPECT_EQ(parsed({"optimize", "g"}).action, Action::optimize);
-  EXPECT_FALSE(parsed({"optimize", "g"}).compact_all);
-  EXPECT_TRUE(parsed({"optimize", "g", "--all"}).compact_all);
-  EXPECT_EQ(parsed({"cleanup", "g"}).action, Action::cleanup);
-  EXPECT_FALSE(parsed({"cleanup", "g"}).retention.keep_commits);
-  EXPECT_FALSE(parsed({"cleanup", "g"}).retention.older_than_ms);
-  EXPECT_EQ(parsed({"cleanup", "g", "--keep", "3"}).retention.keep_commits, 3U);
-  EXPECT_EQ(parsed({"cleanup", "g", "--older-than", "30d"}).retention.older_than_ms, 2'592'000'000);
-  EXPECT_EQ(parsed({"cleanup", "g", "--older-than", "0s"}).retention.older_than_ms, 0);
-  EXPECT_TRUE(parsed({"cleanup", "g", "--keep", "1", "--yes"}).yes);
-  EXPECT_FALSE(parsed({"export", "g", "--format", "jsonl"}).arrow);
-  EXPECT_TRUE(parsed({"export", "g", "--type", "A", "--format", "arrow"}).arrow);
-  EXPECT_EQ(parsed({"export", "g"}).action, Action::export_rows);
-  EXPECT_EQ(parsed({"export", "g", "--type", "A", "--type", "B"}).types,
-            (std::vector<std::string>{"A", "B"}));
-  EXPECT_EQ(parsed({"schema", "show", "g"}).action, Action::schema_show);
-  EXPECT_EQ(parsed({"lint", "--schema", "s"}).action, Action::lint);
-  EXPECT_EQ(parsed({"lint", "--schema", "s", "--file", "q"}).query_path, "q");
-  EXPECT_EQ(parsed({"version"}).action, Action::version);
-  EXPECT_EQ(parsed({"--version"}).action, Action::version);
+  EXPECT_EQ(value_of(parsed({"log", "g"}), "--limit"), "0");
+  EXPECT_EQ(parsed({"log", "g", "--limit", "18446744073709551615"}).number({"--limit"}),
+            UINT64_MAX);
+  EXPECT_EQ(value_of(parsed({"show", "g", "c"}), "COMMIT"), "c");
+  EXPECT_EQ(up_to_of(parsed({"show", "g", "c", "--proof", "--up-to", "7"})), Position{7});
+  EXPECT_EQ(up_to_of(parsed({"audit", "g"})), Position{});
+  EXPECT_EQ(parsed({"audit", "g", "--since", "7"}).number({"--since"}), 7U);
+  EXPECT_TRUE(parsed({"optimize", "g", "--all"}).has({"--all"}));
+  EXPECT_EQ(parsed({"cleanup", "g"}).number({"--keep"}), std::nullopt);
+  EXPECT_EQ(parsed({"cleanup", "g", "--keep", "3"}).number({"--keep"}), 3U);
+  const auto age_ms = [](const std::string& word) {
+    return duration_of(value_of(parsed({"cleanup", "g", "--older-than", word}), "--older-than"));
+  };
+  EXPECT_EQ(age_ms("30d"), 2'592'000'000);
+  EXPECT_EQ(age_ms("0s"), 0);
+  EXPECT_THAT(parsed({"export", "g", "--type", "A", "--type", "B"}).texts({"--type"}),
+              ElementsAre("A", "B"));
+  EXPECT_EQ(parsed({"schema", "show", "g"}).command().name, "schema show");
+  EXPECT_EQ(value_of(parsed({"lint", "--schema", "s", "--file", "q"}), "--file"), "q");
+  EXPECT_EQ(parsed({"--version"}).command().name, "version");
 }
 
 TEST(CliArguments, TheGraphMayStandElsewhere) {
-  EXPECT_EQ(parsed({"log"}, kWithGraph).graph, "env.braid");
-  EXPECT_EQ(parsed({"log", "--graph", "g"}, kWithGraph).graph, "g");
-  EXPECT_EQ(parsed({"log", "g"}, kWithGraph).graph, "g");
+  EXPECT_EQ(graph_of(parsed({"log"}, kWithGraph)), "env.braid");
+  EXPECT_EQ(graph_of(parsed({"log", "--graph", "g"}, kWithGraph)), "g");
+  EXPECT_EQ(graph_of(parsed({"log", "g"}, kWithGraph)), "g");
 
-  const Invocation named = parsed({"query", "-e", "x", "q"}, kWithGraph);
-  EXPECT_EQ(named.graph, "env.braid");
-  EXPECT_EQ(named.query_name, "q");
-  const Invocation both = parsed({"query", "g", "q", "-e", "x"}, kWithGraph);
-  EXPECT_EQ(both.graph, "g");
-  EXPECT_EQ(both.query_name, "q");
-  const Invocation option = parsed({"show", "--graph", "g", "c"});
-  EXPECT_EQ(option.graph, "g");
-  EXPECT_EQ(option.commit, "c");
-  EXPECT_EQ(parsed({"show", "c"}, kWithGraph).commit, "c");
+  const Arguments named = parsed({"query", "-e", "x", "q"}, kWithGraph);
+  EXPECT_EQ(graph_of(named), "env.braid");
+  EXPECT_EQ(value_of(named, "NAME"), "q");
+  const Arguments both = parsed({"query", "g", "q", "-e", "x"}, kWithGraph);
+  EXPECT_EQ(graph_of(both), "g");
+  EXPECT_EQ(value_of(both, "NAME"), "q");
+  const Arguments option = parsed({"show", "--graph", "g", "c"});
+  EXPECT_EQ(graph_of(option), "g");
+  EXPECT_EQ(value_of(option, "COMMIT"), "c");
+  EXPECT_EQ(value_of(parsed({"show", "c"}, kWithGraph), "COMMIT"), "c");
+}
+
+TEST(CliArguments, SeveralPositionalsShiftWhenTheGraphIsOmitted) {
+  const auto put = [](const Words& words, const Surroundings& surroundings) {
+    const Arguments all = parsed(words, surroundings, sample_commands());
+    return Words{graph_of(all), value_of(all, "KEY"), value_of(all, "VALUE")};
+  };
+  EXPECT_THAT(put({"map", "put", "g", "k", "-5"}, kWithGraph), ElementsAre("g", "k", "-5"));
+  EXPECT_THAT(put({"map", "put", "k", ""}, kWithGraph), ElementsAre("env.braid", "k", ""));
+  EXPECT_THAT(put({"map", "put", "--graph", "g", "--", "-k", "[a,b]"}, kPlain),
+              ElementsAre("g", "-k", "[a,b]"));
+  EXPECT_EQ(refused({"map", "put", "g", "k"}, kPlain, sample_commands()).message,
+            "VALUE is missing: specify the value");
+  refused({"map", "put", "", "v"}, kWithGraph, sample_commands());
+  refused({"map", "put", "--graph", "g", "h", "k", "v"}, kPlain, sample_commands());
+}
+
+TEST(CliArguments, ARepeatedPositionalTakesTheWordsAfterTwoDashes) {
+  const Arguments spawn = parsed({"spawn", "--", "ls", "--json"}, kWithGraph, sample_commands());
+  EXPECT_EQ(graph_of(spawn), "env.braid");
+  EXPECT_THAT(spawn.texts({"COMMAND"}), ElementsAre("ls", "--json"));
+  EXPECT_FALSE(prints_json(spawn));
+  refused({"spawn", "g"}, kPlain, sample_commands());
+  refused({"spawn", "g", "ls"}, kPlain, sample_commands());
 }
 
 TEST(CliArguments, WrongCommandLinesAreUsageErrors) {
@@ -256,6 +297,10 @@ TEST(CliArguments, WrongCommandLinesAreUsageErrors) {
       {"lint", "--file", "q"},
       {"lint", "--schema", "-", "--file", "-"},
       {"version", "now"},
+      {"completion"},
+      {"completion", "csh"},
+      {"help", "bogus"},
+      {"help", "branch", "bogus"},
   };
   for (const Words& words : kCases) {
     const Usage usage = refused(words);
@@ -266,19 +311,20 @@ TEST(CliArguments, WrongCommandLinesAreUsageErrors) {
 }
 
 TEST(CliArguments, MisspelledWordsAreNamedWithWhatWasMeant) {
-  EXPECT_EQ(refused({"qurey", "g"}).message, "there is no command qurey; did you mean query?");
-  EXPECT_EQ(refused({"branch", "lst", "g"}).message, "there is no command lst; did you mean list?");
+  EXPECT_EQ(refused({"qurey", "g"}).message, "unknown command qurey; did you mean query?");
+  EXPECT_EQ(refused({"branch", "lst", "g"}).message, "unknown command lst; did you mean list?");
   EXPECT_EQ(refused({"load", "g", "--dta", "f"}).message,
-            "there is no option --dta; did you mean --data?");
-  EXPECT_EQ(refused({"log", "g", "--limit", "5", "--quux=1"}).message, "there is no option --quux");
+            "unknown option --dta; did you mean --data?");
+  EXPECT_EQ(refused({"log", "g", "--limit", "5", "--quux=1"}).message, "unknown option --quux");
   EXPECT_EQ(refused({"load", "g", "--branch", "--dta"}).message.find("did you mean"),
             std::string::npos);
 }
 
 TEST(CliArguments, WordsOfOtherProgramsAndPlacesAreNamedWithWhatWasMeant) {
-  EXPECT_EQ(refused({"import", "g"}).message, "there is no command import; did you mean load?");
-  EXPECT_EQ(refused({"list"}).message, "there is no command list; did you mean branch list?");
-  EXPECT_EQ(refused({"--json", "load", "g"}).message, "the option --json goes behind the command");
+  EXPECT_EQ(refused({"import", "g"}).message, "unknown command import; did you mean load?");
+  EXPECT_EQ(refused({"list"}).message, "unknown command list; did you mean branch list?");
+  EXPECT_EQ(refused({"--json", "load", "g"}).message,
+            "the option --json must come after the command");
   EXPECT_EQ(refused({"load", "g", "rows.jsonl"}).message,
             "--data is required; did you mean --data rows.jsonl?");
   EXPECT_THAT(refused({"query", "g", "q", "x", "y", "z", "-e", "t"}).message, HasSubstr(" x y z"));
@@ -323,17 +369,17 @@ TEST(CliArguments, AnEmptyWordIsNeverTakenForAnAbsentOne) {
 }
 
 TEST(CliArguments, HelpHasAnExampleForEveryCommand) {
-  for (const Words& words :
-       {Words{}, Words{"init"}, Words{"load"}, Words{"query"}, Words{"log"}, Words{"show"},
-        Words{"audit"}, Words{"verify"}, Words{"optimize"}, Words{"cleanup"}, Words{"schema"},
-        Words{"schema", "show"}, Words{"lint"}, Words{"version"}}) {
-    Words asked = words;
+  for (const Command& command : all_commands()) {
+    Words asked = *split_words(command.name);
     asked.emplace_back("--help");
 
     const Usage help = refused(asked);
 
     EXPECT_EQ(help.exit_status, 0);
-    EXPECT_THAT(help.text, HasSubstr("Example:\n  braid ")) << testing::PrintToString(words);
+    EXPECT_FALSE(command.summary.empty()) << command.name;
+    const std::size_t example = help.text.find("Example:\n  ");
+    ASSERT_NE(example, std::string::npos) << command.name;
+    EXPECT_THAT(help.text.substr(example), HasSubstr("braid " + std::string(command.name)));
   }
 }
 

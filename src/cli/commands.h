@@ -12,7 +12,6 @@
 #include <string>
 #include <vector>
 
-#include "braid/graph.h"
 #include "cli/arguments.h"
 #include "cli/console.h"
 #include "cli/error_text.h"
@@ -22,15 +21,14 @@ namespace braid::cli {
 /// Says what went wrong, for people or as a line of JSON. Returns the exit status.
 int report(const Error& error, const std::optional<Source>& source, bool json, Console& console);
 
+/// Prints the help or the usage error. Returns the exit status.
+int report(const Usage& usage, bool json, Console& console);
+
 /// The exit status; errors have been reported.
-int run(const Invocation& invocation, Console& console);
+int run(const Arguments& arguments, Console& console);
 
 /// Reads the arguments (without the program's name) and runs what they say.
 int main_with(const std::vector<std::string>& arguments, const Surroundings& surroundings,
               Console& console);
-
-/// The graph that `asked` names, to be read: it shows all that was acknowledged, or a note has said
-/// that it does not. `options.read_only` is implied. Errors of Graph::open().
-Result<Graph> open_to_read(const Invocation& asked, Console& console, OpenOptions options = {});
 
 }  // namespace braid::cli

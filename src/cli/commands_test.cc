@@ -5,6 +5,7 @@
 #include <csignal>
 #include <filesystem>
 #include <sys/resource.h>
+#include <utility>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -37,6 +38,21 @@ TEST_F(CliCommand, HelpIsAResult) {
   EXPECT_EQ(run_words({"load", "--help"}), 0);
   EXPECT_THAT(console_.output, HasSubstr("--data"));
   EXPECT_EQ(console_.messages, "");
+}
+
+TEST_F(CliCommand, TheHelpCommandPrintsWhatTheHelpOptionPrints) {
+  for (std::vector<std::string> words :
+       std::vector<std::vector<std::string>>{{}, {"load"}, {"branch"}, {"branch", "create"}}) {
+    console_.output.clear();
+    words.emplace_back("--help");
+    ASSERT_EQ(run_words(words), 0);
+    const std::string expected = std::exchange(console_.output, {});
+    words.pop_back();
+    words.insert(words.begin(), "help");
+
+    EXPECT_EQ(run_words(words), 0);
+    EXPECT_EQ(console_.output, expected);
+  }
 }
 
 TEST_F(CliCommand, AWrongCommandLineIsAMessageAndStatusTwo) {
@@ -94,7 +110,7 @@ TEST_F(CliCommand, AChangeThatIsDoneSucceedsAlsoIfTheGraphCannotBeClosed) {
   no_writes.reset();
   console_.when_flushed = nullptr;
   EXPECT_THAT(console_.messages,
-              StartsWith("note: it is done, but the graph's log could not be closed"));
+              StartsWith("note: the command succeeded, but the log could not be closed"));
   EXPECT_EQ(run_words({"mutate", graph, "-e", "insert P { a: \"y\" }"}), 0);
   console_.output.clear();
   EXPECT_EQ(run_words({"query", graph, "-e", "match { $p: P } return { $p.a }", "--json"}), 0);

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lines of a person by libedit, through its interface like readline's, which has one state for the
 // whole process; of a file or pipe as they come.
+#include "cli/line_reader.h"
+
 #include <cstdlib>
 #include <cstring>
 #include <utility>
 
 #include <editline/readline.h>
 
-#include "cli/shell.h"
 #include "env/terminal.h"
 
 namespace braid::cli {

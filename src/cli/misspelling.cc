@@ -6,28 +6,24 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/similar_name.h"
 
 namespace braid::cli {
 namespace {
 
-std::vector<const CLI::App*> commands_of(const CLI::App& app) {
-  return app.get_subcommands([](const CLI::App*) { return true; });
-}
-
-std::vector<std::string> option_names(const CLI::App& app) {
+std::vector<std::string> long_option_names(const CommandText& command) {
   std::vector<std::string> names;
-  for (const CLI::Option* option : app.get_options()) {
-    for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
+  for (const OptionText& option : command.options) {
+    if (option.names.back().starts_with("--")) names.push_back(option.names.back());
   }
   return names;
 }
 
-std::vector<std::string> names_of(const std::vector<const CLI::App*>& commands) {
+std::vector<std::string> subcommand_names(const CommandText& command) {
   std::vector<std::string> names;
-  for (const CLI::App* command : commands) names.push_back(command->get_name());
+  names.reserve(command.commands.size());
+  for (const CommandText& inner : command.commands) names.push_back(inner.name);
   return names;
 }
 
@@ -37,72 +33,57 @@ std::optional<std::string> known_elsewhere(std::string_view word) {
       {"import", "load"},   {"list", "branch list"}, {"create", "init"},
       {"insert", "mutate"}, {"update", "mutate"},    {"delete", "mutate"}};
   for (const auto& [theirs, ours] : kNames) {
-    if (word == theirs) return fmt::format("there is no command {}; did you mean {}?", word, ours);
+    if (word == theirs) return fmt::format("unknown command {}; did you mean {}?", word, ours);
   }
   return std::nullopt;
 }
 
-bool has_option(const std::vector<const CLI::App*>& commands, const std::string& name) {
-  return std::any_of(commands.begin(), commands.end(), [&name](const CLI::App* command) {
-    return command->get_option_no_throw(name) != nullptr;
+const OptionText* option_named(const CommandText& command, const std::string& name) {
+  const auto found = std::ranges::find_if(command.options, [&name](const OptionText& option) {
+    return std::ranges::count(option.names, name) > 0;
+  });
+  return found == command.options.end() ? nullptr : &*found;
+}
+
+bool has_option(const std::vector<CommandText>& commands, const std::string& name) {
+  return std::ranges::any_of(commands, [&name](const CommandText& command) {
+    return option_named(command, name) != nullptr;
   });
 }
 
-std::string there_is_no(std::string_view what, std::string_view word,
-                        const std::vector<std::string>& names) {
+std::string unknown_name(std::string_view what, std::string_view word,
+                         const std::vector<std::string>& names) {
   const auto view = [](const std::string& name) { return std::string_view(name); };
   const auto meant = base::similar_name(word, names, view);
-  return fmt::format("there is no {} {}{}", what, word,
+  return fmt::format("unknown {} {}{}", what, word,
                      meant ? fmt::format("; did you mean {}?", *meant) : "");
 }
 
 }  // namespace
 
-std::string misplaced_word(const CLI::App& program, const CLI::Error& error) {
-  const std::string what = error.what();
-  const std::vector<std::string> extra = program.remaining(true);
-  if (extra.empty()) return what;
-  const auto is = [&error](CLI::ExitCodes code) {
-    return error.get_exit_code() == static_cast<int>(code);
-  };
-  if (is(CLI::ExitCodes::ExtrasError)) {
-    return fmt::format("more words than the command takes: {}", fmt::join(extra, " "));
-  }
-  if (!is(CLI::ExitCodes::RequiredError) || !what.starts_with("--")) return what;
-  return fmt::format("{}; did you mean {} {}?", what, what.substr(0, what.find(' ')), extra[0]);
-}
-
-std::string command_words(const CLI::App& program) {
-  std::string out = program.get_name();
-  for (const CLI::App* next : program.get_subcommands()) out += " " + command_words(*next);
-  return out;
-}
-
-std::optional<std::string> unknown_word(const CLI::App& program,
+std::optional<std::string> unknown_word(const CommandText& program,
                                         const std::vector<std::string>& arguments) {
-  const CLI::App* app = &program;
+  const CommandText* command = &program;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const std::string& word = arguments[i];
     if (word == "--") return std::nullopt;
     if (word.size() > 1 && word.front() == '-') {
       const std::string name = word.substr(0, word.find('='));
-      const CLI::Option* const option = app->get_option_no_throw(name);
-      if (option == nullptr && has_option(commands_of(*app), name)) {
-        return fmt::format("the option {} goes behind the command", name);
+      const OptionText* const option = option_named(*command, name);
+      if (option == nullptr && has_option(command->commands, name)) {
+        return fmt::format("the option {} must come after the command", name);
       }
-      if (option == nullptr) return there_is_no("option", name, option_names(*app));
-      if (option->get_items_expected_max() > 0 && name == word) ++i;  // its value
+      if (option == nullptr) return unknown_name("option", name, long_option_names(*command));
+      if (!option->value.empty() && name == word) ++i;  // its value
       continue;
     }
-    const std::vector<const CLI::App*> commands = commands_of(*app);
-    if (commands.empty()) continue;  // what the command is to work on
-    const auto command = std::find_if(commands.begin(), commands.end(),
-                                      [&word](const auto* one) { return one->get_name() == word; });
-    if (command == commands.end()) {
-      const auto meant = app == &program ? known_elsewhere(word) : std::nullopt;
-      return meant ? meant : there_is_no("command", word, names_of(commands));
+    if (command->commands.empty()) continue;  // a positional argument
+    const auto next = std::ranges::find(command->commands, word, &CommandText::name);
+    if (next == command->commands.end()) {
+      const auto meant = command == &program ? known_elsewhere(word) : std::nullopt;
+      return meant ? meant : unknown_name("command", word, subcommand_names(*command));
     }
-    app = *command;
+    command = &*next;
   }
   return std::nullopt;
 }

@@ -382,24 +382,6 @@ std::string verify_text(const VerifyReport& report) {
                            report.findings_truncated ? " and more" : "");
 }
 
-Value::Object optimize_object(const OptimizeReport& report) {
-  Value::Object out;
-  add(out, "tables_folded", report.tables_folded);
-  add(out, "fragments_before", report.fragments_before);
-  add(out, "fragments_after", report.fragments_after);
-  if (report.checkpoint) add(out, "checkpoint", report.checkpoint->value);
-  return out;
-}
-
-Value::Object cleanup_object(const CleanupReport& report) {
-  Value::Object out;
-  add(out, "tables_cleaned", report.tables_cleaned);
-  add(out, "entries_erased", report.entries_erased);
-  add(out, "files_removed", report.files_removed);
-  add(out, "bytes_removed", report.bytes_removed);
-  return out;
-}
-
 bool LintReport::has_errors() const {
   return std::any_of(findings.begin(), findings.end(), [](const schema::Finding& finding) {
     return finding.severity == schema::Severity::error;

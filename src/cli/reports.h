@@ -40,8 +40,6 @@ std::string detail_text(const CommitDetail& detail);
 /// `status` (ok, damaged), counts, and `findings`, one error object each.
 Value::Object verify_object(const VerifyReport& report);
 std::string verify_text(const VerifyReport& report);
-Value::Object optimize_object(const OptimizeReport& report);
-Value::Object cleanup_object(const CleanupReport& report);
 
 /// What is wrong with a schema or a file of queries, and what deserves a look.
 struct LintReport {

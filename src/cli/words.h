@@ -6,7 +6,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "braid/graph.h"
 
@@ -27,5 +29,8 @@ std::optional<std::uint64_t> memory_of(std::string_view word);
 bool read_at(std::string_view word, ReadAt& at);
 /// Whether rows in a file of this name, compressed or not, are of a format that no load reads.
 bool is_other_format(std::string_view path);
+/// Splits a line at spaces and tabs. Single or double quotes group words; within double quotes a
+/// backslash escapes a double quote or a backslash. Nothing if a quote is not closed.
+std::optional<std::vector<std::string>> split_words(std::string_view line);
 
 }  // namespace braid::cli

@@ -54,7 +54,7 @@ def rows_now(program, folder, branch=None, warnings=None):
             answers.append(program.ask(["export", "graph", "--branch", name, "--json"], folder))
             state[name] = rows_of(json.loads(line) for line in answers[-1].out.splitlines())
     if warnings is not None:
-        warnings += ["do not show yet" in answer.err for answer in answers]
+        warnings += ["are not visible yet" in answer.err for answer in answers]
     return state
 
 

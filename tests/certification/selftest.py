@@ -21,7 +21,7 @@ from program import Failed
 FAMILY = FAMILIES[0]
 STAGED = next(family for family in FAMILIES if family.name == "load_staged")
 CLEANUP = next(family for family in FAMILIES if family.name == "cleanup")
-WARN = "echo do not show yet >&2"
+WARN = "echo are not visible yet >&2"
 WARN_ONCE = f'[ "$1" != mutate ] || : >graph/retried; [ -e graph/retried ] || {WARN}'
 
 # name of the assertion: what a wrapper does before it hands over to the program ($BRAID)

@@ -153,9 +153,9 @@ TEST_F(CliErrors, ARemedyIsAPartOfTheCommandLine) {
       fails({"query", graph, "-e", by_slug, "--params", "{\"slgu\":\"ann\"}"}, 1, "bad_request"),
       HasSubstr("hint: did you mean slug?\n"));
   EXPECT_THAT(fails({"query", graph, "-e", insert}, 1, "bad_request"),
-              HasSubstr("hint: that is \"braid mutate …\"\n"));
+              HasSubstr("hint: use \"braid mutate …\"\n"));
   EXPECT_THAT(fails({"mutate", graph, "-e", kGood}, 1, "bad_request"),
-              HasSubstr("hint: that is \"braid query …\"\n"));
+              HasSubstr("hint: use \"braid query …\"\n"));
 }
 
 TEST_F(CliErrors, AStatementAloneHasNoName) {
@@ -165,7 +165,7 @@ TEST_F(CliErrors, AStatementAloneHasNoName) {
       fails({"query", graph, "-e", "match { $p: Person } return { $p }", "other"}, 3, "not_found"),
       "error[not_found]: the text has no query other\n"
       "  query: other\n"
-      "hint: a statement alone has no name: leave that out\n");
+      "hint: a single statement has no name; omit NAME\n");
 }
 
 TEST_F(CliErrors, AnEdgeThatCannotBeInsertedIsShownWhereItsEndIsWritten) {

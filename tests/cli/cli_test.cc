@@ -51,7 +51,7 @@ TEST_F(CliProgram, ChangeWithoutEffectSaysSo) {
 
     EXPECT_EQ(ran.status, 0);
     EXPECT_THAT(ran.out, HasSubstr("commit: null"));
-    EXPECT_EQ(ran.err, "nothing changed: no row matched, or all were so already\n");
+    EXPECT_EQ(ran.err, "nothing changed: no row matched, or all already had these values\n");
   }
 }
 

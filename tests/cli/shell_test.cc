@@ -74,7 +74,7 @@ TEST_F(ShellProgram, CommandsOfOtherShellsAreAnsweredWithItsOwn) {
   for (const std::string word : {"help", "quit", "exit"}) {
     const Ran ran = braid({"shell", graph}, {word + "\n", {}, {}});
     EXPECT_EQ(ran.status, 2);
-    EXPECT_THAT(ran.err, HasSubstr(".help lists them, .quit ends"));
+    EXPECT_THAT(ran.err, HasSubstr("enter .help for a list or .quit to exit"));
   }
 }
 
@@ -120,6 +120,40 @@ TEST_F(ShellProgram, AFenceIsNotCarriedToAnotherBranch) {
   EXPECT_EQ(ran.status, 2);
   EXPECT_EQ(braid({"mutate", graph, "--branch", "mine", "-e", insert}).status, 4);
   EXPECT_EQ(braid({"mutate", graph, "-e", insert}).status, 0);
+}
+
+TEST_F(ShellProgram, RunsAnyCommandOnItsGraphAndBranch) {
+  const std::string graph = make_graph();
+  const std::string out =
+      done({"shell", graph, "--as", "eve"},
+           {".branch create 'my trial'\n.branch my trial\n"
+            ".mutate -e \"insert Person { slug: \\\"zoe\\\", name: \\\"Z\\\" }\"\n"
+            ".format jsonl\n.log --limit 1\n.audit\n",
+            {},
+            {}});
+  EXPECT_THAT(out, HasSubstr(R"("branch":"my trial","surface":"mutate","actor":"eve")"));
+  EXPECT_THAT(out, HasSubstr(R"({"position":)"));
+  EXPECT_THAT(done({"export", graph}), Not(HasSubstr("zoe")));
+}
+
+TEST_F(ShellProgram, ABranchNamedLikeASubcommandCanBeSelected) {
+  const std::string graph = make_graph();
+  EXPECT_THAT(done({"shell", graph}, {".branch list\n", {}, {}}), HasSubstr("main"));
+  done({"branch", "create", graph, "list"});
+  EXPECT_EQ(done({"shell", graph}, {".branch list\n", {}, {}}), "");
+}
+
+TEST_F(ShellProgram, CommandsGetNeitherItsInputNorItsConfirmation) {
+  const std::string graph = make_graph();
+  done({"branch", "create", graph, "dev"});
+  const auto status_of = [&](const std::string& line) {
+    return braid({"shell", graph, "--yes", "--fence", "1:1"}, {line + "\n", {}, {}}).status;
+  };
+  EXPECT_EQ(status_of(".cleanup --keep 1"), 1);
+  for (const char* line : {".load --data -", ".shell", ".verify other", ".show 'open",
+                           ".mutate --branch dev -e 'delete Person where age = 1'"}) {
+    EXPECT_EQ(status_of(line), 2) << line;
+  }
 }
 
 TEST_F(ShellProgram, DoctorTellsWhatAGraphTakes) {

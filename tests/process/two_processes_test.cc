@@ -236,9 +236,9 @@ TEST_F(TwoProcesses, AReaderAfterAnUncleanStopReadsAndChangesNothing) {  // G2
   EXPECT_GE(commits->size() - 1 + 2, acknowledged);
   const bool is_behind = *reader->awaits_recovery();
   EXPECT_TRUE(is_behind || commits->size() - 1 >= acknowledged);
-  EXPECT_EQ(asked.err.find("do not show yet") != std::string::npos, is_behind) << asked.err;
+  EXPECT_EQ(asked.err.find("are not visible yet") != std::string::npos, is_behind) << asked.err;
   const Ran shell = run({binary(), "shell", path(), "--branch", "none"}, folder("two"));
-  EXPECT_EQ(shell.err.find("do not show yet") != std::string::npos, is_behind) << shell.err;
+  EXPECT_EQ(shell.err.find("are not visible yet") != std::string::npos, is_behind) << shell.err;
   EXPECT_EQ(files(), before);
 }
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/doctor.h"
-
+// braid doctor
 #include <utility>
 #include <vector>
 
 #include "braid/graph.h"
+#include "cli/context.h"
+#include "cli/groups.h"
+#include "cli/options.h"
 #include "columnar/value_codec.h"
 #include "commit/prepared_change.h"
 #include "commit/receipt.h"
@@ -12,7 +14,7 @@
 #include "lang/gq/lexer.h"
 #include "load/json_text.h"
 
-namespace braid::cli {
+namespace braid::cli::doctor_group {
 namespace {
 
 /// Bytes of all files below; what goes away meanwhile counts nothing.
@@ -51,10 +53,10 @@ Value limits() {
        number(columnar::kValueBytesMax), number(load::kJsonDepthMax), number(commit::kKeyValidMs)}};
 }
 
-}  // namespace
-
-Result<Value::Object> examine(const Graph& opened, env::FileSystem& files,
-                              const std::string& graph) {
+Result<int> run_doctor(Context& context) {
+  const std::string graph = graph_of(context.arguments());
+  env::FileSystem& files = context.console().files();
+  BRAID_ASSIGN(const Graph opened, context.open_for_reading());
   BRAID_ASSIGN(const Snapshot snapshot, opened.read());
   BRAID_ASSIGN(const std::vector<BranchInfo> branches, opened.branches());
   const CommitId head = snapshot.commit();
@@ -68,7 +70,18 @@ Result<Value::Object> examine(const Graph& opened, env::FileSystem& files,
   }
   report.names.emplace_back("limits");
   report.values.push_back(limits());
-  return report;
+  BRAID_TRY(context.print_object(report));
+  return 0;
 }
 
-}  // namespace braid::cli
+}  // namespace
+
+void declare(Commands& commands) {
+  commands.push_back({.name = "doctor",
+                      .summary = "Report the disk usage of a graph and the limits in effect",
+                      .examples = {"braid doctor shop.braid"},
+                      .options = options(kGraph),
+                      .run = run_doctor});
+}
+
+}  // namespace braid::cli::doctor_group

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Statements line by line, each run as the command line runs it: a query on the newest snapshot, a
-// change as a commit of its own. Nothing is held between them, so others can write.
+// The source of the shell's input lines: a terminal with history and completion, or a pipe.
 // Layer: cli.
 // Threads: one thread.
 #pragma once
@@ -11,7 +10,6 @@
 #include <vector>
 
 #include "braid/result.h"
-#include "cli/arguments.h"
 #include "cli/console.h"
 
 namespace braid::cli {
@@ -30,9 +28,5 @@ class LineReader {
 };
 /// Of a person, with history and completion; else the standard input.
 std::unique_ptr<LineReader> make_line_reader(Console& console);
-
-/// The exit status: of a person 0, else that of the first statement that fails, which ends it.
-Result<int> run_shell(const Invocation& asked, Console& console);
-Result<int> run_shell(const Invocation& asked, Console& console, LineReader& lines);
 
 }  // namespace braid::cli

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// braid init
+#include "cli/context.h"
+#include "cli/groups.h"
+#include "cli/options.h"
+#include "cli/reports.h"
+
+namespace braid::cli::init_group {
+namespace {
+
+constexpr Option kSchema{.name = "--schema",
+                         .value = "FILE",
+                         .help = "The schema file (.pg); - for standard input",
+                         .is_required = true,
+                         .is_input = true};
+constexpr Option kIfNotExists{.name = "--if-not-exists",
+                              .help = "Succeed if the graph already exists with this schema"};
+
+Result<int> run_init(Context& context) {
+  const Arguments& arguments = context.arguments();
+  BRAID_ASSIGN(const std::string schema,
+               context.read_source(arguments.text(kSchema), kSchemaBytesMax));
+  InitOptions init;
+  init.if_not_exists = arguments.has(kIfNotExists);
+  init.actor = arguments.text(kActor);
+  OpenOptions open = context.open_options();
+  open.read_only = true;  // an existing graph may have a writer
+  BRAID_ASSIGN(Graph graph, Graph::init(graph_of(arguments), schema, init, open));
+  context.catch_up(graph);
+  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  const CommitId head = snapshot.commit();
+  const Value commit = head.ulid.is_zero() ? Value() : Value(head.to_string());
+  BRAID_TRY(context.print_object(
+      {{"graph", "commit", "version"}, {graph_of(arguments), commit, snapshot.version().value}}));
+  BRAID_TRY(context.close(graph));
+  // Schema warnings are easiest to act on before the graph has rows.
+  const LintReport lint = lint_schema(schema);
+  if (!prints_json(arguments) && !lint.findings.empty()) {
+    context.console().message(lint_text(lint, *context.source()));
+  }
+  return 0;
+}
+
+}  // namespace
+
+void declare(Commands& commands) {
+  commands.push_back({.name = "init",
+                      .summary = "Create a new graph",
+                      .examples = {"braid init shop.braid --schema shop.pg"},
+                      .options = options(kGraph, kSchema, kIfNotExists, kActor, kLockOptions),
+                      .run = run_init});
+}
+
+}  // namespace braid::cli::init_group

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// braid optimize, braid cleanup
+#include "cli/context.h"
+#include "cli/groups.h"
+#include "cli/options.h"
+#include "cli/words.h"
+
+namespace braid::cli::maintenance_group {
+namespace {
+
+constexpr Option kAll{.name = "--all", .help = "Rewrite every table into as few files as possible"};
+constexpr Option kCheckpoint{.name = "--checkpoint",
+                             .help = "Also save a checkpoint of the state store"};
+constexpr Option kKeep{.name = "--keep",
+                       .value = "N",
+                       .help = "Keep the last N commits readable",
+                       .check = check_positive_number};
+constexpr Option kOlderThan{.name = "--older-than",
+                            .value = "DURATION",
+                            .help = "Expire history older than this, such as 30d, 12h, 45m or 10s",
+                            .check = check_duration};
+
+Result<int> run_optimize(Context& context) {
+  const Arguments& arguments = context.arguments();
+  return context.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const OptimizeReport report,
+                 graph.optimize({arguments.has(kAll), arguments.has(kCheckpoint)}));
+    Value::Object object{{"tables_folded", "fragments_before", "fragments_after"},
+                         {report.tables_folded, report.fragments_before, report.fragments_after}};
+    if (report.checkpoint) {
+      object.names.emplace_back("checkpoint");
+      object.values.emplace_back(report.checkpoint->value);
+    }
+    return context.print_object(object);
+  });
+}
+
+Result<int> run_cleanup(Context& context) {
+  CleanupOptions retention;
+  retention.keep_commits = context.arguments().number(kKeep);
+  retention.older_than_ms = duration_of(context.arguments().text(kOlderThan));
+  if (retention.keep_commits || retention.older_than_ms) {
+    BRAID_TRY(context.confirm("expired history will be deleted permanently"));
+  }
+  return context.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const CleanupReport report, graph.cleanup(retention));
+    return context.print_object(
+        {{"tables_cleaned", "entries_erased", "files_removed", "bytes_removed"},
+         {report.tables_cleaned, report.entries_erased, report.files_removed,
+          report.bytes_removed}});
+  });
+}
+
+}  // namespace
+
+void declare(Commands& commands) {
+  commands.push_back({.name = "optimize",
+                      .summary = "Flush small commits to columnar files and compact small files",
+                      .examples = {"braid optimize shop.braid"},
+                      .options = options(kGraph, kAll, kCheckpoint, kLockOptions),
+                      .run = run_optimize});
+  commands.push_back(
+      {.name = "cleanup",
+       .summary = "Expire old history and delete data that is no longer needed",
+       .examples = {"braid cleanup shop.braid --older-than 30d --yes"},
+       .options = options(kGraph, kKeep, kOlderThan,
+                          kYes.with_help("Allow history to be deleted permanently"), kLockOptions),
+       .run = run_cleanup});
+}
+
+}  // namespace braid::cli::maintenance_group

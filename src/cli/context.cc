@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/context.h"
+
+#include <fmt/format.h>
+
+#include "cli/options.h"
+#include "cli/reports.h"
+#include "cli/rows.h"
+
+namespace braid::cli {
+namespace {
+
+constexpr std::string_view kStandardInputName = "standard input";
+
+Result<std::optional<KeyUse>> find_key_without_lock(const Arguments& arguments) {
+  OpenOptions open;
+  open.read_only = true;
+  open.lock_wait_ms = 0;  // the caller has already waited
+  BRAID_ASSIGN(const Graph graph, Graph::open(graph_of(arguments), open));
+  BRAID_TRY(graph.awaits_recovery());  // gives the writer's last record time to become visible
+  return graph.find_key(arguments.text(kKey), arguments.text(kActor));
+}
+
+Error key_is_in_use(const KeyUse& use) {
+  if (use.operation) {
+    return Error(ErrorCode::busy, "this idempotency key is reserved by a write in progress")
+        .with("operation_id", use.operation->to_string());
+  }
+  return Error(ErrorCode::busy, "this idempotency key has been used, and the graph is still locked")
+      .with("position", use.position.value);
+}
+
+}  // namespace
+
+bool is_state_damage(const Error& error) {
+  const std::string* const directory = error.detail("directory");
+  return error.code() == ErrorCode::corrupt && directory != nullptr &&
+         directory->ends_with("/state");
+}
+
+Result<int> Context::run() {
+  Result<int> status = arguments_.command().run(*this);
+  if (status || has_begun_ || !is_state_damage(status.error())) return status;
+  rebuild_state();
+  return arguments_.command().run(*this);
+}
+
+void Context::rebuild_state() {
+  note("the state store is damaged and is being rebuilt from the log; no data is lost");
+  OpenOptions open = open_options();
+  open.process_name = fmt::format("braid, rebuilding the state store of {}", graph_of(arguments_));
+  open.renew_state = true;
+  open.lock_wait_ms = 0;  // another writer may hold the lock for a long time
+  auto graph = Graph::open(graph_of(arguments_), open);
+  ignores_state_ = !graph || !graph->close();
+}
+
+OpenOptions Context::open_options() const {
+  OpenOptions open;
+  open.lock_wait_ms = milliseconds_of(arguments_, kWait).value_or(open.lock_wait_ms);
+  open.accept_clock = arguments_.has(kAcceptClock);
+  open.process_name = fmt::format("braid {} {}", arguments_.command().name, graph_of(arguments_));
+  return open;
+}
+
+void Context::catch_up(const Graph& graph) const {
+  const auto is_behind = graph.awaits_recovery();  // the first read repeats any error
+  if (!is_behind || !*is_behind) return;
+  note(
+      "the latest commits are not visible yet: their writer is stalled or has exited; if it has "
+      "exited, the next command that writes makes them visible");
+}
+
+Result<Graph> Context::open_for_reading(OpenOptions open) const {
+  open.read_only = true;
+  open.renew_state = ignores_state_;
+  BRAID_ASSIGN(Graph graph, Graph::open(graph_of(arguments_), open));
+  catch_up(graph);
+  return graph;
+}
+
+Result<Graph> Context::open_for_writing() const {
+  Result<Graph> graph = Graph::open(graph_of(arguments_), open_options());
+  if (graph || graph.error().code() != ErrorCode::locked || !arguments_.has(kKey)) return graph;
+  const auto use = find_key_without_lock(arguments_);
+  if (!use || !*use) return graph;  // `locked` is true in any case
+  const std::string* const holder = graph.error().detail("holder");
+  return key_is_in_use(**use)
+      .with("holder", holder == nullptr ? "" : *holder)
+      .with("remedy", "retry with the same --key and a longer --wait to get the result");
+}
+
+Result<int> Context::write_graph(const std::function<Status(Graph&)>& body) const {
+  BRAID_ASSIGN(Graph graph, open_for_writing());
+  BRAID_TRY(body(graph));
+  BRAID_TRY(close(graph));
+  return 0;
+}
+
+Status Context::close(Graph& graph) const {
+  const Status closed = graph.close();
+  if (closed) return Unit{};
+  if (closed.error().detail("not_restored") != nullptr) {
+    return Error(ErrorCode::io_error,
+                 "the change may be lost: the last log file could not be restored")
+        .with("cause", to_string(closed.error()))
+        .with("remedy", "run \"braid verify\" before writing to the graph again");
+  }
+  note(
+      "the command succeeded, but the log could not be closed: readers may not see the change "
+      "until the next command that writes");
+  return Unit{};
+}
+
+Result<std::string> Context::read_input(const std::string& path, std::size_t size_bytes_max) {
+  if (path != kStandardInput) return env::read_file(console_.files(), path, size_bytes_max);
+  has_begun_ = true;
+  return read_all_input(console_, size_bytes_max);
+}
+
+Result<std::string> Context::read_source(const std::string& path, std::size_t size_bytes_max) {
+  BRAID_ASSIGN(std::string text, read_input(path, size_bytes_max));
+  source_ = Source{path == kStandardInput ? std::string(kStandardInputName) : path, text};
+  return text;
+}
+
+LoadSource Context::stream_input(const std::string& path) {
+  if (path != kStandardInput) return LoadSource::from_file(path);
+  LoadSource input;
+  input.name = kStandardInputName;
+  input.read = [this](char* out, std::size_t size) {
+    has_begun_ = true;
+    return console_.read(out, size);
+  };
+  return input;
+}
+
+Status Context::print_bytes(std::string_view bytes) {
+  has_begun_ = true;
+  return console_.write(bytes);
+}
+
+Status Context::print_object(const Value::Object& object) {
+  return print_bytes(prints_json(arguments_)
+                         ? json_line(Value(object), arguments_.has(kJsonSafeIntegers))
+                         : object_lines(object));
+}
+
+Status Context::print_rows(const QueryResult& rows) {
+  has_begun_ = true;
+  return write_rows(console_, rows, {format_of(arguments_), arguments_.has(kJsonSafeIntegers)});
+}
+
+Status Context::print_either(const Value::Object& object, std::string_view text) {
+  return prints_json(arguments_) ? print_object(object) : print_bytes(text);
+}
+
+ExportSink Context::output_sink() {
+  return [this](std::string_view piece) { return print_bytes(piece); };
+}
+
+Status Context::print_committed(const Value::Object& receipt) {
+  Status printed = print_object(receipt);
+  if (printed) printed = console_.flush();
+  if (printed) return printed;
+  Error error(printed.error().code(),
+              "the change is committed; only its receipt could not be printed");
+  for (std::size_t i = 0; i < receipt.names.size(); ++i) {
+    const std::string& name = receipt.names[i];
+    const auto* const text = receipt.values[i].as<std::string>();
+    if (text != nullptr && (name == "commit" || name == "key")) error = error.with(name, *text);
+  }
+  return error.with("remedy", "do not repeat the command")
+      .with("cause", to_string(printed.error()));
+}
+
+Status Context::print_receipt(const Receipt& receipt, std::string_view unchanged_reason) {
+  if (receipt.commit) return print_committed(receipt_object(receipt));
+  BRAID_TRY(print_object(receipt_object(receipt)));
+  BRAID_TRY(console_.flush());
+  if (prints_json(arguments_)) return Unit{};
+  console_.message(fmt::format("nothing changed: {}\n", unchanged_reason));
+  if (arguments_.has(kFence) && !receipt.replayed) {
+    console_.message("the branch now has this fence\n");
+  }
+  return Unit{};
+}
+
+void Context::note(const std::string& text) const {
+  console_.message(prints_json(arguments_) ? json_line(Value(Value::Object{{"notice"}, {text}}))
+                                           : fmt::format("note: {}\n", text));
+}
+
+Status Context::confirm(const std::string& consequence) const {
+  if (arguments_.has(kYes)) return Unit{};
+  return cli::confirm(console_, consequence);
+}
+
+}  // namespace braid::cli

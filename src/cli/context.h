@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a running command uses: its arguments, its graph, its input and its output.
+// Layer: cli.
+// Threads: one thread.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "braid/graph.h"
+#include "cli/command.h"
+#include "cli/console.h"
+#include "cli/error_text.h"
+
+namespace braid::cli {
+
+/// The file name that stands for standard input.
+inline constexpr std::string_view kStandardInput = "-";
+inline constexpr std::size_t kSchemaBytesMax = std::size_t{16} << 20U;
+
+class Context {
+ public:
+  Context(const Arguments& arguments, Console& console)
+      : arguments_(arguments), console_(console) {}
+
+  /// Runs the command. If the graph's state store is damaged, rebuilds it and runs the command
+  /// again, unless the command has consumed standard input or produced output.
+  Result<int> run();
+
+  const Arguments& arguments() const { return arguments_; }
+  /// For messages, progress and files. Read and print through the methods below, which record that
+  /// the command can no longer be repeated.
+  Console& console() const { return console_; }
+
+  /// Opens the graph read-only. Prints a note if acknowledged commits are not visible yet.
+  Result<Graph> open_for_reading(OpenOptions open = {}) const;
+  /// Opens the graph for writing, calls `body` and closes the graph. Returns exit status 0. If the
+  /// graph stays locked and --key is in use there, the error is `busy` instead of `locked`.
+  Result<int> write_graph(const std::function<Status(Graph&)>& body) const;
+
+  /// From --wait and --accept-clock. This and the next two are for a command that opens the graph
+  /// by other means.
+  OpenOptions open_options() const;
+  /// Waits briefly for acknowledged commits to become visible, and prints a note if they do not.
+  void catch_up(const Graph& graph) const;
+  /// A failure is only a note: the commit is durable, and a nonzero exit status would make scripts
+  /// repeat it. The exception is `io_error` if the log file itself is lost.
+  Status close(Graph& graph) const;
+
+  /// Reads a whole file, or standard input for "-"; `resource_limit` beyond `size_bytes_max`.
+  Result<std::string> read_input(const std::string& path, std::size_t size_bytes_max);
+  /// read_input() for source text: the positions of later errors refer to it.
+  Result<std::string> read_source(const std::string& path, std::size_t size_bytes_max);
+  /// Streams a file, or standard input for "-". The result must not outlive this object.
+  LoadSource stream_input(const std::string& path);
+  /// The text that error positions refer to.
+  const std::optional<Source>& source() const { return source_; }
+  void set_source(Source source) { source_ = std::move(source); }
+
+  /// Prints `name: value` lines, or one line of JSON.
+  Status print_object(const Value::Object& object);
+  /// Prints rows in the format that --format or --json selects.
+  Status print_rows(const QueryResult& rows);
+  /// Prints `object` if JSON is requested, otherwise `text`.
+  Status print_either(const Value::Object& object, std::string_view text);
+  /// Prints bytes unchanged.
+  Status print_bytes(std::string_view bytes);
+  /// print_bytes() as a sink. The result must not outlive this object.
+  ExportSink output_sink();
+  /// Prints and flushes the receipt of a durable write. If that fails, the error says that the
+  /// write is committed, and carries the receipt's `commit` and `key`.
+  Status print_committed(const Value::Object& receipt);
+  /// print_committed() for a write to the graph. If there is no commit, also explains that with
+  /// `unchanged_reason`.
+  Status print_receipt(const Receipt& receipt, std::string_view unchanged_reason);
+  /// Prints a note on standard error.
+  void note(const std::string& text) const;
+  /// Succeeds if --yes is given or the user agrees. `consequence` says what the command will do.
+  Status confirm(const std::string& consequence) const;
+
+ private:
+  Result<Graph> open_for_writing() const;
+  /// Rebuilds the state store, on disk if the graph can be opened for writing now.
+  void rebuild_state();
+
+  const Arguments& arguments_;
+  Console& console_;
+  std::optional<Source> source_;
+  /// Standard input has been read or output written, so the command cannot be run again.
+  bool has_begun_ = false;
+  /// The state store on disk is damaged, so readers build their own from the log.
+  bool ignores_state_ = false;
+};
+
+/// Whether `error` reports damage to the state store, which can be rebuilt from the log.
+bool is_state_damage(const Error& error);
+
+}  // namespace braid::cli

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// The list of command groups, in the order of the help. The group NAME is the file
+// commands/NAME.cc, which defines NAME_group::declare().
+// Layer: cli.
+// Threads: any thread.
+#pragma once
+
+#include "cli/command.h"
+
+// clang-format off
+#define BRAID_COMMAND_GROUPS(X) \
+  X(init)                       \
+  X(load)                       \
+  X(query)                      \
+  X(history)                    \
+  X(verify)                     \
+  X(maintenance)                \
+  X(export)                     \
+  X(branch)                     \
+  X(recovery)                   \
+  X(schema)                     \
+  X(shell)                      \
+  X(doctor)                     \
+  X(help)
+// clang-format on
+
+namespace braid::cli {
+
+#define BRAID_DECLARE_GROUP(name)      \
+  namespace name##_group {             \
+    void declare(Commands & commands); \
+  }
+BRAID_COMMAND_GROUPS(BRAID_DECLARE_GROUP)
+#undef BRAID_DECLARE_GROUP
+
+/// The commands of all groups.
+const Commands& all_commands();
+
+}  // namespace braid::cli
