@@ -80,7 +80,7 @@ Status confirm(Console& console, const std::string& question) {
   if (!console.can_ask()) {
     return Error(ErrorCode::confirmation_required, question).with("remedy", "add --yes");
   }
-  console.message(question + ". Go on? [y/N] ");
+  console.message(question + ". Continue? [y/N] ");
   std::string answer;
   char next = 0;
   for (;;) {
@@ -89,7 +89,7 @@ Status confirm(Console& console, const std::string& question) {
     answer.push_back(next);
   }
   if (answer == "y" || answer == "Y" || answer == "yes") return Unit{};
-  return Error(ErrorCode::cancelled, "nothing was done");
+  return Error(ErrorCode::cancelled, "cancelled; no changes were made");
 }
 
 Result<std::string> read_all_input(Console& console, std::size_t size_bytes_max) {
@@ -100,7 +100,7 @@ Result<std::string> read_all_input(Console& console, std::size_t size_bytes_max)
     if (got == 0) return out;
     if (got > size_bytes_max - out.size()) {
       return Error(ErrorCode::resource_limit,
-                   fmt::format("the standard input has more than {} bytes", size_bytes_max))
+                   fmt::format("standard input is larger than {} bytes", size_bytes_max))
           .with("limit", size_bytes_max);
     }
     out.append(part, 0, got);

@@ -65,27 +65,28 @@ std::string_view hint_for(const Error& error) {
   switch (error.code()) {
     case ErrorCode::already_exists:
       if (error.detail("branch") != nullptr) return "\"braid branch list\" shows the names in use";
-      return "choose another directory, or leave an existing graph as it is with --if-not-exists";
+      return "choose another directory, or use --if-not-exists to keep an existing graph";
     case ErrorCode::key_conflict:
-      return "\"--mode merge\" updates rows that exist, but adds edges without a key once more; a "
-             "load that had a --key can be sent again with it, by the same actor";
+      return "\"--mode merge\" updates existing rows, but duplicates edges without a key; to "
+             "retry a load that had a --key, use the same key and actor";
     case ErrorCode::idempotency_conflict:
-      return "to retry, send the very same request, which gets its receipt; with a new key this "
-             "is a second change";
-    case ErrorCode::precondition_failed: return "\"braid log\" shows the head that is there now";
+      return "to retry, send the identical request, which returns the original receipt; a new key "
+             "makes this a second write";
+    case ErrorCode::precondition_failed: return "\"braid log\" shows the current head";
     case ErrorCode::locked:
       return "wait longer with --wait SECONDS, or let the other process finish";
     case ErrorCode::busy: return "try again in a moment";
     case ErrorCode::outcome_unknown:
-      return "send the same request with the same --key again: its receipt says what happened";
+      return "retry the same request with the same --key; the receipt shows the outcome";
     case ErrorCode::permission:
-      return "work as the user to whom the directory belongs; files of one graph that belong to "
-             "several users are to be given to one of them";
-    case ErrorCode::no_space: return "make room on the disk, then try again";
+      return "run as the user who owns the directory; if the graph's files have different owners, "
+             "change them to one owner";
+    case ErrorCode::no_space: return "free some disk space, then try again";
     case ErrorCode::corrupt:
-      return "leave the files as they are; \"braid verify\" lists all damage, a backup repairs it";
+      return "do not modify the files; run \"braid verify\" to list the damage, then restore from "
+             "a backup";
     case ErrorCode::format_mismatch: return "use the version of braid that wrote this graph";
-    case ErrorCode::internal: return "this is a fault of braid: please report it";
+    case ErrorCode::internal: return "this is a bug in braid; please report it";
     default: return {};
   }
 }

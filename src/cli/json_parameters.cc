@@ -53,7 +53,7 @@ class Reader {
   /// Where `fault` is, no object begins.
   static Error no_object(const Error& fault) {
     return Error(ErrorCode::parse_error,
-                 "the parameters are to be a JSON object, such as {\"name\": \"ann\", \"age\": 30}")
+                 "the parameters must be a JSON object, such as {\"name\": \"ann\", \"age\": 30}")
         .at(*fault.span());
   }
   Status check_utf8() const;
@@ -69,7 +69,8 @@ class Reader {
 Status Reader::check_utf8() const {
   const std::size_t end = base::utf8_end(text_);
   if (end == text_.size()) return Unit{};
-  return Error(ErrorCode::parse_error, "the parameters are not UTF-8").at(span_at(text_, end, 1));
+  return Error(ErrorCode::parse_error, "the parameters are not valid UTF-8")
+      .at(span_at(text_, end, 1));
 }
 
 Result<Parameters> Reader::run() {
@@ -90,7 +91,7 @@ Result<Parameters> Reader::run() {
       BRAID_ASSIGN(Value held, value());
       if (!out.emplace(key, std::move(held)).second) {
         return error_at(name, ErrorCode::parse_error,
-                        fmt::format("the parameter {} stands twice", key));
+                        fmt::format("the parameter {} is specified twice", key));
       }
     }
   } else if (token.kind != JsonToken::Kind::null) {
@@ -133,7 +134,7 @@ Result<Value> Reader::scalar(const JsonToken& token) const {
     case JsonToken::Kind::array: break;
   }
   return error_at(token, ErrorCode::unsupported,
-                  "a parameter is a string, number, true, false, null or an array of these");
+                  "a parameter must be a string, number, true, false, null or an array of these");
 }
 
 Result<Value> Reader::number(const JsonToken& token) const {

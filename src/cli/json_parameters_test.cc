@@ -61,7 +61,7 @@ TEST(CliParameters, WhatIsNoObjectIsToldWhatOneLooksLike) {
   for (const std::string_view text : {"slug=ann", "\"ann\"", "[1]"}) {
     EXPECT_EQ(fault_of(text).code(), ErrorCode::parse_error) << text;
     EXPECT_EQ(fault_of(text).message(),
-              R"(the parameters are to be a JSON object, such as {"name": "ann", "age": 30})");
+              R"(the parameters must be a JSON object, such as {"name": "ann", "age": 30})");
   }
 }
 

@@ -75,7 +75,7 @@ class InputReader final : public LineReader {
     std::size_t searched = 0;
     for (;;) {
       if (buffer_.size() > kLineBytesMax) {
-        return Error(ErrorCode::resource_limit, "a line of the standard input is too long")
+        return Error(ErrorCode::resource_limit, "a line of standard input is too long")
             .with("limit", kLineBytesMax);
       }
       if (const std::size_t end = buffer_.find('\n', searched); end != std::string::npos) {

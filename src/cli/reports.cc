@@ -370,11 +370,10 @@ std::string verify_text(const VerifyReport& report) {
   std::string out;
   for (const Error& finding : report.findings) {
     const bool has_hint = finding.code() != ErrorCode::corrupt || finding.detail("remedy");
-    out += error_text(has_hint ? finding
-                               : finding.with("remedy",
-                                              "leave the files as they are; a backup "
-                                              "repairs them"),
-                      nullptr);
+    out += error_text(
+        has_hint ? finding
+                 : finding.with("remedy", "do not modify the files; restore from a backup"),
+        nullptr);
   }
   return out + fmt::format("{}: records {}, commits {}, rows {}, findings {}{}\n",
                            report.findings.empty() ? "ok" : "damaged", report.records,

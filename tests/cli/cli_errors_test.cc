@@ -386,7 +386,7 @@ TEST_F(CliErrors, VerifyListsEachDamagedPlaceOfALogThatCannotBeOpened) {
     EXPECT_THAT(text.out, HasSubstr(std::string("\n  offset: ") + offset + "\n"));
     EXPECT_THAT(json.out, HasSubstr(std::string("\"offset\":\"") + offset + "\""));
   }
-  EXPECT_THAT(braid({"export", graph}).err, HasSubstr("\"braid verify\" lists all damage"));
+  EXPECT_THAT(braid({"export", graph}).err, HasSubstr("\"braid verify\" to list the damage"));
 }
 
 TEST_F(CliErrors, MessagesAreNeverColouredOffATerminal) {

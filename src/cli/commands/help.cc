@@ -13,10 +13,8 @@ namespace braid::cli::help_group {
 namespace {
 
 constexpr std::string_view kShells[] = {"bash", "zsh", "fish"};
-constexpr Option kShell{.name = "SHELL",
-                        .help = "The shell: bash, zsh or fish",
-                        .choices = kShells,
-                        .is_required = true};
+constexpr Option kShell{
+    .name = "SHELL", .help = "One of bash, zsh or fish", .choices = kShells, .is_required = true};
 constexpr Option kCommand{.name = "COMMAND", .help = "The command to describe"};
 constexpr Option kSubcommand{.name = "SUBCOMMAND", .help = "Its subcommand"};
 
