@@ -418,8 +418,7 @@ PublishedGroup GroupDecision::take_group(const base::Digest& last_hash) {
           std::move(writes_),
           std::move(moved_),
           std::move(heads_.branches),
-          heads_.counters,
-          bytes_};
+          heads_.counters};
 }
 
 }  // namespace braid::commit

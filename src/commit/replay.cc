@@ -379,7 +379,6 @@ Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,
   Replay replay(log.graph(), heads_of(root), fragments);
   BRAID_TRY(log.read(root.position.next(), tail.last, [&](const log::Record& record) {
     ++followed.records;
-    for (const log::Section& section : record.sections) followed.log_bytes += section.size_bytes;
     return replay.apply(record, followed.writes);
   }));
   BRAID_TRY(replay.finish());

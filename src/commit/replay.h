@@ -147,8 +147,6 @@ struct Followed {
   /// Without branch records, which nobody reads but who opens a state: there may be thousands.
   std::vector<state::StateWrite> writes;
   std::uint64_t records = 0;
-  /// Of their sections.
-  std::uint64_t log_bytes = 0;
 };
 /// Replays the records from `root` to the log's tail; their effects are in the overlay.
 Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,

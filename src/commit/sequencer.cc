@@ -573,8 +573,7 @@ Status Sequencer::catch_up() {
                          std::move(followed.writes),
                          {},
                          followed.root->branches,
-                         followed.root->counters,
-                         followed.log_bytes};
+                         followed.root->counters};
     for (const manifest::Branch* const branch : group.branches.list()) {
       group.moved.push_back(branch->incarnation);  // any of them may have
     }

@@ -7,8 +7,6 @@
 
 #include "base/assert.h"
 #include "commit/replay.h"
-#include "commit/trailing_branches.h"
-#include "state/keys.h"
 
 namespace braid::commit {
 namespace {
@@ -17,13 +15,6 @@ namespace {
 // then.
 constexpr std::int64_t kIdleDelayMs = 20;
 constexpr std::int64_t kRetryDelayMs = 200;
-// How far branch records may trail: whoever opens the state then reads so much of the log again.
-constexpr std::uint64_t kTrailRecordsMax = 1'024;
-constexpr std::uint64_t kTrailBytesMax = std::uint64_t{2} << 20;
-
-bool makes_or_deletes_branch(const state::StateWrite& write) {
-  return write.key.starts_with(static_cast<char>(state::KeyFamily::branch));
-}
 
 // If the state lags twice as far, four times as much is applied in a turn: where clients leave no
 // processor idle, turns are rare. Large records count as several.
@@ -71,7 +62,6 @@ void StateApplier::take_some() noexcept {  // memory that runs out half-way woul
   const std::uint64_t writes_max =
       std::max(turn_writes_min_, turn_writes(lag_records(), lag_bytes()));
   std::vector<PublishedGroup> taken;
-  bool is_followed = false;
   {
     const env::Lock lock(mutex_);  // who publishes a group waits for it
     for (std::uint64_t writes = 0; !waiting_.empty() && writes < writes_max;) {
@@ -79,39 +69,22 @@ void StateApplier::take_some() noexcept {  // memory that runs out half-way woul
       taken.push_back(std::move(waiting_.front()));
       waiting_.pop_front();
     }
-    is_followed = !waiting_.empty();
   }
   if (taken.empty()) return;
+  std::vector<BranchIncarnation> moved;
   for (PublishedGroup& group : taken) {
     in_flight_bytes_ += group.bytes();
     std::move(group.writes.begin(), group.writes.end(), std::back_inserter(in_flight_.writes));
-    trail_.moved.insert(trail_.moved.end(), group.moved.begin(), group.moved.end());
-    trail_.log_bytes += group.log_bytes;
+    moved.insert(moved.end(), group.moved.begin(), group.moved.end());
     in_flight_.last = group.last;
     in_flight_.hash = group.hash;
     in_flight_.records += group.records;
     in_flight_.branches = std::move(group.branches);
     in_flight_.counters = group.counters;
   }
-  add_branches(is_followed);
-}
-
-void StateApplier::add_branches(bool is_followed) {
-  std::vector<state::StateWrite>& writes = in_flight_.writes;
-  trail_.records += in_flight_.records;
-  const bool may_trail = is_followed && trail_.records <= kTrailRecordsMax &&
-                         trail_.log_bytes <= kTrailBytesMax &&
-                         std::ranges::none_of(writes, makes_or_deletes_branch);  // C18
-  if (may_trail) {
-    if (std::exchange(trail_.is_marked, true)) return;
-    return writes.push_back(trailing_mark(state_.applied().position));
-  }
-  std::vector<BranchIncarnation>& moved = trail_.moved;
   std::sort(moved.begin(), moved.end());
   moved.erase(std::unique(moved.begin(), moved.end()), moved.end());
-  append_branch_effects(in_flight_.branches, in_flight_.counters, moved, writes);
-  if (trail_.is_marked) writes.push_back(trailing_mark(std::nullopt));
-  trail_ = {};
+  append_branch_effects(in_flight_.branches, in_flight_.counters, moved, in_flight_.writes);
 }
 
 Result<bool> StateApplier::apply_some() {

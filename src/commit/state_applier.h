@@ -28,15 +28,13 @@ struct PublishedGroup {
   base::Digest hash{};
   std::uint64_t records = 0;
   /// Without branch records: one of a branch that moves in many groups is written once for many of
-  /// them (trailing_branches.h).
+  /// them.
   std::vector<state::StateWrite> writes;
   /// In any order, and perhaps several times.
   std::vector<BranchIncarnation> moved;
   /// As they are after it.
   manifest::BranchMap branches;
   manifest::Counters counters;
-  /// About what its records take in the log.
-  std::uint64_t log_bytes = 0;
 
   /// Of keys and values.
   std::uint64_t bytes() const;
@@ -76,17 +74,6 @@ class StateApplier {
   /// The next groups, as one.
   void take_some() noexcept BRAID_REQUIRES(apply_mutex_) BRAID_EXCLUDES(mutex_);
 
-  /// Adds the branch records to what is in flight, or lets them trail (C18).
-  void add_branches(bool is_followed) BRAID_REQUIRES(apply_mutex_);
-
-  /// What was taken since the branch records were written.
-  struct Trail {
-    std::vector<BranchIncarnation> moved;
-    std::uint64_t records = 0;
-    std::uint64_t log_bytes = 0;
-    bool is_marked = false;
-  };
-
   state::State& state_;
   manifest::RootHolder& roots_;
   env::Failpoints& failpoints_;
@@ -97,7 +84,6 @@ class StateApplier {
   PublishedGroup in_flight_ BRAID_GUARDED_BY(apply_mutex_);
   /// What they counted for when they were added.
   std::uint64_t in_flight_bytes_ BRAID_GUARDED_BY(apply_mutex_) = 0;
-  Trail trail_ BRAID_GUARDED_BY(apply_mutex_);
   mutable env::Mutex mutex_;
   std::deque<PublishedGroup> waiting_ BRAID_GUARDED_BY(mutex_);
   std::atomic<std::uint64_t> lag_records_{0};

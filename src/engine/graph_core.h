@@ -57,7 +57,7 @@ struct CoreOptions {
   write::LoadSizes load = {};
   /// Staged writes with so many bytes of files are confirmed: after a crash others finish them.
   std::uint64_t confirm_bytes_min = std::uint64_t{64} << 20;
-  /// Above 0. Short turns of the state's applier let branch records trail after a few commits.
+  /// Above 0. Short turns of the state's applier let a test stop it between two commits.
   std::uint64_t apply_turn_writes_min = commit::StateApplier::kTurnWritesMin;
   maintenance::MaintenanceOptions maintenance = {};
   /// How queries are run; their limits come with each.

@@ -3,7 +3,6 @@
 
 #include "base/coding.h"
 #include "commit/replay.h"
-#include "commit/trailing_branches.h"
 #include "recovery/checkpoints.h"
 #include "state/keys.h"
 #include "state/memory_state.h"
@@ -65,15 +64,14 @@ Result<std::shared_ptr<const manifest::Intents>> intents_of(const state::State& 
   return std::make_shared<const manifest::Intents>(std::move(all));
 }
 
-/// All but the catalog, which is in the log; the branches may trail (C18). Requires: something was
-/// applied.
+/// All but the catalog, which is in the log. Requires: something was applied.
 Result<commit::Heads> heads_in(const state::State& state) {
   commit::Heads heads;
   Status status = Unit{};
   const std::string prefix = state::branch_prefix();
-  const std::string mark = state::trailing_branches_key();
-  BRAID_TRY(state.scan(prefix, prefix, [&](std::string_view key, std::string_view value) {
-    if (key == mark) return true;
+  BRAID_TRY(state.scan(prefix, prefix, [&](std::string_view, std::string_view value) {
+    // This also rejects a state with the obsolete marker of lagging branch records, which is then
+    // rebuilt (docs/formats/state.md).
     auto stored = manifest::decode_branch(value);
     if (!stored) {
       status = stored.error();
@@ -99,16 +97,7 @@ Result<commit::Heads> heads_at(const state::State& state, const log::CommitLog& 
   BRAID_ASSIGN(const log::Record record, log::read_one(log, heads.counters.catalog));
   BRAID_ASSIGN(auto created, commit::decode_graph_created(record, log.graph()));
   heads.catalog = std::make_shared<const schema::Catalog>(std::move(created.catalog));
-  BRAID_ASSIGN(const std::optional<Position> since, commit::trailing_since(state));
-  if (since) BRAID_TRY(commit::catch_up_branches(heads, log, *since, state.applied().position));
   return heads;
-}
-
-/// Branch records are brought up to date with the next record, which has waited for the state
-/// unless somebody has cut the log.
-bool would_trail_on(const state::State& state, const log::CommitLog& log) {
-  const auto since = commit::trailing_since(state);
-  return !since || (since->has_value() && state.applied().position == log.tail().last);
 }
 
 Result<log::LogTail> tail_at(const log::CommitLog& log, Position up_to) {
@@ -146,8 +135,6 @@ class EffectSink {
   Status flush(const commit::Replay& replay) {
     if (last_.position == Position{} || into_ == ReplayInto::overlay) return Unit{};
     commit::append_branch_effects(replay.heads(), writes_);
-    BRAID_ASSIGN(const std::optional<Position> since, commit::trailing_since(state_));
-    if (since) writes_.push_back(commit::trailing_mark(std::nullopt));
     if (replay.lacks_rows()) {  // R2
       for (const manifest::Branch* const branch : replay.heads().branches.list()) {
         writes_.push_back({state::branch_key(branch->incarnation), {}});
@@ -179,8 +166,6 @@ Result<bool> is_believable(const state::State& state, const log::CommitLog& log)
   if (record.hash != applied.hash) return false;
   const auto heads = heads_in(state);
   if (!heads || !is_in_log(heads->counters.catalog)) return false;
-  const auto since = commit::trailing_since(state);
-  if (!since || (*since && !is_in_log((*since)->next()))) return false;
   // A log that cannot be read says nothing against the state.
   BRAID_ASSIGN(const log::Record catalog, log::read_one(log, heads->counters.catalog));
   return commit::decode_graph_created(catalog, log.graph()).ok();
@@ -217,7 +202,7 @@ Result<std::unique_ptr<state::State>> keep_or_replace(std::unique_ptr<state::Sta
                                                       const Checkpoints* checkpoints) {
   if (found != nullptr) {
     BRAID_ASSIGN(const bool is_kept, is_believable(*found, log));
-    if (is_kept && !would_trail_on(*found, log)) return found;
+    if (is_kept) return found;
     found.reset();
   }
   // Destroying follows links: what lies elsewhere is not ours to delete.

@@ -181,8 +181,6 @@ std::string branch_key(BranchIncarnation branch) {
   return key;
 }
 
-std::string trailing_branches_key() { return branch_key(BranchIncarnation{}); }
-
 Result<BranchIncarnation> decode_branch_key(std::string_view key) {
   KeyReader reader(key);
   reader.family(KeyFamily::branch);

@@ -91,8 +91,6 @@ Result<Applied> decode_applied_value(std::string_view value);
 std::string branch_prefix();
 std::string branch_key(BranchIncarnation branch);
 Result<BranchIncarnation> decode_branch_key(std::string_view key);
-/// That of incarnation 0, which no branch has. Its value is a position: of the branch records.
-std::string trailing_branches_key();
 
 // ---- commit and idempotency: value is a position ------------------------------------------------
 

@@ -18,7 +18,7 @@ namespace braid::state {
 /// The format of state keys and values; part of the stamp that a state directory carries.
 /// 2: edges of delta rows of all types, by both ends. 3: folds. 4: idempotency keys of branches,
 /// and never without rows of files that were gone when it was made. 5: intents. 6: the sum of
-/// positions; branch records may trail.
+/// positions.
 inline constexpr std::uint32_t kStateFormat = 6;
 
 // X(number, name, since format version, what it is).

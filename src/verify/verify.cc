@@ -8,7 +8,6 @@
 
 #include "commit/committed_rows.h"
 #include "commit/replay.h"
-#include "commit/trailing_branches.h"
 #include "log/damage.h"
 #include "state/keys.h"
 #include "state/registry.h"
@@ -94,7 +93,6 @@ class Verifier {
     if (record.position <= state_.applied().position) state_.expect(writes);
     BRAID_TRY(check_rows(record, *intents));
     const Position applied = state_.applied().position;
-    if (record.position == state_.trailing_since().value_or(applied)) expect_branches();
     if (record.position == applied) compare_state(record);
     return Unit{};
   }
@@ -164,6 +162,7 @@ class Verifier {
 
   void compare_state(const log::Record& record) {
     compared_ = true;
+    expect_branches();
     if (record.hash != state_.applied().hash) {
       note(Error(ErrorCode::corrupt, "the state names another hash than the record has")
                .with("position", record.position.value));
@@ -172,7 +171,7 @@ class Verifier {
   }
 
   void expect_branches() {
-    std::vector<state::StateWrite> writes{commit::trailing_mark(state_.trailing_since())};
+    std::vector<state::StateWrite> writes;
     commit::append_branch_effects(replay_.heads(), writes);
     state_.expect(writes);
   }

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/coding.h"
-#include "commit/trailing_branches.h"
 #include "state/keys.h"
 
 namespace braid::verify {
@@ -28,7 +27,6 @@ bool has_lower_key(const StateImage::Entry& a, const StateImage::Entry& b) {
 
 Result<StateImage> read_state_image(const state::State& state) {
   StateImage image{state.applied(), {}, &state};
-  BRAID_ASSIGN(image.trailing_since, commit::trailing_since(state));
   BRAID_TRY(state.scan_uncached("", "", [&](std::string_view key, std::string_view value) {
     if (!state::is_meta_key(key)) image.entries.push_back(entry_of(key, value));
     return true;

@@ -29,8 +29,6 @@ struct StateImage {
   std::deque<Entry> entries;
   /// Outlives this, and is asked for the keys that are to be named. nullptr: there is no state.
   const state::State* source = nullptr;
-  /// The position of its branch records, if they trail (C18).
-  std::optional<Position> trailing_since = {};
 };
 
 /// Requires: nothing is applied meanwhile (StateApplier::while_paused). Errors: those of scan().
@@ -44,7 +42,6 @@ class VerifiedState {
   VerifiedState(StateImage image, const manifest::Root& root, Note note);
 
   const state::Applied& applied() const { return image_.applied; }
-  std::optional<Position> trailing_since() const { return image_.trailing_since; }
   /// Whether there is nothing to compare: no record was applied, and no entry is there.
   bool is_blank() const { return applied().position == Position{} && image_.entries.empty(); }
 

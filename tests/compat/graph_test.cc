@@ -411,6 +411,25 @@ TEST_P(FencedCompat, HasItsFenceFromStateFromCheckpointAndFromLog) {
   }
 }
 
+// tests/compat/trailing/README.md
+TEST(TrailingBranchRecordsCompat, OpenForReadingAndWritingWithAllCommitsAndFences) {
+  const ScratchDirectory scratch;
+  unpack("../trailing", scratch);
+  for (const bool read_only : {true, false, true}) {
+    auto graph = Graph::open(scratch.path("g"), {.read_only = read_only, .accept_clock = true});
+    ASSERT_GOOD(graph);
+    EXPECT_EQ(graph->log("main")->size(), 4U);
+    EXPECT_EQ(graph->log("dev")->size(), 4U);
+    EXPECT_EQ(graph->read("dev")->version().value, 8U);
+    EXPECT_EQ(count_of(*graph, "i6"), 6);
+    EXPECT_EQ(findings_of(graph->verify()), "");
+    if (read_only) continue;
+    LoadOptions options;
+    options.fence = Fence{1, 5};
+    EXPECT_EQ(code_of(graph->load(rows_of(item("b", 2)), options)), ErrorCode::stale_fence);
+  }
+}
+
 /// Branches, mutations, folds and a cleanup (tests/compat/v1/branches/make.py).
 class BranchesCompat : public Corpus {
  protected:

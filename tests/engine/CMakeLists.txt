@@ -28,7 +28,6 @@ braid_test(engine_operation_counts SOURCES operation_counts_test.cc LAYERS engin
 braid_test(engine_shown_first SOURCES shown_first_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_no_threads SOURCES no_threads_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_fences SOURCES fences_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
-braid_test(engine_trailing_branches SOURCES trailing_branches_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_checkpoints SOURCES checkpoints_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_authorisation SOURCES authorisation_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)
 braid_test(engine_degraded SOURCES degraded_test.cc LAYERS engine LIBS fmt::fmt LABELS unit)

@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "commit/trailing_branches.h"
 #include "engine/snapshot_core.h"
 #include "sim/founding.h"
 #include "support/graph_fixture.h"
@@ -316,8 +315,7 @@ void Universe::flush_between_turns() {
   // No call of a graph does it: RocksDB does, when its write buffer is full.
   const auto state = std::const_pointer_cast<state::State>((*root)->state);
   if (!state->flush()) return;
-  const auto since = commit::trailing_since(*state);
-  if (since && *since) tally_["deaths with branches that trail"] += 1;
+  if (state->applied().position < (*root)->position) tally_["deaths with a lagging state"] += 1;
 }
 
 void Universe::reopen(const Opening& open) {

@@ -85,7 +85,7 @@ TEST(Universe, StateOfRocksDbIsBroughtUpToDateAfterEveryDeath) {
   Tally tally = run({.seed = first, .has_real_state = true, .tells_story = one != 0}, count);
   if (count < 100) return;
   EXPECT_GT(tally["checkpoints tried as the state"], 0U);
-  EXPECT_GT(tally["deaths with branches that trail"], 0U);
+  EXPECT_GT(tally["deaths with a lagging state"], 0U);
 }
 
 TEST(Universe, SameSeedHasTheSameCourse) {
