@@ -30,7 +30,11 @@ template <class Float, class Number>
 std::optional<Value> as_float(Number number) {
   if constexpr (std::is_floating_point_v<Number>) {
     const auto size = static_cast<double>(std::fabs(number));
-    if (size > double{std::numeric_limits<Float>::max()} && !std::isinf(size)) return std::nullopt;
+    // Below this a number rounds to the largest F32, as its printed form 3.4028235e38 must.
+    constexpr double kF32Overflow = 0x1.ffffffp127;
+    if (std::is_same_v<Float, float> && size >= kF32Overflow && !std::isinf(size)) {
+      return std::nullopt;
+    }
     return Value(static_cast<Float>(number));
   } else {
     const auto converted = static_cast<Float>(number);
@@ -101,6 +105,11 @@ std::optional<Value> number_as(const Value& value, ScalarKind kind) {
   std::optional<Value> out;
   visit_number(value, [&](auto held) { out = as_kind(held, kind); });
   return out;
+}
+
+std::optional<float> nearest_f32(const Value& value) {
+  const auto nearest = stored_number(value, ScalarKind::f32);
+  return nearest ? std::optional(*nearest->as<float>()) : std::nullopt;
 }
 
 std::optional<Value> stored_as(const Value& value, const PropertyType& type) {

@@ -16,6 +16,10 @@ namespace braid::columnar {
 /// is no number. Requires: a numeric kind.
 std::optional<Value> number_as(const Value& value, ScalarKind kind);
 
+/// The F32 nearest to a number of any kind. Returns nothing for a value that is not a number, and
+/// for a finite number that would round to infinity.
+std::optional<float> nearest_f32(const Value& value);
+
 /// What a property of this type takes from a value that a query computed: integers as they are or
 /// not at all, for floats the nearest; of lists each element, a Vector also from a list of numbers.
 /// Other values as they are; whether they fit is check_value()'s business.

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.h"
+#include "columnar/number.h"
 #include "exec/operators.h"
 
 namespace braid::exec {
@@ -123,19 +124,32 @@ double change(Operator op, double number) {
     case Operator::round: return std::round(number);
     case Operator::floor: return std::floor(number);
     case Operator::ceil: return std::ceil(number);
-    case Operator::to_f32: return static_cast<double>(static_cast<float>(number));
     default: break;
   }
   BRAID_ASSERT(false);
   return 0;
 }
 
-/// Of each list the F64s as F32.
+/// A number beyond the range of F32 is not rounded, so that it equals no F32.
+double rounded_to_f32(const Vector& numbers, std::size_t row) {
+  const std::size_t at = row * numbers.stride();
+  if (numbers.form() == Form::integer) {
+    return double{static_cast<float>(numbers.data<std::int64_t>()[at])};
+  }
+  if (numbers.form() == Form::natural) {
+    return double{static_cast<float>(numbers.data<std::uint64_t>()[at])};
+  }
+  const double number = numbers.data<double>()[at];
+  const auto nearest = columnar::nearest_f32(number);
+  return nearest ? double{*nearest} : number;
+}
+
+/// The same for each element of each list.
 Vector rounded_lists(const Vector& lists, std::size_t rows) {
   return strict(Form::general, {&lists}, rows, [&](Vector& out, std::size_t row) {
     Value::List rounded = *lists.data<SharedValue>()[row * lists.stride()]->as<Value::List>();
     for (Value& number : rounded) {
-      if (const auto* wide = number.as<double>()) number = static_cast<float>(*wide);
+      if (const auto nearest = columnar::nearest_f32(number)) number = *nearest;
     }
     out.data<SharedValue>()[row] = Value(std::move(rounded));
   });
@@ -163,7 +177,9 @@ Result<Vector> change_number(Operator op, const Vector& number, std::size_t rows
   if (form == Form::general) return rounded_lists(number, rows);  // to_f32 alone takes lists
   if (form == Form::real) {
     return strict(form, {&number}, rows, [&](Vector& out, std::size_t row) {
-      out.data<double>()[row] = change(op, *number_at<double>(number, row));
+      out.data<double>()[row] = op == Operator::to_f32
+                                    ? rounded_to_f32(number, row)
+                                    : change(op, *number_at<double>(number, row));
     });
   }
   if (form == Form::natural) return number;  // rounding and abs leave it

@@ -7,6 +7,7 @@
 
 #include "columnar/number.h"
 #include "columnar/value_text.h"
+#include "exec/operators.h"
 #include "exec/stages.h"
 
 namespace braid::exec {
@@ -41,7 +42,10 @@ std::optional<Value> as_property(const Vector& vector, std::size_t row,
   Value value = value_at(vector, row, from);
   if (property.shape != Shape::scalar || !columnar::is_numeric(property.kind)) return value;
   if (columnar::is_integer(property.kind)) value = as_whole_number(value);
-  return columnar::number_as(value, property.kind);
+  auto converted = columnar::number_as(value, property.kind);
+  // An F64 converts to the nearest F32, which need not equal it.
+  if (converted && total_order(*converted, value) != 0) return std::nullopt;
+  return converted;
 }
 
 class FindStage final : public Stage {

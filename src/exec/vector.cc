@@ -2,6 +2,7 @@
 #include "exec/vector.h"
 
 #include <algorithm>
+#include <cmath>
 
 namespace braid::exec {
 
@@ -166,8 +167,10 @@ Value value_at(const Vector& vector, std::size_t row, const ir::ExpressionType& 
     case Form::general: return *vector.data<SharedValue>()[at];
     case Form::real: {
       const double number = vector.data<double>()[at];
-      if (type.value.kind == ScalarKind::f32) return static_cast<float>(number);
-      return number;
+      if (type.value.kind != ScalarKind::f32) return number;
+      // Inside a comparison, to_f32 passes on a number that is beyond the range of F32.
+      const auto narrow = static_cast<float>(number);
+      return std::isinf(narrow) && !std::isinf(number) ? Value(number) : Value(narrow);
     }
     case Form::integer: {
       const std::int64_t number = vector.data<std::int64_t>()[at];

@@ -65,7 +65,7 @@ Status check_depth(std::size_t depth);
   X(divide, "/") /* of integers toward zero; by 0 an error */                      \
   X(modulo, "%") /* has the sign of the dividend; by 0 an error */                 \
   X(minus, "minus")                                                                \
-  X(to_f32, "to-f32") /* the nearest F32; of a list, of each element */            \
+  X(to_f32, "to-f32") /* the nearest F32, if any; of a list, of each element */    \
   X(lower, "lower")                                                                \
   X(upper, "upper")                                                                \
   X(length, "length")       /* of text in code points, of a list in elements */    \

@@ -2,7 +2,6 @@
 #include "ir/operand_rules.h"
 
 #include <algorithm>
-#include <cmath>
 #include <limits>
 #include <string>
 #include <string_view>
@@ -11,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.h"
+#include "ir/precision.h"
 #include "ir/type_predicates.h"
 #include "ir/typing.h"
 
@@ -150,56 +150,9 @@ Status check_comparable(const ExpressionType& a, const ExpressionType& b, bool o
   return Unit{};
 }
 
-/// The nearest F32, if there is one that is finite or the number is not.
-std::optional<float> nearest_f32(double number) {
-  const bool fits =
-      !std::isfinite(number) || std::fabs(number) <= std::numeric_limits<float>::max();
-  return fits ? std::optional(static_cast<float>(number)) : std::nullopt;
-}
-
-/// A literal as it is compared with an F32. What no F32 is near to stays: it equals none.
-Value rounded(const Value& value) {
-  if (const auto* number = value.as<double>()) {
-    const auto nearest = nearest_f32(*number);
-    return nearest ? Value(*nearest) : value;
-  }
-  const auto* list = value.as<Value::List>();
-  if (list == nullptr || list->empty() || !list->front().is<double>()) return value;
-  Value::List out;
-  for (const Value& element : *list) {
-    const Value nearest = rounded(element);
-    if (nearest.is<float>()) out.push_back(nearest);
-  }
-  return out;
-}
-
-/// Literals and parameters, also in a list, as they are compared with an F32.
-Result<Expression> rounded(Expression value) {
-  const SourceSpan span = value.span;
-  if (value.op == Operator::literal) {
-    Expression out = literal(rounded(value.literal));
-    out.span = span;
-    return out;
-  }
-  if (value.op == Operator::list) {
-    for (Expression& element : value.operands) {
-      BRAID_ASSIGN(element, rounded(std::move(element)));
-    }
-    BRAID_ASSIGN(Expression out, make(Operator::list, std::move(value.operands)));
-    out.span = span;
-    return out;
-  }
-  const bool is_parameter =
-      value.op == Operator::parameter && value.type.value.kind == ScalarKind::f64;
-  if (!is_parameter) return value;
-  Operands operands;
-  operands.push_back(std::move(value));
-  return make(Operator::to_f32, std::move(operands));
-}
-
 Status round_beside(const ExpressionType& other, Expression& value) {
   if (!is_kind(other, ScalarKind::f32)) return Unit{};
-  BRAID_ASSIGN(value, rounded(std::move(value)));
+  BRAID_ASSIGN(value, rounded_to_f32(std::move(value)));
   return Unit{};
 }
 
@@ -243,7 +196,8 @@ Result<ExpressionType> calculate(Operator op, const Operands& operands) {
 Result<ExpressionType> change_number(Operator op, const Operands& operands) {
   BRAID_TRY(expect(op, operands, is_number, "a number"));
   const ExpressionType& type = operands[0].type;
-  if (type.kind == Kind::null || is_float(type)) return value_type(ScalarKind::f64);
+  if (type.kind == Kind::null) return value_type(ScalarKind::f64);
+  if (is_float(type)) return type;
   const bool keeps = type.value.kind == ScalarKind::u64 && op != Operator::minus;
   return value_type(keeps ? ScalarKind::u64 : ScalarKind::i64);
 }
@@ -267,7 +221,7 @@ Result<ExpressionType> substring(const Operands& operands) {
 }
 
 /// What values of all these types are, where one of them is taken or all stand in a list.
-Result<ExpressionType> common(Operator op, const Operands& operands) {
+Result<ExpressionType> common(Operator op, Operands& operands) {
   const Expression* first = nullptr;
   bool all_same = true;
   for (std::size_t i = 0; i < operands.size(); ++i) {
@@ -294,10 +248,15 @@ Result<ExpressionType> common(Operator op, const Operands& operands) {
         .with("operand", static_cast<std::uint64_t>(untyped - operands.begin()));
   }
   if (all_same) return first->type;
+  narrow_literals(op, operands);
+  const auto is_f32_or_null = [](const Expression& operand) {
+    return operand.type.kind == Kind::null || is_kind(operand.type, ScalarKind::f32);
+  };
+  if (std::ranges::all_of(operands, is_f32_or_null)) return value_type(ScalarKind::f32);
   return value_type(is_number(first->type) ? common_number(operands) : first->type.value.kind);
 }
 
-Result<ExpressionType> list_of(const Operands& operands) {
+Result<ExpressionType> list_of(Operands& operands) {
   BRAID_ASSIGN(const ExpressionType type, common(Operator::list, operands));
   if (type.kind == Kind::null) return type;
   if (!is_single(type)) return wrong_kind(Operator::list, 0, operands[0], "single values");

@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "ir/operand_rules.h"
+#include "ir/precision.h"
 #include "ir/type_predicates.h"
 
 namespace braid::ir {
@@ -129,6 +130,8 @@ Result<Expression> make(Operator op, std::vector<Expression> operands) {
   Expression out;
   out.op = op;
   BRAID_ASSIGN(out.type, fit_operands(op, operands));  // N1
+  BRAID_ASSIGN(auto split, split_by_precision(op, operands));
+  if (split) return *std::move(split);
   if (!operands.empty()) out.span = operands.front().span;
   if (op == Operator::minus && operands[0].op == Operator::literal) {
     BRAID_ASSIGN(auto folded, folded_minus(operands[0].literal));

@@ -5,7 +5,7 @@
 // Numbers of all kinds compare with each other, exactly; integers are computed as I64, or as U64 if
 // a U64 is among them and nothing signed; with a float among them, as F64. What does not fit its
 // kind is an error while it runs, never another number.
-// A literal or parameter that is compared with an F32 is rounded to F32 first.
+// Literals and parameters that are compared with an F32 are rounded to F32 first (precision.h).
 // Layer: ir.
 // Threads: pure functions.
 #pragma once

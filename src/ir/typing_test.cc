@@ -155,7 +155,8 @@ TEST(Typing, ArithmeticWidens) {  // N1
     EXPECT_EQ(outcome(make(op, {operand("m"), literal(std::int64_t{-1})})), "I64");
   }
   for (const Operator op : {Operator::absolute, Operator::round, Operator::floor, Operator::ceil}) {
-    EXPECT_EQ(of(op, {"f"}), "F64");
+    EXPECT_EQ(of(op, {"f"}), "F32");
+    EXPECT_EQ(of(op, {"d"}), "F64");
     EXPECT_EQ(of(op, {"i"}), "I64");
     EXPECT_EQ(of(op, {"m"}), "U64");
     EXPECT_EQ(of(op, {"s"}), "kind");
@@ -233,6 +234,18 @@ TEST(Typing, WhatIsComparedWithF32IsRounded) {
   EXPECT_EQ(has->operands[1].literal, Value(tenth));
   const auto far = make(Operator::less, {operand("f"), literal(1e300)});
   EXPECT_EQ(far->operands[1].literal, Value(1e300));
+}
+
+TEST(Typing, CoalesceOfF32StaysF32UnlessALiteralWouldLoseDigits) {
+  const auto with = [](Value other) {
+    return outcome(make(Operator::coalesce, {operand("f"), literal(std::move(other))}));
+  };
+  EXPECT_EQ(with(0.1), "F32");
+  EXPECT_EQ(with(std::int64_t{-1}), "F32");
+  EXPECT_EQ(with(0.123456789012), "F64");
+  EXPECT_EQ(with(std::int64_t{16'777'217}), "F64");
+  EXPECT_EQ(with(1e300), "F64");
+  EXPECT_EQ(of(Operator::coalesce, {"f", "$d"}), "F64");
 }
 
 TEST(Typing, TooDeepIsRefused) {  // N2

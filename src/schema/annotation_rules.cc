@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/similar_name.h"
+#include "columnar/number.h"
 
 namespace braid::schema {
 namespace {
@@ -165,8 +166,9 @@ Result<RangeLimit> range_limit(const SignedNumber& number, ScalarKind kind) {
       std::visit([](auto value) { return static_cast<double>(value); }, number.magnitude);
   const double value = number.negative ? -magnitude : magnitude;
   if (kind == ScalarKind::f64) return RangeLimit(value);
-  if (magnitude > static_cast<double>(std::numeric_limits<float>::max())) return out_of_range(kind);
-  return RangeLimit(static_cast<double>(static_cast<float>(value)));
+  const auto nearest = columnar::nearest_f32(value);
+  if (!nearest) return out_of_range(kind);
+  return RangeLimit(double{*nearest});
 }
 
 }  // namespace braid::schema

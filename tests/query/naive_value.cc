@@ -190,6 +190,11 @@ Value Calculator::arithmetic(Operator op, const Value& a, const Value& b, Scalar
 }
 
 Value Calculator::rounded(Operator op, const Value& a, ScalarKind kind) {
+  if (const auto* list = a.as<Value::List>()) {
+    Value::List out;
+    for (const Value& one : *list) out.push_back(one.is_null() ? one : rounded(op, one, kind));
+    return out;
+  }
   if (columnar::is_integer(kind)) {
     const Wide x = *whole(a);
     if (op == Operator::minus) return integer(-x, kind);
@@ -202,8 +207,10 @@ Value Calculator::rounded(Operator op, const Value& a, ScalarKind kind) {
     case Operator::round: return std::round(x);
     case Operator::floor: return std::floor(x);
     case Operator::ceil: return std::ceil(x);
-    default: return static_cast<float>(x);
+    default: break;
   }
+  const auto narrow = static_cast<float>(*number(a));
+  return std::isinf(narrow) ? Value(x) : Value(narrow);
 }
 
 Value Calculator::apply(Operator op, const std::vector<Value>& operands,
