@@ -41,7 +41,7 @@ class Count final : public Accumulator {
 /// Rundungsfehler- analyse einiger Verfahren zur Summation endlicher Summen, ZAMM 54, 1974).
 class Sum final : public Accumulator {
  public:
-  explicit Sum(bool is_average) : is_average_(is_average) {}
+  Sum(Form result, bool is_average) : result_(result), is_average_(is_average) {}
 
   void add_group() override { totals_.emplace_back(); }
   void add(const Vector& values, std::size_t row, std::uint32_t group,
@@ -67,16 +67,32 @@ class Sum final : public Accumulator {
     totals_[group].whole += sum;
     totals_[group].count += rows;
   }
+  // X3: only the total must fit, not the partial sums, which depend on the order of the rows.
+  Status check_range() const override {
+    const bool is_natural = result_ == Form::natural;
+    const auto fits = [is_natural](const Total& total) {
+      return is_natural ? total.whole == static_cast<std::uint64_t>(total.whole)
+                        : total.whole == static_cast<std::int64_t>(total.whole);
+    };
+    if (result_ == Form::real || std::ranges::all_of(totals_, fits)) return Unit{};
+    const std::string type = is_natural ? "U64" : "I64";
+    return value_fault("range", "the sum is beyond the range of " + type)
+        .with("expected", type)
+        .with("remedy", "for an approximate total, sum floats: sum(x * 1.0)");
+  }
   Vector finish() override {
-    Vector out(Form::real, totals_.size());
+    Vector out(result_, totals_.size());
     for (std::size_t group = 0; group < totals_.size(); ++group) {
       const Total& total = totals_[group];
       if (total.count == 0) {
         out.set_null(group);
-        continue;
+      } else if (result_ == Form::integer) {
+        out.data<std::int64_t>()[group] = static_cast<std::int64_t>(total.whole);
+      } else if (result_ == Form::natural) {
+        out.data<std::uint64_t>()[group] = static_cast<std::uint64_t>(total.whole);
+      } else {
+        out.data<double>()[group] = is_average_ ? total.average() : total.sum();
       }
-      const double sum = static_cast<double>(total.whole) + total.sum();
-      out.data<double>()[group] = is_average_ ? sum / static_cast<double>(total.count) : sum;
     }
     return out;
   }
@@ -95,7 +111,18 @@ class Sum final : public Accumulator {
     }
     /// Of what is not finite, the plain sum says what it is.
     double sum() const { return std::isfinite(real) ? real + lost : real; }
+    double average() const {
+      constexpr WideInteger kExactMax = WideInteger{1} << 53;
+      if (whole >= -kExactMax && whole <= kExactMax) {
+        return (static_cast<double>(whole) + sum()) / static_cast<double>(count);
+      }
+      // A double would round the total before the division. Quotient and remainder are exact.
+      const WideInteger quotient = whole / count;
+      const auto fraction = static_cast<long double>(whole % count) / count;
+      return static_cast<double>(static_cast<long double>(quotient) + fraction);
+    }
   };
+  Form result_;
   bool is_average_;
   std::vector<Total> totals_;
 };
@@ -231,8 +258,8 @@ std::unique_ptr<Accumulator> make_accumulator(const ir::Aggregate& aggregate) {
   const ir::ExpressionType& argument = aggregate.argument.type;
   switch (aggregate.function) {
     case Function::count: return std::make_unique<Count>();
-    case Function::sum: return std::make_unique<Sum>(false);
-    case Function::average: return std::make_unique<Sum>(true);
+    case Function::sum: return std::make_unique<Sum>(form_of(aggregate.type), false);
+    case Function::average: return std::make_unique<Sum>(Form::real, true);
     case Function::minimum: return make_extreme(form_of(argument), false);
     case Function::maximum: return make_extreme(form_of(argument), true);
     case Function::collect: return std::make_unique<Collect>(argument);

@@ -108,10 +108,14 @@ Status Grouping::push(Batch batch) {
   return Unit{};
 }
 
-Batch Grouping::finish() {
+Result<Batch> Grouping::finish() {
   auto results = std::make_shared<Results>();
   results->keys = std::move(keys_);
   for (Aggregated& aggregated : aggregated_) {
+    if (const Status fits = aggregated.accumulator->check_range(); !fits) {
+      const SourceSpan& span = aggregated.aggregate.argument.span;
+      return span.length == 0 ? fits.error() : fits.error().at(span);
+    }
     results->aggregates.push_back(aggregated.accumulator->finish());
   }
   Batch out;

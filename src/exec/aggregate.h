@@ -40,6 +40,8 @@ class Accumulator {
                    std::uint64_t times) = 0;
   /// All rows to one group, those that are not null.
   virtual void add_all(const Vector& values, std::size_t rows, std::uint32_t group);
+  /// Errors: type_error if the result of a group does not fit its type. Call it before finish().
+  virtual Status check_range() const { return Unit{}; }
   /// One value a group.
   virtual Vector finish() = 0;
 };
@@ -54,7 +56,8 @@ class Grouping final : public Sink {
   ~Grouping() override { run_.release(held_bytes_); }
   Status push(Batch batch) override;
   /// All groups; one if there are no keys, none if there are keys and nothing came. Call it once.
-  Batch finish();
+  /// Errors: type_error for a sum that does not fit its type.
+  Result<Batch> finish();
 
  private:
   struct Aggregated {

@@ -39,7 +39,7 @@ Result<std::vector<std::vector<Value>>> run_plan(Run& run, const plan::Plan& pla
   Grouping grouping(run);
   Pipeline pipeline(run, plan, grouping);
   BRAID_TRY(pipeline.push(unit_batch(variables)));
-  Batch groups = grouping.finish();
+  BRAID_ASSIGN(Batch groups, grouping.finish());
   if (groups.size > 0) BRAID_TRY(output.push(std::move(groups)));
   return output.finish();
 }

@@ -79,7 +79,7 @@ std::size_t depth_of(const Pattern& pattern);
 
 enum class AggregateFunction : std::uint8_t {
   count,    ///< I64: what is not null
-  sum,      ///< F64; null of nothing
+  sum,      ///< U64 of U64, I64 of other integers, F64 of floats; null of nothing
   average,  ///< F64; null of nothing
   minimum,  ///< as the argument; null of nothing
   maximum,

@@ -176,6 +176,9 @@ Result<Aggregate> aggregate(AggregateFunction function, bool distinct, Expressio
     case AggregateFunction::average:
       if (!is_null && !is_number(type)) return refuse("numbers");
       out.type = value_type(ScalarKind::f64);
+      if (function == AggregateFunction::sum && is_integer(type)) {
+        out.type = value_type(is_kind(type, ScalarKind::u64) ? ScalarKind::u64 : ScalarKind::i64);
+      }
       break;
     case AggregateFunction::minimum:
     case AggregateFunction::maximum:

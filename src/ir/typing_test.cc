@@ -277,8 +277,11 @@ TEST(Typing, Aggregates) {
     EXPECT_EQ(aggregated(count, name), "I64");
   }
   EXPECT_EQ(aggregated(count, "o"), "blob");
+  for (const char* const name : {"i", "u", "l"}) EXPECT_EQ(aggregated(sum, name), "I64");
+  EXPECT_EQ(aggregated(sum, "m"), "U64");
+  EXPECT_EQ(aggregated(average, "m"), "F64");
   for (const AggregateFunction function : {sum, average}) {
-    EXPECT_EQ(aggregated(function, "m"), "F64");
+    EXPECT_EQ(aggregated(function, "f"), "F64");
     EXPECT_EQ(aggregated(function, "null"), "F64");
     EXPECT_EQ(aggregated(function, "s"), "kind");
     EXPECT_EQ(aggregated(function, "[]"), "kind");

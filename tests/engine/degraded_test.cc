@@ -127,7 +127,7 @@ TEST_F(Degraded, FragmentWithADamagedValueThatAQueryScans) {
   ASSERT_GOOD(restore());
   const auto answer = sum();
   ASSERT_GOOD(answer);
-  EXPECT_EQ(answer->rows.at(0).at(0), Value(39.0 * 40 / 2));
+  EXPECT_EQ(answer->rows.at(0).at(0), Value(std::int64_t{39 * 40 / 2}));
 }
 
 TEST_F(Degraded, FragmentWithADamagedValueThatAMutationScans) {

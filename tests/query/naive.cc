@@ -261,6 +261,8 @@ Value Naive::aggregate(const ir::Aggregate& aggregate, const std::vector<Match>&
   if (values.empty()) return {};
   if (aggregate.function == Function::minimum) return values.front();
   if (aggregate.function == Function::maximum) return values.back();
+  const columnar::ScalarKind kind = aggregate.type.value.kind;
+  if (columnar::is_integer(kind)) return calculator_.total(values, kind);
   long double sum = 0;
   for (const Value& one : values) {
     std::visit(

@@ -150,6 +150,12 @@ Value Calculator::integer(Wide value, ScalarKind kind) {
   return static_cast<std::int64_t>(value);
 }
 
+Value Calculator::total(const std::vector<Value>& integers, ScalarKind kind) {
+  Wide sum = 0;
+  for (const Value& one : integers) sum += *whole(one);
+  return integer(sum, kind);
+}
+
 Value Calculator::as(const Value& value, ScalarKind kind) {
   if (!number(value)) return value;
   if (!columnar::is_integer(kind)) return static_cast<double>(*number(value));

@@ -22,6 +22,8 @@ class Calculator {
   Value apply(ir::Operator op, const std::vector<Value>& operands, const ir::ExpressionType& type);
   /// A number as another kind of number; other values as they are.
   Value as(const Value& value, columnar::ScalarKind kind);
+  /// The exact sum of integers, as `kind`.
+  Value total(const std::vector<Value>& integers, columnar::ScalarKind kind);
   /// Some value was beyond its kind since the beginning.
   bool is_beyond() const { return is_beyond_; }
 

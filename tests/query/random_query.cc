@@ -351,12 +351,12 @@ class Generator {
         ir::AggregateFunction::average, ir::AggregateFunction::minimum,
         ir::AggregateFunction::maximum, ir::AggregateFunction::collect};
     while (query.aggregates.empty() || one_in(2)) {
-      // Sums are compared exactly: of small integers alone.
+      // Results are compared exactly: sums of integers only, averages of small integers only.
       Expression argument = one_in(3) ? ir::variable(query.variables, one_of(bound_)) : any_value();
       const ir::AggregateFunction function = one_of(functions);
-      const bool adds =
-          function == ir::AggregateFunction::sum || function == ir::AggregateFunction::average;
-      if (adds && argument.type.value.kind != ScalarKind::i32) continue;
+      const ScalarKind kind = argument.type.value.kind;
+      if (function == ir::AggregateFunction::sum && !columnar::is_integer(kind)) continue;
+      if (function == ir::AggregateFunction::average && kind != ScalarKind::i32) continue;
       auto made = ir::aggregate(function, one_in(3), std::move(argument));
       if (!made) continue;
       query.aggregates.push_back(*std::move(made));

@@ -164,6 +164,22 @@ Result<std::vector<ir::Expression>> ExpressionLowerer::lower_operands(
   return out;
 }
 
+// A quotient of a sum keeps its fraction, and a difference of sums is signed: queries such as
+// `sum(x) / count(x)` and `sum(a) - sum(b)` rely on both, whatever the type of the sum.
+Result<ir::Expression> ExpressionLowerer::make_operator(
+    Operator op, std::vector<ir::Expression> operands) const {
+  BRAID_ASSIGN(ir::Expression out, ir::make(op, std::move(operands)));
+  if ((op != Operator::divide && op != Operator::subtract) || !is_integer_sum(out)) return out;
+  if (op == Operator::divide) {
+    BRAID_ASSIGN(out.operands[0],
+                 ir::make(Operator::multiply, {std::move(out.operands[0]), ir::literal(1.0)}));
+    return ir::make(op, std::move(out.operands));
+  }
+  if (!ir::is_kind(out.type, ScalarKind::u64)) return out;
+  BRAID_ASSIGN(out.operands[1], ir::make(Operator::minus, {std::move(out.operands[1])}));
+  return ir::make(Operator::add, std::move(out.operands));
+}
+
 Result<ir::Expression> ExpressionLowerer::lower_operator(const syntax::Expression& written) {
   BRAID_ASSIGN(std::vector<ir::Expression> operands, lower_operands(written));
   Operator op = operator_of(written.kind);
@@ -171,7 +187,7 @@ Result<ir::Expression> ExpressionLowerer::lower_operator(const syntax::Expressio
     op = Operator::contains_element;
   }
   if (written.kind == Kind::in) std::swap(operands[0], operands[1]);
-  Result<ir::Expression> out = ir::make(op, std::move(operands));
+  Result<ir::Expression> out = make_operator(op, std::move(operands));
   if (out && written.kind == Kind::is_not_null) {
     std::vector<ir::Expression> inner;
     inner.push_back(*std::move(out));

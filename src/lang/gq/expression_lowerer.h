@@ -71,11 +71,14 @@ class ExpressionLowerer {
   virtual Result<ir::Expression> lower_aggregate(const syntax::Expression& written,
                                                  ir::AggregateFunction function) = 0;
   virtual Result<ir::Expression> lower_exists(const syntax::Expression& written) = 0;
+  /// Whether `value` is a sum of integers, or an integer computed from one.
+  virtual bool is_integer_sum(const ir::Expression& /*value*/) const { return false; }
 
  private:
   Result<ir::Expression> lower_any(const syntax::Expression& written);
   Result<ir::Expression> lower_call(const syntax::Expression& written);
   Result<ir::Expression> lower_operator(const syntax::Expression& written);
+  Result<ir::Expression> make_operator(ir::Operator op, std::vector<ir::Expression> operands) const;
   Result<std::vector<ir::Expression>> lower_operands(const syntax::Expression& written);
 
   const ParameterTable& parameters_;

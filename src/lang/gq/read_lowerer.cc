@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "ir/type_predicates.h"
 #include "ir/typing.h"
 
 namespace braid::gq {
@@ -152,6 +153,16 @@ Result<ir::Expression> ReadLowerer::lower_word(const syntax::Expression& written
   const auto found = columns_.find(written.name.text);
   if (place_ != Place::order || found == columns_.end()) return PatternLowerer::lower_word(written);
   return ir::result(Operator::output, found->second, out_.columns[found->second].value.type);
+}
+
+bool ReadLowerer::is_integer_sum(const ir::Expression& value) const {
+  if (!ir::is_integer(value.type)) return false;
+  if (value.op == Operator::output) return is_integer_sum(out_.columns[value.index].value);
+  if (value.op == Operator::aggregate) {
+    return out_.aggregates[value.index].function == ir::AggregateFunction::sum;
+  }
+  return std::ranges::any_of(value.operands,
+                             [this](const auto& each) { return is_integer_sum(each); });
 }
 
 // A pattern is the same wherever it stands: it knows no columns, and aggregates nothing.
