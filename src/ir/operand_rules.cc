@@ -122,6 +122,7 @@ std::string_view comparison_remedy(const ExpressionType& a, const ExpressionType
   if (either(ScalarKind::date) && either(ScalarKind::date_time)) {
     return "compare days, date(x), or moments, datetime(x)";
   }
+  if (either(ScalarKind::date) && (is_integer(a) || is_integer(b))) return kIntegerDateRemedy;
   if (!either(ScalarKind::string)) return {};
   return text_remedy(a.value.kind == ScalarKind::string ? b.value.kind : a.value.kind);
 }

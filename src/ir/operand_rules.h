@@ -20,6 +20,10 @@ Result<ExpressionType> fit_operands(Operator op, std::vector<Expression>& operan
 /// How a text becomes a value of this kind; empty: it does not.
 std::string_view text_remedy(columnar::ScalarKind kind);
 
+/// The remedy for an integer that stands where a Date is expected.
+inline constexpr std::string_view kIntegerDateRemedy =
+    "an integer is not a date; write date(\"2026-05-14\")";
+
 /// A literal text beside an enumeration must be one of its values; of a list each text.
 Status check_enumeration(const ExpressionType& enumeration, const Expression& text);
 

@@ -228,6 +228,9 @@ Status check_assignable(const PropertyType& property, const Expression& value) {
                                                   columnar::to_string(property), describe(value)))
                             .with("expected", columnar::to_string(property))
                             .with("actual", describe(value));
+    if (property.kind == ScalarKind::date && columnar::is_integer(type.value.kind)) {
+      return error.with("remedy", std::string(kIntegerDateRemedy));
+    }
     const std::string_view remedy = text_remedy(property.kind);
     const bool is_plain = property.shape == Shape::scalar && is_text(type) && !remedy.empty();
     return is_plain ? error.with("remedy", std::string(remedy)) : error;

@@ -427,7 +427,8 @@ bool RecordParser::value_fault(ValueProblem problem, const std::string& property
             problem.token.begin,
             syntax ? 0 : extent(problem.token),
             field_,
-            std::move(problem.expected)};
+            std::move(problem.expected),
+            std::move(problem.remedy)};
   return false;
 }
 

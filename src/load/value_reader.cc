@@ -29,6 +29,7 @@ std::string_view name_of(Kind kind) {
 struct Refusal {
   ErrorCode code = ErrorCode::type_error;
   std::string message;
+  std::string remedy = {};
 };
 using Refused = std::optional<Refusal>;
 
@@ -153,8 +154,31 @@ Refused read_blob(const JsonCursor& cursor, const JsonToken& token, Blob& out) {
   return std::nullopt;
 }
 
+/// An integer outside the years of four digits is most likely YYYYMMDD or a Unix time. Such a year
+/// can still be written as text, which is how export writes it.
+Refused read_day_count(const JsonCursor& cursor, const JsonToken& token, Date& out) {
+  constexpr std::int64_t kDaysMin = -4'371'587;  // -9999-01-01
+  constexpr std::int64_t kDaysMax = 2'932'896;   // 9999-12-31
+  std::int64_t days = 0;
+  if (Refused refused = read_integer(cursor, token, false, days)) return refused;
+  if (days >= kDaysMin && days <= kDaysMax) {
+    out.days = static_cast<std::int32_t>(days);
+    return std::nullopt;
+  }
+  const std::string digits = std::to_string(days);
+  std::string example = "YYYY-MM-DD";
+  if (digits.size() == 8) {
+    const std::string text =
+        digits.substr(0, 4) + '-' + digits.substr(4, 2) + '-' + digits.substr(6);
+    if (columnar::parse_date(text)) example = text;
+  }
+  return Refusal{.message = "an integer counts days since 1970-01-01, and " + digits + " days is " +
+                            (days > 0 ? "after the year 9999" : "before the year -9999"),
+                 .remedy = "write the date as a string: \"" + example + '"'};
+}
+
 Refused read_date(const JsonCursor& cursor, const JsonToken& token, Date& out) {
-  if (token.kind != Kind::string) return read_integer(cursor, token, false, out.days);
+  if (token.kind != Kind::string) return read_day_count(cursor, token, out);
   const auto date = columnar::parse_date(cursor.string(token));
   if (!date) return Refusal{.message = date.error().message()};
   out = *date;
@@ -218,7 +242,8 @@ Refused read_scalar(const JsonCursor& cursor, const JsonToken& token, ScalarKind
 
 ValueProblem problem(Refusal refusal, std::string expected, const JsonToken& token) {
   std::string message = "expected " + expected + ": " + std::move(refusal.message);
-  return {refusal.code, std::move(message), std::move(expected), token, std::nullopt};
+  return {refusal.code, std::move(message), std::move(expected),
+          token,        std::nullopt,       std::move(refusal.remedy)};
 }
 
 ValueProblem syntax_problem(const JsonCursor& cursor) {

@@ -7,7 +7,7 @@
 //   I32, U32      an integer; a number with a fraction or exponent is none
 //   I64, U64      likewise, or a string of its decimal digits
 //   F32, F64      a number that does not overflow, or "NaN", "Infinity", "-Infinity"
-//   Date          "YYYY-MM-DD", or an integer: days since 1970-01-01
+//   Date          "YYYY-MM-DD", or an integer: days since 1970-01-01, in the years -9999 to 9999
 //   DateTime      columnar::parse_date_time, or an integer: milliseconds since then
 //   lists         an array; Vector(n): an array of exactly n numbers
 //   nullable      null
@@ -36,6 +36,8 @@ struct ValueProblem {
   JsonToken token;
   /// Which element of a list or vector it is.
   std::optional<std::size_t> element;
+  /// What to do about it; empty if there is no advice.
+  std::string remedy = {};
 };
 
 /// Reads the value at the cursor. A problem's code is parse_error (its token begins and ends at the

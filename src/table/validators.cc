@@ -126,12 +126,20 @@ Status validate_endpoint(const PendingRows& rows, const RowRef& edge,
     exists = stored.has_value();
   }
   if (exists) return Unit{};
-  return violation("endpoint",
-                   fmt::format("there is no {} \"{}\" for the edge {} to {}", node_type.name, id,
-                               edge.type.name, which == "from" ? "leave" : "reach"),
-                   edge)
-      .with("field", std::string(which))
-      .with("value", std::string(id));
+  const Error error =
+      violation("endpoint",
+                fmt::format("there is no {} \"{}\" for the edge {} to {}", node_type.name, id,
+                            edge.type.name, which == "from" ? "leave" : "reach"),
+                edge)
+          .with("field", std::string(which))
+          .with("value", std::string(id));
+  const bool has_date_key = std::ranges::any_of(node_type.key, [&](const schema::Member& member) {
+    return node_type.properties[member.property].type.kind == columnar::ScalarKind::date;
+  });
+  if (!has_date_key) return error;
+  return error.with(
+      "remedy",
+      "in an identity, a Date is written as days since 1970-01-01: \"19787\" for 2024-03-05");
 }
 
 constexpr std::size_t kPartRows = 16'384;

@@ -149,11 +149,14 @@ Result<std::vector<Value>> bind(const std::vector<ir::Parameter>& declared,
     const Value value = found == given.end() ? Value() : found->second;
     auto fitting = converted(value, type);
     if (!fitting) {
-      return Error(ErrorCode::bad_request,
-                   fmt::format("the value of the parameter ${} is no {}", name, expected))
-          .with("parameter", name)
-          .with("expected", expected)
-          .with("actual", columnar::describe(value));
+      const Error error =
+          Error(ErrorCode::bad_request,
+                fmt::format("the value of the parameter ${} is no {}", name, expected))
+              .with("parameter", name)
+              .with("expected", expected)
+              .with("actual", columnar::describe(value));
+      if (type.kind != ScalarKind::date) return error;
+      return error.with("remedy", "write a date as a string: \"YYYY-MM-DD\"");
     }
     out.push_back(*std::move(fitting));
   }
