@@ -9,6 +9,7 @@
 #include <simdjson.h>
 
 #include "base/assert.h"
+#include "base/line_ends.h"
 
 namespace braid::load {
 namespace {
@@ -62,7 +63,8 @@ std::string shown(std::string_view text) {
 RecordFault of_unclosed(std::string_view text, const RecordFault& fault) {
   if (fault.at < text.size() && text[fault.at] != '{') return fault;
   const std::string_view before = text.substr(0, fault.at);
-  if (before.find('\n', before.find_last_not_of(kSpace)) == std::string_view::npos) return fault;
+  const std::size_t last = before.find_last_not_of(kSpace);
+  if (base::find_line_end(before, last) == std::string_view::npos) return fault;
   return {ErrorCode::parse_error, "the record is not closed: '}' is missing", 0, 0, "", "'}'"};
 }
 
@@ -123,7 +125,7 @@ Result<bool> JsonlReader::read(LoadRow& row) {
 // Most records are a line each: what parses as one needs no frame. What does not is left to the
 // long way, which reads the same record, or says what is wrong with it.
 bool JsonlReader::read_line(LoadRow& row) {
-  const std::size_t newline = window().find('\n');
+  const std::size_t newline = base::find_line_end(window());
   const bool is_last = newline == std::string_view::npos;
   if (is_last && !ended_) return false;
   const std::string_view line = window().substr(0, newline);
@@ -138,12 +140,13 @@ bool JsonlReader::read_line(LoadRow& row) {
     begin_ = end_;
     return true;
   }
-  if (is_last || (!rest.empty() && rest != "\r")) {
+  if (is_last || !rest.empty()) {
     consume(parser_.end());
     return true;
   }
-  begin_ += newline + 1;
-  place_ = {place_.byte + newline + 1, place_.line + 1, 1};
+  const std::size_t size = newline + (base::ends_line(window(), newline) ? 1 : 2);
+  place_ = {place_.byte + size, place_.line + 1, 1, window()[size - 1] == '\r'};
+  begin_ += size;
   return true;
 }
 
@@ -275,12 +278,15 @@ Error JsonlReader::fault_error(std::string_view text, const RecordFault& fault) 
 
 JsonlReader::Place JsonlReader::place_after(std::string_view text) const {
   Place place = place_;
+  if (text.empty()) return place;
   place.byte += text.size();
-  const auto lines = std::count(text.begin(), text.end(), '\n');
+  place.follows_cr = text.ends_with('\r');
+  if (place_.follows_cr && text.starts_with('\n')) text.remove_prefix(1);  // J4
+  const std::size_t lines = base::count_line_ends(text);
   place.line += static_cast<std::uint32_t>(lines);
   if (lines > 0) {
     place.column = 1;
-    text.remove_prefix(text.rfind('\n') + 1);
+    text.remove_prefix(text.find_last_of("\r\n") + 1);
   }
   const auto points = std::count_if(text.begin(), text.end(), [](char c) { return !continues(c); });
   place.column += static_cast<std::uint32_t>(points);

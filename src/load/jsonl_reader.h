@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A stream of JSON records as typed rows: JSON Lines, or values of several lines one after the
-// other. Files of any size in bounded memory; a byte order mark, CRLF, blank lines and a missing
-// final newline are accepted.
+// other. Files of any size in bounded memory; a byte order mark, CRLF or CR, blank lines and a
+// missing final newline are accepted.
 //
 // Every error has the details file, line, byte, field, value and expected (field and value where
 // there is one) and a span. Lines count from 1, bytes from 0 with the byte order mark.
@@ -76,6 +76,8 @@ class JsonlReader {
     std::uint32_t line = 1;
     /// In code points, from 1.
     std::uint32_t column = 1;
+    /// The byte before is a CR, which has been counted as a line end: an LF here belongs to it.
+    bool follows_cr = false;
   };
 
   Result<bool> read(LoadRow& row);

@@ -334,6 +334,26 @@ TEST(JsonlReader, RowsDoNotDependOnHowTheSourceCutsTheText) {
   }
 }
 
+// J4
+TEST(JsonlReader, EveryLineEndCountsOnceWhereverTheTextIsCut) {
+  for (const char* const line_end : {"\n", "\r\n", "\r"}) {
+    const std::string good = fmt::format(
+        R"({{"type":"Thing"}}{0}{0}{{{0}"type":"Thing"}} {0}{{"type":"Thing"}}{0})", line_end);
+    for (std::size_t buffer_bytes = 1; buffer_bytes <= good.size() + 1; ++buffer_bytes) {
+      const JsonlOptions options{.file = "", .buffer_bytes = buffer_bytes};
+      const auto rows = read_all(good, options);
+      ASSERT_TRUE(rows);
+      EXPECT_THAT(*rows, testing::ElementsAre(testing::Field(&LoadRow::line, 1),
+                                              testing::Field(&LoadRow::line, 3),
+                                              testing::Field(&LoadRow::line, 5)));
+      const auto refused = read_all(good + " x", options);
+      ASSERT_FALSE(refused);
+      EXPECT_EQ(refused.error().span()->line, 6U);
+      EXPECT_EQ(refused.error().span()->column, 2U);
+    }
+  }
+}
+
 // J5
 TEST(JsonlReader, RowsBeforeAnErrorAreGiven) {
   const std::string text = "{\"type\":\"Thing\"}\n{\"type\":\"Thing\"}\n{\"type\":\"No\"}\n";

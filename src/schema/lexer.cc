@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "schema/lexer.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/line_ends.h"
 #include "base/utf8.h"
 
 namespace braid::schema {
@@ -28,6 +30,24 @@ int hex_value(char c) {
 }
 
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+
+bool has_cr_between_tokens(std::string_view text) {
+  if (text.find('\r') == std::string_view::npos) return false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const std::string_view rest = text.substr(at);
+    if (rest.starts_with('\r')) return true;
+    if (rest.starts_with("//")) {
+      at = std::min(base::find_line_end(text, at), text.size()) - 1;
+    } else if (rest.starts_with("/*")) {
+      at = std::min(text.find("*/", at + 2), text.size()) + 1;
+    } else if (rest.starts_with('"')) {
+      for (++at; at < text.size() && text[at] != '"'; ++at) {
+        if (text[at] == '\\') ++at;
+      }
+    }
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -54,7 +74,7 @@ Status check_source(std::string_view source) {
       return Error(ErrorCode::parse_error, "this byte is not UTF-8; save the schema text as UTF-8")
           .at(here);
     }
-    if (source[here.byte] == '\n') {
+    if (base::ends_line(source, here.byte)) {
       ++here.line;
       here.column = 1;
     } else {
@@ -65,7 +85,8 @@ Status check_source(std::string_view source) {
   return Unit{};
 }
 
-Lexer::Lexer(std::string_view source) : source_(source) {
+Lexer::Lexer(std::string_view source)
+    : source_(source), has_cr_line_ends_(has_cr_between_tokens(source)) {
   if (source_.starts_with(kByteOrderMark)) cursor_.byte = kByteOrderMark.size();
 }
 
@@ -108,7 +129,7 @@ char Lexer::at(std::size_t ahead) const {
 }
 
 void Lexer::advance() {
-  if (source_[cursor_.byte] == '\n') {
+  if (base::ends_line(source_, cursor_.byte)) {
     ++cursor_.line;
     cursor_.column = 1;
   } else {
@@ -135,7 +156,8 @@ Status Lexer::skip_blank() {
     if (c == ' ' || c == '\t' || c == '\r' || c == '\n') {
       advance();
     } else if (c == '/' && at(1) == '/') {
-      while (!at_end() && at(0) != '\n') advance();
+      BRAID_TRY(base::check_line_comment(source_, span_from(cursor_)));
+      while (!at_end() && !base::is_line_end(at(0))) advance();
     } else if (c == '/' && at(1) == '*') {
       const Cursor start = cursor_;
       advance_by(2);
@@ -197,6 +219,9 @@ Result<Token> Lexer::cut_string() {
   while (!at_end() && at(0) != '"') {
     if (at(0) == '\\') {
       BRAID_TRY(cut_escape(text));
+    } else if (has_cr_line_ends_ && at(0) == '\r') {
+      if (base::ends_line(source_, cursor_.byte)) text.push_back('\n');
+      advance();
     } else {
       const std::size_t from = cursor_.byte;
       advance();

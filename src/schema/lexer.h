@@ -75,6 +75,9 @@ class Lexer {
   Result<std::uint32_t> cut_four_hex_digits(const Cursor& escape);
 
   std::string_view source_;
+  /// The text has a CR between its tokens. A CR or CRLF in a string is then a line end of the file
+  /// and stands for LF. In any other text it is data.
+  bool has_cr_line_ends_;
   Cursor cursor_;
   std::optional<Token> peeked_;
   Cursor before_peeked_;

@@ -30,6 +30,38 @@ TEST(SchemaParser, EmptyTextThenEmptyDocument) {
   EXPECT_THAT(parsed("\xEF\xBB\xBF // nothing\n/* at all */").declarations, SizeIs(0));
 }
 
+std::string joined_lines(std::initializer_list<std::string_view> lines, std::string_view line_end) {
+  std::string text;
+  for (const std::string_view line : lines) text.append(line).append(line_end);
+  return text;
+}
+
+TEST(SchemaParser, EveryLineEndThenTheSameDocument) {
+  for (const char* const line_end : {"\n", "\r\n", "\r"}) {
+    const Document document = parsed(joined_lines(
+        {"node A {} // first", "// second", "node B @description(\"x", "y\\r\") {}"}, line_end));
+    EXPECT_EQ(document, parsed(R"(node A {} node B @description("x\ny\r") {})"));
+  }
+}
+
+TEST(SchemaParser, EveryLineEndThenTheSamePlaceOfAnError) {
+  for (const char* const line_end : {"\n", "\r\n", "\r"}) {
+    for (const char* const wrong : {" #", " \xFF"}) {
+      const auto document = parse(joined_lines({"// first", "", wrong}, line_end));
+      ASSERT_FALSE(document);
+      EXPECT_EQ(document.error().span()->line, 3U);
+      EXPECT_EQ(document.error().span()->column, 2U);
+    }
+  }
+}
+
+TEST(SchemaParser, TextAfterALineSeparatorInACommentThenParseError) {
+  const auto document = parse("// firms\u2028node Firm {}");
+  ASSERT_FALSE(document);
+  EXPECT_EQ(document.error().code(), ErrorCode::parse_error);
+  EXPECT_EQ(document.error().span()->column, 9U);
+}
+
 TEST(SchemaParser, EdgeThenAllItsParts) {
   const Document document = parsed(
       "edge WorksAt : Person->Company @card(1..) @description(\"d\") @odd(x, n = 1.5) {\n"

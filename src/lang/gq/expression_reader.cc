@@ -165,7 +165,7 @@ Result<syntax::Expression> QueryReader::primary(std::size_t depth) {
     case TokenKind::string: {
       cursor_.take();
       Expression out = leaf(Kind::literal, token.span);
-      out.value = string_value(cursor_.text_of(token));
+      out.value = string_value(cursor_.text_of(token), token.has_cr_line_ends);
       return out;
     }
     case TokenKind::integer:

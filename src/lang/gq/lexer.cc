@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.h"
+#include "base/line_ends.h"
 #include "base/utf8.h"
 
 namespace braid::gq {
@@ -124,6 +125,7 @@ class Lexer {
 
   std::string_view text_;
   SourceSpan here_;
+  bool has_cr_line_ends_ = false;
 };
 
 Result<std::vector<Token>> Lexer::run() {
@@ -134,6 +136,9 @@ Result<std::vector<Token>> Lexer::run() {
     BRAID_TRY(skip_blank());
     const SourceSpan start = here_;
     if (at_end()) {
+      if (has_cr_line_ends_) {
+        for (Token& token : tokens) token.has_cr_line_ends = token.kind == TokenKind::string;
+      }
       tokens.push_back({TokenKind::end, start});
       return tokens;
     }
@@ -151,8 +156,9 @@ Status Lexer::advance() {
     return Error(ErrorCode::parse_error, "this byte is not UTF-8; save the query text as UTF-8")
         .at(span);
   }
+  const bool ends_line = base::ends_line(text_, here_.byte);
   here_.byte += point.size;
-  if (point.value == U'\n') {
+  if (ends_line) {
     ++here_.line;
     here_.column = 1;
   } else {
@@ -165,6 +171,7 @@ Status Lexer::skip_blank() {
   for (;;) {
     const char c = at(0);
     if (c == ' ' || c == '\t' || c == '\r' || c == '\n') {
+      has_cr_line_ends_ = has_cr_line_ends_ || c == '\r';
       BRAID_TRY(advance());
     } else if (c == '/' && (at(1) == '/' || at(1) == '*')) {
       BRAID_TRY(skip_comment());
@@ -177,6 +184,7 @@ Status Lexer::skip_blank() {
 Status Lexer::skip_comment() {
   const SourceSpan start = here_;
   const bool block = at(1) == '*';
+  if (!block) BRAID_TRY(base::check_line_comment(text_, start));
   skip(2);
   const SourceSpan opening = from(start);
   while (!at_end()) {
@@ -184,7 +192,7 @@ Status Lexer::skip_comment() {
       skip(2);
       return Unit{};
     }
-    if (!block && at(0) == '\n') return Unit{};
+    if (!block && base::is_line_end(at(0))) return Unit{};
     BRAID_TRY(advance());
   }
   if (!block) return Unit{};
@@ -308,12 +316,17 @@ Result<std::vector<Token>> tokenize(std::string_view text) {
   return Lexer(text).run();
 }
 
-std::string string_value(std::string_view quoted) {
+std::string string_value(std::string_view quoted, bool has_cr_line_ends) {
   BRAID_ASSERT(quoted.size() >= 2);
   std::string_view rest = quoted.substr(1, quoted.size() - 2);
   std::string out;
   out.reserve(rest.size());
   while (!rest.empty()) {
+    if (has_cr_line_ends && rest.front() == '\r') {
+      if (base::ends_line(rest, 0)) out.push_back('\n');
+      rest.remove_prefix(1);
+      continue;
+    }
     if (rest.front() != '\\') {
       out.push_back(rest.front());
       rest.remove_prefix(1);

@@ -63,6 +63,9 @@ enum class TokenKind : std::uint8_t {
 struct Token {
   TokenKind kind = TokenKind::end;
   SourceSpan span;
+  /// Set on a string if the text has a CR outside its strings. A CR or CRLF in the string is then a
+  /// line end of the file and stands for LF. In any other text it is data.
+  bool has_cr_line_ends = false;
 };
 
 /// How messages call a kind: `"{"`, `an identifier`, `the end of the text`.
@@ -73,6 +76,6 @@ std::string describe(TokenKind kind);
 Result<std::vector<Token>> tokenize(std::string_view text);
 
 /// The characters that a string token stands for. Requires: the text of a token of kind `string`.
-std::string string_value(std::string_view quoted);
+std::string string_value(std::string_view quoted, bool has_cr_line_ends = false);
 
 }  // namespace braid::gq

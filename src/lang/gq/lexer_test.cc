@@ -39,6 +39,36 @@ TEST(GqLexer, WordsAndNumbersAreToldApart) {
                           floating, string, end));
 }
 
+TEST(GqLexer, EveryLineEndEndsACommentAndCountsOnce) {
+  using enum TokenKind;
+  for (const std::string line_end : {"\n", "\r\n", "\r"}) {
+    EXPECT_THAT(kinds_of("a // b" + line_end + "12"), ElementsAre(identifier, integer, end));
+    std::string text;
+    for (const char* line : {"a // b", "/*", "*/ \"", "\""}) text.append(line).append(line_end);
+    const SourceSpan place = fault_of(text + " #");
+    EXPECT_EQ(place.line, 5U);
+    EXPECT_EQ(place.column, 2U);
+  }
+}
+
+TEST(GqLexer, CrInAStringIsALineEndOnlyInATextWithSuchLineEnds) {
+  const auto first_string = [](std::string_view text) {
+    const Token token = tokenize(text)->front();
+    return string_value(text.substr(0, token.span.length), token.has_cr_line_ends);
+  };
+  EXPECT_EQ(first_string("\"a\r\nb\\r\"\r\n"), "a\nb\r");
+  EXPECT_EQ(first_string("\"a\rb\\r\"\r"), "a\nb\r");
+  EXPECT_EQ(first_string("\"a\r\nb\r\"\n"), "a\r\nb\r");
+}
+
+TEST(GqLexer, TextAfterAnotherLineSeparatorInACommentIsRefused) {
+  for (const std::string separator : {"\v", "\f", "\u0085", "\u2028", "\u2029"}) {
+    EXPECT_EQ(fault_of("// a" + separator + " where").column, 5U);
+    EXPECT_THAT(kinds_of("// a" + separator + " \n"), ElementsAre(TokenKind::end));
+    EXPECT_THAT(kinds_of("/* a" + separator + "b */"), ElementsAre(TokenKind::end));
+  }
+}
+
 TEST(GqLexer, SymbolsAreCutLongestFirst) {
   using enum TokenKind;
   EXPECT_THAT(

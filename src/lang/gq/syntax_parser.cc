@@ -100,7 +100,8 @@ Status annotations(TokenCursor& cursor, Query& query) {
     cursor.take();
     BRAID_TRY(cursor.expect(TokenKind::left_parenthesis));
     BRAID_ASSIGN(const Token string, cursor.expect(TokenKind::string));
-    (is_description ? query.description : query.instruction) = string_value(cursor.text_of(string));
+    (is_description ? query.description : query.instruction) =
+        string_value(cursor.text_of(string), string.has_cr_line_ends);
     BRAID_TRY(cursor.expect(TokenKind::right_parenthesis));
   }
   return Unit{};
