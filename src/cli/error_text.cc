@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/line_ends.h"
 #include "base/utf8.h"
 #include "cli/text.h"
 #include "columnar/value_text.h"
@@ -33,11 +34,10 @@ struct Cell {
 /// The line of `text` around `byte`, without its end, and where it starts.
 std::pair<std::string_view, std::size_t> line_around(std::string_view text, std::size_t byte) {
   byte = std::min(byte, text.size());
-  const std::size_t before = byte == 0 ? std::string_view::npos : text.rfind('\n', byte - 1);
-  const std::size_t start = before == std::string_view::npos ? 0 : before + 1;
-  const std::size_t end = std::min(text.find('\n', start), text.size());
-  std::string_view line = text.substr(start, end - start);
-  if (line.ends_with('\r')) line.remove_suffix(1);
+  std::size_t start = byte;
+  while (start > 0 && !base::ends_line(text, start - 1)) --start;
+  const std::size_t end = std::min(base::find_line_end(text, start), text.size());
+  const std::string_view line = text.substr(start, end - start);
   return {line, start};
 }
 
@@ -103,8 +103,7 @@ Error placed_in(const Source& source, const Error& error) {
   const std::size_t end = source.text.find_last_not_of(" \t\r\n") + 1;
   if (span.byte < end) return error.at(span);
   const auto [line, start] = line_around(source.text, end);
-  const auto lines = std::count(source.text.begin(),
-                                source.text.begin() + static_cast<std::ptrdiff_t>(start), '\n');
+  const std::size_t lines = base::count_line_ends(std::string_view(source.text).substr(0, start));
   span = {.line = source.first_line + static_cast<std::uint32_t>(lines), .byte = end};
   for (std::size_t at = start; at < end; ++span.column) {
     at += std::max<std::size_t>(base::decode_utf8(line.substr(at - start)).size, 1);

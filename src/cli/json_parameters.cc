@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/line_ends.h"
 #include "base/utf8.h"
 #include "load/json_text.h"
 
@@ -24,7 +25,7 @@ SourceSpan span_at(std::string_view text, std::size_t byte, std::size_t length) 
   SourceSpan span;
   while (span.byte < byte) {
     const std::size_t size = base::decode_utf8(text.substr(span.byte)).size;
-    if (text[span.byte] == '\n') {
+    if (base::ends_line(text, span.byte)) {
       ++span.line;
       span.column = 1;
     } else {

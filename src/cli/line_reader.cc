@@ -9,6 +9,7 @@
 
 #include <editline/readline.h>
 
+#include "base/line_ends.h"
 #include "env/terminal.h"
 
 namespace braid::cli {
@@ -78,7 +79,11 @@ class InputReader final : public LineReader {
         return Error(ErrorCode::resource_limit, "a line of standard input is too long")
             .with("limit", kLineBytesMax);
       }
-      if (const std::size_t end = buffer_.find('\n', searched); end != std::string::npos) {
+      if (!buffer_.empty() && std::exchange(follows_cr_, false) && buffer_.front() == '\n') {
+        buffer_.erase(0, 1);
+      }
+      if (const auto end = base::find_line_end(buffer_, searched); end != std::string::npos) {
+        follows_cr_ = buffer_[end] == '\r';
         std::string line = buffer_.substr(0, end);
         buffer_.erase(0, end + 1);
         return std::optional(std::move(line));
@@ -101,6 +106,8 @@ class InputReader final : public LineReader {
  private:
   Console& console_;
   std::string buffer_;
+  /// The last line ended in a CR. The LF of a CRLF may arrive with a later read.
+  bool follows_cr_ = false;
 };
 
 }  // namespace

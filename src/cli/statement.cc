@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/line_ends.h"
 #include "lang/gq/lexer.h"
 #include "lang/gq/syntax_parser.h"
 
@@ -38,7 +39,9 @@ void Statement::add(std::string_view line) {
       inside_ = Inside::nothing;
       ++i;
     } else if (c == '/' && at(i + 1) == '/') {
-      return;
+      // A comment that the lexer refuses counts as a token, so that it is parsed and reported.
+      if (!first_token_ && !base::check_line_comment(text_, {.byte = i})) first_token_ = i;
+      i = base::find_line_end(text_, i);
     } else if (c == '/' && at(i + 1) == '*') {
       inside_ = Inside::comment;
       ++i;

@@ -48,6 +48,21 @@ TEST_F(ShellProgram, AStatementOfAFileEndsWhereTheNextOneBegins) {
   EXPECT_THAT(out, EndsWith("p.slug\r\nann\r\n"));
 }
 
+TEST_F(ShellProgram, ReadsEveryLineEndAlike) {
+  const std::string graph = make_graph();
+  for (const char* const line_end : {"\n", "\r\n", "\r"}) {
+    std::string input;
+    for (const char* const line :
+         {".format csv", "match { $p: Person // only one", "$p.slug = \"bob\" } return { $p.slug }",
+          "// wrong", "match { $p: Nobody } return { $p }", "// last"}) {
+      input.append(line).append(line_end);
+    }
+    const Ran ran = braid({"shell", graph}, {input, {}, {}});
+    EXPECT_EQ(ran.out, "p.slug\r\nbob\r\n");
+    EXPECT_THAT(ran.err, HasSubstr(":5:13"));
+  }
+}
+
 TEST_F(ShellProgram, ChangesAllRowsOnlyWhereThatIsMeant) {
   const std::string graph = make_graph();
   const Surroundings update = {"update Person set { age: 1 }\n", {}, {}};

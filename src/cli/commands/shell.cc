@@ -112,7 +112,6 @@ class Shell {
       if (!read) break;
       std::string_view line = *read;
       if (++line_number == 1) line = without_mark(line);
-      if (line.ends_with('\r')) line.remove_suffix(1);
       if (ends_before(line, statement)) {
         if (const int status = execute(statement); ends(status)) return status;
         statement = Statement(1);
