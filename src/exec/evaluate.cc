@@ -15,7 +15,7 @@ using columnar::ScalarKind;
 using columnar::Shape;
 using ir::Expression;
 using ir::Operator;
-using Kind = ir::ExpressionType::Kind;
+using TypeKind = ir::ExpressionType::Kind;
 
 /// With the place in the query, if the fault is one of values.
 Error placed(const Error& error, const Expression& expression) {
@@ -123,7 +123,7 @@ Result<Vector> Evaluator::all_or_any(const Expression& expression, const Batch& 
     if (open.empty()) break;
     const bool is_whole = open.size() == batch.size;  // X2
     BRAID_ASSIGN(const Vector value, evaluate(operand, is_whole ? batch : batch.select(open)));
-    const bool is_null_literal = operand.type.kind == Kind::null;
+    const bool is_null_literal = operand.type.kind == TypeKind::null;
     std::vector<std::uint32_t> still_open;
     for (std::size_t i = 0; i < open.size(); ++i) {
       const std::uint32_t row = open[i];
@@ -181,7 +181,7 @@ Result<Vector> Evaluator::list(const Expression& expression, const Batch& batch)
     BRAID_ASSIGN(Vector element, evaluate(operand, batch));
     ir::ExpressionType type = expression.type;
     type.value.shape = Shape::scalar;
-    const bool is_null = operand.type.kind == Kind::null;
+    const bool is_null = operand.type.kind == TypeKind::null;
     if (!is_null) {
       BRAID_ASSIGN(element, convert(std::move(element), operand.type, type));
     }
@@ -246,7 +246,7 @@ Result<Vector> Evaluator::evaluate(const Expression& expression, const Batch& ba
     BRAID_ASSIGN(operands.emplace_back(), evaluate(operand, batch));
     // A list without elements has no type either, but is not null.
     has_null_literal =
-        has_null_literal || (operand.type.kind == Kind::null && !ir::is_untyped_list(operand));
+        has_null_literal || (operand.type.kind == TypeKind::null && !ir::is_untyped_list(operand));
   }
   const std::size_t rows = batch.size;
   const Vector& first = operands.front();
@@ -304,7 +304,7 @@ Result<Vector> Evaluator::evaluate(const Expression& expression, const Batch& ba
 Result<std::vector<std::uint32_t>> Evaluator::places(const Expression& expression,
                                                      const Batch& batch) {
   BRAID_ASSIGN(const Vector truth, evaluate(expression, batch));
-  if (expression.type.kind == Kind::null) return std::vector<std::uint32_t>();
+  if (expression.type.kind == TypeKind::null) return std::vector<std::uint32_t>();
   const std::uint8_t* const is_true = truth.data<std::uint8_t>();
   const std::size_t stride = truth.stride();
   const bool has_nulls = truth.may_have_nulls();
@@ -360,7 +360,7 @@ Result<std::vector<Value>> Evaluator::objects(const Vector& vector, TableId tabl
     const columnar::PropertyType& property = type.properties[p].type;
     if (property.kind == ScalarKind::blob || property.shape == Shape::vector) continue;
     BRAID_ASSIGN(const Vector values, access->property(p, numbers));
-    const ir::ExpressionType value_type{Kind::value, property};
+    const ir::ExpressionType value_type{TypeKind::value, property};
     for (std::size_t i = 0; i < rows; ++i) {
       if (numbers[i] == kNoRow) continue;
       if (!work.makes(sizeof(std::string) + bytes_at(values, i))) return work.status().error();

@@ -42,7 +42,7 @@ std::string holder_of_4(const Image& image) {
 }
 
 // "a=1@3 b=2@5": each row with its age and stamp.
-std::string rows_of(const Image& image) {
+std::string listed_rows(const Image& image) {
   std::string out;
   const Status status = image.scan(kPerson, [&](const StoredRow& row) -> Status {
     if (!out.empty()) out += ' ';
@@ -108,7 +108,7 @@ TEST(Image, UncachedScanBeginsAnewOnlyPastHundredsOfVersions) {
     const auto counting = std::make_shared<CountingState>(world.state());
     const Image image(state::StateView(counting), {{kMain, world.last()}}, test_schema(), world);
 
-    EXPECT_EQ(rows_of(image.uncached()),
+    EXPECT_EQ(listed_rows(image.uncached()),
               rounds == 100 ? "a=99@298 b=99@299 c=99@300" : "a=999@2998 b=999@2999 c=999@3000");
     EXPECT_EQ(counting->scans, scans);
   }
@@ -121,7 +121,7 @@ TEST(Image, ScanDoesNotGoOverTheVersionsOfRowsThatAreWrittenOften) {
   const std::shared_ptr<const schema::Schema> schema = test_schema();
   const auto rows_at = [&](Position position) {
     counting->visited = 0;
-    return rows_of({state::StateView(counting), {{kMain, position}}, schema, world});
+    return listed_rows({state::StateView(counting), {{kMain, position}}, schema, world});
   };
 
   EXPECT_EQ(rows_at(world.last()), "a=999@2998 b=999@2999 c=999@3000");
@@ -140,11 +140,11 @@ TEST(Image, ShowsEachRowAsOfItsPosition) {
   world.commit_row(kPerson, remove(Position{2}, aged("a", 2)));
   world.commit_row(kPerson, insert(aged("a", 4)));
 
-  EXPECT_EQ(rows_of(world.image_of({{kMain, Position{0}}})), "");
-  EXPECT_EQ(rows_of(world.image_of({{kMain, Position{1}}})), "a=1@1");
-  EXPECT_EQ(rows_of(world.image_of({{kMain, Position{2}}})), "a=2@2");
-  EXPECT_EQ(rows_of(world.image_of({{kMain, Position{3}}})), "");
-  EXPECT_EQ(rows_of(world.image_of({{kMain, Position{4}}})), "a=4@4");
+  EXPECT_EQ(listed_rows(world.image_of({{kMain, Position{0}}})), "");
+  EXPECT_EQ(listed_rows(world.image_of({{kMain, Position{1}}})), "a=1@1");
+  EXPECT_EQ(listed_rows(world.image_of({{kMain, Position{2}}})), "a=2@2");
+  EXPECT_EQ(listed_rows(world.image_of({{kMain, Position{3}}})), "");
+  EXPECT_EQ(listed_rows(world.image_of({{kMain, Position{4}}})), "a=4@4");
 }
 
 // T4
@@ -156,7 +156,7 @@ TEST(Image, NeverShowsWhatIsCommittedAfterIt) {
   world.commit_row(kPerson, update(Position{1}, aged("a", 2)));
   world.commit_row(kPerson, insert(aged("b", 2)));
 
-  EXPECT_EQ(rows_of(image), "a=1@1");
+  EXPECT_EQ(listed_rows(image), "a=1@1");
   EXPECT_FALSE((*image.find(kPerson, "b")).has_value());
   EXPECT_EQ((*image.row(kPerson, "a"))->row, aged("a", 1));
 }
@@ -165,7 +165,7 @@ TEST(Image, RowsComeInTheOrderOfTheirIds) {
   World world;
   for (const char* id : {"b", "a", "aa"}) world.commit_row(kPerson, insert(aged(id, 0)));
 
-  EXPECT_EQ(rows_of(world.image()), "a=0@2 aa=0@3 b=0@1");
+  EXPECT_EQ(listed_rows(world.image()), "a=0@2 aa=0@3 b=0@1");
 }
 
 TEST(Image, ForkShowsItsParentUpToTheForkAndItsOwnRowsFirst) {
@@ -177,8 +177,8 @@ TEST(Image, ForkShowsItsParentUpToTheForkAndItsOwnRowsFirst) {
   world.commit_row(kPerson, insert(aged("c", 5)));                       // 5: after it
   const Image child = world.image_of({{kChild, Position{5}}, {kMain, Position{2}}});
 
-  EXPECT_EQ(rows_of(child), "a=1@1 b=4@4");
-  EXPECT_EQ(rows_of(world.image()), "a=3@3 b=2@2 c=5@5");
+  EXPECT_EQ(listed_rows(child), "a=1@1 b=4@4");
+  EXPECT_EQ(listed_rows(world.image()), "a=3@3 b=2@2 c=5@5");
 }
 
 TEST(Image, RemovalOnAForkHidesTheParentsRowThereOnly) {
@@ -187,9 +187,9 @@ TEST(Image, RemovalOnAForkHidesTheParentsRowThereOnly) {
   world.commit_row(kPerson, remove(Position{1}, aged("a", 1)), kChild);
   const Image child = world.image_of({{kChild, Position{2}}, {kMain, Position{1}}});
 
-  EXPECT_EQ(rows_of(child), "");
+  EXPECT_EQ(listed_rows(child), "");
   EXPECT_FALSE((*child.row(kPerson, "a")).has_value());
-  EXPECT_EQ(rows_of(world.image()), "a=1@1");
+  EXPECT_EQ(listed_rows(world.image()), "a=1@1");
 }
 
 // T5

@@ -7,6 +7,8 @@
 namespace braid::model {
 namespace {
 
+using Op = Condition::Operator;
+
 std::string kind_text(Kind kind) {
   switch (kind) {
     case Kind::i64: return "I64";
@@ -53,7 +55,6 @@ std::string line_of(const Type& type, const std::string& from, const std::string
 }
 
 std::string text_of(const Type& type, const Condition& condition) {
-  using Op = Condition::Operator;
   const auto part = [&](std::size_t i) { return "(" + text_of(type, condition.parts[i]) + ")"; };
   const std::string name = type.properties.empty() ? "" : type.properties[condition.property].name;
   const std::string constant = model::text_of(condition.constant);

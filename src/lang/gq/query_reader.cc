@@ -12,6 +12,7 @@ namespace braid::gq {
 namespace {
 
 using syntax::Clause;
+using StatementKind = syntax::Statement::Kind;
 
 /// Words that go on with an expression, or begin a clause of their own: no names of edges there.
 constexpr std::string_view kNoEdges[] = {"and", "or", "in", "is", "starts_with", "not"};
@@ -277,7 +278,6 @@ Result<std::vector<syntax::Statement>> QueryReader::statements() {
 }
 
 Result<syntax::Statement> QueryReader::statement() {
-  using StatementKind = syntax::Statement::Kind;
   syntax::Statement out;
   out.span = cursor_.peek().span;
   if (cursor_.is_word("update")) out.kind = StatementKind::update;
