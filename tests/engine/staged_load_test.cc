@@ -344,7 +344,7 @@ class StagedEdges : public StagedLoad {
   /// The last digits of the other ends of a node's links.
   std::string ends_of(const std::string& node, state::Direction direction) {
     const auto root = *core_->root();
-    const table::Image image = history::image_of(*core_, root, *root->branch("main"));
+    const table::Image image = history::image_of(core_->store(), root, *root->branch("main"));
     const TableId links = image.schema().edge_type("Link")->id;
     std::set<std::string> ends;
     const Status status =
