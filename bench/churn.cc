@@ -17,9 +17,8 @@
 
 #include "base/hash.h"
 #include "braid/braid.h"
+#include "env/allocator_tuning.h"
 #include "env/env.h"
-#include "env/freed_memory.h"
-#include "env/huge_pages.h"
 #include "env/manual.h"
 #include "env/real.h"
 
@@ -333,8 +332,7 @@ class Churn {
 }  // namespace
 
 Status bench_churn(const ChurnOptions& options) {
-  env::stop_using_huge_pages();
-  env::return_freed_memory_soon();
+  env::tune_allocator_for_long_run();
   env::FileSystem& files = env::real_env().files;
   BRAID_TRY(files.create_directory(options.directory));
   BRAID_ASSIGN(auto graph, Graph::init(env::join(options.directory, "graph"), kSchema));

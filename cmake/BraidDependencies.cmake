@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Debian packages only (tools/setup installs them); each is linked by the one layer that needs it.
+# The system's libraries (tools/setup installs them on Debian). Each is linked by the layer that needs it.
 find_package(Threads REQUIRED)
 find_package(fmt REQUIRED)
 find_package(OpenSSL REQUIRED COMPONENTS Crypto)
@@ -18,4 +18,6 @@ find_library(ROARING_LIBRARY roaring REQUIRED)  # its CMake package asks for an 
 find_library(ROCKSDB_LIBRARY rocksdb REQUIRED)
 if(BRAID_TESTS)
   find_package(GTest REQUIRED)
+  find_package(nlohmann_json REQUIRED)
+  find_package(Python3 REQUIRED COMPONENTS Interpreter)
 endif()

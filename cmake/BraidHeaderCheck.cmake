@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Target header_check: each header of include/ and of the layers compiles alone. One whose own source
 # includes it first has been compiled alone with that.
-# Not part of `all`; the gcc stage of tools/test builds it.
+# Not part of `all`; `tools/test headers` builds it.
 function(braid_header_check)
   file(GLOB_RECURSE headers CONFIGURE_DEPENDS
     ${PROJECT_SOURCE_DIR}/include/*.h ${PROJECT_SOURCE_DIR}/src/*.h)

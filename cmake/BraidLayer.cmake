@@ -1,26 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# braid_group_sources(LIST): in place of the sources in LIST, files that include eight of them each.
-# CMake's own UNITY_BUILD writes absolute paths, by which the compiler cache of one clone is of no use
-# to another.
-function(braid_group_sources list)
-  set(count 0)
-  foreach(source IN LISTS ${list})
-    file(RELATIVE_PATH place ${PROJECT_SOURCE_DIR}/src ${source})
-    math(EXPR group "${count} / 8")
-    math(EXPR count "${count} + 1")
-    string(APPEND text_${group} "#include \"${place}\"\n")
-  endforeach()
-  set(groups)
-  foreach(number RANGE ${group})
-    set(file ${CMAKE_CURRENT_BINARY_DIR}/group_${number}.cc)
-    file(CONFIGURE OUTPUT ${file} CONTENT "${text_${number}}")
-    list(APPEND groups ${file})
-  endforeach()
-  set(${list} ${groups} PARENT_SCOPE)
-endfunction()
-
-# braid_layer(NAME DEPS lower… [LIBS system…]): one folder, with its subfolders = one static library,
-# one link test, one unit-test program made of the *_test.cc.
+# braid_layer(NAME DEPS lower… [LIBS system…]): one folder, with its subfolders, becomes one static
+# library, one link test, and one test program made of the *_test.cc files (see braid_test).
+# Its tests have the labels `unit` and `layer`.
 #
 # The link test loads the whole archive into a program: a call upwards, hidden from the
 # includes, ends in an undefined reference there.
@@ -32,16 +13,10 @@ function(braid_layer name)
   list(FILTER tests INCLUDE REGEX "_test\\.cc$")
   list(FILTER sources EXCLUDE REGEX "/(main|allocator)\\.cc$")  # of programs
 
-  if(BRAID_UNITY)
-    braid_group_sources(sources)
-  endif()
+  braid_group_sources(${name} sources)
   add_library(braid_${name} STATIC ${sources})
   target_include_directories(braid_${name} PUBLIC ${PROJECT_SOURCE_DIR}/include PRIVATE ${PROJECT_SOURCE_DIR}/src)
   target_link_libraries(braid_${name} PUBLIC braid_options PRIVATE ${arg_LIBS})
-  if(BRAID_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    # To g++, what stands in an included source is what stands in a header.
-    target_compile_options(braid_${name} PRIVATE -Wno-subobject-linkage)
-  endif()
   foreach(dep IN LISTS arg_DEPS)
     if(NOT TARGET braid_${dep})
       message(FATAL_ERROR "${name} -> ${dep}: a layer uses only layers listed before it")
@@ -62,33 +37,8 @@ function(braid_layer name)
   add_executable(braid_${name}_link ${PROJECT_SOURCE_DIR}/cmake/link_main.cc)
   target_link_libraries(braid_${name}_link PRIVATE "$<LINK_LIBRARY:WHOLE_ARCHIVE,braid_${name}>")
   add_test(NAME link.${name} COMMAND braid_${name}_link)
-  set_tests_properties(link.${name} PROPERTIES LABELS link)
+  set_tests_properties(link.${name} PROPERTIES LABELS "link;${name}")
   if(tests)
-    braid_test(${name} SOURCES ${tests} LAYERS ${name} LABELS unit)
+    braid_test(${name} SOURCES ${tests} LAYERS ${name} LABELS unit layer)
   endif()
-endfunction()
-
-# braid_test(NAME SOURCES … LAYERS … [LIBS …] [LABELS …]): one GoogleTest program, one ctest entry.
-# Label `threads` marks what CI also runs under ThreadSanitizer.
-# OPTIMISED: compiled as the layers are, for a test that computes much itself.
-function(braid_test name)
-  cmake_parse_arguments(arg "OPTIMISED" "TIMEOUT" "SOURCES;LAYERS;LIBS;LABELS" ${ARGN})
-  add_executable(${name}_test ${arg_SOURCES})
-  target_include_directories(${name}_test PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
-  foreach(layer IN LISTS arg_LAYERS)
-    target_link_libraries(${name}_test PRIVATE braid_${layer})
-  endforeach()
-  target_link_libraries(${name}_test PRIVATE ${arg_LIBS} GTest::gmock GTest::gtest_main)
-  if(NOT arg_OPTIMISED)
-    # What a test itself computes is little; the layers that it calls are optimised. Under a
-    # sanitizer, optimising is half the time of compiling it.
-    target_compile_options(${name}_test PRIVATE
-      $<$<CONFIG:Release>:-O1> $<$<BOOL:${BRAID_SANITIZE}>:-O0>)
-  endif()
-  add_test(NAME ${name} COMMAND ${name}_test)
-  if(NOT arg_TIMEOUT)
-    set(arg_TIMEOUT 600)
-  endif()
-  set_tests_properties(${name} PROPERTIES LABELS "${arg_LABELS}" TIMEOUT ${arg_TIMEOUT}
-    ENVIRONMENT "BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR}")
 endfunction()

@@ -1,8 +1,27 @@
 # SPDX-License-Identifier: Apache-2.0
-# One interface target carries the warnings and instrumentation of every target.
+# How every target is compiled and linked.
+
+# ccache and mold are used where they are installed, unless a launcher or a linker is already chosen.
+if(NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
+  find_program(BRAID_CCACHE ccache)
+  if(BRAID_CCACHE)
+    set(CMAKE_CXX_COMPILER_LAUNCHER ${BRAID_CCACHE})
+  endif()
+endif()
+if(NOT CMAKE_EXE_LINKER_FLAGS MATCHES "-fuse-ld=|--ld-path=" AND NOT CMAKE_LINKER_TYPE)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=mold BRAID_HAS_MOLD)
+  if(BRAID_HAS_MOLD)
+    string(APPEND CMAKE_EXE_LINKER_FLAGS " -fuse-ld=mold")
+  endif()
+endif()
+
+# One interface target carries the warnings and the instrumentation.
 add_library(braid_options INTERFACE)
-target_compile_options(braid_options INTERFACE
-  -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror)
+target_compile_options(braid_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion)
+if(BRAID_WERROR)
+  target_compile_options(braid_options INTERFACE -Werror)
+endif()
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fomit-frame-pointer")
   target_compile_options(braid_options INTERFACE -fno-omit-frame-pointer)  # for profilers
 endif()
@@ -24,4 +43,8 @@ endif()
 if(BRAID_COVERAGE)
   target_compile_options(braid_options INTERFACE -fprofile-instr-generate -fcoverage-mapping)
   target_link_options(braid_options INTERFACE -fprofile-instr-generate)
+endif()
+if(BRAID_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # g++ treats an included source file as a header, and warns of its anonymous namespaces.
+  target_compile_options(braid_options INTERFACE -Wno-subobject-linkage)
 endif()

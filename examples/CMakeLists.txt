@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Built with the tree, so that it cannot rot, or alone against the installed package:
-#   cmake -S examples -B build/examples -G Ninja -DCMAKE_CXX_COMPILER=g++-12
+#   cmake -S examples -B build/examples
 #   cmake --build build/examples
 if(NOT TARGET braid_engine)
   cmake_minimum_required(VERSION 3.25)

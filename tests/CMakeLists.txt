@@ -2,17 +2,12 @@
 # Each folder here with a CMakeLists.txt is one group of tests. No test file may lie about unbuilt:
 # configuration fails when a *_test.cc of src/, or any .cc of tests/, belongs to no target.
 
-# Targets common to several groups (the simulated graph, the value generators) come first.
 set(groups)
 file(GLOB entries RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */CMakeLists.txt)
 foreach(entry IN LISTS entries)
   get_filename_component(group ${entry} DIRECTORY)
   list(APPEND groups ${group})
 endforeach()
-if("support" IN_LIST groups)
-  list(REMOVE_ITEM groups support)
-  list(PREPEND groups support)
-endif()
 foreach(group IN LISTS groups)
   add_subdirectory(${group})
 endforeach()
@@ -39,6 +34,8 @@ endfunction()
 
 function(braid_require_registered)
   braid_collect_sources(${PROJECT_SOURCE_DIR} registered)
+  get_property(grouped GLOBAL PROPERTY BRAID_GROUPED_SOURCES)
+  list(APPEND registered ${grouped})
   file(GLOB_RECURSE expected CONFIGURE_DEPENDS
     ${PROJECT_SOURCE_DIR}/src/*_test.cc ${PROJECT_SOURCE_DIR}/tests/*.cc)
   list(FILTER expected EXCLUDE REGEX "/tests/compile_fail/")  # registered by their own folder, never built

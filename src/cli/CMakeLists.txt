@@ -12,7 +12,6 @@ target_include_directories(braid PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(braid PRIVATE braid_cli)
 braid_program(braid)
 braid_lay_out(braid ${PROJECT_SOURCE_DIR}/tools/train)
-set_property(TARGET braid APPEND PROPERTY LINK_DEPENDS ${PROJECT_SOURCE_DIR}/tools/train)
 # Checks what `braid show --proof` prints, and stands beside it.
 configure_file(${PROJECT_SOURCE_DIR}/tools/braid-verify-proof
   ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/braid-verify-proof COPYONLY)

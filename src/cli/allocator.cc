@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// What jemalloc reads when a program starts; the variable MALLOC_CONF comes after it and wins.
+// The settings that jemalloc reads at start, linked only with BRAID_JEMALLOC. The environment
+// variable MALLOC_CONF overrides them.
 //
-// Huge pages: what a load or many clients touch is spread over more memory than the processor's
-// tables of small pages cover; whoever lives long stops that (env/huge_pages.h). What is free for a
-// minute goes back to the system by a thread of its own, not while a client waits; whoever lives
-// long shortens that (env/freed_memory.h).
+// Huge pages speed up loads and concurrent commits. A background thread returns pages that have
+// been free for a minute. Long-running commands change both settings (env/allocator_tuning.h).
 
 // The name is the allocator's interface.
 extern "C" const char* malloc_conf;  // NOLINT(readability-identifier-naming)

@@ -11,7 +11,6 @@
 #include "commit/own_rows.h"
 #include "commit/past_writes.h"
 #include "commit/predicate_check.h"
-#include "env/time_slice.h"
 
 namespace braid::commit {
 
@@ -257,7 +256,6 @@ Result<Outcome> Sequencer::decide_and_wait(const std::shared_ptr<Waiter>& waiter
   if (leads) {
     lead(waiter);
   } else if (waiter->bell->wait(waiter->told, waiter->number) == kLead) {
-    const env::ShortTimeSlice slice;  // many wait, and the others compute
     lead(waiter);
   }
   BRAID_ASSERT(waiter->result.has_value());

@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 braid_layer(env DEPS base LIBS Threads::Threads OpenSSL::Crypto fmt::fmt)
-if(BRAID_TESTS)
-  set_tests_properties(env PROPERTIES LABELS "unit;threads")
-  target_link_libraries(env_test PRIVATE ${JEMALLOC_LIBRARY})  # for freed_memory_test.cc
+braid_label_tests(env threads)
+if(BRAID_JEMALLOC)
+  target_compile_definitions(braid_env PRIVATE BRAID_JEMALLOC)
+  if(BRAID_TESTS)
+    target_compile_definitions(env_test PRIVATE BRAID_JEMALLOC)
+    target_link_libraries(env_test PRIVATE ${JEMALLOC_LIBRARY})
+  endif()
 endif()

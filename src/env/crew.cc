@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "env/mutex.h"
-#include "env/time_slice.h"
 
 namespace braid::env {
 
@@ -39,7 +38,6 @@ void Crew::run_tasks(std::size_t count, const std::function<void(std::size_t)>& 
   try {
     for (std::size_t i = 1; i < threads; ++i) {
       helpers.push_back(workers_->start("crew", [&work] {
-        compute_in_foreground();
         work();
         return NextStep::when_woken();
       }));

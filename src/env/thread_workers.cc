@@ -10,7 +10,6 @@
 #include "base/assert.h"
 #include "env/mutex.h"
 #include "env/real.h"
-#include "env/time_slice.h"
 
 namespace braid::env {
 namespace {
@@ -49,7 +48,6 @@ class ThreadJob final : public Job {
  private:
   // One thread calls the step, so it never runs twice at once (E3).
   void run() {
-    compute_in_background();
     std::int64_t due_ns = kNever;
     while (wait_until(due_ns)) {
       const NextStep next = step_();

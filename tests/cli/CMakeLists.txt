@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Runs the program itself: $BRAID_BINARY.
 if(TARGET braid)
-  braid_test(cli_program SOURCES cli_test.cc cli_errors_test.cc shell_test.cc program.cc LABELS process)
+  braid_test(cli_program SOURCES cli_test.cc cli_errors_test.cc shell_test.cc program.cc LABELS process
+    ENVIRONMENT BRAID_BINARY=$<TARGET_FILE:braid>)
   add_dependencies(cli_program_test braid)
-  set_property(TEST cli_program APPEND PROPERTY ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>")
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_test(NAME cli.documentation
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/documentation_test.py)

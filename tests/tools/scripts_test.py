@@ -3,6 +3,7 @@
 
 import pathlib
 import platform
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -77,6 +78,16 @@ class CtestTargets(Scratch):
 
         self.assertEqual(done.stdout.split(), ["braid", "helper", "log_test"])
 
+    def test_an_unwanted_label_wins_and_no_wanted_label_chooses_all(self):
+        lines = [f'add_test([=[{name}]=] "{self.folder.resolve()}/bin/{name}")' for name in "abc"]
+        self.write("CTestTestfile.cmake", "\n".join([
+            *lines, 'set_tests_properties([=[a]=] PROPERTIES  LABELS "log;slow")',
+            'set_tests_properties([=[b]=] PROPERTIES  LABELS "env")', ""]))
+
+        for wanted, programs in (("log|env", "b\n"), ("", "b\nc\n"), ("none", "")):
+            done = run(ROOT / "tools/ctest_targets", self.folder, wanted, "slow")
+            self.assertEqual(done.stdout, programs)
+
 
 class Fuzz(Scratch):
     def test_only_what_ended_well_has_passed(self):
@@ -99,7 +110,7 @@ class Fuzz(Scratch):
 class CompileFail(Scratch):
     def run_case(self, text):
         case = self.write("case.cc", text)
-        return run(ROOT / "tests/compile_fail/run_case.py", case, "--", "g++-12", "-fsyntax-only")
+        return run(ROOT / "tests/compile_fail/run_case.py", case, "--", "g++", "-fsyntax-only")
 
     def test_a_mistake_with_the_expected_diagnostic_passes(self):
         done = self.run_case("// expect: nothing_like_it\n#ifdef BRAID_MISTAKE\n"
@@ -119,14 +130,15 @@ class CompileFail(Scratch):
         self.assertIn("the control does not compile", done.stderr)
 
 
-@unittest.skipUnless(platform.machine() == "x86_64", "programs are laid out on x86-64 only")
+@unittest.skipUnless(platform.machine() == "x86_64" and shutil.which("llvm-bolt-22"),
+                     "needs BOLT on x86-64")
 class LayOut(Scratch):
     SOURCE = """namespace braid { [[gnu::noinline]] void check(int n) { if (n > 1) throw n; } }
                 int main(int n, char**) { try { braid::check(n); } catch (int e) { return e; } }"""
 
     def link(self, *options):
         program = self.folder / "program"
-        subprocess.run(["g++-12", "-O2", "-fno-reorder-blocks-and-partition", *options,
+        subprocess.run(["g++", "-O2", "-fno-reorder-blocks-and-partition", *options,
                         self.write("program.cc", self.SOURCE), "-o", program], check=True)
         return program
 

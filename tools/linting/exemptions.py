@@ -13,7 +13,7 @@ from pathlib import Path
 LIST = "tools/lint_exempt.txt"
 BASE_COMMIT = "8ece484d4a69737087026aaa8b5b7445f4c8ba34"
 ORIGINS_SHA256 = "f2572f2ee34aec2c599579b7afe482f93244bd9b2b810f43f26476d4f4d5c355"
-HEADER = "# Files that tools/lint skips. Update with `tools/lint --record-moves`; never add a line."
+HEADER = "# Files that tools/lint skips. Never add or remove a line: run tools/lint --record-moves."
 ARROW = " -> "
 DELETED = "deleted"
 
@@ -42,7 +42,7 @@ def digest(origins: Iterable[str]) -> str:
 def problems(root: Path, entries: list[Entry], origins_sha256: str = ORIGINS_SHA256) -> list[str]:
     found = []
     if digest(origin for origin, _ in entries) != origins_sha256:
-        found.append(f"an origin was added, removed or changed; restore it from {BASE_COMMIT[:7]}")
+        found.append("an origin was added or removed; undo that, then use --record-moves")
     for origin, path in entries:
         if path == DELETED:
             continue

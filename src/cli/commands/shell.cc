@@ -19,8 +19,7 @@
 #include "cli/statement.h"
 #include "cli/text.h"
 #include "cli/words.h"
-#include "env/freed_memory.h"
-#include "env/huge_pages.h"
+#include "env/allocator_tuning.h"
 #include "lang/gq/syntax_parser.h"
 #include "schema/catalog.h"
 
@@ -310,8 +309,7 @@ class Shell {
 
 /// At a terminal the exit status is 0. Otherwise the first failure ends the shell with its status.
 Result<int> run_shell(Context& context) {
-  env::stop_using_huge_pages();  // it may stay open for days
-  env::return_freed_memory_soon();
+  env::tune_allocator_for_long_run();  // it may stay open for days
   const std::unique_ptr<LineReader> lines = make_line_reader(context.console());
   return Shell(context, *lines).run();
 }
