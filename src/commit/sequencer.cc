@@ -367,7 +367,7 @@ void Sequencer::open_group() {
   if (in_flight_) in_flight_->seal();  // its leader may not have come to it
   std::shared_ptr<const manifest::Root> base =
       in_flight_ ? in_flight_->pending_root() : parts_.roots.get();
-  open_.emplace();
+  open_ = Group{};
   bell_ = std::make_shared<env::Bell>();
   open_->decision =
       std::make_shared<GroupDecision>(parts_, options_, recent_, std::move(base), in_flight_);

@@ -126,8 +126,8 @@ DeletionVector::~DeletionVector() = default;
 
 std::shared_ptr<const DeletionVector> DeletionVector::of(std::span<const std::uint32_t> ordinals) {
   BRAID_ASSERT(!ordinals.empty());
-  return std::make_shared<const DeletionVector>(Token{},
-                                                std::make_unique<const Bits>(bitmap_of(ordinals)));
+  return std::make_shared<const DeletionVector>(
+      Token{}, std::make_unique<const Bits>(Bits{bitmap_of(ordinals)}));
 }
 
 Result<std::shared_ptr<const DeletionVector>> DeletionVector::decode(std::string_view bytes,
