@@ -5,5 +5,6 @@
 #include "braid/error.h"
 #include "braid/graph.h"
 #include "braid/ids.h"
+#include "braid/kv.h"
 #include "braid/result.h"
 #include "braid/value.h"

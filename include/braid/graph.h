@@ -55,6 +55,9 @@ class Snapshot {
   /// them typed.
   Status query_arrow(std::string_view text, const Parameters& parameters,
                      const QueryOptions& options, const ExportSink& sink) const;
+  /// Reads domain data as it was when this snapshot was taken; see kv.h for typed functions.
+  /// `unsupported` for a snapshot of an earlier commit or time, or for an unknown domain.
+  Result<QueryResult> read(const DomainRequest& request) const;
   /// The canonical text of the schema.
   std::string schema() const;
   /// Every row as JSON Lines that load() reads: node types by name, then edge types by name, rows
@@ -107,6 +110,15 @@ class Graph {
   Result<Receipt> mutate(std::string_view text, const Parameters& parameters = {},
                          const MutateOptions& options = {});
 
+  /// Commits domain operations, such as those of kv.h, and an optional graph mutation atomically.
+  /// The fence applies to every scope that the operations address and to the mutation's branch.
+  ///
+  /// Domain data does not belong to a branch. Without a mutation, `branch` and `if_commit` must not
+  /// be set, `if_version` is compared with the version of the one scope that is addressed, and the
+  /// receipt has version 0. Errors: `bad_request`, `unsupported` {domain}, `resource_limit`, those
+  /// of the operations and those of mutate().
+  Result<Receipt> commit(const Transaction& transaction, const MutateOptions& options = {});
+
   /// Makes a branch: one small record, however large the graph. A name has 1 to 255 bytes of UTF-8
   /// without control characters and does not begin with '-'. `already_exists`, `bad_request`,
   /// `not_found` and `history_reclaimed` for where it is to begin; otherwise as load().
@@ -122,6 +134,9 @@ class Graph {
   /// Newest first, along first parents. `limit` 0: all.
   Result<std::vector<CommitInfo>> log(std::string_view branch = "main",
                                       std::uint64_t limit = 0) const;
+  /// The commits that changed a domain, newest first. `limit` 0: all. `unsupported` {domain}.
+  Result<std::vector<CommitInfo>> domain_log(std::string_view domain,
+                                             std::uint64_t limit = 0) const;
   /// `not_found`; `bad_request` for what is no commit id.
   Result<CommitDetail> show(std::string_view commit) const;
 

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "braid/domain.h"
 #include "braid/error.h"
 #include "braid/ids.h"
 #include "braid/result.h"
@@ -33,6 +34,7 @@ enum class Permission : std::uint8_t {
   kDeleteBranch,
   kOptimize,
   kCleanup,
+  kChangeDomain,  ///< commit(), once for each scope that its operations address
 };
 
 /// Who wants to do what, and where. The views end with the call that they are given to.
@@ -41,6 +43,9 @@ struct Access {
   Permission permission = Permission::kChangeRows;
   /// As the caller named it: there may be none such. Empty for optimize() and cleanup().
   std::string_view branch;
+  /// Set for kChangeDomain, which has no branch.
+  std::string_view domain = {};
+  std::string_view scope = {};
 };
 
 struct OpenOptions {
@@ -173,6 +178,8 @@ struct Receipt {
   std::int64_t key_valid_until_ms = 0;
   /// True when this is the stored answer to an earlier call with the same key.
   bool replayed = false;
+  /// One for each operation of a Transaction, in order.
+  std::vector<DomainResult> results = {};
   friend bool operator==(const Receipt&, const Receipt&) = default;
 };
 
@@ -234,7 +241,8 @@ struct RowChange {
   std::optional<Value::Object> before = {};
 };
 
-/// A commit as `log` lists it.
+/// A commit as `log` lists it. One that changed only domain data has no branch, parents or content
+/// hash, and version 0.
 struct CommitInfo {
   CommitId id;
   std::vector<CommitId> parents;
@@ -262,6 +270,9 @@ struct CommitInfo {
 struct CommitDetail {
   CommitInfo info;
   std::vector<RowChange> rows;
+  /// The domain operations that changed something, by domain and then in order.
+  std::vector<DomainResult> operations = {};
+  std::vector<OutboxRow> outbox = {};
 };
 
 /// One hash for all that the log has up to a position. Who keeps it elsewhere can have any commit
@@ -280,6 +291,15 @@ struct MutateOptions : WriteOptions {
   bool all = false;
   /// Of what updates and deletes look for, as in QueryOptions; 0: default_query_memory_bytes().
   std::uint64_t memory_bytes_max = 0;
+};
+
+/// Changes that commit together or not at all.
+struct Transaction {
+  /// Applied in order; each sees the effects of those before it.
+  std::vector<DomainRequest> operations;
+  /// The text of a graph mutation, as for Graph::mutate().
+  std::optional<std::string> mutation = {};
+  Parameters parameters = {};
 };
 
 struct BranchInfo {

@@ -8,6 +8,7 @@
 //   D2  One process at a time writes: it holds LOCK, also when it came through a link, and the
 //       directory itself, should somebody remove LOCK.
 //   D3  No writer opens a graph whose log, objects, names or state lie behind a link in it.
+//   D4  FORMAT names format 2, durably, before the log holds a record that names a domain.
 // Threads: values; LOCK belongs to its holder.
 #pragma once
 
@@ -22,11 +23,13 @@
 
 namespace braid::backend {
 
-/// The on-disk format that this version writes, and the newest that it reads.
-inline constexpr std::uint32_t kFormat = 1;
+/// The format of a new graph. It stays until the graph needs a record type of a later one.
+inline constexpr std::uint32_t kFirstFormat = 1;
+/// The newest format that this version reads and writes. 2 adds the record type `transaction`.
+inline constexpr std::uint32_t kFormat = 2;
 
 struct FormatStamp {
-  std::uint32_t format = kFormat;
+  std::uint32_t format = kFirstFormat;
   GraphId graph;
   /// False while init is at work.
   bool ready = false;
@@ -59,6 +62,8 @@ class GraphDirectory {
   /// `not_found` when there is no graph or its init was not finished; the message says which.
   Result<FormatStamp> read_format() const;
   Status write_format(const FormatStamp& stamp) const;
+  /// Durably raises the format to kFormat (D4). Requires: the lock is held.
+  Status upgrade_format() const;
   /// `bad_request` {path, target} if `log`, `objects`, `names` or `state` is a symbolic link (D3).
   /// One in place of `checkpoints` is never written through.
   Status refuse_linked_folders() const;

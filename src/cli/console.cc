@@ -50,6 +50,7 @@ class StandardConsole final : public Console {
   }
 
   env::FileSystem& files() override { return env::real_env().files; }
+  bool prints_to_terminal() const override { return env::is_terminal(env::StandardStream::output); }
   bool can_ask() const override {
     return env::is_terminal(env::StandardStream::input) &&
            env::is_terminal(env::StandardStream::error);

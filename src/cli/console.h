@@ -37,6 +37,8 @@ class Console {
   virtual env::FileSystem& files() = 0;
   /// Whether somebody sees messages and can answer them.
   virtual bool can_ask() const = 0;
+  /// Whether results go to a terminal.
+  virtual bool prints_to_terminal() const { return false; }
   /// Whether messages may be coloured.
   virtual bool colours_messages() const = 0;
 };

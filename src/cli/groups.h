@@ -17,6 +17,7 @@
   X(maintenance)                \
   X(export)                     \
   X(branch)                     \
+  X(kv)                         \
   X(recovery)                   \
   X(schema)                     \
   X(shell)                      \

@@ -299,7 +299,7 @@ Value::Object commit_object(const CommitInfo& info) {
   add(out, "version", info.version.value);
   add(out, "position", info.position.value);
   add(out, "sequence", info.sequence.value);
-  add(out, "branch", info.branch);
+  add(out, "branch", text_or_null(info.branch));
   add(out, "surface", info.surface);
   add(out, "actor", info.actor ? Value(*info.actor) : Value());
   add(out, "principal", info.principal);
@@ -307,7 +307,7 @@ Value::Object commit_object(const CommitInfo& info) {
   add(out, "key", text_or_null(info.key));
   add(out, "authored", DateTime{info.authored_ms});
   add(out, "committed", DateTime{info.committed_ms});
-  add(out, "content_hash", info.content_hash);
+  add(out, "content_hash", text_or_null(info.content_hash));
   add(out, "record_hash", info.record_hash);
   add(out, "changes", changes_value(info.changes));
   return out;
@@ -330,8 +330,9 @@ QueryResult short_commit_rows(const std::vector<CommitInfo>& commits) {
     std::replace(time.begin(), time.end(), 'T', ' ');
     const std::string who = info.actor.value_or(info.principal.substr(
         std::min(kPrincipalStart.size(), info.principal.size()), kShortPrincipalSize));
-    out.rows.push_back({info.id.to_string(), std::move(time), shortened(who, kActorWidth),
-                        changes_text(info.changes, kChangesWidth)});
+    out.rows.push_back(
+        {info.id.to_string(), std::move(time), shortened(who, kActorWidth),
+         info.changes.empty() ? info.surface : changes_text(info.changes, kChangesWidth)});
   }
   return out;
 }

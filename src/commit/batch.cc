@@ -436,7 +436,7 @@ std::optional<Domain> domain_named(std::string_view name) {
 
 Status check_domain(Domain domain) {
   if (domain == Domain::graph_rows || domain == Domain::lifecycle) return Unit{};
-  return Error(ErrorCode::unsupported, "nothing implements this durability domain yet")
+  return Error(ErrorCode::unsupported, "only a transaction may name this durability domain")
       .with("domain", std::string(name_of(domain)));
 }
 
@@ -471,7 +471,6 @@ Status validate_fields(const MutationBatch& batch) {
     if (batch.operations[i].ordinal != i) {
       return Error(ErrorCode::bad_request, "operation ordinals count from 0");
     }
-    BRAID_TRY(check_domain(batch.operations[i].domain));
   }
   if (batch.placement_epoch > 0 && !batch.fencing_token) {
     return Error(ErrorCode::bad_request, "a placement epoch needs its fencing token");

@@ -30,7 +30,7 @@ inline constexpr std::size_t kBatchListMax = 1'024;
 /// The event that the gateway always adds.
 inline constexpr std::string_view kProjectionRebuild = "engine.projection.rebuild";
 
-/// Durability domains. One that nothing implements yet is refused with its name.
+/// Durability domains. A DomainHandler (domain.h) names the one that it belongs to.
 #define BRAID_DOMAINS(X) \
   X(graph_rows)          \
   X(graph_snapshot)      \
@@ -49,7 +49,8 @@ enum class Domain : std::uint8_t {
 };
 std::string_view name_of(Domain domain);
 std::optional<Domain> domain_named(std::string_view name);
-/// `unsupported`, naming the domain, unless this version implements it.
+/// `unsupported`, naming the domain, unless it is one of the graph itself. Only a transaction and
+/// its intent may name the others.
 Status check_domain(Domain domain);
 
 struct BatchContext {

@@ -8,19 +8,10 @@
 namespace braid::commit {
 namespace {
 
-manifest::StoredFence fence_of(const MutationBatch& batch) {
-  if (batch.placement_epoch == 0) return {};
-  return {batch.placement_epoch, batch.fencing_token.value_or("")};
-}
-
-std::string fence_text(const manifest::StoredFence& fence) {
-  return fence.epoch == 0 ? "none" : fmt::format("{}:{}", fence.epoch, fence.token);
-}
-
 Status check_version(const ExpectedVersion& expected, const manifest::Branch& branch) {
   using Kind = ExpectedVersion::Kind;
   if (expected.kind == Kind::native) {
-    return Error(ErrorCode::unsupported, "native scopes and their versions are not there yet");
+    return Error(ErrorCode::unsupported, "a branch has no native version");
   }
   if (expected.kind == Kind::unversioned || expected.version == branch.version.value) return Unit{};
   return Error(ErrorCode::stale_version, "the branch is at another version")
@@ -36,6 +27,15 @@ Status check_head(const std::optional<CommitId>& expected, const manifest::Branc
 }
 
 }  // namespace
+
+manifest::StoredFence fence_of(const MutationBatch& batch) {
+  if (batch.placement_epoch == 0) return {};
+  return {batch.placement_epoch, batch.fencing_token.value_or("")};
+}
+
+std::string fence_text(const manifest::StoredFence& fence) {
+  return fence.epoch == 0 ? "none" : fmt::format("{}:{}", fence.epoch, fence.token);
+}
 
 Status check_fence(const MutationBatch& batch, const manifest::Branch& branch) {
   const manifest::StoredFence fence = fence_of(batch);
@@ -68,6 +68,7 @@ bool raises_fence(const MutationBatch& batch, const manifest::Branch& branch) {
 }
 
 bool advance_fence(manifest::BranchMap& branches, const MutationBatch& batch) {
+  if (batch.scope.kind == ScopeKind::native) return true;  // it has no branch
   const manifest::Branch* const branch = branches.find(batch.scope.branch);
   if (branch == nullptr || !check_fence(batch, *branch)) return false;
   if (!raises_fence(batch, *branch)) return true;

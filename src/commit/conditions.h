@@ -9,6 +9,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "commit/batch.h"
 #include "commit/prepared_change.h"
@@ -16,6 +17,10 @@
 #include "manifest/branch_map.h"
 
 namespace braid::commit {
+
+manifest::StoredFence fence_of(const MutationBatch& batch);
+/// "EPOCH:TOKEN", or "none".
+std::string fence_text(const manifest::StoredFence& fence);
 
 /// `stale_fence` {branch, expected, actual} if the branch has seen a higher fence than the batch's.
 Status check_fence(const MutationBatch& batch, const manifest::Branch& branch);

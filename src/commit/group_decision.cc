@@ -21,6 +21,14 @@ namespace {
 constexpr std::size_t kUsualMembers = 32;
 constexpr std::size_t kUsualWrites = 3;  // a member's key, commit and row
 
+bool has_branch(const PreparedChange& change) {
+  return change.batch.scope.kind == ScopeKind::graph;
+}
+
+bool has_rows(const PreparedChange& change) {
+  return !change.built.changes.empty() || !change.pins.empty();
+}
+
 }  // namespace
 
 GroupDecision::GroupDecision(const SequencerParts& parts, const SequencerOptions& options,
@@ -61,19 +69,57 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(PreparedChan
   note_last();
   BRAID_ASSIGN(auto replay, find_replay(change.batch, change.key_unused_at, change.intent));
   if (replay) return std::optional(std::move(*replay));
-  BRAID_TRY(check_conditions(change, heads_.branches));
-  BRAID_ASSIGN(const std::uint32_t attempts, settle(change));
-  if (!change.built.changes.empty() || !change.pins.empty()) return bind_commit(change, attempts);
-  if (change.key_is_callers || raises_fence(change.batch, branch_of(change))) {
-    return bind_receipt(change, attempts);
+  std::uint32_t attempts = 1;
+  if (has_branch(change)) {
+    BRAID_TRY(check_conditions(change, heads_.branches));
+    BRAID_ASSIGN(attempts, settle(change));
+  }
+  std::optional<BoundDomains> bound;
+  if (!change.operations.empty()) {
+    BRAID_ASSIGN(bound, bind_domains(change));
+  }
+  BoundDomains* const domains = bound ? &*bound : nullptr;
+  if (has_rows(change)) return bind_commit(change, attempts, domains);
+  if (change.key_is_callers ||
+      (has_branch(change) && raises_fence(change.batch, branch_of(change))) ||
+      (bound && (bound->decision.part.has_effect() || bound->decision.raises_fence))) {
+    return bind_receipt(change, attempts, domains);
   }
   // Nothing to change and nothing to remember: no record at all.
   Verdict verdict;
   verdict.outcome.attempts = attempts;
-  verdict.outcome.receipt.version = branch_of(change).version;
+  verdict.outcome.receipt.version = unchanged_version(change);
   verdict.outcome.receipt.position = last();
+  if (bound) verdict.outcome.receipt.results = std::move(bound->decision.results);
   verdict.needs_append = rests_on_undurable();
   return std::optional(std::move(verdict));
+}
+
+PendingState GroupDecision::domain_state() const {
+  return domain_state_.value_or(PendingState(root_->overlay, root_->state));
+}
+
+Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
+    const PreparedChange& change) const {
+  const Position position = last().next();
+  const std::int64_t time_ms = commit_time(change);
+  BoundDomains bound;
+  BRAID_ASSIGN(bound.decision,
+               decide_domains(parts_.domains, change.batch, change.operations,
+                              {domain_state(), position, time_ms, parts_.env.random}));
+  TransactionPart& part = bound.decision.part;
+  part.header.committed_ms = time_ms;
+  if (has_rows(change) || part.has_effect()) part.header.commit = change.commit_id;
+  BRAID_TRY(append_domain_effects(parts_.domains, part, change.batch, position, bound.writes));
+  return bound;
+}
+
+Version GroupDecision::unchanged_version(const PreparedChange& change) const {
+  return has_branch(change) ? branch_of(change).version : Version{};
+}
+
+std::int64_t GroupDecision::commit_time(const PreparedChange& change) const {
+  return has_branch(change) ? std::max(time_ms_, branch_of(change).committed_ms) : time_ms_;
 }
 
 Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const LayersRequest& request) {
@@ -141,6 +187,10 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Intent
   if (!fits(request.draft)) return std::optional<Verdict>();
   const base::Digest batch_id = request.batch == nullptr ? base::Digest{} : request.batch->batch_id;
   BRAID_TRY(advance_intent(heads_, request.step, batch_id, last().next(), writes_));
+  // The intent of a large transaction stores its batch, which lists the domain operations last.
+  if (request.batch != nullptr && !check_domain(request.batch->operations.back().domain)) {
+    needs_format_2_ = true;
+  }
   return std::optional(add_bare(request.draft, nullptr));  // reserving a key is no answer to it
 }
 
@@ -263,6 +313,11 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   BRAID_ASSERT(is_last_noted_);
   is_last_noted_ = false;
   member.batch = &member.change->batch;
+  if (!member.domain_writes.empty()) {
+    needs_format_2_ = true;
+    domain_state_ = domain_state();
+    domain_state_->add(member.domain_writes);
+  }
   Verdict verdict{{member.receipt, false, attempts}, true};
   batch_ids_.push_back(member.batch->batch_id);
   bytes_ += log::encoded_size(draft);
@@ -288,6 +343,8 @@ void GroupDecision::note_last() {
     append_commit_effects({change.batch.batch_id, nullptr, {}}, member.receipt.position, {}, {},
                           heads_.catalog->schema(), writes_);
   }
+  std::ranges::move(member.domain_writes, std::back_inserter(writes_));
+  member.domain_writes.clear();
   const bool is_fence_kept = advance_fence(heads_.branches, change.batch);
   BRAID_ASSERT(is_fence_kept);  // C16
   if (moved_.empty() || moved_.back() != change.token.branch) moved_.push_back(change.token.branch);
@@ -318,7 +375,8 @@ void GroupDecision::note_commit(Member& member) {
 }
 
 std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange& change,
-                                                                 std::uint32_t attempts) {
+                                                                 std::uint32_t attempts,
+                                                                 BoundDomains* domains) {
   const manifest::Branch& branch = branch_of(change);
   const Position position = last().next();
   manifest::CommitMeta meta;
@@ -327,7 +385,7 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange&
   if (branch.head) meta.parents.push_back(*branch.head);
   meta.version = heads_.counters.version.next();
   meta.sequence = heads_.counters.sequence.next();
-  meta.committed_ms = std::max(time_ms_, branch.committed_ms);
+  meta.committed_ms = commit_time(change);
   meta.authored_ms = change.batch.created_at_ms;
   meta.catalog = heads_.counters.catalog;
   meta.content_hash = branch.content_hash;
@@ -348,9 +406,14 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange&
   Member member;
   member.receipt = {meta.id,       meta.version,        position,
                     meta.sequence, change.built.counts, meta.committed_ms + kKeyValidMs};
+  if (domains != nullptr) {
+    member.receipt.results = std::move(domains->decision.results);
+    member.domain_writes = std::move(domains->writes);
+  }
+  const TransactionPart* const part = domains == nullptr ? nullptr : &domains->decision.part;
   log::RecordDraft draft =
-      make_commit({change.batch, meta, member.receipt, outbox}, std::move(change.changes_section),
-                  change.pins, parts_.env.random);
+      make_commit({change.batch, meta, member.receipt, outbox, part},
+                  std::move(change.changes_section), change.pins, parts_.env.random);
   change.batch.authoritative_state.reset();  // it may be decided again, as no commit at all (C10)
   if (!fits(draft)) {
     change.changes_section = std::move(draft.sections[kChangesSection]);
@@ -366,13 +429,22 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange&
 }
 
 std::optional<GroupDecision::Verdict> GroupDecision::bind_receipt(PreparedChange& change,
-                                                                  std::uint32_t attempts) {
-  const manifest::Branch& branch = branch_of(change);
+                                                                  std::uint32_t attempts,
+                                                                  BoundDomains* domains) {
   Member member;
-  member.receipt.version = branch.version;
+  member.receipt.version = unchanged_version(change);
   member.receipt.position = last().next();
-  member.receipt.key_valid_until_ms = std::max(time_ms_, branch.committed_ms) + kKeyValidMs;
-  log::RecordDraft draft = make_receipt_only(change.batch, member.receipt, parts_.env.random);
+  member.receipt.key_valid_until_ms = commit_time(change) + kKeyValidMs;
+  log::RecordDraft draft;
+  if (domains == nullptr) {
+    draft = make_receipt_only(change.batch, member.receipt, parts_.env.random);
+  } else {
+    const TransactionPart& part = domains->decision.part;
+    member.receipt.commit = part.header.commit;
+    member.receipt.results = std::move(domains->decision.results);
+    member.domain_writes = std::move(domains->writes);
+    draft = make_transaction(change.batch, part, member.receipt, parts_.env.random);
+  }
   if (!fits(draft)) return std::nullopt;
   member.position = member.receipt.position;
   member.change = &change;

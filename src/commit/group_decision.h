@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "commit/domain_decision.h"
 #include "commit/sequencer.h"
 
 namespace braid::commit {
@@ -51,6 +52,8 @@ class GroupDecision {
   Result<std::optional<Verdict>> decide(const Checkpoint& checkpoint);
 
   bool empty() const { return drafts_.empty(); }
+  /// Whether a record of the group names a domain, which format 1 does not allow.
+  bool needs_format_2() const { return needs_format_2_; }
   /// Whether a verdict may rest on something that is not durable yet.
   bool rests_on_undurable() const { return !empty() || previous_ != nullptr; }
   Position first() const { return root_->position.next(); }
@@ -90,6 +93,13 @@ class GroupDecision {
     /// Null without a commit, and until its effects are worked out.
     std::shared_ptr<const std::string> changes;
     Position position;
+    /// Of a transaction, until its effects are worked out.
+    std::vector<state::StateWrite> domain_writes;
+  };
+  /// The domain operations of a change, decided and bound to the next position.
+  struct BoundDomains {
+    DomainDecision decision;
+    std::vector<state::StateWrite> writes;
   };
 
   /// The verdict of this group or of the one in flight on the key, if any (C8).
@@ -117,8 +127,18 @@ class GroupDecision {
   void note_commit(Member& member);
   /// Of a record without content. `batch`: as of a member.
   Verdict add_bare(log::RecordDraft draft, const MutationBatch* batch);
-  std::optional<Verdict> bind_commit(PreparedChange& change, std::uint32_t attempts);
-  std::optional<Verdict> bind_receipt(PreparedChange& change, std::uint32_t attempts);
+  Result<BoundDomains> bind_domains(const PreparedChange& change) const;
+  /// The state with the domain writes of the group.
+  PendingState domain_state() const;
+  /// `domains`: nullptr unless the change is a transaction.
+  std::optional<Verdict> bind_commit(PreparedChange& change, std::uint32_t attempts,
+                                     BoundDomains* domains);
+  /// Of a change without graph rows.
+  std::optional<Verdict> bind_receipt(PreparedChange& change, std::uint32_t attempts,
+                                      BoundDomains* domains);
+  /// The version that the receipt of a change without graph rows reports.
+  Version unchanged_version(const PreparedChange& change) const;
+  std::int64_t commit_time(const PreparedChange& change) const;
 
   const SequencerParts& parts_;
   const SequencerOptions& options_;
@@ -136,6 +156,9 @@ class GroupDecision {
   std::vector<log::RecordDraft> drafts_;
   std::uint64_t bytes_ = 0;
   std::vector<state::StateWrite> writes_;
+  /// Set once the group has a transaction.
+  std::optional<PendingState> domain_state_;
+  bool needs_format_2_ = false;
   std::vector<BranchIncarnation> moved_;  // branches
   std::shared_ptr<manifest::Root> next_root_;
   std::shared_ptr<const manifest::Root> pending_root_;

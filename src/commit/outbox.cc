@@ -1,18 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "commit/outbox.h"
 
+#include <algorithm>
+
 #include "base/coding.h"
 
 namespace braid::commit {
 
 namespace {
-constexpr std::uint8_t kEncodingVersion = 1;
+constexpr std::uint8_t kGraphEventsOnly = 1;
+constexpr std::uint8_t kWithDomainEvents = 2;
+
+bool has_domain_events(const std::vector<OutboxEvent>& events) {
+  return std::ranges::any_of(events,
+                             [](const OutboxEvent& event) { return !event.domain.empty(); });
 }
+}  // namespace
 
 std::string encode(const std::vector<OutboxEvent>& events) {
   base::ByteWriter writer;
   writer.reserve(96);  // as most are
-  writer.u8(kEncodingVersion);
+  const bool has_domains = has_domain_events(events);
+  writer.u8(has_domains ? kWithDomainEvents : kGraphEventsOnly);
   writer.varint(events.size());
   for (const OutboxEvent& event : events) {
     writer.u64(event.sequence.value);
@@ -21,6 +30,7 @@ std::string encode(const std::vector<OutboxEvent>& events) {
     writer.u8(static_cast<std::uint8_t>(event.scope));
     writer.u64(event.source_version.value);
     writer.bytes(event.kind);
+    if (has_domains) writer.bytes(event.domain);
   }
   return std::move(writer).take();
 }
@@ -28,7 +38,7 @@ std::string encode(const std::vector<OutboxEvent>& events) {
 Result<std::vector<OutboxEvent>> decode_outbox(std::string_view bytes) {
   base::ByteReader reader(bytes);
   std::vector<OutboxEvent> events;
-  if (reader.u8() != kEncodingVersion) reader.fail();
+  const std::uint8_t encoding = reader.u8();
   const std::uint64_t count = reader.varint();
   for (std::uint64_t i = 0; i < count && !reader.failed(); ++i) {
     OutboxEvent event;
@@ -38,6 +48,7 @@ Result<std::vector<OutboxEvent>> decode_outbox(std::string_view bytes) {
     const std::uint8_t scope = reader.u8();
     event.source_version.value = reader.u64();
     event.kind = reader.bytes();
+    if (encoding == kWithDomainEvents) event.domain = reader.bytes();
     const bool graph = scope == static_cast<std::uint8_t>(VersionScope::graph);
     const bool non_graph = scope == static_cast<std::uint8_t>(VersionScope::non_graph);
     if (!graph && !non_graph) reader.fail();
@@ -45,6 +56,7 @@ Result<std::vector<OutboxEvent>> decode_outbox(std::string_view bytes) {
     event.scope = static_cast<VersionScope>(scope);
     events.push_back(std::move(event));
   }
+  if (encoding != (has_domain_events(events) ? kWithDomainEvents : kGraphEventsOnly)) reader.fail();
   BRAID_TRY(reader.finish("outbox section"));
   return events;
 }

@@ -29,6 +29,8 @@ struct OutboxEvent {
   Version source_version;
   /// e.g. "engine.projection.rebuild".
   std::string kind;
+  /// Of a domain's event, which counts in that domain's own sequence and has no branch.
+  std::string domain = {};
   friend bool operator==(const OutboxEvent&, const OutboxEvent&) = default;
 };
 

@@ -42,8 +42,8 @@ class OwnRows {
   /// The table in which the record touches them, if any.
   Result<std::optional<TableId>> touched_by(const log::Record& record, const GraphId& graph) {
     constexpr std::optional<TableId> kNone;
-    const auto type = state::record_type_of(record.type);
-    if (type != state::RecordType::commit && type != state::RecordType::staged_commit) return kNone;
+    BRAID_ASSIGN(const bool has_rows, changes_rows(record));
+    if (!has_rows) return kNone;
     BRAID_ASSIGN(const CommitRecord commit, decode_commit(record, graph));
     if (commit.meta->branch != change_.token.branch) return kNone;
     BRAID_ASSIGN(const table::ChangeSet changes, inline_rows_of(record, *schema_));

@@ -58,9 +58,9 @@ class PastWrites {
   const RecentWrites& recent() const { return recent_; }
 
   Status note(const log::Record& record) {
-    const auto type = state::record_type_of(record.type);
-    if (type == RecordType::commit || type == RecordType::staged_commit) return note_commit(record);
-    if (type == RecordType::floor_raised) {
+    BRAID_ASSIGN(const bool has_rows, changes_rows(record));
+    if (has_rows) return note_commit(record);
+    if (state::record_type_of(record.type) == RecordType::floor_raised) {
       BRAID_ASSIGN(const LayersChange change, decode_layers_change(record));
       for (const table::Floor& floor : change.floors) recent_.forget_before(floor.position);
     }

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 
 #include "commit/batch.h"
@@ -91,6 +92,9 @@ struct PreparedChange {
   /// Insert, upsert, append, merge: may be prepared again. Absent for strict updates and deletes,
   /// which answer `read_set_changed`.
   BuildFunction build;
+  /// Validated domain operations that commit with it; they outlive it. If the batch has a native
+  /// scope there is nothing else, and the members for graph rows are unused.
+  std::span<const DomainRequest> operations;
 };
 
 /// The answer to a change.

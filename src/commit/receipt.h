@@ -7,7 +7,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "braid/domain.h"
 #include "braid/ids.h"
 #include "braid/result.h"
 #include "table/change_builder.h"
@@ -27,6 +29,8 @@ struct StoredReceipt {
   Sequence sequence;
   table::RowCounts counts;
   std::int64_t key_valid_until_ms = 0;
+  /// Of a transaction: one for each domain operation.
+  std::vector<DomainResult> results = {};
   friend bool operator==(const StoredReceipt&, const StoredReceipt&) = default;
 };
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "commit/record.h"
 
+#include <algorithm>
+#include <map>
+#include <span>
+
 #include <fmt/format.h>
 
 #include "base/coding.h"
@@ -25,7 +29,8 @@ Status check_outbox(const log::Record& record, const CommitRecord& commit) {
   Sequence expected = commit.meta->sequence;
   const OutboxEvent* before = nullptr;
   for (const OutboxEvent& event : commit.outbox) {
-    if (event.branch != commit.meta->branch || event.source_version != commit.meta->version) {
+    if (!event.domain.empty() || event.branch != commit.meta->branch ||
+        event.source_version != commit.meta->version) {
       return wrong_record(record, "an outbox event belongs to another commit");
     }
     if (event.sequence != expected || (before != nullptr && event.previous != before->sequence)) {
@@ -43,7 +48,9 @@ Status check_agreement(const log::Record& record, const CommitRecord& commit) {
     return wrong_record(record, "its receipt names another position");
   }
   if (!commit.meta) {
-    if (commit.receipt.commit || commit.batch.authoritative_state) {
+    const bool has_effect = commit.transaction && commit.transaction->has_effect();
+    if (commit.receipt.commit.has_value() != has_effect || commit.batch.authoritative_state ||
+        !commit.outbox.empty()) {
       return wrong_record(record, "a receipt without a commit names one");
     }
     return Unit{};
@@ -61,6 +68,117 @@ Status check_agreement(const log::Record& record, const CommitRecord& commit) {
   return check_outbox(record, commit);
 }
 
+bool has_section(const log::Record& record, SectionTag tag) {
+  return std::ranges::find(record.sections, state::number_of(tag), &log::Section::tag) !=
+         record.sections.end();
+}
+
+Status expect_tags(const log::Record& record, std::span<const SectionTag> tags) {
+  const auto has_tag = [](const log::Section& section, SectionTag tag) {
+    return section.tag == state::number_of(tag);
+  };
+  if (std::ranges::equal(record.sections, tags, has_tag)) return Unit{};
+  return wrong_record(record, "its sections are not those of its type");
+}
+
+/// The sections that a commit, receipt or transaction must have.
+Result<std::vector<SectionTag>> commit_sections(const log::Record& record) {
+  using enum SectionTag;
+  const auto type = state::record_type_of(record.type);
+  if (type == RecordType::commit) return std::vector{batch, changes, bound, receipt, outbox};
+  if (type == RecordType::staged_commit)
+    return std::vector{batch, changes, pins, bound, receipt, outbox};
+  if (type == RecordType::receipt_only) return std::vector{batch, receipt};
+  if (type != RecordType::transaction) return wrong_record(record, "it is not a commit");
+  std::vector<SectionTag> tags{batch};
+  if (has_section(record, bound)) {
+    tags.push_back(changes);
+    if (has_section(record, pins)) tags.push_back(pins);
+    tags.push_back(bound);
+  }
+  tags.push_back(transaction);
+  const auto domains =
+      std::ranges::count(record.sections, state::number_of(domain), &log::Section::tag);
+  tags.insert(tags.end(), std::max<std::size_t>(static_cast<std::size_t>(domains), 1), domain);
+  tags.push_back(receipt);
+  tags.push_back(outbox);
+  return tags;
+}
+
+/// Requires: the record has the sections of commit_sections(), and they are decoded in order.
+Status decode_section(const log::Record& record, const log::Section& section,
+                      CommitRecord& commit) {
+  const auto tag = static_cast<SectionTag>(section.tag);
+  if (tag == SectionTag::batch || tag == SectionTag::changes) return Unit{};
+  if (section.erased) {
+    return wrong_record(record, fmt::format("no section {}", state::section_tag_name(section.tag)));
+  }
+  if (tag == SectionTag::pins) {
+    BRAID_ASSIGN(commit.pins, table::decode_pins(section.body));
+    if (commit.pins.empty()) return wrong_record(record, "it pins nothing");
+  } else if (tag == SectionTag::bound) {
+    BRAID_ASSIGN(commit.meta, manifest::decode_commit_meta(section.body));
+  } else if (tag == SectionTag::transaction) {
+    BRAID_ASSIGN(commit.transaction.emplace().header, decode_transaction_header(section.body));
+  } else if (tag == SectionTag::domain) {
+    BRAID_ASSIGN(commit.transaction->sections.emplace_back(), decode_domain_section(section.body));
+  } else if (tag == SectionTag::receipt) {
+    BRAID_ASSIGN(commit.receipt, decode_receipt(section.body));
+  } else {
+    BRAID_ASSIGN(commit.outbox, decode_outbox(section.body));
+    if (!commit.transaction) return Unit{};
+    const auto first =
+        std::ranges::find(commit.outbox, VersionScope::non_graph, &OutboxEvent::scope);
+    commit.transaction->events.assign(first, commit.outbox.end());
+    commit.outbox.erase(first, commit.outbox.end());
+  }
+  return Unit{};
+}
+
+// Each domain's events are dense and end at the sequence that its section names.
+Status check_transaction(const log::Record& record, const CommitRecord& commit) {
+  const TransactionPart& part = *commit.transaction;
+  const bool is_native = commit.batch.scope.kind == ScopeKind::native;
+  if (part.header.commit != commit.receipt.commit || (is_native && commit.meta)) {
+    return wrong_record(record, "batch, transaction and receipt disagree");
+  }
+  std::map<std::string_view, Sequence> expected;
+  std::size_t operations = 0;
+  for (const DomainSection& section : part.sections) {
+    operations += section.operations.size();
+    if (!expected.emplace(section.domain, section.sequence).second ||
+        section.previous >= record.position) {
+      return wrong_record(record, "a domain section is repeated or out of order");
+    }
+  }
+  if (operations != commit.receipt.results.size()) {
+    return wrong_record(record, "its receipt does not have one result for each operation");
+  }
+  for (auto event = part.events.rbegin(); event != part.events.rend(); ++event) {
+    const auto last = expected.find(event->domain);
+    if (last == expected.end() || event->scope != VersionScope::non_graph ||
+        event->sequence != last->second || event->previous.next() != event->sequence) {
+      return wrong_record(record, "its outbox events are out of order");
+    }
+    last->second = event->previous;
+  }
+  return Unit{};
+}
+
+/// Adds the sections that follow the graph's. `events`: those of the graph.
+void finish_transaction(log::RecordDraft& draft, const TransactionPart& part,
+                        const StoredReceipt& receipt, std::vector<OutboxEvent> events,
+                        env::Random& random) {
+  draft.type = state::number_of(RecordType::transaction);
+  draft.sections.push_back(make_section(SectionTag::transaction, encode(part.header), random));
+  for (const DomainSection& section : part.sections) {
+    draft.sections.push_back(make_section(SectionTag::domain, encode(section), random));
+  }
+  events.insert(events.end(), part.events.begin(), part.events.end());
+  draft.sections.push_back(make_section(SectionTag::receipt, encode(receipt), random));
+  draft.sections.push_back(make_section(SectionTag::outbox, encode(events), random));
+}
+
 }  // namespace
 
 log::Section make_section(SectionTag tag, std::string body, env::Random& random) {
@@ -76,13 +194,7 @@ Result<const std::string*> section_of(const log::Record& record, std::uint16_t t
 }
 
 Status expect_sections(const log::Record& record, std::initializer_list<SectionTag> tags) {
-  bool same = record.sections.size() == tags.size();
-  std::size_t i = 0;
-  for (const SectionTag tag : tags) {
-    same = same && record.sections[i++].tag == state::number_of(tag);
-  }
-  if (same) return Unit{};
-  return wrong_record(record, "its sections are not those of its type");
+  return expect_tags(record, tags);
 }
 
 Result<MutationBatch> batch_of(const log::Record& record, const GraphId& graph) {
@@ -90,6 +202,13 @@ Result<MutationBatch> batch_of(const log::Record& record, const GraphId& graph) 
   BRAID_ASSIGN(MutationBatch batch, decode_batch(*body));
   Status valid = validate(batch, graph);
   if (!valid) return wrong_record(record, valid.error().message());
+  const auto type = state::record_type_of(record.type);
+  if (type == RecordType::transaction || type == RecordType::intent_armed) return batch;
+  if (batch.scope.kind != ScopeKind::graph) return wrong_record(record, "it names no branch");
+  for (const Operation& operation : batch.operations) {
+    valid = check_domain(operation.domain);
+    if (!valid) return wrong_record(record, valid.error().message());
+  }
   return batch;
 }
 
@@ -124,6 +243,10 @@ log::RecordDraft make_commit(const BoundCommit& bound, log::Section changes,
     draft.sections.push_back(make_section(SectionTag::pins, table::encode_pins(pins), random));
   }
   draft.sections.push_back(make_section(SectionTag::bound, manifest::encode(bound.meta), random));
+  if (bound.transaction != nullptr) {
+    finish_transaction(draft, *bound.transaction, bound.receipt, bound.outbox, random);
+    return draft;
+  }
   draft.sections.push_back(make_section(SectionTag::receipt, encode(bound.receipt), random));
   draft.sections.push_back(make_section(SectionTag::outbox, encode(bound.outbox), random));
   return draft;
@@ -138,36 +261,53 @@ log::RecordDraft make_receipt_only(const MutationBatch& batch, const StoredRecei
   return draft;
 }
 
+log::RecordDraft make_transaction(const MutationBatch& batch, const TransactionPart& part,
+                                  const StoredReceipt& receipt, env::Random& random) {
+  log::RecordDraft draft;
+  draft.sections.push_back(make_section(SectionTag::batch, encode(batch), random));
+  finish_transaction(draft, part, receipt, {}, random);
+  return draft;
+}
+
+Error unknown_record_type(const log::Record& record) {
+  return Error(ErrorCode::format_mismatch, "a record of a type that this version does not know")
+      .with("position", record.position.value)
+      .with("found", record.type);
+}
+
+Result<bool> changes_rows(const log::Record& record) {
+  const auto type = state::record_type_of(record.type);
+  if (!type) return unknown_record_type(record);
+  switch (*type) {
+    case RecordType::commit:
+    case RecordType::staged_commit: return true;
+    case RecordType::transaction: return has_section(record, SectionTag::bound);
+    case RecordType::graph_created:
+    case RecordType::receipt_only:
+    case RecordType::branch_changed:
+    case RecordType::checkpoint:
+    case RecordType::fold:
+    case RecordType::floor_raised:
+    case RecordType::intent_armed:
+    case RecordType::intent_confirmed:
+    case RecordType::intent_moved: return false;
+  }
+  return unknown_record_type(record);
+}
+
 Result<CommitRecord> decode_commit(const log::Record& record, const GraphId& graph) {
+  BRAID_ASSIGN(const std::vector<SectionTag> tags, commit_sections(record));
+  BRAID_TRY(expect_tags(record, tags));
   CommitRecord commit;
-  const bool is_staged = record.type == state::number_of(RecordType::staged_commit);
-  if (is_staged) {
-    BRAID_TRY(
-        expect_sections(record, {SectionTag::batch, SectionTag::changes, SectionTag::pins,
-                                 SectionTag::bound, SectionTag::receipt, SectionTag::outbox}));
-    BRAID_ASSIGN(const std::string* pins, section_of(record, state::number_of(SectionTag::pins)));
-    BRAID_ASSIGN(commit.pins, table::decode_pins(*pins));
-    if (commit.pins.empty()) return wrong_record(record, "it pins nothing");
-  }
-  if (is_staged || record.type == state::number_of(RecordType::commit)) {
-    if (!is_staged) {
-      BRAID_TRY(expect_sections(record, {SectionTag::batch, SectionTag::changes, SectionTag::bound,
-                                         SectionTag::receipt, SectionTag::outbox}));
-    }
-    BRAID_ASSIGN(const std::string* bound, section_of(record, state::number_of(SectionTag::bound)));
-    BRAID_ASSIGN(commit.meta, manifest::decode_commit_meta(*bound));
-    BRAID_ASSIGN(const std::string* outbox,
-                 section_of(record, state::number_of(SectionTag::outbox)));
-    BRAID_ASSIGN(commit.outbox, decode_outbox(*outbox));
-  } else if (record.type == state::number_of(RecordType::receipt_only)) {
-    BRAID_TRY(expect_sections(record, {SectionTag::batch, SectionTag::receipt}));
-  } else {
-    return wrong_record(record, "it is not a commit");
-  }
   BRAID_ASSIGN(commit.batch, batch_of(record, graph));
-  BRAID_ASSIGN(const std::string* receipt,
-               section_of(record, state::number_of(SectionTag::receipt)));
-  BRAID_ASSIGN(commit.receipt, decode_receipt(*receipt));
+  for (const log::Section& section : record.sections) {
+    BRAID_TRY(decode_section(record, section, commit));
+  }
+  if (commit.transaction) {
+    BRAID_TRY(check_transaction(record, commit));
+  } else if (!commit.receipt.results.empty()) {
+    return wrong_record(record, "its receipt has results of a transaction");
+  }
   BRAID_TRY(check_agreement(record, commit));
   return commit;
 }

@@ -17,6 +17,7 @@
 #include "commit/batch.h"
 #include "commit/outbox.h"
 #include "commit/receipt.h"
+#include "commit/transaction.h"
 #include "log/record.h"
 #include "manifest/branch.h"
 #include "manifest/commit_meta.h"
@@ -32,15 +33,18 @@ struct GraphCreated {
   schema::Catalog catalog;
 };
 
-/// A decoded record of type commit, staged_commit or receipt_only; the change set stays encoded.
+/// A decoded record of type commit, staged_commit, receipt_only or transaction; the change set
+/// stays encoded.
 struct CommitRecord {
   MutationBatch batch;
   StoredReceipt receipt;
-  /// Only of a commit.
+  /// Only of a commit that changes graph rows, and so are its events.
   std::optional<manifest::CommitMeta> meta;
   std::vector<OutboxEvent> outbox;
   /// Of a staged commit, at least one.
   std::vector<table::Pin> pins;
+  /// Only of a transaction.
+  std::optional<TransactionPart> transaction = {};
 };
 
 log::RecordDraft make_graph_created(const MutationBatch& batch, const schema::Catalog& catalog,
@@ -53,6 +57,8 @@ struct BoundCommit {
   const manifest::CommitMeta& meta;
   const StoredReceipt& receipt;
   const std::vector<OutboxEvent>& outbox;
+  /// If given, the record is a transaction.
+  const TransactionPart* transaction = nullptr;
 };
 /// Where make_commit() puts the change set.
 inline constexpr std::size_t kChangesSection = 1;
@@ -61,6 +67,16 @@ log::RecordDraft make_commit(const BoundCommit& bound, log::Section changes,
                              const std::vector<table::Pin>& pins, env::Random& random);
 log::RecordDraft make_receipt_only(const MutationBatch& batch, const StoredReceipt& receipt,
                                    env::Random& random);
+
+/// A transaction that changes no graph rows.
+log::RecordDraft make_transaction(const MutationBatch& batch, const TransactionPart& part,
+                                  const StoredReceipt& receipt, env::Random& random);
+
+/// Whether the record changes graph rows. Code that looks through the log for commits asks this, so
+/// that it cannot overlook a record type. `format_mismatch` for an unknown type.
+Result<bool> changes_rows(const log::Record& record);
+/// `format_mismatch` {position, found}.
+Error unknown_record_type(const log::Record& record);
 
 /// `corrupt` unless the record has exactly the sections of its type and they agree with each other
 /// and with the record's position.

@@ -33,6 +33,35 @@ Status check_event_link(const Heads& heads, const CommitRecord& commit, Position
   return does_not_follow(position, "outbox event");
 }
 
+struct ReplayedCommit {
+  CommitRecord commit;
+  table::ChangeSet changes;
+  table::EncodedChangeSet encoded;
+};
+
+// Moves branches and counters over a commit, receipt or transaction.
+Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, const GraphId& graph) {
+  BRAID_ASSIGN(CommitRecord commit, decode_commit(record, graph));
+  table::ChangeSet changes;
+  table::EncodedChangeSet encoded;
+  if (commit.meta) {
+    BRAID_ASSIGN(const std::string* body,
+                 section_of(record, state::number_of(SectionTag::changes)));
+    BRAID_ASSIGN(changes, table::decode_change_set(*body, heads.catalog->schema()));
+    encoded = table::encode(changes, heads.catalog->schema());
+    BRAID_TRY(check_event_link(heads, commit, record.position));
+    if (encoded.bytes != *body) return does_not_follow(record.position, "encoding");
+    if (!commit.pins.empty() && !changes.tables.empty()) {
+      return does_not_follow(record.position, "change set");
+    }
+    BRAID_TRY(advance(heads, *commit.meta, record.position, changes, commit.outbox.size()));
+  }
+  if (!advance_fence(heads.branches, commit.batch)) {
+    return does_not_follow(record.position, "fence");
+  }
+  return ReplayedCommit{std::move(commit), std::move(changes), std::move(encoded)};
+}
+
 }  // namespace
 
 Error does_not_follow(Position position, std::string_view what) {
@@ -68,34 +97,6 @@ Status advance(Heads& heads, const manifest::CommitMeta& meta, Position position
   next.last_sequence = heads.counters.sequence;
   heads.branches.put(std::move(next));
   return Unit{};
-}
-
-bool is_commit_or_receipt(const log::Record& record) {
-  const auto type = state::record_type_of(record.type);
-  return type == RecordType::commit || type == RecordType::staged_commit ||
-         type == RecordType::receipt_only;
-}
-
-Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, const GraphId& graph) {
-  BRAID_ASSIGN(CommitRecord commit, decode_commit(record, graph));
-  table::ChangeSet changes;
-  table::EncodedChangeSet encoded;
-  if (commit.meta) {
-    BRAID_ASSIGN(const std::string* body,
-                 section_of(record, state::number_of(SectionTag::changes)));
-    BRAID_ASSIGN(changes, table::decode_change_set(*body, heads.catalog->schema()));
-    encoded = table::encode(changes, heads.catalog->schema());
-    BRAID_TRY(check_event_link(heads, commit, record.position));
-    if (encoded.bytes != *body) return does_not_follow(record.position, "encoding");
-    if (!commit.pins.empty() && !changes.tables.empty()) {
-      return does_not_follow(record.position, "change set");
-    }
-    BRAID_TRY(advance(heads, *commit.meta, record.position, changes, commit.outbox.size()));
-  }
-  if (!advance_fence(heads.branches, commit.batch)) {
-    return does_not_follow(record.position, "fence");
-  }
-  return ReplayedCommit{std::move(commit), std::move(changes), std::move(encoded)};
 }
 
 manifest::TableCounts count_of(const table::TableChanges& changes) {
@@ -251,31 +252,29 @@ void append_branch_effects(const manifest::BranchMap& branches, const manifest::
 
 Status Replay::apply(const log::Record& record, std::vector<state::StateWrite>& writes) {
   const auto type = state::record_type_of(record.type);
-  if (type == RecordType::graph_created) return apply_created(record);
-  if (is_commit_or_receipt(record)) return apply_commit(record, writes);
-  if (type == RecordType::branch_changed) {
-    if (heads_.catalog == nullptr) return does_not_follow(record.position, "type");
-    BRAID_ASSIGN(const BranchRequest request, decode_branch_changed(record, graph_));
-    BRAID_TRY(advance_branches(heads_, request, record.position, writes));
-    forget_unnamed();
-    return Unit{};
+  if (!type) return unknown_record_type(record);
+  const bool may_be_first = type == RecordType::graph_created || type == RecordType::checkpoint;
+  if (heads_.catalog == nullptr && !may_be_first) return does_not_follow(record.position, "type");
+  switch (*type) {
+    case RecordType::graph_created: return apply_created(record);
+    case RecordType::commit:
+    case RecordType::staged_commit:
+    case RecordType::receipt_only:
+    case RecordType::transaction: return apply_commit(record, writes);
+    case RecordType::branch_changed: {
+      BRAID_ASSIGN(const BranchRequest request, decode_branch_changed(record, graph_));
+      BRAID_TRY(advance_branches(heads_, request, record.position, writes));
+      forget_unnamed();
+      return Unit{};
+    }
+    case RecordType::fold:
+    case RecordType::floor_raised: return apply_layers(record, writes);
+    case RecordType::intent_armed:
+    case RecordType::intent_confirmed:
+    case RecordType::intent_moved: return apply_intent(record, graph_, heads_, writes);
+    case RecordType::checkpoint: BRAID_TRY(checkpoint_of(record)); return Unit{};
   }
-  if (type == RecordType::fold || type == RecordType::floor_raised) {
-    if (heads_.catalog == nullptr) return does_not_follow(record.position, "type");
-    return apply_layers(record, writes);
-  }
-  if (type == RecordType::intent_armed || type == RecordType::intent_confirmed ||
-      type == RecordType::intent_moved) {
-    if (heads_.catalog == nullptr) return does_not_follow(record.position, "type");
-    return apply_intent(record, graph_, heads_, writes);
-  }
-  if (type == RecordType::checkpoint) {
-    BRAID_TRY(checkpoint_of(record));
-    return Unit{};
-  }
-  return Error(ErrorCode::format_mismatch, "a record of a type that this version does not know")
-      .with("position", record.position.value)
-      .with("found", record.type);
+  return unknown_record_type(record);
 }
 
 Status Replay::apply_created(const log::Record& record) {
@@ -293,12 +292,16 @@ Status Replay::apply_created(const log::Record& record) {
 // C3: of the record and the heads only. C4: advance() and append_commit_effects() are what the
 // committer calls.
 Status Replay::apply_commit(const log::Record& record, std::vector<state::StateWrite>& writes) {
-  if (heads_.catalog == nullptr) return does_not_follow(record.position, "type");
   BRAID_ASSIGN(const ReplayedCommit replayed, advance_over(heads_, record, graph_));
   const CommitRecord& commit = replayed.commit;
   append_commit_effects({commit.batch.batch_id, commit.meta ? &*commit.meta : nullptr, commit.pins},
                         record.position, replayed.changes, replayed.encoded,
                         heads_.catalog->schema(), writes);
+  if (commit.transaction) {
+    const Status applied =
+        append_domain_effects(domains_, *commit.transaction, commit.batch, record.position, writes);
+    if (!applied) return applied.error().with("position", record.position.value);
+  }
   retire_intent(heads_, commit.batch.batch_id, record.position, writes);
   return commit.pins.empty() ? Status(Unit{}) : apply_pins(commit, record.position, writes);
 }
@@ -371,12 +374,12 @@ Status Replay::append_fragment_effects(const table::Pin& pin, table::RecordPlace
 }
 
 Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,
-                        const table::FragmentSource& fragments) {
+                        const table::FragmentSource& fragments, const DomainSet& domains) {
   const log::LogTail tail = log.tail();
   Followed followed;
   followed.root = std::make_shared<manifest::Root>(root);
   if (tail.last <= root.position) return followed;
-  Replay replay(log.graph(), heads_of(root), fragments);
+  Replay replay(log.graph(), heads_of(root), fragments, domains);
   BRAID_TRY(log.read(root.position.next(), tail.last, [&](const log::Record& record) {
     ++followed.records;
     return replay.apply(record, followed.writes);

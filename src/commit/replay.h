@@ -44,18 +44,6 @@ Error does_not_follow(Position position, std::string_view what);
 Status advance(Heads& heads, const manifest::CommitMeta& meta, Position position,
                const table::ChangeSet& changes, std::size_t outbox_events);
 
-/// Whether it is one that advance_over() takes.
-bool is_commit_or_receipt(const log::Record& record);
-/// Such a record, decoded.
-struct ReplayedCommit {
-  CommitRecord commit;
-  table::ChangeSet changes;
-  table::EncodedChangeSet encoded;
-};
-/// Moves branches and counters over it, and nothing else. `corrupt`: as of advance(), or it cannot
-/// be decoded, or its fence is too low. Requires: the heads have a catalog.
-Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, const GraphId& graph);
-
 /// How many rows of each table were inserted, updated and removed.
 std::vector<manifest::TableCounts> counts_of(const table::ChangeSet& changes);
 manifest::TableCounts count_of(const table::TableChanges& changes);
@@ -102,8 +90,9 @@ class Replay {
  public:
   /// `fragments` outlives the replay; it is asked for rows that leave more in the state than
   /// themselves.
-  Replay(const GraphId& graph, Heads heads, const table::FragmentSource& fragments)
-      : graph_(graph), heads_(std::move(heads)), fragments_(fragments) {}
+  Replay(const GraphId& graph, Heads heads, const table::FragmentSource& fragments,
+         const DomainSet& domains = {})
+      : graph_(graph), heads_(std::move(heads)), fragments_(fragments), domains_(domains) {}
 
   const Heads& heads() const { return heads_; }
   /// Whether the effects so far lack what rows of fragments leave that could not be read. Who keeps
@@ -137,6 +126,7 @@ class Replay {
   GraphId graph_;
   Heads heads_;
   const table::FragmentSource& fragments_;
+  DomainSet domains_;
   /// Fragments whose rows are missing from the effects, by name.
   std::map<std::string, Unread> unread_;
 };
@@ -150,6 +140,6 @@ struct Followed {
 };
 /// Replays the records from `root` to the log's tail; their effects are in the overlay.
 Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,
-                        const table::FragmentSource& fragments);
+                        const table::FragmentSource& fragments, const DomainSet& domains = {});
 
 }  // namespace braid::commit

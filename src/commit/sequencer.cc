@@ -490,9 +490,10 @@ bool Sequencer::append_group(const Group& group) {
     for (const auto& waiter : group.waiters) waiter->result = answer_for(*waiter);
     return false;
   };
-  if (Status status = parts_.failpoints.hit(env::Failpoint::commit_before_append); !status) {
-    return fail([&](const Waiter&) { return status.error(); });
-  }
+  Status status = parts_.failpoints.hit(env::Failpoint::commit_before_append);
+  if (status && decision.needs_format_2() && parts_.upgrade_format)
+    status = parts_.upgrade_format();
+  if (!status) return fail([&](const Waiter&) { return status.error(); });
   const std::optional<Error> failure = append(decision);
   const bool undisturbed = !std::exchange(was_disturbed_, false);
   if (!failure) return undisturbed;
@@ -564,7 +565,7 @@ Status Sequencer::catch_up() {
   BRAID_ASSIGN(const log::LogTail tail, parts_.log.recover());
   const std::shared_ptr<const manifest::Root> root = parts_.roots.get();
   if (tail.last > root->position) {
-    BRAID_ASSIGN(Followed followed, follow(parts_.log, *root, parts_.fragments));
+    BRAID_ASSIGN(Followed followed, follow(parts_.log, *root, parts_.fragments, parts_.domains));
     PublishedGroup group{tail.last,
                          tail.hash,
                          followed.records,

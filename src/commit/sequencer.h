@@ -31,6 +31,7 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -74,6 +75,10 @@ struct SequencerParts {
   const table::FragmentSource& fragments;
   StateApplier& applier;
   env::Failpoints& failpoints;
+  DomainSet domains = {};
+  /// If set, called before a group that needs format 2 is appended: it makes the stored
+  /// format durably one that older versions refuse. An error refuses the group.
+  std::function<Status()> upgrade_format = {};
 };
 
 class GroupDecision;

@@ -101,6 +101,10 @@ Status Snapshot::query_arrow(std::string_view text, const Parameters& parameters
       [&] { return core_->query_arrow(text, parameters, options, without_exceptions(sink)); });
 }
 
+Result<QueryResult> Snapshot::read(const DomainRequest& request) const {
+  return guarded([&] { return core_->read(request); });
+}
+
 std::string Snapshot::schema() const { return core_->root().catalog->text(); }
 
 Status Snapshot::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
@@ -182,6 +186,10 @@ Result<Receipt> Graph::mutate(std::string_view text, const Parameters& parameter
   return change<Method::mutate>(*core_, text, parameters, options);
 }
 
+Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOptions& options) {
+  return change<Method::commit>(*core_, transaction, options);
+}
+
 Result<BranchReceipt> Graph::create_branch(std::string_view name, const BranchOptions& options) {
   return change<Method::create_branch>(*core_, name, options);
 }
@@ -200,6 +208,11 @@ Result<Receipt> Graph::load(std::vector<LoadSource> sources, const LoadOptions& 
 
 Result<std::vector<CommitInfo>> Graph::log(std::string_view branch, std::uint64_t limit) const {
   return guarded([&] { return core_->history(branch, limit); });
+}
+
+Result<std::vector<CommitInfo>> Graph::domain_log(std::string_view domain,
+                                                  std::uint64_t limit) const {
+  return guarded([&] { return core_->domain_log(domain, limit); });
 }
 
 Result<CommitDetail> Graph::show(std::string_view commit) const {

@@ -123,15 +123,17 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   const bool read_only = options_.open.read_only;
   state_ = std::move(state);
   changes_ = std::make_unique<commit::LogChangeSource>(*log_);
-  store_.emplace(history::Store{graph_, env_, *log_, *changes_, *fragments_, *names_, roots_});
+  store_.emplace(history::Store{graph_, env_, *log_, *changes_, *fragments_, *names_, roots_,
+                                options_.domains});
   const recovery::ReplayInto into =
       read_only ? recovery::ReplayInto::overlay : recovery::ReplayInto::state;
   const recovery::ReplayLimits limits{.up_to = options_.open.up_to};
-  auto recovered = recovery::recover_root(*log_, state_, into, *fragments_, limits);
+  auto recovered =
+      recovery::recover_root(*log_, state_, into, *fragments_, limits, options_.domains);
   if (!recovered && recovered.error().code() == ErrorCode::no_space) {
     // What the state lacks does not fit on its disk: it stays behind, and a cleanup can make room.
     state_ = std::make_shared<state::MemoryState>(graph_);
-    recovered = recovery::recover_root(*log_, state_, into, *fragments_, limits);
+    recovered = recovery::recover_root(*log_, state_, into, *fragments_, limits, options_.domains);
   }
   BRAID_ASSIGN(auto root, std::move(recovered));
   const std::shared_ptr<const table::Layers> layers = root->layers;
@@ -150,7 +152,8 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   options.queue_batches_max = options_.open.queue_batches_max;
   options.state_lag_records_max = options_.open.state_lag_records_max;
   sequencer_ = std::make_unique<commit::Sequencer>(
-      commit::SequencerParts{env_, *log_, roots_, *changes_, *fragments_, *applier_, failpoints_},
+      commit::SequencerParts{env_, *log_, roots_, *changes_, *fragments_, *applier_, failpoints_,
+                             options_.domains, [this] { return upgrade_format(); }},
       options);
   writer_ = std::make_unique<write::Writer>(
       write::Writer::Parts{*store_, *sequencer_, *intents_, failpoints_, closed_},
@@ -337,6 +340,13 @@ exec::Counters GraphCore::queried() const {
   return counters_;
 }
 
+Status GraphCore::upgrade_format() {
+  if (is_format_upgraded_ || path_.empty()) return Unit{};
+  BRAID_TRY(backend::GraphDirectory(env_, path_).upgrade_format());
+  is_format_upgraded_ = true;
+  return Unit{};
+}
+
 Result<const write::Writer*> GraphCore::writer() const {
   if (writer_ != nullptr) return writer_.get();
   return Error(ErrorCode::read_only, "the graph was opened for reading only");
@@ -362,7 +372,8 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
   BRAID_TRY(log_->refresh());
   const std::shared_ptr<const manifest::Root> present = roots_.get();
   if (log_->tail().last <= present->position) return present;
-  BRAID_ASSIGN(commit::Followed followed, commit::follow(*log_, *present, *fragments_));
+  BRAID_ASSIGN(commit::Followed followed,
+               commit::follow(*log_, *present, *fragments_, options_.domains));
   const std::uint64_t bytes = followed.root->overlay->bytes();
   roots_.publish(std::move(followed.root));
   if (bytes > std::max(reopen_at_bytes_, options_.followed_bytes_max)) {
@@ -405,8 +416,8 @@ Status GraphCore::reopen_state() {
   if (options_.memory_state || options_.open.renew_state) return Unit{};
   BRAID_ASSIGN(std::shared_ptr<state::State> newer, read_state());
   if (newer->applied().position <= roots_.get()->state->applied().position) return Unit{};
-  BRAID_ASSIGN(auto root,
-               recovery::recover_root(*log_, newer, recovery::ReplayInto::overlay, *fragments_));
+  BRAID_ASSIGN(auto root, recovery::recover_root(*log_, newer, recovery::ReplayInto::overlay,
+                                                 *fragments_, {}, options_.domains));
   roots_.publish(std::move(root));
   state_ = std::move(newer);
   return Unit{};

@@ -25,6 +25,7 @@
 #include "commit/change_source.h"
 #include "commit/sequencer.h"
 #include "commit/state_applier.h"
+#include "domain/registry.h"
 #include "engine/query_cache.h"
 #include "env/env.h"
 #include "env/failpoints.h"
@@ -60,6 +61,7 @@ struct CoreOptions {
   /// Above 0. Short turns of the state's applier let a test stop it between two commits.
   std::uint64_t apply_turn_writes_min = commit::StateApplier::kTurnWritesMin;
   maintenance::MaintenanceOptions maintenance = {};
+  commit::DomainSet domains = domain::registered();
   /// How queries are run; their limits come with each.
   exec::Run::Options query = {};
   /// A handle that only reads keeps what it followed in memory, up to so many bytes; then it looks
@@ -93,12 +95,14 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<Receipt> load(std::vector<LoadSource> sources, const LoadOptions& options);
   Result<Receipt> mutate(std::string_view text, const Parameters& parameters,
                          const MutateOptions& options);
+  Result<Receipt> commit(const Transaction& transaction, const MutateOptions& options);
   /// Commits what the request's plan builds; errors are those of Graph::mutate().
   Result<Receipt> write(const write::WriteRequest& request, const WriteOptions& options);
   Result<BranchReceipt> create_branch(std::string_view name, const BranchOptions& options);
   Result<BranchReceipt> delete_branch(std::string_view name, const BranchOptions& options);
   Result<std::vector<BranchInfo>> branches();
   Result<std::vector<CommitInfo>> history(std::string_view branch, std::uint64_t limit);
+  Result<std::vector<CommitInfo>> domain_log(std::string_view domain, std::uint64_t limit);
   Result<CommitDetail> show(std::string_view commit);
   Result<AuditHead> audit_head(Position up_to);
   Result<std::string> prove(std::string_view commit, Position up_to);
@@ -142,6 +146,11 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<std::unique_ptr<env::FileLock>> lock_readers_out(std::uint32_t wait_ms);
 
  private:
+  /// The request for a mutation. The arguments outlive it.
+  write::WriteRequest mutation_request(std::string_view text, const Parameters& parameters,
+                                       const MutateOptions& options);
+  /// SequencerParts::upgrade_format.
+  Status upgrade_format();
   /// Of a handle that only reads: the root up to the log's tail.
   Result<std::shared_ptr<const manifest::Root>> follow();
   /// Takes the lock, then opens log and state.
@@ -197,6 +206,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::uint64_t reopen_at_bytes_ BRAID_GUARDED_BY(follow_mutex_) = 0;
   env::Mutex closing_mutex_;  // held while closing
   std::optional<Status> close_status_ BRAID_GUARDED_BY(closing_mutex_);
+  /// Used only by the leader of a commit group.
+  bool is_format_upgraded_ = false;
   std::atomic<bool> closed_{false};
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Graph::mutate: from a text to a change that is committed like any other.
+// Graph::mutate and Graph::commit: from a text to a change that is committed like any other.
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -83,12 +83,12 @@ Error in_text(const Error& error, const ir::Mutation& mutation,
 
 }  // namespace
 
-Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& parameters,
-                                  const MutateOptions& options) {
+write::WriteRequest GraphCore::mutation_request(std::string_view text, const Parameters& parameters,
+                                                const MutateOptions& options) {
   write::WriteRequest request;
   request.method = write::Method::mutate;
   request.digest = digest_of(text, parameters, options);
-  request.plan = [&](const std::shared_ptr<const schema::Catalog>& catalog)
+  request.plan = [&, text](const std::shared_ptr<const schema::Catalog>& catalog)
       -> Result<write::WriteRequest::Plan> {
     BRAID_ASSIGN(const auto compiled, queries_.compile(text, options.name, catalog));
     const auto* const found = std::get_if<ir::Mutation>(&compiled->query);
@@ -124,7 +124,22 @@ Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& param
     };
     return plan;
   };
-  return write(request, options);
+  return request;
+}
+
+Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& parameters,
+                                  const MutateOptions& options) {
+  return write(mutation_request(text, parameters, options), options);
+}
+
+Result<Receipt> GraphCore::commit(const Transaction& transaction, const MutateOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, writer());
+  if (!transaction.mutation)
+    return write::commit_operations(*side, transaction.operations, options);
+  write::WriteRequest request =
+      mutation_request(*transaction.mutation, transaction.parameters, options);
+  request.operations = transaction.operations;
+  return write::commit_request(*side, request, options);
 }
 
 }  // namespace braid::engine

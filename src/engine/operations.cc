@@ -50,7 +50,7 @@ Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at
   BRAID_ASSIGN(const auto present, root());
   BRAID_ASSIGN(history::PastBranch past, history::past_branch(*store_, *present, at));
   return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(past.root),
-                                              std::move(past.branch));
+                                              std::move(past.branch), SnapshotCore::Age::kPast);
 }
 
 Result<std::vector<BranchInfo>> GraphCore::branches() {
@@ -92,6 +92,12 @@ Result<BranchReceipt> GraphCore::delete_branch(std::string_view name,
 Result<std::vector<CommitInfo>> GraphCore::history(std::string_view branch, std::uint64_t limit) {
   BRAID_ASSIGN(const auto present, root());
   return history::list_commits(*store_, *present, branch, limit);
+}
+
+Result<std::vector<CommitInfo>> GraphCore::domain_log(std::string_view domain,
+                                                      std::uint64_t limit) {
+  BRAID_ASSIGN(const auto present, root());
+  return history::list_domain_commits(*store_, *present, domain, limit);
 }
 
 Result<CommitDetail> GraphCore::show(std::string_view commit) {
@@ -149,7 +155,7 @@ Result<VerifyReport> GraphCore::verify_still() {
   }
   BRAID_ASSIGN(const auto present, root());  // not before the state, whatever was applied since
   const Status readable = image ? Status(Unit{}) : Status(image.error());
-  VerifyReport report = verify::verify_graph({*log_, *present, *fragments_},
+  VerifyReport report = verify::verify_graph({*log_, *present, *fragments_, options_.domains},
                                              image ? *std::move(image) : verify::StateImage{});
   if (!readable) {
     verify::add_finding(

@@ -22,10 +22,12 @@ exec::Views::ImageKey key_of(const manifest::Root& root, const manifest::Branch&
 }  // namespace
 
 SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
-                           std::shared_ptr<const manifest::Root> root, manifest::Branch branch)
+                           std::shared_ptr<const manifest::Root> root, manifest::Branch branch,
+                           Age age)
     : core_(std::move(core)),
       root_(std::move(root)),
       branch_(std::move(branch)),
+      age_(age),
       image_(history::image_of(core_->store(), root_, branch_)),
       views_(core_->views().of_image(key_of(*root_, branch_))) {}
 
@@ -87,6 +89,16 @@ Result<QueryResult> SnapshotCore::query(std::string_view text, const Parameters&
                                         const QueryOptions& options) const {
   BRAID_ASSIGN(exec::Answer answer, this->answer(text, parameters, options));
   return QueryResult{std::move(answer.columns), std::move(answer.rows)};
+}
+
+Result<QueryResult> SnapshotCore::read(const DomainRequest& request) const {
+  BRAID_ASSIGN(const auto* const handler, core_->store().domains.requested(request.domain));
+  BRAID_TRY(commit::check_request(request));
+  if (age_ == Age::kPast) {  // cleanup keeps no history of domains
+    return Error(ErrorCode::unsupported, "domain data cannot be read at an earlier commit or time")
+        .with("domain", request.domain);
+  }
+  return handler->read(request, commit::DomainView(root_->view(), request.domain, root_->position));
 }
 
 }  // namespace braid::engine

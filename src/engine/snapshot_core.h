@@ -21,9 +21,10 @@ class GraphCore;
 
 class SnapshotCore {
  public:
+  enum class Age : std::uint8_t { kLatest, kPast };
   /// `branch`: one of the root's, or what one would be that was forked at the root's position.
   SnapshotCore(std::shared_ptr<GraphCore> core, std::shared_ptr<const manifest::Root> root,
-               manifest::Branch branch);
+               manifest::Branch branch, Age age = Age::kLatest);
 
   const manifest::Branch& branch() const { return branch_; }
   const manifest::Root& root() const { return *root_; }
@@ -38,6 +39,7 @@ class SnapshotCore {
   }
   Status query_arrow(std::string_view text, const Parameters& parameters,
                      const QueryOptions& options, const ExportSink& sink) const;
+  Result<QueryResult> read(const DomainRequest& request) const;
   Status export_jsonl(const ExportOptions& options, const ExportSink& sink) const;
   Status export_arrow(std::string_view type, const ExportSink& sink) const;
 
@@ -49,6 +51,7 @@ class SnapshotCore {
   std::shared_ptr<GraphCore> core_;  // keeps log and state alive
   std::shared_ptr<const manifest::Root> root_;
   const manifest::Branch branch_;
+  const Age age_;
   table::Image image_;
   std::shared_ptr<exec::ImageViews> views_;
 };

@@ -58,6 +58,11 @@ Result<manifest::Branch> forked_from(const Store& store, const manifest::Root& r
 Result<manifest::Branch> forked_from(const Store& store, const manifest::Root& root,
                                      const CommitId& commit) {
   BRAID_ASSIGN(const ReadCommit read, find_commit(store, root, commit));
+  if (!read.commit.meta) {
+    return Error(ErrorCode::bad_request, "this commit changed no graph data and is on no branch")
+        .with("commit", commit.to_string())
+        .with("remedy", "name a commit from the log of a branch");
+  }
   auto fork = manifest::fork_at(root.branches, *read.commit.meta, read.record.position);
   if (fork) return *std::move(fork);
   return Error(ErrorCode::history_reclaimed, "the branch of this commit was deleted")

@@ -18,7 +18,7 @@ namespace {
 Result<ReadCommit> read_commit(const Store& store, Position position) {
   BRAID_ASSIGN(log::Record record, log::read_one(store.log, position));
   BRAID_ASSIGN(commit::CommitRecord decoded, commit::decode_commit(record, store.graph));
-  if (!decoded.meta) {
+  if (!decoded.receipt.commit) {
     return Error(ErrorCode::corrupt, "a commit's position holds no commit")
         .with("position", position.value);
   }
@@ -33,24 +33,30 @@ std::string hex_of(const base::Hash128& hash) {
 }
 
 CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCommit& read) {
+  const commit::MutationBatch& batch = read.commit.batch;
+  CommitInfo info;
+  info.id = *read.commit.receipt.commit;
+  info.position = read.record.position;
+  info.principal = batch.context.principal;
+  info.actor = signer_of(store, info.principal);
+  info.surface = batch.operations.front().surface;
+  info.purpose = batch.context.purpose.value_or("");
+  info.key = batch.idempotency_key;
+  info.record_hash = base::hex_of(read.record.hash);
+  if (!read.commit.meta) {
+    info.authored_ms = batch.created_at_ms;
+    info.committed_ms = read.commit.transaction->header.committed_ms;
+    return info;
+  }
   const manifest::CommitMeta& meta = *read.commit.meta;
   const schema::Schema& schema = root.catalog->schema();
-  CommitInfo info;
-  info.id = meta.id;
   for (const manifest::CommitRef& parent : meta.parents) info.parents.push_back(parent.id);
   info.version = meta.version;
-  info.position = read.record.position;
   info.sequence = meta.sequence;
-  info.branch = read.commit.batch.scope.name;
-  info.principal = read.commit.batch.context.principal;
-  info.actor = signer_of(store, info.principal);
-  info.surface = read.commit.batch.operations.front().surface;
-  info.purpose = read.commit.batch.context.purpose.value_or("");
-  info.key = read.commit.batch.idempotency_key;
+  info.branch = batch.scope.name;
   info.authored_ms = meta.authored_ms;
   info.committed_ms = meta.committed_ms;
   info.content_hash = hex_of(meta.content_hash);
-  info.record_hash = base::hex_of(read.record.hash);
   for (const manifest::TableCounts& counts : meta.tables) {
     const schema::RecordType* type = table::type_of(schema, counts.table);
     info.changes.push_back({type == nullptr ? "?" : type->name,
@@ -229,7 +235,7 @@ Result<ReadCommit> find_commit(const Store& store, const manifest::Root& root,
   }
   BRAID_ASSIGN(const Position position, state::decode_position_value(*value));
   BRAID_ASSIGN(ReadCommit read, read_commit(store, position));
-  if (read.commit.meta->id != commit) {
+  if (read.commit.receipt.commit != commit) {
     return Error(ErrorCode::corrupt, "the state names the wrong record for a commit")
         .with("position", position.value);
   }
@@ -243,6 +249,7 @@ Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest:
   std::optional<manifest::CommitRef> at = found->head;
   while (at && (limit == 0 || commits.size() < limit)) {
     BRAID_ASSIGN(const ReadCommit read, read_commit(store, at->position));
+    if (!read.commit.meta) return commit::does_not_follow(at->position, "parent");
     commits.push_back(to_info(store, root, read));
     const auto& parents = read.commit.meta->parents;
     at = parents.empty() ? std::nullopt : std::optional(parents.front());
@@ -250,7 +257,43 @@ Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest:
   return commits;
 }
 
+Result<std::vector<CommitInfo>> list_domain_commits(const Store& store, const manifest::Root& root,
+                                                    std::string_view domain, std::uint64_t limit) {
+  BRAID_TRY(store.domains.requested(domain));
+  BRAID_ASSIGN(const commit::DomainHead head, commit::domain_head(root.view(), domain));
+  std::vector<CommitInfo> commits;
+  for (Position at = head.position; at != Position{} && (limit == 0 || commits.size() < limit);) {
+    BRAID_ASSIGN(const ReadCommit read, read_commit(store, at));
+    if (!read.commit.transaction) return commit::does_not_follow(at, "domain");
+    const auto& sections = read.commit.transaction->sections;
+    const auto section = std::ranges::find(sections, domain, &commit::DomainSection::domain);
+    if (section == sections.end()) return commit::does_not_follow(at, "domain");
+    commits.push_back(to_info(store, root, read));
+    at = section->previous;
+  }
+  return commits;
+}
+
 namespace {
+
+void add_events(const std::vector<commit::OutboxEvent>& events, CommitDetail& detail) {
+  for (const commit::OutboxEvent& event : events) {
+    const bool is_graph = event.scope == commit::VersionScope::graph;
+    detail.outbox.push_back({event.domain, event.sequence, is_graph ? "graph" : "non_graph",
+                             event.source_version, event.kind});
+  }
+}
+
+void add_operations(const commit::TransactionPart& part, CommitDetail& detail) {
+  for (const commit::DomainSection& section : part.sections) {
+    for (const commit::DomainEffect& one : section.operations) {
+      if (!one.effect) continue;
+      detail.operations.push_back(
+          {section.domain, one.operation, one.scope, one.scope_version, *one.effect});
+    }
+  }
+  add_events(part.events, detail);
+}
 
 // The graph before a commit; nullopt if nothing was, or a cleanup has given it up.
 Result<std::optional<PastBranch>> parent_of(const Store& store, const manifest::Root& root,
@@ -272,6 +315,9 @@ Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
   BRAID_ASSIGN(const ReadCommit read, find_commit(store, root, id));
   CommitDetail detail;
   detail.info = to_info(store, root, read);
+  add_events(read.commit.outbox, detail);
+  if (read.commit.transaction) add_operations(*read.commit.transaction, detail);
+  if (!read.commit.meta) return detail;
   const schema::Schema& schema = root.catalog->schema();
   BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(read.record, schema));
   BRAID_ASSIGN(const auto parent, parent_of(store, root, *read.commit.meta));

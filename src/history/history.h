@@ -18,7 +18,7 @@ namespace braid::history {
 
 struct ReadCommit {
   log::Record record;
-  /// With `meta`.
+  /// With `meta`, or a transaction that changed only domains.
   commit::CommitRecord commit;
 };
 
@@ -46,6 +46,9 @@ Result<std::optional<manifest::CommitRef>> head_at(const Store& store, const man
 /// Graph::log().
 Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest::Root& root,
                                              std::string_view branch, std::uint64_t limit);
+/// Graph::domain_log().
+Result<std::vector<CommitInfo>> list_domain_commits(const Store& store, const manifest::Root& root,
+                                                    std::string_view domain, std::uint64_t limit);
 /// Graph::show().
 Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
                                  std::string_view commit);

@@ -39,7 +39,8 @@ Result<RecoveryInfo> writer_of(const Store& store, const table::PinnedFragment& 
   const std::string_view name = std::string_view(file).substr(file.rfind('/') + 1);
   const Ulid operation = Ulid::parse(name.substr(0, name.find('-'))).value_or(Ulid{});
   BRAID_ASSIGN(const log::Record record, log::read_one(store.log, pinned.position));
-  if (record.type == state::number_of(state::RecordType::staged_commit)) {
+  BRAID_ASSIGN(const bool is_commit, commit::changes_rows(record));
+  if (is_commit) {
     BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, store.graph));
     const bool is_its = std::any_of(commit.pins.begin(), commit.pins.end(),
                                     [&](const table::Pin& pin) { return name == pin.object; });

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "commit/change_source.h"
+#include "commit/domain.h"
 #include "env/env.h"
 #include "fragments/fragment_store.h"
 #include "history/names.h"
@@ -26,6 +27,7 @@ struct Store {
   fragments::FragmentStore& fragments;
   Names& names;
   manifest::RootHolder& roots;
+  commit::DomainSet domains;
 };
 
 /// The rows of a branch at a root.

@@ -208,7 +208,8 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options) {
   BRAID_TRY(parts_.applier.drain());
   BRAID_ASSIGN(const std::uint64_t below_floors, erase_below_floors());
   BRAID_ASSIGN(const std::uint64_t of_branches, erase_deleted_branches());
-  report.entries_erased = below_floors + of_branches;
+  BRAID_ASSIGN(const std::uint64_t of_domains, erase_domain_history());
+  report.entries_erased = below_floors + of_branches + of_domains;
   return report;
 }
 
@@ -297,7 +298,9 @@ Result<std::uint64_t> Maintenance::erase_deleted_branches() {
       const auto reader = readers.find(table->second);
       const Position up_to = reader == readers.end() ? Position{} : reader->second;
       if (up_to == table::kNoLimit) continue;
-      const auto is_unread = [&](std::string_view, Position position) { return position > up_to; };
+      const auto is_unread = [&](std::string_view, Position position, auto) {
+        return position > up_to;
+      };
       BRAID_ASSIGN(const std::uint64_t count, erase_if(here, is_unread));  // C12
       erased += count;
     }
@@ -305,10 +308,23 @@ Result<std::uint64_t> Maintenance::erase_deleted_branches() {
   return erased;
 }
 
+Result<std::uint64_t> Maintenance::erase_domain_history() {  // G17
+  // Not beyond the state: both passes must see the same versions up to the horizon.
+  Position horizon = parts_.state.applied().position;
+  for (const auto& root : parts_.roots.held()) horizon = std::min(horizon, root->position);
+  const std::string all(1, static_cast<char>(state::KeyFamily::domain_entry));
+  BRAID_ASSIGN(const std::uint64_t superseded, erase_versions(all, {{}, {}, horizon}, true));
+  const auto is_tombstone = [&](std::string_view, Position position, std::string_view value) {
+    return position <= horizon && commit::is_domain_tombstone(value);
+  };
+  BRAID_ASSIGN(const std::uint64_t tombstones, erase_if(all, is_tombstone));
+  return superseded + tombstones;
+}
+
 Result<std::uint64_t> Maintenance::erase_versions(const std::string& prefix,
                                                   const table::Floor& floor, bool keeps_newest) {
   std::string kept;  // version prefix of the newest entry at or below the floor
-  return erase_if(prefix, [&](std::string_view versions, Position position) {
+  return erase_if(prefix, [&](std::string_view versions, Position position, auto) {
     if (position > floor.position) return false;
     if (keeps_newest && kept != versions) {
       kept = versions;
@@ -324,18 +340,19 @@ Result<std::uint64_t> Maintenance::erase_if(const std::string& prefix, const IsD
   for (bool more = true; more;) {
     more = false;
     std::vector<std::string> keys;
-    BRAID_TRY(parts_.state.scan_uncached(from, prefix, [&](std::string_view key, auto) {
-      if (keys.size() == kEraseKeysMax) {
-        from = key;
-        more = true;
-        return false;
-      }
-      const auto versions = state::version_prefix_of(key);
-      if (!versions) return true;
-      const Position position = state::position_of_suffix(key.substr(versions->size()));
-      if (is_doomed(*versions, position)) keys.emplace_back(key);
-      return true;
-    }));
+    BRAID_TRY(
+        parts_.state.scan_uncached(from, prefix, [&](std::string_view key, std::string_view value) {
+          if (keys.size() == kEraseKeysMax) {
+            from = key;
+            more = true;
+            return false;
+          }
+          const auto versions = state::version_prefix_of(key);
+          if (!versions) return true;
+          const Position position = state::position_of_suffix(key.substr(versions->size()));
+          if (is_doomed(*versions, position, value)) keys.emplace_back(key);
+          return true;
+        }));
     if (keys.empty()) continue;
     erased += keys.size();
     Status status = Unit{};

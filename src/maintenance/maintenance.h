@@ -11,6 +11,8 @@
 //       written: what they were made from goes.
 //   G8  An entry of the state is erased only if a durable record has raised the floor beyond it, or
 //       has deleted its branch and nobody was forked from it later (C12).
+//   G17 A version of a domain entry is erased only if every held root sees a later one; a
+//       tombstone only after all earlier versions.
 // Threads: any, for every public function; one piece of work at a time.
 #pragma once
 
@@ -124,8 +126,11 @@ class Maintenance {
                                        bool keeps_newest) BRAID_REQUIRES(mutex_);
   /// Erases what the state has of deleted branches beyond what others were forked from.
   Result<std::uint64_t> erase_deleted_branches() BRAID_REQUIRES(mutex_);
-  /// Asked about each entry, in order: its version prefix and its position.
-  using IsDoomed = std::function<bool(std::string_view versions, Position position)>;
+  /// Erases the versions of domain entries that no snapshot reads (G17).
+  Result<std::uint64_t> erase_domain_history() BRAID_REQUIRES(mutex_);
+  /// Asked about each entry, in order: its version prefix, its position and its value.
+  using IsDoomed =
+      std::function<bool(std::string_view versions, Position position, std::string_view value)>;
   Result<std::uint64_t> erase_if(const std::string& prefix, const IsDoomed& is_doomed)
       BRAID_REQUIRES(mutex_);
 

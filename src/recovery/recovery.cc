@@ -233,11 +233,13 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
                                                      std::shared_ptr<state::State> state,
                                                      ReplayInto into,
                                                      const table::FragmentSource& fragments,
-                                                     const ReplayLimits& limits) {
+                                                     const ReplayLimits& limits,
+                                                     const commit::DomainSet& domains) {
+  BRAID_TRY(domains.check_state(state::StateView(state)));
   BRAID_ASSIGN(const log::LogTail tail, tail_at(log, limits.up_to));
   BRAID_ASSIGN(commit::Heads heads, heads_at(*state, log));
   const Position applied = state->applied().position;
-  commit::Replay replay(log.graph(), std::move(heads), fragments);
+  commit::Replay replay(log.graph(), std::move(heads), fragments, domains);
   EffectSink sink(*state, into, limits.writes_max);
   BRAID_TRY(log.read(applied.next(), tail.last, [&](const log::Record& record) -> Status {
     const Status replayed = replay.apply(record, sink.writes());

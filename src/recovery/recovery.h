@@ -19,6 +19,7 @@
 #include <string>
 
 #include "braid/result.h"
+#include "commit/domain.h"
 #include "env/env.h"
 #include "log/log.h"
 #include "manifest/root.h"
@@ -73,11 +74,13 @@ struct ReplayLimits {
 };
 
 /// Replays what the state lacks. `corrupt` if a record does not go on from what came before it, or
-/// a fragment that is still needed cannot be read.
+/// a fragment that is still needed cannot be read; `format_mismatch` for a domain that is not among
+/// `domains`.
 Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
                                                      std::shared_ptr<state::State> state,
                                                      ReplayInto into,
                                                      const table::FragmentSource& fragments,
-                                                     const ReplayLimits& limits = {});
+                                                     const ReplayLimits& limits = {},
+                                                     const commit::DomainSet& domains = {});
 
 }  // namespace braid::recovery

@@ -111,6 +111,12 @@ class KeyReader {
         reader_.raw(16);
         skip_id();
         return skip_id();
+      case KeyFamily::domain_entry:
+        skip_id();
+        skip_id();
+        return skip_id();
+      case KeyFamily::domain_head:
+      case KeyFamily::scope_head:
       case KeyFamily::branch:
       case KeyFamily::commit:
       case KeyFamily::idempotency:
@@ -458,6 +464,62 @@ Result<AdjacencyKey> decode_adjacency_key(std::string_view key) {
   return out;
 }
 
+std::string domain_prefix(std::string_view domain) {
+  std::string key = begin_key(KeyFamily::domain_entry, 64);
+  put_id(key, domain);
+  return key;
+}
+
+std::string domain_version_prefix(std::string_view domain, std::string_view scope,
+                                  std::string_view key) {
+  std::string out = domain_prefix(domain);
+  put_id(out, scope);
+  put_id(out, key);
+  return out;
+}
+
+std::string domain_entry_prefix(std::string_view domain, std::string_view scope,
+                                std::string_view key_prefix) {
+  std::string out = domain_version_prefix(domain, scope, key_prefix);
+  out.resize(out.size() - sizeof kEscape - sizeof kTerminator);
+  return out;
+}
+
+Result<DomainEntryKey> decode_domain_entry_key(std::string_view key) {
+  KeyReader reader(key);
+  DomainEntryKey out;
+  reader.family(KeyFamily::domain_entry);
+  out.domain = reader.id();
+  out.scope = reader.id();
+  out.key = reader.id();
+  out.position = reader.position();
+  BRAID_TRY(reader.finish("a domain entry key"));
+  return out;
+}
+
+std::string domain_head_prefix() { return begin_key(KeyFamily::domain_head, 16); }
+
+std::string domain_head_key(std::string_view domain) {
+  std::string key = domain_head_prefix();
+  put_id(key, domain);
+  return key;
+}
+
+Result<std::string> decode_domain_head_key(std::string_view key) {
+  KeyReader reader(key);
+  reader.family(KeyFamily::domain_head);
+  std::string domain = reader.id();
+  BRAID_TRY(reader.finish("a domain head key"));
+  return domain;
+}
+
+std::string scope_head_key(std::string_view domain, std::string_view scope) {
+  std::string key = begin_key(KeyFamily::scope_head, 32);
+  put_id(key, domain);
+  put_id(key, scope);
+  return key;
+}
+
 std::string version_suffix(Position at) {
   std::string suffix;
   base::put_big_endian(suffix, ~at.value);
@@ -490,6 +552,14 @@ Status status_of(const Result<T>& result) {
   return Unit{};
 }
 
+Status check_scope_head_key(std::string_view key) {
+  KeyReader reader(key);
+  reader.family(KeyFamily::scope_head);
+  reader.skip_id();
+  reader.skip_id();
+  return reader.finish("a scope head key");
+}
+
 }  // namespace
 
 Status check_key(std::string_view key) {
@@ -505,6 +575,9 @@ Status check_key(std::string_view key) {
     case KeyFamily::meta:
       if (key == kStampKey || key == kAppliedKey || key == kCoveredKey) return Unit{};
       break;
+    case KeyFamily::domain_entry: return status_of(decode_domain_entry_key(key));
+    case KeyFamily::domain_head: return status_of(decode_domain_head_key(key));
+    case KeyFamily::scope_head: return check_scope_head_key(key);
     case KeyFamily::fold: return status_of(decode_fold_key(key));
     case KeyFamily::intent: return status_of(decode_intent_key(key));
     case KeyFamily::pin: return status_of(decode_pin_key(key));

@@ -188,6 +188,29 @@ inline constexpr std::size_t kTablePrefixBytes = 17;
 /// The least key beyond all that begin with `prefix`; nullopt if there is none.
 std::optional<std::string> after_prefix(std::string prefix);
 
+// ---- domains: values owned by commit ------------------------------------------------------------
+
+struct DomainEntryKey {
+  std::string domain;
+  std::string scope;
+  std::string key;
+  Position position;
+  friend bool operator==(const DomainEntryKey&, const DomainEntryKey&) = default;
+};
+/// All entries of a domain.
+std::string domain_prefix(std::string_view domain);
+/// The entries of a scope whose keys begin with `key_prefix`.
+std::string domain_entry_prefix(std::string_view domain, std::string_view scope,
+                                std::string_view key_prefix);
+/// All versions of one entry: for newest_at().
+std::string domain_version_prefix(std::string_view domain, std::string_view scope,
+                                  std::string_view key);
+Result<DomainEntryKey> decode_domain_entry_key(std::string_view key);
+std::string domain_head_prefix();
+std::string domain_head_key(std::string_view domain);
+Result<std::string> decode_domain_head_key(std::string_view key);
+std::string scope_head_key(std::string_view domain, std::string_view scope);
+
 // ---- all ----------------------------------------------------------------------------------------
 
 /// Size of the inverted position at the end of a versioned key.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The registry: every number that is stored in a log record or begins a state key, in one place.
-// To add one, append a line here; docs/architecture.md ("adding a record type") names all the other
-// places. A number is never reused and never changes its meaning.
+// To add one, append a line here; docs/architecture.md names the other places. A new domain needs
+// none. A number is never reused and never changes its meaning.
 //
 // Invariants
 //   S9   One number, one meaning: numbers and names are unique within their list, and
@@ -33,7 +33,8 @@ inline constexpr std::uint32_t kStateFormat = 6;
   X(8, floor_raised, 3, "history that nobody may read any more: a position without a version") \
   X(9, intent_armed, 5, "a staged write begins: its key is reserved, its files may come")      \
   X(10, intent_confirmed, 5, "all files of a staged write are there, and what it is to be")    \
-  X(11, intent_moved, 5, "a staged write was taken over, is rolled back, or was")
+  X(11, intent_moved, 5, "a staged write was taken over, is rolled back, or was")              \
+  X(12, transaction, 6, "domain operations, with or without a graph commit")
 
 #define BRAID_SECTION_TAGS(X)                                                            \
   X(1, batch, 1, "the MutationBatch v2 as MessagePack")                                  \
@@ -48,20 +49,25 @@ inline constexpr std::uint32_t kStateFormat = 6;
   X(10, branch, 3, "a branch that was created, or as it was when it was deleted")        \
   X(11, intent, 5, "which step a staged write took, and why")                            \
   X(12, prepared, 5, "what the committer needs to decide about a confirmed write")       \
-  X(13, checkpoint, 5, "which state was copied, and the digest of the copy's files")
+  X(13, checkpoint, 5, "which state was copied, and the digest of the copy's files")     \
+  X(14, transaction, 6, "the commit id and time of a transaction")                       \
+  X(15, domain, 6, "the effects of a transaction on one domain")
 
-#define BRAID_KEY_FAMILIES(X)                                             \
-  X('a', recovery, 5, "staged writes that were recovered, by operation")  \
-  X('b', branch, 1, "branch incarnation to its record")                   \
-  X('c', commit, 1, "commit id to log position")                          \
-  X('f', fold, 3, "folds by table, branch and position")                  \
-  X('i', idempotency, 1, "prefix of the batch id digest to log position") \
-  X('m', meta, 1, "stamp and applied position of the state itself")       \
-  X('n', in_adjacency, 1, "edges by destination, every version")          \
-  X('o', out_adjacency, 1, "edges by source, every version")              \
-  X('p', pin, 1, "fragments by table, branch and position")               \
-  X('r', row, 1, "rows by id, every version")                             \
-  X('s', intent, 5, "staged writes under way, by operation")              \
+#define BRAID_KEY_FAMILIES(X)                                                  \
+  X('a', recovery, 5, "staged writes that were recovered, by operation")       \
+  X('b', branch, 1, "branch incarnation to its record")                        \
+  X('c', commit, 1, "commit id to log position")                               \
+  X('d', domain_entry, 6, "entries of domains, every version")                 \
+  X('f', fold, 3, "folds by table, branch and position")                       \
+  X('g', domain_head, 6, "the last commit and outbox sequence of each domain") \
+  X('h', scope_head, 6, "the version and fence of each scope of a domain")     \
+  X('i', idempotency, 1, "prefix of the batch id digest to log position")      \
+  X('m', meta, 1, "stamp and applied position of the state itself")            \
+  X('n', in_adjacency, 1, "edges by destination, every version")               \
+  X('o', out_adjacency, 1, "edges by source, every version")                   \
+  X('p', pin, 1, "fragments by table, branch and position")                    \
+  X('r', row, 1, "rows by id, every version")                                  \
+  X('s', intent, 5, "staged writes under way, by operation")                   \
   X('u', unique, 1, "values of unique constraints, every version")
 
 #define BRAID_REGISTRY_ENUM(number, name, since, text) name = number,

@@ -106,6 +106,7 @@ TEST(Registry, NumbersNeverMove) {
   EXPECT_EQ(number_of(RecordType::intent_armed), 9);
   EXPECT_EQ(number_of(RecordType::intent_confirmed), 10);
   EXPECT_EQ(number_of(RecordType::intent_moved), 11);
+  EXPECT_EQ(number_of(RecordType::transaction), 12);
   EXPECT_EQ(number_of(SectionTag::batch), 1);
   EXPECT_EQ(number_of(SectionTag::changes), 2);
   EXPECT_EQ(number_of(SectionTag::bound), 3);
@@ -131,11 +132,11 @@ TEST(Registry, NamesAreUnique) {
 
 TEST(Registry, UnknownNumberHasNoMeaning) {
   EXPECT_EQ(record_type_of(0), std::nullopt);
-  EXPECT_EQ(record_type_of(12), std::nullopt);
+  EXPECT_EQ(record_type_of(999), std::nullopt);
   EXPECT_EQ(section_tag_of(0), std::nullopt);
-  EXPECT_EQ(section_tag_of(14), std::nullopt);
+  EXPECT_EQ(section_tag_of(999), std::nullopt);
   EXPECT_EQ(key_family_of('z'), std::nullopt);
-  EXPECT_EQ(record_type_name(12), "");
+  EXPECT_EQ(record_type_name(999), "");
   EXPECT_EQ(record_type_of(2), RecordType::commit);
   EXPECT_EQ(record_type_name(2), "commit");
   EXPECT_EQ(section_tag_name(6), "schema");

@@ -27,7 +27,8 @@ Value hex_list(const std::vector<base::Digest>& digests) {
 /// Who, when and what are told; rows are not: of the other sections there are digests only.
 bool is_told(const log::Section& section) {
   return section.tag == state::number_of(state::SectionTag::batch) ||
-         section.tag == state::number_of(state::SectionTag::bound);
+         section.tag == state::number_of(state::SectionTag::bound) ||
+         section.tag == state::number_of(state::SectionTag::transaction);
 }
 
 Value section_value(const log::Section& section) {

@@ -12,6 +12,7 @@
 #include "state/keys.h"
 #include "state/registry.h"
 #include "table/row_hash.h"
+#include "verify/verify_domains.h"
 #include "verify/verify_rows.h"
 
 namespace braid::verify {
@@ -55,7 +56,7 @@ class Verifier {
       : log_(verified.log),
         root_(verified.root),
         state_(std::move(state), verified.root, [this](const Error& error) { note(error); }),
-        replay_(verified.log.graph(), {}, verified.fragments),
+        replay_(verified.log.graph(), {}, verified.fragments, verified.domains),
         rows_(table::content_hash_salt(verified.log.graph()), *verified.root.layers,
               verified.fragments, [this](const Error& error) { note(error); }) {}
 
@@ -140,12 +141,13 @@ class Verifier {
       BRAID_ASSIGN(const commit::LayersChange change, commit::decode_layers_change(record));
       for (const auto& fold : change.folds) rows_.fold(record.position, *fold, catalog);
     }
-    if (record.type != state::number_of(state::RecordType::commit) &&
-        record.type != state::number_of(state::RecordType::staged_commit)) {
-      return Unit{};
-    }
-    report_.commits += 1;
+    BRAID_ASSIGN(const bool has_rows, commit::changes_rows(record));
+    const bool is_transaction = record.type == state::number_of(state::RecordType::transaction);
+    if (!has_rows && !is_transaction) return Unit{};
     BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, log_.graph()));
+    if (commit.receipt.commit) report_.commits += 1;
+    if (is_transaction) note(domains_.add(commit, record.position));
+    if (!has_rows) return Unit{};
     note(check_publication(log_, intents, commit, record.position));
     BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(record, catalog->schema()));
     rows_.commit(record.position, commit, changes, catalog);
@@ -184,6 +186,7 @@ class Verifier {
   std::vector<UsedKey> keys_;
   VerifyReport report_;
   VerifiedRows rows_;
+  VerifiedDomains domains_;
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "braid/graph_types.h"
+#include "commit/domain.h"
 #include "fragments/fragment_store.h"
 #include "log/log.h"
 #include "manifest/root.h"
@@ -19,6 +20,7 @@ struct Verified {
   const log::CommitLog& log;
   const manifest::Root& root;
   const fragments::FragmentStore& fragments;
+  commit::DomainSet domains = {};
 };
 
 /// Reads log, state and every file that the root's layers name. Of history that was given up, the

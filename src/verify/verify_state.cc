@@ -2,10 +2,12 @@
 #include "verify/verify_state.h"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 #include <utility>
 
 #include "base/coding.h"
+#include "commit/domain_entries.h"
 #include "state/keys.h"
 
 namespace braid::verify {
@@ -60,8 +62,11 @@ void VerifiedState::expect(const state::StateWrite& write) {
   const std::optional<std::size_t> at = find(write.key);
   if (at) is_expected_[*at] = write.value.has_value();
   if (!write.value) return;
+  const bool is_domain_entry =
+      write.key.front() == static_cast<char>(state::KeyFamily::domain_entry);
+  const bool is_excused = is_domain_entry && excuse_domain_versions(write);
   if (!at) {
-    if (!may_be_erased(write.key)) differences_[write.key] = Difference::kMissing;
+    if (!is_excused && !may_be_erased(write.key)) differences_[write.key] = Difference::kMissing;
   } else if (image_.entries[*at].value != entry_of({}, *write.value).value) {
     differences_[write.key] = Difference::kOtherValue;
   }
@@ -94,6 +99,19 @@ void VerifiedState::note_entry(std::string_view key, std::string message) const 
   note_(Error(ErrorCode::corrupt, std::move(message))
             .with("key", base::hex(key))
             .with("remedy", kMakeStateAnew));
+}
+
+bool VerifiedState::excuse_domain_versions(const state::StateWrite& write) {  // G17
+  const std::string_view versions = *state::version_prefix_of(write.key);
+  // Earlier versions sort after this one, and may be missing now that it supersedes them.
+  auto older = differences_.upper_bound(write.key);
+  while (older != differences_.end() && older->first.starts_with(versions)) {
+    older = older->second == Difference::kMissing ? differences_.erase(older) : std::next(older);
+  }
+  if (!commit::is_domain_tombstone(*write.value) || image_.source == nullptr) return false;
+  const auto left = image_.source->seek(write.key, versions);
+  if (!left) note_(left.error());
+  return !left || !*left;
 }
 
 Position VerifiedState::floor_of(TableId table, BranchIncarnation branch) const {

@@ -59,6 +59,9 @@ class VerifiedState {
   void note_unexpected();
   void note_entry(std::string_view key, std::string message) const;
 
+  /// G17: accounts for what cleanup may have erased. True if this write may be missing.
+  bool excuse_domain_versions(const state::StateWrite& write);
+
   Position floor_of(TableId table, BranchIncarnation branch) const;
   /// Of a deleted branch, beyond what others were forked from (C12).
   bool is_unread(std::string_view key) const;

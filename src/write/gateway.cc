@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "write/gateway.h"
 
+#include <set>
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "base/utf8.h"
+#include "columnar/fields.h"
 #include "state/keys.h"
 #include "write/callers_function.h"
 #include "write/writer.h"
@@ -39,7 +43,7 @@ Status check_options(const WriteOptions& options) {
 }
 
 Status authorise(const OpenOptions& opened, Method method, const WriteOptions& options) {
-  if (!opened.authorise) return Unit{};
+  if (!opened.authorise || method == Method::commit) return Unit{};  // its scopes are asked
   const MethodTraits traits = traits_of(method);
   return call_out("authorise", [&]() -> Status {
     if (opened.authorise({options.actor, traits.permission, options.branch})) return Unit{};
@@ -50,14 +54,44 @@ Status authorise(const OpenOptions& opened, Method method, const WriteOptions& o
   });
 }
 
+Status authorise(const OpenOptions& opened, const WriteOptions& options,
+                 std::span<const DomainRequest> operations) {
+  if (!opened.authorise) return Unit{};
+  std::set<std::pair<std::string_view, std::string_view>> asked;
+  for (const DomainRequest& request : operations) {
+    if (!asked.emplace(request.domain, request.scope).second) continue;
+    BRAID_TRY(call_out("authorise", [&]() -> Status {
+      if (opened.authorise(
+              {options.actor, Permission::kChangeDomain, {}, request.domain, request.scope}))
+        return Unit{};
+      return Error(ErrorCode::denied, "this actor may not make this change")
+          .with("actor", options.actor)
+          .with("domain", request.domain)
+          .with("scope", request.scope);
+    }));
+  }
+  return Unit{};
+}
+
+Error transaction_too_large(std::string resource, std::size_t limit, std::size_t actual) {
+  return Error(ErrorCode::resource_limit, "the transaction is too large")
+      .with("resource", std::move(resource))
+      .with("limit", limit)
+      .with("actual", actual)
+      .with("remedy", "split it into several transactions");
+}
+
 }  // namespace
 
-Result<Gateway> Writer::enter(Method method, const WriteOptions& options) const {  // G13
+Result<Gateway> Writer::enter(Method method, const WriteOptions& options,
+                              std::span<const DomainRequest> operations) const {  // G13
   BRAID_TRY(check_writable());
-  // Only rows: what deletes and cleans up may be what lets the state go on.
-  if (traits_of(method).writes == Writes::rows) BRAID_TRY(parts_.sequencer.admit());
+  // Only content: what deletes and cleans up may be what lets the state go on.
+  const Writes writes = traits_of(method).writes;
+  if (writes == Writes::rows || writes == Writes::domains) BRAID_TRY(parts_.sequencer.admit());
   BRAID_TRY(check_options(options));
   BRAID_TRY(authorise(options_.open, method, options));  // G14
+  BRAID_TRY(authorise(options_.open, options, operations));
   return Gateway(method, *this, parts_.sequencer);
 }
 
@@ -83,13 +117,51 @@ Result<commit::MutationBatch> Gateway::make_batch(Method method, const manifest:
   if (options.if_version) {
     batch.expected_version = {commit::ExpectedVersion::Kind::graph, options.if_version->value};
   }
+  batch.created_at_ms = env.clock.now_ms();
+  if (traits_of(method).writes == Writes::domains) {  // add_operations() completes it
+    batch.scope.kind = commit::ScopeKind::native;
+    if (options.if_version) batch.expected_version.kind = commit::ExpectedVersion::Kind::native;
+    return batch;
+  }
   const bool has_rows = traits_of(method).writes == Writes::rows;
   batch.operations.push_back({0, std::string(traits_of(method).surface),
                               has_rows ? commit::Domain::graph_rows : commit::Domain::lifecycle});
   if (has_rows) batch.outbox.emplace_back(commit::kProjectionRebuild);
-  batch.created_at_ms = env.clock.now_ms();
   BRAID_TRY(commit::validate_fields(batch));
   return batch;
+}
+
+Status Gateway::add_operations(commit::MutationBatch& batch,
+                               std::span<const DomainRequest> operations) const {
+  if (operations.size() > kTransactionOperationsMax) {
+    return transaction_too_large("transaction_operations", kTransactionOperationsMax,
+                                 operations.size());
+  }
+  const auto check = [&](const DomainRequest& request) -> Result<commit::Domain> {
+    BRAID_ASSIGN(const auto* const handler, writer_->store().domains.requested(request.domain));
+    BRAID_TRY(commit::check_request(request));
+    BRAID_TRY(handler->validate(request));
+    return handler->durability_domain();
+  };
+  base::ByteWriter sent;
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    const DomainRequest& request = operations[i];
+    const Result<commit::Domain> domain = check(request);
+    if (!domain)
+      return operations.size() == 1 ? domain.error() : domain.error().with("operation", i);
+    batch.operations.push_back({static_cast<std::uint32_t>(batch.operations.size()),
+                                request.domain + " " + request.operation, *domain});
+    sent.bytes(request.domain);
+    sent.bytes(request.operation);
+    sent.bytes(request.scope);
+    columnar::put_fields(sent, request.arguments);
+    if (sent.size() > kTransactionBytesMax) {
+      return transaction_too_large("transaction_bytes", kTransactionBytesMax, sent.size());
+    }
+  }
+  batch.request_digest =
+      base::sha256({"transaction\n", base::as_view(batch.request_digest), sent.view()});
+  return commit::validate_fields(batch);
 }
 
 Result<std::shared_ptr<const manifest::Root>> Gateway::root_for_key(

@@ -28,6 +28,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 
 #include "braid/graph_types.h"
@@ -41,6 +42,7 @@ class Writer;
 enum class Writes : std::uint8_t {
   rows,      ///< commits: each has a key, an author, a stored receipt, and an event for projections
   branches,  ///< the same without content: projections have nothing to hear
+  domains,   ///< as `rows`, but the batch has a native scope, and the domains emit the events
   layers,    ///< how content is kept: no commit, no author, and repeating it does no harm
 };
 
@@ -49,6 +51,7 @@ enum class Writes : std::uint8_t {
 #define BRAID_CHANGING_METHODS(X)                            \
   X(load, "load", rows, kChangeRows)                         \
   X(mutate, "mutate", rows, kChangeRows)                     \
+  X(commit, "transaction", domains, kChangeDomain)           \
   X(create_branch, "branch create", branches, kCreateBranch) \
   X(delete_branch, "branch delete", branches, kDeleteBranch) \
   X(optimize, "optimize", layers, kOptimize)                 \
@@ -88,6 +91,10 @@ class Gateway {
   /// `bad_request`, `resource_limit`.
   Result<commit::MutationBatch> make_batch(Method method, const manifest::Branch& branch,
                                            const WriteOptions& options) const;
+  /// Validates domain operations and adds them to the batch and to its request digest.
+  /// `bad_request`, `unsupported`, `resource_limit`; errors of DomainHandler::validate().
+  Status add_operations(commit::MutationBatch& batch,
+                        std::span<const DomainRequest> operations) const;
   /// A root that knows whether the batch's key was used: a dead owner's intent on it is ended, and
   /// a log that may have it unseen is recovered (G16). `busy`, `unavailable`.
   Result<std::shared_ptr<const manifest::Root>> root_for_key(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "write/write_operation.h"
 
+#include <algorithm>
+
 #include "commit/conditions.h"
 #include "history/branches.h"
 #include "table/effects.h"
@@ -46,6 +48,26 @@ commit::PreparedChange begin_change(commit::MutationBatch&& batch, const CommitI
   return change;
 }
 
+Status check_without_branch(std::span<const DomainRequest> operations,
+                            const WriteOptions& options) {
+  if (operations.empty()) {
+    return Error(ErrorCode::bad_request, "the transaction has no operation and no mutation");
+  }
+  if (options.branch != manifest::kMainBranch || options.if_commit) {
+    return Error(ErrorCode::bad_request,
+                 "domain data is shared by all branches; a branch or head commit can be given only "
+                 "with a graph mutation")
+        .with("field", options.if_commit ? "if_commit" : "branch");
+  }
+  const auto is_in_first_scope = [&](const DomainRequest& request) {
+    return request.domain == operations.front().domain && request.scope == operations.front().scope;
+  };
+  if (!options.if_version || std::ranges::all_of(operations, is_in_first_scope)) return Unit{};
+  return Error(ErrorCode::bad_request,
+               "an expected version is ambiguous: the operations address several scopes")
+      .with("field", "if_version");
+}
+
 }  // namespace
 
 Receipt to_receipt(const commit::Outcome& outcome, const std::string& key) {
@@ -64,6 +86,7 @@ Receipt to_receipt(const commit::Outcome& outcome, const std::string& key) {
   receipt.key = key;
   receipt.key_valid_until_ms = stored.key_valid_until_ms;
   receipt.replayed = outcome.replayed;
+  receipt.results = stored.results;
   return receipt;
 }
 
@@ -116,12 +139,13 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
 
 Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request,
                                const WriteOptions& options) {
-  BRAID_ASSIGN(const Gateway gateway, writer.enter(request.method, options));
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(request.method, options, request.operations));
   BRAID_ASSIGN(auto root, writer.root());
   BRAID_ASSIGN(
       commit::MutationBatch batch,
       gateway.make_batch(request.method, history::branch_or_name(*root, options.branch), options));
   batch.request_digest = request.digest;
+  if (!request.operations.empty()) BRAID_TRY(gateway.add_operations(batch, request.operations));
   if (!options.key.empty()) {
     BRAID_ASSIGN(const auto answered, gateway.find_answer(batch));
     if (answered) return to_receipt(*answered, options.key);
@@ -132,6 +156,7 @@ Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request
   BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
   const auto commit = [&](commit::PreparedChange& change, const table::Image& image) {
     change.build = plan.build;
+    change.operations = request.operations;
     return commit_built(gateway, change, image, plan.when_touched,
                         env::Crew(writer.env().workers, 0));
   };
@@ -139,6 +164,30 @@ Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request
   BRAID_ASSIGN(const commit::Outcome outcome,
                commit_attempts(gateway, batch, options, std::move(root), attempts));
   return to_receipt(outcome, batch.idempotency_key);
+}
+
+Result<Receipt> commit_operations(const Writer& writer, std::span<const DomainRequest> operations,
+                                  const WriteOptions& options) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::commit, options, operations));
+  BRAID_TRY(check_without_branch(operations, options));
+  manifest::Branch scope;
+  scope.name = operations.front().domain;
+  commit::PreparedChange change;
+  BRAID_ASSIGN(change.batch, gateway.make_batch(Method::commit, scope, options));
+  BRAID_TRY(gateway.add_operations(change.batch, operations));
+  BRAID_ASSIGN(const auto root, writer.root());
+  change.key_unused_at = root->position;
+  change.key_is_callers = !options.key.empty();
+  if (change.key_is_callers) {
+    BRAID_ASSIGN(const auto answered, gateway.find_answer(change.batch));
+    if (answered) return to_receipt(*answered, options.key);
+  }
+  BRAID_TRY(writer.store().names.remember(change.batch.context.principal, options.actor));
+  change.commit_id = CommitId{env::make_ulid(writer.env().clock, writer.env().random)};
+  change.operations = operations;
+  const std::string key = change.batch.idempotency_key;
+  BRAID_ASSIGN(const commit::Outcome outcome, gateway->commit(std::move(change)));
+  return to_receipt(outcome, key);
 }
 
 }  // namespace braid::write

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 
 #include "braid/graph_types.h"
@@ -58,10 +59,16 @@ struct WriteRequest {
   base::Digest digest{};
   /// Asked once, unless the key was used before.
   std::function<Result<Plan>(const std::shared_ptr<const schema::Catalog>& catalog)> plan;
+  /// Domain operations that commit with the rows.
+  std::span<const DomainRequest> operations = {};
 };
 
 /// Commits what the request's plan builds. Errors: those of Graph::mutate().
 Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request,
                                const WriteOptions& options);
+
+/// Commits domain operations without a graph mutation. Errors: those of Graph::commit().
+Result<Receipt> commit_operations(const Writer& writer, std::span<const DomainRequest> operations,
+                                  const WriteOptions& options);
 
 }  // namespace braid::write

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -53,8 +54,10 @@ class Writer {
   Writer(const Parts& parts, WriterOptions options) : parts_(parts), options_(std::move(options)) {}
 
   /// The first steps of every change (gateway.h). Errors: those of check_writable(); `busy`;
-  /// `bad_request` and `resource_limit` for the options; `denied`.
-  Result<Gateway> enter(Method method, const WriteOptions& options) const;
+  /// `bad_request` and `resource_limit` for the options; `denied`, for the method or for
+  /// a scope of `operations`.
+  Result<Gateway> enter(Method method, const WriteOptions& options,
+                        std::span<const DomainRequest> operations = {}) const;
 
   /// `unavailable` once the graph has begun to close.
   Status check_open() const;

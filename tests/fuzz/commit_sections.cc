@@ -119,6 +119,14 @@ void check_one(std::uint8_t pick, std::string_view bytes) {
       const auto checkpoint = commit::decode_checkpoint(bytes);
       return require(!checkpoint || encode(*checkpoint) == bytes);
     }
+    case 14: {
+      const auto header = commit::decode_transaction_header(bytes);
+      return require(!header || encode(*header) == bytes);
+    }
+    case 15: {
+      const auto section = commit::decode_domain_section(bytes);
+      return require(!section || encode(*section) == bytes);
+    }
     default: return;
   }
 }

@@ -4,6 +4,7 @@
 #include "cli/groups.h"
 #include "cli/options.h"
 #include "cli/reports.h"
+#include "cli/transactions.h"
 
 namespace braid::cli::history_group {
 namespace {
@@ -13,6 +14,10 @@ constexpr Option kLimit{.name = "--limit",
                         .help = "List at most N commits; 0 lists all",
                         .default_value = "0",
                         .check = check_number};
+constexpr Option kDomain{
+    .name = "--domain",
+    .value = "NAME",
+    .help = "List the commits that changed this domain, such as kv, instead of a branch"};
 constexpr Option kCommit{
     .name = "COMMIT", .help = "The commit id, as listed by braid log", .is_required = true};
 constexpr Option kProof{.name = "--proof",
@@ -30,8 +35,10 @@ constexpr Option kSince{.name = "--since",
 Result<int> run_log(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
+  const std::uint64_t limit = arguments.number(kLimit).value_or(0);
   BRAID_ASSIGN(const std::vector<CommitInfo> commits,
-               graph.log(arguments.text(kBranch), arguments.number(kLimit).value_or(0)));
+               arguments.has(kDomain) ? graph.domain_log(arguments.text(kDomain), limit)
+                                      : graph.log(arguments.text(kBranch), limit));
   BRAID_TRY(context.print_rows(format_of(arguments) == Format::table ? short_commit_rows(commits)
                                                                      : commit_rows(commits)));
   return 0;
@@ -47,8 +54,13 @@ Result<int> run_show(Context& context) {
     return 0;
   }
   BRAID_ASSIGN(const CommitDetail detail, graph.show(commit));
-  BRAID_TRY(prints_json(arguments) ? context.print_object(detail_object(detail))
-                                   : context.print_bytes(detail_text(detail)));
+  if (!prints_json(arguments)) {
+    BRAID_TRY(context.print_bytes(detail_text(detail) + domain_changes_text(detail)));
+    return 0;
+  }
+  Value::Object object = detail_object(detail);
+  add_domain_changes(object, detail);
+  BRAID_TRY(context.print_object(object));
   return 0;
 }
 
@@ -71,7 +83,7 @@ void declare(Commands& commands) {
   commands.push_back({.name = "log",
                       .summary = "List commits, newest first",
                       .examples = {"braid log shop.braid --limit 10"},
-                      .options = options(kGraph, kLimit, kBranch, kRowOptions),
+                      .options = options(kGraph, kLimit, kBranch, kDomain, kRowOptions),
                       .run = run_log});
   commands.push_back({.name = "show",
                       .summary = "Show a commit and its changes",

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/transactions.h"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/utf8.h"
+#include "cli/reports.h"
+#include "cli/text.h"
+#include "columnar/base64.h"
+#include "columnar/fields.h"
+
+namespace braid::cli {
+namespace {
+
+bool has_mutation(const Arguments& arguments) {
+  return arguments.has(kQueryText) || arguments.has(kQueryFile);
+}
+
+void append_field(Value::Object& object, std::string name, Value value) {
+  object.names.push_back(std::move(name));
+  object.values.push_back(std::move(value));
+}
+
+Value::Object readable_fields(Value::Object fields) {
+  for (Value& value : fields.values) {
+    if (const Blob* const blob = value.as<Blob>()) value = text_or_base64(blob->bytes);
+  }
+  return fields;
+}
+
+/// The receipt, then the result. Without a mutation, the members about graph rows are left out.
+Value::Object transaction_receipt(const Receipt& receipt, bool is_with_mutation) {
+  const Value::Object all = receipt_object(receipt);
+  Value::Object out;
+  for (std::size_t i = 0; i < all.names.size(); ++i) {
+    const std::string& name = all.names[i];
+    const bool is_of_graph = name == "version" || name == "sequence" ||
+                             name.starts_with("nodes_") || name.starts_with("edges_");
+    if (is_with_mutation || !is_of_graph) append_field(out, name, all.values[i]);
+  }
+  const DomainResult& result = receipt.results.front();
+  append_field(out, "scope_version", result.scope_version);
+  const Value::Object values = readable_fields(result.values);
+  for (std::size_t i = 0; i < values.names.size(); ++i) {
+    append_field(out, values.names[i], values.values[i]);
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string check_transaction_options(const Arguments& arguments) {
+  if (has_mutation(arguments)) return {};
+  // --branch is left to the library: the shell passes its branch to every command.
+  for (const Option& option : {kParameters, kParametersFile, kIfCommit}) {
+    if (arguments.has(option)) {
+      return fmt::format("{} applies to a graph mutation: add -e or --file", option.name);
+    }
+  }
+  return {};
+}
+
+Result<int> commit_operation(Context& context, DomainRequest operation) {
+  const Arguments& arguments = context.arguments();
+  Transaction transaction;
+  transaction.operations.push_back(std::move(operation));
+  if (has_mutation(arguments)) {
+    BRAID_ASSIGN(QueryInput input, read_query(context));
+    transaction.mutation = std::move(input.text);
+    transaction.parameters = std::move(input.parameters);
+  }
+  MutateOptions write{write_options_of(arguments)};
+  write.all = arguments.has(kYes);
+  return context.write_graph([&](Graph& graph) -> Status {
+    Result<Receipt> receipt = graph.commit(transaction, write);
+    if (!receipt && receipt.error().code() == ErrorCode::confirmation_required) {
+      BRAID_TRY(context.confirm(receipt.error().message()));
+      write.all = true;
+      receipt = graph.commit(transaction, write);
+    }
+    if (!receipt) return with_parameter_hint(receipt.error(), arguments);
+    const Value::Object printed = transaction_receipt(*receipt, has_mutation(arguments));
+    return receipt->commit ? context.print_committed(printed) : context.print_object(printed);
+  });
+}
+
+Value text_or_base64(const std::string& bytes) {
+  if (base::utf8_end(bytes) == bytes.size()) return bytes;
+  std::string encoded;
+  columnar::append_base64(encoded, bytes);
+  return columnar::make_fields({{"base64", std::move(encoded)}});
+}
+
+void add_domain_changes(Value::Object& commit, const CommitDetail& detail) {
+  if (detail.operations.empty()) return;
+  Value::List operations;
+  for (const DomainResult& one : detail.operations) {
+    operations.emplace_back(columnar::make_fields({{"domain", one.domain},
+                                                   {"operation", one.operation},
+                                                   {"scope", one.scope},
+                                                   {"scope_version", one.scope_version},
+                                                   {"effect", readable_fields(one.values)}}));
+  }
+  Value::List outbox;
+  for (const OutboxRow& row : detail.outbox) {
+    outbox.emplace_back(
+        columnar::make_fields({{"domain", row.domain.empty() ? Value() : Value(row.domain)},
+                               {"sequence", row.sequence.value},
+                               {"version_scope", row.version_scope},
+                               {"version", row.version.value},
+                               {"kind", row.kind}}));
+  }
+  append_field(commit, "operations", std::move(operations));
+  append_field(commit, "outbox", std::move(outbox));
+}
+
+std::string domain_changes_text(const CommitDetail& detail) {
+  if (detail.operations.empty()) return {};
+  std::string out = "\n";
+  for (const DomainResult& one : detail.operations) {
+    out += fmt::format("{} {} {} {}\n", printable(one.domain), printable(one.operation),
+                       printable(one.scope), cell_text(readable_fields(one.values)));
+  }
+  out += '\n';
+  for (const OutboxRow& row : detail.outbox) {
+    out += fmt::format("outbox {} sequence={} version_scope={} version={}\n", printable(row.kind),
+                       row.sequence.value, row.version_scope, row.version.value);
+  }
+  return out;
+}
+
+}  // namespace braid::cli

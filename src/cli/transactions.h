@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the commands of all domains share: committing operations, optionally with a graph mutation,
+// and printing their results and effects.
+// Layer: cli.
+// Threads: one thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "braid/graph.h"
+#include "cli/context.h"
+#include "cli/options.h"
+#include "cli/query_input.h"
+
+namespace braid::cli {
+
+/// For a command that calls commit_operation(), in addition to kWriteOptions.
+inline constexpr Option kTransactionOptions[] = {
+    kFence.with_help("Fencing token: later writers with a lower token or none are rejected"),
+    kIfVersion.with_help("Write only if scope_version is N; with a mutation, the branch version"),
+    kQueryText.with_help("A graph mutation (.gq) to commit atomically with this write"),
+    kQueryFile.with_help("Read the mutation from FILE; - for standard input"),
+    kParameters.with_help("The mutation's parameters, as a JSON object"),
+    kParametersFile,
+    kBranch.with_help("The branch of the mutation"),
+    kIfCommit.with_help("Write only if the head of the mutation's branch is this commit"),
+    kYes.with_help("Allow the mutation to update or delete all rows of a type")};
+
+/// A Command::check: rejects the options of a mutation if there is none.
+std::string check_transaction_options(const Arguments& arguments);
+
+/// Commits the operation and the mutation that the options give, and prints the receipt.
+Result<int> commit_operation(Context& context, DomainRequest operation);
+
+/// Bytes as a string if they are UTF-8, otherwise as an object {"base64": ...}.
+Value text_or_base64(const std::string& bytes);
+
+/// Adds `operations` and `outbox` to the object of a commit that changed a domain.
+void add_domain_changes(Value::Object& commit, const CommitDetail& detail);
+/// The same as lines of text; empty if the commit changed no domain.
+std::string domain_changes_text(const CommitDetail& detail);
+
+}  // namespace braid::cli

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// The storage that a domain gets: ordered byte keys and values in named scopes. Entries live in the
+// state store with one version for each commit, so a snapshot reads them at its own position.
+// Threads: a DomainView may be used from any thread; a DomainWrites belongs to one.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "braid/ids.h"
+#include "braid/result.h"
+#include "state/state_view.h"
+
+namespace braid::commit {
+
+/// The entries of one domain as of one position.
+class DomainView {
+ public:
+  DomainView(state::StateView state, std::string_view domain, Position position)
+      : state_(std::move(state)), domain_(domain), position_(position) {}
+
+  Result<std::optional<std::string>> get(std::string_view scope, std::string_view key) const;
+
+  struct Range {
+    std::string_view prefix = {};
+    /// Only keys greater than this one.
+    std::optional<std::string_view> after = {};
+  };
+  /// Visits the entries of a scope in byte order of their keys, until `visit` returns false.
+  Status scan(std::string_view scope, const Range& range, const state::EntryVisitor& visit) const;
+  /// The scopes that have at least one entry, in byte order.
+  Result<std::vector<std::string>> scopes() const;
+
+ private:
+  state::StateView state_;
+  std::string domain_;
+  Position position_;
+};
+
+/// Collects what one record writes to one domain. The last write to a key wins.
+class DomainWrites {
+ public:
+  DomainWrites(std::string_view domain, Position position, std::vector<state::StateWrite>& out)
+      : domain_(domain), position_(position), out_(out) {}
+
+  void put(std::string_view scope, std::string_view key, std::string_view value);
+  void remove(std::string_view scope, std::string_view key);
+
+ private:
+  std::string state_key(std::string_view scope, std::string_view key) const;
+
+  std::string_view domain_;
+  Position position_;
+  std::vector<state::StateWrite>& out_;
+};
+
+/// Whether this value of a `domain_entry` key marks the entry as removed.
+bool is_domain_tombstone(std::string_view stored);
+
+}  // namespace braid::commit

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checks the arguments of a domain request against a list of parameters.
+// Threads: pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <initializer_list>
+#include <string_view>
+
+#include "braid/domain.h"
+#include "braid/result.h"
+
+namespace braid::domain {
+
+struct Parameter {
+  enum class Type : std::uint8_t {
+    kText,   ///< std::string, valid UTF-8
+    kBytes,  ///< Blob
+    kCount,  ///< std::uint64_t
+  };
+  std::string_view name;
+  Type type = Type::kText;
+  /// For text and bytes.
+  std::size_t bytes_max = 0;
+  bool is_nullable = false;
+};
+
+/// The request must have exactly these arguments, in this order, so that equal requests have equal
+/// digests. `bad_request` {argument}; `resource_limit` {resource, limit, actual}.
+Status check_arguments(const DomainRequest& request, std::initializer_list<Parameter> parameters);
+/// `unsupported` {domain, name}.
+Error unknown_operation(const DomainRequest& request);
+
+}  // namespace braid::domain

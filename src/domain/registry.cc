@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "domain/registry.h"
+
+#include <array>
+
+#include "domain/kv/kv_domain.h"
+
+namespace braid::domain {
+
+commit::DomainSet registered() {
+  static const std::array handlers = {
+      kv_handler(),
+  };
+  return commit::DomainSet(handlers);
+}
+
+}  // namespace braid::domain
