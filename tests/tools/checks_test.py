@@ -13,7 +13,8 @@ CMAKE_SPDX = "# SPDX-License-Identifier: Apache-2.0\n"
 
 TREE = {
     "CMakeLists.txt": CMAKE_SPDX +
-                      "foreach(layer IN ITEMS base env log commit lang/gq engine cli)\n",
+                      "foreach(layer IN ITEMS base env log commit write lang/gq engine cli)\n",
+    "src/write/CMakeLists.txt": CMAKE_SPDX + "braid_layer(write DEPS base)\n",
     "src/base/CMakeLists.txt": CMAKE_SPDX + "braid_layer(base)\n",
     "src/env/CMakeLists.txt": CMAKE_SPDX + "braid_layer(env DEPS base LIBS Threads::Threads)\n",
     "src/log/CMakeLists.txt": CMAKE_SPDX + "braid_layer(log DEPS base env)\n",
