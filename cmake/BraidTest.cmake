@@ -11,7 +11,7 @@ endif()
 # x_test.cc becomes the ctest entry NAME.x. An entry has LABELS, the name of the folder as a label,
 # and the label `threads` if x ends in "threads".
 #
-# Test code is compiled without optimisation, which takes a third of the time. OPTIMISED compiles it
+# Test code is compiled without optimisation, to save compile time. OPTIMISED compiles it
 # like the layers, for a test that computes much itself.
 function(braid_test name)
   cmake_parse_arguments(arg "OPTIMISED" "TIMEOUT" "SOURCES;LAYERS;LIBS;LABELS;ENVIRONMENT" ${ARGN})

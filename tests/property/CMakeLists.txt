@@ -10,3 +10,4 @@ target_include_directories(graph_model_parts PRIVATE ${PROJECT_SOURCE_DIR}/src $
 target_link_libraries(graph_model_parts PUBLIC braid_engine fmt::fmt)
 target_compile_options(graph_model_parts PRIVATE $<$<CONFIG:Release>:-O1>)
 braid_test(property SOURCES ${tests} LAYERS engine LIBS graph_model_parts LABELS unit)
+braid_label_tests(property slow graph_model)

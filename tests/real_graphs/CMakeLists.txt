@@ -13,4 +13,7 @@ if(TARGET braid)
     set_tests_properties(real_graphs.${graph} PROPERTIES LABELS process TIMEOUT 600 SKIP_RETURN_CODE 77
       ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
   endforeach()
+  if(NOT BRAID_SANITIZE)
+    braid_label_tests(real_graphs slow debian_packages)
+  endif()
 endif()
