@@ -5,6 +5,8 @@ braid_test(audit LAYERS engine LABELS unit
 if(TARGET braid)
   add_test(NAME audit.verifier
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/verifier_test.py)
-  set_tests_properties(audit.verifier PROPERTIES LABELS process
+  add_test(NAME audit.transactions
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/transactions_test.py)
+  set_tests_properties(audit.verifier audit.transactions PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
 endif()
