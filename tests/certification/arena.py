@@ -12,7 +12,8 @@ from model import Model
 
 
 class Arena:
-    """`graph` is the graph under test, `fixture` what each of them is a copy of."""
+    """`graph` is the graph under test, `fixture` what each of them is a copy of, and
+    `fixture2` the same with keys."""
 
     def __init__(self, program, folder, answer=None):
         self.program, self.folder = program, folder
@@ -32,7 +33,12 @@ class Arena:
         for branch in self.model.branches:
             self.anchors |= checks.check_history(program, folder, self.model, branch, {})
         self.records_count = len(checks.check_journal(folder, self.model))
-        (folder / "graph").rename(folder / "fixture")
+        shutil.copytree(folder / "graph", folder / "fixture")
+        self.models = {1: self.model, 2: self.model}  # by format
+        for family in families.KEYS:
+            program.ask(family.arguments(), folder)
+            self.models[2] = family.expected(self.models[2])
+        (folder / "graph").rename(folder / "fixture2")
         self.inventories, self.traces = {}, {}
 
     def fresh(self, family):
@@ -40,21 +46,21 @@ class Arena:
         if family.name == "init":
             shutil.rmtree(self.folder / "graph", ignore_errors=True)
         else:
-            self.copy_fixture()
+            self.copy_fixture("fixture2" if family.format == 2 else "fixture")
 
-    def copy_fixture(self):
+    def copy_fixture(self, name="fixture"):
         shutil.rmtree(self.folder / "graph", ignore_errors=True)
-        shutil.copytree(self.folder / "fixture", self.folder / "graph")
+        shutil.copytree(self.folder / name, self.folder / "graph")
 
     def close(self):
         if self.powered is not None:
             self.powered.close()
 
     def before(self, family):
-        return None if family.name == "init" else self.model
+        return None if family.name == "init" else self.models[family.format]
 
     def after(self, family):
-        return Model() if family.name == "init" else family.expected(self.model)
+        return Model() if family.name == "init" else family.expected(self.before(family))
 
     def command(self, family):
         return [self.program.binary, *family.arguments()]
@@ -112,6 +118,8 @@ class Arena:
         the fault's place says so. Gives whether it was."""
         program, folder, branch = self.program, self.folder, family.branch
         after = self.after(family)
+        if family.uses_keys:
+            checks.check_format(folder)
         warnings = []
         seen = self.look(family, after, warnings)
         receipt, was_there = self.retry(family)
@@ -122,7 +130,7 @@ class Arena:
         if receipt and answered:
             answered.pop("replayed")
             demand(was_there and answered == receipt, "answered", f"{answered}, then {receipt}")
-        if receipt:
+        if receipt and not family.is_invisible:
             # What was only confirmed is not published before the next writer comes.
             may_lag = all(warnings) or (family.route == "confirmed" and not answered)
             demand(seen == was_there or (was_there and may_lag), "seen",
@@ -149,14 +157,16 @@ class Arena:
 
     def look(self, family, after, warnings=None):
         """What a reader sees: all of the change, or nothing. Gives which."""
-        state = checks.rows_now(self.program, self.folder, family.branch, warnings)
-        if state == checks.expected_rows(after, family.branch):
+        state = checks.rows_now(self.program, self.folder, family.branch, warnings,
+                                family.uses_keys)
+        if state == checks.expected_rows(after, family.branch, family.uses_keys):
             return True
         before = self.before(family)
         if family.first and state != checks.expected_rows(before, family.branch):
             before = before.copy()
             family.first(before)
-        checks.check_rows(state, before, "a reader, who sees not all of it", family.branch)
+        checks.check_rows(state, before, "a reader, who sees not all of it", family.branch,
+                          family.uses_keys)
         return False
 
     def retry(self, family):

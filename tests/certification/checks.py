@@ -17,23 +17,25 @@ NAMES = {
     "signal": "no command ends by a signal",
     "typed": "an error has a code, an answer is JSON",
     "works": "what is asked after the fault succeeds",
-    "state": "rows, branches and commits are those of before the change, or of after it",
+    "state": "rows, keys, branches and commits are those of before the change, or of after it",
     "seen": "a reader sees no change that is not there; one that is, or hears why not yet",
     "answered": "what was answered before the fault is there, with that receipt",
     "receipt": "the retry with the same key gives the receipt; again, the same one",
     "decided": "the fault's place decides whether the change is there",
     "chain": "the log's hashes line up, for a reader that shares no code; old commits keep theirs",
     "outbox": "one event a commit, in their order, without a hole, each naming its branch's last",
+    "format": "the format is 2 before any record names a domain, and 1 without a key-value write",
     "time": "no commit is older than one before it",
     "takeover": "the next writer finishes what was confirmed, and clears away what was not",
     "verify": "verify finds nothing",
     "silent": "a flipped bit is found by verify, or changes nothing that anybody reads",
     "strays": "after optimize and cleanup there are the files of an undisturbed run",
-    "rebuilt": "the state, made again from nothing, has the same rows, branches and receipt",
+    "rebuilt": "the state, made again from nothing, has the same rows, keys, branches and receipt",
 }
 
 # A process that ends while it makes a reserve leaves that to the next writer (docs/formats/log.md).
 LOG_FILE = re.compile(r"\d{20}\.seg|spare\.seg|reserve\.(seg|tmp)")
+KEYS = "the key-value store"  # stands beside the branches in what rows_now() gives
 
 
 def demand(holds, name, text):
@@ -41,7 +43,7 @@ def demand(holds, name, text):
         raise Failed(name, text)
 
 
-def rows_now(program, folder, branch=None, warnings=None):
+def rows_now(program, folder, branch=None, warnings=None, with_keys=False):
     """{branch: its rows}, of one branch or of all; those not asked for are None. No graph: None.
     `warnings` gets, for each command, whether it said that it withholds the last changes."""
     answers = [program.run(["branch", "list", "graph", "--json"], folder)]
@@ -53,21 +55,34 @@ def rows_now(program, folder, branch=None, warnings=None):
         if branch in (None, name):
             answers.append(program.ask(["export", "graph", "--branch", name, "--json"], folder))
             state[name] = rows_of(json.loads(line) for line in answers[-1].out.splitlines())
+    if with_keys:
+        state[KEYS] = keys_now(program, folder, answers)
     if warnings is not None:
         warnings += ["are not visible yet" in answer.err for answer in answers]
     return state
 
 
-def expected_rows(model, branch=None):
+def keys_now(program, folder, answers):
+    """[((namespace, key), value)] in their order. `answers` gets those of the commands."""
+    answers.append(program.ask(["kv", "namespaces", "graph", "--json"], folder))
+    keys = []
+    for name in [row["namespace"] for row in answers[-1].json["rows"]]:
+        answers.append(program.ask(["kv", "scan", "graph", "--namespace", name, "--json"], folder))
+        keys += [((name, row["key"]), row["value"]) for row in answers[-1].json["rows"]]
+    return keys
+
+
+def expected_rows(model, branch=None, with_keys=False):
     """As rows_now() gives them. No model: no graph."""
     if model is None:
         return None
+    keys = {KEYS: sorted(model.keys.items())} if with_keys else {}
     return {name: image.rows() if branch in (None, name) else None
-            for name, image in model.branches.items()}
+            for name, image in model.branches.items()} | keys
 
 
-def check_rows(state, model, when, branch=None):
-    expected = expected_rows(model, branch)
+def check_rows(state, model, when, branch=None, with_keys=False):
+    expected = expected_rows(model, branch, with_keys)
     if state != expected:
         raise Failed("state", f"{when}: {difference(state, expected)}")
 
@@ -86,7 +101,9 @@ def difference(state, expected):
 def check_rebuilt(program, folder, model):
     """The state is derived from the log and the fragments."""
     shutil.rmtree(folder / "graph/state")
-    state, expected = rows_now(program, folder), expected_rows(model)
+    with_keys = model.format == 2
+    state = rows_now(program, folder, with_keys=with_keys)
+    expected = expected_rows(model, with_keys=with_keys)
     if state != expected:
         raise Failed("rebuilt", difference(state, expected))
 
@@ -98,14 +115,41 @@ def check_journal(folder, model):
         records = journal.read(folder)
     except (AssertionError, ValueError, IndexError, KeyError, struct.error) as error:
         raise Failed("chain", f"the independent reader says: {error}") from None
-    check_records(records, model.version)
+    check_records(records, model)
+    demand(format_of(folder) == model.format, "format", f"{format_of(folder)}, not {model.format}")
     return records
 
 
-def check_records(records, commits):
-    for name, fault in (("outbox", journal.fault_of_events(records, commits)),
+def check_records(records, model):
+    kinds = [kind for _, kind in model.key_history]
+    for name, fault in (("outbox", journal.fault_of_events(records, model.version)),
+                        ("outbox", journal.fault_of_key_events(records, kinds)),
                         ("time", journal.fault_of_times(records))):
         demand(not fault, name, fault)
+    keys = journal.keys_of(records)
+    demand(keys == model.keys, "state", f"the log has the keys {keys}")
+
+
+def format_of(folder):
+    found = re.match(rb"braid graph\nformat: (\d+)\n", (folder / "graph/FORMAT").read_bytes())
+    return found and int(found[1])
+
+
+def check_format(folder):
+    """Of the graph as the fault left it: the next writer could put the format right."""
+    for position, record in journal.read_survivors(folder).items():
+        demand(not record.names_domain or format_of(folder) == 2, "format",
+               f"{format_of(folder)}, and the record at {position} names a domain")
+
+
+def check_key_history(program, folder, model, records):
+    """The key-value commits are those of the model, and those that the log has."""
+    listed = program.ask(["log", "graph", "--domain", "kv", "--json"], folder).json["rows"][::-1]
+    keys = [row["key"] for row in listed]
+    demand(keys == [key for key, _ in model.key_history], "state", f"key-value commits {keys}")
+    demand([(row["position"], row["record_hash"]) for row in listed]
+           == [(position, record.hash) for position, record in records.items() if record.effects],
+           "chain", "hashes of the key-value commits")
 
 
 def check_history(program, folder, model, branch, anchors):
@@ -120,10 +164,15 @@ def check_history(program, folder, model, branch, anchors):
     for row in listed:
         record = records.get(row["position"])
         demand(record and record.hash == row["record_hash"], "chain", f"hash of {row['key']}")
-        demand([event.sequence for event in record.events] == [row["sequence"]], "outbox",
+        sequences = [event.sequence for event in record.events if not event.domain]
+        demand(sequences == [row["sequence"]], "outbox",
                f"{row['key']} says {row['sequence']}, its events are {record.events}")
         demand(anchors.get(row["key"], row["record_hash"]) == row["record_hash"], "chain",
                f"{row['key']} was changed")
+        demand(bool(record.effects) == (row["key"] in dict(model.key_history)), "state",
+               f"rows and keys of {row['key']} are not in one record")
+    if model.format == 2:
+        check_key_history(program, folder, model, records)
     return {row["key"]: row["record_hash"] for row in listed}
 
 

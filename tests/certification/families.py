@@ -2,7 +2,7 @@
 """Every kind of change that Braid knows, as data: its command, what it must do, how it is refused.
 
 A new kind of change is one more entry of FAMILIES. The graph that each of them starts from is made
-by FIXTURE, whose steps are entries of the same form.
+by FIXTURE, whose steps are entries of the same form. KEYS takes that graph on to format 2.
 """
 
 import dataclasses
@@ -39,6 +39,14 @@ class Family:
     first: typing.Callable = None      # of two records: what the first one does
     record: int = None                 # what changes no row: the type of its last record
     route: str = "inline"              # "staged": by files of its own; "confirmed": large ones
+    uses_keys: bool = False            # it has a key-value operation
+    event: str = None                  # the outbox event of that operation, if it changes a key
+    format: int = 1                    # of the graph that it starts from; 2: after KEYS
+
+    @property
+    def is_invisible(self):
+        """It stores a receipt, and nothing that a reader could see."""
+        return self.uses_keys and not self.event
 
     def arguments(self):
         keyed = ["--key", f"key-{self.name}"] if self.has_key else []
@@ -49,6 +57,10 @@ class Family:
         self.change(after)
         if self.commits:
             after.commit(self.branch, f"key-{self.name}")
+        if self.uses_keys:
+            after.format = 2
+        if self.event:
+            after.key_history.append((f"key-{self.name}", self.event))
         return after
 
 
@@ -68,6 +80,15 @@ def mutation(name, statements, change, *options, **fields):
 def load(name, text, change, *options, **fields):
     return Family(name, ["load", "graph", "--data", f"{name}.jsonl", *options], change,
                   files={f"{name}.jsonl": text}, **fields)
+
+
+def key_write(name, words, change, **fields):
+    """`braid kv WORDS`. With -e among them it is a commit of the graph, too."""
+    operation, *rest = words
+    fields = {"event": f"kv.{operation}", "refused": (["--if-version", "99"], "stale_version"),
+              **fields}
+    return Family(name, ["kv", operation, "graph", *rest], change, commits="-e" in rest,
+                  uses_keys=True, **fields)
 
 
 # --- the graph that each family starts from
@@ -106,6 +127,13 @@ FIXTURE = [
              "--branch", "side", branch="side"),
     mutation("later", 'update Person set { note: "seen" } where slug = "p1"',
              lambda m: m["main"].put("Person", "p1", note="seen")),
+]
+
+KEYS = [
+    key_write("cursor", ["put", "cursor", "0"], lambda m: m.set_key("cursor", "0")),
+    key_write("theme", ["put", "theme", "dark"], lambda m: m.set_key("theme", "dark")),
+    key_write("mobile", ["put", "theme", "light", "--namespace", "mobile"],
+              lambda m: m.set_key("theme", "light", "mobile")),
 ]
 
 
@@ -158,6 +186,30 @@ def long_notes(model):
             model["main"].put("Person", slug, note=LONG * 3)
 
 
+def advance(model):
+    model.set_key("cursor", "1")
+
+
+def small_batch(model):
+    advance(model)
+    model["main"].put("Person", "dan", name="Dan")
+    model["main"].join("Knows", "dan", "p0")
+
+
+def staged_batch(model):
+    advance(model)
+    long_notes(model)
+
+
+FIRST_CAS = ["cas", "cursor", "1", "--expect-absent"]
+NEXT_CAS = ["cas", "cursor", "1", "--expect", "0"]
+SMALL = ["-e", 'query q() { insert Person { slug: "dan", name: "Dan" } '
+               'insert Knows { from: "dan", to: "p0" } }']
+STAGED = ["--yes", "--params-file", "long.json", "-e",
+          "query q($t: String) { update Person set { note: $t } }"]
+STAGED_FILES = {"long.json": json.dumps({"t": LONG * 3})}
+# NEXT_CAS does not find its value there: the key refuses, where the mutation would succeed.
+BY_THE_KEY = (["--namespace", "mobile"], "precondition_failed")
 WITHOUT_YES = ([], "confirmation_required")
 FAMILIES = [
     mutation("insert_nodes", 'insert Person { slug: "ann", name: "Ann" } '
@@ -208,4 +260,15 @@ FAMILIES = [
            has_key=False, commits=False, record=journal.FLOOR_RAISED),
     Family("init", ["init", "graph", "--schema", "schema.pg"], nothing, refused=None,
            has_key=False, commits=False),
+    key_write("kv_put", ["put", "theme", "dark"], lambda m: m.set_key("theme", "dark")),
+    key_write("kv_cas", FIRST_CAS, advance),
+    key_write("kv_delete_absent", ["delete", "theme"], nothing, event=None),
+    key_write("kv_batch", FIRST_CAS + SMALL, small_batch),
+    key_write("kv_batch_staged", FIRST_CAS + STAGED, staged_batch, files=STAGED_FILES,
+              route="staged"),
+    key_write("kv_delete", ["delete", "theme"], lambda m: m.keys.pop(("default", "theme")),
+              format=2),
+    key_write("kv_batch_format2", NEXT_CAS + SMALL, small_batch, refused=BY_THE_KEY, format=2),
+    key_write("kv_batch_staged_format2", NEXT_CAS + STAGED, staged_batch, files=STAGED_FILES,
+              route="staged", refused=BY_THE_KEY, format=2),
 ]

@@ -1,16 +1,23 @@
 # SPDX-License-Identifier: Apache-2.0
 """A graph's log, read by docs/formats/ alone: hashes of records, events and times of commits."""
 
+import contextlib
 import dataclasses
 import importlib.util
 import pathlib
+import re
 import struct
 
 READER = pathlib.Path(__file__).resolve().parent.parent / "compat/v1/log/check.py"
 COMMITS = {2, 6}               # docs/formats/records.md: types of records, tags of sections
 CHECKPOINT, FOLD, FLOOR_RAISED = 5, 7, 8
-BOUND, OUTBOX = 3, 5
-OF_A_GRAPH = 1
+INTENT_ARMED, TRANSACTION = 9, 12
+BATCH, BOUND, OUTBOX, HEADER, DOMAIN = 1, 3, 5, 14, 15
+OF_A_GRAPH, NON_GRAPH = 1, 2
+NULL, TEXT, BLOB = 0, 9, 10    # types of fields
+# In a batch, as MessagePack: the field `surface` of a key-value operation.
+KEY_OPERATION = re.compile(rb"\xa7surface[\xa0-\xbf]kv ")
+UNREADABLE = (AssertionError, ValueError, IndexError, KeyError, struct.error)
 EVENT = "engine.projection.rebuild"
 
 
@@ -22,6 +29,7 @@ class Event:
     scope: int
     version: int
     kind: str
+    domain: str = ""           # empty: of the graph
 
 
 @dataclasses.dataclass
@@ -32,6 +40,9 @@ class Record:
     version: int = None
     committed_ms: int = None
     events: list = dataclasses.field(default_factory=list)
+    names_domain: bool = False
+    # Of the key-value store: (operation, namespace, key, value or None).
+    effects: list = dataclasses.field(default_factory=list)
 
 
 def sections(data):
@@ -41,6 +52,7 @@ def sections(data):
     for i in range(count):
         tag, flags, size = struct.unpack_from("<HHI", data, 8 + 56 * i)
         if flags == 0:
+            assert tag not in found, "a section twice"  # the families use one domain
             found[tag] = data[body:body + size]
             body += size
     return found
@@ -54,8 +66,42 @@ def varint(data, at):
     return value | data[at] << shift, at + 1
 
 
+def text(data, at):
+    """The text, and where the next field begins."""
+    size, at = varint(data, at)
+    return data[at:at + size].decode(), at + size
+
+
+def effects_of(body):
+    """Of a section `domain`. The families store only text."""
+    domain, at = text(body, 1)
+    assert (body[0], domain) == (1, "kv"), "encoding and name of a domain"
+    count, at = varint(body, at + 16)
+    effects = []
+    for _ in range(count):
+        operation, at = text(body, at)
+        namespace, at = text(body, at)
+        _, at = varint(body, at)
+        has_effect, at = body[at], at + 1
+        if has_effect:
+            fields, at = fields_of(body, at)
+            effects.append((operation, namespace, fields["key"], fields["value"]))
+    assert at == len(body), "size of a domain section"
+    return effects
+
+
+def fields_of(data, at):
+    count, at = varint(data, at)
+    fields = {}
+    for _ in range(count):
+        name, at = text(data, at)
+        assert data[at] in (NULL, TEXT, BLOB), "type of a field"
+        fields[name], at = (None, at + 1) if data[at] == NULL else text(data, at + 1)
+    return fields, at
+
+
 def events_of(body):
-    assert body[0] == 1, "encoding of events"
+    assert body[0] in (1, 2), "encoding of events"
     count, at = varint(body, 1)
     events = []
     for _ in range(count):
@@ -63,15 +109,18 @@ def events_of(body):
         size, at = varint(body, at + 33)
         events.append(Event(*numbers, body[at:at + size].decode()))
         at += size
+        if body[0] == 2:
+            events[-1].domain, at = text(body, at)
     assert at == len(body), "size of events"
+    assert (body[0] == 2) == any(event.domain for event in events), "encoding of events"
     return events
 
 
 def record_of(data, digest):
     kind = struct.unpack_from("<IH", data)[1]
     record = Record(kind, digest.hex())
-    if kind in COMMITS:
-        found = sections(data)
+    found = sections(data)
+    if kind in COMMITS or (kind == TRANSACTION and BOUND in found):
         bound = found[BOUND]
         assert bound[0] == 1, "encoding of what is bound"
         record.branch, = struct.unpack_from("<Q", bound, 17)
@@ -79,16 +128,40 @@ def record_of(data, digest):
         at += 24 * parents
         record.version, _, record.committed_ms = struct.unpack_from("<QQq", bound, at)
         record.events = events_of(found[OUTBOX])
+    if kind == TRANSACTION:
+        read_transaction(record, found)
+    record.names_domain = kind == TRANSACTION or (
+        kind == INTENT_ARMED and bool(KEY_OPERATION.search(found[BATCH])))
     return record
 
 
-def read(folder):
+def read_transaction(record, found):
+    header = found[HEADER]
+    record.effects, record.events = effects_of(found[DOMAIN]), events_of(found[OUTBOX])
+    is_commit = BOUND in found or bool(record.effects)
+    assert header[:2] == bytes([1, is_commit]) and len(header) == 10 + 16 * is_commit, "a header"
+    committed_ms, = struct.unpack("<q", header[-8:])
+    if BOUND in found:
+        assert (header[2:18], committed_ms) == (found[BOUND][1:17], record.committed_ms), \
+            "header and bound differ"
+    record.committed_ms = committed_ms
+
+
+def read_survivors(folder):
+    """The records before the first that cannot be read: a fault may have torn the log's end."""
+    records = {}
+    with contextlib.suppress(*UNREADABLE):
+        read(folder, records)
+    return records
+
+
+def read(folder, records=None):
     """{position: record}, oldest first. AssertionError, ValueError, IndexError or struct.error: the
     log is not what the documents say."""
     specification = importlib.util.spec_from_file_location("log_reader", READER)
     reader = importlib.util.module_from_spec(specification)
     specification.loader.exec_module(reader)
-    records, read_record = {}, reader.read_record
+    records, read_record = {} if records is None else records, reader.read_record
 
     def remember(data, position, previous):
         size, digest = read_record(data, position, previous)
@@ -109,23 +182,45 @@ def fault_of_events(records, commits):
     one before it on its branch."""
     number, last = 0, {}
     for position, record in records.items():
-        for event in record.events:
+        events = [event for event in record.events if not event.domain]
+        for event in events:
             number += 1
             expected = Event(number, last.get(record.branch, 0), record.branch, OF_A_GRAPH,
                              record.version, EVENT)
             if event != expected:
                 return f"at {position} {event}, expected {expected}"
             last[record.branch] = number
-        if len(record.events) != (record.kind in COMMITS):
-            return f"{len(record.events)} events at {position}, a record of type {record.kind}"
+        if len(events) != (record.version is not None):
+            return f"{len(events)} events at {position}, a record of type {record.kind}"
     return None if number == commits else f"{number} events of {commits} commits"
+
+
+def fault_of_key_events(records, kinds):
+    """What is wrong with the events of the key-value store, which shall be of these kinds; or None.
+    Each effect has one, after those of the graph, in the domain's own sequence without a hole."""
+    found = []
+    for position, record in records.items():
+        expected = [event for event in record.events if not event.domain]
+        for operation, *_ in record.effects:
+            found.append(f"kv.{operation}")
+            expected.append(Event(len(found), len(found) - 1, 0, NON_GRAPH, 0, found[-1], "kv"))
+        if record.events != expected:
+            return f"at {position} {record.events}, expected {expected}"
+    return None if found == kinds else f"events {found}, expected {kinds}"
+
+
+def keys_of(records):
+    """{(namespace, key): value} after these records."""
+    keys = {(namespace, key): value for record in records.values()
+            for _, namespace, key, value in record.effects}
+    return {name: value for name, value in keys.items() if value is not None}
 
 
 def fault_of_times(records):
     """The log's clock never goes back."""
     last = 0
     for position, record in records.items():
-        if record.kind in COMMITS:
+        if record.committed_ms is not None:
             if record.committed_ms < last:
                 return f"at {position}: {last - record.committed_ms} ms older than one before"
             last = record.committed_ms

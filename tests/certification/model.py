@@ -37,6 +37,9 @@ class Model:
     def __init__(self):
         self.branches = {"main": Image()}
         self.version = 0
+        self.format = 1
+        self.keys = {}         # (namespace, key): value; all branches share them
+        self.key_history = []  # (idempotency key, kind of event) of each key-value commit
 
     def copy(self):
         return copy.deepcopy(self)
@@ -50,6 +53,9 @@ class Model:
 
     def fork(self, name, source="main"):
         self.branches[name] = copy.deepcopy(self.branches[source])
+
+    def set_key(self, key, value, namespace="default"):
+        self.keys[namespace, key] = value
 
 
 def rows_of(objects):

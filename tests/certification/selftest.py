@@ -4,6 +4,7 @@ nothing. What lies is either the program, through a wrapper, or the disk. And th
 strike the call that it is told and no other, on a program whose every call is known."""
 
 import dataclasses
+import re
 import shutil
 import sys
 
@@ -21,6 +22,9 @@ from program import Failed
 FAMILY = FAMILIES[0]
 STAGED = next(family for family in FAMILIES if family.name == "load_staged")
 CLEANUP = next(family for family in FAMILIES if family.name == "cleanup")
+BATCH = next(family for family in FAMILIES if family.name == "kv_batch_format2")
+FIRST_STAGED_BATCH = next(family for family in FAMILIES if family.name == "kv_batch_staged")
+FIRST_PUT = next(family for family in FAMILIES if family.name == "kv_put")
 WARN = "echo are not visible yet >&2"
 WARN_ONCE = f'[ "$1" != mutate ] || : >graph/retried; [ -e graph/retried ] || {WARN}'
 
@@ -125,12 +129,13 @@ def overlook_damage(arena):
         lambda: flips.judge(arena, "fragments", point))
 
 
-def forge_records(arena, forge):
+def forge_records(arena, forge, family=FAMILY):
     """The log's records as an engine with another fault would write them."""
-    arena.again(FAMILY)
+    arena.fresh(family)
+    arena.again(family)
     records = journal.read(arena.folder)
     forge([record for record in records.values() if record.events])
-    checks.check_records(records, arena.after(FAMILY).version)
+    checks.check_records(records, arena.after(family))
 
 
 def swap_events(commits):
@@ -145,6 +150,54 @@ def forget_the_branch(commits):
     """Each event names the one before it, of whatever branch."""
     for commit in commits[1:]:
         commit.events[0].previous = commit.events[0].sequence - 1
+
+
+def forge_key_event(arena, **fields):
+    """The batch's event of the key-value store has these fields."""
+    forge_records(arena, lambda commits: vars(commits[-1].events[-1]).update(fields), BATCH)
+
+
+def forge_an_effect(commits):
+    commits[-1].effects = [(*commits[-1].effects[0][:3], "another value")]
+
+
+def show_half_a_batch(arena, old_part):
+    """The commands that match `old_part` read the graph as it was before the batch."""
+    arena.fresh(BATCH)
+    arena.answer.write_text(arena.program.ask(BATCH.arguments(), arena.folder).out)
+    lie(arena, f'case "$1 $2" in {old_part}) set -- $(echo "$@" | sed s/graph/fixture2/);; esac',
+        lambda: arena.settle(BATCH))
+
+
+def rebuild_without_keys(arena):
+    arena.fresh(BATCH)
+    arena.again(BATCH)
+    lie(arena, """[ "$2" != scan ] || [ -d graph/state ] || exec echo '{"rows":[]}'""",
+        lambda: checks.check_rebuilt(arena.program, arena.folder, arena.after(BATCH)))
+
+
+def stamp(arena, number):
+    path = arena.folder / "graph/FORMAT"
+    path.write_text(re.sub(r"format: \d", f"format: {number}", path.read_text()))
+
+
+def keep_the_format(arena, family, group):
+    """The process dies before that group is written, or after all, and the format is still 1."""
+    calls = arena.trace(family)
+    arena.strike(family, [*crashes.groups(calls), crashes.answer_point(calls)][group], tracing.KILL)
+    stamp(arena, 1)
+    arena.settle(family)
+
+
+def raise_the_format(arena):
+    stamp(arena, 2)
+    arena.answer.write_bytes(b"")
+    arena.settle(FAMILY)
+
+
+def leave_the_format_unsynced(arena):
+    crashes.check_format_synced([call for call in arena.trace(FIRST_PUT)
+                                 if call.place != "FORMAT" or "sync" not in call.kind])
 
 
 def lose_a_stream(arena):
@@ -194,6 +247,17 @@ FAULTS = {
     "outbox: twice": lambda arena: forge_records(
         arena, lambda commits: commits[1].events.append(commits[1].events[0])),
     "outbox: branches": lambda arena: forge_records(arena, forget_the_branch),
+    "outbox: a hole of a domain": lambda arena: forge_key_event(arena, sequence=5),
+    "outbox: a key of the graph": lambda arena: forge_key_event(arena, scope=journal.OF_A_GRAPH),
+    "outbox: a key with a version": lambda arena: forge_key_event(arena, version=5),
+    "state: rows without the key": lambda arena: show_half_a_batch(arena, "kv\\ scan"),
+    "state: the key without rows": lambda arena: show_half_a_batch(arena, "export*"),
+    "state: another key in the log": lambda arena: forge_records(arena, forge_an_effect, BATCH),
+    "rebuilt: keys": rebuild_without_keys,
+    "format: a transaction": lambda arena: keep_the_format(arena, FIRST_PUT, -1),
+    "format: an intent": lambda arena: keep_the_format(arena, FIRST_STAGED_BATCH, -2),
+    "format: raised without need": raise_the_format,
+    "format: not synced": leave_the_format_unsynced,
     "takeover": leave_it_to_nobody,
     "time": lambda arena: forge_records(arena, make_older),
     "typed: any clock": take_any_clock,
