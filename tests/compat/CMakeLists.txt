@@ -1,3 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # What earlier formats wrote is read for ever. (The log's corpus has its test in tests/log.)
 braid_test(compat LAYERS engine LIBS nlohmann_json::nlohmann_json LABELS unit)
+if(TARGET braid)
+  add_test(NAME compat.kv COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/kv_test.py)
+  set_tests_properties(compat.kv PROPERTIES LABELS process
+    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
+endif()
