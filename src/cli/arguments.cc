@@ -83,6 +83,16 @@ struct ParsedCommand {
   std::vector<ParsedOption> options;
 };
 
+/// CLI11 takes the word "++" for the end of a subcommand. A NUL after it, which no real argument
+/// can contain, makes it an ordinary value.
+constexpr std::string_view kEscapedTerminator("++\0", 3);
+
+std::string escaped(const std::string& word) {
+  return word == "++" ? std::string(kEscapedTerminator) : word;
+}
+
+std::string unescaped(const std::string& word) { return word == kEscapedTerminator ? "++" : word; }
+
 void bind_option(CLI::App& app, ParsedOption& slot) {
   const Option& option = slot.declared;
   const std::string name(option.name);
@@ -101,7 +111,8 @@ void bind_option(CLI::App& app, ParsedOption& slot) {
   if (!option.choices.empty()) {
     slot.parsed->check(CLI::IsMember(WordList(option.choices.begin(), option.choices.end())));
   } else if (option.check != nullptr) {
-    slot.parsed->check([check = option.check](const std::string& value) { return check(value); });
+    slot.parsed->check(
+        [check = option.check](const std::string& value) { return check(unescaped(value)); });
   }
 }
 
@@ -160,12 +171,13 @@ WordList collect_values(const ParsedCommand& command, Arguments& arguments) {
   for (const ParsedOption& option : command.options) {
     if (option.parsed->count() == 0) continue;
     if (option.declared.is_positional()) {
-      positionals.push_back(option.value);
+      positionals.push_back(unescaped(option.value));
     } else if (option.declared.is_flag()) {
       if (option.flag) arguments.set(option.declared);
     } else {
-      arguments.set(option.declared,
-                    option.declared.repeats ? option.values : WordList{option.value});
+      WordList values = option.declared.repeats ? option.values : WordList{option.value};
+      std::ranges::transform(values, values.begin(), unescaped);
+      arguments.set(option.declared, std::move(values));
     }
   }
   return positionals;
@@ -287,7 +299,9 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
   WordList leading = words;
   const WordList trailing = take_trailing_words(commands, leading);
   try {
-    program.parse(WordList(leading.rbegin(), leading.rend()));
+    WordList reversed(leading.size());
+    std::ranges::transform(leading, reversed.rbegin(), escaped);
+    program.parse(std::move(reversed));
   } catch (const CLI::CallForHelp&) {
     return Usage{0, program.help(), {}};
   } catch (const CLI::Error& error) {

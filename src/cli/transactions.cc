@@ -14,10 +14,6 @@
 namespace braid::cli {
 namespace {
 
-bool has_mutation(const Arguments& arguments) {
-  return arguments.has(kQueryText) || arguments.has(kQueryFile);
-}
-
 void append_field(Value::Object& object, std::string name, Value value) {
   object.names.push_back(std::move(name));
   object.values.push_back(std::move(value));
@@ -51,9 +47,12 @@ Value::Object transaction_receipt(const Receipt& receipt, bool is_with_mutation)
 
 }  // namespace
 
+bool has_mutation(const Arguments& arguments) {
+  return arguments.has(kQueryText) || arguments.has(kQueryFile);
+}
+
 std::string check_transaction_options(const Arguments& arguments) {
   if (has_mutation(arguments)) return {};
-  // --branch is left to the library: the shell passes its branch to every command.
   for (const Option& option : {kParameters, kParametersFile, kIfCommit}) {
     if (arguments.has(option)) {
       return fmt::format("{} applies to a graph mutation: add -e or --file", option.name);

@@ -27,6 +27,9 @@ inline constexpr Option kTransactionOptions[] = {
     kIfCommit.with_help("Write only if the head of the mutation's branch is this commit"),
     kYes.with_help("Allow the mutation to update or delete all rows of a type")};
 
+/// Whether -e or --file is given.
+bool has_mutation(const Arguments& arguments);
+
 /// A Command::check: rejects the options of a mutation if there is none.
 std::string check_transaction_options(const Arguments& arguments);
 

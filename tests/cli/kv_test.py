@@ -155,7 +155,7 @@ class Arguments(Store):
         self.assertEqual(self.entries(), [("-k", "-5"), ("dash", "-")])
 
     def test_values_are_not_interpreted(self):
-        for value in ("[a,b]", "[]", "{}", '"quoted"', " a b ", "a=b", "get", "%%"):
+        for value in ("[a,b]", "[]", "{}", '"quoted"', " a b ", "a=b", "get", "%%", "++"):
             with self.subTest(value):
                 self.kv("put", "a", value)
                 self.assertEqual(self.raw("a"), value.encode())
@@ -289,7 +289,7 @@ class Shell(Store):
 
     def test_a_mutation_goes_to_the_branch_of_the_shell(self):
         self.braid("branch", "create", "g", "side")
-        script = f".kv put a 1\n.branch side\n.kv put b 2 -e '{INSERT}'\n"
+        script = f".branch side\n.kv put a 1\n.kv put b 2 -e '{INSERT}'\n"
         self.braid("shell", "g", data=script.encode())
         self.assertEqual(self.entries(), [("a", "1"), ("b", "2")])
         self.assertEqual((len(self.log()), len(self.log("--branch", "side"))), (0, 1))

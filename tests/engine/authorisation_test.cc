@@ -3,6 +3,7 @@
 #include <stdexcept>
 #include <tuple>
 
+#include "braid/kv.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -50,6 +51,8 @@ class Authorisation : public testing::Test {
       case Method::mutate:
         return code_of(core_->mutate(R"(query q() { insert Item { slug: "b", count: 1 } })", {},
                                      by_ada<MutateOptions>()));
+      case Method::commit:
+        return code_of(core_->commit({.operations = {kv::put("k", "v")}}, by_ada<MutateOptions>()));
       case Method::create_branch:
         return code_of(core_->create_branch("x", by_ada<BranchOptions>()));
       case Method::delete_branch:
@@ -72,6 +75,7 @@ TEST_F(Authorisation, EachMethodAsksOnceForItsPermission) {
 
   EXPECT_EQ(asked_, (std::vector<Question>{{"ada", Permission::kChangeRows, "main"},
                                            {"ada", Permission::kChangeRows, "main"},
+                                           {"ada", Permission::kChangeDomain, ""},
                                            {"ada", Permission::kCreateBranch, "x"},
                                            {"ada", Permission::kDeleteBranch, "x"},
                                            {"ada", Permission::kOptimize, ""},

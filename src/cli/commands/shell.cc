@@ -18,6 +18,7 @@
 #include "cli/query_input.h"
 #include "cli/statement.h"
 #include "cli/text.h"
+#include "cli/transactions.h"
 #include "cli/words.h"
 #include "env/allocator_tuning.h"
 #include "lang/gq/syntax_parser.h"
@@ -185,7 +186,9 @@ class Shell {
       }
     };
     supply(kGraphArgument, {graph_of(own)});
-    supply(kBranch, {branch_});
+    // A domain operation without a mutation has no branch.
+    if (target.find(kQueryText.name) == nullptr || has_mutation(arguments))
+      supply(kBranch, {branch_});
     for (const Option& option : {kActor, kWait, kAcceptClock}) {
       if (own.has(option)) supply(option, own.texts(option));
     }
