@@ -53,7 +53,7 @@ bool has_mutation(const Arguments& arguments) {
 
 std::string check_transaction_options(const Arguments& arguments) {
   if (has_mutation(arguments)) return {};
-  for (const Option& option : {kParameters, kParametersFile, kIfCommit}) {
+  for (const Option& option : {kMutationName, kParameters, kParametersFile, kIfCommit}) {
     if (arguments.has(option)) {
       return fmt::format("{} applies to a graph mutation: add -e or --file", option.name);
     }
@@ -71,6 +71,7 @@ Result<int> commit_operation(Context& context, DomainRequest operation) {
     transaction.parameters = std::move(input.parameters);
   }
   MutateOptions write{write_options_of(arguments)};
+  write.name = arguments.text(kMutationName);
   write.all = arguments.has(kYes);
   return context.write_graph([&](Graph& graph) -> Status {
     Result<Receipt> receipt = graph.commit(transaction, write);

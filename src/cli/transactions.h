@@ -15,12 +15,16 @@
 
 namespace braid::cli {
 
+inline constexpr Option kMutationName{
+    .name = "--name", .value = "NAME", .help = "The mutation to run, if the text contains several"};
+
 /// For a command that calls commit_operation(), in addition to kWriteOptions.
 inline constexpr Option kTransactionOptions[] = {
     kFence.with_help("Fencing token: later writers with a lower token or none are rejected"),
     kIfVersion.with_help("Write only if scope_version is N; with a mutation, the branch version"),
     kQueryText.with_help("A graph mutation (.gq) to commit atomically with this write"),
     kQueryFile.with_help("Read the mutation from FILE; - for standard input"),
+    kMutationName,
     kParameters.with_help("The mutation's parameters, as a JSON object"),
     kParametersFile,
     kBranch.with_help("The branch of the mutation"),

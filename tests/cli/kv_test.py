@@ -287,6 +287,11 @@ class Shell(Store):
         self.assertEqual(self.braid("shell", "g", data=script).splitlines()[-1], b"two words")
         self.assertEqual(self.entries(), [("a", "two words"), ("b", "2")])
 
+    def test_name_selects_one_of_several_mutations(self):
+        text = f"query first() {{ {INSERT} }} query second() {{ {INSERT} }}"
+        self.braid("kv", "put", "g", "a", "1", "-e", text, "--name", "second")
+        self.assertEqual((self.entries(), len(self.log())), ([("a", "1")], 1))
+
     def test_a_mutation_goes_to_the_branch_of_the_shell(self):
         self.braid("branch", "create", "g", "side")
         script = f".branch side\n.kv put a 1\n.kv put b 2 -e '{INSERT}'\n"

@@ -17,7 +17,8 @@ constexpr Option kLimit{.name = "--limit",
 constexpr Option kDomain{
     .name = "--domain",
     .value = "NAME",
-    .help = "List the commits that changed this domain, such as kv, instead of a branch"};
+    .help = "List the commits that changed this domain, such as kv, instead of a branch",
+    .excludes = "--branch"};
 constexpr Option kCommit{
     .name = "COMMIT", .help = "The commit id, as listed by braid log", .is_required = true};
 constexpr Option kProof{.name = "--proof",
