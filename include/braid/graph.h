@@ -26,7 +26,9 @@
 
 #include "braid/error.h"
 #include "braid/graph_types.h"
+#include "braid/history.h"
 #include "braid/ids.h"
+#include "braid/merge.h"
 #include "braid/result.h"
 #include "braid/value.h"
 
@@ -131,13 +133,70 @@ class Graph {
   /// load().
   Result<BranchReceipt> delete_branch(std::string_view name, const BranchOptions& options = {});
 
+  /// Merges the revision `source` into `options.branch` with one commit that has two parents.
+  /// Conflicts are not an error: check MergeResult::outcome. If a manual merge of this source is
+  /// pending on the branch, its resolutions apply. `not_found`; `history_reclaimed` if cleanup has
+  /// removed the merge base; `already_exists` if a merge of another source is pending; otherwise
+  /// as mutate().
+  Result<MergeResult> merge(std::string_view source, const MergeOptions& options = {});
+  /// What merge() would return, without writing.
+  Result<MergeResult> plan_merge(std::string_view source, const MergeOptions& options = {}) const;
+  /// `not_found` if no manual merge is pending on the branch.
+  Result<PendingMerge> pending_merge(std::string_view branch = "main") const;
+  /// Durably records resolutions for the merge that is pending on `options.branch`. Call merge()
+  /// again to commit it. `not_found` for the merge or a conflict; `type_error` for a value.
+  Result<PendingMerge> resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
+                                         const WriteOptions& options = {});
+  /// Discards the pending merge and its resolutions. `not_found`.
+  Status abort_merge(const WriteOptions& options = {});
+  /// The commit that a merge of the two revisions starts from: their most recently committed
+  /// common ancestor. Absent if they have none.
+  Result<std::optional<CommitId>> merge_base(std::string_view first, std::string_view second) const;
+
+  /// Commits the inverse of a commit's change against its first parent. Conflicts are handled as by
+  /// merge(), except that MergeStrategy::kManual is `unsupported`.
+  Result<MergeResult> revert(std::string_view revision, const MergeOptions& options = {});
+  /// Commits a commit's change against its first parent to `options.branch`; otherwise as revert().
+  Result<MergeResult> cherry_pick(std::string_view revision, const MergeOptions& options = {});
+
+  /// Replaces the schema of `options.branch` with one commit. Errors of the text carry a span.
+  /// `constraint_violation` with the first violating rows; `unsupported` {code} for a change of
+  /// type or key; `confirmation_required` for a drop without SchemaOptions::allow_drop; otherwise
+  /// as mutate().
+  Result<SchemaResult> apply_schema(std::string_view schema, const SchemaOptions& options = {});
+  /// The changes that apply_schema() would make, and the rows that prevent them.
+  Result<SchemaPlan> plan_schema(std::string_view schema, std::string_view branch = "main") const;
+
+  /// Gives the revision `options.from` a permanent name. Tags and branches share one set of names.
+  /// Cleanup keeps a tagged commit readable. Errors: those of create_branch().
+  Result<BranchReceipt> create_tag(std::string_view name, const BranchOptions& options = {});
+  Result<BranchReceipt> delete_tag(std::string_view name, const BranchOptions& options = {});
+  /// By name.
+  Result<std::vector<TagInfo>> tags() const;
+
+  /// The commit that a revision names; absent for a branch without commits. `HEAD` refers to
+  /// `branch`. `not_found`; `bad_request` for an ambiguous prefix.
+  Result<std::optional<CommitId>> resolve(std::string_view revision,
+                                          std::string_view branch = "main") const;
+  /// The net change between two revisions. Its cost follows the number of rows that the commits
+  /// between them wrote. Errors: those of resolve(); `history_reclaimed`.
+  Result<Diff> diff(std::string_view from, std::string_view to,
+                    const DiffOptions& options = {}) const;
+  /// The ancestors of a revision, newest first.
+  Result<std::vector<CommitInfo>> history(const HistoryOptions& options) const;
+  /// The commits that changed one row, along first parents. `bad_request` for an unknown type.
+  Result<RowHistory> row_history(const RowName& row, const HistoryOptions& options = {}) const;
+  /// The next commits of a branch after a cursor, with their changes. `feed_gap` if cleanup has
+  /// removed them or the cursor is not in the branch's history: start again from a baseline.
+  Result<FeedPage> feed(const FeedOptions& options = {}) const;
+
   /// Newest first, along first parents. `limit` 0: all.
   Result<std::vector<CommitInfo>> log(std::string_view branch = "main",
                                       std::uint64_t limit = 0) const;
   /// The commits that changed a domain, newest first. `limit` 0: all. `unsupported` {domain}.
   Result<std::vector<CommitInfo>> domain_log(std::string_view domain,
                                              std::uint64_t limit = 0) const;
-  /// `not_found`; `bad_request` for what is no commit id.
+  /// Takes any revision (history.h). `not_found`; `bad_request` for an ambiguous prefix.
   Result<CommitDetail> show(std::string_view commit) const;
 
   /// Of the log as it was up to a position, or as it is; reads all of that. `not_found` beyond its

@@ -35,6 +35,8 @@ enum class Permission : std::uint8_t {
   kOptimize,
   kCleanup,
   kChangeDomain,  ///< commit(), once for each scope that its operations address
+  kChangeSchema,  ///< apply_schema(), and a merge, revert or cherry-pick that changes the schema
+  kChangeTags,    ///< create_tag() and delete_tag(); Access::branch is the tag's name
 };
 
 /// Who wants to do what, and where. The views end with the call that they are given to.
@@ -267,12 +269,36 @@ struct CommitInfo {
   std::vector<TypeChange> changes;
 };
 
+/// One difference between two schemas.
+struct SchemaChange {
+  enum class Kind : std::uint8_t {
+    kAdd,
+    kDrop,
+    kRename,
+    kRelax,    ///< every row that was valid stays valid
+    kTighten,  ///< existing rows must be checked
+    kAlter,    ///< descriptions, indexes and other annotations, which constrain no row
+  };
+  Kind kind = Kind::kAdd;
+  /// Names in the later schema; for a drop, in the earlier one.
+  std::string type;
+  bool is_edge = false;
+  /// Empty if the change is to the type as a whole.
+  std::string property = {};
+  /// The part that changed, in the schema language; empty where it does not exist.
+  std::string before = {};
+  std::string after = {};
+  friend bool operator==(const SchemaChange&, const SchemaChange&) = default;
+};
+
 struct CommitDetail {
   CommitInfo info;
   std::vector<RowChange> rows;
   /// The domain operations that changed something, by domain and then in order.
   std::vector<DomainResult> operations = {};
   std::vector<OutboxRow> outbox = {};
+  /// Against the first parent.
+  std::vector<SchemaChange> schema = {};
 };
 
 /// One hash for all that the log has up to a position. Who keeps it elsewhere can have any commit
@@ -313,7 +339,7 @@ struct BranchInfo {
 };
 
 struct BranchOptions {
-  /// Of a new branch, where it begins: another branch, as it is now, or a commit that one has.
+  /// Of a new branch, where it begins: any revision (history.h). For a tag, the revision to tag.
   std::string from = "main";
   /// As in WriteOptions.
   std::string actor = "unknown";
@@ -341,6 +367,8 @@ struct ReadAt {
   std::optional<CommitId> commit;
   /// The branch as it was at this time, milliseconds since 1970 by the graph's clock.
   std::optional<std::int64_t> time_ms;
+  /// A revision (history.h), in place of `commit`. `HEAD` refers to `branch`.
+  std::string revision = {};
 };
 
 /// What has an idempotency key.

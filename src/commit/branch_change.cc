@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "commit/conditions.h"
+#include "manifest/hidden_branch.h"
 #include "state/keys.h"
 
 namespace braid::commit {
@@ -13,20 +14,6 @@ namespace {
 
 // The first branch has the first position, and stays.
 bool may_go(const manifest::Branch& branch) { return branch.name != manifest::kMainBranch; }
-
-// Everything that the forks read is there still.
-Status check_forks(const Heads& heads, const manifest::Branch& branch) {
-  if (branch.forks.empty()) return Unit{};
-  const manifest::Fork& nearest = branch.forks.front();
-  if (heads.branches.find(nearest.branch) != nullptr) return check_history(*heads.layers, branch);
-  const table::Readers readers = manifest::readers_of(heads.branches);
-  const auto reader = readers.find(nearest.branch);
-  if (reader == readers.end() || reader->second < nearest.position) {
-    return Error(ErrorCode::not_found, "no branch has this commit any more")
-        .with("commit", branch.head ? branch.head->id.to_string() : "");
-  }
-  return check_history(*heads.layers, branch);
-}
 
 // What a state keeps of fragments that no branch names any more.
 void append_forgotten(const table::Layers& before, const table::Layers& after,
@@ -53,6 +40,19 @@ void append_forgotten(const table::Layers& before, const table::Layers& after,
 
 }  // namespace
 
+Status check_forks(const Heads& heads, const manifest::Branch& branch) {
+  if (branch.forks.empty()) return Unit{};
+  const manifest::Fork& nearest = branch.forks.front();
+  if (heads.branches.find(nearest.branch) != nullptr) return check_history(*heads.layers, branch);
+  const table::Readers readers = manifest::readers_of(heads.branches);
+  const auto reader = readers.find(nearest.branch);
+  if (reader == readers.end() || reader->second < nearest.position) {
+    return Error(ErrorCode::not_found, "no branch has this commit any more")
+        .with("commit", branch.head ? branch.head->id.to_string() : "");
+  }
+  return check_history(*heads.layers, branch);
+}
+
 Status check_history(const table::Layers& layers, const manifest::Branch& branch) {
   for (const auto& [key, table] : layers.tables()) {
     for (const manifest::Fork& fork : branch.forks) {
@@ -67,9 +67,16 @@ Status check_history(const table::Layers& layers, const manifest::Branch& branch
 Status check_branch_change(const Heads& heads, const BranchChange& change) {
   const manifest::Branch* const found = heads.branches.find(change.branch.name);
   if (change.kind == BranchChange::Kind::created) {
-    if (found == nullptr) return check_forks(heads, change.branch);
-    return Error(ErrorCode::already_exists, "there is a branch of this name")
-        .with("branch", change.branch.name);
+    // Tags and branches share one set of names.
+    const std::string name(manifest::tag_name_of(change.branch.name).value_or(change.branch.name));
+    if (heads.branches.find(name) != nullptr) {
+      return Error(ErrorCode::already_exists, "there is a branch of this name")
+          .with("branch", name);
+    }
+    if (heads.branches.find(manifest::tag_branch_name(name)) != nullptr) {
+      return Error(ErrorCode::already_exists, "a tag with this name exists").with("tag", name);
+    }
+    return check_forks(heads, change.branch);
   }
   if (found != nullptr && found->incarnation == change.branch.incarnation) return Unit{};
   return Error(ErrorCode::not_found, "the branch is not there any more")
@@ -86,7 +93,8 @@ Status advance_branches(Heads& heads, const BranchRequest& request, Position pos
   const manifest::Branch* const found = heads.branches.find(branch.name);
   if (change.kind == BranchChange::Kind::created) {
     const bool follows = found == nullptr && branch.incarnation.value == position.value &&  // C11
-                         (branch.forks.empty() || branch.forks.front().position < position);
+                         (branch.forks.empty() || branch.forks.front().position < position) &&
+                         heads.catalogs->has(branch.catalog);
     if (!follows) return does_not_follow(position, "branch");
     heads.branches.put(branch);
     writes.push_back(answer);
@@ -97,13 +105,17 @@ Status advance_branches(Heads& heads, const BranchRequest& request, Position pos
     return does_not_follow(position, "branch");
   }
   if (!check_fence(request.batch, branch)) return does_not_follow(position, "fence");
-  heads.branches.erase(branch.name);
   writes.push_back(answer);
-  writes.push_back({key, {}});
+  erase_branch(heads, branch.incarnation, writes);
+  return Unit{};
+}
+
+void erase_branch(Heads& heads, BranchIncarnation branch, std::vector<state::StateWrite>& writes) {
+  heads.branches.erase(std::string(heads.branches.find(branch)->name));
+  writes.push_back({state::branch_key(branch), {}});
   const auto layers = heads.layers->read_by(manifest::readers_of(heads.branches));  // C12
   append_forgotten(*heads.layers, *layers, writes);
   heads.layers = layers;
-  return Unit{};
 }
 
 Result<BranchOutcome> branch_outcome_at(const log::CommitLog& log, Position position) {

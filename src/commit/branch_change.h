@@ -36,6 +36,11 @@ struct BranchOutcome {
 /// The stored answer, from its record.
 Result<BranchOutcome> branch_outcome_at(const log::CommitLog& log, Position position);
 
+/// Removes an existing branch from the heads, with the file references that only it needed.
+void erase_branch(Heads& heads, BranchIncarnation branch, std::vector<state::StateWrite>& writes);
+
+/// `not_found` or `history_reclaimed` unless a branch with these forks could be created now.
+Status check_forks(const Heads& heads, const manifest::Branch& branch);
 /// `history_reclaimed` unless all that the branch was forked from can be read.
 Status check_history(const table::Layers& layers, const manifest::Branch& branch);
 

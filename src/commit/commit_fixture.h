@@ -130,7 +130,7 @@ class Bench {
 
   table::Image image() const {
     const auto root = roots.get();
-    std::shared_ptr<const schema::Schema> schema(root->catalog, &root->catalog->schema());
+    std::shared_ptr<const schema::Schema> schema = root->catalogs->at(Position{1})->schema();
     return {root->view(),
             root->lineage(*root->branch("main")),
             std::move(schema),

@@ -63,6 +63,15 @@ Status check_conditions(const PreparedChange& change, const manifest::BranchMap&
   return check_conditions(change.batch, change.if_commit, *branch);
 }
 
+bool has_stale_schema(const PreparedChange& change, const manifest::BranchMap& branches,
+                      const manifest::Catalogs& catalogs) {
+  if (change.catalog != nullptr && change.newest_catalog != catalogs.newest()) return true;  // C25
+  const manifest::Branch* const branch = branches.find(change.token.branch);
+  // A deleted branch may have changed its schema first.
+  if (branch == nullptr) return catalogs.newest() > change.token.based_on;
+  return branch->catalog != change.token.catalog;
+}
+
 bool raises_fence(const MutationBatch& batch, const manifest::Branch& branch) {
   return branch.fence < fence_of(batch);
 }

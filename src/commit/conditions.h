@@ -34,6 +34,11 @@ Status check_conditions(const MutationBatch& batch, const std::optional<CommitId
 /// is gone.
 Status check_conditions(const PreparedChange& change, const manifest::BranchMap& branches);
 
+/// Whether the change was prepared under a schema that its branch no longer has, or assigned ids
+/// that another schema change may have taken since (C25).
+bool has_stale_schema(const PreparedChange& change, const manifest::BranchMap& branches,
+                      const manifest::Catalogs& catalogs);
+
 /// Whether the batch has a higher fence than the branch: that is worth a record by itself.
 bool raises_fence(const MutationBatch& batch, const manifest::Branch& branch);
 

@@ -13,6 +13,7 @@
 #include "commit/intent_change.h"
 #include "commit/own_rows.h"
 #include "commit/predicate_check.h"
+#include "manifest/hidden_branch.h"
 #include "state/keys.h"
 
 namespace braid::commit {
@@ -25,8 +26,8 @@ bool has_branch(const PreparedChange& change) {
   return change.batch.scope.kind == ScopeKind::graph;
 }
 
-bool has_rows(const PreparedChange& change) {
-  return !change.built.changes.empty() || !change.pins.empty();
+bool is_graph_commit(const PreparedChange& change) {
+  return !change.revision.empty() || !change.built.changes.empty() || !change.pins.empty();
 }
 
 }  // namespace
@@ -73,13 +74,14 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(PreparedChan
   if (has_branch(change)) {
     BRAID_TRY(check_conditions(change, heads_.branches));
     BRAID_ASSIGN(attempts, settle(change));
+    if (change.revision.merge) BRAID_TRY(check_merge(heads_, *change.revision.merge, change.batch));
   }
   std::optional<BoundDomains> bound;
-  if (!change.operations.empty()) {
+  if (!change.operations.empty() || !change.revision.empty()) {
     BRAID_ASSIGN(bound, bind_domains(change));
   }
   BoundDomains* const domains = bound ? &*bound : nullptr;
-  if (has_rows(change)) return bind_commit(change, attempts, domains);
+  if (is_graph_commit(change)) return bind_commit(change, attempts, domains);
   if (change.key_is_callers ||
       (has_branch(change) && raises_fence(change.batch, branch_of(change))) ||
       (bound && (bound->decision.part.has_effect() || bound->decision.raises_fence))) {
@@ -109,7 +111,8 @@ Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
                               {domain_state(), position, time_ms, parts_.env.random}));
   TransactionPart& part = bound.decision.part;
   part.header.committed_ms = time_ms;
-  if (has_rows(change) || part.has_effect()) part.header.commit = change.commit_id;
+  part.revision = change.revision;
+  if (is_graph_commit(change) || part.has_effect()) part.header.commit = change.commit_id;
   BRAID_TRY(append_domain_effects(parts_.domains, part, change.batch, position, bound.writes));
   return bound;
 }
@@ -173,6 +176,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(BranchReques
   if (!fits(draft)) return std::optional<Verdict>();
   const std::size_t writes_before = writes_.size();
   BRAID_TRY(advance_branches(heads_, request, position, writes_));
+  needs_format_2_ = needs_format_2_ || manifest::is_hidden(branch.name);
   recent_.add(position, std::span(writes_).subspan(writes_before), {});  // the key: C8
   return std::optional(add_bare(std::move(draft), &request.batch));
 }
@@ -251,18 +255,19 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::find_replay(
 Result<std::uint32_t> GroupDecision::settle(PreparedChange& change) {
   const std::string member = touched_part(change);
   if (member.empty()) return std::uint32_t{1};
-  if (!change.build || !change.pins.empty()) return read_set_changed(change, member, last());
+  // What `build` was compiled for is the old schema.
+  if (!change.build || !change.pins.empty() || member == kSchemaMember)
+    return read_set_changed(change, member, last());
   // Also if it fails: what is built then is not what the change says (C10).
   change.built_in_group = true;
   BRAID_ASSIGN(const bool is_inline, prepare_inline(change, image_for(change), parts_.env.random));
   // Now too large for one record: to be staged.
   if (!is_inline) return read_set_changed(change, member, last());
-  change.token.catalog = heads_.counters.catalog;
   return std::uint32_t{2};
 }
 
 std::string GroupDecision::touched_part(const PreparedChange& change) const {
-  if (change.token.catalog != heads_.counters.catalog) return "schema";
+  if (has_stale_schema(change, heads_.branches, *heads_.catalogs)) return kSchemaMember;
   if (change.built_in_group) return "group";
   const table::Footprint& footprint = change.built.footprint;
   const Position since = change.token.based_on;
@@ -272,14 +277,15 @@ std::string GroupDecision::touched_part(const PreparedChange& change) const {
   const auto in_files = [this, &change](std::string_view key) {
     return change.built.footprint.keys.size() > kKeysInFilesMax ||
            may_be_pinned_after(change.token.based_on, key, *heads_.layers,
-                               {heads_.catalog, &heads_.catalog->schema()}, parts_.fragments);
+                               heads_.catalogs->at(change.token.catalog)->schema(),
+                               parts_.fragments);
   };
   const std::string member = commit::touched_part(
       recent_, footprint, change.token.branch, since, last(), [this] { return group_view(); },
       in_files);
   if (!member.empty()) return member;
   return met_predicate(recent_, footprint, change.token.branch, {since, last()}, source_,
-                       heads_.catalog->schema());
+                       heads_.catalogs->schema_at(change.token.catalog));
 }
 
 state::StateView GroupDecision::group_view() const {
@@ -290,10 +296,9 @@ state::StateView GroupDecision::group_view() const {
 table::Image GroupDecision::image_for(const PreparedChange& change) const {
   std::vector<table::LineageStep> lineage = root_->lineage(branch_of(change));
   lineage.front().up_to = last();
-  std::shared_ptr<const schema::Schema> schema(heads_.catalog, &heads_.catalog->schema());
   return {group_view(),
           std::move(lineage),
-          std::move(schema),
+          heads_.catalogs->at(change.token.catalog),
           source_,
           {heads_.layers, &parts_.fragments}};
 }
@@ -313,10 +318,10 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   BRAID_ASSERT(is_last_noted_);
   is_last_noted_ = false;
   member.batch = &member.change->batch;
-  if (!member.domain_writes.empty()) {
+  if (!member.transaction_writes.empty()) {
     needs_format_2_ = true;
     domain_state_ = domain_state();
-    domain_state_->add(member.domain_writes);
+    domain_state_->add(member.transaction_writes);
   }
   Verdict verdict{{member.receipt, false, attempts}, true};
   batch_ids_.push_back(member.batch->batch_id);
@@ -341,10 +346,10 @@ void GroupDecision::note_last() {
       tables.push_back(counts.table);
   } else {
     append_commit_effects({change.batch.batch_id, nullptr, {}}, member.receipt.position, {}, {},
-                          heads_.catalog->schema(), writes_);
+                          heads_.catalogs->schema_at(manifest::kFirstCatalog), writes_);
   }
-  std::ranges::move(member.domain_writes, std::back_inserter(writes_));
-  member.domain_writes.clear();
+  std::ranges::move(member.transaction_writes, std::back_inserter(writes_));
+  member.transaction_writes.clear();
   const bool is_fence_kept = advance_fence(heads_.branches, change.batch);
   BRAID_ASSERT(is_fence_kept);  // C16
   if (moved_.empty() || moved_.back() != change.token.branch) moved_.push_back(change.token.branch);
@@ -359,7 +364,7 @@ void GroupDecision::note_last() {
 void GroupDecision::note_commit(Member& member) {
   PreparedChange& change = *member.change;
   const manifest::CommitMeta& meta = *member.commit;
-  const schema::Schema& schema = heads_.catalog->schema();
+  const schema::Schema& schema = heads_.catalogs->schema_at(meta.catalog);
   const EffectSource source{change.batch.batch_id, &meta, change.pins};
   if (change.pins.empty()) {
     append_commit_effects(source, member.position, change.built.changes, change.encoded, schema,
@@ -382,12 +387,12 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange&
   manifest::CommitMeta meta;
   meta.id = change.commit_id;
   meta.branch = branch.incarnation;
-  if (branch.head) meta.parents.push_back(*branch.head);
+  meta.parents = parents_for(branch, &change.revision);
   meta.version = heads_.counters.version.next();
   meta.sequence = heads_.counters.sequence.next();
   meta.committed_ms = commit_time(change);
   meta.authored_ms = change.batch.created_at_ms;
-  meta.catalog = heads_.counters.catalog;
+  meta.catalog = change.catalog == nullptr ? branch.catalog : position;
   meta.content_hash = branch.content_hash;
   meta.content_hash += change.built.changes.hash_delta();
   meta.tables = change.pins.empty() ? counts_of(change.built.changes) : change.staged_tables;
@@ -408,7 +413,7 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange&
                     meta.sequence, change.built.counts, meta.committed_ms + kKeyValidMs};
   if (domains != nullptr) {
     member.receipt.results = std::move(domains->decision.results);
-    member.domain_writes = std::move(domains->writes);
+    member.transaction_writes = std::move(domains->writes);
   }
   const TransactionPart* const part = domains == nullptr ? nullptr : &domains->decision.part;
   log::RecordDraft draft =
@@ -420,8 +425,7 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange&
     return std::nullopt;
   }
   // At once: nothing may be written that a replay could not follow.
-  const Status advanced = advance(heads_, meta, position, change.built.changes, outbox.size());
-  BRAID_ASSERT(advanced.ok());
+  advance_heads(change, meta, outbox.size(), member.transaction_writes);
   member.commit = std::move(meta);
   member.position = position;
   member.change = &change;
@@ -442,13 +446,24 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_receipt(PreparedChange
     const TransactionPart& part = domains->decision.part;
     member.receipt.commit = part.header.commit;
     member.receipt.results = std::move(domains->decision.results);
-    member.domain_writes = std::move(domains->writes);
+    member.transaction_writes = std::move(domains->writes);
     draft = make_transaction(change.batch, part, member.receipt, parts_.env.random);
   }
   if (!fits(draft)) return std::nullopt;
   member.position = member.receipt.position;
   member.change = &change;
   return add(std::move(member), std::move(draft), attempts);
+}
+
+void GroupDecision::advance_heads(const PreparedChange& change, const manifest::CommitMeta& meta,
+                                  std::size_t events, std::vector<state::StateWrite>& writes) {
+  const table::RecordPlace place{meta.branch, last().next()};
+  if (change.catalog != nullptr) advance_catalogs(heads_, change.catalog, place, writes);
+  const Status advanced =
+      advance(heads_, meta, place.position, change.built.changes, events, &change.revision);
+  BRAID_ASSERT(advanced.ok());
+  append_moved_edges(change.revision.moved_edges, place, writes);
+  if (change.revision.merge) advance_merge(heads_, *change.revision.merge, place.position, writes);
 }
 
 void GroupDecision::seal() {
@@ -459,7 +474,7 @@ void GroupDecision::seal() {
   next_root_ = std::make_shared<manifest::Root>();
   next_root_->position = last();
   next_root_->counters = heads_.counters;
-  next_root_->catalog = heads_.catalog;
+  next_root_->catalogs = heads_.catalogs;
   next_root_->branches = heads_.branches;
   next_root_->layers = heads_.layers;
   next_root_->intents = heads_.intents;

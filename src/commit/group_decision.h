@@ -52,7 +52,7 @@ class GroupDecision {
   Result<std::optional<Verdict>> decide(const Checkpoint& checkpoint);
 
   bool empty() const { return drafts_.empty(); }
-  /// Whether a record of the group names a domain, which format 1 does not allow.
+  /// Whether a record of the group is one that format 1 does not allow.
   bool needs_format_2() const { return needs_format_2_; }
   /// Whether a verdict may rest on something that is not durable yet.
   bool rests_on_undurable() const { return !empty() || previous_ != nullptr; }
@@ -94,9 +94,9 @@ class GroupDecision {
     std::shared_ptr<const std::string> changes;
     Position position;
     /// Of a transaction, until its effects are worked out.
-    std::vector<state::StateWrite> domain_writes;
+    std::vector<state::StateWrite> transaction_writes;
   };
-  /// The domain operations of a change, decided and bound to the next position.
+  /// The transaction part of a change, decided and bound to the next position.
   struct BoundDomains {
     DomainDecision decision;
     std::vector<state::StateWrite> writes;
@@ -133,6 +133,9 @@ class GroupDecision {
   /// `domains`: nullptr unless the change is a transaction.
   std::optional<Verdict> bind_commit(PreparedChange& change, std::uint32_t attempts,
                                      BoundDomains* domains);
+  /// Moves the heads over the commit that is about to be added.
+  void advance_heads(const PreparedChange& change, const manifest::CommitMeta& meta,
+                     std::size_t events, std::vector<state::StateWrite>& writes);
   /// Of a change without graph rows.
   std::optional<Verdict> bind_receipt(PreparedChange& change, std::uint32_t attempts,
                                       BoundDomains* domains);

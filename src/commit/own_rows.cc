@@ -35,7 +35,9 @@ class OwnRows {
  public:
   OwnRows(const PreparedChange& change, const manifest::Root& root,
           const table::FragmentSource& fragments)
-      : change_(change), schema_(root.catalog, &root.catalog->schema()), fragments_(fragments) {
+      : change_(change),
+        schema_(root.catalogs->at(change.token.catalog)->schema()),
+        fragments_(fragments) {
     for (const table::Pin& pin : change.pins) steps_max_ += 2 * pin.summary.rows;
   }
 

@@ -9,6 +9,7 @@
 
 #include "commit/change_source.h"
 #include "commit/committed_rows.h"
+#include "commit/conditions.h"
 #include "commit/own_rows.h"
 #include "commit/predicate_check.h"
 #include "commit/record.h"
@@ -49,7 +50,8 @@ class PastWrites {
  public:
   PastWrites(const PreparedChange& change, const manifest::Root& root, const log::CommitLog& log,
              const table::FragmentSource& fragments)
-      : schema_(root.catalog, &root.catalog->schema()),
+      : catalogs_(*root.catalogs),
+        schema_(catalogs_.at(change.token.catalog)->schema()),
         log_(log),
         fragments_(fragments),
         keyed_tables_(tables_of(change.built.footprint.keys)),
@@ -70,10 +72,15 @@ class PastWrites {
  private:
   Status note_commit(const log::Record& record) {
     BRAID_ASSIGN(const CommitRecord commit, decode_commit(record, log_.graph()));
-    BRAID_ASSIGN(const table::ChangeSet changes, inline_rows_of(record, *schema_));
+    const schema::Schema& schema = catalogs_.schema_at(commit.meta->catalog);  // of its own branch
+    BRAID_ASSIGN(const table::ChangeSet changes, inline_rows_of(record, schema));
     std::vector<state::StateWrite> writes;
     append_commit_effects({commit.batch.batch_id, &*commit.meta, commit.pins}, record.position,
-                          changes, table::encode(changes, *schema_), *schema_, writes);
+                          changes, table::encode(changes, schema), schema, writes);
+    if (commit.transaction) {
+      append_moved_edges(commit.transaction->revision.moved_edges,
+                         {commit.meta->branch, record.position}, writes);
+    }
     std::vector<TableId> tables;
     for (const manifest::TableCounts& counts : commit.meta->tables) tables.push_back(counts.table);
     std::vector<std::uint64_t> rows;
@@ -112,6 +119,7 @@ class PastWrites {
     return Unit{};
   }
 
+  const manifest::Catalogs& catalogs_;
   const std::shared_ptr<const schema::Schema> schema_;
   const log::CommitLog& log_;
   const table::FragmentSource& fragments_;
@@ -141,6 +149,7 @@ Result<std::string> touched_keys(const PreparedChange& change, const log::Commit
                                  const manifest::Root& root,
                                  const table::FragmentSource& fragments) {
   const Position since = change.token.based_on;
+  const auto schema = root.catalogs->at(change.token.catalog)->schema();
   PastWrites past(change, root, log, fragments);
   const Status read = log.read(since.next(), root.position,
                                [&](const log::Record& record) { return past.note(record); });
@@ -154,8 +163,7 @@ Result<std::string> touched_keys(const PreparedChange& change, const log::Commit
   };
   const auto in_files = [&](std::string_view key) {
     return change.built.footprint.keys.size() > kKeysInFilesMax ||
-           may_be_pinned_after(since, key, *root.layers, {root.catalog, &root.catalog->schema()},
-                               fragments);
+           may_be_pinned_after(since, key, *root.layers, schema, fragments);
   };
   std::string member =
       past.recent().touched(change.built.footprint, since, confirm, change.token.branch, in_files);
@@ -163,7 +171,7 @@ Result<std::string> touched_keys(const PreparedChange& change, const log::Commit
   if (!member.empty()) return member;
   const WatchedChanges changes(log, failure);
   member = met_predicate(past.recent(), change.built.footprint, change.token.branch,
-                         {since, root.position}, changes, root.catalog->schema());
+                         {since, root.position}, changes, *schema);
   return failure ? touched_if_lost(*failure) : member;
 }
 
@@ -184,7 +192,7 @@ bool is_forgotten_history(const Error& refusal) {
 Result<std::string> touched_since(const PreparedChange& change, const log::CommitLog& log,
                                   const manifest::Root& root,
                                   const table::FragmentSource& fragments) {
-  if (change.token.catalog != root.counters.catalog) return std::string("schema");
+  if (has_stale_schema(change, root.branches, *root.catalogs)) return std::string(kSchemaMember);
   if (root.position <= change.token.based_on) return std::string();
   if (!is_told_by_own_rows(change)) return touched_keys(change, log, root, fragments);
   const Result<std::string> member = touched_own_row(change, log, root, fragments);

@@ -14,7 +14,7 @@ Result<bool> prepare_inline(PreparedChange& change, const table::Image& image, e
   change.encoded = {};
   change.changes_section = {};
   if (change.built.changes.row_count() > budget.rows_max) return false;
-  table::EncodedChangeSet encoded = table::encode(change.built.changes, image.schema());
+  table::EncodedChangeSet encoded = table::encode(change.built.changes, change.schema(image));
   if (encoded.bytes.size() > budget.bytes_max) return false;
   change.encoded = std::move(encoded);
   change.changes_section = make_section(state::SectionTag::changes, change.encoded.bytes, random);
@@ -60,7 +60,10 @@ void prepare_staged(PreparedChange& change, std::vector<table::Pin> pins,
 }
 
 Error read_set_changed(const PreparedChange& change, const std::string& member, Position actual) {
-  return Error(ErrorCode::read_set_changed, "others changed what this change relied on")
+  return Error(ErrorCode::read_set_changed,
+               member == kSchemaMember
+                   ? "the schema changed while this transaction was being prepared; retry it"
+                   : "others changed what this change relied on")
       .with("member", member)
       .with("expected", change.token.based_on.value)
       .with("actual", actual.value);

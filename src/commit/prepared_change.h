@@ -13,6 +13,7 @@
 #include "commit/batch.h"
 #include "commit/receipt.h"
 #include "commit/recent_writes.h"
+#include "commit/revision_change.h"
 #include "log/record.h"
 #include "manifest/commit_meta.h"
 #include "schema/catalog.h"
@@ -95,6 +96,16 @@ struct PreparedChange {
   /// Validated domain operations that commit with it; they outlive it. If the batch has a native
   /// scope there is nothing else, and the members for graph rows are unused.
   std::span<const DomainRequest> operations;
+  /// Of a merge or a schema change. Either makes a commit even if no row changes.
+  RevisionChange revision;
+  /// `revision.catalog` decoded, and the graph's newest catalog when its ids were assigned (C25).
+  std::shared_ptr<const schema::Catalog> catalog;
+  Position newest_catalog;
+
+  /// The schema that its rows are written under, given the image that it was built on.
+  const schema::Schema& schema(const table::Image& image) const {
+    return catalog == nullptr ? image.schema() : catalog->schema();
+  }
 };
 
 /// The answer to a change.
@@ -145,6 +156,9 @@ inline void note_untouched(PreparedChange& change, Position position) {
   change.built_on = change.built_on.value_or(change.token.based_on);
   change.token.based_on = position;
 }
+
+/// The member of a `read_set_changed` error if the schema of the branch has changed.
+inline constexpr const char* kSchemaMember = "schema";
 
 /// `read_set_changed` {member, expected, actual}: others wrote what the change relied on, by
 /// `actual`.

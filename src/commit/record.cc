@@ -97,9 +97,14 @@ Result<std::vector<SectionTag>> commit_sections(const log::Record& record) {
     tags.push_back(bound);
   }
   tags.push_back(transaction);
-  const auto domains =
-      std::ranges::count(record.sections, state::number_of(domain), &log::Section::tag);
-  tags.insert(tags.end(), std::max<std::size_t>(static_cast<std::size_t>(domains), 1), domain);
+  const std::size_t without_additions = tags.size();
+  for (const SectionTag tag : {schema, merge, moved_edges}) {
+    if (has_section(record, bound) && has_section(record, tag)) tags.push_back(tag);
+  }
+  for (const log::Section& section : record.sections) {
+    if (section.tag == state::number_of(domain)) tags.push_back(domain);
+  }
+  if (tags.size() == without_additions) return wrong_record(record, "it is an empty transaction");
   tags.push_back(receipt);
   tags.push_back(outbox);
   return tags;
@@ -120,6 +125,12 @@ Status decode_section(const log::Record& record, const log::Section& section,
     BRAID_ASSIGN(commit.meta, manifest::decode_commit_meta(section.body));
   } else if (tag == SectionTag::transaction) {
     BRAID_ASSIGN(commit.transaction.emplace().header, decode_transaction_header(section.body));
+  } else if (tag == SectionTag::schema) {
+    commit.transaction->revision.catalog = section.body;
+  } else if (tag == SectionTag::merge) {
+    BRAID_ASSIGN(commit.transaction->revision.merge, decode_merge_source(section.body));
+  } else if (tag == SectionTag::moved_edges) {
+    BRAID_ASSIGN(commit.transaction->revision.moved_edges, decode_moved_edges(section.body));
   } else if (tag == SectionTag::domain) {
     BRAID_ASSIGN(commit.transaction->sections.emplace_back(), decode_domain_section(section.body));
   } else if (tag == SectionTag::receipt) {
@@ -171,6 +182,15 @@ void finish_transaction(log::RecordDraft& draft, const TransactionPart& part,
                         env::Random& random) {
   draft.type = state::number_of(RecordType::transaction);
   draft.sections.push_back(make_section(SectionTag::transaction, encode(part.header), random));
+  const RevisionChange& revision = part.revision;
+  if (revision.catalog)
+    draft.sections.push_back(make_section(SectionTag::schema, *revision.catalog, random));
+  if (revision.merge)
+    draft.sections.push_back(make_section(SectionTag::merge, encode(*revision.merge), random));
+  if (!revision.moved_edges.empty()) {
+    draft.sections.push_back(
+        make_section(SectionTag::moved_edges, encode(revision.moved_edges), random));
+  }
   for (const DomainSection& section : part.sections) {
     draft.sections.push_back(make_section(SectionTag::domain, encode(section), random));
   }

@@ -23,7 +23,7 @@ namespace {
 using state::RecordType;
 using state::SectionTag;
 
-constexpr BranchIncarnation kMainIncarnation{1};
+using manifest::kMainIncarnation;
 
 // The commit's first event names the last one of its branch.
 Status check_event_link(const Heads& heads, const CommitRecord& commit, Position position) {
@@ -40,26 +40,46 @@ struct ReplayedCommit {
 };
 
 // Moves branches and counters over a commit, receipt or transaction.
-Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, const GraphId& graph) {
-  BRAID_ASSIGN(CommitRecord commit, decode_commit(record, graph));
-  table::ChangeSet changes;
-  table::EncodedChangeSet encoded;
+Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, const GraphId& graph,
+                                    std::vector<state::StateWrite>& writes) {
+  ReplayedCommit out;
+  BRAID_ASSIGN(out.commit, decode_commit(record, graph));
+  const CommitRecord& commit = out.commit;
+  const RevisionChange* const revision =
+      commit.transaction ? &commit.transaction->revision : nullptr;
   if (commit.meta) {
+    const table::RecordPlace place{commit.meta->branch, record.position};
+    if (heads.branches.find(place.branch) == nullptr)
+      return does_not_follow(place.position, "branch");
+    if (revision != nullptr && revision->catalog) {
+      BRAID_ASSIGN(schema::Catalog catalog, schema::decode_catalog(*revision->catalog));
+      advance_catalogs(heads, std::make_shared<const schema::Catalog>(std::move(catalog)), place,
+                       writes);
+    }
+    if (!heads.catalogs->has(commit.meta->catalog))
+      return does_not_follow(place.position, "schema");
+    const schema::Schema& schema = heads.catalogs->schema_at(commit.meta->catalog);
     BRAID_ASSIGN(const std::string* body,
                  section_of(record, state::number_of(SectionTag::changes)));
-    BRAID_ASSIGN(changes, table::decode_change_set(*body, heads.catalog->schema()));
-    encoded = table::encode(changes, heads.catalog->schema());
+    BRAID_ASSIGN(out.changes, table::decode_change_set(*body, schema));
+    out.encoded = table::encode(out.changes, schema);
     BRAID_TRY(check_event_link(heads, commit, record.position));
-    if (encoded.bytes != *body) return does_not_follow(record.position, "encoding");
-    if (!commit.pins.empty() && !changes.tables.empty()) {
+    if (out.encoded.bytes != *body) return does_not_follow(record.position, "encoding");
+    if (!commit.pins.empty() && !out.changes.tables.empty()) {
       return does_not_follow(record.position, "change set");
     }
-    BRAID_TRY(advance(heads, *commit.meta, record.position, changes, commit.outbox.size()));
+    BRAID_TRY(
+        advance(heads, *commit.meta, record.position, out.changes, commit.outbox.size(), revision));
+    if (revision != nullptr) append_moved_edges(revision->moved_edges, place, writes);
+    if (revision != nullptr && revision->merge) {
+      if (!check_merge(heads, *revision->merge, commit.batch))
+        return does_not_follow(record.position, "merge");
+      advance_merge(heads, *revision->merge, record.position, writes);
+    }
   }
-  if (!advance_fence(heads.branches, commit.batch)) {
+  if (!advance_fence(heads.branches, commit.batch))
     return does_not_follow(record.position, "fence");
-  }
-  return ReplayedCommit{std::move(commit), std::move(changes), std::move(encoded)};
+  return out;
 }
 
 }  // namespace
@@ -72,18 +92,20 @@ Error does_not_follow(Position position, std::string_view what) {
 }
 
 Status advance(Heads& heads, const manifest::CommitMeta& meta, Position position,
-               const table::ChangeSet& changes, std::size_t outbox_events) {
+               const table::ChangeSet& changes, std::size_t outbox_events,
+               const RevisionChange* revision) {
   const manifest::Branch* const branch = heads.branches.find(meta.branch);
   if (branch == nullptr) return does_not_follow(position, "branch");
-  std::vector<manifest::CommitRef> parents;  // M2: the old head
-  if (branch->head) parents.push_back(*branch->head);
-  if (meta.parents != parents) return does_not_follow(position, "parent");
+  if (meta.parents != parents_for(*branch, revision))
+    return does_not_follow(position, "parent");  // M2
   if (meta.version != heads.counters.version.next()) return does_not_follow(position, "version");
   if (meta.sequence != heads.counters.sequence.next()) {
     return does_not_follow(position, "outbox sequence");
   }
   if (meta.committed_ms < branch->committed_ms) return does_not_follow(position, "time");
-  if (meta.catalog != heads.counters.catalog) return does_not_follow(position, "schema");
+  const bool has_catalog = revision != nullptr && revision->catalog;
+  if (meta.catalog != (has_catalog ? position : branch->catalog))
+    return does_not_follow(position, "schema");
   base::Hash128 content = branch->content_hash;
   content += changes.hash_delta();
   if (meta.content_hash != content) return does_not_follow(position, "content hash");
@@ -92,6 +114,7 @@ Status advance(Heads& heads, const manifest::CommitMeta& meta, Position position
   manifest::Branch next = *branch;
   next.head = manifest::CommitRef{meta.id, position};
   next.version = meta.version;
+  next.catalog = meta.catalog;
   next.content_hash = content;
   next.committed_ms = meta.committed_ms;
   next.last_sequence = heads.counters.sequence;
@@ -217,7 +240,7 @@ Status advance_layers(Heads& heads, const LayersChange& change, Position positio
 }
 
 Heads heads_of(const manifest::Root& root) {
-  return {root.counters, root.catalog, root.branches, root.layers, root.intents};
+  return {root.counters, root.catalogs, root.branches, root.layers, root.intents};
 }
 
 namespace {
@@ -254,7 +277,7 @@ Status Replay::apply(const log::Record& record, std::vector<state::StateWrite>& 
   const auto type = state::record_type_of(record.type);
   if (!type) return unknown_record_type(record);
   const bool may_be_first = type == RecordType::graph_created || type == RecordType::checkpoint;
-  if (heads_.catalog == nullptr && !may_be_first) return does_not_follow(record.position, "type");
+  if (heads_.catalogs == nullptr && !may_be_first) return does_not_follow(record.position, "type");
   switch (*type) {
     case RecordType::graph_created: return apply_created(record);
     case RecordType::commit:
@@ -280,7 +303,7 @@ Status Replay::apply(const log::Record& record, std::vector<state::StateWrite>& 
 Status Replay::apply_created(const log::Record& record) {
   if (record.position != Position{1}) return does_not_follow(record.position, "type");
   BRAID_ASSIGN(GraphCreated created, decode_graph_created(record, graph_));
-  heads_.catalog = std::make_shared<const schema::Catalog>(std::move(created.catalog));
+  heads_.catalogs = std::make_shared<const manifest::Catalogs>(std::move(created.catalog));
   heads_.counters.catalog = record.position;
   manifest::Branch main;
   main.incarnation = kMainIncarnation;
@@ -292,11 +315,13 @@ Status Replay::apply_created(const log::Record& record) {
 // C3: of the record and the heads only. C4: advance() and append_commit_effects() are what the
 // committer calls.
 Status Replay::apply_commit(const log::Record& record, std::vector<state::StateWrite>& writes) {
-  BRAID_ASSIGN(const ReplayedCommit replayed, advance_over(heads_, record, graph_));
+  BRAID_ASSIGN(const ReplayedCommit replayed, advance_over(heads_, record, graph_, writes));
   const CommitRecord& commit = replayed.commit;
-  append_commit_effects({commit.batch.batch_id, commit.meta ? &*commit.meta : nullptr, commit.pins},
-                        record.position, replayed.changes, replayed.encoded,
-                        heads_.catalog->schema(), writes);
+  append_commit_effects(
+      {commit.batch.batch_id, commit.meta ? &*commit.meta : nullptr, commit.pins}, record.position,
+      replayed.changes, replayed.encoded,
+      heads_.catalogs->schema_at(commit.meta ? commit.meta->catalog : manifest::kFirstCatalog),
+      writes);
   if (commit.transaction) {
     const Status applied =
         append_domain_effects(domains_, *commit.transaction, commit.batch, record.position, writes);
@@ -323,7 +348,10 @@ Status Replay::apply_layers(const log::Record& record, std::vector<state::StateW
     const bool lacks_rows = std::any_of(unread_.begin(), unread_.end(), [&](const auto& entry) {
       return entry.second.branch == fold->branch && entry.second.table == fold->table;
     });
-    if (!lacks_rows) continue;
+    // The table may have been dropped while the fold was being written.
+    const schema::Schema& schema =
+        heads_.catalogs->schema_at(heads_.branches.find(fold->branch)->catalog);
+    if (!lacks_rows || table::type_of(schema, fold->table) == nullptr) continue;
     for (const table::PinnedFragment& fragment : fold->fragments) {
       if (fragment.position.value < fold->branch.value) continue;  // all of it is the parent's
       BRAID_TRY(append_fragment_effects(*fragment.pin, {fold->branch, fragment.position}, writes));
@@ -348,7 +376,7 @@ Status Replay::finish() const {
 
 Status Replay::append_fragment_effects(const table::Pin& pin, table::RecordPlace place,
                                        std::vector<state::StateWrite>& writes) {
-  const std::shared_ptr<const schema::Schema> schema(heads_.catalog, &heads_.catalog->schema());
+  const auto schema = heads_.catalogs->at(heads_.branches.find(place.branch)->catalog)->schema();
   const std::shared_ptr<const schema::RecordType> type(schema, table::type_of(*schema, pin.table));
   if (type == nullptr) return does_not_follow(place.position, "pin");
   if (!table::has_index_effects(*type)) return Unit{};
@@ -389,7 +417,7 @@ Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,
   next.position = tail.last;
   next.hash = tail.hash;
   next.counters = replay.heads().counters;
-  next.catalog = replay.heads().catalog;
+  next.catalogs = replay.heads().catalogs;
   next.branches = replay.heads().branches;
   next.layers = replay.heads().layers;
   next.intents = replay.heads().intents;

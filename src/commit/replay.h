@@ -28,7 +28,7 @@ namespace braid::commit {
 /// The part of a root that records determine.
 struct Heads {
   manifest::Counters counters;
-  std::shared_ptr<const schema::Catalog> catalog;
+  std::shared_ptr<const manifest::Catalogs> catalogs;
   manifest::BranchMap branches;
   std::shared_ptr<const table::Layers> layers = table::Layers::none();
   std::shared_ptr<const manifest::Intents> intents = manifest::Intents::none();
@@ -42,7 +42,8 @@ Error does_not_follow(Position position, std::string_view what);
 /// Moves the heads over one commit. `corrupt` unless version, sequence, parents, branch and content
 /// hash go on from where the heads are (M2).
 Status advance(Heads& heads, const manifest::CommitMeta& meta, Position position,
-               const table::ChangeSet& changes, std::size_t outbox_events);
+               const table::ChangeSet& changes, std::size_t outbox_events,
+               const RevisionChange* revision = nullptr);
 
 /// How many rows of each table were inserted, updated and removed.
 std::vector<manifest::TableCounts> counts_of(const table::ChangeSet& changes);

@@ -57,7 +57,8 @@ TEST(Replay, EndsWithTheHeadsThatWerePublished) {
   const auto root = bench.roots.get();
   EXPECT_EQ(replayed->heads.branches, root->branches);
   EXPECT_EQ(replayed->heads.counters, root->counters);
-  EXPECT_EQ(schema::encode(*replayed->heads.catalog), schema::encode(*root->catalog));
+  EXPECT_EQ(schema::encode(*replayed->heads.catalogs->at(Position{1})->catalog),
+            schema::encode(*root->catalogs->at(Position{1})->catalog));
   EXPECT_EQ(root->position, bench.log().tail().last);
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/coding.h"
+#include "commit/conditions.h"
 #include "commit/group_decision.h"
 #include "commit/own_rows.h"
 #include "commit/past_writes.h"
@@ -272,13 +273,14 @@ void Sequencer::look_early(PreparedChange& change) {
       root = parts_.roots.get();  // what it shows has been noted
     }
     const Position since = change.token.based_on;
-    if (root->position == since || root->counters.catalog != change.token.catalog) return;
+    if (root->position == since || has_stale_schema(change, root->branches, *root->catalogs))
+      return;
     const std::string member = touched_part(*recent, change.built.footprint, change.token.branch,
                                             since, root->position, [&] { return root->view(); });
     if (!member.empty()) return;  // to be told in line, after what comes before it: the key
     const std::string met =
         met_predicate(*recent, change.built.footprint, change.token.branch, {since, root->position},
-                      parts_.changes, root->catalog->schema());
+                      parts_.changes, root->catalogs->schema_at(change.token.catalog));
     if (!met.empty()) return;
     note_untouched(change, root->position);
   }

@@ -12,6 +12,7 @@
 
 #include "commit/domain.h"
 #include "commit/outbox.h"
+#include "commit/revision_change.h"
 #include "manifest/branch.h"
 
 namespace braid::commit {
@@ -50,10 +51,12 @@ struct DomainSection {
 
 struct TransactionPart {
   TransactionHeader header;
-  /// At least one, each domain once.
+  /// Each domain once. Empty only if `revision` is not.
   std::vector<DomainSection> sections;
   /// They follow the graph's events in the `outbox` section.
   std::vector<OutboxEvent> events;
+  /// Only with a graph commit.
+  RevisionChange revision = {};
 
   bool has_effect() const;
 };

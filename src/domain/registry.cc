@@ -4,12 +4,14 @@
 #include <array>
 
 #include "domain/kv/kv_domain.h"
+#include "domain/merge/merge_domain.h"
 
 namespace braid::domain {
 
 commit::DomainSet registered() {
   static const std::array handlers = {
       kv_handler(),
+      merge_handler(),
   };
   return commit::DomainSet(handlers);
 }

@@ -105,7 +105,7 @@ Result<QueryResult> Snapshot::read(const DomainRequest& request) const {
   return guarded([&] { return core_->read(request); });
 }
 
-std::string Snapshot::schema() const { return core_->root().catalog->text(); }
+std::string Snapshot::schema() const { return core_->catalog()->text(); }
 
 Status Snapshot::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
   return guarded([&] { return core_->export_jsonl(options, without_exceptions(sink)); });
@@ -188,6 +188,82 @@ Result<Receipt> Graph::mutate(std::string_view text, const Parameters& parameter
 
 Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOptions& options) {
   return change<Method::commit>(*core_, transaction, options);
+}
+
+Result<MergeResult> Graph::merge(std::string_view source, const MergeOptions& options) {
+  return change<Method::merge>(*core_, source, options);
+}
+
+Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
+                                              const WriteOptions& options) {
+  return change<Method::resolve_conflicts>(*core_, resolutions, options);
+}
+
+Status Graph::abort_merge(const WriteOptions& options) {
+  return change<Method::abort_merge>(*core_, options);
+}
+
+Result<MergeResult> Graph::revert(std::string_view revision, const MergeOptions& options) {
+  return change<Method::revert>(*core_, revision, options);
+}
+
+Result<MergeResult> Graph::cherry_pick(std::string_view revision, const MergeOptions& options) {
+  return change<Method::cherry_pick>(*core_, revision, options);
+}
+
+Result<SchemaResult> Graph::apply_schema(std::string_view schema, const SchemaOptions& options) {
+  return change<Method::apply_schema>(*core_, schema, options);
+}
+
+Result<BranchReceipt> Graph::create_tag(std::string_view name, const BranchOptions& options) {
+  return change<Method::create_tag>(*core_, name, options);
+}
+
+Result<BranchReceipt> Graph::delete_tag(std::string_view name, const BranchOptions& options) {
+  return change<Method::delete_tag>(*core_, name, options);
+}
+
+Result<MergeResult> Graph::plan_merge(std::string_view source, const MergeOptions& options) const {
+  return guarded([&] { return core_->plan_merge(source, options); });
+}
+
+Result<PendingMerge> Graph::pending_merge(std::string_view branch) const {
+  return guarded([&] { return core_->pending_merge(branch); });
+}
+
+Result<SchemaPlan> Graph::plan_schema(std::string_view schema, std::string_view branch) const {
+  return guarded([&] { return core_->plan_schema(schema, branch); });
+}
+
+Result<std::optional<CommitId>> Graph::merge_base(std::string_view first,
+                                                  std::string_view second) const {
+  return guarded([&] { return core_->merge_base(first, second); });
+}
+
+Result<std::optional<CommitId>> Graph::resolve(std::string_view revision,
+                                               std::string_view branch) const {
+  return guarded([&] { return core_->resolve(revision, branch); });
+}
+
+Result<Diff> Graph::diff(std::string_view from, std::string_view to,
+                         const DiffOptions& options) const {
+  return guarded([&] { return core_->diff(from, to, options); });
+}
+
+Result<std::vector<CommitInfo>> Graph::history(const HistoryOptions& options) const {
+  return guarded([&] { return core_->history(options); });
+}
+
+Result<RowHistory> Graph::row_history(const RowName& row, const HistoryOptions& options) const {
+  return guarded([&] { return core_->row_history(row, options); });
+}
+
+Result<FeedPage> Graph::feed(const FeedOptions& options) const {
+  return guarded([&] { return core_->feed(options); });
+}
+
+Result<std::vector<TagInfo>> Graph::tags() const {
+  return guarded([&] { return core_->tags(); });
 }
 
 Result<BranchReceipt> Graph::create_branch(std::string_view name, const BranchOptions& options) {

@@ -78,7 +78,11 @@ Result<std::shared_ptr<GraphCore>> with_schema(Result<std::shared_ptr<GraphCore>
                                                const schema::Catalog& given) {
   if (!found) return found;
   BRAID_ASSIGN(const auto root, (*found)->root());
-  BRAID_TRY(schema::check_same(root->catalog->text(), given.text()));
+  // The schema that the graph was created with still matches after a migration, so that a start-up
+  // script keeps working.
+  if (root->catalogs->at(manifest::kFirstCatalog)->catalog->text() == given.text()) return found;
+  const Position current = root->branch(manifest::kMainBranch)->catalog;
+  BRAID_TRY(schema::check_same(root->catalogs->at(current)->catalog->text(), given.text()));
   return found;
 }
 

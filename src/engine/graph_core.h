@@ -22,6 +22,7 @@
 
 #include "backend/graph_directory.h"
 #include "braid/graph_types.h"
+#include "braid/merge.h"
 #include "commit/change_source.h"
 #include "commit/sequencer.h"
 #include "commit/state_applier.h"
@@ -100,6 +101,25 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<Receipt> write(const write::WriteRequest& request, const WriteOptions& options);
   Result<BranchReceipt> create_branch(std::string_view name, const BranchOptions& options);
   Result<BranchReceipt> delete_branch(std::string_view name, const BranchOptions& options);
+  Result<MergeResult> merge(std::string_view source, const MergeOptions& options);
+  Result<PendingMerge> resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
+                                         const WriteOptions& options);
+  Status abort_merge(const WriteOptions& options);
+  Result<MergeResult> revert(std::string_view revision, const MergeOptions& options);
+  Result<MergeResult> cherry_pick(std::string_view revision, const MergeOptions& options);
+  Result<SchemaResult> apply_schema(std::string_view schema, const SchemaOptions& options);
+  Result<BranchReceipt> create_tag(std::string_view name, const BranchOptions& options);
+  Result<BranchReceipt> delete_tag(std::string_view name, const BranchOptions& options);
+  Result<MergeResult> plan_merge(std::string_view source, const MergeOptions& options);
+  Result<PendingMerge> pending_merge(std::string_view branch);
+  Result<SchemaPlan> plan_schema(std::string_view schema, std::string_view branch);
+  Result<std::optional<CommitId>> merge_base(std::string_view first, std::string_view second);
+  Result<std::optional<CommitId>> resolve(std::string_view revision, std::string_view branch);
+  Result<Diff> diff(std::string_view from, std::string_view to, const DiffOptions& options);
+  Result<std::vector<CommitInfo>> history(const HistoryOptions& options);
+  Result<RowHistory> row_history(const RowName& row, const HistoryOptions& options);
+  Result<FeedPage> feed(const FeedOptions& options);
+  Result<std::vector<TagInfo>> tags();
   Result<std::vector<BranchInfo>> branches();
   Result<std::vector<CommitInfo>> history(std::string_view branch, std::uint64_t limit);
   Result<std::vector<CommitInfo>> domain_log(std::string_view domain, std::uint64_t limit);
@@ -201,7 +221,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<write::IntentRecovery> intents_;
   std::unique_ptr<write::Writer> writer_;
   std::unique_ptr<maintenance::Maintenance> maintenance_;
-  env::Mutex follow_mutex_;  // one follower at a time, read-only cores only
+  env::Mutex revision_mutex_;  // one merge or schema change at a time
+  env::Mutex follow_mutex_;    // one follower at a time, read-only cores only
   /// Bytes in memory at which to look at the writer's state.
   std::uint64_t reopen_at_bytes_ BRAID_GUARDED_BY(follow_mutex_) = 0;
   env::Mutex closing_mutex_;  // held while closing

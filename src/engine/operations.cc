@@ -6,6 +6,8 @@
 #include "engine/snapshot_core.h"
 #include "history/branches.h"
 #include "history/history.h"
+#include "maintenance/merge_bases.h"
+#include "manifest/hidden_branch.h"
 #include "verify/proof.h"
 #include "verify/verify.h"
 #include "write/branch_operation.h"
@@ -35,18 +37,24 @@ Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
 }
 
 Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options) {
-  BRAID_TRY(enter(write::Method::cleanup, for_whole_graph(options.actor)));
+  const WriteOptions who = for_whole_graph(options.actor);
+  BRAID_ASSIGN(const write::Gateway gateway, enter(write::Method::cleanup, who));
   if (options.keep_commits == 0U || (options.older_than_ms && *options.older_than_ms < 0)) {
     return Error(ErrorCode::bad_request, "a cleanup keeps at least one commit, and the present")
         .with("option", options.keep_commits == 0U ? "keep_commits" : "older_than_ms")
         .with("min", options.keep_commits == 0U ? 1 : 0);
   }
   static_cast<void>(intents_->end_all().ok());  // what cannot be ended now keeps its files
-  return maintenance_->cleanup(options);
+  std::vector<manifest::Fork> merge_bases;
+  {
+    const env::Lock lock(revision_mutex_);
+    BRAID_ASSIGN(merge_bases, maintenance::release_merge_references(gateway, who));
+  }
+  return maintenance_->cleanup(options, merge_bases);
 }
 
 Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at) {
-  if (!at.commit && !at.time_ms) return snapshot(at.branch);
+  if (!at.commit && !at.time_ms && at.revision.empty()) return snapshot(at.branch);
   BRAID_ASSIGN(const auto present, root());
   BRAID_ASSIGN(history::PastBranch past, history::past_branch(*store_, *present, at));
   return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(past.root),
@@ -57,7 +65,7 @@ Result<std::vector<BranchInfo>> GraphCore::branches() {
   BRAID_ASSIGN(const auto present, root());
   std::vector<BranchInfo> out;
   for (const manifest::Branch* const branch : present->branches.list()) {
-    out.push_back(history::info_of(*branch));
+    if (!manifest::is_hidden(branch->name)) out.push_back(history::info_of(*branch));
   }
   return out;
 }

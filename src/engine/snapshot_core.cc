@@ -51,7 +51,7 @@ exec::Answer answer_of_lines(std::string_view text) {
 Result<exec::Answer> SnapshotCore::answer(std::string_view text, const Parameters& parameters,
                                           const QueryOptions& options) const {
   using Mode = QueryOptions::Mode;
-  BRAID_ASSIGN(const auto compiled, core_->queries().compile(text, options.name, root_->catalog));
+  BRAID_ASSIGN(const auto compiled, core_->queries().compile(text, options.name, catalog()));
   const auto* const read = std::get_if<ir::ReadQuery>(&compiled->query);
   if (read == nullptr) {
     return Error(ErrorCode::bad_request, "this query changes the graph; run it as a mutation")

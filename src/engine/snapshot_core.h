@@ -28,6 +28,9 @@ class SnapshotCore {
 
   const manifest::Branch& branch() const { return branch_; }
   const manifest::Root& root() const { return *root_; }
+  const std::shared_ptr<const schema::Catalog>& catalog() const {
+    return root_->catalogs->at(branch_.catalog)->catalog;
+  }
   const table::Image& image() const { return image_; }
   Result<QueryResult> query(std::string_view text, const Parameters& parameters,
                             const QueryOptions& options) const;

@@ -90,7 +90,7 @@ class VerifyTest : public testing::Test {
   VerifyReport verify_with_changes(const std::function<void(table::ChangeSet&)>& change) {
     return verify_with([&](const log::Record& record) {
       const auto root = core_->root();
-      const schema::Schema& schema = (*root)->catalog->schema();
+      const schema::Schema& schema = (*root)->catalogs->schema_at(manifest::kFirstCatalog);
       auto commit = *commit::decode_commit(record, core_->graph());
       const std::uint16_t tag = state::number_of(state::SectionTag::changes);
       auto changes = *table::decode_change_set(*record.section(tag), schema);
@@ -238,7 +238,7 @@ VerifyReport verify_with_rows(const char* schema_text, const std::string& rows,
   const auto core = *GraphCore::in_memory(machine.env, schema_text, {});
   EXPECT_GOOD(core->load(rows_of(rows), keyed("k1")));
   const auto root = *core->root();
-  const schema::Schema& schema = root->catalog->schema();
+  const schema::Schema& schema = root->catalogs->schema_at(manifest::kFirstCatalog);
   log::MemoryLog log(core->graph(), machine.clock);
   EXPECT_GOOD(core->log().read({1}, {UINT64_MAX}, [&](const log::Record& record) -> Status {
     log::RecordDraft draft{record.type, record.sections};

@@ -108,11 +108,7 @@ Result<std::shared_ptr<const table::Fragment>> FragmentStore::fragment(
     bool is_edge) const {
   {
     const env::Lock lock(mutex_);
-    const auto found = open_.find(pin.object);
-    if (found != open_.end()) {
-      if (!found->second->is_damaged()) return found->second;
-      open_.erase(found);
-    }
+    if (auto found = find_open(pin.object, type->layout())) return found;
   }
   BRAID_ASSIGN(const auto mapped, map(pin));
   auto fragment =
@@ -122,7 +118,19 @@ Result<std::shared_ptr<const table::Fragment>> FragmentStore::fragment(
     return wrong_file(path_of(pin.object), "of another number of rows than its pin says");
   }
   const env::Lock lock(mutex_);
-  return open_.emplace(pin.object, *std::move(fragment)).first->second;
+  if (auto found = find_open(pin.object, type->layout())) return found;
+  return open_.emplace(pin.object, *std::move(fragment))->second;
+}
+
+std::shared_ptr<const table::Fragment> FragmentStore::find_open(const std::string& object,
+                                                                std::uint64_t layout) const {
+  for (auto [open, end] = open_.equal_range(object); open != end; ++open) {
+    if (open->second->layout() != layout) continue;
+    if (!open->second->is_damaged()) return open->second;
+    open_.erase(open);
+    break;
+  }
+  return nullptr;
 }
 
 Status FragmentStore::check_there(const table::PinnedFragment& pinned) const {

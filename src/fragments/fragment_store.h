@@ -164,6 +164,9 @@ class FragmentStore : public table::FragmentSource {
   Status make_directory(const std::string& path) BRAID_EXCLUDES(mutex_);
   std::string index_path_of(std::string_view object) const;
   /// nullptr if there is none.
+  std::shared_ptr<const table::Fragment> find_open(const std::string& object,
+                                                   std::uint64_t layout) const
+      BRAID_REQUIRES(mutex_);
   Result<std::shared_ptr<const index::Adjacency>> open_index(const table::Pin& pin) const;
   /// All rows of one table; not yet finished.
   Result<std::unique_ptr<FragmentFile>> write_rows(const Ulid& operation, std::size_t ordinal,
@@ -194,7 +197,8 @@ class FragmentStore : public table::FragmentSource {
   const std::string deletes_;
   const std::string runs_;
   mutable env::Mutex mutex_;
-  mutable std::map<std::string, std::shared_ptr<const table::Fragment>, std::less<>> open_
+  /// A file is open once for each layout of its type that readers use.
+  mutable std::multimap<std::string, std::shared_ptr<const table::Fragment>, std::less<>> open_
       BRAID_GUARDED_BY(mutex_);
   mutable std::map<std::string, std::shared_ptr<const index::Adjacency>, std::less<>> open_indexes_
       BRAID_GUARDED_BY(mutex_);

@@ -8,6 +8,7 @@
 #include "columnar/value_text.h"
 #include "commit/branch_change.h"
 #include "history/history.h"
+#include "manifest/hidden_branch.h"
 
 namespace braid::history {
 namespace {
@@ -20,14 +21,20 @@ constexpr std::int64_t kClocksDifferMs = 60'000;
 Error no_branch(const manifest::Root& root, std::string_view name) {
   const Error error =
       Error(ErrorCode::not_found, "there is no such branch").with("branch", std::string(name));
-  return base::suggesting(error, name, root.branches.list(), [](const manifest::Branch* branch) {
+  if (root.branch(manifest::tag_branch_name(name)) != nullptr) {
+    return error.with("remedy", "this is a tag: read it with --at, or create a branch from it");
+  }
+  std::vector<const manifest::Branch*> branches = root.branches.list();
+  std::erase_if(branches,
+                [](const manifest::Branch* branch) { return manifest::is_hidden(branch->name); });
+  return base::suggesting(error, name, branches, [](const manifest::Branch* branch) {
     return std::string_view(branch->name);
   });
 }
 
 Result<const manifest::Branch*> find_branch(const manifest::Root& root, std::string_view name) {
   const manifest::Branch* branch = root.branch(name);
-  if (branch != nullptr) return branch;
+  if (branch != nullptr && !manifest::is_hidden(name)) return branch;
   return no_branch(root, name);
 }
 
@@ -40,7 +47,7 @@ manifest::Branch branch_or_name(const manifest::Root& root, std::string_view nam
 
 BranchInfo info_of(const manifest::Branch& branch) {
   BranchInfo info;
-  info.name = branch.name;
+  info.name = manifest::tag_name_of(branch.name).value_or(branch.name);
   if (branch.head) info.commit = branch.head->id;
   info.version = branch.version;
   info.committed_ms = branch.committed_ms;
@@ -49,10 +56,11 @@ BranchInfo info_of(const manifest::Branch& branch) {
 
 Result<manifest::Branch> forked_from(const Store& store, const manifest::Root& root,
                                      std::string_view from) {
-  if (const manifest::Branch* branch = root.branch(from)) return manifest::fork_of(*branch);
-  const auto commit = Ulid::parse(from);
-  if (commit) return forked_from(store, root, CommitId{*commit});
-  return no_branch(root, from);
+  if (const auto branch = root.branch(from); branch != nullptr && !manifest::is_hidden(from))
+    return manifest::fork_of(*branch);
+  BRAID_ASSIGN(const Revision commit, resolve(store, root, from));
+  if (!commit) return manifest::Branch();
+  return forked_from(store, root, commit->id);
 }
 
 Result<manifest::Branch> forked_from(const Store& store, const manifest::Root& root,
@@ -71,7 +79,11 @@ Result<manifest::Branch> forked_from(const Store& store, const manifest::Root& r
 
 Result<PastBranch> past_branch(const Store& store, const manifest::Root& present,
                                const ReadAt& at) {
-  if (at.commit && at.time_ms) {
+  if (at.commit && !at.revision.empty()) {
+    return Error(ErrorCode::bad_request, "specify a commit or a revision, not both")
+        .with("field", "revision");
+  }
+  if ((at.commit || !at.revision.empty()) && at.time_ms) {
     return Error(ErrorCode::bad_request, "a graph is read at a commit or at a time, not at both")
         .with("field", "time_ms");
   }
@@ -83,6 +95,11 @@ Result<PastBranch> past_branch(const Store& store, const manifest::Root& present
   manifest::Branch shown;
   if (at.commit) {
     BRAID_ASSIGN(shown, forked_from(store, present, *at.commit));
+  } else if (!at.revision.empty()) {
+    BRAID_ASSIGN(const Revision commit, resolve(store, present, at.revision, at.branch));
+    if (commit) {
+      BRAID_ASSIGN(shown, forked_from(store, present, commit->id));
+    }
   } else if (at.time_ms) {
     BRAID_ASSIGN(const manifest::Branch* branch, find_branch(present, at.branch));
     BRAID_ASSIGN(const auto head, head_at(store, present, *branch, *at.time_ms));
@@ -90,10 +107,23 @@ Result<PastBranch> past_branch(const Store& store, const manifest::Root& present
       BRAID_ASSIGN(shown, forked_from(store, present, head->id));
     }
   }
-  auto held = store.roots.hold_as_of(present, shown.head ? shown.head->position : Position{});
+  auto held = store.roots.hold_as_of(present, shown.head ? shown.head->position : present.position);
   // A cleanup that did not see the root held has already published its new horizon (G7).
   BRAID_TRY(commit::check_history(*store.roots.get()->layers, shown));
   return PastBranch{std::move(held), std::move(shown)};
+}
+
+Result<CommitView> view_of(const Store& store, const manifest::Root& present,
+                           const Revision& commit) {
+  ReadAt at;
+  if (commit) at.commit = commit->id;
+  auto past = past_branch(store, present, at);
+  if (!past) {
+    const bool is_named = !commit || past.error().detail("commit") != nullptr;
+    return is_named ? past.error() : past.error().with("commit", commit->id.to_string());
+  }
+  table::Image image = image_of(store, past->root, past->branch);
+  return CommitView{std::move(past->root), std::move(past->branch), std::move(image)};
 }
 
 }  // namespace braid::history

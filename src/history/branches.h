@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "braid/graph_types.h"
+#include "history/ancestry.h"
 #include "history/store.h"
 #include "manifest/root.h"
 
@@ -21,7 +22,7 @@ Result<const manifest::Branch*> find_branch(const manifest::Root& root, std::str
 manifest::Branch branch_or_name(const manifest::Root& root, std::string_view name);
 BranchInfo info_of(const manifest::Branch& branch);
 
-/// The initial state of a branch forked from `from`: a branch name or a commit id.
+/// The initial state of a branch forked from `from`: any revision.
 Result<manifest::Branch> forked_from(const Store& store, const manifest::Root& root,
                                      std::string_view from);
 /// `not_found`; `history_reclaimed` if no existing branch contains the commit.
@@ -33,7 +34,22 @@ struct PastBranch {
   std::shared_ptr<const manifest::Root> root;
   manifest::Branch branch;
 };
-/// Requires: `at` has a commit or a time. Errors: those of Graph::read().
+/// Without a commit, a revision or a time in `at`, it is the empty graph. Errors: those of
+/// Graph::read().
 Result<PastBranch> past_branch(const Store& store, const manifest::Root& present, const ReadAt& at);
+
+/// The rows and the schema of one commit.
+struct CommitView {
+  /// Keeps cleanup from removing what the image reads.
+  std::shared_ptr<const manifest::Root> root;
+  /// A branch with the commit as its head.
+  manifest::Branch branch;
+  table::Image image;
+
+  const table::SchemaVersion& version() const { return *root->catalogs->at(branch.catalog); }
+};
+/// `history_reclaimed` if the commit is no longer readable.
+Result<CommitView> view_of(const Store& store, const manifest::Root& present,
+                           const Revision& commit);
 
 }  // namespace braid::history

@@ -3,11 +3,13 @@
 #include "history/history.h"
 
 #include <algorithm>
+#include <set>
 
 #include "columnar/value_codec.h"
 #include "commit/committed_rows.h"
 #include "commit/replay.h"
 #include "history/branches.h"
+#include "schema/evolution.h"
 #include "state/keys.h"
 #include "state/registry.h"
 #include "table/change_set.h"
@@ -15,65 +17,11 @@
 namespace braid::history {
 namespace {
 
-Result<ReadCommit> read_commit(const Store& store, Position position) {
-  BRAID_ASSIGN(log::Record record, log::read_one(store.log, position));
-  BRAID_ASSIGN(commit::CommitRecord decoded, commit::decode_commit(record, store.graph));
-  if (!decoded.receipt.commit) {
-    return Error(ErrorCode::corrupt, "a commit's position holds no commit")
-        .with("position", position.value);
-  }
-  return ReadCommit{std::move(record), std::move(decoded)};
-}
-
 std::string hex_of(const base::Hash128& hash) {
   std::string bytes;
   base::put_big_endian(bytes, hash.high);
   base::put_big_endian(bytes, hash.low);
   return base::hex(bytes);
-}
-
-CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCommit& read) {
-  const commit::MutationBatch& batch = read.commit.batch;
-  CommitInfo info;
-  info.id = *read.commit.receipt.commit;
-  info.position = read.record.position;
-  info.principal = batch.context.principal;
-  info.actor = signer_of(store, info.principal);
-  info.surface = batch.operations.front().surface;
-  info.purpose = batch.context.purpose.value_or("");
-  info.key = batch.idempotency_key;
-  info.record_hash = base::hex_of(read.record.hash);
-  if (!read.commit.meta) {
-    info.authored_ms = batch.created_at_ms;
-    info.committed_ms = read.commit.transaction->header.committed_ms;
-    return info;
-  }
-  const manifest::CommitMeta& meta = *read.commit.meta;
-  const schema::Schema& schema = root.catalog->schema();
-  for (const manifest::CommitRef& parent : meta.parents) info.parents.push_back(parent.id);
-  info.version = meta.version;
-  info.sequence = meta.sequence;
-  info.branch = batch.scope.name;
-  info.authored_ms = meta.authored_ms;
-  info.committed_ms = meta.committed_ms;
-  info.content_hash = hex_of(meta.content_hash);
-  for (const manifest::TableCounts& counts : meta.tables) {
-    const schema::RecordType* type = table::type_of(schema, counts.table);
-    info.changes.push_back({type == nullptr ? "?" : type->name,
-                            schema.edge_type(counts.table) != nullptr, counts.inserted,
-                            counts.updated, counts.removed});
-  }
-  return info;
-}
-
-Value::Object object_of(const std::vector<Value>& values, const schema::RecordType& type) {
-  Value::Object out;
-  for (std::size_t i = 0; i < values.size(); ++i) {
-    if (values[i].is_null()) continue;
-    out.names.push_back(type.properties[i].name);
-    out.values.push_back(values[i]);
-  }
-  return out;
 }
 
 /// The changed rows of one commit, as people see them.
@@ -100,7 +48,13 @@ class ShownRows {
     out.after = object_of(change.row.values, *type);
     if (change.kind != table::ChangeKind::insert && parent_ != nullptr) {
       BRAID_ASSIGN(const auto before, parent_->row(table, change.row.id));
-      if (before) out.before = what_was(before->row.values, change, *type);
+      if (before) {
+        const table::RowImage was =
+            table::convert_row(before->row, *table::type_of(parent_->schema(), table), *type);
+        if (was == change.row && change.kind == table::ChangeKind::update)
+          return Unit{};  // only indexed again
+        out.before = what_was(was.values, change, *type);
+      }
     }
     rows_.push_back(std::move(out));
     return Unit{};
@@ -158,14 +112,6 @@ Result<Position> last_position_at(const log::CommitLog& log, Position up_to, std
   return up_to;
 }
 
-bool is_in_history(const manifest::Branch& branch, const manifest::CommitMeta& meta,
-                   Position position) {
-  if (meta.branch == branch.incarnation) return true;
-  return std::any_of(branch.forks.begin(), branch.forks.end(), [&](const manifest::Fork& fork) {
-    return fork.branch == meta.branch && position <= fork.position;
-  });
-}
-
 // The branch's last commit among these records.
 Result<std::optional<manifest::CommitRef>> last_commit_in(const log::CommitLog& log, Position first,
                                                           Position last,
@@ -185,9 +131,80 @@ Result<std::optional<manifest::CommitRef>> last_commit_in(const log::CommitLog& 
 
 }  // namespace
 
-Result<CommitId> commit_id_of(std::string_view text) {
+bool is_in_history(const manifest::Branch& branch, const manifest::CommitMeta& meta,
+                   Position position) {
+  if (meta.branch == branch.incarnation) return true;
+  return std::any_of(branch.forks.begin(), branch.forks.end(), [&](const manifest::Fork& fork) {
+    return fork.branch == meta.branch && position <= fork.position;
+  });
+}
+
+Result<ReadCommit> read_commit(const Store& store, Position position) {
+  BRAID_ASSIGN(log::Record record, log::read_one(store.log, position));
+  BRAID_ASSIGN(commit::CommitRecord decoded, commit::decode_commit(record, store.graph));
+  if (!decoded.receipt.commit) {
+    return Error(ErrorCode::corrupt, "a commit's position holds no commit")
+        .with("position", position.value);
+  }
+  return ReadCommit{std::move(record), std::move(decoded)};
+}
+
+CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCommit& read) {
+  const commit::MutationBatch& batch = read.commit.batch;
+  CommitInfo info;
+  info.id = *read.commit.receipt.commit;
+  info.position = read.record.position;
+  info.principal = batch.context.principal;
+  info.actor = signer_of(store, info.principal);
+  info.surface = batch.operations.front().surface;
+  info.purpose = batch.context.purpose.value_or("");
+  info.key = batch.idempotency_key;
+  info.record_hash = base::hex_of(read.record.hash);
+  if (!read.commit.meta) {
+    info.authored_ms = batch.created_at_ms;
+    info.committed_ms = read.commit.transaction->header.committed_ms;
+    return info;
+  }
+  const manifest::CommitMeta& meta = *read.commit.meta;
+  const schema::Schema& schema = root.catalogs->schema_at(meta.catalog);
+  for (const manifest::CommitRef& parent : meta.parents) info.parents.push_back(parent.id);
+  if (meta.parents.empty() && read.commit.transaction && read.commit.transaction->revision.merge) {
+    info.parents.push_back(read.commit.transaction->revision.merge->fork.head->id);
+  }
+  info.version = meta.version;
+  info.sequence = meta.sequence;
+  info.branch = batch.scope.name;
+  info.authored_ms = meta.authored_ms;
+  info.committed_ms = meta.committed_ms;
+  info.content_hash = hex_of(meta.content_hash);
+  for (const manifest::TableCounts& counts : meta.tables) {
+    const schema::RecordType* type = table::type_of(schema, counts.table);
+    info.changes.push_back({type == nullptr ? "?" : type->name,
+                            schema.edge_type(counts.table) != nullptr, counts.inserted,
+                            counts.updated, counts.removed});
+  }
+  return info;
+}
+
+Value::Object object_of(const std::vector<Value>& values, const schema::RecordType& type) {
+  Value::Object out;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (values[i].is_null()) continue;
+    out.names.push_back(type.properties[i].name);
+    out.values.push_back(values[i]);
+  }
+  return out;
+}
+
+Result<CommitId> commit_id_of(const Store& store, const manifest::Root& root,
+                              std::string_view text) {
   if (const auto ulid = Ulid::parse(text)) return CommitId{*ulid};
-  return Error(ErrorCode::bad_request, "a commit id has 26 letters and digits, as log prints them")
+  const Result<Revision> commit = resolve(store, root, text);
+  if (commit && *commit) return (*commit)->id;
+  if (!commit && commit.error().detail("branch") == nullptr) return commit.error();
+  return Error(ErrorCode::bad_request,
+               "this names no commit; give an id from the log, a unique prefix of one, a tag or a "
+               "branch")
       .with("value", std::string(text.substr(0, 80)));
 }
 
@@ -257,6 +274,24 @@ Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest:
   return commits;
 }
 
+Result<std::vector<CommitInfo>> list_ancestors(const Store& store, const manifest::Root& root,
+                                               const HistoryOptions& options) {
+  BRAID_ASSIGN(const Revision start, resolve(store, root, options.revision, options.branch));
+  std::set<Position> frontier;
+  if (start) frontier.insert(start->position);
+  std::vector<CommitInfo> commits;
+  while (!frontier.empty() && (options.limit == 0 || commits.size() < options.limit)) {
+    BRAID_ASSIGN(const ReadCommit read,
+                 read_commit(store, frontier.extract(*frontier.rbegin()).value()));
+    BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
+    commits.push_back(to_info(store, root, read));
+    if (const Revision first = links.first_parent()) frontier.insert(first->position);
+    if (options.all_parents && !links.parents.empty())
+      frontier.insert(links.parents.back().position);
+  }
+  return commits;
+}
+
 Result<std::vector<CommitInfo>> list_domain_commits(const Store& store, const manifest::Root& root,
                                                     std::string_view domain, std::uint64_t limit) {
   BRAID_TRY(store.domains.requested(domain));
@@ -311,14 +346,18 @@ Result<std::optional<PastBranch>> parent_of(const Store& store, const manifest::
 
 Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
                                  std::string_view commit) {
-  BRAID_ASSIGN(const CommitId id, commit_id_of(commit));
+  BRAID_ASSIGN(const CommitId id, commit_id_of(store, root, commit));
   BRAID_ASSIGN(const ReadCommit read, find_commit(store, root, id));
   CommitDetail detail;
   detail.info = to_info(store, root, read);
   add_events(read.commit.outbox, detail);
   if (read.commit.transaction) add_operations(*read.commit.transaction, detail);
   if (!read.commit.meta) return detail;
-  const schema::Schema& schema = root.catalog->schema();
+  const table::SchemaVersion& version = *root.catalogs->at(read.commit.meta->catalog);
+  const schema::Schema& schema = version.catalog->schema();
+  if (version.position == read.record.position) {
+    detail.schema = schema::list_changes(version.previous->catalog->schema(), schema);
+  }
   BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(read.record, schema));
   BRAID_ASSIGN(const auto parent, parent_of(store, root, *read.commit.meta));
   std::optional<table::Image> before;
@@ -327,7 +366,7 @@ Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
   for (const table::TableChanges& table : changes.tables) {
     for (const table::RowChange& change : table.rows) BRAID_TRY(rows.add(table.table, change));
   }
-  const std::shared_ptr<const schema::Schema> shared(root.catalog, &schema);
+  const std::shared_ptr<const schema::Schema> shared = version.schema();
   for (const table::Pin& pin : read.commit.pins) {
     if (!root.layers->names(pin.object)) {
       return Error(ErrorCode::history_reclaimed,

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "braid/graph_types.h"
+#include "braid/history.h"
 #include "commit/record.h"
 #include "history/store.h"
 #include "log/log.h"
@@ -25,8 +26,20 @@ struct ReadCommit {
 /// What the record of a commit says of it besides its rows.
 Result<manifest::CommitMeta> meta_at(const log::CommitLog& log, Position position);
 
-/// `bad_request` for what is no commit id.
-Result<CommitId> commit_id_of(std::string_view text);
+/// The commit that a revision names. `not_found` for a whole id that does not exist; `bad_request`
+/// for other text that names no commit.
+Result<CommitId> commit_id_of(const Store& store, const manifest::Root& root,
+                              std::string_view text);
+
+/// Whether the commit at `position` is on the first-parent chain of the branch.
+bool is_in_history(const manifest::Branch& branch, const manifest::CommitMeta& meta,
+                   Position position);
+
+/// `corrupt` unless the record is a commit.
+Result<ReadCommit> read_commit(const Store& store, Position position);
+CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCommit& read);
+/// The values that are not null, by the names of their properties.
+Value::Object object_of(const std::vector<Value>& values, const schema::RecordType& type);
 
 /// The name of whoever signed with the pseudonym; nullopt if the directory of names does not have
 /// it any more.
@@ -46,6 +59,9 @@ Result<std::optional<manifest::CommitRef>> head_at(const Store& store, const man
 /// Graph::log().
 Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest::Root& root,
                                              std::string_view branch, std::uint64_t limit);
+/// Graph::history().
+Result<std::vector<CommitInfo>> list_ancestors(const Store& store, const manifest::Root& root,
+                                               const HistoryOptions& options);
 /// Graph::domain_log().
 Result<std::vector<CommitInfo>> list_domain_commits(const Store& store, const manifest::Root& root,
                                                     std::string_view domain, std::uint64_t limit);

@@ -139,7 +139,8 @@ Result<std::vector<RecoveryInfo>> list_recoveries(const Store& store, const mani
     out.push_back(std::move(info));
   }
   for (const manifest::Intent& intent : root.intents->all()) {
-    BRAID_ASSIGN(RecoveryInfo info, to_info(store, intent, root.catalog->schema()));
+    BRAID_ASSIGN(RecoveryInfo info,
+                 to_info(store, intent, root.catalogs->schema_at(manifest::kFirstCatalog)));
     out.push_back(std::move(info));
   }
   BRAID_TRY(add_violations(store, *root.layers, out));

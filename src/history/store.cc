@@ -15,10 +15,9 @@ table::Image image_of(const Store& store, const std::shared_ptr<const manifest::
                       const manifest::Branch& branch, Position up_to) {
   std::vector<table::LineageStep> lineage = root->lineage(branch);
   lineage.front().up_to = up_to;
-  std::shared_ptr<const schema::Schema> schema(root->catalog, &root->catalog->schema());
   return {root->view(),
           std::move(lineage),
-          std::move(schema),
+          root->catalogs->at(branch.catalog),
           store.changes,
           {root->layers, &store.fragments}};
 }

@@ -7,6 +7,7 @@
 #include "commit/intent_change.h"
 #include "history/history.h"
 #include "maintenance/maintenance.h"
+#include "manifest/hidden_branch.h"
 #include "state/keys.h"
 #include "table/effects.h"
 #include "write/intent_recovery.h"
@@ -17,6 +18,8 @@ namespace braid::maintenance {
 Result<Position> Maintenance::horizon_of(const manifest::Branch& branch,
                                          const CleanupOptions& options) const {
   if (!options.keep_commits && !options.older_than_ms) return Position{};
+  // A tag or merge reference keeps its own commit, not the ones before it.
+  if (manifest::is_hidden(branch.name) && branch.head) return branch.head->position;
   const std::int64_t now_ms = parts_.log.clock_ms();
   const auto is_kept = [&](std::uint64_t count, std::int64_t committed_ms) {
     return (options.keep_commits && count <= *options.keep_commits) ||
@@ -88,8 +91,8 @@ Result<Position> earliest_confirmed(const history::Store& store, const manifest:
   Position earliest = root.position;
   for (const manifest::Intent& intent : root.intents->all()) {
     if (intent.phase != manifest::IntentPhase::confirmed) continue;
-    const auto change =
-        commit::read_confirmed(store.log, intent, root.catalog->schema(), store.env.random);
+    const auto change = commit::read_confirmed(
+        store.log, intent, root.catalogs->schema_at(manifest::kFirstCatalog), store.env.random);
     if (change) earliest = std::min(earliest, change->token.based_on);
     // One whose record is damaged may never end.
     if (!change && change.error().code() != ErrorCode::corrupt) return change.error();
@@ -107,7 +110,8 @@ Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOpti
   for (const manifest::Branch* const branch : root.branches.list()) {
     BRAID_ASSIGN(own[branch->incarnation], horizon_of(*branch, options));
   }
-  const Horizons earliest = earliest_reads(root, own);
+  Horizons earliest = earliest_reads(root, own);
+  for (const manifest::Fork& base : merge_bases_) lower(earliest, base.branch, base.position);
   const HeldReads held_reads(held);
   Position for_writes = root.position;
   if (confirmed == Confirmed::kKept) {
@@ -190,8 +194,10 @@ Status Maintenance::give_history_up(const CleanupOptions& options, Confirmed con
   return sweep(report);
 }
 
-Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options) {
+Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
+                                           const std::vector<manifest::Fork>& merge_bases) {
   const env::Lock lock(mutex_);
+  merge_bases_ = merge_bases;
   BRAID_TRY(check_running());
   BRAID_ASSIGN(const auto alone, parts_.exclude_readers());
   CleanupReport report;
@@ -245,26 +251,18 @@ Result<std::uint64_t> Maintenance::erase_below(const table::Floor& floor) {
   using state::Direction;
   std::uint64_t erased = 0;
   std::vector<std::string> prefixes = {state::row_prefix(floor.table, floor.branch)};
-  const auto root = parts_.roots.get();
-  const schema::Schema& schema = root->catalog->schema();
-  if (schema.edge_type(floor.table) != nullptr) {
-    for (const Direction direction : {Direction::kOut, Direction::kIn}) {
-      prefixes.push_back(state::adjacency_prefix(direction, floor.table, floor.branch));
-    }
+  for (const Direction direction : {Direction::kOut, Direction::kIn}) {
+    prefixes.push_back(state::adjacency_prefix(direction, floor.table, floor.branch));
   }
   for (const std::string& prefix : prefixes) {
     BRAID_ASSIGN(const std::uint64_t count, erase_versions(prefix, floor, false));
     erased += count;
   }
   // Unique values have no other place: the last one that took a value stays.
-  const schema::RecordType* type = table::type_of(schema, floor.table);
-  for (std::uint32_t ordinal = 0; type != nullptr && ordinal < type->uniques.size(); ++ordinal) {
-    BRAID_ASSIGN(
-        const std::uint64_t count,
-        erase_versions(state::unique_prefix(floor.table, floor.branch, ordinal), floor, true));
-    erased += count;
-  }
-  return erased;
+  std::string uniques = state::unique_prefix(floor.table, floor.branch, 0);
+  uniques.resize(state::kTablePrefixBytes);  // of all constraints that the table has had
+  BRAID_ASSIGN(const std::uint64_t count, erase_versions(uniques, floor, true));
+  return erased + count;
 }
 
 Result<std::uint64_t> Maintenance::erase_deleted_branches() {

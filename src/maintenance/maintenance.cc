@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "commit/record.h"
+#include "manifest/hidden_branch.h"
 #include "state/keys.h"
 #include "table/effects.h"
 
@@ -111,7 +112,9 @@ Result<std::optional<Maintenance::Folded>> Maintenance::fold(const Table& table,
                                                              const table::FoldOptions& options) {
   const auto root = parts_.roots.get();
   const manifest::Branch* branch = root->branch(table.second);
-  if (branch == nullptr || !branch->head) return std::optional<Folded>();
+  if (branch == nullptr || !branch->head ||
+      table::type_of(root->catalogs->schema_at(branch->catalog), table.first) == nullptr)
+    return std::optional<Folded>();
   BRAID_ASSIGN(const bool has_own, has_own_changes(*root, table.first, table.second));
   if (!has_own) return std::optional<Folded>();
   fragments::FragmentStore& fragments = parts_.writer.fragments();
@@ -155,11 +158,12 @@ Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
     metered = delta_bytes_;
   }
   const auto root = parts_.roots.get();
-  const schema::Schema& schema = root->catalog->schema();
-  std::vector<TableId> tables;
-  for (const auto& type : schema.node_types()) tables.push_back(type.id);
-  for (const auto& type : schema.edge_types()) tables.push_back(type.id);
   for (const manifest::Branch* const branch : root->branches.list()) {
+    if (manifest::is_hidden(branch->name)) continue;
+    const schema::Schema& schema = root->catalogs->schema_at(branch->catalog);
+    std::vector<TableId> tables;
+    for (const auto& type : schema.node_types()) tables.push_back(type.id);
+    for (const auto& type : schema.edge_types()) tables.push_back(type.id);
     for (const TableId table : tables) {
       BRAID_ASSIGN(const auto folded, fold({table, branch->incarnation}, fold_options));
       if (!folded) continue;

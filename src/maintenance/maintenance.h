@@ -74,8 +74,10 @@ class Maintenance {
 
   /// Folds every table of every branch that gains by it.
   Result<OptimizeReport> optimize(const OptimizeOptions& options) BRAID_EXCLUDES(mutex_);
-  /// `locked` while another process reads the graph.
-  Result<CleanupReport> cleanup(const CleanupOptions& options) BRAID_EXCLUDES(mutex_);
+  /// `merge_bases` stay readable. `locked` while another process reads the graph.
+  Result<CleanupReport> cleanup(const CleanupOptions& options,
+                                const std::vector<manifest::Fork>& merge_bases)
+      BRAID_EXCLUDES(mutex_);
   /// Runs `work` while nothing is folded or cleaned.
   void while_paused(const std::function<void()>& work) BRAID_EXCLUDES(mutex_);
 
@@ -151,6 +153,8 @@ class Maintenance {
   Parts parts_;
   const MaintenanceOptions options_;
   env::Mutex mutex_;
+  /// Of the cleanup that is running.
+  std::vector<manifest::Fork> merge_bases_ BRAID_GUARDED_BY(mutex_);
   std::atomic<bool> stopped_{false};
   /// The position of the state from which on a checkpoint is due.
   std::atomic<std::uint64_t> checkpoint_at_{UINT64_MAX};

@@ -11,6 +11,12 @@ namespace braid::manifest {
 namespace {
 constexpr std::uint8_t kBranchEncoding = 1;
 constexpr std::uint8_t kFencedBranchEncoding = 2;
+constexpr std::uint8_t kCatalogBranchEncoding = 3;
+
+std::uint8_t encoding_of(const Branch& branch) {
+  if (branch.catalog != kFirstCatalog) return kCatalogBranchEncoding;
+  return branch.fence.epoch != 0 ? kFencedBranchEncoding : kBranchEncoding;
+}
 }  // namespace
 
 bool operator<(const StoredFence& left, const StoredFence& right) {
@@ -60,8 +66,8 @@ Branch fork_of(const Branch& branch) {
 std::string encode(const Branch& branch, const Counters& counters) {
   base::ByteWriter writer;
   writer.reserve(160);  // as most are
-  const bool is_fenced = branch.fence.epoch != 0;
-  writer.u8(is_fenced ? kFencedBranchEncoding : kBranchEncoding);
+  const std::uint8_t encoding = encoding_of(branch);
+  writer.u8(encoding);
   writer.u64(branch.incarnation.value);
   writer.bytes(branch.name);
   writer.varint(branch.forks.size());
@@ -82,10 +88,11 @@ std::string encode(const Branch& branch, const Counters& counters) {
   writer.u64(counters.version.value);
   writer.u64(counters.sequence.value);
   writer.u64(counters.catalog.value);
-  if (is_fenced) {
+  if (encoding != kBranchEncoding) {
     writer.u64(branch.fence.epoch);
     writer.bytes(branch.fence.token);
   }
+  if (encoding == kCatalogBranchEncoding) writer.u64(branch.catalog.value);
   return std::move(writer).take();
 }
 
@@ -93,7 +100,6 @@ Result<StoredBranch> decode_branch(std::string_view bytes) {
   base::ByteReader reader(bytes);
   StoredBranch out;
   const std::uint8_t encoding = reader.u8();
-  if (encoding != kBranchEncoding && encoding != kFencedBranchEncoding) reader.fail();
   out.branch.incarnation.value = reader.u64();
   out.branch.name = reader.bytes();
   for (std::uint64_t left = reader.varint(); left > 0 && !reader.failed(); --left) {
@@ -119,11 +125,12 @@ Result<StoredBranch> decode_branch(std::string_view bytes) {
   out.counters.version.value = reader.u64();
   out.counters.sequence.value = reader.u64();
   out.counters.catalog.value = reader.u64();
-  if (encoding == kFencedBranchEncoding) {
+  if (encoding != kBranchEncoding) {
     out.branch.fence.epoch = reader.u64();
     out.branch.fence.token = reader.bytes();
-    if (out.branch.fence.epoch == 0) reader.fail();
   }
+  if (encoding == kCatalogBranchEncoding) out.branch.catalog.value = reader.u64();
+  if (encoding != encoding_of(out.branch)) reader.fail();
   BRAID_TRY(reader.finish("branch record of the state"));
   return out;
 }

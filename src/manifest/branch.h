@@ -18,6 +18,7 @@
 #include "base/hash.h"
 #include "braid/ids.h"
 #include "braid/result.h"
+#include "manifest/catalogs.h"
 #include "manifest/commit_meta.h"
 #include "table/image.h"
 
@@ -25,6 +26,7 @@ namespace braid::manifest {
 
 /// The name of the branch that every graph has.
 inline constexpr std::string_view kMainBranch = "main";
+inline constexpr BranchIncarnation kMainIncarnation{1};
 
 /// Placement epoch and fencing token, as a batch has them. Epoch 0: none, which is the lowest.
 struct StoredFence {
@@ -59,6 +61,8 @@ struct Branch {
   Sequence last_sequence;
   /// The highest of its own commits and receipts.
   StoredFence fence = {};
+  /// The record that stores the schema of its head.
+  Position catalog = kFirstCatalog;
   friend bool operator==(const Branch&, const Branch&) = default;
 };
 
@@ -67,6 +71,7 @@ struct Branch {
 struct Counters {
   Version version;
   Sequence sequence;
+  /// The record that stores the graph's first schema.
   Position catalog;
   friend bool operator==(const Counters&, const Counters&) = default;
 };

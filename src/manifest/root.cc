@@ -37,6 +37,7 @@ std::optional<Branch> fork_at(const BranchMap& branches, const CommitMeta& meta,
   fork.version = meta.version;
   fork.content_hash = meta.content_hash;
   fork.committed_ms = meta.committed_ms;
+  fork.catalog = meta.catalog;
   fork.forks.push_back({meta.branch, position});
   const auto append = [&](std::vector<Fork>::const_iterator from, const Branch& branch) {
     fork.forks.insert(fork.forks.end(), from, branch.forks.end());

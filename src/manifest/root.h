@@ -36,7 +36,7 @@ struct Root {
   Position position;
   base::Digest hash{};
   Counters counters;
-  std::shared_ptr<const schema::Catalog> catalog;
+  std::shared_ptr<const Catalogs> catalogs;
   BranchMap branches;
   /// The fragments of all branches.
   std::shared_ptr<const table::Layers> layers = table::Layers::none();

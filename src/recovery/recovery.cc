@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "recovery/recovery.h"
 
+#include <map>
+
 #include "base/coding.h"
 #include "commit/replay.h"
 #include "recovery/checkpoints.h"
@@ -91,12 +93,49 @@ Result<commit::Heads> heads_in(const state::State& state) {
   return heads;
 }
 
+/// The records that changed a schema, each with the position of the catalog that it replaced.
+Result<std::map<Position, Position>> schema_changes_in(const state::State& state,
+                                                       const commit::Heads& heads) {
+  std::map<Position, Position> changes;
+  bool is_whole = true;
+  const auto is_known = [&](Position at) {
+    return at == manifest::kFirstCatalog || changes.contains(at);
+  };
+  const std::string prefix = state::catalog_prefix();
+  BRAID_TRY(state.scan(prefix, prefix, [&](std::string_view key, std::string_view value) {
+    const auto position = state::decode_catalog_key(key);
+    const auto previous = state::decode_position_value(value);
+    is_whole = position && previous && is_known(*previous) && *previous < *position &&
+               *position <= state.applied().position;
+    if (is_whole) changes[*position] = *previous;
+    return is_whole;
+  }));
+  for (const manifest::Branch* const branch : heads.branches.list())
+    is_whole = is_whole && is_known(branch->catalog);
+  if (is_whole) return changes;
+  return Error(ErrorCode::corrupt, "the state lacks a schema that a branch has");
+}
+
+Result<std::shared_ptr<const manifest::Catalogs>> catalogs_of(
+    const std::map<Position, Position>& changes, const log::CommitLog& log) {
+  BRAID_ASSIGN(const log::Record first, log::read_one(log, manifest::kFirstCatalog));
+  BRAID_ASSIGN(auto created, commit::decode_graph_created(first, log.graph()));
+  auto catalogs = std::make_shared<manifest::Catalogs>(std::move(created.catalog));
+  for (const auto& [position, previous] : changes) {
+    BRAID_ASSIGN(const log::Record record, log::read_one(log, position));
+    BRAID_ASSIGN(const std::string* const body,
+                 commit::section_of(record, state::number_of(state::SectionTag::schema)));
+    BRAID_ASSIGN(schema::Catalog catalog, schema::decode_catalog(*body));
+    catalogs->add(position, std::make_shared<const schema::Catalog>(std::move(catalog)), previous);
+  }
+  return std::shared_ptr<const manifest::Catalogs>(std::move(catalogs));
+}
+
 Result<commit::Heads> heads_at(const state::State& state, const log::CommitLog& log) {
   if (state.applied().position == Position{}) return commit::Heads{};
   BRAID_ASSIGN(commit::Heads heads, heads_in(state));
-  BRAID_ASSIGN(const log::Record record, log::read_one(log, heads.counters.catalog));
-  BRAID_ASSIGN(auto created, commit::decode_graph_created(record, log.graph()));
-  heads.catalog = std::make_shared<const schema::Catalog>(std::move(created.catalog));
+  BRAID_ASSIGN(const auto changes, schema_changes_in(state, heads));
+  BRAID_ASSIGN(heads.catalogs, catalogs_of(changes, log));
   return heads;
 }
 
@@ -165,7 +204,8 @@ Result<bool> is_believable(const state::State& state, const log::CommitLog& log)
   BRAID_ASSIGN(const log::Record record, log::read_one(log, applied.position));
   if (record.hash != applied.hash) return false;
   const auto heads = heads_in(state);
-  if (!heads || !is_in_log(heads->counters.catalog)) return false;
+  if (!heads || !is_in_log(heads->counters.catalog) || !schema_changes_in(state, *heads))
+    return false;
   // A log that cannot be read says nothing against the state.
   BRAID_ASSIGN(const log::Record catalog, log::read_one(log, heads->counters.catalog));
   return commit::decode_graph_created(catalog, log.graph()).ok();
@@ -248,14 +288,14 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
   }));
   BRAID_TRY(replay.finish());
   BRAID_TRY(sink.flush(replay));
-  if (replay.heads().catalog == nullptr) {
+  if (replay.heads().catalogs == nullptr) {
     return Error(ErrorCode::corrupt, "the log does not begin with the creation of the graph");
   }
   auto root = std::make_shared<manifest::Root>();
   root->position = tail.last;
   root->hash = tail.hash;
   root->counters = replay.heads().counters;
-  root->catalog = replay.heads().catalog;
+  root->catalogs = replay.heads().catalogs;
   root->branches = replay.heads().branches;
   root->layers = replay.heads().layers;
   root->intents = replay.heads().intents;

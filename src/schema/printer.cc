@@ -164,6 +164,8 @@ void append(std::string& out, const EdgeDeclaration& declaration) {
 
 }  // namespace
 
+std::string print(const Annotation& annotation) { return annotation_text(annotation); }
+
 std::string print(const Document& document) {  // P1
   std::string out;
   for (const Declaration& declaration : document.declarations) {

@@ -16,5 +16,7 @@ namespace braid::schema {
 
 /// The canonical text, in the order declared. An empty document is the empty text.
 std::string print(const Document& document);
+/// One annotation, with its `@`.
+std::string print(const Annotation& annotation);
 
 }  // namespace braid::schema

@@ -3,6 +3,9 @@
 
 #include <algorithm>
 
+#include "base/coding.h"
+#include "base/hash.h"
+
 namespace braid::schema {
 namespace {
 
@@ -59,10 +62,14 @@ const Range* RecordType::range_of(std::size_t property_position) const {
 void RecordType::rebuild_lookups() {
   by_name_.clear();
   by_id_.clear();
+  base::ByteWriter layout;
   for (std::size_t i = 0; i < properties.size(); ++i) {
+    layout.varint(properties[i].id.value);
+    layout.u8(static_cast<std::uint8_t>(properties[i].type.kind));
     by_name_.emplace(properties[i].name, i);
     if (properties[i].id.value != 0) by_id_.emplace(properties[i].id, i);
   }
+  layout_ = base::xxh3_128(layout.view()).low;
 }
 
 const Embed* NodeType::embed_of(std::size_t property_position) const {

@@ -130,6 +130,10 @@ struct RecordType {
   /// The range on a property, or nullptr.
   const Range* range_of(std::size_t property_position) const;
 
+  /// A hash of the ids, order and stored types of the properties. Two versions of a type with the
+  /// same layout read and write rows alike.
+  std::uint64_t layout() const { return layout_; }
+
   /// Makes the look-ups answer; called by whoever fills or renumbers `properties`.
   void rebuild_lookups();
 
@@ -142,6 +146,7 @@ struct RecordType {
   };
   std::unordered_map<std::string, std::size_t, Hash, std::equal_to<>> by_name_;
   std::unordered_map<PropertyId, std::size_t> by_id_;
+  std::uint64_t layout_ = 0;
 };
 
 struct NodeType : RecordType {

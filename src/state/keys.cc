@@ -115,6 +115,7 @@ class KeyReader {
         skip_id();
         skip_id();
         return skip_id();
+      case KeyFamily::catalog:
       case KeyFamily::domain_head:
       case KeyFamily::scope_head:
       case KeyFamily::branch:
@@ -464,6 +465,22 @@ Result<AdjacencyKey> decode_adjacency_key(std::string_view key) {
   return out;
 }
 
+std::string catalog_prefix() { return begin_key(KeyFamily::catalog, 9); }
+
+std::string catalog_key(Position position) {
+  std::string key = catalog_prefix();
+  base::put_big_endian(key, position.value);
+  return key;
+}
+
+Result<Position> decode_catalog_key(std::string_view key) {
+  KeyReader reader(key);
+  reader.family(KeyFamily::catalog);
+  const Position position{reader.u64()};
+  BRAID_TRY(reader.finish("a catalog key"));
+  return position;
+}
+
 std::string domain_prefix(std::string_view domain) {
   std::string key = begin_key(KeyFamily::domain_entry, 64);
   put_id(key, domain);
@@ -575,6 +592,7 @@ Status check_key(std::string_view key) {
     case KeyFamily::meta:
       if (key == kStampKey || key == kAppliedKey || key == kCoveredKey) return Unit{};
       break;
+    case KeyFamily::catalog: return status_of(decode_catalog_key(key));
     case KeyFamily::domain_entry: return status_of(decode_domain_entry_key(key));
     case KeyFamily::domain_head: return status_of(decode_domain_head_key(key));
     case KeyFamily::scope_head: return check_scope_head_key(key);

@@ -188,6 +188,12 @@ inline constexpr std::size_t kTablePrefixBytes = 17;
 /// The least key beyond all that begin with `prefix`; nullopt if there is none.
 std::optional<std::string> after_prefix(std::string prefix);
 
+// ---- catalog: value is the position of the previous catalog -------------------------------------
+
+std::string catalog_prefix();
+std::string catalog_key(Position position);
+Result<Position> decode_catalog_key(std::string_view key);
+
 // ---- domains: values owned by commit ------------------------------------------------------------
 
 struct DomainEntryKey {

@@ -34,7 +34,7 @@ inline constexpr std::uint32_t kStateFormat = 6;
   X(9, intent_armed, 5, "a staged write begins: its key is reserved, its files may come")      \
   X(10, intent_confirmed, 5, "all files of a staged write are there, and what it is to be")    \
   X(11, intent_moved, 5, "a staged write was taken over, is rolled back, or was")              \
-  X(12, transaction, 6, "domain operations, with or without a graph commit")
+  X(12, transaction, 6, "domain operations, a merge or a schema change, with any rows")
 
 #define BRAID_SECTION_TAGS(X)                                                            \
   X(1, batch, 1, "the MutationBatch v2 as MessagePack")                                  \
@@ -51,7 +51,9 @@ inline constexpr std::uint32_t kStateFormat = 6;
   X(12, prepared, 5, "what the committer needs to decide about a confirmed write")       \
   X(13, checkpoint, 5, "which state was copied, and the digest of the copy's files")     \
   X(14, transaction, 6, "the commit id and time of a transaction")                       \
-  X(15, domain, 6, "the effects of a transaction on one domain")
+  X(15, domain, 6, "the effects of a transaction on one domain")                         \
+  X(16, merge, 6, "the commit that a merge brings in, and its base")                     \
+  X(17, moved_edges, 6, "the earlier endpoints of edges that were given others")
 
 #define BRAID_KEY_FAMILIES(X)                                                  \
   X('a', recovery, 5, "staged writes that were recovered, by operation")       \
@@ -62,6 +64,7 @@ inline constexpr std::uint32_t kStateFormat = 6;
   X('g', domain_head, 6, "the last commit and outbox sequence of each domain") \
   X('h', scope_head, 6, "the version and fence of each scope of a domain")     \
   X('i', idempotency, 1, "prefix of the batch id digest to log position")      \
+  X('k', catalog, 6, "the records that changed a schema, by position")         \
   X('m', meta, 1, "stamp and applied position of the state itself")            \
   X('n', in_adjacency, 1, "edges by destination, every version")               \
   X('o', out_adjacency, 1, "edges by source, every version")                   \

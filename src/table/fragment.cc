@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "columnar/arrow/property_column.h"
+#include "columnar/convert.h"
 #include "table/fragment_columns.h"
 #include "table/fragment_sums.h"
 
@@ -41,6 +42,19 @@ std::optional<std::uint64_t> rows_of(const arrow::Metadata& metadata) {
 // The type without dictionary: readers take both.
 const arrow::DataType& plain(const arrow::DataType& type) {
   return type.id() == arrow::TypeId::dictionary ? type.value() : type;
+}
+
+// The type that `wide` was widened from, if `column` has such a type.
+std::optional<columnar::PropertyType> narrower_type(const arrow::DataType& column,
+                                                    const columnar::PropertyType& wide) {
+  using enum columnar::ScalarKind;
+  for (const columnar::ScalarKind kind : {i32, u32, f32}) {
+    columnar::PropertyType narrow = wide;
+    narrow.kind = kind;
+    if (columnar::is_readable_as(narrow, wide) && arrow::data_type_of(narrow) == column)
+      return narrow;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -160,7 +174,10 @@ Status Fragment::resolve_columns() {
     const auto index = type_->property_index(*property);
     if (!index) continue;  // dropped since
     if (plain(field.type) != arrow::data_type_of(type_->properties[*index].type)) {
-      return not_a_fragment("another type of property " + type_->properties[*index].name);
+      const auto narrower = narrower_type(field.type, type_->properties[*index].type);
+      if (!narrower)
+        return not_a_fragment("another type of property " + type_->properties[*index].name);
+      widened_.emplace_back(*index, *narrower);
     }
     columns_.properties[*index] = i;
   }
@@ -203,10 +220,35 @@ Result<std::shared_ptr<const arrow::RecordBatch>> Fragment::batch(std::size_t in
   for (const std::size_t column : deciding_) {
     BRAID_TRY(check_column(index, column, read->column(column)));
   }
+  if (!widened_.empty()) {
+    BRAID_ASSIGN(read, widen(index, *read));
+  }
   auto shared = std::make_shared<const arrow::RecordBatch>(*std::move(read));
   const env::Lock lock(mutex_);
   batches_[index] = shared;
   return shared;
+}
+
+Result<arrow::RecordBatch> Fragment::widen(std::size_t index,
+                                           const arrow::RecordBatch& batch) const {
+  arrow::Schema schema = batch.schema();
+  std::vector<arrow::ArrayPointer> columns = batch.columns();
+  for (const auto& [property, narrow] : widened_) {
+    const std::size_t column = *columns_.properties[property];
+    const columnar::PropertyType& wide = type_->properties[property].type;
+    BRAID_TRY(
+        check_column(index, column, batch.column(column)));  // its checksum is of the original
+    schema.fields[column].type = arrow::data_type_of(wide);
+    const auto builder = arrow::make_builder(schema.fields[column].type);
+    for (std::size_t row = 0; row < batch.length(); ++row) {
+      const Value value =
+          columnar::convert_exactly(arrow::value_at(batch.column(column), narrow, row), wide.kind);
+      BRAID_TRY(arrow::append_value(*builder, wide, value));
+    }
+    columns[column] = builder->finish();
+  }
+  return arrow::RecordBatch::make(std::make_shared<const arrow::Schema>(std::move(schema)),
+                                  batch.length(), std::move(columns));
 }
 
 Status Fragment::check_column(std::size_t index, std::size_t column,

@@ -168,6 +168,8 @@ class Fragment {
       std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file = {});
 
   std::uint64_t rows() const { return rows_; }
+  /// Of the type that it was opened with.
+  std::uint64_t layout() const { return type_->layout(); }
   std::size_t batch_count() const { return file_->batch_count(); }
   /// Whether a read has met damage. Another file may have its name by now, a good copy.
   bool is_damaged() const { return is_damaged_.load(std::memory_order_relaxed); }
@@ -212,6 +214,9 @@ class Fragment {
   };
 
   Status resolve_columns();
+  /// Casts the columns of properties that were widened since the file was written.
+  Result<columnar::arrow::RecordBatch> widen(std::size_t index,
+                                             const columnar::arrow::RecordBatch& batch) const;
   /// The column of our own that has this name; nullptr: there is none.
   std::optional<std::size_t>* number_column(std::string_view name);
   Status read_footer();
@@ -242,6 +247,8 @@ class Fragment {
   const bool is_edge_;
   const std::string name_;
   Columns columns_;
+  /// Properties whose column has a narrower type: their index and that type.
+  std::vector<std::pair<std::size_t, columnar::PropertyType>> widened_;
   /// By its footer, it has rows that are removed.
   bool is_removing_ = false;
   /// Those that say which rows there are: compared as soon as a batch is read.

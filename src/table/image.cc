@@ -137,9 +137,12 @@ Result<StoredRow> Image::read(TableId table, const RowPointer& pointer) const {
   const schema::RecordType* type = type_of(*schema_, table);
   BRAID_ASSERT(type != nullptr);
   const bool is_edge = schema_->edge_type(table) != nullptr;
+  const schema::RecordType* const written =
+      version_ == nullptr ? type : type_of(version_->as_of(pointer.stamp).catalog->schema(), table);
+  if (written == nullptr) return lost_row({}, pointer.stamp);
   BRAID_ASSIGN(RowChange change,
-               decode_row_at(*changes, std::get<RowPlace>(pointer.place), *type, is_edge));
-  return StoredRow{pointer.stamp, std::move(change.row)};
+               decode_row_at(*changes, std::get<RowPlace>(pointer.place), *written, is_edge));
+  return StoredRow{pointer.stamp, convert_row(std::move(change.row), *written, *type)};
 }
 
 Result<std::optional<StoredRow>> Image::row(TableId table, std::string_view id) const {

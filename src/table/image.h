@@ -11,8 +11,8 @@
 //       fold stands for all that is older on its branch and beyond: delta rows up to it are not
 //       looked at, and may be gone.
 //   T12 edges(t, n, d) is exactly the visible rows of t whose source (kOut) or destination (kIn) is
-//       n. It rests on this: while an edge is there its ends stay, and what removes it says where
-//       they were.
+//       n. It rests on this: what removes an edge, or gives it other ends in a merge, says
+//       where they were.
 // Errors: `corrupt` when the state points at something that the log does not hold, or a pin at
 // something that the objects do not hold.
 // Threads: immutable; any thread may read.
@@ -32,6 +32,7 @@
 #include "state/state_view.h"
 #include "table/change_set.h"
 #include "table/layers.h"
+#include "table/schema_version.h"
 
 namespace braid::table {
 
@@ -95,11 +96,22 @@ class Image {
         schema_(std::move(schema)),
         source_(&source),
         pinned_(std::move(pinned)) {}
+  /// For a branch whose schema may have changed.
+  Image(state::StateView view, std::vector<LineageStep> lineage,
+        const std::shared_ptr<const SchemaVersion>& version, const ChangeSource& source,
+        Pinned pinned)
+      : Image(std::move(view), std::move(lineage), version->schema(), source, std::move(pinned)) {
+    if (version->previous != nullptr) version_ = version;
+  }
 
   const schema::Schema& schema() const { return *schema_; }
   BranchIncarnation branch() const { return lineage_.front().branch; }
   /// The same rows, for who reads whole tables once: through StateView::uncached().
-  Image uncached() const { return {view_.uncached(), lineage_, schema_, *source_, pinned_}; }
+  Image uncached() const {
+    Image image = *this;
+    image.view_ = view_.uncached();
+    return image;
+  }
 
   /// Where the row is, without reading it; nullopt if there is none.
   Result<std::optional<RowPointer>> find(TableId table, std::string_view id) const;
@@ -178,6 +190,8 @@ class Image {
   state::StateView view_;
   std::vector<LineageStep> lineage_;
   std::shared_ptr<const schema::Schema> schema_;
+  /// Null if all rows were written under `schema_`.
+  std::shared_ptr<const SchemaVersion> version_;
   const ChangeSource* source_;
   Pinned pinned_;
 };

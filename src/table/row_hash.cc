@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "table/row_hash.h"
 
+#include <algorithm>
+
 #include "base/assert.h"
 #include "columnar/value_codec.h"
 
@@ -35,6 +37,12 @@ void RowHash::add(RowHash&& other) {
 void RowHash::replace(const schema::RecordType& type, bool is_edge, const RowImage* before,
                       const RowImage* after) {
   BRAID_ASSERT(before != nullptr || after != nullptr);
+  if (before != nullptr && after != nullptr &&
+      (before->src != after->src || before->dst != after->dst)) {
+    // The endpoints are part of the identity that every cell is hashed with.
+    replace(type, is_edge, before, nullptr);
+    return replace(type, is_edge, nullptr, after);
+  }
   const columnar::HashScope scope{salt_, type.id};
   const RowImage& row = before != nullptr ? *before : *after;
   if (is_edge) {
@@ -62,6 +70,23 @@ void RowHash::replace(const schema::RecordType& type, bool is_edge, const RowIma
       sums_.add({type.id, property}, change);
     }
   }
+}
+
+void RowHash::drop(const schema::RecordType& type, bool is_edge, const RowImage& row,
+                   const schema::RecordType* after) {
+  if (after == nullptr) return replace(type, is_edge, &row, nullptr);
+  RowImage kept = row;
+  for (std::size_t i = 0; i < type.properties.size(); ++i) {
+    if (after->property(type.properties[i].id) == nullptr) kept.values[i] = Value();
+  }
+  replace(type, is_edge, &row, &kept);
+}
+
+bool drops_values(const schema::RecordType& before, const schema::RecordType* after) {
+  return after == nullptr ||
+         std::ranges::any_of(before.properties, [&](const schema::Property& property) {
+           return after->property(property.id) == nullptr;
+         });
 }
 
 std::vector<HashPart> RowHash::parts() const {

@@ -17,6 +17,9 @@ namespace braid::table {
 /// The salt of a graph's content hashes; a function of its id.
 std::uint64_t content_hash_salt(const GraphId& graph);
 
+/// Whether a schema change drops the type (`after` is null) or one of its properties.
+bool drops_values(const schema::RecordType& before, const schema::RecordType* after);
+
 class RowHash {
  public:
   explicit RowHash(std::uint64_t salt) : salt_(salt) {}
@@ -24,6 +27,10 @@ class RowHash {
   /// `before` becomes `after`; nullptr: the row is not there. Only cells that differ are hashed.
   void replace(const schema::RecordType& type, bool is_edge, const RowImage* before,
                const RowImage* after);
+  /// Takes out what a schema change removes from a row: the values of dropped properties, or the
+  /// whole row if `after`, the new version of its type, is null.
+  void drop(const schema::RecordType& type, bool is_edge, const RowImage& row,
+            const schema::RecordType* after);
   /// Adds what another one of the same salt has summed.
   void add(RowHash&& other);
   std::vector<HashPart> parts() const;

@@ -30,7 +30,7 @@ void IdTable::replace(std::string_view id, RowNumber before, RowNumber row) {
 
 Result<std::string> FragmentRows::signature(const Image& image, TableId table) {
   BRAID_ASSIGN(const auto fragments, image.fragments(table));
-  std::string out;
+  std::string out = std::to_string(type_of(image.schema(), table)->layout()) + '\n';
   for (const PinnedFragment& pinned : fragments) {
     out += pinned.pin->object;
     out += '\n';

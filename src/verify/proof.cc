@@ -82,7 +82,7 @@ Result<AuditHead> audit_head(const history::Store& store, const manifest::Root& 
 
 Result<std::string> prove(const history::Store& store, const manifest::Root& root,
                           std::string_view commit, Position up_to) {
-  BRAID_ASSIGN(const CommitId id, history::commit_id_of(commit));
+  BRAID_ASSIGN(const CommitId id, history::commit_id_of(store, root, commit));
   BRAID_ASSIGN(const history::ReadCommit read, history::find_commit(store, root, id));
   BRAID_ASSIGN(const Position end, end_of(root, up_to));
   const log::Record& record = read.record;

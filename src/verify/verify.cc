@@ -131,7 +131,7 @@ class Verifier {
 
   /// `intents`: as they were before it.
   Status check_rows(const log::Record& record, const manifest::Intents& intents) {
-    const auto& catalog = replay_.heads().catalog;
+    const commit::Heads& heads = replay_.heads();
     if (record.type == state::number_of(state::RecordType::branch_changed)) {
       BRAID_ASSIGN(const auto request, commit::decode_branch_changed(record, log_.graph()));
       rows_.branch(record.position, request.change);
@@ -139,7 +139,10 @@ class Verifier {
     }
     if (record.type == state::number_of(state::RecordType::fold)) {
       BRAID_ASSIGN(const commit::LayersChange change, commit::decode_layers_change(record));
-      for (const auto& fold : change.folds) rows_.fold(record.position, *fold, catalog);
+      for (const auto& fold : change.folds) {
+        const auto& current = heads.catalogs->at(heads.branches.find(fold->branch)->catalog);
+        rows_.fold(record.position, *fold, current->as_of(fold->up_to).catalog);
+      }
     }
     BRAID_ASSIGN(const bool has_rows, commit::changes_rows(record));
     const bool is_transaction = record.type == state::number_of(state::RecordType::transaction);
@@ -149,16 +152,18 @@ class Verifier {
     if (is_transaction) note(domains_.add(commit, record.position));
     if (!has_rows) return Unit{};
     note(check_publication(log_, intents, commit, record.position));
-    BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(record, catalog->schema()));
-    rows_.commit(record.position, commit, changes, catalog);
+    const table::SchemaVersion& version = *heads.catalogs->at(commit.meta->catalog);
+    BRAID_ASSIGN(const table::ChangeSet changes,
+                 commit::inline_rows_of(record, version.catalog->schema()));
+    rows_.commit(record.position, commit, changes, version);
     return Unit{};
   }
 
   void finish_rows() {
     const auto& heads = replay_.heads();
-    if (heads.catalog == nullptr) return;
+    if (heads.catalogs == nullptr) return;
     for (const manifest::Branch* const branch : heads.branches.list()) {
-      rows_.finish(*branch, heads.catalog->schema());
+      rows_.finish(*branch, heads.catalogs->schema_at(branch->catalog));
     }
   }
 

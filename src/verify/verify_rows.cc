@@ -146,8 +146,8 @@ void VerifiedRows::end_older(const Table& table, Position up_to) {
 
 // Rows follow on what was there, and the content hash is what their values make it.
 void VerifiedRows::commit(Position position, const commit::CommitRecord& commit,
-                          const table::ChangeSet& changes,
-                          const std::shared_ptr<const schema::Catalog>& catalog) {
+                          const table::ChangeSet& changes, const table::SchemaVersion& version) {
+  const std::shared_ptr<const schema::Catalog>& catalog = version.catalog;
   const schema::Schema& schema = catalog->schema();
   if (const auto points = fork_points_.find(commit.meta->branch); points != fork_points_.end()) {
     const auto point = points->second.find(position);
@@ -156,7 +156,7 @@ void VerifiedRows::commit(Position position, const commit::CommitRecord& commit,
   table::RowHash hash(salt_);
   std::map<TableId, manifest::TableCounts> counts;
   for (const manifest::TableCounts& of : commit::counts_of(changes)) counts[of.table] = of;
-  bool is_known = true;
+  bool is_known = version.position != position || drop_values(commit.meta->branch, version, hash);
   for (const table::TableChanges& table : changes.tables) {
     const auto type = type_of(table.table, catalog);
     const bool is_edge = schema.edge_type(table.table) != nullptr;
@@ -197,6 +197,22 @@ void VerifiedRows::commit(Position position, const commit::CommitRecord& commit,
     note_(Error(ErrorCode::corrupt, "a commit's row counts are not those of its rows")
               .with("position", position.value));
   }
+}
+
+bool VerifiedRows::drop_values(BranchIncarnation branch, const table::SchemaVersion& version,
+                               table::RowHash& hash) {
+  bool is_known = true;
+  const auto drop = [&](const schema::RecordType& before, bool is_edge) {
+    const schema::RecordType* const after = table::type_of(version.catalog->schema(), before.id);
+    if (!table::drops_values(before, after)) return;
+    is_known = is_known && !is_unknown({branch, before.id});
+    for (const LiveRow* const row : shown({branch, before.id}))
+      hash.drop(before, is_edge, row->as(before), after);
+  };
+  const schema::Schema& before = version.previous->catalog->schema();
+  for (const schema::NodeType& type : before.node_types()) drop(type, false);
+  for (const schema::EdgeType& type : before.edge_types()) drop(type, true);
+  return is_known;
 }
 
 Result<manifest::TableCounts> VerifiedRows::read_fragment(
@@ -245,15 +261,17 @@ void VerifiedRows::change_row(const table::RowChange& change, const Scope& scope
               .with("actual", change.previous.value));
   }
   const bool removed = change.kind == table::ChangeKind::remove;
-  const table::RowImage* const was = before == nullptr ? nullptr : &before->row;
+  const std::optional<table::RowImage> converted =
+      before == nullptr ? std::nullopt : std::optional(before->as(scope.type));
+  const table::RowImage* const was = converted ? &*converted : nullptr;
   const table::RowImage* const is = removed ? nullptr : &change.row;
   // Of an unknown table, what was there is not known either.
   if (was != nullptr || is != nullptr) scope.hash.replace(scope.type, scope.is_edge, was, is);
-  replace(key, scope.position, removed ? std::nullopt : std::optional(change.row));
+  replace(key, scope.position,
+          removed ? std::nullopt : std::optional(LiveRow{scope.position, change.row, &scope.type}));
 }
 
-void VerifiedRows::replace(const RowKey& key, Position position,
-                           std::optional<table::RowImage> row) {
+void VerifiedRows::replace(const RowKey& key, Position position, std::optional<LiveRow> row) {
   if (const auto was = rows_.find(key); was != rows_.end()) {
     keep_older(key, {was->second.stamp, position, std::move(was->second)});
   } else if (const auto gone = removed_.find(key); gone != removed_.end()) {
@@ -261,7 +279,7 @@ void VerifiedRows::replace(const RowKey& key, Position position,
   }
   if (row) {
     removed_.erase(key);
-    rows_[key] = {position, *std::move(row)};
+    rows_[key] = *std::move(row);
   } else {
     removed_[key] = position;
     rows_.erase(key);
@@ -309,7 +327,8 @@ Status VerifiedRows::read_fold(const table::Fold& fold,
         BRAID_ASSIGN(table::FragmentRow row, cursor.row());
         const Position stamp = row.stamp.value_or(pinned.position);
         std::string id = row.row.id;
-        if (!out.try_emplace(std::move(id), LiveRow{stamp, std::move(row.row)}).second) {
+        if (!out.try_emplace(std::move(id), LiveRow{stamp, std::move(row.row), type.get()})
+                 .second) {
           note_(Error(ErrorCode::corrupt, "a fold has a row twice")
                     .with("object", pinned.pin->object)
                     .with("id", std::string(cursor.id())));
@@ -360,10 +379,11 @@ void VerifiedRows::compare(Position position, const table::Fold& fold,
     if (was_unknown && (!is_there || found->second.stamp > row->stamp)) {
       // By a commit whose fragments are gone.
       replace(key, is_there ? found->second.stamp : fold.up_to,
-              is_there ? std::optional(std::move(found->second.row)) : std::nullopt);
+              is_there ? std::optional(std::move(found->second)) : std::nullopt);
     } else if (!is_there) {
       report("a fold lacks a row", id);
-    } else if (found->second.stamp != row->stamp || found->second.row != row->row) {
+    } else if (found->second.stamp != row->stamp ||
+               found->second.row != row->as(*found->second.type)) {
       report("a fold has another row than was committed", id);
     }
   }
@@ -425,7 +445,7 @@ void VerifiedRows::check_uniques(const manifest::Branch& branch, const schema::R
   for (const std::vector<schema::Member>& members : type.uniques) {
     std::unordered_map<std::string, const LiveRow*> holders;
     for (const LiveRow* const row : rows) {
-      auto tuple = table::unique_tuple(type, members, row->row);
+      auto tuple = table::unique_tuple(type, members, row->as(type));
       if (!tuple) continue;
       const auto [holder, is_first] = holders.emplace(*std::move(tuple), row);
       if (is_first) continue;
@@ -470,7 +490,8 @@ void VerifiedRows::check_hash(const manifest::Branch& branch, const schema::Sche
     if (key.table.first != branch.incarnation) continue;
     const schema::RecordType* type = table::type_of(schema, key.table.second);
     if (type == nullptr) continue;
-    hash.replace(*type, schema.edge_type(key.table.second) != nullptr, nullptr, &row.row);
+    const table::RowImage current = row.as(*type);
+    hash.replace(*type, schema.edge_type(key.table.second) != nullptr, nullptr, &current);
   }
   table::ChangeSet all;
   all.hash_parts = hash.parts();

@@ -33,8 +33,7 @@ class VerifiedRows {
                const fragments::FragmentStore& fragments, Note note);
 
   void commit(Position position, const commit::CommitRecord& commit,
-              const table::ChangeSet& changes,
-              const std::shared_ptr<const schema::Catalog>& catalog);
+              const table::ChangeSet& changes, const table::SchemaVersion& version);
   void fold(Position position, const table::Fold& fold,
             const std::shared_ptr<const schema::Catalog>& catalog);
   /// Before the first commit: what the branch was forked from is needed as it was then.
@@ -58,6 +57,12 @@ class VerifiedRows {
   struct LiveRow {
     Position stamp;
     table::RowImage row;
+    /// The version of its type that it was written under. The catalogs outlive this object.
+    const schema::RecordType* type = nullptr;
+
+    table::RowImage as(const schema::RecordType& later) const {
+      return table::convert_row(row, *type, later);
+    }
   };
   /// What a row was before it was replaced, from one position up to another; nullopt: removed.
   struct OlderRow {
@@ -82,13 +87,16 @@ class VerifiedRows {
   Result<manifest::TableCounts> read_fragment(
       const table::Pin& pin, const Scope& scope,
       const std::shared_ptr<const schema::RecordType>& type);
+  /// Takes what a schema change drops out of the hash. False if rows that it drops are unknown.
+  bool drop_values(BranchIncarnation branch, const table::SchemaVersion& version,
+                   table::RowHash& hash);
   void change_row(const table::RowChange& change, const Scope& scope);
   /// The row as the branch has it now, its own or of what it was forked from; nullptr: none.
   const LiveRow* find(const RowKey& key) const;
   /// The same of one branch alone, as of a position; nullopt: it says nothing of the row.
   std::optional<const LiveRow*> find_own(const RowKey& key, Position at) const;
   /// The row is this one, or gone, from the position on.
-  void replace(const RowKey& key, Position position, std::optional<table::RowImage> row);
+  void replace(const RowKey& key, Position position, std::optional<LiveRow> row);
   /// Keeps what a row was where a fork needs it.
   void keep_older(const RowKey& key, OlderRow older);
   /// When what the branch had of the row at the position was replaced or removed; kNoLimit: it is

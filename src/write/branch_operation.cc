@@ -6,6 +6,7 @@
 #include "base/coding.h"
 #include "commit/branch_change.h"
 #include "history/branches.h"
+#include "manifest/hidden_branch.h"
 #include "write/write_operation.h"
 #include "write/writer.h"
 
@@ -97,6 +98,52 @@ Result<BranchReceipt> create_branch(const Writer& writer, std::string_view name,
                                     const BranchOptions& options) {
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::create_branch, who_of(name, options)));
   return make_branch(gateway, name, options);
+}
+
+Result<BranchReceipt> create_tag(const Writer& writer, std::string_view name,
+                                 const BranchOptions& options) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::create_tag, who_of(name, options)));
+  const Status is_valid = manifest::check_branch_name(name);
+  if (!is_valid || options.fence || name == "HEAD") {
+    return Error(ErrorCode::bad_request,
+                 options.fence ? "a tag has no fence"
+                               : "a tag name must be a valid branch name other than HEAD")
+        .with("field", options.fence ? "fence" : "tag");
+  }
+  const std::string stored = manifest::tag_branch_name(name);
+  const auto plan = [&](const manifest::Root& root) -> Result<commit::BranchChange> {
+    commit::BranchChange change;
+    BRAID_ASSIGN(change.branch, history::forked_from(writer.store(), root, options.from));
+    if (!change.branch.head)
+      return Error(ErrorCode::not_found, "the branch has no commit to tag")
+          .with("revision", options.from);
+    change.branch.name = stored;
+    return change;
+  };
+  return change_branch(gateway, stored, options, options.from, plan);
+}
+
+Result<BranchReceipt> delete_tag(const Writer& writer, std::string_view name,
+                                 const BranchOptions& options) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::delete_tag, who_of(name, options)));
+  const std::string stored = manifest::tag_branch_name(name);
+  const auto plan = [&](const manifest::Root& root) -> Result<commit::BranchChange> {
+    const manifest::Branch* const tag = root.branch(stored);
+    if (tag == nullptr)
+      return Error(ErrorCode::not_found, "there is no such tag").with("tag", std::string(name));
+    return commit::BranchChange{commit::BranchChange::Kind::deleted, *tag};
+  };
+  return change_branch(gateway, stored, options, {}, plan);
+}
+
+Status delete_if_unmoved(const Gateway& gateway, const manifest::Branch& branch,
+                         const WriteOptions& options) {
+  const BranchOptions who{
+      .actor = options.actor, .purpose = options.purpose, .fence = options.fence};
+  commit::BranchRequest request{{}, {commit::BranchChange::Kind::deleted, branch}, true};
+  BRAID_ASSIGN(request.batch, branch_batch(gateway, Method::delete_branch, branch.name, who, {}));
+  BRAID_TRY(gateway->change_branch(std::move(request)));
+  return Unit{};
 }
 
 Result<manifest::Branch> target_of(const Writer& writer, const manifest::Root& root,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Creates and deletes branches, also for a load that creates its branch.
+// Creates and deletes branches and tags, also for a load that creates its branch.
 // Threads: any.
 #pragma once
 
@@ -18,6 +18,17 @@ Result<BranchReceipt> create_branch(const Writer& writer, std::string_view name,
 /// Graph::delete_branch().
 Result<BranchReceipt> delete_branch(const Writer& writer, std::string_view name,
                                     const BranchOptions& options);
+
+/// Graph::create_tag().
+Result<BranchReceipt> create_tag(const Writer& writer, std::string_view name,
+                                 const BranchOptions& options);
+/// Graph::delete_tag().
+Result<BranchReceipt> delete_tag(const Writer& writer, std::string_view name,
+                                 const BranchOptions& options);
+/// Deletes a branch, hidden or not, as part of another operation, with that operation's actor,
+/// purpose and fence. `precondition_failed` if its head has moved.
+Status delete_if_unmoved(const Gateway& gateway, const manifest::Branch& branch,
+                         const WriteOptions& options);
 
 /// The branch that a load writes to. It has no incarnation if the load must create it.
 Result<manifest::Branch> target_of(const Writer& writer, const manifest::Root& root,

@@ -42,7 +42,7 @@ Status check_options(const WriteOptions& options) {
       .with("actual", options.key.size());
 }
 
-Status authorise(const OpenOptions& opened, Method method, const WriteOptions& options) {
+Status authorise_method(const OpenOptions& opened, Method method, const WriteOptions& options) {
   if (!opened.authorise || method == Method::commit) return Unit{};  // its scopes are asked
   const MethodTraits traits = traits_of(method);
   return call_out("authorise", [&]() -> Status {
@@ -54,8 +54,8 @@ Status authorise(const OpenOptions& opened, Method method, const WriteOptions& o
   });
 }
 
-Status authorise(const OpenOptions& opened, const WriteOptions& options,
-                 std::span<const DomainRequest> operations) {
+Status authorise_scopes(const OpenOptions& opened, const WriteOptions& options,
+                        std::span<const DomainRequest> operations) {
   if (!opened.authorise) return Unit{};
   std::set<std::pair<std::string_view, std::string_view>> asked;
   for (const DomainRequest& request : operations) {
@@ -83,6 +83,10 @@ Error transaction_too_large(std::string resource, std::size_t limit, std::size_t
 
 }  // namespace
 
+Status Writer::authorise(Method method, const WriteOptions& options) const {
+  return authorise_method(options_.open, method, options);
+}
+
 Result<Gateway> Writer::enter(Method method, const WriteOptions& options,
                               std::span<const DomainRequest> operations) const {  // G13
   BRAID_TRY(check_writable());
@@ -90,8 +94,8 @@ Result<Gateway> Writer::enter(Method method, const WriteOptions& options,
   const Writes writes = traits_of(method).writes;
   if (writes == Writes::rows || writes == Writes::domains) BRAID_TRY(parts_.sequencer.admit());
   BRAID_TRY(check_options(options));
-  BRAID_TRY(authorise(options_.open, method, options));  // G14
-  BRAID_TRY(authorise(options_.open, options, operations));
+  BRAID_TRY(authorise(method, options));  // G14
+  BRAID_TRY(authorise_scopes(options_.open, options, operations));
   return Gateway(method, *this, parts_.sequencer);
 }
 

@@ -52,6 +52,14 @@ enum class Writes : std::uint8_t {
   X(load, "load", rows, kChangeRows)                         \
   X(mutate, "mutate", rows, kChangeRows)                     \
   X(commit, "transaction", domains, kChangeDomain)           \
+  X(merge, "merge", rows, kChangeRows)                       \
+  X(resolve_conflicts, "merge resolve", rows, kChangeRows)   \
+  X(abort_merge, "merge abort", rows, kChangeRows)           \
+  X(revert, "revert", rows, kChangeRows)                     \
+  X(cherry_pick, "cherry-pick", rows, kChangeRows)           \
+  X(apply_schema, "schema apply", rows, kChangeSchema)       \
+  X(create_tag, "tag create", branches, kChangeTags)         \
+  X(delete_tag, "tag delete", branches, kChangeTags)         \
   X(create_branch, "branch create", branches, kCreateBranch) \
   X(delete_branch, "branch delete", branches, kDeleteBranch) \
   X(optimize, "optimize", layers, kOptimize)                 \

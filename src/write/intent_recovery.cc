@@ -207,9 +207,11 @@ Status IntentRecovery::take(const Intent& intent, commit::IntentStep step) {
 
 Status IntentRecovery::roll_forward(const Intent& intent) {
   auto root = roots_.get();
-  const std::shared_ptr<const schema::Schema> schema(root->catalog, &root->catalog->schema());
-  BRAID_ASSIGN(commit::PreparedChange change,
-               commit::read_confirmed(store_.log, intent, *schema, store_.env.random));
+  // A confirmed record holds no rows, so any schema decodes it.
+  BRAID_ASSIGN(
+      commit::PreparedChange change,
+      commit::read_confirmed(store_.log, intent, root->catalogs->schema_at(manifest::kFirstCatalog),
+                             store_.env.random));
   // What the committer would refuse for good. Asking it needs room on the disk; rolling back does
   // not.
   if (const Status fits = commit::check_conditions(change, root->branches); !fits) {
@@ -224,6 +226,7 @@ Status IntentRecovery::roll_forward(const Intent& intent) {
     if (status.error().code() != ErrorCode::corrupt) return status;
     return roll_back(intent, FoundWrite::foreign, std::string(name_of(status.error().code())));
   }
+  const auto schema = root->catalogs->at(change.token.catalog)->schema();
   BRAID_ASSIGN(change.built.changes.tables, indexed_rows(change.pins, schema, store_.fragments));
   // Before the first record: one that cannot be ended is tried again and again.
   root = roots_.get();

@@ -84,7 +84,8 @@ class LoadAttempts {
       return is_one_piece(image.schema()) ? commit_whole(change, image)
                                           : commit_pieces(change, image);
     };
-    return commit_attempts(gateway_, batch, options_, std::move(root), {when_touched(), commit});
+    return commit_attempts(gateway_, batch, options_, std::move(root),
+                           {when_touched(), commit, catalog_.get()});
   }
 
  private:
@@ -232,6 +233,8 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   BRAID_TRY(commit::check_conditions(batch, options.if_commit, branch));
   BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
 
+  const std::shared_ptr<const schema::Catalog> catalog =
+      root->catalogs->at(branch.catalog)->catalog;
   const env::Crew crew(writer.env().workers, options.threads);
   const std::uint64_t rows_bytes = writer.options().load.rows_bytes != 0
                                        ? writer.options().load.rows_bytes
@@ -247,14 +250,14 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
       BRAID_TRY(writer.check_open());
       return read(out, size);
     };
-    BRAID_ASSIGN(const base::Digest digest, read_rows(std::move(source), root->catalog->schema(),
-                                                      crew, progress, rows, record_bytes_max));
+    BRAID_ASSIGN(const base::Digest digest, read_rows(std::move(source), catalog->schema(), crew,
+                                                      progress, rows, record_bytes_max));
     digests.push_back(digest);
   }
   batch.request_digest = request_digest_of(digests, options);
   const table::BuildOptions build{write_mode_of(options.mode), writer.hash_salt(), crew};
   const auto commit = [&](std::shared_ptr<const manifest::Root> on) {
-    return LoadAttempts(gateway, options, rows, root->catalog, build).run(batch, std::move(on));
+    return LoadAttempts(gateway, options, rows, catalog, build).run(batch, std::move(on));
   };
   const bool is_new = branch.incarnation == BranchIncarnation{};
   auto outcome = is_new ? commit_on_new_branch(*forking, batch, options, commit) : commit(root);

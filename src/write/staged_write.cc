@@ -50,9 +50,10 @@ Result<commit::Outcome> StagedWrite::commit(commit::PreparedChange& change) {
   std::uint64_t bytes = 0;
   for (const table::Pin& pin : change.pins) bytes += pin.size_bytes;
   Status confirmed = Unit{};
-  // Recovery would publish a confirmed write without its domain operations, so a transaction stays
-  // unconfirmed and is rolled back after a crash.
-  if (bytes >= writer_.options().confirm_bytes_min && change.operations.empty())
+  // Recovery would publish a confirmed write without its domain operations, second parent or
+  // schema, so a transaction stays unconfirmed and is rolled back after a crash.
+  if (bytes >= writer_.options().confirm_bytes_min && change.operations.empty() &&
+      change.revision.empty())
     confirmed = confirm(change);
   auto outcome = confirmed ? publish(change) : Result<commit::Outcome>(confirmed.error());
   if (outcome || is_unknown(outcome.error())) return outcome;

@@ -30,24 +30,6 @@ Status stage(const Writer& writer, commit::PreparedChange& change, const schema:
   return Unit{};
 }
 
-/// A change that has not been built yet. `attempt` counts from 1.
-commit::PreparedChange begin_change(commit::MutationBatch&& batch, const CommitId& commit,
-                                    const WriteOptions& options, const manifest::Root& root,
-                                    const manifest::Branch& branch, int attempt) {
-  commit::PreparedChange change;
-  change.batch = std::move(batch);
-  change.commit_id = commit;
-  change.token = {root.position, branch.incarnation,
-                  branch.head ? std::optional(branch.head->id) : std::nullopt,
-                  root.counters.catalog};
-  change.if_commit = options.if_commit;
-  change.key_is_callers = !options.key.empty();
-  // A chosen key was looked up in the first root or a later one; one that was drawn is new. Of a
-  // later attempt, nobody looked it up.
-  change.key_unused_at = attempt == 1 ? root.position : Position{};
-  return change;
-}
-
 Status check_without_branch(std::span<const DomainRequest> operations,
                             const WriteOptions& options) {
   if (operations.empty()) {
@@ -69,6 +51,22 @@ Status check_without_branch(std::span<const DomainRequest> operations,
 }
 
 }  // namespace
+
+commit::PreparedChange begin_change(commit::MutationBatch&& batch, const CommitId& commit,
+                                    const WriteOptions& options, const manifest::Root& root,
+                                    const manifest::Branch& branch, int attempt) {
+  commit::PreparedChange change;
+  change.batch = std::move(batch);
+  change.commit_id = commit;
+  change.token = {root.position, branch.incarnation,
+                  branch.head ? std::optional(branch.head->id) : std::nullopt, branch.catalog};
+  change.if_commit = options.if_commit;
+  change.key_is_callers = !options.key.empty();
+  // A chosen key was looked up in the first root or a later one; one that was drawn is new. Of a
+  // later attempt, nobody looked it up.
+  change.key_unused_at = attempt == 1 ? root.position : Position{};
+  return change;
+}
 
 Receipt to_receipt(const commit::Outcome& outcome, const std::string& key) {
   const commit::StoredReceipt& stored = outcome.receipt;
@@ -103,7 +101,7 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
   BRAID_ASSIGN(auto answered, staged.arm(change.batch));
   if (answered) return *std::move(answered);
   BRAID_TRY(writer.check_open());  // whoever opens the graph next waits for this call
-  BRAID_TRY(stage(writer, change, image.schema(), staged.id(), crew));
+  BRAID_TRY(stage(writer, change, change.schema(image), staged.id(), crew));
   return staged.commit(change);
 }
 
@@ -122,6 +120,10 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
     }
     commit::PreparedChange change =
         begin_change(std::move(batch), commit, options, *root, *branch, attempt);
+    if (root->catalogs->at(branch->catalog)->catalog.get() != attempts.catalog) {
+      batch = std::move(change.batch);
+      return commit::read_set_changed(change, commit::kSchemaMember, root->position);
+    }
     auto outcome = attempts.commit(change, history::image_of(writer.store(), root, *branch));
     const bool is_repeated = !outcome && outcome.error().code() == ErrorCode::read_set_changed &&
                              attempts.when_touched == WhenTouched::kPreparedAgain &&
@@ -137,6 +139,31 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
   }
 }
 
+namespace {
+
+/// Plans the request for the schema that its branch has at `root`, and commits it.
+Result<commit::Outcome> commit_planned(const Gateway& gateway, const WriteRequest& request,
+                                       const WriteOptions& options, commit::MutationBatch& batch,
+                                       std::shared_ptr<const manifest::Root> root) {
+  const Writer& writer = gateway.writer();
+  BRAID_ASSIGN(const manifest::Branch* branch, history::find_branch(*root, options.branch));
+  BRAID_TRY(commit::check_conditions(batch, options.if_commit, *branch));
+  const auto catalog = root->catalogs->at(branch->catalog)->catalog;
+  BRAID_ASSIGN(const WriteRequest::Plan plan, request.plan(catalog));
+  BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
+  const auto commit = [&](commit::PreparedChange& change, const table::Image& image) {
+    change.build = plan.build;
+    change.operations = request.operations;
+    return commit_built(gateway, change, image, plan.when_touched,
+                        env::Crew(writer.env().workers, 0));
+  };
+  // A copy of the function would be allocated.
+  return commit_attempts(gateway, batch, options, std::move(root),
+                         {plan.when_touched, std::cref(commit), catalog.get()});
+}
+
+}  // namespace
+
 Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request,
                                const WriteOptions& options) {
   BRAID_ASSIGN(const Gateway gateway, writer.enter(request.method, options, request.operations));
@@ -150,25 +177,27 @@ Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request
     BRAID_ASSIGN(const auto answered, gateway.find_answer(batch));
     if (answered) return to_receipt(*answered, options.key);
   }
-  BRAID_ASSIGN(const manifest::Branch* branch, history::find_branch(*root, options.branch));
-  BRAID_TRY(commit::check_conditions(batch, options.if_commit, *branch));
-  BRAID_ASSIGN(const WriteRequest::Plan plan, request.plan(root->catalog));
-  BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
-  const auto commit = [&](commit::PreparedChange& change, const table::Image& image) {
-    change.build = plan.build;
-    change.operations = request.operations;
-    return commit_built(gateway, change, image, plan.when_touched,
-                        env::Crew(writer.env().workers, 0));
-  };
-  const Attempts attempts{plan.when_touched, std::cref(commit)};  // a copy would be allocated
-  BRAID_ASSIGN(const commit::Outcome outcome,
-               commit_attempts(gateway, batch, options, std::move(root), attempts));
-  return to_receipt(outcome, batch.idempotency_key);
+  for (int attempt = 1;; ++attempt) {
+    auto outcome = commit_planned(gateway, request, options, batch, std::move(root));
+    if (outcome) return to_receipt(*outcome, batch.idempotency_key);
+    const std::string* const member = outcome.error().detail("member");
+    if (member == nullptr || *member != commit::kSchemaMember || attempt == kAttemptsMax)
+      return std::move(outcome).error();
+    BRAID_ASSIGN(root, writer.root());
+    BRAID_ASSIGN(const auto answered, gateway.stored_answer(batch));
+    if (answered) return to_receipt(*answered, batch.idempotency_key);
+  }
 }
 
 Result<Receipt> commit_operations(const Writer& writer, std::span<const DomainRequest> operations,
                                   const WriteOptions& options) {
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::commit, options, operations));
+  return commit_operations(gateway, operations, options);
+}
+
+Result<Receipt> commit_operations(const Gateway& gateway, std::span<const DomainRequest> operations,
+                                  const WriteOptions& options) {
+  const Writer& writer = gateway.writer();
   BRAID_TRY(check_without_branch(operations, options));
   manifest::Branch scope;
   scope.name = operations.front().domain;

@@ -25,6 +25,11 @@ inline constexpr int kAttemptsBesideOthers = 2;
 /// What the caller is told of an outcome.
 Receipt to_receipt(const commit::Outcome& outcome, const std::string& key);
 
+/// A change that has not been built yet. `attempt` counts from 1.
+commit::PreparedChange begin_change(commit::MutationBatch&& batch, const CommitId& commit,
+                                    const WriteOptions& options, const manifest::Root& root,
+                                    const manifest::Branch& branch, int attempt);
+
 /// What becomes of a change when others have written what it relied on.
 enum class WhenTouched : std::uint8_t {
   kPreparedAgain,  ///< by the committer, if it fits into a record; else `read_set_changed`
@@ -40,6 +45,8 @@ struct Attempts {
   WhenTouched when_touched = WhenTouched::kRefused;
   /// Builds the change on the image and commits it, once. It leaves the change its batch.
   std::function<Result<commit::Outcome>(commit::PreparedChange&, const table::Image&)> commit;
+  /// The catalog that `commit` was made for. If the branch has another: `read_set_changed`.
+  const schema::Catalog* catalog = nullptr;
 };
 /// Commits on the batch's branch as `root` has it, and on later roots as often as it takes and is
 /// allowed. `not_found` if the branch has gone; otherwise what the last attempt said.
@@ -57,7 +64,7 @@ struct WriteRequest {
   Method method = Method::mutate;
   /// Of what the client sent.
   base::Digest digest{};
-  /// Asked once, unless the key was used before.
+  /// Asked unless the key was used before, and again if the schema changes meanwhile.
   std::function<Result<Plan>(const std::shared_ptr<const schema::Catalog>& catalog)> plan;
   /// Domain operations that commit with the rows.
   std::span<const DomainRequest> operations = {};
@@ -69,6 +76,10 @@ Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request
 
 /// Commits domain operations without a graph mutation. Errors: those of Graph::commit().
 Result<Receipt> commit_operations(const Writer& writer, std::span<const DomainRequest> operations,
+                                  const WriteOptions& options);
+
+/// The same for a caller that has been admitted and authorised.
+Result<Receipt> commit_operations(const Gateway& gateway, std::span<const DomainRequest> operations,
                                   const WriteOptions& options);
 
 }  // namespace braid::write

@@ -59,6 +59,10 @@ class Writer {
   Result<Gateway> enter(Method method, const WriteOptions& options,
                         std::span<const DomainRequest> operations = {}) const;
 
+  /// `denied` unless the actor may use the method. For an operation that turns out to need a second
+  /// permission.
+  Status authorise(Method method, const WriteOptions& options) const;
+
   /// `unavailable` once the graph has begun to close.
   Status check_open() const;
   /// Also fails if the graph's directory has moved or the clock is far from the graph's time.

@@ -103,7 +103,8 @@ TEST_F(Domains, TheRowsOfATransactionAreFoundByAConflictCheckThatReadsTheLog) {
   const auto before = *core->root();
   commit::PreparedChange change;
   change.token = {before->position, BranchIncarnation{1}, {}, before->counters.catalog};
-  change.built.footprint.tables = {before->catalog->schema().node_types().front().id};
+  change.built.footprint.tables = {
+      before->catalogs->schema_at(manifest::kFirstCatalog).node_types().front().id};
   const auto touched = [&] {
     return *commit::touched_since(change, core->log(), **core->root(), core->fragments());
   };

@@ -377,7 +377,7 @@ TEST_F(BranchesTest, FoldOfAForkThatIsNotWhatItShowsIsFound) {
   put("m00", 100, "dev");
   const auto root = *core_->root();
   const manifest::Branch& dev = *root->branch("dev");
-  const TableId items = root->catalog->schema().node_type("Item")->id;
+  const TableId items = root->catalogs->schema_at(manifest::kFirstCatalog).node_type("Item")->id;
   const auto loaded =
       root->layers->at(items, root->branch("main")->incarnation, root->position)->pinned;
   // It has every row, but one of them as it was.

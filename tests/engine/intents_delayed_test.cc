@@ -223,7 +223,8 @@ TEST_F(DelayedIntent, IsNotJudgedByAStateThatCannotBeRead) {
   ASSERT_GOOD(core.load(rows_of(item("i000003", 7)), {}));  // so the state is asked
   manifest::Root root = **core.root();
   const auto change = commit::read_confirmed(core.log(), graph_.intents().at(0),
-                                             root.catalog->schema(), graph_.machine.random);
+                                             root.catalogs->schema_at(manifest::kFirstCatalog),
+                                             graph_.machine.random);
   ASSERT_GOOD(change);
   const auto touched = [&] {
     return commit::touched_since(*change, core.log(), root, core.fragments());

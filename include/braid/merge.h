@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+// Options and results for merges, reverts, cherry-picks and schema changes (docs/user/merging.md,
+// docs/user/schema-changes.md).
+//
+// Layer: columnar.
+// Threads: values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "braid/graph_types.h"
+#include "braid/history.h"
+
+namespace braid {
+
+/// *Ours* is the branch that is written to; *theirs* is what is merged into it.
+enum class MergeStrategy : std::uint8_t {
+  kFail,    ///< report the conflicts and change nothing
+  kOurs,    ///< resolve every conflict in favour of the target
+  kTheirs,  ///< resolve every conflict in favour of the source
+  kManual,  ///< as kFail, but keep the merge pending for Graph::resolve_conflicts()
+};
+
+/// The answer to one conflict.
+struct ConflictResolution {
+  enum class Choice : std::uint8_t { kOurs, kTheirs, kValue };
+  /// MergeConflict::id.
+  std::string conflict;
+  Choice choice = Choice::kOurs;
+  /// For kValue, which applies only to a conflict about the value of one property.
+  Value value = {};
+  friend bool operator==(const ConflictResolution&, const ConflictResolution&) = default;
+};
+
+struct MergeConflict {
+  enum class Kind : std::uint8_t {
+    kDivergentInsert,
+    kDivergentUpdate,
+    kDeleteVsUpdate,
+    kOrphanEdge,
+    kUniqueViolation,
+    kCardinalityViolation,
+    kValueConstraintViolation,
+    kSchemaConflict,
+  };
+  /// Derived from the other members, so it changes when one of the values does.
+  std::string id = {};
+  Kind kind = Kind::kDivergentUpdate;
+  std::string type = {};
+  bool is_edge = false;
+  /// The row's id; empty for a schema conflict. For a cardinality violation, the source node's.
+  std::string row = {};
+  /// Empty if the conflict is about a whole row or type.
+  std::string property = {};
+  /// The property's value, the row as an object, the number of edges, or a declaration as text.
+  /// Null where it does not exist.
+  Value base = {};
+  Value ours = {};
+  Value theirs = {};
+  std::string message = {};
+  /// Absent while the conflict is unresolved.
+  std::optional<ConflictResolution> resolution = {};
+  friend bool operator==(const MergeConflict&, const MergeConflict&) = default;
+};
+/// "divergent_insert", "schema_conflict" and so on.
+const char* name_of(MergeConflict::Kind kind);
+
+/// `branch` is the target.
+struct MergeOptions : WriteOptions {
+  MergeStrategy strategy = MergeStrategy::kFail;
+  /// Delete the source branch in the same commit. Only for Graph::merge().
+  bool delete_source = false;
+};
+
+struct MergeResult {
+  enum class Outcome : std::uint8_t {
+    kAlreadyUpToDate,  ///< there is nothing to bring in, and no commit
+    kFastForward,      ///< the target had no commits of its own since the merge base
+    kMerged,
+    kConflicts,  ///< at least one conflict is unresolved; the branch is unchanged
+  };
+  Outcome outcome = Outcome::kAlreadyUpToDate;
+  /// The commits that were compared with the target; absent for an empty graph.
+  std::optional<CommitId> base = {};
+  std::optional<CommitId> source = {};
+  /// Resolved and unresolved. A replayed result has none.
+  std::vector<MergeConflict> conflicts = {};
+  /// What changes on the target.
+  std::vector<SchemaChange> schema = {};
+  std::vector<TypeChange> changes = {};
+  bool source_deleted = false;
+  /// Absent for a plan and for kConflicts.
+  std::optional<Receipt> receipt = {};
+};
+
+/// A merge that was started with MergeStrategy::kManual and is neither committed nor aborted.
+struct PendingMerge {
+  /// As it was passed to Graph::merge().
+  std::string source;
+  bool delete_source = false;
+  /// What the merge would do now, with the resolutions so far.
+  MergeResult plan = {};
+};
+
+/// A row that does not satisfy a new schema.
+struct SchemaViolation {
+  /// "required", "type", "range", "check", "unique", "endpoint" or "cardinality".
+  std::string constraint;
+  std::string type;
+  std::string id;
+  std::string property = {};
+  std::string message = {};
+};
+
+struct SchemaPlan {
+  /// Empty if the schema stays as it is, or only its order or layout changes.
+  std::vector<SchemaChange> changes = {};
+  /// The first 10. The schema can be applied only if there is none.
+  std::vector<SchemaViolation> violations = {};
+  std::uint64_t violation_count = 0;
+  /// "Type" or "Type.property" for each one that is dropped while it holds data.
+  std::vector<std::string> dropped_data = {};
+};
+
+struct SchemaOptions : WriteOptions {
+  /// Allows the change to drop types or properties that hold data.
+  bool allow_drop = false;
+};
+
+struct SchemaResult {
+  std::vector<SchemaChange> changes = {};
+  /// Without a commit if the branch has this schema already.
+  Receipt receipt = {};
+};
+
+}  // namespace braid

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "history/ancestry.h"
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "commit/record.h"
+#include "history/branches.h"
+#include "manifest/hidden_branch.h"
+#include "state/keys.h"
+
+namespace braid::history {
+namespace {
+
+constexpr std::size_t kIdDigits = 26;
+constexpr std::size_t kPrefixDigitsMin = 4;
+constexpr std::size_t kCandidatesShown = 5;
+
+Error no_revision(const manifest::Root& root, std::string_view text) {
+  const Error as_branch = no_branch(root, text);
+  Error error(ErrorCode::not_found, "there is no such branch, tag or commit");
+  for (const auto& [name, value] : as_branch.details()) error = error.with(name, value);
+  return error;
+}
+
+Result<Revision> commit_by_prefix(const manifest::Root& root, std::string_view text) {
+  std::string prefix(text);
+  for (char& c : prefix) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  if (prefix.size() < kPrefixDigitsMin || prefix.size() > kIdDigits) return no_revision(root, text);
+  const auto lowest = Ulid::parse(prefix + std::string(kIdDigits - prefix.size(), '0'));
+  if (!lowest) return no_revision(root, text);
+  std::vector<manifest::CommitRef> found;
+  Status status = Unit{};
+  BRAID_TRY(root.view().scan(state::commit_key(CommitId{*lowest}), state::commit_prefix(),
+                             [&](std::string_view key, std::string_view value) {
+                               const auto id = state::decode_commit_key(key);
+                               const auto position = state::decode_position_value(value);
+                               if (!id || !position) status = id ? position.error() : id.error();
+                               if (!status || !id->to_string().starts_with(prefix)) return false;
+                               // The state may be ahead of the root.
+                               if (*position <= root.position) found.push_back({*id, *position});
+                               return found.size() < kCandidatesShown;
+                             }));
+  BRAID_TRY(std::move(status));
+  if (found.size() == 1) return Revision(found.front());
+  if (found.empty()) {
+    if (prefix.size() < kIdDigits) return no_revision(root, text);
+    return Error(ErrorCode::not_found, "there is no such commit").with("commit", prefix);
+  }
+  std::vector<std::string> ids;
+  for (const manifest::CommitRef& commit : found) ids.push_back(commit.id.to_string());
+  return Error(ErrorCode::bad_request, "several commit ids begin with this prefix")
+      .with("value", prefix)
+      .with("candidates", fmt::format("{}", fmt::join(ids, ", ")))
+      .with("remedy", "give more characters; the first 10 encode the time");
+}
+
+const manifest::Branch* branch_or_tag(const manifest::Root& root, std::string_view name) {
+  if (manifest::is_hidden(name)) return nullptr;
+  const manifest::Branch* const branch = root.branch(name);
+  return branch != nullptr ? branch : root.branch(manifest::tag_branch_name(name));
+}
+
+struct AncestorStep {
+  bool is_nth_parent = false;
+  std::uint64_t count = 1;
+};
+
+/// Removes a trailing `~N` or `^N` from `text`.
+std::optional<AncestorStep> take_last_step(std::string_view& text) {
+  const std::size_t sign = text.find_last_not_of("0123456789");
+  if (sign == std::string_view::npos || (text[sign] != '~' && text[sign] != '^'))
+    return std::nullopt;
+  AncestorStep step{text[sign] == '^'};
+  const std::string_view digits = text.substr(sign + 1);
+  if (!digits.empty() &&
+      std::from_chars(digits.data(), digits.data() + digits.size(), step.count).ec != std::errc()) {
+    step.count = UINT64_MAX;
+  }
+  text = text.substr(0, sign);
+  return step;
+}
+
+Result<Revision> follow_step(const log::CommitLog& log, Revision at, const AncestorStep& step) {
+  for (std::uint64_t left = step.count; left > 0 && at; --left) {
+    BRAID_ASSIGN(const CommitLinks links, links_at(log, at->position));
+    if (step.is_nth_parent)
+      return step.count <= links.parents.size() ? Revision(links.parents[step.count - 1])
+                                                : Revision();
+    at = links.first_parent();
+  }
+  return at;
+}
+
+/// A set of branches, as bits.
+using Reach = std::vector<bool>;
+
+}  // namespace
+
+Result<CommitLinks> links_of(const log::Record& record) {
+  const std::string* const bound = record.section(state::number_of(state::SectionTag::bound));
+  if (bound == nullptr) {
+    return Error(ErrorCode::bad_request, "this commit changed no graph data and is on no branch")
+        .with("position", record.position.value)
+        .with("remedy", "name a commit from the log of a branch");
+  }
+  CommitLinks links;
+  BRAID_ASSIGN(links.meta, manifest::decode_commit_meta(*bound));
+  links.parents = links.meta.parents;
+  if (const std::string* const merge = record.section(state::number_of(state::SectionTag::merge))) {
+    BRAID_ASSIGN(const commit::MergeSource source, commit::decode_merge_source(*merge));
+    links.is_fast_forward = source.base == links.first_parent();
+    if (links.parents.empty()) links.parents.push_back(*source.fork.head);
+  }
+  return links;
+}
+
+Result<CommitLinks> links_at(const log::CommitLog& log, Position position) {
+  BRAID_ASSIGN(const log::Record record, log::read_one(log, position));
+  return links_of(record);
+}
+
+Result<Revision> merge_base(const log::CommitLog& log, const Revision& first,
+                            const Revision& second) {
+  if (!first || !second) return Revision();
+  // A parent has a lower position than its children, so a commit is complete when it is taken.
+  std::map<Position, std::pair<CommitId, unsigned>> frontier;
+  const auto reach = [&](const manifest::CommitRef& commit, unsigned sides) {
+    frontier.try_emplace(commit.position, commit.id, 0).first->second.second |= sides;
+  };
+  reach(*first, 1);
+  reach(*second, 2);
+  while (!frontier.empty()) {
+    const auto newest = frontier.extract(std::prev(frontier.end()));
+    const auto& [id, sides] = newest.mapped();
+    if (sides == 3) return Revision({id, newest.key()});
+    if (frontier.empty()) break;  // the other side has no more ancestors
+    BRAID_ASSIGN(const CommitLinks links, links_at(log, newest.key()));
+    for (const manifest::CommitRef& parent : links.parents) reach(parent, sides);
+  }
+  return Revision();
+}
+
+Result<std::vector<manifest::Fork>> merge_bases_of_all(const log::CommitLog& log,
+                                                       const manifest::BranchMap& branches) {
+  struct Node {
+    Reach reach;
+    /// Two branches meet here that met at no later commit.
+    bool is_base = false;
+  };
+  std::map<Position, Node> frontier;
+  for (const manifest::Branch* const branch : branches.list()) {
+    if (branch->head && !manifest::is_merge_reference(branch->name))
+      frontier[branch->head->position] = {};
+  }
+  std::size_t index = 0;
+  for (auto& [position, node] : frontier) {
+    node.reach.resize(frontier.size());
+    node.reach[index++] = true;
+  }
+  const Reach all(frontier.size(), true);
+  const auto is_settled = [&](const auto& entry) {
+    return entry.second.reach == all && !entry.second.is_base;
+  };
+  std::vector<manifest::Fork> bases;
+  while (!std::all_of(frontier.rbegin(), frontier.rend(), is_settled)) {
+    const auto newest = frontier.extract(std::prev(frontier.end()));
+    const Reach& reach = newest.mapped().reach;
+    BRAID_ASSIGN(const CommitLinks links, links_at(log, newest.key()));
+    if (newest.mapped().is_base) bases.push_back({links.meta.branch, newest.key()});
+    if (frontier.empty()) break;
+    for (const manifest::CommitRef& parent : links.parents) {
+      const auto [found, is_new] = frontier.try_emplace(parent.position, Node{reach});
+      if (is_new) continue;
+      Reach joined = found->second.reach;
+      for (std::size_t i = 0; i < joined.size(); ++i) joined[i] = joined[i] || reach[i];
+      found->second.is_base =
+          joined != reach && (found->second.is_base || joined != found->second.reach);
+      found->second.reach = std::move(joined);
+    }
+  }
+  return bases;
+}
+
+Result<Revision> resolve(const Store& store, const manifest::Root& root, std::string_view text,
+                         std::string_view head_branch) {
+  // A name wins over a step: a branch may be called "a~1".
+  std::vector<AncestorStep> steps;
+  std::string_view name = text;
+  const manifest::Branch* named = branch_or_tag(root, name);
+  while (named == nullptr) {
+    const std::optional<AncestorStep> step = take_last_step(name);
+    if (!step) break;
+    steps.push_back(*step);
+    named = branch_or_tag(root, name);
+  }
+  if (named == nullptr && name == "HEAD") {
+    BRAID_ASSIGN(named, find_branch(root, head_branch));
+  }
+  Revision at;
+  if (named != nullptr) {
+    at = named->head;
+  } else {
+    BRAID_ASSIGN(at, commit_by_prefix(root, name));
+  }
+  for (auto step = steps.rbegin(); step != steps.rend(); ++step) {
+    BRAID_ASSIGN(at, follow_step(store.log, at, *step));
+    if (!at)
+      return Error(ErrorCode::not_found, "the commit has no such ancestor")
+          .with("revision", std::string(text));
+  }
+  return at;
+}
+
+}  // namespace braid::history

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// The graph of commits: parents, merge bases and revisions.
+// Threads: any.
+#pragma once
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "history/store.h"
+
+namespace braid::history {
+
+/// A commit, or none: the empty graph before the first commit.
+using Revision = std::optional<manifest::CommitRef>;
+
+struct CommitLinks {
+  manifest::CommitMeta meta;
+  /// As `meta.parents`, but a merge into an empty branch has its source here.
+  std::vector<manifest::CommitRef> parents;
+  /// Whether it is a merge whose base is its first parent, or that has no first parent.
+  bool is_fast_forward = false;
+
+  Revision first_parent() const { return meta.parents.empty() ? Revision() : meta.parents.front(); }
+};
+Result<CommitLinks> links_of(const log::Record& record);
+Result<CommitLinks> links_at(const log::CommitLog& log, Position position);
+
+/// The common ancestor, over all parents, that was committed last. No other common ancestor
+/// descends from it. Reads the commits of both sides since then.
+Result<Revision> merge_base(const log::CommitLog& log, const Revision& first,
+                            const Revision& second);
+
+/// Every commit that is the merge base of two branches or tags, and possibly a few more. Merging
+/// them into each other makes no other existing commit a base, except their present heads.
+Result<std::vector<manifest::Fork>> merge_bases_of_all(const log::CommitLog& log,
+                                                       const manifest::BranchMap& branches);
+
+/// The commit that a revision text names (braid/history.h). It may be one that changed only domain
+/// data. `not_found`; `bad_request` for an ambiguous prefix.
+Result<Revision> resolve(const Store& store, const manifest::Root& root, std::string_view text,
+                         std::string_view head_branch = manifest::kMainBranch);
+
+}  // namespace braid::history

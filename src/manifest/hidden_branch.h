@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tags and merge references are stored as branches that cannot be written, under names that no user
+// can choose. Like any branch, they keep the history that they point to readable.
+//
+// A merge reference points to the last commit that was merged from a branch. It keeps that branch's
+// commits readable after the branch is deleted, until cleanup finds that no merge needs them.
+// Threads: pure functions.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "braid/ids.h"
+
+namespace braid::manifest {
+
+// These prefixes are stored. Branch names may not contain control characters.
+inline constexpr std::string_view kTagPrefix = "\001tag/";
+inline constexpr std::string_view kMergeReferencePrefix = "\001merged/";
+
+inline bool is_hidden(std::string_view branch_name) { return branch_name.starts_with('\001'); }
+
+inline std::string tag_branch_name(std::string_view tag) {
+  return std::string(kTagPrefix).append(tag);
+}
+/// The tag's name if the branch is a tag.
+inline std::optional<std::string_view> tag_name_of(std::string_view branch_name) {
+  if (!branch_name.starts_with(kTagPrefix)) return std::nullopt;
+  return branch_name.substr(kTagPrefix.size());
+}
+
+inline std::string merge_reference_name(BranchIncarnation source) {
+  return std::string(kMergeReferencePrefix) + std::to_string(source.value);
+}
+inline bool is_merge_reference(std::string_view branch_name) {
+  return branch_name.starts_with(kMergeReferencePrefix);
+}
+
+}  // namespace braid::manifest

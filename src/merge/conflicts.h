@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// Collects the conflicts of one merge and looks up their resolutions.
+// Threads: one.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "braid/merge.h"
+
+namespace braid::merge {
+
+/// An index into Sides.
+enum Side : std::size_t { kBase, kOurs, kTheirs };
+template <class T>
+using Sides = std::array<T, 3>;
+
+/// By conflict id.
+using Resolutions = std::map<std::string, ConflictResolution>;
+
+class Conflicts {
+ public:
+  /// A resolution in `given`, which outlives this, wins over the strategy.
+  Conflicts(MergeStrategy strategy, const Resolutions& given)
+      : strategy_(strategy), given_(&given) {}
+
+  /// Gives the conflict its id and, if there is one, its resolution.
+  MergeConflict resolved(MergeConflict conflict) const;
+  /// Replaces an earlier conflict with the same id.
+  void add(MergeConflict conflict);
+  /// Both; returns the resolution.
+  std::optional<ConflictResolution> report(MergeConflict conflict);
+
+  bool are_all_resolved() const;
+  std::vector<MergeConflict> take() && { return std::move(all_); }
+
+ private:
+  MergeStrategy strategy_;
+  const Resolutions* given_;
+  std::vector<MergeConflict> all_;
+  std::map<std::string, std::size_t> index_by_id_;
+};
+
+/// The side that a resolution chooses. Without one it is ours, so that planning can go on.
+Side winner_of(const std::optional<ConflictResolution>& resolution);
+
+}  // namespace braid::merge

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "merge/constraint_resolver.h"
+
+#include <cmath>
+#include <limits>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "columnar/convert.h"
+#include "columnar/value_text.h"
+#include "merge/violations.h"
+
+namespace braid::merge {
+namespace {
+
+class ViolationResolver {
+ public:
+  ViolationResolver(Draft& draft, const MergedTables& tables) : draft_(draft), tables_(tables) {}
+
+  Result<MergeConflict> conflict_of(const Violation& violation) const {
+    using Kind = MergeConflict::Kind;
+    const MergedTable& table = tables_.at(violation.type->id);
+    Sides<Value> values;
+    Kind kind = Kind::kCardinalityViolation;
+    if (violation.kind == Violation::Kind::kCardinality) {
+      for (const Side side : {kBase, kOurs, kTheirs}) {
+        BRAID_ASSIGN(const auto edges, table.edges_from(side, violation.id));
+        values[side] = std::uint64_t{edges.size()};
+      }
+    } else if (violation.kind == Violation::Kind::kUnique) {
+      kind = Kind::kUniqueViolation;
+      BRAID_ASSIGN(values, tuples_of(table, violation));
+    } else {
+      const bool is_orphan = violation.kind == Violation::Kind::kEndpoint;
+      kind = is_orphan ? Kind::kOrphanEdge : Kind::kValueConstraintViolation;
+      BRAID_ASSIGN(const auto rows, table.rows(violation.id));
+      for (const Side side : {kBase, kOurs, kTheirs}) {
+        values[side] = is_orphan ? table.row_value(rows[side])
+                                 : table.cell_value(rows[side], violation.members);
+      }
+    }
+    return MergeConflict{{},
+                         kind,
+                         violation.type->name,
+                         violation.type.is_edge,
+                         violation.id,
+                         violation.property(),
+                         values[kBase],
+                         values[kOurs],
+                         values[kTheirs],
+                         violation.message};
+  }
+
+  Status apply(const Violation& violation, const ConflictResolution& resolution) {
+    const MergedTable& table = tables_.at(violation.type->id);
+    const Side winner = winner_of(resolution);
+    switch (violation.kind) {
+      case Violation::Kind::kValue:
+        if (resolution.choice == ConflictResolution::Choice::kValue)
+          return set_value(violation, resolution.value);
+        return take(table, violation.id, winner, violation.members);
+      case Violation::Kind::kUnique:
+        for (const std::string& id : violation.rows)
+          BRAID_TRY(take(table, id, winner, violation.members));
+        return Unit{};
+      case Violation::Kind::kEndpoint: return take_edge(table, violation.id, winner);
+      case Violation::Kind::kCardinality: return take_edges(table, violation, winner);
+    }
+    return Unit{};
+  }
+
+ private:
+  /// For each side, an object with the tuple of each row that the side has.
+  static Result<Sides<Value>> tuples_of(const MergedTable& table, const Violation& violation) {
+    Sides<Value::Object> objects;
+    for (const std::string& id : violation.rows) {
+      BRAID_ASSIGN(const auto rows, table.rows(id));
+      for (const Side side : {kBase, kOurs, kTheirs}) {
+        if (!rows[side]) continue;
+        objects[side].names.push_back(id);
+        objects[side].values.push_back(table.cell_value(rows[side], violation.members));
+      }
+    }
+    return Sides<Value>{objects[kBase], objects[kOurs], objects[kTheirs]};
+  }
+
+  Status set_value(const Violation& violation, const Value& value) {
+    const std::size_t property = violation.members.front().property;
+    BRAID_ASSIGN(Draft::Row* const row, draft_.row(violation.type->id, violation.id));
+    if (!row->after) return Unit{};
+    BRAID_ASSIGN(row->after->values[property],
+                 resolution_value(*violation.type.record, property, value));
+    return Unit{};
+  }
+
+  /// Gives a row the winner's values in `cell`, or the winner's whole row, or removes it.
+  Status take(const MergedTable& table, const std::string& id, Side winner, const Cell& cell) {
+    BRAID_ASSIGN(auto rows, table.rows(id));
+    BRAID_ASSIGN(Draft::Row* const row, draft_.row(table.type()->id, id));
+    if (rows[winner] && row->after) {
+      copy_cell(*rows[winner], *row->after, cell);
+    } else {
+      row->after = std::move(rows[winner]);
+    }
+    return Unit{};
+  }
+
+  /// The edge exists with both endpoints if the winner has them; otherwise it is removed.
+  Status take_edge(const MergedTable& edges, const std::string& id, Side winner) {
+    BRAID_TRY(take(edges, id, winner, edges.cells().front()));
+    BRAID_ASSIGN(Draft::Row* const edge, draft_.row(edges.type()->id, id));
+    const schema::Schema& schema = draft_.schema();
+    const schema::EdgeType& type = *edges.type().edge();
+    for (const auto& [nodes, end] : {std::pair(&schema.from_type(type), &table::RowImage::src),
+                                     std::pair(&schema.to_type(type), &table::RowImage::dst)}) {
+      if (!edge->after) break;
+      const std::string& node = *edge->after.*end;
+      BRAID_ASSIGN(bool exists, draft_.exists(nodes->id, node));
+      if (exists) continue;
+      BRAID_TRY(take(tables_.at(nodes->id), node, winner, {}));
+      BRAID_ASSIGN(exists, draft_.exists(nodes->id, node));
+      if (!exists) edge->after.reset();
+    }
+    return Unit{};
+  }
+
+  /// The node has exactly the winner's edges, or is removed if the winner lacks it.
+  Status take_edges(const MergedTable& edges, const Violation& violation, Side winner) {
+    BRAID_ASSIGN(std::vector<std::string> ids, edges.edges_from(winner, violation.id));
+    ids.insert(ids.end(), violation.rows.begin(), violation.rows.end());
+    for (const std::string& id : ids) BRAID_TRY(take(edges, id, winner, edges.cells().front()));
+    return take(tables_.at(draft_.schema().from_type(*edges.type().edge()).id), violation.id,
+                winner, {});
+  }
+
+  Draft& draft_;
+  const MergedTables& tables_;
+};
+
+}  // namespace
+
+Result<Value> resolution_value(const schema::RecordType& type, std::size_t property,
+                               const Value& value) {
+  using columnar::ScalarKind;
+  const ScalarKind kind = type.properties[property].type.kind;
+  Value converted = columnar::convert_exactly(value, kind);
+  // A caller that has only JSON cannot express these types.
+  const std::string* const text = value.as<std::string>();
+  if (text != nullptr && kind == ScalarKind::date) {
+    BRAID_ASSIGN(converted, columnar::parse_date(*text));
+  } else if (text != nullptr && kind == ScalarKind::date_time) {
+    BRAID_ASSIGN(converted, columnar::parse_date_time(*text));
+  } else if (kind == ScalarKind::f32 || kind == ScalarKind::f64) {
+    const auto* const whole = value.as<std::int64_t>();
+    const auto* const real = value.as<double>();
+    const double number = whole != nullptr  ? static_cast<double>(*whole)
+                          : real != nullptr ? *real
+                                            : NAN;
+    if (kind == ScalarKind::f64 && !std::isnan(number)) converted = number;
+    if (kind == ScalarKind::f32 && std::abs(number) <= std::numeric_limits<float>::max())
+      converted = static_cast<float>(number);
+  }
+  BRAID_TRY(table::check_assigned(type, property, converted));
+  return converted;
+}
+
+Result<std::optional<Deadlock>> resolve_violations(Draft& draft, const MergedTables& tables,
+                                                   Conflicts& conflicts) {
+  ViolationResolver resolver(draft, tables);
+  std::set<std::string> applied;
+  for (bool has_progress = true; has_progress;) {
+    has_progress = false;
+    std::vector<MergeConflict> open;
+    BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
+    for (const Violation& violation : violations) {
+      BRAID_ASSIGN(MergeConflict conflict, resolver.conflict_of(violation));
+      conflict = conflicts.resolved(std::move(conflict));
+      const bool is_repeated = conflict.resolution && !applied.insert(conflict.id).second;
+      if (is_repeated && conflict.resolution->choice != ConflictResolution::Choice::kValue) {
+        const Side winner = winner_of(std::exchange(conflict.resolution, std::nullopt));
+        return std::optional(Deadlock{&tables.at(violation.type->id), winner, std::move(conflict)});
+      }
+      if (is_repeated) conflict.resolution.reset();  // the given value breaks the constraint too
+      if (!conflict.resolution) {
+        open.push_back(std::move(conflict));
+        continue;
+      }
+      BRAID_TRY(resolver.apply(violation, *conflict.resolution));
+      conflicts.add(std::move(conflict));
+      has_progress = true;
+    }
+    if (has_progress) continue;
+    for (MergeConflict& conflict : open) conflicts.add(std::move(conflict));
+  }
+  return std::optional<Deadlock>();
+}
+
+}  // namespace braid::merge

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns merged definitions into a catalog that can follow ours.
+//
+// A type or property keeps our id if its stored values remain readable. Otherwise it takes their
+// id, unless our history has used that one, and then a new one (T19). Whatever does not keep our id
+// has no stored values on our branch, so the merge writes all of them.
+// Threads: pure functions.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "merge/type_definition.h"
+#include "table/schema_version.h"
+
+namespace braid::merge {
+
+/// Returns our own catalog if nothing changes. `next_id`: the graph's first unused id.
+/// `schema_conflict` if the definitions do not form a valid schema.
+Result<std::shared_ptr<const schema::Catalog>> merged_catalog(
+    std::vector<TypeSlot> types, const Sides<const table::SchemaVersion*>& versions,
+    std::uint64_t next_id);
+
+/// The type of `schema` that a merged slot became.
+schema::TypeRef type_for(const schema::Schema& schema, const TypeSlot& slot);
+
+}  // namespace braid::merge

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "merge/merged_table.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "columnar/convert.h"
+#include "columnar/value_codec.h"
+#include "history/history.h"
+
+namespace braid::merge {
+namespace {
+
+using MemberKind = schema::Member::Kind;
+
+std::string member_name(const schema::RecordType& type, const schema::Member& member) {
+  if (member.kind == MemberKind::property) return type.properties[member.property].name;
+  return member.kind == MemberKind::source ? "from" : "to";
+}
+
+Value member_value(const table::RowImage& row, const schema::Member& member) {
+  if (member.kind == MemberKind::property) return row.values[member.property];
+  return member.kind == MemberKind::source ? row.src : row.dst;
+}
+
+}  // namespace
+
+MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type,
+                         const Sides<const history::CommitView*>& views)
+    : slot_(slot), type_(type), views_(views), columns_(type->properties.size()) {
+  for (const PropertySlot& property : slot.properties) {
+    if (property.merged) columns_[*type->property_index(property.merged->name)] = property.index;
+  }
+  if (type.is_edge) cells_.push_back({{MemberKind::source}, {MemberKind::target}});
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    if (!type.is_edge && type.node()->embed_of(i) != nullptr) continue;
+    Cell& cell = cells_.emplace_back(Cell{{MemberKind::property, i}});
+    if (type.is_edge) continue;
+    for (const schema::Embed& embed : type.node()->embeds) {
+      if (embed.source == i) cell.push_back({MemberKind::property, embed.property});
+    }
+  }
+}
+
+bool MergedTable::continues_ours() const {
+  return slot_.types[kOurs] && slot_.types[kOurs]->id == type_->id;
+}
+
+bool MergedTable::needs_rewrite() const {
+  if (!continues_ours()) return slot_.types[kOurs] || slot_.types[kBase];
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    const std::optional<std::size_t>& ours = columns_[i][kOurs];
+    if (ours ? slot_.types[kOurs]->properties[*ours].id != type_->properties[i].id
+             : columns_[i][kBase].has_value())
+      return true;
+  }
+  return false;
+}
+
+Result<std::optional<table::StoredRow>> MergedTable::stored(Side side,
+                                                            const std::string& id) const {
+  if (!slot_.types[side]) return std::optional<table::StoredRow>();
+  return views_[side]->image.row(slot_.types[side]->id, id);
+}
+
+std::optional<table::RowImage> MergedTable::project(
+    Side side, const std::optional<table::StoredRow>& row,
+    const std::optional<table::RowImage>& base) const {
+  if (!slot_.types[side]) return base;
+  if (!row) return std::nullopt;
+  table::RowImage out{row->row.id, row->row.src, row->row.dst, std::vector<Value>(columns_.size())};
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    if (const std::optional<std::size_t>& index = columns_[i][side]) {
+      out.values[i] =
+          columnar::convert_exactly(row->row.values[*index], type_->properties[i].type.kind);
+    } else if (base) {
+      out.values[i] = base->values[i];
+    }
+  }
+  return out;
+}
+
+Result<Sides<std::optional<table::RowImage>>> MergedTable::rows(const std::string& id) const {
+  Sides<std::optional<table::RowImage>> out;
+  for (const Side side : {kBase, kOurs, kTheirs}) {
+    BRAID_ASSIGN(const auto row, stored(side, id));
+    out[side] = project(side, row, out[kBase]);
+  }
+  return out;
+}
+
+Result<std::vector<std::string>> MergedTable::edges_from(Side side, const std::string& node) const {
+  std::vector<std::string> ids;
+  if (!slot_.types[side]) side = kBase;
+  if (!slot_.types[side]) return ids;
+  BRAID_TRY(views_[side]->image.edges(slot_.types[side]->id, node, state::Direction::kOut,
+                                      [&](const table::AdjacentEdge& edge) -> Status {
+                                        ids.emplace_back(edge.id);
+                                        return Unit{};
+                                      }));
+  return ids;
+}
+
+Value MergedTable::row_value(const std::optional<table::RowImage>& row) const {
+  if (!row) return {};
+  Value::Object object = history::object_of(row->values, *type_.record);
+  if (type_.is_edge) {
+    object.names.insert(object.names.begin(), {"from", "to"});
+    object.values.insert(object.values.begin(), {row->src, row->dst});
+  }
+  return object;
+}
+
+Value MergedTable::cell_value(const std::optional<table::RowImage>& row, const Cell& cell) const {
+  if (!row) return {};
+  if (cell.size() == 1) return member_value(*row, cell.front());
+  Value::Object object;
+  for (const schema::Member& member : cell) {
+    object.names.push_back(member_name(*type_.record, member));
+    object.values.push_back(member_value(*row, member));
+  }
+  return object;
+}
+
+std::string MergedTable::cell_name(const Cell& cell) const {
+  std::string names;
+  for (const schema::Member& member : cell)
+    names += (names.empty() ? "" : ", ") + member_name(*type_.record, member);
+  return names;
+}
+
+bool same_cell(const table::RowImage& left, const table::RowImage& right, const Cell& cell) {
+  return std::ranges::all_of(cell, [&](const schema::Member& member) {
+    if (member.kind == MemberKind::property)
+      return columnar::same_value(left.values[member.property], right.values[member.property]);
+    return member.kind == MemberKind::source ? left.src == right.src : left.dst == right.dst;
+  });
+}
+
+void copy_cell(const table::RowImage& from, table::RowImage& to, const Cell& cell) {
+  for (const schema::Member& member : cell) {
+    if (member.kind == MemberKind::property)
+      to.values[member.property] = from.values[member.property];
+    if (member.kind == MemberKind::source) to.src = from.src;
+    if (member.kind == MemberKind::target) to.dst = from.dst;
+  }
+}
+
+}  // namespace braid::merge

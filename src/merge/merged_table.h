@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// One table of a merge's result, and the rows of the three sides expressed in its columns.
+// Threads: one.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "history/branches.h"
+#include "merge/type_definition.h"
+
+namespace braid::merge {
+
+/// Properties that merge as one value: an embedding with its source, or the endpoints of an edge.
+using Cell = std::vector<schema::Member>;
+
+class MergedTable {
+ public:
+  /// The slot, the type and the views outlive this.
+  MergedTable(const TypeSlot& slot, schema::TypeRef type,
+              const Sides<const history::CommitView*>& views);
+
+  schema::TypeRef type() const { return type_; }
+  const TypeSlot& slot() const { return slot_; }
+  const std::vector<Cell>& cells() const { return cells_; }
+  /// Whether the result continues our table, so that our stored rows are rows of it.
+  bool continues_ours() const;
+  /// Whether our stored rows lack values that the result takes from our side or from the base,
+  /// because a table or property got another id. Then every row must be written.
+  bool needs_rewrite() const;
+
+  /// The row as a side stores it.
+  Result<std::optional<table::StoredRow>> stored(Side side, const std::string& id) const;
+  /// The stored row in the result's columns. A side that dropped the type or a property, which the
+  /// merge keeps, counts as not having changed it: it gets the values of `base`.
+  std::optional<table::RowImage> project(Side side, const std::optional<table::StoredRow>& row,
+                                         const std::optional<table::RowImage>& base) const;
+  /// Both, for all sides.
+  Result<Sides<std::optional<table::RowImage>>> rows(const std::string& id) const;
+  /// The ids of the edges that leave a node on one side.
+  Result<std::vector<std::string>> edges_from(Side side, const std::string& node) const;
+
+  /// For a conflict: the whole row as an object, or null.
+  Value row_value(const std::optional<table::RowImage>& row) const;
+  /// The value of one member, or an object of several; null without a row.
+  Value cell_value(const std::optional<table::RowImage>& row, const Cell& cell) const;
+  /// The members' names, separated by commas.
+  std::string cell_name(const Cell& cell) const;
+
+ private:
+  const TypeSlot& slot_;
+  schema::TypeRef type_;
+  Sides<const history::CommitView*> views_;
+  /// By property of the result: its index on each side.
+  std::vector<Sides<std::optional<std::size_t>>> columns_;
+  std::vector<Cell> cells_;
+};
+
+bool same_cell(const table::RowImage& left, const table::RowImage& right, const Cell& cell);
+void copy_cell(const table::RowImage& from, table::RowImage& to, const Cell& cell);
+
+}  // namespace braid::merge

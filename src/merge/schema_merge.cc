@@ -1,0 +1,367 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "merge/schema_merge.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+
+namespace braid::merge {
+namespace {
+
+/// Merges the attributes of one definition, and notes whether both sides changed one differently.
+struct AttributeMerger {
+  Side winner = kOurs;
+  bool has_conflict = false;
+
+  /// `base` is null if both sides added the definition.
+  template <class T>
+  T value(const T* base, const T& ours, const T& theirs) {
+    if (ours == theirs || (base != nullptr && theirs == *base)) return ours;
+    if (base != nullptr && ours == *base) return theirs;
+    has_conflict = true;
+    return winner == kOurs ? ours : theirs;
+  }
+
+  template <class Definition, class Get>
+  auto member(const Definition* base, const Definition& ours, const Definition& theirs,
+              const Get& get) {
+    using T = std::decay_t<decltype(std::invoke(get, ours))>;
+    const std::optional<T> before =
+        base == nullptr ? std::nullopt : std::optional<T>(std::invoke(get, *base));
+    return value<T>(before ? &*before : nullptr, std::invoke(get, ours), std::invoke(get, theirs));
+  }
+
+  schema::Annotations annotations(schema::Annotations base, schema::Annotations ours,
+                                  schema::Annotations theirs) {
+    schema::Annotations merged = ours;
+    merged.insert(theirs.begin(), theirs.end());
+    for (auto& [key, text] : merged) text = value(&base[key], ours[key], theirs[key]);
+    std::erase_if(merged, [](const auto& entry) { return entry.second.empty(); });
+    return merged;
+  }
+};
+
+template <class T>
+bool contains(const std::vector<T>& list, const T& item) {
+  return std::ranges::find(list, item) != list.end();
+}
+
+/// What either side added, and what neither removed. `is_removed(side, item)` tells whether the
+/// absence of an item from that side counts as a removal.
+template <class T, class IsRemoved>
+std::vector<T> merge_lists(const std::vector<T>& base, const std::vector<T>& ours,
+                           const std::vector<T>& theirs, const IsRemoved& is_removed) {
+  std::vector<T> merged;
+  for (const T& item : ours) {
+    if (!contains(base, item) || contains(theirs, item) || !is_removed(kTheirs, item))
+      merged.push_back(item);
+  }
+  for (const T& item : theirs) {
+    if (!contains(ours, item) && (!contains(base, item) || !is_removed(kOurs, item)))
+      merged.push_back(item);
+  }
+  return merged;
+}
+
+constexpr auto kAlwaysRemoved = [](Side, const auto&) { return true; };
+
+PropertyDefinition merge_property(const PropertySlot& slot, AttributeMerger& merger) {
+  const PropertyDefinition* const base = slot.sides[kBase] ? &*slot.sides[kBase] : nullptr;
+  const PropertyDefinition& ours = *slot.sides[kOurs];
+  const PropertyDefinition& theirs = *slot.sides[kTheirs];
+  PropertyDefinition merged;
+  merged.name = merger.member(base, ours, theirs, &PropertyDefinition::name);
+  const auto is_enum = [](const PropertyDefinition* one) {
+    return one != nullptr && one->type.shape == columnar::Shape::enumeration;
+  };
+  if (is_enum(base) && is_enum(&ours) && is_enum(&theirs)) {
+    merged.type = ours.type;
+    merged.type.enum_values = merge_lists(base->type.enum_values, ours.type.enum_values,
+                                          theirs.type.enum_values, kAlwaysRemoved);
+    std::ranges::sort(merged.type.enum_values);
+  }
+  if (merged.type.enum_values.empty()) {
+    merged.type = merger.member(base, ours, theirs, [](PropertyDefinition one) {
+      one.type.nullable = false;
+      return std::move(one.type);
+    });
+  }
+  merged.type.nullable = merger.member(
+      base, ours, theirs, [](const PropertyDefinition& one) { return one.type.nullable; });
+  const PropertyDefinition none;
+  const PropertyDefinition& before = base != nullptr ? *base : none;
+  merged.annotations = merger.annotations(before.annotations, ours.annotations, theirs.annotations);
+  merged.embed = merger.value(&before.embed, ours.embed, theirs.embed);
+  // One side made it an enumeration, and the other gave it what only a String can have.
+  const auto is_check = [](const auto& entry) { return entry.first.starts_with("check "); };
+  if (merged.type.shape == columnar::Shape::enumeration &&
+      std::ranges::any_of(merged.annotations, is_check)) {
+    merger.has_conflict = true;
+    return *slot.sides[merger.winner];
+  }
+  return merged;
+}
+
+bool has_members(const TypeSlot& type, const Tuple& tuple, std::optional<Side> side) {
+  return std::ranges::all_of(tuple, [&](const schema::Member& member) {
+    if (member.kind != schema::Member::Kind::property) return true;
+    const PropertySlot& slot = type.properties[member.property];
+    return (side ? slot.sides[*side] : slot.merged).has_value();
+  });
+}
+
+TypeDefinition merge_type(const TypeSlot& slot, AttributeMerger& merger) {
+  const TypeDefinition* const base = slot.sides[kBase] ? &*slot.sides[kBase] : nullptr;
+  const TypeDefinition none;
+  const TypeDefinition& before = base != nullptr ? *base : none;
+  const TypeDefinition& ours = *slot.sides[kOurs];
+  const TypeDefinition& theirs = *slot.sides[kTheirs];
+  // A tuple that went with a dropped property comes back if the property is kept.
+  const auto is_removed = [&](Side side, const Tuple& tuple) {
+    return has_members(slot, tuple, side);
+  };
+  return {merger.member(base, ours, theirs, &TypeDefinition::name),
+          merger.annotations(before.annotations, ours.annotations, theirs.annotations),
+          merge_lists(before.interfaces, ours.interfaces, theirs.interfaces, kAlwaysRemoved),
+          merger.member(base, ours, theirs, &TypeDefinition::endpoints),
+          merger.member(base, ours, theirs, &TypeDefinition::cardinality),
+          ours.key,
+          merge_lists(before.uniques, ours.uniques, theirs.uniques, is_removed),
+          merge_lists(before.indexes, ours.indexes, theirs.indexes, is_removed)};
+}
+
+Value text_or_null(std::string text) { return text.empty() ? Value() : Value(std::move(text)); }
+
+class DefinitionMerger {
+ public:
+  DefinitionMerger(std::vector<TypeSlot>& types, const HasNewValues& has_new_values,
+                   Conflicts& conflicts)
+      : types_(types), has_new_values_(has_new_values), conflicts_(conflicts) {}
+
+  Status run() {
+    for (std::size_t type = 0; type < types_.size(); ++type) BRAID_TRY(merge_slot(type));
+    separate_names(types_, std::nullopt);
+    for (TypeSlot& type : types_) {
+      if (!type.merged || !type.is_edge) continue;
+      const auto [from, to] = type.merged->endpoints;
+      if (!types_[from].merged || !types_[to].merged) type.merged.reset();
+    }
+    return Unit{};
+  }
+
+  /// Keeps only those constraints of the merged type that the side has too.
+  void relax(std::size_t index, Side side) {
+    TypeSlot& type = types_[index];
+    if (!type.merged) return;
+    const TypeDefinition winner = type.sides[side].value_or(TypeDefinition{});
+    type.merged->cardinality = winner.cardinality;
+    if (type.sides[side] && type.is_edge && types_[winner.endpoints.first].merged &&
+        types_[winner.endpoints.second].merged) {
+      type.merged->endpoints = winner.endpoints;
+    }
+    std::erase_if(type.merged->uniques,
+                  [&](const Tuple& tuple) { return !contains(winner.uniques, tuple); });
+    for (PropertySlot& property : type.properties) {
+      if (property.merged && type.sides[side]) relax(*property.merged, property.sides[side]);
+    }
+    MergeConflict conflict = conflict_about(
+        index, std::nullopt,
+        "rows of the winning side break a constraint of the other side, which is removed");
+    conflict = conflicts_.resolved(std::move(conflict));
+    conflict.resolution = {conflict.id, side == kOurs ? ConflictResolution::Choice::kOurs
+                                                      : ConflictResolution::Choice::kTheirs};
+    conflicts_.add(std::move(conflict));
+  }
+
+ private:
+  static void relax(PropertyDefinition& merged, const std::optional<PropertyDefinition>& winner) {
+    merged.type.nullable = merged.type.nullable || !winner || winner->type.nullable;
+    if (!winner) return;
+    if (merged.type.shape != winner->type.shape || merged.type.kind != winner->type.kind) {
+      const bool is_nullable = merged.type.nullable;
+      merged.type = winner->type;
+      merged.type.nullable = is_nullable;
+    }
+    std::set<std::string> members(merged.type.enum_values.begin(), merged.type.enum_values.end());
+    members.insert(winner->type.enum_values.begin(), winner->type.enum_values.end());
+    merged.type.enum_values.assign(members.begin(), members.end());
+    std::erase_if(merged.annotations, [&](const auto& entry) {
+      return entry.first == "range" ||
+             (entry.first.starts_with("check ") && !winner->annotations.contains(entry.first));
+    });
+    if (winner->annotations.contains("range"))
+      merged.annotations["range"] = winner->annotations.at("range");
+  }
+
+  template <class Slot>
+  static const std::string& name_of(const Slot& slot) {
+    return (slot.sides[kOurs] ? slot.sides[kOurs] : slot.sides[kTheirs])->name;
+  }
+
+  std::string declaration(std::size_t type, std::optional<std::size_t> property, Side side) const {
+    return property ? property_text(types_[type], *property, side) : type_text(types_, type, side);
+  }
+
+  MergeConflict conflict_about(std::size_t type, std::optional<std::size_t> property,
+                               std::string message) const {
+    const TypeSlot& slot = types_[type];
+    return {.kind = MergeConflict::Kind::kSchemaConflict,
+            .type = name_of(slot),
+            .is_edge = slot.is_edge,
+            .property = property ? name_of(slot.properties[*property]) : "",
+            .base = text_or_null(declaration(type, property, kBase)),
+            .ours = text_or_null(declaration(type, property, kOurs)),
+            .theirs = text_or_null(declaration(type, property, kTheirs)),
+            .message = std::move(message)};
+  }
+
+  /// Whether a side has changed the type's properties, or begun to use it as an endpoint.
+  bool has_changed_around(std::size_t index, Side side) const {
+    const auto uses_it = [&](const TypeSlot& edge, Side of) {
+      return edge.is_edge && edge.sides[of] &&
+             (edge.sides[of]->endpoints.first == index ||
+              edge.sides[of]->endpoints.second == index);
+    };
+    return std::ranges::any_of(types_[index].properties,
+                               [&](const PropertySlot& property) {
+                                 return property.sides[side] != property.sides[kBase];
+                               }) ||
+           std::ranges::any_of(types_, [&](const TypeSlot& edge) {
+             return uses_it(edge, side) && !uses_it(edge, kBase);
+           });
+  }
+
+  /// Whether a side has put the property into a new unique constraint.
+  bool is_newly_unique(const TypeSlot& type, std::size_t property, Side side) const {
+    return std::ranges::any_of(type.sides[side]->uniques, [&](const Tuple& tuple) {
+      return contains(tuple, {schema::Member::Kind::property, property}) &&
+             !contains(type.sides[kBase]->uniques, tuple);
+    });
+  }
+
+  /// Merges the definition of a type, or of one of its properties.
+  template <class Slot, class MergeBoth>
+  Status merge(Slot& slot, std::size_t type, std::optional<std::size_t> property,
+               const MergeBoth& merge_both) {
+    if (slot.sides[kOurs] && slot.sides[kTheirs]) {
+      AttributeMerger merger;
+      slot.merged = merge_both(slot, merger);
+      if (!merger.has_conflict) return Unit{};
+      merger.winner = winner_of(conflicts_.report(
+          conflict_about(type, property, "both sides changed the declaration differently")));
+      slot.merged = merge_both(slot, merger);
+      return Unit{};
+    }
+    const Side keeper = slot.sides[kOurs] ? kOurs : kTheirs;
+    if (!slot.sides[kBase] || !slot.sides[keeper]) {
+      slot.merged = slot.sides[keeper];
+      return Unit{};
+    }
+    bool is_in_use = slot.sides[keeper] != slot.sides[kBase] ||
+                     (property ? is_newly_unique(types_[type], *property, keeper)
+                               : has_changed_around(type, keeper));
+    if (!is_in_use) {
+      BRAID_ASSIGN(is_in_use, has_new_values_(keeper, types_[type], property));
+    }
+    if (!is_in_use) return Unit{};
+    const char* const message = keeper == kOurs
+                                    ? "theirs dropped it, and ours changed it or its data"
+                                    : "ours dropped it, and theirs changed it or its data";
+    if (winner_of(conflicts_.report(conflict_about(type, property, message))) == keeper)
+      slot.merged = slot.sides[keeper];
+    return Unit{};
+  }
+
+  Status merge_slot(std::size_t index) {
+    TypeSlot& type = types_[index];
+    BRAID_TRY(merge(type, index, std::nullopt, merge_type));
+    if (!type.merged) return Unit{};
+    for (std::size_t i = 0; i < type.properties.size(); ++i) {
+      PropertySlot& property = type.properties[i];
+      if (type.sides[kOurs] && type.sides[kTheirs]) {
+        BRAID_TRY(merge(property, index, i, merge_property));
+      } else {
+        property.merged = property.sides[type.sides[kOurs] ? kOurs : kTheirs];
+      }
+    }
+    separate_names(type.properties, index);
+    const auto lacks_a_member = [&](const Tuple& tuple) {
+      return !has_members(type, tuple, std::nullopt);
+    };
+    std::erase_if(type.merged->uniques, lacks_a_member);
+    std::erase_if(type.merged->indexes, lacks_a_member);
+    return Unit{};
+  }
+
+  static std::string name_key(const PropertySlot& slot) { return slot.merged->name; }
+  static std::string name_key(const TypeSlot& slot) {
+    return slot.is_edge ? "edge " + schema::folded_name(slot.merged->name) : slot.merged->name;
+  }
+
+  /// Two definitions with one name both become what the winner has: renamed, or absent.
+  /// `type`: the slot of the type whose properties these are.
+  template <class Slot>
+  void separate_names(std::vector<Slot>& slots, std::optional<std::size_t> type) {
+    // Mixed resolutions may not converge; the schema is then rejected as a whole.
+    for (std::size_t round = 0; round < slots.size(); ++round) {
+      std::map<std::string, std::size_t> by_name;
+      std::optional<std::pair<std::size_t, std::size_t>> clash;
+      for (std::size_t i = 0; i < slots.size() && !clash; ++i) {
+        if (!slots[i].merged) continue;
+        const auto [first, is_new] = by_name.emplace(name_key(slots[i]), i);
+        if (!is_new) clash = {first->second, i};
+      }
+      if (!clash) return;
+      const Side winner = winner_of(conflicts_.report(name_conflict(slots, *clash, type)));
+      for (const std::size_t i : {clash->first, clash->second}) {
+        if (slots[i].sides[winner]) {
+          slots[i].merged->name = slots[i].sides[winner]->name;
+          slots[i].merged->annotations.erase("rename_from");
+        } else {
+          slots[i].merged.reset();
+        }
+      }
+    }
+  }
+
+  template <class Slot>
+  MergeConflict name_conflict(const std::vector<Slot>& slots,
+                              std::pair<std::size_t, std::size_t> clash,
+                              std::optional<std::size_t> type) const {
+    const std::string& name = slots[clash.first].merged->name;
+    MergeConflict conflict =
+        conflict_about(type.value_or(clash.first), type ? std::optional(clash.first) : std::nullopt,
+                       "each side gives this name to a different declaration");
+    (type ? conflict.property : conflict.type) = name;
+    for (const auto& [side, value] :
+         {std::pair(kBase, &conflict.base), std::pair(kOurs, &conflict.ours),
+          std::pair(kTheirs, &conflict.theirs)}) {
+      *value = Value();
+      for (const std::size_t i : {clash.first, clash.second}) {
+        if (!slots[i].sides[side] ||
+            schema::folded_name(slots[i].sides[side]->name) != schema::folded_name(name))
+          continue;
+        *value = declaration(type.value_or(i), type ? std::optional(i) : std::nullopt, side);
+      }
+    }
+    return conflict;
+  }
+
+  std::vector<TypeSlot>& types_;
+  const HasNewValues& has_new_values_;
+  Conflicts& conflicts_;
+};
+
+}  // namespace
+
+Status merge_definitions(std::vector<TypeSlot>& types, const HasNewValues& has_new_values,
+                         const std::map<std::size_t, Side>& relaxed, Conflicts& conflicts) {
+  DefinitionMerger merger(types, has_new_values, conflicts);
+  BRAID_TRY(merger.run());
+  for (const auto& [type, side] : relaxed) merger.relax(type, side);
+  return Unit{};
+}
+
+}  // namespace braid::merge

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "merge/three_way.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "history/diff.h"
+#include "merge/constraint_resolver.h"
+#include "merge/merged_catalog.h"
+#include "merge/schema_merge.h"
+
+namespace braid::merge {
+namespace {
+
+using MaybeRow = std::optional<table::RowImage>;
+
+/// Merges the three versions of one row.
+class RowMerger {
+ public:
+  RowMerger(const MergedTable& table, const std::string& id, Sides<MaybeRow> rows,
+            Conflicts& conflicts)
+      : table_(table), id_(id), rows_(std::move(rows)), conflicts_(conflicts) {}
+
+  Result<MaybeRow> run() && {
+    if (rows_[kTheirs] == rows_[kBase] || rows_[kTheirs] == rows_[kOurs])
+      return std::move(rows_[kOurs]);
+    if (rows_[kOurs] == rows_[kBase]) return std::move(rows_[kTheirs]);
+    if (!rows_[kOurs] || !rows_[kTheirs]) {
+      const char* const message = rows_[kOurs] ? "theirs deleted the row, and ours updated it"
+                                               : "ours deleted the row, and theirs updated it";
+      return std::move(
+          rows_[winner_of(report(MergeConflict::Kind::kDeleteVsUpdate, nullptr, message))]);
+    }
+    table::RowImage merged = *rows_[kOurs];
+    for (const Cell& cell : table_.cells()) BRAID_TRY(merge_cell(cell, merged));
+    return MaybeRow(std::move(merged));
+  }
+
+ private:
+  Status merge_cell(const Cell& cell, table::RowImage& merged) {
+    const table::RowImage& ours = *rows_[kOurs];
+    const table::RowImage& theirs = *rows_[kTheirs];
+    if (same_cell(ours, theirs, cell) || is_unchanged(theirs, cell)) return Unit{};
+    std::optional<ConflictResolution> resolution;
+    if (!is_unchanged(ours, cell)) {
+      resolution = rows_[kBase] ? report(MergeConflict::Kind::kDivergentUpdate, &cell,
+                                         "both sides changed the value differently")
+                                : report(MergeConflict::Kind::kDivergentInsert, &cell,
+                                         "both sides inserted the row with different values");
+      if (resolution && resolution->choice == ConflictResolution::Choice::kValue &&
+          cell.size() == 1) {
+        const std::size_t property = cell.front().property;
+        BRAID_ASSIGN(merged.values[property],
+                     resolution_value(*table_.type().record, property, resolution->value));
+      }
+      if (winner_of(resolution) == kOurs) return Unit{};
+    }
+    copy_cell(theirs, merged, cell);
+    return Unit{};
+  }
+
+  /// In a row that both sides inserted, a property that one side left null counts as unchanged.
+  bool is_unchanged(const table::RowImage& row, const Cell& cell) const {
+    if (rows_[kBase]) return same_cell(row, *rows_[kBase], cell);
+    return std::ranges::all_of(cell, [&](const schema::Member& member) {
+      return member.kind == schema::Member::Kind::property && row.values[member.property].is_null();
+    });
+  }
+
+  /// `cell` is null for a conflict about the whole row.
+  std::optional<ConflictResolution> report(MergeConflict::Kind kind, const Cell* cell,
+                                           const char* message) {
+    const auto value = [&](Side side) {
+      return cell == nullptr ? table_.row_value(rows_[side])
+                             : table_.cell_value(rows_[side], *cell);
+    };
+    return conflicts_.report({{},
+                              kind,
+                              table_.type()->name,
+                              table_.type().is_edge,
+                              id_,
+                              cell == nullptr ? "" : table_.cell_name(*cell),
+                              value(kBase),
+                              value(kOurs),
+                              value(kTheirs),
+                              message});
+  }
+
+  const MergedTable& table_;
+  const std::string& id_;
+  Sides<MaybeRow> rows_;
+  Conflicts& conflicts_;
+};
+
+class ThreeWay {
+ public:
+  ThreeWay(const history::Store& store, const manifest::Root& root,
+           const Sides<const history::CommitView*>& views)
+      : store_(store), root_(root), views_(views) {}
+
+  /// Nullopt if constraints had to be relaxed; then it must run again.
+  Result<std::optional<ThreeWayResult>> run(Conflicts conflicts) {
+    std::vector<TypeSlot> slots =
+        align_schemas({&views_[kBase]->image.schema(), &views_[kOurs]->image.schema(),
+                       &views_[kTheirs]->image.schema()});
+    const HasNewValues has_new = [this](Side side, const TypeSlot& type,
+                                        std::optional<std::size_t> property) {
+      return has_new_values(side, type, property);
+    };
+    BRAID_TRY(merge_definitions(slots, has_new, relaxed_, conflicts));
+    BRAID_ASSIGN(const auto catalog,
+                 merged_catalog(slots,
+                                {&views_[kBase]->version(), &views_[kOurs]->version(),
+                                 &views_[kTheirs]->version()},
+                                root_.catalogs->next_id()));
+    Draft draft(views_[kOurs]->image, catalog->schema(), table::content_hash_salt(store_.graph));
+    BRAID_TRY(draft.adopt_schema());
+    MergedTables tables;
+    for (const TypeSlot& slot : slots) {
+      if (!slot.merged) continue;
+      const schema::TypeRef type = type_for(catalog->schema(), slot);
+      BRAID_TRY(merge_rows(tables.try_emplace(type->id, slot, type, views_).first->second, draft,
+                           conflicts));
+    }
+    BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft, tables, conflicts));
+    if (deadlock) {
+      const auto slot = static_cast<std::size_t>(&deadlock->table->slot() - slots.data());
+      if (may_relax(deadlock->table->slot(), deadlock->winner) &&
+          relaxed_.emplace(slot, deadlock->winner).second)
+        return std::optional<ThreeWayResult>();
+      conflicts.add(std::move(deadlock->conflict));
+    }
+    ThreeWayResult result;
+    result.schema = schema::list_changes(views_[kOurs]->image.schema(), catalog->schema());
+    if (conflicts.are_all_resolved()) {
+      result.commit =
+          PlannedCommit{std::move(draft).finish(),
+                        catalog == views_[kOurs]->version().catalog ? nullptr : catalog};
+    }
+    result.conflicts = std::move(conflicts).take();
+    return std::optional(std::move(result));
+  }
+
+ private:
+  /// With equal declarations there is nothing to relax: the resolutions contradict each other.
+  static bool may_relax(const TypeSlot& slot, Side winner) {
+    return slot.merged != slot.sides[winner] ||
+           std::ranges::any_of(slot.properties, [&](const PropertySlot& property) {
+             return property.merged != property.sides[winner];
+           });
+  }
+
+  /// The ids of the rows that a side may have changed since the base.
+  Result<std::set<std::string>> written_by(Side side, const TypeSlot& slot) {
+    if (!slot.types[side]) return std::set<std::string>();
+    if (!written_[side]) {
+      BRAID_ASSIGN(written_[side],
+                   history::WrittenRows::between(store_, root_, *views_[kBase], *views_[side]));
+    }
+    return written_[side]->candidates(slot.types[kBase], slot.types[side]);
+  }
+
+  Result<bool> has_new_values(Side side, const TypeSlot& slot,
+                              std::optional<std::size_t> property) {
+    const schema::TypeRef before = slot.types[kBase];
+    const schema::TypeRef after = slot.types[side];
+    const schema::Pairing pairing = schema::pair_properties(*before.record, *after.record);
+    BRAID_ASSIGN(const std::set<std::string> ids, written_by(side, slot));
+    for (const std::string& id : ids) {
+      BRAID_ASSIGN(const auto is, views_[side]->image.row(after->id, id));
+      if (!is) continue;
+      BRAID_ASSIGN(const auto was, views_[kBase]->image.row(before->id, id));
+      const auto diff =
+          history::compare_rows({before, was ? &was->row : nullptr}, {after, &is->row}, pairing);
+      if (!diff) continue;
+      if (!property) return true;
+      const std::size_t index = *slot.properties[*property].index[side];
+      if (!is->row.values[index].is_null() &&
+          (!was || std::ranges::count(diff->changed, after->properties[index].name) > 0))
+        return true;
+    }
+    return false;
+  }
+
+  Status merge_rows(const MergedTable& table, Draft& draft, Conflicts& conflicts) {
+    BRAID_ASSIGN(std::set<std::string> ids, written_by(kTheirs, table.slot()));
+    const bool is_rewritten = table.needs_rewrite();
+    if (is_rewritten) {
+      if (table.continues_ours()) draft.depend_on(table.type()->id);
+      for (const Side side : {kBase, kOurs, kTheirs})
+        BRAID_TRY(history::add_all_ids(views_[side]->image, table.slot().types[side], ids));
+    }
+    for (const std::string& id : ids) {
+      Sides<MaybeRow> rows;
+      for (const Side side : {kBase, kTheirs}) {
+        BRAID_ASSIGN(const auto stored, table.stored(side, id));
+        rows[side] = table.project(side, stored, rows[kBase]);
+      }
+      if (!is_rewritten && rows[kTheirs] == rows[kBase]) continue;
+      BRAID_ASSIGN(auto stored, table.stored(kOurs, id));
+      rows[kOurs] = table.project(kOurs, stored, rows[kBase]);
+      if (!table.continues_ours()) stored.reset();
+      BRAID_ASSIGN(MaybeRow merged, RowMerger(table, id, std::move(rows), conflicts).run());
+      draft.enter(table.type()->id, id, std::move(stored)).after = std::move(merged);
+    }
+    return Unit{};
+  }
+
+  const history::Store& store_;
+  const manifest::Root& root_;
+  Sides<const history::CommitView*> views_;
+  Sides<std::optional<history::WrittenRows>> written_;
+  std::map<std::size_t, Side> relaxed_;
+};
+
+}  // namespace
+
+Result<ThreeWayResult> three_way(const history::Store& store, const manifest::Root& root,
+                                 const Sides<const history::CommitView*>& views,
+                                 MergeStrategy strategy, const Resolutions& resolutions) {
+  ThreeWay merge(store, root, views);
+  for (;;) {  // each further round relaxes one more type
+    BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(Conflicts(strategy, resolutions)));
+    if (result) return *std::move(result);
+  }
+}
+
+}  // namespace braid::merge

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Applies the change from `base` to `theirs` to `ours`: the computation behind merge, revert and
+// cherry-pick. It reads only the rows that theirs wrote, unless the schema changes in a way that
+// affects a whole table.
+// Threads: any.
+#pragma once
+
+#include <vector>
+
+#include "history/branches.h"
+#include "merge/conflicts.h"
+#include "merge/revision_commit.h"
+
+namespace braid::merge {
+
+struct ThreeWayResult {
+  std::vector<MergeConflict> conflicts;
+  std::vector<SchemaChange> schema;
+  /// Absent if a conflict is unresolved.
+  std::optional<PlannedCommit> commit;
+};
+
+/// `views[kOurs]` is the head of the target branch at `root`.
+Result<ThreeWayResult> three_way(const history::Store& store, const manifest::Root& root,
+                                 const Sides<const history::CommitView*>& views,
+                                 MergeStrategy strategy, const Resolutions& resolutions);
+
+}  // namespace braid::merge
