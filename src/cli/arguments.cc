@@ -101,9 +101,10 @@ void bind_option(CLI::App& app, ParsedOption& slot) {
     slot.parsed = app.add_flag(name, slot.flag, description);
     return;
   }
-  const bool is_list = option.repeats && !option.is_positional();
+  const bool is_list = (option.repeats || option.value_count > 1) && !option.is_positional();
   slot.parsed = is_list ? app.add_option(name, slot.values, description)->allow_extra_args(false)
                         : app.add_option(name, slot.value, description);
+  if (option.value_count > 1) slot.parsed->expected(option.value_count);
   slot.parsed->type_name(std::string(option.value));
   // GRAPH may be omitted, so positional arguments are assigned and checked after parsing.
   if (option.is_positional()) return;
@@ -175,7 +176,7 @@ WordList collect_values(const ParsedCommand& command, Arguments& arguments) {
     } else if (option.declared.is_flag()) {
       if (option.flag) arguments.set(option.declared);
     } else {
-      WordList values = option.declared.repeats ? option.values : WordList{option.value};
+      WordList values = option.values.empty() ? WordList{option.value} : option.values;
       std::ranges::transform(values, values.begin(), unescaped);
       arguments.set(option.declared, std::move(values));
     }
@@ -269,6 +270,20 @@ WordList take_trailing_words(const Commands& commands, WordList& words) {
   return trailing;
 }
 
+/// `log --graph` draws the history, as in git, where --graph is not followed by a directory.
+void rename_bare_graph_option(const Commands& commands, WordList& words) {
+  const Command* const command = find_command(commands, words);
+  if (command == nullptr || command->find(kDrawGraph.name) == nullptr) return;
+  const auto is_option = [&](const std::string& word) {
+    return word.starts_with("--") &&
+           (word == kJson.name || command->find(word.substr(0, word.find('='))) != nullptr);
+  };
+  for (auto word = words.begin(); word != words.end(); ++word) {
+    if (*word == kGraphOption.name && (word + 1 == words.end() || is_option(word[1])))
+      *word = kDrawGraph.name;
+  }
+}
+
 }  // namespace
 
 CommandText describe_program(const Commands& commands) {
@@ -298,6 +313,7 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
 
   WordList leading = words;
   const WordList trailing = take_trailing_words(commands, leading);
+  rename_bare_graph_option(commands, leading);
   try {
     WordList reversed(leading.size());
     std::ranges::transform(leading, reversed.rbegin(), escaped);

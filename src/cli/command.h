@@ -50,6 +50,8 @@ struct Option {
   bool is_required = false;
   /// An option may be given more than once. A positional argument takes all words after "--".
   bool repeats = false;
+  /// The number of words that follow the option's name.
+  int value_count = 1;
   /// The value is a file to read, or "-" for standard input.
   bool is_input = false;
   /// The value selects the Format of printed rows.

@@ -43,6 +43,10 @@ class StandardConsole final : public Console {
     message(fmt::format("\r{}\x1b[K", text));
   }
 
+  bool pause(std::uint32_t milliseconds) override {
+    return !env::is_output_closed(static_cast<int>(milliseconds));
+  }
+
   std::int64_t steady_ns() const override { return env::real_env().clock.steady_ns(); }
 
   Result<std::size_t> read(char* out, std::size_t size) override {

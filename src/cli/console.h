@@ -32,6 +32,8 @@ class Console {
   virtual void show_progress(std::string_view text) = 0;
   /// For how long something takes.
   virtual std::int64_t steady_ns() const = 0;
+  /// Waits before a command polls again. False if the command should end instead.
+  virtual bool pause(std::uint32_t /*milliseconds*/) { return false; }
   /// The next bytes of the standard input; 0 at its end.
   virtual Result<std::size_t> read(char* out, std::size_t size) = 0;
   virtual env::FileSystem& files() = 0;

@@ -13,10 +13,13 @@
   X(load)                       \
   X(query)                      \
   X(history)                    \
+  X(diff)                       \
   X(verify)                     \
   X(maintenance)                \
   X(export)                     \
   X(branch)                     \
+  X(merge)                      \
+  X(tag)                        \
   X(kv)                         \
   X(recovery)                   \
   X(schema)                     \

@@ -48,9 +48,9 @@ std::string check_commit(std::string_view value) {
   return expect_value(Ulid::parse(value).has_value(), value, "a commit id");
 }
 
-std::string check_commit_or_time(std::string_view value) {
+std::string check_revision_or_time(std::string_view value) {
   ReadAt at;
-  return expect_value(read_at(value, at), value, "a commit id or a time in UTC");
+  return expect_value(read_at(value, at), value, "a revision or a time in UTC");
 }
 
 std::string check_fence(std::string_view value) {

@@ -23,7 +23,7 @@ std::string check_seconds(std::string_view value);
 std::string check_duration(std::string_view value);
 std::string check_memory_size(std::string_view value);
 std::string check_commit(std::string_view value);
-std::string check_commit_or_time(std::string_view value);
+std::string check_revision_or_time(std::string_view value);
 std::string check_fence(std::string_view value);
 /// check_memory_size() with a minimum other than 1M.
 std::string check_memory_size_from(std::uint64_t bytes_min, std::string_view value);
@@ -34,6 +34,11 @@ inline constexpr Option kGraphOption{
     .name = "--graph", .value = "GRAPH", .help = "The graph directory"};
 /// The graph, from the first positional argument, --graph or $BRAID_GRAPH. List it first.
 inline constexpr Option kGraph[] = {kGraphArgument, kGraphOption};
+
+/// A command that declares it also accepts --graph without a value for it.
+inline constexpr Option kDrawGraph{
+    .name = "--draw-graph",
+    .help = "Draw the commit graph, with merged branches; --graph without a value does the same"};
 
 /// Added to every command with Command::has_json.
 inline constexpr Option kJson{.name = "--json", .help = "Print results and errors as JSON"};
@@ -53,9 +58,9 @@ inline constexpr Option kBranch{
     .name = "--branch", .value = "BRANCH", .help = "The branch to use", .default_value = "main"};
 inline constexpr Option kAt{
     .name = "--at",
-    .value = "COMMIT|TIME",
-    .help = "Read the graph as of this commit or time, such as 2026-12-17T06:00:00Z",
-    .check = check_commit_or_time};
+    .value = "REVISION|TIME",
+    .help = "Read the graph as of this commit, tag or time, such as main~2 or 2026-12-17T06:00:00Z",
+    .check = check_revision_or_time};
 /// For a command that reads one version of the graph; see read_at_of().
 inline constexpr Option kReadOptions[] = {kBranch, kAt};
 inline constexpr Option kUpTo{.name = "--up-to",

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "cli/changes.h"
 #include "cli/rows.h"
 #include "cli/text.h"
 #include "columnar/value_text.h"
@@ -45,68 +46,14 @@ void add(Value::Object& object, std::string name, Value value) {
   object.values.push_back(std::move(value));
 }
 
-Value commit_value(const std::optional<CommitId>& commit) {
-  if (!commit) return {};
-  return commit->to_string();
-}
-
 Value text_or_null(const std::string& text) {
   if (text.empty()) return {};
   return text;
 }
 
-Value changes_value(const std::vector<TypeChange>& changes) {
-  Value::List out;
-  for (const TypeChange& change : changes) {
-    Value::Object object;
-    add(object, change.is_edge ? "edge" : "type", change.type);
-    add(object, "inserted", change.inserted);
-    add(object, "updated", change.updated);
-    add(object, "deleted", change.deleted);
-    out.emplace_back(std::move(object));
-  }
-  return out;
-}
-
-/// "Person +3 ~1, Knows -2"; with "…" for the types that do not fit into so many columns.
-std::string changes_text(const std::vector<TypeChange>& changes, std::size_t width = SIZE_MAX) {
-  std::string out;
-  for (std::size_t i = 0; i < changes.size(); ++i) {
-    const TypeChange& change = changes[i];
-    std::string next = (i == 0 ? "" : ", ") + change.type;
-    if (change.inserted > 0) next += fmt::format(" +{}", change.inserted);
-    if (change.updated > 0) next += fmt::format(" ~{}", change.updated);
-    if (change.deleted > 0) next += fmt::format(" -{}", change.deleted);
-    const std::size_t left = i + 1 < changes.size() ? kCutMarkWidth : 0;
-    if (display_width(out) + display_width(next) + left > width) {
-      return i == 0 ? shortened(next, width) : out + std::string(kCutMark);
-    }
-    out += next;
-  }
-  return out;
-}
-
-std::string_view name_of(RowChange::Kind kind) {
-  switch (kind) {
-    case RowChange::Kind::kInserted: return "inserted";
-    case RowChange::Kind::kUpdated: return "updated";
-    case RowChange::Kind::kDeleted: return "deleted";
-  }
-  return "";
-}
-
-char sign_of(RowChange::Kind kind) {
-  switch (kind) {
-    case RowChange::Kind::kInserted: return '+';
-    case RowChange::Kind::kUpdated: return '~';
-    case RowChange::Kind::kDeleted: return '-';
-  }
-  return ' ';
-}
-
 Value row_value(const RowChange& row) {
   Value::Object out;
-  add(out, "change", std::string(name_of(row.kind)));
+  add(out, "change", std::string(change_name(row.kind)));
   add(out, row.is_edge ? "edge" : "type", row.type);
   add(out, "id", row.id);
   if (row.is_edge) {
@@ -199,6 +146,59 @@ Value::Object query_object(const gq::QuerySummary& query) {
 }
 
 }  // namespace
+
+Value commit_value(const std::optional<CommitId>& commit) {
+  if (!commit) return {};
+  return commit->to_string();
+}
+
+Value changes_value(const std::vector<TypeChange>& changes) {
+  Value::List out;
+  for (const TypeChange& change : changes) {
+    Value::Object object;
+    add(object, change.is_edge ? "edge" : "type", change.type);
+    add(object, "inserted", change.inserted);
+    add(object, "updated", change.updated);
+    add(object, "deleted", change.deleted);
+    out.emplace_back(std::move(object));
+  }
+  return out;
+}
+
+std::string changes_text(const std::vector<TypeChange>& changes, std::size_t width) {
+  std::string out;
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    const TypeChange& change = changes[i];
+    std::string next = (i == 0 ? "" : ", ") + change.type;
+    if (change.inserted > 0) next += fmt::format(" +{}", change.inserted);
+    if (change.updated > 0) next += fmt::format(" ~{}", change.updated);
+    if (change.deleted > 0) next += fmt::format(" -{}", change.deleted);
+    const std::size_t left = i + 1 < changes.size() ? kCutMarkWidth : 0;
+    if (display_width(out) + display_width(next) + left > width) {
+      return i == 0 ? shortened(next, width) : out + std::string(kCutMark);
+    }
+    out += next;
+  }
+  return out;
+}
+
+std::string_view change_name(RowChange::Kind kind) {
+  switch (kind) {
+    case RowChange::Kind::kInserted: return "inserted";
+    case RowChange::Kind::kUpdated: return "updated";
+    case RowChange::Kind::kDeleted: return "deleted";
+  }
+  return "";
+}
+
+char sign_of(RowChange::Kind kind) {
+  switch (kind) {
+    case RowChange::Kind::kInserted: return '+';
+    case RowChange::Kind::kUpdated: return '~';
+    case RowChange::Kind::kDeleted: return '-';
+  }
+  return ' ';
+}
 
 namespace {
 
@@ -342,6 +342,7 @@ Value::Object detail_object(const CommitDetail& detail) {
   Value::List rows;
   for (const RowChange& row : detail.rows) rows.push_back(row_value(row));
   add(out, "rows", std::move(rows));
+  if (!detail.schema.empty()) add(out, "schema", schema_changes_value(detail.schema));
   return out;
 }
 
@@ -349,7 +350,8 @@ std::string detail_text(const CommitDetail& detail) {
   Value::Object head = commit_object(detail.info);
   head.values.back() = changes_text(detail.info.changes);
   std::string out = object_lines(head);
-  if (!detail.rows.empty()) out += '\n';
+  if (!detail.rows.empty() || !detail.schema.empty()) out += '\n';
+  out += schema_changes_text(detail.schema);
   for (const RowChange& row : detail.rows) out += row_text(row);
   return out;
 }

@@ -4,6 +4,7 @@
 // Threads: pure; any thread.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,15 @@
 #include "schema/schema.h"
 
 namespace braid::cli {
+
+/// The id, or null.
+Value commit_value(const std::optional<CommitId>& commit);
+Value changes_value(const std::vector<TypeChange>& changes);
+/// "Person +3 ~1, Knows -2"; with "…" for the types that do not fit into so many columns.
+std::string changes_text(const std::vector<TypeChange>& changes, std::size_t width = SIZE_MAX);
+/// "inserted", "updated", "deleted"; and '+', '~', '-'.
+std::string_view change_name(RowChange::Kind kind);
+char sign_of(RowChange::Kind kind);
 
 Value::Object receipt_object(const Receipt& receipt);
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/utf8.h"
+#include "cli/changes.h"
 #include "cli/reports.h"
 #include "cli/text.h"
 #include "columnar/base64.h"
@@ -13,11 +14,6 @@
 
 namespace braid::cli {
 namespace {
-
-void append_field(Value::Object& object, std::string name, Value value) {
-  object.names.push_back(std::move(name));
-  object.values.push_back(std::move(value));
-}
 
 Value::Object readable_fields(Value::Object fields) {
   for (Value& value : fields.values) {

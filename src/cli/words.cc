@@ -65,8 +65,14 @@ bool read_at(std::string_view word, ReadAt& at) {
   std::string text(word);
   if (text.size() == kMinutesSize) text += ":00";  // as `log` prints it
   const auto time = columnar::parse_date_time(text);
-  if (time) at.time_ms = time->ms;
-  return time.ok();
+  if (time) {
+    at.time_ms = time->ms;
+    return true;
+  }
+  // No branch or tag has these characters in its name, so the word is a malformed time.
+  if (word.empty() || word.find_first_of(": ") != std::string_view::npos) return false;
+  at.revision = word;
+  return true;
 }
 
 bool is_other_format(std::string_view path) {

@@ -44,6 +44,11 @@ Result<std::size_t> read_standard_input(char* out, std::size_t size) {
   }
 }
 
+bool is_output_closed(int wait_ms) {
+  pollfd output{.fd = descriptor_of(StandardStream::output), .events = 0, .revents = 0};
+  return ::poll(&output, 1, wait_ms) > 0;
+}
+
 Status write_standard(StandardStream stream, std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t put = write(descriptor_of(stream), bytes.data(), bytes.size());

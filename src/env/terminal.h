@@ -20,6 +20,8 @@ enum class StandardStream : std::uint8_t { input, output, error };
 bool is_terminal(StandardStream stream);
 /// True when the standard input has something to read, or has ended, within so many milliseconds.
 bool is_input_waiting(int wait_ms);
+/// True when the reader of the standard output has gone, or goes within so many milliseconds.
+bool is_output_closed(int wait_ms);
 /// Reads up to `size` bytes of the standard input; 0 at its end.
 Result<std::size_t> read_standard_input(char* out, std::size_t size);
 /// Writes all of `bytes`. `cancelled` {stream} when nobody reads the stream any more; otherwise as

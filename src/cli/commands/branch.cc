@@ -13,8 +13,8 @@ namespace {
 
 constexpr Option kName{.name = "NAME", .help = "The branch name", .is_required = true};
 constexpr Option kFrom{.name = "--from",
-                       .value = "BRANCH|COMMIT",
-                       .help = "The branch or commit to start from",
+                       .value = "REVISION",
+                       .help = "The branch, tag or commit to start from",
                        .default_value = "main"};
 
 BranchOptions branch_options(const Arguments& arguments) {

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid log, braid show, braid audit
+#include <fmt/format.h>
+
+#include "cli/changes.h"
+#include "cli/commit_graph.h"
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
 #include "cli/reports.h"
+#include "cli/text.h"
 #include "cli/transactions.h"
 
 namespace braid::cli::history_group {
@@ -19,8 +24,24 @@ constexpr Option kDomain{
     .value = "NAME",
     .help = "List the commits that changed this domain, such as kv, instead of a branch",
     .excludes = "--branch"};
-constexpr Option kCommit{
-    .name = "COMMIT", .help = "The commit id, as listed by braid log", .is_required = true};
+constexpr Option kStart{.name = "--at",
+                        .value = "REVISION",
+                        .help = "Start at this commit, tag or branch",
+                        .default_value = "HEAD",
+                        .excludes = "--domain"};
+constexpr Option kAllParents{.name = "--all-parents",
+                             .help = "Also list the commits that merges brought in",
+                             .excludes = "--domain"};
+constexpr Option kNode{.name = "--node",
+                       .value = "TYPE ID",
+                       .help = "List the changes to one node",
+                       .excludes = "--edge",
+                       .value_count = 2};
+constexpr Option kEdge{
+    .name = "--edge", .value = "TYPE ID", .help = "List the changes to one edge", .value_count = 2};
+constexpr Option kCommit{.name = "COMMIT",
+                         .help = "The commit: an id from braid log, or another revision",
+                         .is_required = true};
 constexpr Option kProof{.name = "--proof",
                         .help = "Print a proof of the commit for braid-verify-proof to check"};
 constexpr Option kProofUpTo = [] {
@@ -33,15 +54,64 @@ constexpr Option kSince{.name = "--since",
                         .help = "Print a proof that the history extends the audit head at POSITION",
                         .check = check_positive_number};
 
+std::string check_log(const Arguments& arguments) {
+  const bool is_of_row = arguments.has(kNode) || arguments.has(kEdge);
+  if (is_of_row &&
+      (arguments.has(kDomain) || arguments.has(kDrawGraph) || arguments.has(kAllParents))) {
+    return "--node and --edge cannot be combined with --domain, --all-parents or a drawn graph";
+  }
+  if (arguments.has(kDrawGraph) && arguments.has(kDomain)) {
+    return "the commits of a domain have no graph to draw";
+  }
+  return {};
+}
+
+Status print_row_history(Context& context, const RowHistory& row) {
+  if (row.is_truncated)
+    context.note("cleanup has removed earlier history; the list may be incomplete");
+  std::string text;
+  std::vector<CommitInfo> commits;
+  for (const RowHistory::Entry& entry : row.entries) {
+    commits.push_back(entry.commit);
+    text += printable(fmt::format(
+        "{} {} {} {}", entry.commit.id.to_string(), cell_text(DateTime{entry.commit.committed_ms}),
+        entry.commit.actor.value_or(entry.commit.principal), entry.commit.surface));
+    text += "\n  " + row_diff_text(entry.change);
+  }
+  if (format_of(context.arguments()) == Format::table) return context.print_bytes(text);
+  QueryResult rows = commit_rows(commits);
+  rows.columns.emplace_back("row");
+  for (std::size_t i = 0; i < rows.rows.size(); ++i) {
+    rows.rows[i].emplace_back(row_diff_object(row.entries[i].change));
+  }
+  return context.print_rows(rows);
+}
+
+Status print_commits(Context& context, const std::vector<CommitInfo>& commits) {
+  if (format_of(context.arguments()) != Format::table)
+    return context.print_rows(commit_rows(commits));
+  if (context.arguments().has(kDrawGraph)) return context.print_bytes(draw_commit_graph(commits));
+  return context.print_rows(short_commit_rows(commits));
+}
+
 Result<int> run_log(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  const std::uint64_t limit = arguments.number(kLimit).value_or(0);
+  const HistoryOptions range{.revision = arguments.text(kStart),
+                             .branch = arguments.text(kBranch),
+                             .all_parents = arguments.has(kAllParents) || arguments.has(kDrawGraph),
+                             .limit = arguments.number(kLimit).value_or(0)};
+  if (arguments.has(kNode) || arguments.has(kEdge)) {
+    const bool is_edge = arguments.has(kEdge);
+    const std::vector<std::string> name = arguments.texts(is_edge ? kEdge : kNode);
+    BRAID_ASSIGN(const RowHistory row, graph.row_history({name[0], name[1], is_edge}, range));
+    BRAID_TRY(print_row_history(context, row));
+    return 0;
+  }
   BRAID_ASSIGN(const std::vector<CommitInfo> commits,
-               arguments.has(kDomain) ? graph.domain_log(arguments.text(kDomain), limit)
-                                      : graph.log(arguments.text(kBranch), limit));
-  BRAID_TRY(context.print_rows(format_of(arguments) == Format::table ? short_commit_rows(commits)
-                                                                     : commit_rows(commits)));
+               arguments.has(kDomain) ? graph.domain_log(arguments.text(kDomain), range.limit)
+                                      : graph.history(range));
+  BRAID_TRY(print_commits(context, commits));
   return 0;
 }
 
@@ -81,11 +151,15 @@ Result<int> run_audit(Context& context) {
 }  // namespace
 
 void declare(Commands& commands) {
-  commands.push_back({.name = "log",
-                      .summary = "List commits, newest first",
-                      .examples = {"braid log shop.braid --limit 10"},
-                      .options = options(kGraph, kLimit, kBranch, kDomain, kRowOptions),
-                      .run = run_log});
+  commands.push_back(
+      {.name = "log",
+       .summary = "List commits, newest first",
+       .examples = {"braid log shop.braid --limit 10", "braid log shop.braid --graph",
+                    "braid log shop.braid --node Person ann"},
+       .options = options(kGraph, kLimit, kBranch, kStart, kAllParents, kDrawGraph, kNode, kEdge,
+                          kDomain, kRowOptions),
+       .check = check_log,
+       .run = run_log});
   commands.push_back({.name = "show",
                       .summary = "Show a commit and its changes",
                       .examples = {"braid show shop.braid 01ARZ3NDEKTSV4RRFFQ69G5FAV"},

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// braid schema show, braid lint
+// braid schema show, plan, apply; braid lint
+#include <fmt/format.h>
+
+#include "cli/changes.h"
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
 #include "cli/reports.h"
+#include "cli/text.h"
+#include "columnar/fields.h"
 #include "lang/gq/lexer.h"
 #include "schema/catalog.h"
 
@@ -26,6 +31,74 @@ Result<int> run_show(Context& context) {
   const std::string text = snapshot.schema();
   BRAID_TRY(context.print_either({{"schema"}, {text}}, text));
   return 0;
+}
+
+Value::Object plan_object(const SchemaPlan& plan) {
+  Value::List violations;
+  for (const SchemaViolation& violation : plan.violations) {
+    violations.emplace_back(columnar::make_fields(
+        {{"constraint", violation.constraint},
+         {"type", violation.type},
+         {"id", violation.id},
+         {"property", violation.property.empty() ? Value() : Value(violation.property)},
+         {"message", violation.message}}));
+  }
+  return columnar::make_fields(
+      {{"schema", schema_changes_value(plan.changes)},
+       {"dropped_data", Value::List(plan.dropped_data.begin(), plan.dropped_data.end())},
+       {"violation_count", plan.violation_count},
+       {"violations", std::move(violations)}});
+}
+
+std::string plan_text(const SchemaPlan& plan) {
+  std::string out = plan.changes.empty() ? "no changes\n" : schema_changes_text(plan.changes);
+  for (const std::string& name : plan.dropped_data) {
+    out += fmt::format("drops data: {} (apply requires --yes)\n", printable(name));
+  }
+  for (const SchemaViolation& violation : plan.violations) {
+    out += printable(fmt::format("violation: {} {}: {}", violation.type, violation.id,
+                                 violation.message)) +
+           '\n';
+  }
+  return out;
+}
+
+Result<int> run_plan(Context& context) {
+  const Arguments& arguments = context.arguments();
+  BRAID_ASSIGN(const std::string text,
+               context.read_source(arguments.text(kSchema), kSchemaBytesMax));
+  BRAID_ASSIGN(const Graph graph, context.open_for_reading());
+  BRAID_ASSIGN(const SchemaPlan plan, graph.plan_schema(text, arguments.text(kBranch)));
+  BRAID_TRY(context.print_either(plan_object(plan), plan_text(plan)));
+  if (plan.violation_count == 0) return 0;
+  BRAID_TRY(context.console().flush());
+  return Error(ErrorCode::constraint_violation, "existing rows violate the new schema")
+      .with("violations", std::to_string(plan.violation_count))
+      .with("remedy", "correct these rows before applying the schema");
+}
+
+Result<int> run_apply(Context& context) {
+  const Arguments& arguments = context.arguments();
+  BRAID_ASSIGN(const std::string text,
+               context.read_source(arguments.text(kSchema), kSchemaBytesMax));
+  SchemaOptions how{write_options_of(arguments)};
+  how.allow_drop = arguments.has(kYes);
+  return context.write_graph([&](Graph& graph) -> Status {
+    Result<SchemaResult> result = graph.apply_schema(text, how);
+    if (!result && result.error().code() == ErrorCode::confirmation_required) {
+      BRAID_TRY(context.confirm(result.error().message()));
+      how.allow_drop = true;
+      result = graph.apply_schema(text, how);
+    }
+    if (!result) return result.error();
+    if (!prints_json(arguments)) {
+      BRAID_TRY(context.print_receipt(result->receipt, "the branch already has this schema"));
+      return context.print_bytes(schema_changes_text(result->changes));
+    }
+    Value::Object object = receipt_object(result->receipt);
+    append_field(object, "schema", schema_changes_value(result->changes));
+    return result->receipt.commit ? context.print_committed(object) : context.print_object(object);
+  });
 }
 
 Result<LintReport> lint_files(Context& context) {
@@ -51,13 +124,27 @@ Result<int> run_lint(Context& context) {
 
 void declare(Commands& commands) {
   commands.push_back({.name = "schema",
-                      .summary = "Inspect the schema of a graph",
+                      .summary = "Show or change the schema of a graph",
                       .examples = {"braid schema show shop.braid"}});
   commands.push_back({.name = "schema show",
                       .summary = "Print the schema in .pg format",
                       .examples = {"braid schema show shop.braid > shop.pg"},
                       .options = options(kGraph, kReadOptions),
                       .run = run_show});
+  commands.push_back(
+      {.name = "schema plan",
+       .summary = "Show what a new schema would change, and the rows that prevent it",
+       .examples = {"braid schema plan shop.braid --schema shop.pg"},
+       .options = options(kGraph, kSchema, kBranch),
+       .run = run_plan});
+  commands.push_back(
+      {.name = "schema apply",
+       .summary = "Change the schema of a branch",
+       .examples = {"braid schema apply shop.braid --schema shop.pg --branch trial"},
+       .options = options(kGraph, kSchema,
+                          kYes.with_help("Allow dropping types and properties that hold data"),
+                          kBranchWriteOptions, kWriteOptions),
+       .run = run_apply});
   commands.push_back({.name = "lint",
                       .summary = "Check a schema, or queries against a schema, without a graph",
                       .examples = {"braid lint --schema shop.pg --file people.gq"},

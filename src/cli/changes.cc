@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/changes.h"
+
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "cli/reports.h"
+#include "cli/rows.h"
+#include "cli/text.h"
+#include "columnar/fields.h"
+#include "columnar/value_text.h"
+
+namespace braid::cli {
+namespace {
+
+using columnar::make_fields;
+
+std::string json_text(const Value& value) {
+  std::string out;
+  columnar::append_json(out, value);
+  return out;
+}
+
+Value null_if_empty(const std::string& text) { return text.empty() ? Value() : Value(text); }
+
+const char* type_member(bool is_edge) { return is_edge ? "edge" : "type"; }
+
+const char* schema_change_name(SchemaChange::Kind kind) {
+  switch (kind) {
+    case SchemaChange::Kind::kAdd: return "add";
+    case SchemaChange::Kind::kDrop: return "drop";
+    case SchemaChange::Kind::kRename: return "rename";
+    case SchemaChange::Kind::kRelax: return "relax";
+    case SchemaChange::Kind::kTighten: return "tighten";
+    case SchemaChange::Kind::kAlter: return "alter";
+  }
+  return "";
+}
+
+/// A declaration on one line.
+std::string without_line_breaks(std::string_view text) {
+  std::string out;
+  bool is_at_line_start = false;
+  for (const char c : text) {
+    if (c == '\n' || (is_at_line_start && c == ' ')) {
+      is_at_line_start = true;
+      continue;
+    }
+    if (std::exchange(is_at_line_start, false)) out += ' ';
+    out += c;
+  }
+  return out;
+}
+
+Value properties_value(const std::optional<RowState>& state) {
+  return state ? Value(state->properties) : Value();
+}
+
+std::string property_text(const RowState& state, const std::string& name) {
+  const Value* const value = columnar::find_field(state.properties, name);
+  return json_text(value == nullptr ? Value() : *value);
+}
+
+bool has_moved(const RowDiff& row) {
+  return row.before && row.after &&
+         (row.before->from != row.after->from || row.before->to != row.after->to);
+}
+
+Value resolution_value(const std::optional<ConflictResolution>& resolution) {
+  if (!resolution) return {};
+  switch (resolution->choice) {
+    case ConflictResolution::Choice::kOurs: return "ours";
+    case ConflictResolution::Choice::kTheirs: return "theirs";
+    case ConflictResolution::Choice::kValue: break;
+  }
+  return make_fields({{"value", resolution->value}});
+}
+
+}  // namespace
+
+void append_field(Value::Object& object, std::string name, Value value) {
+  object.names.push_back(std::move(name));
+  object.values.push_back(std::move(value));
+}
+
+void append_fields(Value::Object& object, const Value::Object& fields) {
+  object.names.insert(object.names.end(), fields.names.begin(), fields.names.end());
+  object.values.insert(object.values.end(), fields.values.begin(), fields.values.end());
+}
+
+Value schema_changes_value(const std::vector<SchemaChange>& changes) {
+  Value::List out;
+  for (const SchemaChange& change : changes) {
+    out.emplace_back(make_fields({{"change", schema_change_name(change.kind)},
+                                  {type_member(change.is_edge), change.type},
+                                  {"property", null_if_empty(change.property)},
+                                  {"before", null_if_empty(change.before)},
+                                  {"after", null_if_empty(change.after)}}));
+  }
+  return out;
+}
+
+std::string schema_changes_text(const std::vector<SchemaChange>& changes) {
+  std::string out;
+  for (const SchemaChange& change : changes) {
+    std::string what = change.before + change.after;
+    if (change.kind != SchemaChange::Kind::kAdd && change.kind != SchemaChange::Kind::kDrop) {
+      what = fmt::format("{} => {}", change.before.empty() ? "(none)" : change.before,
+                         change.after.empty() ? "(none)" : change.after);
+    }
+    out += printable(fmt::format("schema {} {}{}{}{}{}", schema_change_name(change.kind),
+                                 change.type, change.property.empty() ? "" : ".", change.property,
+                                 what.empty() ? "" : "  ", without_line_breaks(what)));
+    out += '\n';
+  }
+  return out;
+}
+
+Value::Object row_diff_object(const RowDiff& row) {
+  Value::Object out = make_fields({{"change", std::string(change_name(row.kind))},
+                                   {type_member(row.is_edge), row.type},
+                                   {"id", row.id}});
+  if (const auto& state = row.after ? row.after : row.before; row.is_edge && state) {
+    append_fields(out, make_fields({{"from", state->from}, {"to", state->to}}));
+  }
+  if (row.before && has_moved(row)) {
+    append_fields(out,
+                  make_fields({{"before_from", row.before->from}, {"before_to", row.before->to}}));
+  }
+  append_fields(out,
+                make_fields({{"before", properties_value(row.before)},
+                             {"after", properties_value(row.after)},
+                             {"changed", Value::List(row.changed.begin(), row.changed.end())}}));
+  return out;
+}
+
+std::string row_diff_text(const RowDiff& row) {
+  std::string out = fmt::format("{} {} {}", sign_of(row.kind), row.type, row.id);
+  const std::optional<RowState>& state = row.after ? row.after : row.before;
+  if (row.is_edge && state) out += fmt::format(" {} -> {}", state->from, state->to);
+  if (row.before && row.after) {
+    if (has_moved(row)) out += fmt::format(" (was {} -> {})", row.before->from, row.before->to);
+    std::string_view separator = " ";
+    for (std::size_t i = 0; i < row.changed.size(); ++i) {
+      out += fmt::format("{}{}: {} -> {}", std::exchange(separator, ", "), row.changed[i],
+                         property_text(*row.before, row.changed_before[i]),
+                         property_text(*row.after, row.changed[i]));
+    }
+  } else if (state) {
+    out += ' ' + json_text(state->properties);
+  }
+  return printable(out) + '\n';
+}
+
+Value row_diffs_value(const std::vector<RowDiff>& rows) {
+  Value::List out;
+  for (const RowDiff& row : rows) out.emplace_back(row_diff_object(row));
+  return out;
+}
+
+Value conflicts_value(const std::vector<MergeConflict>& conflicts) {
+  Value::List out;
+  for (const MergeConflict& conflict : conflicts) {
+    out.emplace_back(make_fields({{"conflict", conflict.id},
+                                  {"kind", name_of(conflict.kind)},
+                                  {type_member(conflict.is_edge), conflict.type},
+                                  {"id", null_if_empty(conflict.row)},
+                                  {"property", null_if_empty(conflict.property)},
+                                  {"base", conflict.base},
+                                  {"ours", conflict.ours},
+                                  {"theirs", conflict.theirs},
+                                  {"message", conflict.message},
+                                  {"resolution", resolution_value(conflict.resolution)}}));
+  }
+  return out;
+}
+
+std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
+  std::string out;
+  const auto add_line = [&](const std::string& line) { out += printable(line) + '\n'; };
+  for (const MergeConflict& conflict : conflicts) {
+    std::string subject = conflict.type;
+    for (const std::string* const part : {&conflict.row, &conflict.property}) {
+      if (!part->empty()) subject += ' ' + *part;
+    }
+    add_line("");
+    add_line(fmt::format("conflict {} {} {}", conflict.id, name_of(conflict.kind), subject));
+    if (!conflict.message.empty()) add_line("  " + conflict.message);
+    add_line("  base:     " + json_text(conflict.base));
+    add_line("  ours:     " + json_text(conflict.ours));
+    add_line("  theirs:   " + json_text(conflict.theirs));
+    if (conflict.resolution)
+      add_line("  resolved: " + cell_text(resolution_value(conflict.resolution)));
+  }
+  return out;
+}
+
+}  // namespace braid::cli
