@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "columnar/convert.h"
+
 namespace braid::merge {
 namespace {
 
@@ -156,7 +158,7 @@ class DefinitionMerger {
     TypeSlot& type = types_[index];
     if (!type.merged) return;
     const TypeDefinition winner = type.sides[side].value_or(TypeDefinition{});
-    type.merged->cardinality = winner.cardinality;
+    if (type.merged->cardinality.limits()) type.merged->cardinality = winner.cardinality;
     if (type.sides[side] && type.is_edge && types_[winner.endpoints.first].merged &&
         types_[winner.endpoints.second].merged) {
       type.merged->endpoints = winner.endpoints;
@@ -179,19 +181,23 @@ class DefinitionMerger {
   static void relax(PropertyDefinition& merged, const std::optional<PropertyDefinition>& winner) {
     merged.type.nullable = merged.type.nullable || !winner || winner->type.nullable;
     if (!winner) return;
-    if (merged.type.shape != winner->type.shape || merged.type.kind != winner->type.kind) {
+    if (!columnar::is_readable_as(winner->type, merged.type) ||
+        (merged.type.shape == columnar::Shape::enumeration &&
+         winner->type.shape != merged.type.shape)) {
       const bool is_nullable = merged.type.nullable;
       merged.type = winner->type;
       merged.type.nullable = is_nullable;
     }
     std::set<std::string> members(merged.type.enum_values.begin(), merged.type.enum_values.end());
     members.insert(winner->type.enum_values.begin(), winner->type.enum_values.end());
-    merged.type.enum_values.assign(members.begin(), members.end());
+    if (merged.type.shape == columnar::Shape::enumeration)
+      merged.type.enum_values.assign(members.begin(), members.end());
+    const bool has_range = merged.annotations.contains("range");
     std::erase_if(merged.annotations, [&](const auto& entry) {
       return entry.first == "range" ||
              (entry.first.starts_with("check ") && !winner->annotations.contains(entry.first));
     });
-    if (winner->annotations.contains("range"))
+    if (has_range && winner->annotations.contains("range"))
       merged.annotations["range"] = winner->annotations.at("range");
   }
 

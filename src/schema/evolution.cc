@@ -43,8 +43,8 @@ bool is_renamed(const Named& first, const Named& second) {
 }
 
 bool stores_alike(const Property& first, const Property& second) {
-  return first.type.kind == second.type.kind && first.type.shape == second.type.shape &&
-         first.type.vector_size == second.type.vector_size;
+  return columnar::is_readable_as(first.type, second.type) ||
+         columnar::is_readable_as(second.type, first.type);
 }
 
 std::string annotation_with(std::string name, const std::string& text,

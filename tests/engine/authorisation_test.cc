@@ -44,6 +44,10 @@ class Authorisation : public testing::Test {
     EXPECT_EQ(core_->log().tail().last, Position{1});
     EXPECT_EQ(core_->names().find(commit::principal_of(core_->graph(), "ada")), std::nullopt);
   }
+  /// For a method that is allowed to look for a pending merge, and finds none.
+  static std::optional<ErrorCode> unless_not_found(std::optional<ErrorCode> code) {
+    return code == ErrorCode::not_found ? std::nullopt : code;
+  }
   /// A method that is added to the table does not compile until it is here.
   std::optional<ErrorCode> call(Method method) {
     switch (method) {
@@ -53,6 +57,19 @@ class Authorisation : public testing::Test {
                                      by_ada<MutateOptions>()));
       case Method::commit:
         return code_of(core_->commit({.operations = {kv::put("k", "v")}}, by_ada<MutateOptions>()));
+      case Method::merge: return code_of(core_->merge("main", by_ada<MergeOptions>()));
+      case Method::resolve_conflicts:
+        return unless_not_found(code_of(core_->resolve_conflicts({}, by_ada<WriteOptions>())));
+      case Method::abort_merge:
+        return unless_not_found(code_of(core_->abort_merge(by_ada<WriteOptions>())));
+      case Method::revert: return code_of(core_->revert("HEAD", by_ada<MergeOptions>()));
+      case Method::cherry_pick:
+        return code_of(core_->cherry_pick("HEAD~1", by_ada<MergeOptions>()));
+      case Method::apply_schema:
+        return code_of(core_->apply_schema(std::string(kSchema) + "node Extra { name: String }",
+                                           by_ada<SchemaOptions>()));
+      case Method::create_tag: return code_of(core_->create_tag("t", by_ada<BranchOptions>()));
+      case Method::delete_tag: return code_of(core_->delete_tag("t", by_ada<BranchOptions>()));
       case Method::create_branch:
         return code_of(core_->create_branch("x", by_ada<BranchOptions>()));
       case Method::delete_branch:
@@ -76,6 +93,14 @@ TEST_F(Authorisation, EachMethodAsksOnceForItsPermission) {
   EXPECT_EQ(asked_, (std::vector<Question>{{"ada", Permission::kChangeRows, "main"},
                                            {"ada", Permission::kChangeRows, "main"},
                                            {"ada", Permission::kChangeDomain, ""},
+                                           {"ada", Permission::kChangeRows, "main"},
+                                           {"ada", Permission::kChangeRows, "main"},
+                                           {"ada", Permission::kChangeRows, "main"},
+                                           {"ada", Permission::kChangeRows, "main"},
+                                           {"ada", Permission::kChangeRows, "main"},
+                                           {"ada", Permission::kChangeSchema, "main"},
+                                           {"ada", Permission::kChangeTags, "t"},
+                                           {"ada", Permission::kChangeTags, "t"},
                                            {"ada", Permission::kCreateBranch, "x"},
                                            {"ada", Permission::kDeleteBranch, "x"},
                                            {"ada", Permission::kOptimize, ""},
