@@ -66,7 +66,8 @@ struct Diff {
 };
 
 struct HistoryOptions {
-  std::string revision = "HEAD";
+  /// Where to start; empty: at the head of `branch`.
+  std::string revision = {};
   /// The branch that `HEAD` refers to.
   std::string branch = "main";
   /// Also list the commits that merges brought in.
