@@ -10,6 +10,7 @@
 #include "cli/reports.h"
 #include "cli/rows.h"
 #include "cli/text.h"
+#include "columnar/base64.h"
 #include "columnar/fields.h"
 #include "columnar/value_text.h"
 
@@ -18,9 +19,24 @@ namespace {
 
 using columnar::make_fields;
 
+/// The value with each Blob as the text that export writes and load reads.
+Value as_exported(Value value) {
+  if (const Blob* const blob = value.as<Blob>()) {
+    std::string text = "base64:";
+    columnar::append_base64(text, blob->bytes);
+    return text;
+  }
+  if (const auto* const object = value.as<Value::Object>()) {
+    Value::Object members = *object;
+    for (Value& member : members.values) member = as_exported(std::move(member));
+    return members;
+  }
+  return value;
+}
+
 std::string json_text(const Value& value) {
   std::string out;
-  columnar::append_json(out, value);
+  columnar::append_json(out, as_exported(value));
   return out;
 }
 
@@ -56,7 +72,7 @@ std::string without_line_breaks(std::string_view text) {
 }
 
 Value properties_value(const std::optional<RowState>& state) {
-  return state ? Value(state->properties) : Value();
+  return state ? as_exported(state->properties) : Value();
 }
 
 std::string property_text(const RowState& state, const std::string& name) {
@@ -76,7 +92,7 @@ Value resolution_value(const std::optional<ConflictResolution>& resolution) {
     case ConflictResolution::Choice::kTheirs: return "theirs";
     case ConflictResolution::Choice::kValue: break;
   }
-  return make_fields({{"value", resolution->value}});
+  return make_fields({{"value", as_exported(resolution->value)}});
 }
 
 }  // namespace
@@ -169,9 +185,9 @@ Value conflicts_value(const std::vector<MergeConflict>& conflicts) {
                                   {type_member(conflict.is_edge), conflict.type},
                                   {"id", null_if_empty(conflict.row)},
                                   {"property", null_if_empty(conflict.property)},
-                                  {"base", conflict.base},
-                                  {"ours", conflict.ours},
-                                  {"theirs", conflict.theirs},
+                                  {"base", as_exported(conflict.base)},
+                                  {"ours", as_exported(conflict.ours)},
+                                  {"theirs", as_exported(conflict.theirs)},
                                   {"message", conflict.message},
                                   {"resolution", resolution_value(conflict.resolution)}}));
   }

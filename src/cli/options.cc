@@ -79,6 +79,19 @@ ReadAt read_at_of(const Arguments& arguments) {
   return at;
 }
 
+Result<Snapshot> read_snapshot(const Graph& graph, const Arguments& arguments) {
+  ReadAt at = read_at_of(arguments);
+  if (at.time_ms) {
+    BRAID_ASSIGN(const std::vector<TagInfo> tags, graph.tags());
+    const auto tag = std::ranges::find(tags, arguments.text(kAt), &TagInfo::name);
+    if (tag != tags.end()) {
+      at.time_ms.reset();
+      at.revision = tag->name;
+    }
+  }
+  return graph.read(at);
+}
+
 Position up_to_of(const Arguments& arguments) {
   return Position{arguments.number(kUpTo).value_or(0)};
 }

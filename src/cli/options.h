@@ -120,6 +120,8 @@ Format format_of(const Arguments& arguments);
 bool prints_json(const Arguments& arguments);
 /// From kReadOptions.
 ReadAt read_at_of(const Arguments& arguments);
+/// Reads at read_at_of(), except that a tag takes precedence over a time that is spelled the same.
+Result<Snapshot> read_snapshot(const Graph& graph, const Arguments& arguments);
 /// From --up-to; 0 if it is absent.
 Position up_to_of(const Arguments& arguments);
 /// From kWriteOptions and kBranchWriteOptions.

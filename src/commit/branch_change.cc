@@ -57,7 +57,7 @@ Status check_history(const table::Layers& layers, const manifest::Branch& branch
   for (const auto& [key, table] : layers.tables()) {
     for (const manifest::Fork& fork : branch.forks) {
       if (fork.branch != key.second || fork.position >= table->floor) continue;
-      return Error(ErrorCode::history_reclaimed, "what the graph was then has been cleaned up")
+      return Error(ErrorCode::history_reclaimed, "cleanup has removed this version of the graph")
           .with("floor", table->floor.value);
     }
   }

@@ -219,4 +219,11 @@ Result<Revision> resolve(const Store& store, const manifest::Root& root, std::st
   return at;
 }
 
+Result<Revision> start_of(const Store& store, const manifest::Root& root,
+                          const HistoryOptions& options) {
+  if (!options.revision.empty()) return resolve(store, root, options.revision, options.branch);
+  BRAID_ASSIGN(const manifest::Branch* const branch, find_branch(root, options.branch));
+  return branch->head;
+}
+
 }  // namespace braid::history

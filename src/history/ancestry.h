@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "braid/history.h"
 #include "history/store.h"
 
 namespace braid::history {
@@ -40,5 +41,8 @@ Result<std::vector<manifest::Fork>> merge_bases_of_all(const log::CommitLog& log
 /// data. `not_found`; `bad_request` for an ambiguous prefix.
 Result<Revision> resolve(const Store& store, const manifest::Root& root, std::string_view text,
                          std::string_view head_branch = manifest::kMainBranch);
+/// The commit at which a listing starts.
+Result<Revision> start_of(const Store& store, const manifest::Root& root,
+                          const HistoryOptions& options);
 
 }  // namespace braid::history

@@ -150,7 +150,7 @@ Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
 
 Result<RowHistory> row_history(const Store& store, const manifest::Root& root, const RowName& row,
                                const HistoryOptions& options) {
-  BRAID_ASSIGN(Revision at, resolve(store, root, options.revision, options.branch));
+  BRAID_ASSIGN(Revision at, start_of(store, root, options));
   Position catalog = manifest::kFirstCatalog;
   if (at) {
     BRAID_ASSIGN(const CommitLinks links, links_at(store.log, at->position));

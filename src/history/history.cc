@@ -177,6 +177,8 @@ CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCom
   info.authored_ms = meta.authored_ms;
   info.committed_ms = meta.committed_ms;
   info.content_hash = hex_of(meta.content_hash);
+  // A schema change may store rows again, to index them, but changes none.
+  if (info.surface == "schema apply") return info;
   for (const manifest::TableCounts& counts : meta.tables) {
     const schema::RecordType* type = table::type_of(schema, counts.table);
     info.changes.push_back({type == nullptr ? "?" : type->name,
@@ -276,7 +278,7 @@ Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest:
 
 Result<std::vector<CommitInfo>> list_ancestors(const Store& store, const manifest::Root& root,
                                                const HistoryOptions& options) {
-  BRAID_ASSIGN(const Revision start, resolve(store, root, options.revision, options.branch));
+  BRAID_ASSIGN(const Revision start, start_of(store, root, options));
   std::set<Position> frontier;
   if (start) frontier.insert(start->position);
   std::vector<CommitInfo> commits;

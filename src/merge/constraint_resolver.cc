@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "merge/constraint_resolver.h"
 
-#include <cmath>
-#include <limits>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "columnar/convert.h"
+#include "base/utf8.h"
 #include "columnar/value_text.h"
+#include "load/value_reader.h"
 #include "merge/violations.h"
 
 namespace braid::merge {
@@ -142,24 +141,18 @@ class ViolationResolver {
 
 Result<Value> resolution_value(const schema::RecordType& type, std::size_t property,
                                const Value& value) {
-  using columnar::ScalarKind;
-  const ScalarKind kind = type.properties[property].type.kind;
-  Value converted = columnar::convert_exactly(value, kind);
-  // A caller that has only JSON cannot express these types.
-  const std::string* const text = value.as<std::string>();
-  if (text != nullptr && kind == ScalarKind::date) {
-    BRAID_ASSIGN(converted, columnar::parse_date(*text));
-  } else if (text != nullptr && kind == ScalarKind::date_time) {
-    BRAID_ASSIGN(converted, columnar::parse_date_time(*text));
-  } else if (kind == ScalarKind::f32 || kind == ScalarKind::f64) {
-    const auto* const whole = value.as<std::int64_t>();
-    const auto* const real = value.as<double>();
-    const double number = whole != nullptr  ? static_cast<double>(*whole)
-                          : real != nullptr ? *real
-                                            : NAN;
-    if (kind == ScalarKind::f64 && !std::isnan(number)) converted = number;
-    if (kind == ScalarKind::f32 && std::abs(number) <= std::numeric_limits<float>::max())
-      converted = static_cast<float>(number);
+  // Read as a load would read it, so that a caller with only JSON can express every type.
+  std::string json;
+  columnar::append_json(json, value, {.blob_prefix = true});
+  if (base::utf8_end(json) != json.size())
+    return Error(ErrorCode::type_error, "the value is not UTF-8");
+  load::JsonCursor cursor(json);
+  Value converted;
+  if (const auto problem = load::read_value(cursor, type.properties[property].type, converted)) {
+    return Error(problem->code, problem->message)
+        .with("type", type.name)
+        .with("field", type.properties[property].name)
+        .with("expected", problem->expected);
   }
   BRAID_TRY(table::check_assigned(type, property, converted));
   return converted;

@@ -270,6 +270,12 @@ Result<MergeResult> replay_commit(const write::Writer& writer, write::Method met
 
 Result<PendingMerge> pending_merge(const history::Store& store, const CommitView& target) {
   BRAID_ASSIGN(const MergeSession session, required_session(target));
+  if (const auto source = history::resolve(store, *target.root, session.source, target.branch.name);
+      !source && source.error().code() == ErrorCode::not_found) {
+    return Error(ErrorCode::not_found, "the source of the pending merge no longer exists")
+        .with("source", session.source)
+        .with("remedy", "abort the merge");
+  }
   BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, MergeStrategy::kManual));
   return PendingMerge{session.source, session.delete_source, std::move(plan.result)};
 }

@@ -67,6 +67,18 @@ StableIds::OfType ids_of(const RecordType& type) {
   return out;
 }
 
+/// The previous declaration that `declared` continues, or nullptr. A @rename_from that the previous
+/// schema already had has done its work; a new one wins over the name, so names can be swapped.
+template <class Declared, class Find>
+auto predecessor(const Declared& declared, const Find& find) {
+  const std::string& old_name = declared.notes.rename_from;
+  const auto namesake = find(declared.name);
+  if (old_name.empty() || (namesake != nullptr && namesake->notes.rename_from == old_name))
+    return namesake;
+  const auto renamed = find(old_name);
+  return renamed != nullptr ? renamed : namesake;
+}
+
 /// Draws from the counter, and remembers which identities of the previous catalog went on.
 class Assigner {
  public:
@@ -78,18 +90,13 @@ class Assigner {
   template <class Find>
   Result<StableIds::OfType> assign(const RecordType& type, const Find& find) {
     StableIds::OfType out;
-    const RecordType* before = find(type.name);
-    if (before == nullptr && !type.notes.rename_from.empty()) {
-      before = find(type.notes.rename_from);
-    }
+    const RecordType* before = predecessor(type, find);
     BRAID_ASSIGN(const std::uint64_t id, continued_or_drawn(before, type.name, type.span));
     out.id = TableId{id};
     for (const Property& property : type.properties) {
-      const Property* property_before =
-          before == nullptr ? nullptr : before->property(property.name);
-      if (property_before == nullptr && before != nullptr && !property.notes.rename_from.empty()) {
-        property_before = before->property(property.notes.rename_from);
-      }
+      const Property* property_before = predecessor(property, [&](const std::string& name) {
+        return before == nullptr ? nullptr : before->property(name);
+      });
       BRAID_ASSIGN(const std::uint64_t property_id,
                    continued_or_drawn(property_before, property.name, property.span));
       out.properties.push_back(PropertyId{property_id});

@@ -18,6 +18,7 @@ namespace {
 using columnar::make_fields;
 
 constexpr std::uint32_t kPollMilliseconds = 100;
+constexpr std::uint64_t kPollsPerOpen = 20;
 /// A page is held in memory with all its rows.
 constexpr std::uint64_t kPageCommits = 16;
 
@@ -94,14 +95,9 @@ Result<std::string> print_baseline(Context& context, const Graph& graph,
   return cursor;
 }
 
-Result<int> run_feed(Context& context) {
-  const Arguments& arguments = context.arguments();
-  BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  FeedOptions next{.branch = arguments.text(kBranch), .cursor = arguments.text(kCursor)};
-  if (arguments.has(kBaseline)) {
-    BRAID_ASSIGN(next.cursor, print_baseline(context, graph, next.branch));
-  }
-  for (std::uint64_t left = arguments.number(kLimit).value_or(UINT64_MAX); left > 0;) {
+/// Prints commits until the consumer has caught up or `left` is 0, and advances the cursor.
+Status print_commits(Context& context, const Graph& graph, FeedOptions& next, std::uint64_t& left) {
+  while (left > 0) {
     next.limit = std::min(left, kPageCommits);
     BRAID_ASSIGN(const FeedPage page, graph.feed(next));
     for (const FeedPage::Entry& entry : page.entries) {
@@ -114,10 +110,30 @@ Result<int> run_feed(Context& context) {
     BRAID_TRY(context.console().flush());
     next.cursor = page.cursor;
     left -= page.entries.size();
-    if (!page.entries.empty()) continue;
-    if (!arguments.has(kFollow) || !context.console().pause(kPollMilliseconds)) break;
+    if (page.entries.empty()) break;
   }
-  return 0;
+  return Unit{};
+}
+
+Result<int> run_feed(Context& context) {
+  const Arguments& arguments = context.arguments();
+  BRAID_ASSIGN(std::optional<Graph> graph, context.open_for_reading());
+  FeedOptions next{.branch = arguments.text(kBranch), .cursor = arguments.text(kCursor)};
+  if (arguments.has(kBaseline)) {
+    BRAID_ASSIGN(next.cursor, print_baseline(context, *graph, next.branch));
+  }
+  std::uint64_t left = arguments.number(kLimit).value_or(UINT64_MAX);
+  for (std::uint64_t poll = 1;; ++poll) {
+    if (graph) BRAID_TRY(print_commits(context, *graph, next, left));
+    if (left == 0 || !arguments.has(kFollow)) return 0;
+    // Cleanup waits for all readers, so the graph is closed for one pause now and then.
+    if (poll % kPollsPerOpen == 0) graph.reset();
+    if (!context.console().pause(kPollMilliseconds)) return 0;
+    if (graph) continue;
+    Result<Graph> reopened = context.open_for_reading();
+    if (!reopened && reopened.error().code() != ErrorCode::locked) return reopened.error();
+    if (reopened) graph = *std::move(reopened);
+  }
 }
 
 }  // namespace

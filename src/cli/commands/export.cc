@@ -30,7 +30,7 @@ Result<int> run_export(Context& context) {
   OpenOptions open;
   open.up_to = up_to_of(arguments);
   BRAID_ASSIGN(const Graph graph, context.open_for_reading(open));
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read(read_at_of(arguments)));
+  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
   BRAID_TRY(is_arrow(arguments)
                 ? snapshot.export_arrow(arguments.text(kType), context.output_sink())
                 : snapshot.export_jsonl({arguments.texts(kType)}, context.output_sink()));

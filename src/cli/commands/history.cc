@@ -27,7 +27,6 @@ constexpr Option kDomain{
 constexpr Option kStart{.name = "--at",
                         .value = "REVISION",
                         .help = "Start at this commit, tag or branch",
-                        .default_value = "HEAD",
                         .excludes = "--domain"};
 constexpr Option kAllParents{.name = "--all-parents",
                              .help = "Also list the commits that merges brought in",

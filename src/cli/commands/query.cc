@@ -56,7 +56,7 @@ Result<int> run_query(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const QueryInput input, read_query(context));
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read(read_at_of(arguments)));
+  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
   const QueryOptions query = query_options(arguments);
   if (arguments.text(kQueryFormat) == "arrow") {
     const Status written =

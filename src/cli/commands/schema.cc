@@ -27,7 +27,7 @@ constexpr Option kQueries{.name = "--file",
 
 Result<int> run_show(Context& context) {
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read(read_at_of(context.arguments())));
+  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, context.arguments()));
   const std::string text = snapshot.schema();
   BRAID_TRY(context.print_either({{"schema"}, {text}}, text));
   return 0;
@@ -74,7 +74,16 @@ Result<int> run_plan(Context& context) {
   BRAID_TRY(context.console().flush());
   return Error(ErrorCode::constraint_violation, "existing rows violate the new schema")
       .with("violations", std::to_string(plan.violation_count))
-      .with("remedy", "correct these rows before applying the schema");
+      .with("remedy",
+            "correct these rows first; add a required property as nullable and set its values");
+}
+
+Error with_yes_hint(const Error& error) {
+  Error out(error.code(), error.message());
+  for (const auto& [name, value] : error.details()) {
+    out = out.with(name, name == "remedy" ? value + "; to drop the data, add --yes" : value);
+  }
+  return out;
 }
 
 Result<int> run_apply(Context& context) {
@@ -86,6 +95,7 @@ Result<int> run_apply(Context& context) {
   return context.write_graph([&](Graph& graph) -> Status {
     Result<SchemaResult> result = graph.apply_schema(text, how);
     if (!result && result.error().code() == ErrorCode::confirmation_required) {
+      if (!context.console().can_ask()) return with_yes_hint(result.error());
       BRAID_TRY(context.confirm(result.error().message()));
       how.allow_drop = true;
       result = graph.apply_schema(text, how);
