@@ -14,4 +14,17 @@ if(TARGET braid)
   add_test(NAME cli.kv COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/kv_test.py)
   set_tests_properties(cli.terminal cli.kv PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
+  foreach(name IN ITEMS merge schema_change history)
+    add_test(NAME cli.${name}
+      COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+    set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900
+      ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
+  endforeach()
+  if(NOT BRAID_SANITIZE)  # half a million records: minutes under a sanitizer
+    add_test(NAME cli.merge_debian
+      COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/merge_debian_test.py)
+    set_tests_properties(cli.merge_debian PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77
+      ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
+    braid_label_tests(cli slow merge_debian)
+  endif()
 endif()

@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A test case that runs `braid` on a temporary graph."""
+
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import threading
+import unittest
+
+BRAID = os.environ["BRAID_BINARY"]
+GROUPS = ("branch", "tag", "schema")
+SCHEMA = """
+node Person {
+  name: String @key
+  age: I32?
+  city: String?
+  email: String? @unique
+}
+edge Knows: Person -> Person {
+  since: I32?
+}
+"""
+
+
+def node(name, kind="Person", **properties):
+    return {"type": kind, "data": {"name": name, **properties}}
+
+
+def edge(source, target, kind="Knows", **properties):
+    return {"edge": kind, "from": source, "to": target, "data": properties}
+
+
+def lines_of(output):
+    return [json.loads(line) for line in output.splitlines()]
+
+
+def summary(result):
+    """The conflicts of a merge as (kind, row id, property, base, ours, theirs)."""
+    return [tuple(conflict[field] for field in ("kind", "id", "property", "base", "ours", "theirs"))
+            for conflict in result["conflicts"]]
+
+
+ROWS = [node("Alice", age=30), node("Bob", age=40), node("Carol"),
+        edge("Bob", "Carol", id="bc", since=2000)]
+
+
+class GraphCase(unittest.TestCase):
+    """A command is one string of words without the graph, then any words that contain spaces."""
+
+    maxDiff = 2000
+    timeout = 120
+
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
+        self.environment = {name: value for name, value in os.environ.items()
+                            if name != "BRAID_GRAPH"} | {"HOME": folder.name, "NO_COLOR": "1"}
+        self.graph_count = 0
+
+    def create(self, schema=SCHEMA, rows=ROWS, branches=()):
+        """Makes a new graph the current one, and returns the commit that loaded the rows."""
+        self.graph_count += 1
+        self.graph = self.folder / f"g{self.graph_count}"
+        self.braid("init --schema -", data=schema)
+        commit = self.load(rows) if rows else None
+        for branch in branches:
+            self.braid(f"branch create {branch}")
+        return commit
+
+    def command_line(self, command, *more):
+        words = command.split()
+        at = 2 if words[0] in GROUPS else 1
+        return [BRAID, *words[:at], str(self.graph), *words[at:], *more]
+
+    def run_program(self, words, data=""):
+        return subprocess.run(words, input=data.encode(), capture_output=True, cwd=self.folder,
+                              env=self.environment, check=False, timeout=self.timeout)
+
+    def start(self, command, *more, data=""):
+        return self.run_program(self.command_line(command, *more), data)
+
+    def output(self, command, *more, data="", status=0):
+        done = self.start(command, *more, data=data)
+        self.assertEqual(done.returncode, status, (command, more, done.stderr, done.stdout[:600]))
+        return done.stdout
+
+    def braid(self, command, *more, data="", status=0):
+        return self.output(command, *more, data=data, status=status).decode()
+
+    def json(self, command, *more, data="", status=0):
+        return json.loads(self.output(command, *more, "--json", data=data, status=status))
+
+    def refused(self, code, command, *more, data=""):
+        done = self.start(command, *more, "--json", data=data)
+        self.assertGreater(done.returncode, 0, (command, done.stdout[:600]))
+        error = json.loads(done.stderr)
+        self.assertEqual(error["code"], code, error)
+        return error
+
+    def spawn(self, command):
+        """Starts a command that keeps running. It is killed if it outlasts the timeout."""
+        process = self.enterContext(subprocess.Popen(
+            self.command_line(command), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT, env=self.environment, text=True, bufsize=1))
+        timer = threading.Timer(30, process.kill)
+        timer.start()
+        self.addCleanup(timer.cancel)
+        self.addCleanup(process.kill)
+        return process
+
+    def load(self, rows, branch="main", mode="append"):
+        return self.json(f"load --data - --branch {branch} --mode {mode} --yes",
+                         data="".join(json.dumps(row) + "\n" for row in rows))["commit"]
+
+    def put(self, branch, *rows):
+        return self.load(rows, branch, "merge")
+
+    def mutate(self, branch, text):
+        return self.json(f"mutate --branch {branch} -e", text)["commit"]
+
+    def delete(self, branch, name):
+        return self.mutate(branch, f'delete Person where name = "{name}"')
+
+    def apply(self, schema, options=""):
+        return self.json(f"schema apply --schema - {options}", data=schema)
+
+    def merge(self, words, status=0):
+        return self.json(f"branch merge {words}", status=status)
+
+    def query(self, text, options=""):
+        return [tuple(row.values()) for row in self.json(f"query {options} -e", text)["rows"]]
+
+    def export(self, options=""):
+        return lines_of(self.output(f"export {options}"))
+
+    def people(self, options="", kind="Person"):
+        rows = [row["data"] for row in self.export(options) if row.get("type") == kind]
+        return {row.pop("name"): row for row in rows}
+
+    def values(self, name, options=""):
+        """The values of one property of Person, without nulls."""
+        return {key: row[name] for key, row in self.people(options).items() if name in row}
+
+    def edges(self, options=""):
+        return sorted((row["from"], row["to"]) for row in self.export(options) if "edge" in row)
+
+    def log(self, options=""):
+        return self.json(f"log {options}")["rows"]
+
+    def commits(self, options=""):
+        return [row["commit"] for row in self.log(options)]
+
+    def branches(self):
+        return [row["branch"] for row in self.json("branch list")["rows"]]
+
+    def verify(self):
+        self.assertEqual(self.json("verify")["findings"], [])
+
+    def expire(self):
+        self.braid("optimize --all")
+        self.braid("cleanup --keep 1 --yes")
