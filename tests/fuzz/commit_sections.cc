@@ -13,6 +13,7 @@
 #include "commit/outbox.h"
 #include "commit/receipt.h"
 #include "commit/record.h"
+#include "commit/revision_change.h"
 #include "manifest/branch.h"
 #include "manifest/commit_meta.h"
 #include "manifest/intent.h"
@@ -67,6 +68,28 @@ void check_change_set(std::string_view bytes) {
   require(writes.size() >= changes->row_count());
 }
 
+void check_transaction_section(std::uint8_t pick, std::string_view bytes) {
+  switch (pick) {
+    case 14: {
+      const auto header = commit::decode_transaction_header(bytes);
+      return require(!header || encode(*header) == bytes);
+    }
+    case 15: {
+      const auto section = commit::decode_domain_section(bytes);
+      return require(!section || encode(*section) == bytes);
+    }
+    case 16: {
+      const auto source = commit::decode_merge_source(bytes);
+      return require(!source || encode(*source) == bytes);
+    }
+    case 17: {
+      const auto edges = commit::decode_moved_edges(bytes);
+      return require(!edges || encode(*edges) == bytes);
+    }
+    default: return;
+  }
+}
+
 void check_one(std::uint8_t pick, std::string_view bytes) {
   switch (pick) {
     case 0: return check_batch(bytes);
@@ -119,15 +142,7 @@ void check_one(std::uint8_t pick, std::string_view bytes) {
       const auto checkpoint = commit::decode_checkpoint(bytes);
       return require(!checkpoint || encode(*checkpoint) == bytes);
     }
-    case 14: {
-      const auto header = commit::decode_transaction_header(bytes);
-      return require(!header || encode(*header) == bytes);
-    }
-    case 15: {
-      const auto section = commit::decode_domain_section(bytes);
-      return require(!section || encode(*section) == bytes);
-    }
-    default: return;
+    default: return check_transaction_section(pick, bytes);
   }
 }
 

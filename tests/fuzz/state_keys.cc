@@ -56,6 +56,14 @@ bool is_adjacency_key(std::string_view key, Direction direction) {
   return true;
 }
 
+bool is_domain_entry_key(std::string_view key) {
+  const auto entry = decode_domain_entry_key(key);
+  if (!entry) return false;
+  check_versioned(key, domain_version_prefix(entry->domain, entry->scope, entry->key),
+                  entry->position);
+  return true;
+}
+
 /// Whether the family's decoder takes the key; then its encoder made it. A family without a case
 /// does not compile.
 bool is_key_of(KeyFamily family, std::string_view key) {
@@ -73,6 +81,12 @@ bool is_key_of(KeyFamily family, std::string_view key) {
     case KeyFamily::unique: return is_unique_key(key);
     case KeyFamily::out_adjacency: return is_adjacency_key(key, Direction::kOut);
     case KeyFamily::in_adjacency: return is_adjacency_key(key, Direction::kIn);
+    case KeyFamily::catalog: return encodes_again(key, decode_catalog_key(key), catalog_key);
+    case KeyFamily::domain_entry: return is_domain_entry_key(key);
+    case KeyFamily::domain_head:
+      return encodes_again(key, decode_domain_head_key(key), domain_head_key);
+    case KeyFamily::scope_head:  // has no decoder: these keys are only looked up
+      return !key.empty() && key_family_of(key.front()) == family && check_key(key).ok();
   }
   std::abort();
 }
