@@ -7,6 +7,8 @@ if(TARGET braid)
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/verifier_test.py)
   add_test(NAME audit.transactions
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/transactions_test.py)
-  set_tests_properties(audit.verifier audit.transactions PROPERTIES LABELS process
+  add_test(NAME audit.revisions
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/revisions_test.py)
+  set_tests_properties(audit.verifier audit.transactions audit.revisions PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
 endif()
