@@ -10,10 +10,12 @@ import tracing
 from checks import demand
 from model import Model
 
+FIXTURES = {1: "fixture", 2: "fixture2"}  # by format
+
 
 class Arena:
     """`graph` is the graph under test, `fixture` what each of them is a copy of, and
-    `fixture2` the same with keys."""
+    `fixture2` the same with keys. A family with a setup gets a fixture of its own."""
 
     def __init__(self, program, folder, answer=None):
         self.program, self.folder = program, folder
@@ -40,23 +42,55 @@ class Arena:
             self.models[2] = family.expected(self.models[2])
         (folder / "graph").rename(folder / "fixture2")
         self.inventories, self.traces = {}, {}
+        self.prepared = {}       # name of a family with a setup: the model after that
+        self.origin = "fixture"  # what `graph` was last copied from
+
+    def prepare(self, family):
+        """Makes the fixture of a family with a setup, once, and leaves `graph` alone."""
+        if family.name in self.prepared:
+            return
+        folder, model = self.folder / f"setup-{family.name}", self.models[family.format]
+        shutil.rmtree(folder, ignore_errors=True)
+        shutil.copytree(self.folder / FIXTURES[family.format], folder / "graph")
+        for step in family.setup:
+            for name, text in step.files.items():
+                (folder / name).write_text(text)
+            self.find_conflict(step, folder)
+            answer = self.program.run(step.arguments(), folder)
+            demand(answer.error == step.error, "works", f"{step.name}: {answer.err[:500]}")
+            model = step.expected(model)
+        self.find_conflict(family, folder)
+        self.prepared[family.name] = model
+
+    def find_conflict(self, family, folder):
+        """The id depends only on the conflict's values, so it is the same in every arena."""
+        if families.CONFLICT in family.command:
+            listed = self.program.ask(["branch", "conflicts", "graph", "--json"], folder).json
+            family.conflict = listed["conflicts"][0]["conflict"]
 
     def fresh(self, family):
         """The graph as it is before the family's change."""
         if family.name == "init":
             shutil.rmtree(self.folder / "graph", ignore_errors=True)
+        elif family.setup:
+            self.prepare(family)
+            self.copy_fixture(f"setup-{family.name}/graph")
         else:
-            self.copy_fixture("fixture2" if family.format == 2 else "fixture")
+            self.copy_fixture(FIXTURES[family.format])
 
     def copy_fixture(self, name="fixture"):
         shutil.rmtree(self.folder / "graph", ignore_errors=True)
         shutil.copytree(self.folder / name, self.folder / "graph")
+        self.origin = name
 
     def close(self):
         if self.powered is not None:
             self.powered.close()
 
     def before(self, family):
+        if family.setup:
+            self.prepare(family)
+            return self.prepared[family.name]
         return None if family.name == "init" else self.models[family.format]
 
     def after(self, family):
@@ -111,23 +145,28 @@ class Arena:
         if family.name == "init" and answer.error == "already_exists":
             return None
         demand(answer.status == 0, "works", f"{family.name} again: {answer.err.strip()[:500]}")
-        return answer.json if family.has_key else None
+        return checks.stored_part(family, answer.json) if family.has_key else None
 
     def settle(self, family, landed=None):
         """Judges the graph and what was answered. `landed`: whether the change must be there, where
         the fault's place says so. Gives whether it was."""
         program, folder, branch = self.program, self.folder, family.branch
         after = self.after(family)
-        if family.uses_keys:
+        if family.uses_keys or family.revises:
             checks.check_format(folder)
         warnings = []
         seen = self.look(family, after, warnings)
-        receipt, was_there = self.retry(family)
+        if family.revises and not family.has_key:
+            receipt, was_there = None, self.is_recovered(family, seen, warnings)
+            self.again(family)
+        else:
+            receipt, was_there = self.retry(family)
         if family.name == "init":
             was_there = seen
         demand(landed is None or was_there in (None, landed), "decided", f"there: {was_there}")
         answered = checks.receipt_in(self.answer)
         if receipt and answered:
+            answered = checks.stored_part(family, answered)
             answered.pop("replayed")
             demand(was_there and answered == receipt, "answered", f"{answered}, then {receipt}")
         if receipt and not family.is_invisible:
@@ -155,18 +194,26 @@ class Arena:
             demand(is_same, "rebuilt", f"{receipt}, then {again}")
         return was_there
 
+    def is_recovered(self, family, seen, warnings):
+        """Whether a change without a receipt is there once a writer has recovered the log."""
+        self.program.ask(families.IDLE_WRITER, self.folder)
+        is_there = self.look(family, self.after(family))
+        demand(is_there or not checks.receipt_in(self.answer), "answered", "and it is not there")
+        demand(seen == is_there or (is_there and all(warnings)), "seen",
+               f"seen: {seen}, there: {is_there}")
+        return is_there
+
     def look(self, family, after, warnings=None):
         """What a reader sees: all of the change, or nothing. Gives which."""
-        state = checks.rows_now(self.program, self.folder, family.branch, warnings,
-                                family.uses_keys)
-        if state == checks.expected_rows(after, family.branch, family.uses_keys):
+        more = family.uses_keys, family.revises
+        state = checks.rows_now(self.program, self.folder, family.branch, warnings, *more)
+        if state == checks.expected_rows(after, family.branch, *more):
             return True
         before = self.before(family)
         if family.first and state != checks.expected_rows(before, family.branch):
             before = before.copy()
             family.first(before)
-        checks.check_rows(state, before, "a reader, who sees not all of it", family.branch,
-                          family.uses_keys)
+        checks.check_rows(state, before, "a reader, who sees not all of it", family.branch, *more)
         return False
 
     def retry(self, family):

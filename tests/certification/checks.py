@@ -8,6 +8,7 @@ import shutil
 import struct
 
 import journal
+from families import SCHEMA
 from model import rows_of
 from program import Failed
 from tracing import DRAWN
@@ -17,14 +18,14 @@ NAMES = {
     "signal": "no command ends by a signal",
     "typed": "an error has a code, an answer is JSON",
     "works": "what is asked after the fault succeeds",
-    "state": "rows, keys, branches and commits are those of before the change, or of after it",
+    "state": "rows, keys, schemas, tags, branches and commits are all of before, or all of after",
     "seen": "a reader sees no change that is not there; one that is, or hears why not yet",
     "answered": "what was answered before the fault is there, with that receipt",
     "receipt": "the retry with the same key gives the receipt; again, the same one",
     "decided": "the fault's place decides whether the change is there",
     "chain": "the log's hashes line up, for a reader that shares no code; old commits keep theirs",
     "outbox": "one event a commit, in their order, without a hole, each naming its branch's last",
-    "format": "the format is 2 before any record names a domain, and 1 without a key-value write",
+    "format": "the format is 2 before any record needs that, and 1 without a write that needs it",
     "time": "no commit is older than one before it",
     "takeover": "the next writer finishes what was confirmed, and clears away what was not",
     "verify": "verify finds nothing",
@@ -36,6 +37,7 @@ NAMES = {
 # A process that ends while it makes a reserve leaves that to the next writer (docs/formats/log.md).
 LOG_FILE = re.compile(r"\d{20}\.seg|spare\.seg|reserve\.(seg|tmp)")
 KEYS = "the key-value store"  # stands beside the branches in what rows_now() gives
+REVISIONS = "schemas, tags and the pending merge"  # likewise
 
 
 def demand(holds, name, text):
@@ -43,7 +45,7 @@ def demand(holds, name, text):
         raise Failed(name, text)
 
 
-def rows_now(program, folder, branch=None, warnings=None, with_keys=False):
+def rows_now(program, folder, branch=None, warnings=None, with_keys=False, with_revisions=False):
     """{branch: its rows}, of one branch or of all; those not asked for are None. No graph: None.
     `warnings` gets, for each command, whether it said that it withholds the last changes."""
     answers = [program.run(["branch", "list", "graph", "--json"], folder)]
@@ -55,6 +57,8 @@ def rows_now(program, folder, branch=None, warnings=None, with_keys=False):
         if branch in (None, name):
             answers.append(program.ask(["export", "graph", "--branch", name, "--json"], folder))
             state[name] = rows_of(json.loads(line) for line in answers[-1].out.splitlines())
+    if with_revisions:
+        state[REVISIONS] = revisions_now(program, folder, list(state), answers)
     if with_keys:
         state[KEYS] = keys_now(program, folder, answers)
     if warnings is not None:
@@ -72,17 +76,48 @@ def keys_now(program, folder, answers):
     return keys
 
 
-def expected_rows(model, branch=None, with_keys=False):
+def declarations(schema):
+    """Each property with its type, whatever the layout and order of the text."""
+    return sorted(re.findall(r"\w+: [\w?]+", schema))
+
+
+def revisions_now(program, folder, branches, answers):
+    """As expected_revisions() gives them. `answers` gets those of the commands."""
+    found = []
+    for name in sorted(branches):
+        answers.append(program.ask(["schema", "show", "graph", "--branch", name, "--json"], folder))
+        found.append(("schema", name, declarations(answers[-1].json["schema"])))
+    answers.append(program.ask(["tag", "list", "graph", "--json"], folder))
+    found += [("tag", row["tag"], row["version"]) for row in answers[-1].json["rows"]]
+    pending = program.run(["branch", "conflicts", "graph", "--json"], folder)
+    if pending.error == "not_found":
+        return found
+    demand(pending.status == 0, "works", pending.err[:500])
+    answers.append(pending)
+    values = [one["resolution"]["value"] for one in pending.json["conflicts"]
+              if one["resolution"]]
+    return [*found, ("pending", pending.json["merging"], values)]
+
+
+def expected_revisions(model):
+    schemas = [("schema", name, declarations(model[name].schema or SCHEMA))
+               for name in sorted(model.branches)]
+    tags = [("tag", *tag) for tag in sorted(model.tags.items())]
+    return schemas + tags + ([("pending", *model.pending)] if model.pending else [])
+
+
+def expected_rows(model, branch=None, with_keys=False, with_revisions=False):
     """As rows_now() gives them. No model: no graph."""
     if model is None:
         return None
     keys = {KEYS: sorted(model.keys.items())} if with_keys else {}
+    revisions = {REVISIONS: expected_revisions(model)} if with_revisions else {}
     return {name: image.rows() if branch in (None, name) else None
-            for name, image in model.branches.items()} | keys
+            for name, image in model.branches.items()} | keys | revisions
 
 
-def check_rows(state, model, when, branch=None, with_keys=False):
-    expected = expected_rows(model, branch, with_keys)
+def check_rows(state, model, when, branch=None, with_keys=False, with_revisions=False):
+    expected = expected_rows(model, branch, with_keys, with_revisions)
     if state != expected:
         raise Failed("state", f"{when}: {difference(state, expected)}")
 
@@ -101,9 +136,9 @@ def difference(state, expected):
 def check_rebuilt(program, folder, model):
     """The state is derived from the log and the fragments."""
     shutil.rmtree(folder / "graph/state")
-    with_keys = model.format == 2
-    state = rows_now(program, folder, with_keys=with_keys)
-    expected = expected_rows(model, with_keys=with_keys)
+    more = {"with_keys": model.format == 2, "with_revisions": model.has_revisions}
+    state = rows_now(program, folder, **more)
+    expected = expected_rows(model, **more)
     if state != expected:
         raise Failed("rebuilt", difference(state, expected))
 
@@ -128,6 +163,12 @@ def check_records(records, model):
         demand(not fault, name, fault)
     keys = journal.keys_of(records)
     demand(keys == model.keys, "state", f"the log has the keys {keys}")
+    found = journal.revisions_of(records)
+    versions = {key: version for image in model.branches.values() for key, version in image.history}
+    expected = journal.Revisions(
+        sorted(model.branches), {versions[key]: source for key, source in model.merges.items()},
+        model.tags, model.pending)
+    demand(found == expected, "state", f"the log has {found}, expected {expected}")
 
 
 def format_of(folder):
@@ -138,8 +179,8 @@ def format_of(folder):
 def check_format(folder):
     """Of the graph as the fault left it: the next writer could put the format right."""
     for position, record in journal.read_survivors(folder).items():
-        demand(not record.names_domain or format_of(folder) == 2, "format",
-               f"{format_of(folder)}, and the record at {position} names a domain")
+        demand(not record.needs_format_2 or format_of(folder) == 2, "format",
+               f"{format_of(folder)}, and the record at {position} needs format 2")
 
 
 def check_key_history(program, folder, model, records):
@@ -153,15 +194,19 @@ def check_key_history(program, folder, model, records):
 
 
 def check_history(program, folder, model, branch, anchors):
-    """The branch's commits are those of the model, each with its parent; old ones are as they were
+    """The branch's commits are those of the model, each with its parents; old ones are as they were
     (`anchors`); a reader that shares no code finds the same. Gives their hashes by key."""
     records = check_journal(folder, model)
     listed = program.ask(["log", "graph", "--branch", branch, "--json"], folder).json["rows"][::-1]
     keys = [(row["key"], row["version"]) for row in listed]
     demand(keys == model[branch].history, "state", f"commits {keys}")
-    demand([row["parents"] for row in listed] == [[]] * bool(listed)
-           + [[row["commit"]] for row in listed[:-1]], "chain", "parents")
+    commits = {record.version: record.commit for record in records.values()}
+    parents = []
     for row in listed:
+        if row["key"] in model.merges:
+            parents.append(commits.get(model.merges[row["key"]]))
+        demand(row["parents"] == parents, "chain", f"parents of {row['key']}")
+        parents = [row["commit"]]
         record = records.get(row["position"])
         demand(record and record.hash == row["record_hash"], "chain", f"hash of {row['key']}")
         sequences = [event.sequence for event in record.events if not event.domain]
@@ -205,6 +250,13 @@ def tidy(program, folder):
     program.ask(["optimize", "graph", "--all", "--json"], folder)
     program.ask(["cleanup", "graph", "--keep", "1", "--yes", "--json"], folder)
     return inventory(folder)
+
+
+def stored_part(family, answer):
+    """What a retry must repeat. The log does not store the conflicts that were resolved, nor the
+    commits that a revert or cherry-pick compared."""
+    unstored = {"conflicts"} if family.source else {"conflicts", "base", "source"}
+    return {name: value for name, value in answer.items() if name not in unstored}
 
 
 def receipt_in(path):

@@ -2,15 +2,13 @@
 """SIGKILL at the four boundaries of a commit, and at every call that changes the disk."""
 
 from checks import check_journal, demand
+from families import IDLE_WRITER
 from tracing import KILL, Missed, is_change, is_group
 
 BLOCK = 4096  # of a log: docs/formats/log.md
 
 BOUNDARIES = ("before_rows", "after_rows_before_metadata", "before_commit",
               "after_commit_before_ack")
-
-# Recovers the log, and adds nothing to it.
-IDLE_WRITER = ["mutate", "graph", "--json", "-e", 'query q() { delete City where slug = "none" }']
 
 
 def index_of(calls, holds, begin=0):
@@ -109,12 +107,12 @@ def check_maintenance(arena, family, landed):
     demand(is_there == landed, "decided", f"records of the types {made}")
 
 
-def check_format_synced(calls):
-    """The raised format is on the disk before the first group is written. A kill cannot show it."""
-    kinds = [call.kind for call in calls[:groups(calls)[0]]
+def check_format_synced(calls, group=0):
+    """The raised format is on the disk before that group is written. A kill cannot show it."""
+    kinds = [call.kind for call in calls[:groups(calls)[group]]
              if is_change(call) and call.place == "FORMAT" and call.kind != "openat"]
     demand("pwrite64" in kinds and kinds[-1] in ("fdatasync", "fsync"), "format",
-           f"before the first group FORMAT has only had {kinds}")
+           f"before group {group} FORMAT has only had {kinds}")
 
 
 def judge_boundary(arena, family, name):
@@ -123,6 +121,8 @@ def judge_boundary(arena, family, name):
     arena.fresh(family)
     if family.uses_keys and family.format == 1:
         check_format_synced(calls)
+    if family.revises and arena.before(family).format == 1:
+        check_format_synced(calls, -1)  # the intent of a staged merge is a record of format 1
     if name == "undisturbed":
         arena.answer.write_text(arena.program.ask(family.arguments(), arena.folder).out)
     elif name == "refused":

@@ -3,6 +3,7 @@
 
 A new kind of change is one more entry of FAMILIES. The graph that each of them starts from is made
 by FIXTURE, whose steps are entries of the same form. KEYS takes that graph on to format 2.
+A family's `setup` lists further steps of its own.
 """
 
 import dataclasses
@@ -18,11 +19,25 @@ edge Knows: Person -> Person { note: String? }
 edge Lives: Person -> City { }
 """
 
+# Renames Person.note, adds Person.email, and drops City.size with its values.
+NEXT_SCHEMA = """
+node Person {
+  slug: String @key  name: String  remark: String? @rename_from("note")  count: I64?  email: String?
+}
+node City { slug: String @key }
+edge Knows: Person -> Person { note: String? }
+edge Lives: Person -> City { }
+"""
+
 # More text than a record of the log takes (1 MiB): such a change goes into files first.
 LONG = "long text " * 4000
 # 17 rows of this are more than 64 MiB. Files of that size are confirmed before they are published:
 # from then on whoever comes next finishes the change.
 HUGE = "a very long text " * (1 << 18)
+
+# Recovers the log, and adds nothing to it.
+IDLE_WRITER = ["mutate", "graph", "--json", "-e", 'query q() { delete City where slug = "none" }']
+CONFLICT = "<conflict>"  # in a command: the id of the pending merge's only conflict
 
 
 @dataclasses.dataclass
@@ -42,6 +57,11 @@ class Family:
     uses_keys: bool = False            # it has a key-value operation
     event: str = None                  # the outbox event of that operation, if it changes a key
     format: int = 1                    # of the graph that it starts from; 2: after KEYS
+    setup: tuple = ()                  # steps between that graph and the command
+    revises: bool = False              # it merges, or changes a schema, a tag or a pending merge
+    source: str = None                 # the branch whose head becomes the second parent
+    error: str = None                  # of a step of a setup: the error that it must end with
+    conflict: str = None               # replaces CONFLICT; the arena sets it
 
     @property
     def is_invisible(self):
@@ -50,15 +70,19 @@ class Family:
 
     def arguments(self):
         keyed = ["--key", f"key-{self.name}"] if self.has_key else []
-        return [*self.command, *keyed, "--json"]
+        words = [self.conflict if word == CONFLICT else word for word in self.command]
+        return [*words, *keyed, "--json"]
 
     def expected(self, before):
         after = before.copy()
         self.change(after)
         if self.commits:
             after.commit(self.branch, f"key-{self.name}")
-        if self.uses_keys:
+        if self.source:
+            _, after.merges[f"key-{self.name}"] = before[self.source].history[-1]
+        if self.uses_keys or self.revises:
             after.format = 2
+        after.has_revisions |= self.revises
         if self.event:
             after.key_history.append((f"key-{self.name}", self.event))
         return after
@@ -89,6 +113,18 @@ def key_write(name, words, change, **fields):
               **fields}
     return Family(name, ["kv", operation, "graph", *rest], change, commits="-e" in rest,
                   uses_keys=True, **fields)
+
+
+def merge(name, change, *options, **fields):
+    """Of `side` into `main`."""
+    return Family(name, ["branch", "merge", "graph", "side", *options], change, revises=True,
+                  source="side", **fields)
+
+
+def schema_change(name, branch):
+    return Family(name, ["schema", "apply", "graph", "--schema", "next.pg", "--yes", "--branch",
+                         branch], lambda m: evolve(m[branch]), files={"next.pg": NEXT_SCHEMA},
+                  branch=branch, revises=True)
 
 
 # --- the graph that each family starts from
@@ -165,9 +201,9 @@ def load_to_new_branch(model):
     model["fresh"].put("City", "c8")
 
 
-def long_people(model):
+def long_people(model, branch="main"):
     for i in range(30):
-        model["main"].put("Person", f"long{i}", name="L", note=f"{i} {LONG}")
+        model[branch].put("Person", f"long{i}", name="L", note=f"{i} {LONG}")
 
 
 def long_edges(model):
@@ -201,6 +237,73 @@ def staged_batch(model):
     long_notes(model)
 
 
+def evolve(image):
+    image.schema = NEXT_SCHEMA
+    image.rename("Person", "note", "remark")
+    image.rename("City", "size", None)
+
+
+def side_work(image):
+    image.put("Person", "p1", count=100)  # main has changed another property of this row
+    image.put("Person", "sam", name="Sam")
+    image.join("Knows", "sam", "p0")
+
+
+def merge_aside(model):
+    model["main"].put("City", "aside")
+
+
+def merge_work(model):
+    merge_aside(model)
+    side_work(model["main"])
+    model["main"].remove("Person", "p4")
+
+
+def merge_and_delete(model):
+    merge_work(model)
+    del model.branches["side"]
+
+
+def merge_schema(model):
+    merge_aside(model)
+    evolve(model["main"])
+    model["main"].put("Person", "p2", email="p2@example.org")
+
+
+def merge_resolved(model):
+    merge_aside(model)
+    model["main"].put("Person", "p1", note="agreed")
+    model.pending = None
+
+
+def on_side(name, statements, change):
+    return mutation(name, statements, lambda m: change(m["side"]), "--branch", "side",
+                    branch="side")
+
+
+LONG_PEOPLE = "".join(node("Person", f"long{i}", name="L", note=f"{i} {LONG}") for i in range(30))
+SIDE_WORK = (
+    on_side("side_work", 'update Person set { count: 100 } where slug = "p1" '
+                         'insert Person { slug: "sam", name: "Sam" } '
+                         'insert Knows { from: "sam", to: "p0" }', side_work),
+    on_side("side_delete", 'delete Person where slug = "p4"',
+            lambda image: image.remove("Person", "p4")))
+SIDE_SCHEMA = (
+    schema_change("side_schema", "side"),
+    on_side("side_email", 'update Person set { email: "p2@example.org" } where slug = "p2"',
+            lambda image: image.put("Person", "p2", email="p2@example.org")))
+SIDE_LONG = (load("side_long", LONG_PEOPLE, lambda m: long_people(m, "side"), "--branch", "side",
+                  branch="side"),)
+PENDING = (
+    on_side("side_note", 'update Person set { note: "unseen" } where slug = "p1"',
+            lambda image: image.put("Person", "p1", note="unseen")),
+    Family("start", ["branch", "merge", "graph", "side", "--strategy", "manual"],
+           lambda m: setattr(m, "pending", ("side", [])), has_key=False, commits=False,
+           revises=True, error="merge_conflicts"))
+RESOLVE = Family("resolve", ["branch", "resolve", "graph", CONFLICT, "--value", '"agreed"'],
+                 lambda m: setattr(m, "pending", ("side", ["agreed"])),
+                 refused=(["--into", "side"], "not_found"), has_key=False, commits=False,
+                 revises=True, setup=PENDING)
 FIRST_CAS = ["cas", "cursor", "1", "--expect-absent"]
 NEXT_CAS = ["cas", "cursor", "1", "--expect", "0"]
 SMALL = ["-e", 'query q() { insert Person { slug: "dan", name: "Dan" } '
@@ -239,8 +342,7 @@ FAMILIES = [
          "--mode", "overwrite", "--yes"),
     load("load_new_branch", node("City", "c8"), load_to_new_branch,
          "--branch", "fresh", "--from", "main", branch="fresh", first=lambda m: m.fork("fresh")),
-    load("load_staged", "".join(node("Person", f"long{i}", name="L", note=f"{i} {LONG}")
-                                for i in range(30)), long_people, route="staged"),
+    load("load_staged", LONG_PEOPLE, long_people, route="staged"),
     load("load_staged_edges", "".join(edge("Knows", f"p{i % 12}", "p5", note=f"{i} {LONG}")
                                       for i in range(30)), long_edges, route="staged"),
     Family("update_staged", ["mutate", "graph", "--yes", "--params-file", "long.json", "-e",
@@ -271,4 +373,18 @@ FAMILIES = [
     key_write("kv_batch_format2", NEXT_CAS + SMALL, small_batch, refused=BY_THE_KEY, format=2),
     key_write("kv_batch_staged_format2", NEXT_CAS + STAGED, staged_batch, files=STAGED_FILES,
               route="staged", refused=BY_THE_KEY, format=2),
+    merge("merge", merge_work, setup=SIDE_WORK),
+    merge("merge_delete", merge_and_delete, "--delete-branch", setup=SIDE_WORK),
+    merge("merge_schema", merge_schema, setup=SIDE_SCHEMA),
+    merge("merge_manual", merge_resolved, setup=(*PENDING, RESOLVE)),
+    merge("merge_staged", lambda m: (merge_aside(m), long_people(m)), setup=SIDE_LONG,
+          route="staged"),
+    RESOLVE,
+    schema_change("schema_apply", "main"),
+    Family("tag_create", ["tag", "create", "graph", "v1"],
+           lambda m: m.tags.update(v1=m["main"].history[-1][1]),
+           refused=(["--at", "nowhere"], "not_found"), commits=False, revises=True),
+    Family("revert", ["revert", "graph", "HEAD"],
+           lambda m: m["main"].nodes["Person", "p1"].pop("note")),
+    Family("cherry_pick", ["cherry-pick", "graph", "side"], merge_aside),
 ]

@@ -10,11 +10,15 @@ import struct
 
 READER = pathlib.Path(__file__).resolve().parent.parent / "compat/v1/log/check.py"
 COMMITS = {2, 6}               # docs/formats/records.md: types of records, tags of sections
-CHECKPOINT, FOLD, FLOOR_RAISED = 5, 7, 8
+BRANCH_CHANGED, CHECKPOINT, FOLD, FLOOR_RAISED = 4, 5, 7, 8
 INTENT_ARMED, TRANSACTION = 9, 12
 BATCH, BOUND, OUTBOX, HEADER, DOMAIN = 1, 3, 5, 14, 15
+SCHEMA, BRANCH, MERGE, MOVED_EDGES = 6, 10, 16, 17
+HIDDEN, TAG = "\x01", "\x01tag/"  # beginnings of the names of branches
+MAIN = 1                       # its incarnation
+ULID_DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 OF_A_GRAPH, NON_GRAPH = 1, 2
-NULL, TEXT, BLOB = 0, 9, 10    # types of fields
+NULL, FALSE, TRUE, TEXT, BLOB, LIST = 0, 1, 2, 9, 10, 13  # types of fields
 # In a batch, as MessagePack: the field `surface` of a key-value operation.
 KEY_OPERATION = re.compile(rb"\xa7surface[\xa0-\xbf]kv ")
 UNREADABLE = (AssertionError, ValueError, IndexError, KeyError, struct.error)
@@ -33,6 +37,22 @@ class Event:
 
 
 @dataclasses.dataclass
+class Branch:
+    incarnation: int
+    name: str
+    head: int                  # position of the commit, or None
+    version: int
+
+
+@dataclasses.dataclass
+class Revisions:
+    branches: list             # their names, without the hidden ones
+    merges: dict               # version of a merge: that of its second parent
+    tags: dict                 # name: version
+    pending: tuple             # the manual merge into main: (source, [value]), or None
+
+
+@dataclasses.dataclass
 class Record:
     kind: int
     hash: str
@@ -40,7 +60,13 @@ class Record:
     version: int = None
     committed_ms: int = None
     events: list = dataclasses.field(default_factory=list)
-    names_domain: bool = False
+    commit: str = None
+    parents: list = dataclasses.field(default_factory=list)  # positions
+    needs_format_2: bool = False
+    created: Branch = None
+    deleted: int = None        # incarnation of a branch
+    # What it sets in the pending merge into main; None removes an entry.
+    session: dict = dataclasses.field(default_factory=dict)
     # Of the key-value store: (operation, namespace, key, value or None).
     effects: list = dataclasses.field(default_factory=list)
 
@@ -73,9 +99,9 @@ def text(data, at):
 
 
 def effects_of(body):
-    """Of a section `domain`. The families store only text."""
+    """The name in a section `domain`, and its effects: (operation, scope, fields)."""
     domain, at = text(body, 1)
-    assert (body[0], domain) == (1, "kv"), "encoding and name of a domain"
+    assert body[0] == 1 and domain in ("kv", "merge"), "encoding and name of a domain"
     count, at = varint(body, at + 16)
     effects = []
     for _ in range(count):
@@ -85,9 +111,9 @@ def effects_of(body):
         has_effect, at = body[at], at + 1
         if has_effect:
             fields, at = fields_of(body, at)
-            effects.append((operation, namespace, fields["key"], fields["value"]))
+            effects.append((operation, namespace, fields))
     assert at == len(body), "size of a domain section"
-    return effects
+    return domain, effects
 
 
 def fields_of(data, at):
@@ -95,9 +121,60 @@ def fields_of(data, at):
     fields = {}
     for _ in range(count):
         name, at = text(data, at)
-        assert data[at] in (NULL, TEXT, BLOB), "type of a field"
-        fields[name], at = (None, at + 1) if data[at] == NULL else text(data, at + 1)
+        fields[name], at = value_of(data, at)
     return fields, at
+
+
+def value_of(data, at):
+    """Only the types that the families store. Their blobs are text."""
+    kind, at = data[at], at + 1
+    if kind in (TEXT, BLOB):
+        return text(data, at)
+    if kind == LIST:
+        assert data[at] == 1, "size of a list"
+        member, at = value_of(data, at + 1)
+        return [member], at
+    return {NULL: None, FALSE: False, TRUE: True}[kind], at
+
+
+def branch_of(data):
+    """Of a branch record (docs/formats/state.md)."""
+    encoding, incarnation = struct.unpack_from("<BQ", data)
+    assert encoding in (1, 2, 3), "encoding of a branch"
+    name, at = text(data, 9)
+    forks, at = varint(data, at)
+    at += 16 * forks
+    head = struct.unpack_from("<Q", data, at + 17)[0] if data[at] else None
+    at += 25 if data[at] else 1
+    version, = struct.unpack_from("<Q", data, at)
+    at += 64
+    if encoding != 1:
+        _, at = text(data, at + 8)
+    assert at + 8 * (encoding == 3) == len(data), "size of a branch"
+    return Branch(incarnation, name, head, version)
+
+
+def read_merge(record, body):
+    assert body[0] == 1, "encoding of a merge"
+    size, at = varint(body, 1)
+    source = branch_of(body[at:at + size])
+    at += size
+    base, = struct.unpack_from("<Q", body, at)
+    deleted, = struct.unpack("<Q", body[at + (24 if base else 8):])
+    assert record.parents[1:] == [source.head] and base < source.head, "parents of a merge"
+    record.deleted = deleted or None
+
+
+def read_branch_change(record, body):
+    branch = branch_of(body[1:])
+    assert body[0] in (1, 2), "kind of a branch change"
+    record.created, record.deleted = (branch, None) if body[0] == 1 else (None, branch.incarnation)
+    record.needs_format_2 = branch.name.startswith(HIDDEN)
+
+
+def ulid_text(data):
+    number = int.from_bytes(data, "big")
+    return "".join(ULID_DIGITS[number >> shift & 31] for shift in range(125, -1, -5))
 
 
 def events_of(body):
@@ -116,7 +193,7 @@ def events_of(body):
     return events
 
 
-def record_of(data, digest):
+def record_of(data, position, digest):
     kind = struct.unpack_from("<IH", data)[1]
     record = Record(kind, digest.hex())
     found = sections(data)
@@ -125,20 +202,39 @@ def record_of(data, digest):
         assert bound[0] == 1, "encoding of what is bound"
         record.branch, = struct.unpack_from("<Q", bound, 17)
         parents, at = varint(bound, 25)
+        record.commit = ulid_text(bound[1:17])
+        record.parents = [struct.unpack_from("<Q", bound, at + 24 * i + 16)[0]
+                          for i in range(parents)]
         at += 24 * parents
         record.version, _, record.committed_ms = struct.unpack_from("<QQq", bound, at)
         record.events = events_of(found[OUTBOX])
+        catalog, = struct.unpack_from("<Q", bound, at + 32)
+        assert (catalog == position) == (SCHEMA in found), "the record with the schema"
+        assert (parents == 2) == (MERGE in found), "number of parents"
+    record.needs_format_2 = kind == TRANSACTION or (
+        kind == INTENT_ARMED and bool(KEY_OPERATION.search(found[BATCH])))
     if kind == TRANSACTION:
         read_transaction(record, found)
-    record.names_domain = kind == TRANSACTION or (
-        kind == INTENT_ARMED and bool(KEY_OPERATION.search(found[BATCH])))
+    if kind == BRANCH_CHANGED:
+        read_branch_change(record, found[BRANCH])
     return record
 
 
 def read_transaction(record, found):
     header = found[HEADER]
-    record.effects, record.events = effects_of(found[DOMAIN]), events_of(found[OUTBOX])
-    is_commit = BOUND in found or bool(record.effects)
+    additions = found.keys() & {SCHEMA, MERGE, MOVED_EDGES}
+    assert BOUND in found if additions else DOMAIN in found, "sections of a transaction"
+    record.events = events_of(found[OUTBOX])
+    domain, effects = effects_of(found[DOMAIN]) if DOMAIN in found else (None, [])
+    for operation, scope, fields in effects:
+        if domain == "kv":
+            record.effects.append((operation, scope, fields["key"], fields["value"]))
+        else:
+            assert (operation, scope) == ("set", str(MAIN)), "an operation on a pending merge"
+            record.session |= fields
+    if MERGE in found:
+        read_merge(record, found[MERGE])
+    is_commit = BOUND in found or bool(effects)
     assert header[:2] == bytes([1, is_commit]) and len(header) == 10 + 16 * is_commit, "a header"
     committed_ms, = struct.unpack("<q", header[-8:])
     if BOUND in found:
@@ -165,7 +261,7 @@ def read(folder, records=None):
 
     def remember(data, position, previous):
         size, digest = read_record(data, position, previous)
-        records[position] = record_of(data[:size], digest)
+        records[position] = record_of(data[:size], position, digest)
         return size, digest
 
     reader.read_record = remember
@@ -214,6 +310,24 @@ def keys_of(records):
     keys = {(namespace, key): value for record in records.values()
             for _, namespace, key, value in record.effects}
     return {name: value for name, value in keys.items() if value is not None}
+
+
+def revisions_of(records):
+    """Branches, merges, tags and the pending merge after these records."""
+    branches, merges, session = {MAIN: Branch(MAIN, "main", None, 0)}, {}, {}
+    for record in records.values():
+        if record.created:
+            branches[record.created.incarnation] = record.created
+        branches.pop(record.deleted, None)
+        if len(record.parents) == 2:
+            merges[record.version] = records[record.parents[1]].version
+        session |= record.session
+    values = [value[0] for value in session.values() if isinstance(value, list)]
+    return Revisions(
+        sorted(one.name for one in branches.values() if not one.name.startswith(HIDDEN)), merges,
+        {one.name.removeprefix(TAG): one.version for one in branches.values()
+         if one.name.startswith(TAG)},
+        (session["source"], values) if session.get("source") else None)
 
 
 def fault_of_times(records):

@@ -11,6 +11,7 @@ class Image:
         self.nodes = {}    # (type, slug): properties that are not null
         self.edges = []    # (type, from, to, properties that are not null)
         self.history = []
+        self.schema = None  # its text, once it was changed
 
     def put(self, type_name, slug, **properties):
         """An upsert: properties that are not given stay."""
@@ -24,6 +25,13 @@ class Image:
         """A node goes with its edges. Slugs are unique over all types here."""
         del self.nodes[type_name, slug]
         self.edges = [edge for edge in self.edges if slug not in edge[1:3]]
+
+    def rename(self, type_name, old, new):
+        """Of a property of nodes. None as the new name drops it."""
+        for (name, _), row in self.nodes.items():
+            if name == type_name and old in row:
+                value = row.pop(old)
+                row.update({new: value} if new else {})
 
     def rows(self):
         """As rows_of() gives them for an export."""
@@ -40,6 +48,10 @@ class Model:
         self.format = 1
         self.keys = {}         # (namespace, key): value; all branches share them
         self.key_history = []  # (idempotency key, kind of event) of each key-value commit
+        self.has_revisions = False  # there was a merge, a schema change or a tag
+        self.merges = {}       # idempotency key of a merge: version of its second parent
+        self.tags = {}         # name: version
+        self.pending = None    # the manual merge into main: (source, [resolution])
 
     def copy(self):
         return copy.deepcopy(self)

@@ -25,6 +25,10 @@ CLEANUP = next(family for family in FAMILIES if family.name == "cleanup")
 BATCH = next(family for family in FAMILIES if family.name == "kv_batch_format2")
 FIRST_STAGED_BATCH = next(family for family in FAMILIES if family.name == "kv_batch_staged")
 FIRST_PUT = next(family for family in FAMILIES if family.name == "kv_put")
+MERGE = next(family for family in FAMILIES if family.name == "merge_delete")
+SCHEMA_CHANGE = next(family for family in FAMILIES if family.name == "schema_apply")
+TAG = next(family for family in FAMILIES if family.name == "tag_create")
+RESOLVE = next(family for family in FAMILIES if family.name == "resolve")
 WARN = "echo are not visible yet >&2"
 WARN_ONCE = f'[ "$1" != mutate ] || : >graph/retried; [ -e graph/retried ] || {WARN}'
 
@@ -169,6 +173,18 @@ def show_half_a_batch(arena, old_part):
         lambda: arena.settle(BATCH))
 
 
+def show_the_old_schema(arena):
+    arena.answer.write_text(arena.program.ask(SCHEMA_CHANGE.arguments(), arena.folder).out)
+    lie(arena, '[ "$1 $2" != "schema show" ] || set -- $(echo "$@" | sed s/graph/fixture/)',
+        lambda: arena.settle(SCHEMA_CHANGE))
+
+
+def lose_a_resolution(arena):
+    arena.fresh(RESOLVE)
+    arena.answer.write_bytes(b"")
+    arena.settle(RESOLVE, landed=True)
+
+
 def rebuild_without_keys(arena):
     arena.fresh(BATCH)
     arena.again(BATCH)
@@ -253,6 +269,13 @@ FAULTS = {
     "state: rows without the key": lambda arena: show_half_a_batch(arena, "kv\\ scan"),
     "state: the key without rows": lambda arena: show_half_a_batch(arena, "export*"),
     "state: another key in the log": lambda arena: forge_records(arena, forge_an_effect, BATCH),
+    "state: rows without their schema": show_the_old_schema,
+    "state: a merge with one parent": lambda arena: forge_records(
+        arena, lambda commits: commits[-1].parents.pop(), MERGE),
+    "state: a merge that keeps its source": lambda arena: forge_records(
+        arena, lambda commits: setattr(commits[-1], "deleted", None), MERGE),
+    "decided: a resolution": lose_a_resolution,
+    "format: a tag": lambda arena: keep_the_format(arena, TAG, -1),
     "rebuilt: keys": rebuild_without_keys,
     "format: a transaction": lambda arena: keep_the_format(arena, FIRST_PUT, -1),
     "format: an intent": lambda arena: keep_the_format(arena, FIRST_STAGED_BATCH, -2),

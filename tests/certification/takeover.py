@@ -25,7 +25,7 @@ def objects(graph):
 
 def staged(arena):
     """The files that the fixture has not, those of adjacency too."""
-    return objects(arena.folder / "graph") - objects(arena.folder / "fixture")
+    return objects(arena.folder / "graph") - objects(arena.folder / arena.origin)
 
 
 def spoil(arena):
@@ -61,12 +61,13 @@ def judge(arena, family, name):
 
 
 def judge_next_writer(arena, family, name):
-    (file,) = family.files
-    (arena.folder / file).rename(arena.folder / INPUT)
+    for file in family.files:  # a merge has none
+        (arena.folder / file).rename(arena.folder / f"{file}.{INPUT}")
     try:
         arena.program.ask(NEXT_WRITER, arena.folder)
     finally:
-        (arena.folder / INPUT).rename(arena.folder / file)
+        for file in family.files:
+            (arena.folder / f"{file}.{INPUT}").rename(arena.folder / file)
     is_there = arena.look(family, arena.after(family))
     demand(is_there == (name == "finished"), "takeover", f"{name}, and there: {is_there}")
     demand(is_there or not staged(arena), "takeover", f"files were left: {staged(arena)}")
