@@ -83,7 +83,8 @@ struct MergeResult {
     kConflicts,  ///< at least one conflict is unresolved; the branch is unchanged
   };
   Outcome outcome = Outcome::kAlreadyUpToDate;
-  /// The commits that were compared with the target; absent for an empty graph.
+  /// The commits that were compared with the target. Absent for an empty graph, and in the replayed
+  /// result of a revert or cherry-pick.
   std::optional<CommitId> base = {};
   std::optional<CommitId> source = {};
   /// Resolved and unresolved. A replayed result has none.

@@ -143,7 +143,8 @@ TEST(CliArguments, ThePastIsACommitOrATime) {
   const ReadAt commit = at("01ARZ3NDEKTSV4RRFFQ69G5FAV");
   EXPECT_EQ(commit.commit->to_string(), "01ARZ3NDEKTSV4RRFFQ69G5FAV");
   EXPECT_EQ(commit.time_ms, std::nullopt);
-  refused(words("yesterday"));
+  EXPECT_EQ(at("main~2").revision, "main~2");
+  refused(words("2026-12-17T25:00"));
   refused(words(""));
 }
 

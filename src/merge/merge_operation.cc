@@ -47,7 +47,7 @@ Result<MergePlan> plan_three_way(const history::Store& store, const Sides<const 
 /// The branch that `source` names, which the merge is to delete.
 Result<const manifest::Branch*> branch_to_delete(const CommitView& target,
                                                  std::string_view source) {
-  const Result<const manifest::Branch*> branch = history::find_branch(*target.root, source);
+  Result<const manifest::Branch*> branch = history::find_branch(*target.root, source);
   if (branch && source != manifest::kMainBranch && source != target.branch.name) return branch;
   return Error(ErrorCode::bad_request,
                "only a source branch other than main and the target can be deleted")

@@ -62,7 +62,7 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
     BRAID_TRY(commit::check_conditions(batch, options.if_commit, target.branch));
     BRAID_ASSIGN(std::optional<PlannedCommit> planned, plan(target));
     if (!planned) return std::optional<Receipt>();
-    if (planned->catalog != nullptr)
+    if (planned->catalog != nullptr && gateway.method() != write::Method::apply_schema)
       BRAID_TRY(writer.authorise(write::Method::apply_schema, options));
     BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
     commit::PreparedChange change = write::begin_change(commit::MutationBatch(batch), id, options,

@@ -35,11 +35,22 @@ struct AttributeMerger {
     return value<T>(before ? &*before : nullptr, std::invoke(get, ours), std::invoke(get, theirs));
   }
 
-  schema::Annotations annotations(schema::Annotations base, schema::Annotations ours,
-                                  schema::Annotations theirs) {
-    schema::Annotations merged = ours;
-    merged.insert(theirs.begin(), theirs.end());
-    for (auto& [key, text] : merged) text = value(&base[key], ours[key], theirs[key]);
+  /// `name`: the merged name of the definition. @rename_from goes with it, and is never a conflict.
+  template <class Definition>
+  schema::Annotations annotations(Definition base, Definition ours, Definition theirs,
+                                  const std::string& name) {
+    schema::Annotations merged = ours.annotations;
+    merged.insert(theirs.annotations.begin(), theirs.annotations.end());
+    for (auto& [key, text] : merged) {
+      const std::string& before = base.annotations[key];
+      if (key != "rename_from") {
+        text = value(&before, ours.annotations[key], theirs.annotations[key]);
+        continue;
+      }
+      const bool is_theirs =
+          theirs.name == name && (ours.name != name || ours.annotations[key] == before);
+      text = (is_theirs ? theirs : ours).annotations[key];
+    }
     std::erase_if(merged, [](const auto& entry) { return entry.second.empty(); });
     return merged;
   }
@@ -94,7 +105,7 @@ PropertyDefinition merge_property(const PropertySlot& slot, AttributeMerger& mer
       base, ours, theirs, [](const PropertyDefinition& one) { return one.type.nullable; });
   const PropertyDefinition none;
   const PropertyDefinition& before = base != nullptr ? *base : none;
-  merged.annotations = merger.annotations(before.annotations, ours.annotations, theirs.annotations);
+  merged.annotations = merger.annotations(before, ours, theirs, merged.name);
   merged.embed = merger.value(&before.embed, ours.embed, theirs.embed);
   // One side made it an enumeration, and the other gave it what only a String can have.
   const auto is_check = [](const auto& entry) { return entry.first.starts_with("check "); };
@@ -124,14 +135,25 @@ TypeDefinition merge_type(const TypeSlot& slot, AttributeMerger& merger) {
   const auto is_removed = [&](Side side, const Tuple& tuple) {
     return has_members(slot, tuple, side);
   };
-  return {merger.member(base, ours, theirs, &TypeDefinition::name),
-          merger.annotations(before.annotations, ours.annotations, theirs.annotations),
+  const std::string name = merger.member(base, ours, theirs, &TypeDefinition::name);
+  return {name,
+          merger.annotations(before, ours, theirs, name),
           merge_lists(before.interfaces, ours.interfaces, theirs.interfaces, kAlwaysRemoved),
           merger.member(base, ours, theirs, &TypeDefinition::endpoints),
           merger.member(base, ours, theirs, &TypeDefinition::cardinality),
           ours.key,
           merge_lists(before.uniques, ours.uniques, theirs.uniques, is_removed),
           merge_lists(before.indexes, ours.indexes, theirs.indexes, is_removed)};
+}
+
+/// Whether a side has changed a definition by more than its @rename_from.
+template <class Slot>
+bool has_changed(const Slot& slot, Side side) {
+  const auto plain = [](auto definition) {
+    if (definition) definition->annotations.erase("rename_from");
+    return definition;
+  };
+  return plain(slot.sides[side]) != plain(slot.sides[kBase]);
 }
 
 Value text_or_null(std::string text) { return text.empty() ? Value() : Value(std::move(text)); }
@@ -230,10 +252,9 @@ class DefinitionMerger {
              (edge.sides[of]->endpoints.first == index ||
               edge.sides[of]->endpoints.second == index);
     };
-    return std::ranges::any_of(types_[index].properties,
-                               [&](const PropertySlot& property) {
-                                 return property.sides[side] != property.sides[kBase];
-                               }) ||
+    return std::ranges::any_of(
+               types_[index].properties,
+               [&](const PropertySlot& property) { return has_changed(property, side); }) ||
            std::ranges::any_of(types_, [&](const TypeSlot& edge) {
              return uses_it(edge, side) && !uses_it(edge, kBase);
            });
@@ -265,9 +286,9 @@ class DefinitionMerger {
       slot.merged = slot.sides[keeper];
       return Unit{};
     }
-    bool is_in_use = slot.sides[keeper] != slot.sides[kBase] ||
-                     (property ? is_newly_unique(types_[type], *property, keeper)
-                               : has_changed_around(type, keeper));
+    bool is_in_use =
+        has_changed(slot, keeper) || (property ? is_newly_unique(types_[type], *property, keeper)
+                                               : has_changed_around(type, keeper));
     if (!is_in_use) {
       BRAID_ASSIGN(is_in_use, has_new_values_(keeper, types_[type], property));
     }

@@ -173,7 +173,8 @@ class History {
     if (dice < 40) return put_row();
     if (dice < 50) return delete_row();
     if (dice < 65) return change_schema();
-    if (dice < 88) return merge();
+    if (dice < 84) return merge(kBranches[below(3)]);
+    if (dice < 88) return merge_both_ways();
     if (dice < 94) return apply_commit(dice < 91);
     if (dice < 96) return compare_heads();
     maintain();
@@ -287,10 +288,20 @@ class History {
     return is_refused || !result.receipt ? std::nullopt : std::optional(model.result);
   }
 
-  void merge() {
-    const std::string source = kBranches[below(3)];
+  /// Two branches each merge the head that the other had before.
+  void merge_both_ways() {
+    const std::string other = kBranches[below(3)];
+    const std::size_t before = heads_[branch_];
+    merge(other);
+    expect_state(branch_, head().state);
+    branch_ = other;
+    merge(commits_[before].id.to_string(), before);
+  }
+
+  void merge(const std::string& branch) { merge(branch, heads_[branch]); }
+
+  void merge(const std::string& source, std::size_t theirs) {
     const std::size_t ours = heads_[branch_];
-    const std::size_t theirs = heads_[source];
     const std::size_t base = base_of(commits_, ours, theirs);
     const MergeOptions options = merge_options();
     log(fmt::format("merge {}@{} base {} strategy {}", source, theirs, base,
