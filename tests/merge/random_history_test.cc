@@ -417,7 +417,7 @@ TEST(RandomHistory, MatchesTheModel) {
   }
   for (const auto& [name, times] : seen) fmt::print("{}: {}\n", name, times);
   // All eight kinds of conflict, and both kinds of merge.
-  if (count >= 400) EXPECT_EQ(seen.size(), 10U);
+  EXPECT_TRUE(count < 400 || seen.size() == 10);
 }
 
 }  // namespace
