@@ -65,6 +65,7 @@ std::string_view hint_for(const Error& error) {
   switch (error.code()) {
     case ErrorCode::already_exists:
       if (error.detail("branch") != nullptr) return "\"braid branch list\" shows the names in use";
+      if (error.detail("tag") != nullptr) return "\"braid tag list\" shows the names in use";
       return "choose another directory, or use --if-not-exists to keep an existing graph";
     case ErrorCode::key_conflict:
       return "\"--mode merge\" updates existing rows, but duplicates edges without a key; to "

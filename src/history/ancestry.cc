@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -99,8 +100,47 @@ Result<Revision> follow_step(const log::CommitLog& log, Revision at, const Ances
   return at;
 }
 
-/// A set of branches, as bits.
+/// A set of commits, as bits.
 using Reach = std::vector<bool>;
+
+/// The merge bases of all pairs of the commits.
+Result<std::vector<manifest::Fork>> meeting_points(const log::CommitLog& log,
+                                                   const std::set<Position>& commits) {
+  struct Node {
+    Reach reach;
+    /// Two of them meet here that met at no later commit.
+    bool is_base = false;
+  };
+  std::map<Position, Node> frontier;
+  for (const Position commit : commits) frontier[commit] = {};
+  std::size_t index = 0;
+  for (auto& [position, node] : frontier) {
+    node.reach.resize(frontier.size());
+    node.reach[index++] = true;
+  }
+  const Reach all(frontier.size(), true);
+  const auto is_settled = [&](const auto& entry) {
+    return entry.second.reach == all && !entry.second.is_base;
+  };
+  std::vector<manifest::Fork> bases;
+  while (!std::all_of(frontier.rbegin(), frontier.rend(), is_settled)) {
+    const auto newest = frontier.extract(std::prev(frontier.end()));
+    const Reach& reach = newest.mapped().reach;
+    BRAID_ASSIGN(const CommitLinks links, links_at(log, newest.key()));
+    if (newest.mapped().is_base) bases.push_back({links.meta.branch, newest.key()});
+    if (frontier.empty()) break;
+    for (const manifest::CommitRef& parent : links.parents) {
+      const auto [found, is_new] = frontier.try_emplace(parent.position, Node{reach});
+      if (is_new) continue;
+      Reach joined = found->second.reach;
+      for (std::size_t i = 0; i < joined.size(); ++i) joined[i] = joined[i] || reach[i];
+      found->second.is_base =
+          joined != reach && (found->second.is_base || joined != found->second.reach);
+      found->second.reach = std::move(joined);
+    }
+  }
+  return bases;
+}
 
 }  // namespace
 
@@ -129,63 +169,55 @@ Result<CommitLinks> links_at(const log::CommitLog& log, Position position) {
 
 Result<Revision> merge_base(const log::CommitLog& log, const Revision& first,
                             const Revision& second) {
-  if (!first || !second) return Revision();
+  BRAID_ASSIGN(const auto bases, merge_bases(log, first, second));
+  return bases.empty() ? Revision() : bases.front();
+}
+
+Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
+                                                     const Revision& first,
+                                                     const Revision& second) {
+  constexpr unsigned kBothSides = 3;
+  constexpr unsigned kBelowABase = 4;
+  std::vector<manifest::CommitRef> bases;
+  if (!first || !second) return bases;
   // A parent has a lower position than its children, so a commit is complete when it is taken.
   std::map<Position, std::pair<CommitId, unsigned>> frontier;
-  const auto reach = [&](const manifest::CommitRef& commit, unsigned sides) {
-    frontier.try_emplace(commit.position, commit.id, 0).first->second.second |= sides;
+  const auto reach = [&](const manifest::CommitRef& commit, unsigned flags) {
+    frontier.try_emplace(commit.position, commit.id, 0).first->second.second |= flags;
+  };
+  const auto can_still_meet = [&] {
+    unsigned sides = 0;
+    for (const auto& [position, commit] : frontier) {
+      if ((commit.second & kBelowABase) == 0) sides |= commit.second;
+    }
+    return sides == kBothSides;
   };
   reach(*first, 1);
   reach(*second, 2);
-  while (!frontier.empty()) {
+  while (can_still_meet()) {
     const auto newest = frontier.extract(std::prev(frontier.end()));
-    const auto& [id, sides] = newest.mapped();
-    if (sides == 3) return Revision({id, newest.key()});
-    if (frontier.empty()) break;  // the other side has no more ancestors
+    auto [id, flags] = newest.mapped();
+    if (flags == kBothSides) {
+      bases.push_back({id, newest.key()});
+      flags |= kBelowABase;
+    }
     BRAID_ASSIGN(const CommitLinks links, links_at(log, newest.key()));
-    for (const manifest::CommitRef& parent : links.parents) reach(parent, sides);
+    for (const manifest::CommitRef& parent : links.parents) reach(parent, flags);
   }
-  return Revision();
+  return bases;
 }
 
 Result<std::vector<manifest::Fork>> merge_bases_of_all(const log::CommitLog& log,
                                                        const manifest::BranchMap& branches) {
-  struct Node {
-    Reach reach;
-    /// Two branches meet here that met at no later commit.
-    bool is_base = false;
-  };
-  std::map<Position, Node> frontier;
+  std::set<Position> commits;
   for (const manifest::Branch* const branch : branches.list()) {
     if (branch->head && !manifest::is_merge_reference(branch->name))
-      frontier[branch->head->position] = {};
+      commits.insert(branch->head->position);
   }
-  std::size_t index = 0;
-  for (auto& [position, node] : frontier) {
-    node.reach.resize(frontier.size());
-    node.reach[index++] = true;
-  }
-  const Reach all(frontier.size(), true);
-  const auto is_settled = [&](const auto& entry) {
-    return entry.second.reach == all && !entry.second.is_base;
-  };
-  std::vector<manifest::Fork> bases;
-  while (!std::all_of(frontier.rbegin(), frontier.rend(), is_settled)) {
-    const auto newest = frontier.extract(std::prev(frontier.end()));
-    const Reach& reach = newest.mapped().reach;
-    BRAID_ASSIGN(const CommitLinks links, links_at(log, newest.key()));
-    if (newest.mapped().is_base) bases.push_back({links.meta.branch, newest.key()});
-    if (frontier.empty()) break;
-    for (const manifest::CommitRef& parent : links.parents) {
-      const auto [found, is_new] = frontier.try_emplace(parent.position, Node{reach});
-      if (is_new) continue;
-      Reach joined = found->second.reach;
-      for (std::size_t i = 0; i < joined.size(); ++i) joined[i] = joined[i] || reach[i];
-      found->second.is_base =
-          joined != reach && (found->second.is_base || joined != found->second.reach);
-      found->second.reach = std::move(joined);
-    }
-  }
+  BRAID_ASSIGN(std::vector<manifest::Fork> bases, meeting_points(log, commits));
+  for (const manifest::Fork& base : bases) commits.insert(base.position);
+  BRAID_ASSIGN(const std::vector<manifest::Fork> deeper, meeting_points(log, commits));
+  bases.insert(bases.end(), deeper.begin(), deeper.end());
   return bases;
 }
 

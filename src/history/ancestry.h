@@ -32,8 +32,14 @@ Result<CommitLinks> links_at(const log::CommitLog& log, Position position);
 Result<Revision> merge_base(const log::CommitLog& log, const Revision& first,
                             const Revision& second);
 
-/// Every commit that is the merge base of two branches or tags, and possibly a few more. Merging
-/// them into each other makes no other existing commit a base, except their present heads.
+/// The common ancestors from which no other common ancestor descends, newest first. There are
+/// several after two branches have each merged the other.
+Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
+                                                     const Revision& first, const Revision& second);
+
+/// Every commit that is a merge base of two branches or tags, or of two such bases, and possibly a
+/// few more. Merging the branches into each other makes no other existing commit a base, except
+/// their present heads.
 Result<std::vector<manifest::Fork>> merge_bases_of_all(const log::CommitLog& log,
                                                        const manifest::BranchMap& branches);
 

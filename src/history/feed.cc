@@ -61,6 +61,8 @@ struct RowVersion {
   CommitInfo commit;
   schema::TypeRef type;
   table::RowChange change;
+  /// The type in the parent commit, if it has one.
+  schema::TypeRef earlier_type;
 
   TypedRow typed() const {
     return {type, change.kind == table::ChangeKind::remove ? nullptr : &change.row};
@@ -94,10 +96,15 @@ Result<std::optional<table::RowChange>> change_in(const Store& store, const mani
 
 /// `older` is null if `newer` is the first version that is known.
 void add_entry(RowHistory& history, const RowVersion& newer, const RowVersion* older) {
-  const TypedRow before = older == nullptr ? TypedRow{} : older->typed();
-  const schema::Pairing properties =
-      older == nullptr ? schema::Pairing()
-                       : schema::pair_properties(*older->type.record, *newer.type.record);
+  TypedRow before;
+  table::RowImage converted;  // without the values that schema changes have dropped since
+  schema::Pairing properties;
+  if (older != nullptr && older->typed().row != nullptr && newer.earlier_type) {
+    converted =
+        table::convert_row(older->change.row, *older->type.record, *newer.earlier_type.record);
+    before = {newer.earlier_type, &converted};
+    properties = schema::pair_properties(*newer.earlier_type.record, *newer.type.record);
+  }
   std::optional<RowDiff> diff = compare_rows(before, newer.typed(), properties);
   if (older == nullptr && newer.change.kind == table::ChangeKind::remove) {
     diff = RowDiff{RowChange::Kind::kDeleted, newer.type->name, newer.type.is_edge,
@@ -175,7 +182,11 @@ Result<RowHistory> row_history(const Store& store, const manifest::Root& root, c
     if (history.is_truncated) break;
     if (!change) return std::move(change).error();
     if (!*change) continue;
-    RowVersion version{to_info(store, root, read), type, **std::move(change)};
+    RowVersion version{to_info(store, root, read), type, **std::move(change), type};
+    if (links.meta.catalog == read.record.position) {
+      const schema::Catalog& earlier = *root.catalogs->at(links.meta.catalog)->previous->catalog;
+      version.earlier_type.record = table::type_of(earlier.schema(), table);
+    }
     if (newer) add_entry(history, *newer, &version);
     newer = std::move(version);
   }

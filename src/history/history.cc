@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "columnar/convert.h"
 #include "columnar/value_codec.h"
 #include "commit/committed_rows.h"
 #include "commit/replay.h"
@@ -50,7 +51,7 @@ class ShownRows {
       BRAID_ASSIGN(const auto before, parent_->row(table, change.row.id));
       if (before) {
         const table::RowImage was =
-            table::convert_row(before->row, *table::type_of(parent_->schema(), table), *type);
+            as_row_of(before->row, *table::type_of(parent_->schema(), table), *type);
         if (was == change.row && change.kind == table::ChangeKind::update)
           return Unit{};  // only indexed again
         out.before = what_was(was.values, change, *type);
@@ -62,6 +63,20 @@ class ShownRows {
   std::vector<RowChange> take() && { return std::move(rows_); }
 
  private:
+  /// Unlike table::convert_row(), it follows a property that a merge or revert gave another id.
+  static table::RowImage as_row_of(const table::RowImage& row, const schema::RecordType& from,
+                                   const schema::RecordType& to) {
+    if (&from == &to) return row;
+    table::RowImage out{row.id, row.src, row.dst, std::vector<Value>(to.properties.size())};
+    const schema::Pairing pairing = schema::pair_properties(from, to);
+    for (std::size_t i = 0; i < pairing.size(); ++i) {
+      if (pairing[i])
+        out.values[i] =
+            columnar::convert_exactly(row.values[*pairing[i]], to.properties[i].type.kind);
+    }
+    return out;
+  }
+
   static Value::Object what_was(const std::vector<Value>& before, const table::RowChange& change,
                                 const schema::RecordType& type) {
     if (change.kind == table::ChangeKind::remove) return object_of(before, type);
@@ -353,7 +368,9 @@ Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
   CommitDetail detail;
   detail.info = to_info(store, root, read);
   add_events(read.commit.outbox, detail);
-  if (read.commit.transaction) add_operations(*read.commit.transaction, detail);
+  // A merge commit's only domain operation removes the record of the pending merge.
+  if (read.commit.transaction && !read.commit.transaction->revision.merge)
+    add_operations(*read.commit.transaction, detail);
   if (!read.commit.meta) return detail;
   const table::SchemaVersion& version = *root.catalogs->at(read.commit.meta->catalog);
   const schema::Schema& schema = version.catalog->schema();

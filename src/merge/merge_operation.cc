@@ -31,9 +31,10 @@ std::optional<CommitId> id_of(const Revision& commit) {
 }
 
 Result<MergePlan> plan_three_way(const history::Store& store, const Sides<const CommitView*>& views,
-                                 MergeStrategy strategy, const Resolutions& resolutions) {
+                                 MergeStrategy strategy, const Resolutions& resolutions,
+                                 std::span<const OtherBase> other_bases = {}) {
   BRAID_ASSIGN(ThreeWayResult merged,
-               three_way(store, *views[kOurs]->root, views, strategy, resolutions));
+               three_way(store, *views[kOurs]->root, views, strategy, resolutions, other_bases));
   MergePlan plan{{Outcome::kConflicts, id_of(views[kBase]->branch.head),
                   id_of(views[kTheirs]->branch.head), std::move(merged.conflicts)},
                  std::move(merged.commit)};
@@ -62,6 +63,32 @@ Result<bool> is_own_head(const history::Store& store, const manifest::CommitRef&
   return links.is_fast_forward && links.parents.back() == head;
 }
 
+Result<CommitView> view_of_base(const history::Store& store, const manifest::Root& root,
+                                const Revision& base) {
+  Result<CommitView> view = history::view_of(store, root, base);
+  if (view || view.error().code() != ErrorCode::history_reclaimed) return view;
+  return Error(ErrorCode::history_reclaimed, "cleanup has removed the merge base")
+      .with("commit", base->id.to_string())
+      .with("remedy", "cherry-pick the commits of the source instead");
+}
+
+/// All bases but the first.
+Result<std::vector<OtherBase>> other_bases_of(const history::Store& store,
+                                              const manifest::Root& root,
+                                              const std::vector<manifest::CommitRef>& bases) {
+  std::vector<OtherBase> others;
+  for (std::size_t i = 1; i < bases.size(); ++i) {
+    BRAID_ASSIGN(CommitView view, view_of_base(store, root, bases[i]));
+    BRAID_ASSIGN(const Revision common, history::merge_base(store.log, bases.front(), bases[i]));
+    Result<CommitView> ancestor = history::view_of(store, root, common);
+    if (!ancestor && ancestor.error().code() != ErrorCode::history_reclaimed)
+      return ancestor.error();
+    others.push_back(
+        {std::move(view), ancestor ? std::optional(*std::move(ancestor)) : std::nullopt});
+  }
+  return others;
+}
+
 Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitView& target,
                                     const MergeSession& session, MergeStrategy strategy) {
   const manifest::Root& root = *target.root;
@@ -72,7 +99,8 @@ Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitVie
     BRAID_ASSIGN(const manifest::Branch* const branch, branch_to_delete(target, session.source));
     deleted = branch->incarnation;
   }
-  BRAID_ASSIGN(const Revision base, history::merge_base(store.log, target.branch.head, source));
+  BRAID_ASSIGN(const auto bases, history::merge_bases(store.log, target.branch.head, source));
+  const Revision base = bases.empty() ? Revision() : bases.front();
   bool is_up_to_date = base == source;
   if (!is_up_to_date && base == target.branch.head) {
     BRAID_ASSIGN(is_up_to_date, is_own_head(store, *source, base));
@@ -83,15 +111,10 @@ Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitVie
         PlannedCommit{}};
   }
   BRAID_ASSIGN(const CommitView theirs, history::view_of(store, root, source));
-  const Result<CommitView> ancestor = history::view_of(store, root, base);
-  if (!ancestor && ancestor.error().code() == ErrorCode::history_reclaimed) {
-    return Error(ErrorCode::history_reclaimed, "cleanup has removed the merge base")
-        .with("commit", base->id.to_string())
-        .with("remedy", "cherry-pick the commits of the source instead");
-  }
-  if (!ancestor) return ancestor.error();
-  BRAID_ASSIGN(MergePlan plan, plan_three_way(store, {&*ancestor, &target, &theirs}, strategy,
-                                              session.resolutions));
+  BRAID_ASSIGN(const CommitView ancestor, view_of_base(store, root, base));
+  BRAID_ASSIGN(const std::vector<OtherBase> others, other_bases_of(store, root, bases));
+  BRAID_ASSIGN(MergePlan plan, plan_three_way(store, {&ancestor, &target, &theirs}, strategy,
+                                              session.resolutions, others));
   if (!plan.commit) return plan;
   if (base == target.branch.head) plan.result.outcome = Outcome::kFastForward;
   plan.result.source_deleted = session.delete_source;

@@ -23,6 +23,19 @@ Value member_value(const table::RowImage& row, const schema::Member& member) {
   return member.kind == MemberKind::source ? row.src : row.dst;
 }
 
+/// Gives each of two rows the changes of the other, so that they differ only where they conflict.
+void merge_agreeing(std::optional<table::RowImage>& first, std::optional<table::RowImage>& second,
+                    const std::optional<table::RowImage>& ancestor,
+                    const std::vector<Cell>& cells) {
+  if (second == ancestor) second = first;
+  if (first == ancestor) first = second;
+  if (!first || !second) return;
+  for (const Cell& cell : cells) {
+    if (keeps_cell(*second, ancestor, cell)) copy_cell(*first, *second, cell);
+    if (keeps_cell(*first, ancestor, cell)) copy_cell(*second, *first, cell);
+  }
+}
+
 }  // namespace
 
 MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type,
@@ -40,6 +53,67 @@ MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type,
       if (embed.source == i) cell.push_back({MemberKind::property, embed.property});
     }
   }
+}
+
+MergedTable::Counterpart MergedTable::counterpart_in(const history::CommitView& view,
+                                                     const schema::Schema& schema) const {
+  const std::vector<schema::TypeRef> earlier = schema::types_of(view.image.schema());
+  const std::vector<schema::TypeRef> later = schema::types_of(schema);
+  const auto own = std::ranges::find(later, type_.record, &schema::TypeRef::record);
+  const auto paired =
+      schema::pair_types(earlier, later)[static_cast<std::size_t>(own - later.begin())];
+  if (!paired) return {&view};
+  return {&view, earlier[*paired],
+          schema::pair_properties(*earlier[*paired].record, *type_.record)};
+}
+
+void MergedTable::add_bases(std::span<const OtherBase> bases, const schema::Schema& schema) {
+  if (!slot_.types[kOurs] || !slot_.types[kTheirs]) return;
+  for (const OtherBase& base : bases) {
+    Rival rival{counterpart_in(base.view, schema), std::nullopt};
+    if (base.ancestor) rival.ancestor = counterpart_in(*base.ancestor, schema);
+    if (rival.base.type) rivals_.push_back(std::move(rival));
+  }
+}
+
+std::vector<std::pair<const history::CommitView*, schema::TypeRef>> MergedTable::other_bases()
+    const {
+  std::vector<std::pair<const history::CommitView*, schema::TypeRef>> bases;
+  for (const Rival& rival : rivals_) bases.emplace_back(rival.base.view, rival.base.type);
+  return bases;
+}
+
+Result<std::optional<table::RowImage>> MergedTable::row_in(
+    const Counterpart& counterpart, const std::string& id,
+    const std::optional<table::RowImage>& fallback) const {
+  if (!counterpart.type) return std::optional<table::RowImage>();
+  BRAID_ASSIGN(const auto found, counterpart.view->image.row(counterpart.type->id, id));
+  if (!found) return std::optional<table::RowImage>();
+  table::RowImage out{id, found->row.src, found->row.dst,
+                      fallback ? fallback->values : std::vector<Value>(columns_.size())};
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    if (const std::optional<std::size_t>& index = counterpart.properties[i]) {
+      out.values[i] =
+          columnar::convert_exactly(found->row.values[*index], type_->properties[i].type.kind);
+    }
+  }
+  return std::optional(std::move(out));
+}
+
+Result<BaseRow> MergedTable::base_row(const std::string& id) const {
+  BRAID_ASSIGN(const auto newest, stored(kBase, id));
+  BaseRow base{project(kBase, newest, std::nullopt)};
+  for (const Rival& rival : rivals_) {
+    BRAID_ASSIGN(auto other, row_in(rival.base, id, base.row));
+    if (rival.ancestor && other != base.row) {
+      BRAID_ASSIGN(const auto ancestor, row_in(*rival.ancestor, id, std::nullopt));
+      merge_agreeing(base.row, other, ancestor, cells_);
+    }
+    if (other == base.row) continue;
+    if (!base.row) std::swap(base.row, other);
+    base.rivals.push_back(std::move(other));
+  }
+  return base;
 }
 
 bool MergedTable::continues_ours() const {
@@ -82,7 +156,9 @@ std::optional<table::RowImage> MergedTable::project(
 
 Result<Sides<std::optional<table::RowImage>>> MergedTable::rows(const std::string& id) const {
   Sides<std::optional<table::RowImage>> out;
-  for (const Side side : {kBase, kOurs, kTheirs}) {
+  BRAID_ASSIGN(BaseRow base, base_row(id));
+  out[kBase] = std::move(base.row);
+  for (const Side side : {kOurs, kTheirs}) {
     BRAID_ASSIGN(const auto row, stored(side, id));
     out[side] = project(side, row, out[kBase]);
   }
@@ -127,6 +203,14 @@ std::string MergedTable::cell_name(const Cell& cell) const {
   for (const schema::Member& member : cell)
     names += (names.empty() ? "" : ", ") + member_name(*type_.record, member);
   return names;
+}
+
+bool keeps_cell(const table::RowImage& row, const std::optional<table::RowImage>& base,
+                const Cell& cell) {
+  if (base) return same_cell(row, *base, cell);
+  return std::ranges::all_of(cell, [&](const schema::Member& member) {
+    return member.kind == MemberKind::property && row.values[member.property].is_null();
+  });
 }
 
 bool same_cell(const table::RowImage& left, const table::RowImage& right, const Cell& cell) {

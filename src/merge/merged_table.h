@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -16,11 +17,31 @@ namespace braid::merge {
 /// Properties that merge as one value: an embedding with its source, or the endpoints of an edge.
 using Cell = std::vector<schema::Member>;
 
+/// A merge base besides the most recent one.
+struct OtherBase {
+  history::CommitView view;
+  /// Its own merge base with the most recent one; absent if cleanup has removed that.
+  std::optional<history::CommitView> ancestor;
+};
+
+/// A row as the merge bases have it.
+struct BaseRow {
+  std::optional<table::RowImage> row;
+  /// Versions of other bases that conflict with `row`. A side is unchanged only if it equals all.
+  std::vector<std::optional<table::RowImage>> rivals = {};
+};
+
 class MergedTable {
  public:
   /// The slot, the type and the views outlive this.
   MergedTable(const TypeSlot& slot, schema::TypeRef type,
               const Sides<const history::CommitView*>& views);
+
+  /// Makes base_row() the merge of all bases. `schema` is the merged one; `bases` outlive this.
+  void add_bases(std::span<const OtherBase> bases, const schema::Schema& schema);
+  /// The other bases that have this type, each with its version of it.
+  std::vector<std::pair<const history::CommitView*, schema::TypeRef>> other_bases() const;
+  Result<BaseRow> base_row(const std::string& id) const;
 
   schema::TypeRef type() const { return type_; }
   const TypeSlot& slot() const { return slot_; }
@@ -50,6 +71,24 @@ class MergedTable {
   std::string cell_name(const Cell& cell) const;
 
  private:
+  /// This table in a commit that is not one of the three sides.
+  struct Counterpart {
+    const history::CommitView* view = nullptr;
+    schema::TypeRef type = {};
+    schema::Pairing properties = {};
+  };
+  struct Rival {
+    Counterpart base;
+    std::optional<Counterpart> ancestor;
+  };
+
+  Counterpart counterpart_in(const history::CommitView& view, const schema::Schema& schema) const;
+  /// A property that the counterpart lacks has its value in `fallback`, or null.
+  Result<std::optional<table::RowImage>> row_in(
+      const Counterpart& counterpart, const std::string& id,
+      const std::optional<table::RowImage>& fallback) const;
+
+  std::vector<Rival> rivals_;
   const TypeSlot& slot_;
   schema::TypeRef type_;
   Sides<const history::CommitView*> views_;
@@ -58,6 +97,10 @@ class MergedTable {
   std::vector<Cell> cells_;
 };
 
+/// Whether the row has the cell as the base has it. If both sides inserted the row, a property that
+/// one left null counts as unchanged.
+bool keeps_cell(const table::RowImage& row, const std::optional<table::RowImage>& base,
+                const Cell& cell);
 bool same_cell(const table::RowImage& left, const table::RowImage& right, const Cell& cell);
 void copy_cell(const table::RowImage& from, table::RowImage& to, const Cell& cell);
 

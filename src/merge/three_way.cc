@@ -21,13 +21,17 @@ using MaybeRow = std::optional<table::RowImage>;
 class RowMerger {
  public:
   RowMerger(const MergedTable& table, const std::string& id, Sides<MaybeRow> rows,
-            Conflicts& conflicts)
-      : table_(table), id_(id), rows_(std::move(rows)), conflicts_(conflicts) {}
+            std::vector<MaybeRow> rivals, Conflicts& conflicts)
+      : table_(table),
+        id_(id),
+        rows_(std::move(rows)),
+        rivals_(std::move(rivals)),
+        conflicts_(conflicts) {}
 
   Result<MaybeRow> run() && {
-    if (rows_[kTheirs] == rows_[kBase] || rows_[kTheirs] == rows_[kOurs])
+    if ((rivals_.empty() && rows_[kTheirs] == rows_[kBase]) || rows_[kTheirs] == rows_[kOurs])
       return std::move(rows_[kOurs]);
-    if (rows_[kOurs] == rows_[kBase]) return std::move(rows_[kTheirs]);
+    if (rivals_.empty() && rows_[kOurs] == rows_[kBase]) return std::move(rows_[kTheirs]);
     if (!rows_[kOurs] || !rows_[kTheirs]) {
       const char* const message = rows_[kOurs] ? "theirs deleted the row, and ours updated it"
                                                : "ours deleted the row, and theirs updated it";
@@ -62,12 +66,11 @@ class RowMerger {
     return Unit{};
   }
 
-  /// In a row that both sides inserted, a property that one side left null counts as unchanged.
   bool is_unchanged(const table::RowImage& row, const Cell& cell) const {
-    if (rows_[kBase]) return same_cell(row, *rows_[kBase], cell);
-    return std::ranges::all_of(cell, [&](const schema::Member& member) {
-      return member.kind == schema::Member::Kind::property && row.values[member.property].is_null();
-    });
+    return keeps_cell(row, rows_[kBase], cell) &&
+           std::ranges::all_of(rivals_, [&](const MaybeRow& rival) {
+             return !rival || same_cell(row, *rival, cell);
+           });
   }
 
   /// `cell` is null for a conflict about the whole row.
@@ -92,14 +95,15 @@ class RowMerger {
   const MergedTable& table_;
   const std::string& id_;
   Sides<MaybeRow> rows_;
+  std::vector<MaybeRow> rivals_;
   Conflicts& conflicts_;
 };
 
 class ThreeWay {
  public:
   ThreeWay(const history::Store& store, const manifest::Root& root,
-           const Sides<const history::CommitView*>& views)
-      : store_(store), root_(root), views_(views) {}
+           const Sides<const history::CommitView*>& views, std::span<const OtherBase> other_bases)
+      : store_(store), root_(root), views_(views), other_bases_(other_bases) {}
 
   /// Nullopt if constraints had to be relaxed; then it must run again.
   Result<std::optional<ThreeWayResult>> run(Conflicts conflicts) {
@@ -122,8 +126,9 @@ class ThreeWay {
     for (const TypeSlot& slot : slots) {
       if (!slot.merged) continue;
       const schema::TypeRef type = type_for(catalog->schema(), slot);
-      BRAID_TRY(merge_rows(tables.try_emplace(type->id, slot, type, views_).first->second, draft,
-                           conflicts));
+      MergedTable& table = tables.try_emplace(type->id, slot, type, views_).first->second;
+      table.add_bases(other_bases_, catalog->schema());
+      BRAID_TRY(merge_rows(table, draft, conflicts));
     }
     BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft, tables, conflicts));
     if (deadlock) {
@@ -187,6 +192,16 @@ class ThreeWay {
 
   Status merge_rows(const MergedTable& table, Draft& draft, Conflicts& conflicts) {
     BRAID_ASSIGN(std::set<std::string> ids, written_by(kTheirs, table.slot()));
+    for (const auto& [base, type] : table.other_bases()) {
+      if (!written_since_.contains(base)) {
+        BRAID_ASSIGN(auto written,
+                     history::WrittenRows::between(store_, root_, *base, *views_[kTheirs]));
+        written_since_.emplace(base, std::move(written));
+      }
+      BRAID_ASSIGN(auto more,
+                   written_since_.at(base).candidates(type, table.slot().types[kTheirs]));
+      ids.merge(more);
+    }
     const bool is_rewritten = table.needs_rewrite();
     if (is_rewritten) {
       if (table.continues_ours()) draft.depend_on(table.type()->id);
@@ -194,16 +209,17 @@ class ThreeWay {
         BRAID_TRY(history::add_all_ids(views_[side]->image, table.slot().types[side], ids));
     }
     for (const std::string& id : ids) {
+      BRAID_ASSIGN(BaseRow base, table.base_row(id));
+      BRAID_ASSIGN(const auto theirs, table.stored(kTheirs, id));
       Sides<MaybeRow> rows;
-      for (const Side side : {kBase, kTheirs}) {
-        BRAID_ASSIGN(const auto stored, table.stored(side, id));
-        rows[side] = table.project(side, stored, rows[kBase]);
-      }
-      if (!is_rewritten && rows[kTheirs] == rows[kBase]) continue;
+      rows[kBase] = std::move(base.row);
+      rows[kTheirs] = table.project(kTheirs, theirs, rows[kBase]);
+      if (!is_rewritten && base.rivals.empty() && rows[kTheirs] == rows[kBase]) continue;
       BRAID_ASSIGN(auto stored, table.stored(kOurs, id));
       rows[kOurs] = table.project(kOurs, stored, rows[kBase]);
       if (!table.continues_ours()) stored.reset();
-      BRAID_ASSIGN(MaybeRow merged, RowMerger(table, id, std::move(rows), conflicts).run());
+      BRAID_ASSIGN(MaybeRow merged,
+                   RowMerger(table, id, std::move(rows), std::move(base.rivals), conflicts).run());
       draft.enter(table.type()->id, id, std::move(stored)).after = std::move(merged);
     }
     return Unit{};
@@ -212,7 +228,10 @@ class ThreeWay {
   const history::Store& store_;
   const manifest::Root& root_;
   Sides<const history::CommitView*> views_;
+  std::span<const OtherBase> other_bases_;
   Sides<std::optional<history::WrittenRows>> written_;
+  /// By theirs, since each other base.
+  std::map<const history::CommitView*, history::WrittenRows> written_since_;
   std::map<std::size_t, Side> relaxed_;
 };
 
@@ -220,8 +239,9 @@ class ThreeWay {
 
 Result<ThreeWayResult> three_way(const history::Store& store, const manifest::Root& root,
                                  const Sides<const history::CommitView*>& views,
-                                 MergeStrategy strategy, const Resolutions& resolutions) {
-  ThreeWay merge(store, root, views);
+                                 MergeStrategy strategy, const Resolutions& resolutions,
+                                 std::span<const OtherBase> other_bases) {
+  ThreeWay merge(store, root, views, other_bases);
   for (;;) {  // each further round relaxes one more type
     BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(Conflicts(strategy, resolutions)));
     if (result) return *std::move(result);

@@ -5,10 +5,12 @@
 // Threads: any.
 #pragma once
 
+#include <span>
 #include <vector>
 
 #include "history/branches.h"
 #include "merge/conflicts.h"
+#include "merge/merged_table.h"
 #include "merge/revision_commit.h"
 
 namespace braid::merge {
@@ -20,9 +22,11 @@ struct ThreeWayResult {
   std::optional<PlannedCommit> commit;
 };
 
-/// `views[kOurs]` is the head of the target branch at `root`.
+/// `views[kOurs]` is the head of the target branch at `root`. Rows are compared with the merge of
+/// `views[kBase]` and `other_bases`, declarations with `views[kBase]` alone.
 Result<ThreeWayResult> three_way(const history::Store& store, const manifest::Root& root,
                                  const Sides<const history::CommitView*>& views,
-                                 MergeStrategy strategy, const Resolutions& resolutions);
+                                 MergeStrategy strategy, const Resolutions& resolutions,
+                                 std::span<const OtherBase> other_bases);
 
 }  // namespace braid::merge

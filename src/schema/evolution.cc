@@ -299,7 +299,9 @@ Annotations annotations_of(const RecordType& type, std::size_t property) {
 
 std::string embed_text(const std::string& source, const std::string& model) {
   if (model.empty()) return annotation_with("embed", source);
-  return annotation_with("embed", source, {{{"model", {}}, model, {}}});
+  std::vector<NamedArgument> named(1);
+  named.front() = {{"model", {}}, model, {}};
+  return annotation_with("embed", source, std::move(named));
 }
 
 std::string cardinality_text(const Cardinality& cardinality) {

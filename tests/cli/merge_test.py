@@ -142,6 +142,16 @@ class Lineage(GraphCase):
         self.assertEqual(self.merge("x --into y")["base"], second)
         self.assertEqual(self.values("age", "--branch y"), {"Alice": 31, "Bob": 42, "Carol": 5})
 
+    def test_a_change_that_is_undone_after_a_criss_cross_stays_undone(self):
+        first = self.put("x", node("Alice", age=31))
+        second = self.put("y", node("Bob", age=41))
+        self.merge(f"{second} --into x")
+        self.merge(f"{first} --into y")
+        self.put("x", node("Alice", age=30))
+        self.expire()
+        self.merge("x --into y")
+        self.assertEqual(self.values("age", "--branch y")["Alice"], 30)
+
     def test_cleanup_keeps_a_base_on_main(self):
         base = self.put("main", node("Alice", age=31))
         self.merge("main --into x")

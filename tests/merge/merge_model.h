@@ -111,13 +111,17 @@ inline std::vector<Violation> violations_of(const State& state) {
 
 class Merge {
  public:
-  Merge(State base, State ours, State theirs, MergeStrategy strategy)
+  /// `others`: each further merge base, with its own merge base with `base`.
+  Merge(State base, State ours, State theirs, MergeStrategy strategy,
+        const std::vector<std::pair<State, State>>& others = {})
       : base_(std::move(base)),
         ours_(std::move(ours)),
         theirs_(std::move(theirs)),
         theirs_wins_(strategy == MergeStrategy::kTheirs) {
     merge_shapes();
-    for (State* const side : {&base_, &ours_, &theirs_}) project(*side);
+    project(base_);
+    for (const auto& [other, ancestor] : others) merge_into_base(other, ancestor);
+    for (State* const side : {&ours_, &theirs_}) project(*side);
     merge_rows();
     for (const Violation& violation : violations_of(result)) violations.insert(violation.label);
     if (strategy == MergeStrategy::kFail) return;
@@ -192,6 +196,44 @@ class Merge {
     side.trim();
   }
 
+  /// Where two bases conflict, `rivals_` gets the second version.
+  void merge_into_base(State other, State ancestor) {
+    std::set<RowId> ids;
+    for (const State* const side : {&base_, &other}) {
+      for (const auto& [id, row] : side->rows) ids.insert(id);
+    }
+    project(other);
+    ancestor.shape = result.shape;
+    ancestor.trim();
+    for (const RowId& id : ids) {
+      if (!ours_.shape.has(id.first) || !theirs_.shape.has(id.first)) continue;
+      MaybeRow first = base_.row(id);
+      MaybeRow second = other.row(id);
+      const MaybeRow before = ancestor.row(id);
+      if (second == before) second = first;
+      if (first == before) first = second;
+      for (const char cell : first&& second ? cells_of(id.first) : "") {
+        if (value_in(second, cell) == value_in(before, cell))
+          set_value(*second, cell, value_in(first, cell));
+        if (value_in(first, cell) == value_in(before, cell))
+          set_value(*first, cell, value_in(second, cell));
+      }
+      if (!first) std::swap(first, second);
+      base_.put(id, first);
+      if (first != second) rivals_.emplace(id, second);
+    }
+  }
+
+  /// A value that no side has if the bases disagree about the cell.
+  std::string base_value(const RowId& id, char cell) const {
+    const std::string value = value_in(base_.row(id), cell);
+    const auto [first, last] = rivals_.equal_range(id);
+    const bool is_disputed = std::any_of(first, last, [&](const auto& rival) {
+      return rival.second && value_in(rival.second, cell) != value;
+    });
+    return is_disputed ? "disputed" : value;
+  }
+
   void merge_rows() {
     std::set<RowId> ids;
     for (const State* const side : {&base_, &ours_, &theirs_}) {
@@ -203,7 +245,8 @@ class Merge {
       const MaybeRow theirs = theirs_.row(id);
       const std::string name = fmt::format("{} {}", id.first, id.second);
       if (!ours || !theirs) {
-        result.put(id, choose(base, ours, theirs, "delete_vs_update " + name));
+        result.put(id, choose(rivals_.contains(id) ? Row{{'?', "disputed"}} : base, ours, theirs,
+                              "delete_vs_update " + name));
         continue;
       }
       Row& merged = result.rows[id];
@@ -213,7 +256,7 @@ class Merge {
         const std::string conflict =
             fmt::format("divergent_{} {} {} {} {} {}", base ? "update" : "insert", name,
                         result.shape.name_of(cell), values[0], values[1], values[2]);
-        set_value(merged, cell, choose(values[0], values[1], values[2], conflict));
+        set_value(merged, cell, choose(base_value(id, cell), values[1], values[2], conflict));
       }
     }
   }
@@ -253,6 +296,7 @@ class Merge {
   State base_;
   State ours_;
   State theirs_;
+  std::multimap<RowId, MaybeRow> rivals_;
   bool theirs_wins_;
 };
 
@@ -272,13 +316,18 @@ inline std::set<std::size_t> ancestors_of(const std::vector<Commit>& commits, st
   return found;
 }
 
-/// The most recent common ancestor.
-inline std::size_t base_of(const std::vector<Commit>& commits, std::size_t first,
-                           std::size_t second) {
+/// The common ancestors that are not ancestors of another one, newest first.
+inline std::vector<std::size_t> bases_of(const std::vector<Commit>& commits, std::size_t first,
+                                         std::size_t second) {
   std::set<std::size_t> common = ancestors_of(commits, first);
   const std::set<std::size_t> others = ancestors_of(commits, second);
   std::erase_if(common, [&](std::size_t commit) { return !others.contains(commit); });
-  return *common.rbegin();
+  std::vector<std::size_t> bases;
+  while (!common.empty()) {
+    bases.push_back(*common.rbegin());
+    for (const std::size_t commit : ancestors_of(commits, bases.back())) common.erase(commit);
+  }
+  return bases;
 }
 
 }  // namespace braid::merge_model

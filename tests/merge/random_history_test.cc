@@ -302,7 +302,13 @@ class History {
 
   void merge(const std::string& source, std::size_t theirs) {
     const std::size_t ours = heads_[branch_];
-    const std::size_t base = base_of(commits_, ours, theirs);
+    const std::vector<std::size_t> bases = bases_of(commits_, ours, theirs);
+    const std::size_t base = bases.front();
+    std::vector<std::pair<State, State>> others;
+    for (std::size_t i = 1; i < bases.size(); ++i) {
+      others.emplace_back(commits_[bases[i]].state,
+                          commits_[bases_of(commits_, base, bases[i]).front()].state);
+    }
     const MergeOptions options = merge_options();
     log(fmt::format("merge {}@{} base {} strategy {}", source, theirs, base,
                     static_cast<int>(options.strategy)));
@@ -315,22 +321,14 @@ class History {
     if (is_up_to_date) return;
     EXPECT_EQ(result->outcome == Outcome::kFastForward, base == ours);
     const Merge model(commits_[base].state, commits_[ours].state, commits_[theirs].state,
-                      options.strategy);
+                      options.strategy, others);
     const std::optional<State> merged = expect_merged(model, *result, options.strategy);
     if (!merged) return;
     ASSERT_TRUE(result->receipt->commit);
     record(*merged, *result->receipt);
     commits_.back().parents.push_back(theirs);
     commits_.back().is_fast_forward = base == ours;
-    ++seen_[has_second_base(base, ours, theirs) ? "criss-cross merges" : "merges"];
-  }
-
-  bool has_second_base(std::size_t base, std::size_t ours, std::size_t theirs) const {
-    const std::set<std::size_t> of_base = ancestors_of(commits_, base);
-    const std::set<std::size_t> of_theirs = ancestors_of(commits_, theirs);
-    return std::ranges::any_of(ancestors_of(commits_, ours), [&](std::size_t commit) {
-      return of_theirs.contains(commit) && !of_base.contains(commit);
-    });
+    ++seen_[others.empty() ? "merges" : "criss-cross merges"];
   }
 
   void apply_commit(bool is_revert) {
@@ -338,6 +336,8 @@ class History {
     if (index == 0) return;
     const Commit commit = commits_[index];
     const State& before = commits_[commit.parents.front()].state;
+    // Narrowing gives the property a new identity, which the model does not track.
+    if (is_revert && before.shape.is_a_wide != commit.state.shape.is_a_wide) return;
     const MergeOptions options = merge_options();
     log(fmt::format("{} {} strategy {}", is_revert ? "revert" : "cherry-pick", index,
                     static_cast<int>(options.strategy)));

@@ -99,8 +99,9 @@ Status print_result(Context& context, Value::Object object, const MergeResult& r
 
 /// `merge_conflicts`, with `remedy`, if a conflict is unresolved.
 Status print_outcome(Context& context, const MergeResult& result, std::string_view remedy) {
-  BRAID_TRY(
-      print_result(context, make_fields({{"outcome", outcome_name(result.outcome)}}), result));
+  Value::Object head = make_fields({{"outcome", outcome_name(result.outcome)}});
+  if (context.arguments().has(kDryRun)) append_field(head, "dry_run", true);
+  BRAID_TRY(print_result(context, std::move(head), result));
   if (result.outcome != Outcome::kConflicts) return Unit{};
   BRAID_TRY(context.console().flush());
   const std::uint64_t count = unresolved_count(result);
