@@ -300,7 +300,8 @@ Annotations annotations_of(const RecordType& type, std::size_t property) {
 std::string embed_text(const std::string& source, const std::string& model) {
   if (model.empty()) return annotation_with("embed", source);
   std::vector<NamedArgument> named(1);
-  named.front() = {{"model", {}}, model, {}};
+  named.front().name.text = "model";
+  named.front().value = model;
   return annotation_with("embed", source, std::move(named));
 }
 
