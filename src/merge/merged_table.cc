@@ -72,6 +72,10 @@ void MergedTable::add_bases(std::span<const OtherBase> bases, const schema::Sche
   for (const OtherBase& base : bases) {
     Rival rival{counterpart_in(base.view, schema), std::nullopt};
     if (base.ancestor) rival.ancestor = counterpart_in(*base.ancestor, schema);
+    // A property that one side lacks is added or dropped, which the most recent base decides.
+    for (std::size_t i = 0; i < rival.base.properties.size(); ++i) {
+      if (!columns_[i][kOurs] || !columns_[i][kTheirs]) rival.base.properties[i].reset();
+    }
     if (rival.base.type) rivals_.push_back(std::move(rival));
   }
 }

@@ -202,6 +202,9 @@ class Merge {
     for (const State* const side : {&base_, &other}) {
       for (const auto& [id, row] : side->rows) ids.insert(id);
     }
+    std::erase_if(other.shape.optional,
+                  [&](char name) { return !ours_.shape.has(name) || !theirs_.shape.has(name); });
+    other.trim();
     project(other);
     ancestor.shape = result.shape;
     ancestor.trim();
