@@ -131,6 +131,7 @@ class Merge {
     is_relaxed = true;
     result = unrepaired;
     result.shape.has_range = result.shape.has_range && winner().shape.has_range;
+    result.shape.is_a_wide = result.shape.is_a_wide || winner().shape.is_a_wide;
     result.shape.is_unique = result.shape.is_unique && winner().shape.is_unique;
     repair();
   }
