@@ -25,7 +25,8 @@ constexpr std::size_t kPrefixDigitsMin = 4;
 constexpr std::size_t kCandidatesShown = 5;
 
 Error no_revision(const manifest::Root& root, std::string_view text) {
-  const Error as_branch = no_branch(root, text);
+  Error as_branch = no_branch(root, text);
+  if (as_branch.detail("remedy") != nullptr) return as_branch;  // names a similar branch
   Error error(ErrorCode::not_found, "there is no such branch, tag or commit");
   for (const auto& [name, value] : as_branch.details()) error = error.with(name, value);
   return error;
