@@ -340,7 +340,9 @@ TEST(BadFragment, OfAnotherTableOrKindIsCorrupt) {
 TEST(BadFragment, WhosePropertyHasAnotherTypeIsCorrupt) {
   const Written written = write(persons({"a"}), person_type());
   schema::NodeType other = *test_schema()->node_type("Person");
-  other.properties[kAgeAt].type = other.properties[kBadgeAt].type;
+  other.properties[kAgeAt].type.kind = columnar::ScalarKind::i64;  // a schema change may widen it
+  EXPECT_EQ(code(open(written.bytes, other)), "ok");
+  other.properties[kAgeAt].type.kind = columnar::ScalarKind::u64;
   EXPECT_EQ(code(open(written.bytes, other)), "corrupt");
 }
 

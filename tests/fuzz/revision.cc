@@ -28,9 +28,9 @@ Graph merged_graph() {
 }
 
 void check_revision(std::string_view text) {
-  static const Graph* const kGraph = new Graph(merged_graph());  // never closed
-  const auto commit = kGraph->resolve(text);
-  if (commit) return require(commit->has_value() && kGraph->show((*commit)->to_string()).ok());
+  static const Graph kGraph = merged_graph();
+  const auto commit = kGraph.resolve(text);
+  if (commit) return require(commit->has_value() && kGraph.show((*commit)->to_string()).ok());
   const ErrorCode code = commit.error().code();
   require(code == ErrorCode::not_found || code == ErrorCode::bad_request);
 }
