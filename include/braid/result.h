@@ -2,6 +2,7 @@
 // Result<T>: a value or an Error. A dropped result does not compile. Layer: base.
 #pragma once
 
+#include <memory>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -21,43 +22,88 @@ class [[nodiscard]] Result {
  public:
   using value_type = T;
 
-  Result(T value) : state_(std::in_place_index<0>, std::move(value)) {}
+  Result(T value) : value_(std::move(value)), is_ok_(true) {}
   /// Cold: what only errors come by stands apart from the code that runs every time.
-  [[gnu::cold]] Result(Error error) : state_(std::in_place_index<1>, std::move(error)) {}
+  [[gnu::cold]] Result(Error error) : error_(std::move(error)), is_ok_(false) {}
   template <class U>
     requires(std::is_convertible_v<U &&, T> && !std::is_same_v<std::remove_cvref_t<U>, T> &&
              !std::is_same_v<std::remove_cvref_t<U>, Error> &&
              !std::is_same_v<std::remove_cvref_t<U>, Result>)
-  Result(U&& value) : state_(std::in_place_index<0>, std::forward<U>(value)) {}
+  Result(U&& value) : is_ok_(true) {
+    std::construct_at(std::addressof(value_), std::forward<U>(value));
+  }
 
-  bool ok() const { return state_.index() == 0; }
+  Result(const Result& other)
+    requires std::is_copy_constructible_v<T>
+  {
+    construct(other);
+  }
+  Result(Result&& other) noexcept(std::is_nothrow_move_constructible_v<T>) {
+    construct(std::move(other));
+  }
+  Result& operator=(const Result& other)
+    requires std::is_copy_constructible_v<T>
+  {
+    return *this = Result(other);
+  }
+  Result& operator=(Result&& other) noexcept {
+    if (this == &other) return *this;
+    destroy();
+    construct(std::move(other));
+    return *this;
+  }
+  ~Result() { destroy(); }
+
+  bool ok() const { return is_ok_; }
   explicit operator bool() const { return ok(); }
 
   /// Requires: ok().
-  T& operator*() & { return *checked(std::get_if<0>(&state_)); }
-  const T& operator*() const& { return *checked(std::get_if<0>(&state_)); }
-  T&& operator*() && { return std::move(*checked(std::get_if<0>(&state_))); }
-  T* operator->() { return checked(std::get_if<0>(&state_)); }
-  const T* operator->() const { return checked(std::get_if<0>(&state_)); }
+  T& operator*() & { return *operator->(); }
+  const T& operator*() const& { return *operator->(); }
+  T&& operator*() && { return std::move(*operator->()); }
+  T* operator->() {
+    if (!is_ok_) detail::result_misused("value of a failure", &error_);
+    return std::addressof(value_);
+  }
+  const T* operator->() const {
+    if (!is_ok_) detail::result_misused("value of a failure", &error_);
+    return std::addressof(value_);
+  }
 
   /// Requires: !ok().
   const Error& error() const& {
-    if (ok()) detail::result_misused("error() of a success", nullptr);
-    return *std::get_if<1>(&state_);
+    if (is_ok_) detail::result_misused("error() of a success", nullptr);
+    return error_;
   }
   Error error() && {
-    if (ok()) detail::result_misused("error() of a success", nullptr);
-    return std::move(*std::get_if<1>(&state_));
+    if (is_ok_) detail::result_misused("error() of a success", nullptr);
+    return std::move(error_);
   }
 
  private:
-  template <class P>
-  P* checked(P* value) const {
-    if (value == nullptr) detail::result_misused("value of a failure", std::get_if<1>(&state_));
-    return value;
+  template <class Other>
+  void construct(Other&& other) {
+    is_ok_ = other.is_ok_;
+    if (is_ok_) {
+      std::construct_at(std::addressof(value_), std::forward<Other>(other).value_);
+    } else {
+      std::construct_at(&error_, std::forward<Other>(other).error_);
+    }
+  }
+  void destroy() {
+    if (is_ok_) {
+      value_.~T();
+    } else {
+      error_.~Error();
+    }
   }
 
-  std::variant<T, Error> state_;
+  // Not a std::variant: instantiating one for every T dominates the time to compile.
+  union {
+    T value_;
+    Error error_;
+  };
+  bool is_ok_;
 };
 
 /// The value of an operation that only succeeds or fails.
