@@ -15,6 +15,7 @@
 #include "braid/domain.h"
 #include "braid/error.h"
 #include "braid/ids.h"
+#include "braid/query_types.h"
 #include "braid/result.h"
 #include "braid/value.h"
 
@@ -79,6 +80,8 @@ struct OpenOptions {
   /// makes it `denied` {actor, method, branch}. On the caller's thread, so on many at once; it may
   /// read the graph. Empty: all is allowed. See docs/user/authorisation.md.
   std::function<bool(const Access&)> authorise = {};
+  /// What Cypher statements can run with CALL.
+  std::vector<Procedure> procedures = {};
 };
 
 /// One input of a load.
@@ -209,6 +212,11 @@ struct QueryOptions {
   };
   /// `explain` and `profile` in the text mean the same.
   Mode mode = Mode::kRun;
+  Language language = Language::kGq;
+  std::optional<Cancellation> cancellation = {};
+  /// A Cursor that is not read for this long releases its snapshot, and its next call fails with
+  /// `deadline_exceeded`. 0: never.
+  std::uint64_t idle_ms_max = 600'000;
 };
 
 struct QueryResult {
@@ -317,6 +325,17 @@ struct MutateOptions : WriteOptions {
   bool all = false;
   /// Of what updates and deletes look for, as in QueryOptions; 0: default_query_memory_bytes().
   std::uint64_t memory_bytes_max = 0;
+  Language language = Language::kGq;
+  /// These end a statement that is still computing its changes; nothing is committed then.
+  std::uint64_t time_ms_max = 0;
+  std::optional<Cancellation> cancellation = {};
+};
+
+/// The outcome of Graph::execute().
+struct StatementResult {
+  Receipt receipt;
+  /// What a Cypher statement returns. Rows are not stored, so a replay has none.
+  QueryResult returned;
 };
 
 /// Changes that commit together or not at all.

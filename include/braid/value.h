@@ -35,7 +35,7 @@ struct Null {
 
 /// The alternatives follow the scalar kinds of the schema language. A string or an enum value is
 /// std::string (UTF-8), a Vector is std::vector<float>, a list is std::vector<Value> of one kind.
-/// An Object is what a query returns for a whole node; no property holds one.
+/// An Object is a map, a JSON object, or a whole node, edge or path.
 /// Floats compare by IEEE rules in operator==: use columnar::same_value where NaN equals NaN.
 class Value {
  public:
@@ -51,7 +51,28 @@ class Value {
       std::variant<Null, bool, std::int32_t, std::int64_t, std::uint32_t, std::uint64_t, float,
                    double, std::string, Blob, Date, DateTime, List, Vector, Object>;
 
+  /// Identifies the values that have no alternative of their own. Read them with the accessors in
+  /// temporal.h and elements.h.
+  enum class Tag : std::uint8_t {
+    kNone = 0,
+    // The variant holds the ISO 8601 text. These numbers are stored.
+    kDate = 1,  ///< only for a date outside the range of Date
+    kLocalTime = 2,
+    kTime = 3,
+    kLocalDateTime = 4,
+    kZonedDateTime = 5,  ///< only for an instant and zone that DateTime cannot represent
+    kDuration = 6,
+    // The variant holds an Object.
+    kNode = 7,  ///< `@id`, `@labels` and the properties
+    kEdge = 8,  ///< `@id`, `@type`, `@src`, `@dst` and the properties
+    kPath = 9,  ///< `nodes` and `edges`
+  };
+
   Value() = default;
+  static Value tagged(Tag tag, Value value) {
+    value.tag_ = tag;
+    return value;
+  }
   // Out of line: each source that moves a value would otherwise compile all pairs of alternatives.
   Value(const Value& other);
   Value(Value&& other) noexcept;
@@ -74,13 +95,15 @@ class Value {
   const T* as() const {
     return std::get_if<T>(&data_);
   }
+  Tag tag() const { return tag_; }
   const Variant& variant() const { return data_; }
   friend bool operator==(const Value& left, const Value& right) { return left.equals(right); }
 
  private:
   bool equals(const Value& other) const;
 
-  Variant data_;
+  [[no_unique_address]] Variant data_;  // lets the tag use its padding
+  Tag tag_ = Tag::kNone;
 };
 
 }  // namespace braid

@@ -9,6 +9,6 @@ Value& Value::operator=(const Value& other) = default;
 Value& Value::operator=(Value&& other) noexcept = default;
 Value::~Value() = default;
 
-bool Value::equals(const Value& other) const { return data_ == other.data_; }
+bool Value::equals(const Value& other) const { return tag_ == other.tag_ && data_ == other.data_; }
 
 }  // namespace braid

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Query languages, cancellation and procedures.
+//
+// Layer: columnar.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "braid/result.h"
+#include "braid/value.h"
+
+namespace braid {
+
+enum class Language : std::uint8_t { kGq, kCypher };
+
+/// Ends the queries that were given a copy of it, with `cancelled`. cancel() may be called from any
+/// thread and from a signal handler.
+class Cancellation {
+ public:
+  void cancel() const { flag_->store(true, std::memory_order_relaxed); }
+  bool is_cancelled() const { return flag_->load(std::memory_order_relaxed); }
+
+ private:
+  std::shared_ptr<std::atomic<bool>> flag_ = std::make_shared<std::atomic<bool>>(false);
+};
+
+/// A function of the embedding program that a Cypher statement runs with CALL.
+struct Procedure {
+  /// Every type also admits null. kFloat converts an integer.
+  enum class Type : std::uint8_t { kAny, kBool, kInteger, kFloat, kNumber, kString, kList, kMap };
+  struct Field {
+    std::string name;
+    Type type = Type::kAny;
+  };
+  using Rows = std::vector<std::vector<Value>>;
+
+  /// For example "text.words".
+  std::string name;
+  std::vector<Field> arguments;
+  std::vector<Field> results;
+  /// Returns rows with one value for each result. It may be called on any thread, on several at
+  /// once, and again when a write is repeated after a conflict. It must not use the graph.
+  std::function<Result<Rows>(const std::vector<Value>& arguments)> run;
+};
+
+}  // namespace braid

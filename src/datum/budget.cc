@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "datum/budget.h"
+
+namespace braid::datum {
+
+Budget::Budget(const env::Clock& clock, Limits limits)
+    : clock_(clock),
+      limits_(std::move(limits)),
+      began_ns_(limits_.time_ms == 0 ? 0 : clock.steady_ns()) {}
+
+Error Budget::exhausted(std::uint64_t bytes) const {
+  return Error(ErrorCode::resource_limit,
+               "the query exceeds its memory limit; ask for fewer rows, or raise the limit")
+      .with("resource", "query_memory_bytes")
+      .with("limit", limits_.memory_bytes)
+      .with("actual", bytes);
+}
+
+Status Budget::admit(std::uint64_t count, std::uint64_t element_bytes) const {
+  std::uint64_t bytes = 0;
+  if (__builtin_mul_overflow(count, element_bytes, &bytes) || bytes > kDatumBytesMax) {
+    return Error(ErrorCode::resource_limit,
+                 "a string, list or map would be larger than 1 GiB; split it over several rows")
+        .with("resource", "query_value_bytes")
+        .with("limit", kDatumBytesMax);
+  }
+  if (held_bytes_ + bytes > limits_.memory_bytes) return exhausted(held_bytes_ + bytes);
+  return Unit{};
+}
+
+Status Budget::poll() const {
+  if (limits_.cancellation && limits_.cancellation->is_cancelled()) {
+    return Error(ErrorCode::cancelled, "the query was cancelled");
+  }
+  if (limits_.time_ms == 0) return Unit{};
+  const std::int64_t spent_ms = (clock_.steady_ns() - began_ns_) / 1'000'000;
+  if (static_cast<std::uint64_t>(spent_ms) < limits_.time_ms) return Unit{};
+  return Error(ErrorCode::deadline_exceeded, "the query exceeded its time limit")
+      .with("resource", "query_time_ms")
+      .with("limit", limits_.time_ms);
+}
+
+}  // namespace braid::datum
