@@ -13,6 +13,7 @@ pkg_check_modules(zlib REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(utf8proc REQUIRED IMPORTED_TARGET libutf8proc)
 pkg_check_modules(libedit REQUIRED IMPORTED_TARGET libedit)
 find_program(FLATC flatc REQUIRED)  # flatbuffers-compiler; libflatbuffers-dev has headers only
+find_library(CCTZ_LIBRARY cctz REQUIRED)
 find_library(ISAL_LIBRARY isal REQUIRED)
 find_library(ROARING_LIBRARY roaring REQUIRED)  # its CMake package asks for an archive that Debian leaves out
 find_library(ROCKSDB_LIBRARY rocksdb REQUIRED)

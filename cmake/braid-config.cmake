@@ -17,6 +17,7 @@ get_filename_component(braid_prefix "${CMAKE_CURRENT_LIST_DIR}" DIRECTORY)  # li
 get_filename_component(braid_library_dir "${braid_prefix}" DIRECTORY)       # lib
 find_path(braid_INCLUDE_DIR braid/result.h REQUIRED
   HINTS ${braid_library_dir}/../include ${braid_library_dir}/../../include NO_DEFAULT_PATH)
+find_library(braid_CCTZ_LIBRARY cctz REQUIRED)
 find_library(braid_ISAL_LIBRARY isal REQUIRED)
 find_library(braid_ROARING_LIBRARY roaring REQUIRED)
 find_library(braid_ROCKSDB_LIBRARY rocksdb REQUIRED)
@@ -29,5 +30,5 @@ if(NOT TARGET braid::braid)
     INTERFACE_INCLUDE_DIRECTORIES ${braid_INCLUDE_DIR}
     INTERFACE_COMPILE_FEATURES cxx_std_20
     INTERFACE_LINK_LIBRARIES
-      "fmt::fmt;OpenSSL::Crypto;PkgConfig::braid_xxhash;PkgConfig::braid_re2;PkgConfig::braid_simdjson;PkgConfig::braid_lz4;PkgConfig::braid_zstd;PkgConfig::braid_zlib;PkgConfig::braid_utf8proc;${braid_ROARING_LIBRARY};${braid_ISAL_LIBRARY};${braid_ROCKSDB_LIBRARY};Threads::Threads")
+      "fmt::fmt;OpenSSL::Crypto;PkgConfig::braid_xxhash;PkgConfig::braid_re2;PkgConfig::braid_simdjson;PkgConfig::braid_lz4;PkgConfig::braid_zstd;PkgConfig::braid_zlib;PkgConfig::braid_utf8proc;${braid_CCTZ_LIBRARY};${braid_ROARING_LIBRARY};${braid_ISAL_LIBRARY};${braid_ROCKSDB_LIBRARY};Threads::Threads")
 endif()
