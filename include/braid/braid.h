@@ -7,4 +7,5 @@
 #include "braid/ids.h"
 #include "braid/kv.h"
 #include "braid/result.h"
+#include "braid/schemaless.h"
 #include "braid/value.h"

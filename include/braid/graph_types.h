@@ -249,6 +249,13 @@ struct RowChange {
   /// Of an updated row, each property that changed as it was, perhaps null; of a deleted one, the
   /// row. Nothing if a cleanup has given that up.
   std::optional<Value::Object> before = {};
+  /// Of a node in a schemaless graph, sorted. Its `type` is these labels joined by ":".
+  std::vector<std::string> labels = {};
+  /// Set if an update changed the labels.
+  std::optional<std::vector<std::string>> labels_before = {};
+  /// The node types of the endpoints, if the edge type joins several pairs of them.
+  std::string from_type = {};
+  std::string to_type = {};
 };
 
 /// A commit as `log` lists it. One that changed only domain data has no branch, parents or content
@@ -479,6 +486,7 @@ struct CleanupReport {
 /// What an export takes, and where it goes.
 struct ExportOptions {
   /// Names of node and edge types; empty: all. A name that both kinds have means both.
+  /// In a schemaless graph: labels and edge types.
   std::vector<std::string> types;
 };
 /// Takes the next piece, of JSON Lines whole lines; an error ends the export and is passed on.

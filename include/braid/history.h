@@ -25,11 +25,17 @@ struct RowState {
   std::string to = {};
   /// In schema order, without nulls, named as in the schema of that side.
   Value::Object properties = {};
+  /// Of a node in a schemaless graph, sorted.
+  std::vector<std::string> labels = {};
+  /// The node types of the endpoints, if the edge type joins several pairs of them.
+  std::string from_type = {};
+  std::string to_type = {};
   friend bool operator==(const RowState&, const RowState&) = default;
 };
 
 struct RowDiff {
   RowChange::Kind kind = RowChange::Kind::kInserted;
+  /// For a node in a schemaless graph, its labels joined by ":".
   std::string type;
   bool is_edge = false;
   std::string id;

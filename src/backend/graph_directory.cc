@@ -119,15 +119,15 @@ Status GraphDirectory::write_format(const FormatStamp& stamp) const {
 
 // Only one digit changes, so it is written in place: readers hold their lock on this file, and a
 // rename would hide them from cleanup.
-Status GraphDirectory::upgrade_format() const {  // D4
+Status GraphDirectory::upgrade_format(std::uint32_t format) const {  // D4
   static_assert(kFormat < 10);
   constexpr std::uint64_t kDigitOffset = kTitle.size() + std::string_view("\nformat: ").size();
   BRAID_ASSIGN(const FormatStamp stamp, read_format());
   BRAID_TRY(env::refuse_link(env_->files, format_path()));
   BRAID_ASSIGN(const auto file, env_->files.open(format_path(), env::OpenMode::kReadWrite));
   // An earlier process may have died between its write and its sync.
-  if (stamp.format == kFormat) return file->sync();
-  BRAID_TRY(file->write_at(kDigitOffset, std::to_string(kFormat)));
+  if (stamp.format >= format) return file->sync();
+  BRAID_TRY(file->write_at(kDigitOffset, std::to_string(format)));
   Status synced = file->sync();
   // After a failed sync the cached page counts as clean: the next attempt must write it again.
   if (!synced) static_cast<void>(file->write_at(kDigitOffset, std::to_string(stamp.format)).ok());

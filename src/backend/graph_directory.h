@@ -8,7 +8,8 @@
 //   D2  One process at a time writes: it holds LOCK, also when it came through a link, and the
 //       directory itself, should somebody remove LOCK.
 //   D3  No writer opens a graph whose log, objects, names or state lie behind a link in it.
-//   D4  FORMAT names format 2, durably, before the log holds a record that names a domain.
+//   D4  FORMAT names format 2, durably, before the log holds a record that names a domain, and
+//       format 3 before it holds a schema that needs it.
 // Threads: values; LOCK belongs to its holder.
 #pragma once
 
@@ -26,7 +27,8 @@ namespace braid::backend {
 /// The format of a new graph. It stays until the graph needs a record type of a later one.
 inline constexpr std::uint32_t kFirstFormat = 1;
 /// The newest format that this version reads and writes. 2 adds the record type `transaction`.
-inline constexpr std::uint32_t kFormat = 2;
+/// 3 adds Json, schemaless graphs and edge types with several pairs of endpoints.
+inline constexpr std::uint32_t kFormat = 3;
 
 struct FormatStamp {
   std::uint32_t format = kFirstFormat;
@@ -62,8 +64,8 @@ class GraphDirectory {
   /// `not_found` when there is no graph or its init was not finished; the message says which.
   Result<FormatStamp> read_format() const;
   Status write_format(const FormatStamp& stamp) const;
-  /// Durably raises the format to kFormat (D4). Requires: the lock is held.
-  Status upgrade_format() const;
+  /// Durably raises the format to at least `format` (D4). Requires: the lock is held.
+  Status upgrade_format(std::uint32_t format) const;
   /// `bad_request` {path, target} if `log`, `objects`, `names` or `state` is a symbolic link (D3).
   /// One in place of `checkpoints` is never written through.
   Status refuse_linked_folders() const;

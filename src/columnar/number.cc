@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "columnar/document.h"
 
 namespace braid::columnar {
 namespace {
@@ -113,6 +114,11 @@ std::optional<float> nearest_f32(const Value& value) {
 }
 
 std::optional<Value> stored_as(const Value& value, const PropertyType& type) {
+  if (type.kind == ScalarKind::json) {
+    Result<Value> document = canonical_document(value);
+    if (!document) return value;  // check_value() rejects it
+    return *std::move(document);
+  }
   if (value.is_null() || !is_numeric(type.kind)) return value;
   const auto* list = value.as<Value::List>();
   if (type.shape == Shape::vector) return list == nullptr ? value : stored_vector(*list);

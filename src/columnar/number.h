@@ -22,6 +22,7 @@ std::optional<float> nearest_f32(const Value& value);
 
 /// What a property of this type takes from a value that a query computed: integers as they are or
 /// not at all, for floats the nearest; of lists each element, a Vector also from a list of numbers.
+/// For Json, the canonical document.
 /// Other values as they are; whether they fit is check_value()'s business.
 std::optional<Value> stored_as(const Value& value, const PropertyType& type);
 

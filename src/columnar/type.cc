@@ -8,8 +8,8 @@
 namespace braid::columnar {
 namespace {
 
-constexpr std::array<std::string_view, 11> kScalarNames = {
-    "String", "Blob", "Bool", "I32", "U32", "I64", "U64", "F32", "F64", "Date", "DateTime"};
+constexpr std::array<std::string_view, 12> kScalarNames = {
+    "String", "Blob", "Bool", "I32", "U32", "I64", "U64", "F32", "F64", "Date", "DateTime", "Json"};
 
 constexpr std::array<std::string_view, 4> kShapeNames = {"scalar", "list", "vector", "enumeration"};
 

@@ -27,6 +27,7 @@ enum class ScalarKind : std::uint8_t {
   f64 = 9,
   date = 10,
   date_time = 11,
+  json = 12,  ///< a document (document.h); only with Shape::scalar
 };
 
 /// How the values of a kind are arranged in one cell.

@@ -10,6 +10,7 @@
 #include <simdjson.h>
 
 #include "base/assert.h"
+#include "columnar/document.h"
 
 namespace braid::columnar {
 namespace {
@@ -38,13 +39,25 @@ std::string_view kind_name(const Value& value) {
                                          "U64",  "F32",      "F64",  "String", "Blob",
                                          "Date", "DateTime", "list", "Vector", "object"};
   static_assert(std::size(kNames) == std::variant_size_v<Value::Variant>);
+  constexpr std::string_view kTagNames[] = {"",
+                                            "Date out of range",
+                                            "LocalTime",
+                                            "Time",
+                                            "LocalDateTime",
+                                            "ZonedDateTime",
+                                            "Duration",
+                                            "node",
+                                            "edge",
+                                            "path"};
+  const auto tag = static_cast<std::size_t>(value.tag());
+  if (tag != 0 && tag < std::size(kTagNames)) return kTagNames[tag];
   return kNames[value.variant().index()];
 }
 
 /// Whether `value` holds the alternative of `kind`.
 bool holds(ScalarKind kind, const Value& value) {
   switch (kind) {
-    case ScalarKind::string: return value.is<std::string>();
+    case ScalarKind::string: return value.is<std::string>() && value.tag() == Value::Tag::kNone;
     case ScalarKind::blob: return value.is<Blob>();
     case ScalarKind::boolean: return value.is<bool>();
     case ScalarKind::i32: return value.is<std::int32_t>();
@@ -55,6 +68,7 @@ bool holds(ScalarKind kind, const Value& value) {
     case ScalarKind::f64: return value.is<double>();
     case ScalarKind::date: return value.is<Date>();
     case ScalarKind::date_time: return value.is<DateTime>();
+    case ScalarKind::json: return true;
   }
   return false;
 }
@@ -71,6 +85,7 @@ Error too_large(std::size_t bytes) {
 }
 
 Status check_scalar(const PropertyType& type, const Value& value) {
+  if (type.kind == ScalarKind::json) return check_document(value);
   if (!holds(type.kind, value)) return mismatch(type, describe(value));
   if (const auto* text = value.as<std::string>()) {
     if (text->size() > kValueBytesMax) return too_large(text->size());
@@ -119,6 +134,7 @@ void encode_scalar(base::ByteWriter& writer, ScalarKind kind, const Value& value
     case ScalarKind::f64: return writer.u64(stored_bits(get<double>(value)));
     case ScalarKind::date: return writer.varint(zigzag(get<Date>(value).days));
     case ScalarKind::date_time: return writer.varint(zigzag(get<DateTime>(value).ms));
+    case ScalarKind::json: return writer.bytes(encode_document(value));
   }
 }
 
@@ -183,6 +199,11 @@ Value decode_scalar(base::ByteReader& reader, ScalarKind kind) {
     case ScalarKind::f64: return decode_f64(reader);
     case ScalarKind::date: return Date{decode_i32(reader)};
     case ScalarKind::date_time: return DateTime{unzigzag(reader.varint())};
+    case ScalarKind::json: {
+      Result<Value> document = decode_document(reader.bytes());
+      if (document && !document->is_null()) return *std::move(document);
+      break;
+    }
   }
   reader.fail();
   return {};
@@ -260,7 +281,7 @@ Status check_value(const PropertyType& type, const Value& value) {
 }
 
 bool same_value(const Value& left, const Value& right) {
-  if (left.variant().index() != right.variant().index()) return false;
+  if (left.variant().index() != right.variant().index() || left.tag() != right.tag()) return false;
   const auto same_all = [](const auto& a, const auto& b, auto same) {
     return std::equal(a.begin(), a.end(), b.begin(), b.end(), same);
   };

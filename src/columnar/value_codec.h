@@ -8,6 +8,7 @@
 //   Date          zigzag varint of the epoch day;  DateTime: of the epoch millisecond
 //   String, enum  varint size, then UTF-8: a widened enumeration leaves stored rows alone
 //   Blob          varint size, then the bytes
+//   Json          varint size, then the encoded document (document.h)
 //   list          varint count, then each element
 //   Vector(n)     n times F32, without a count
 //   row           ceil(n / 8) bytes of presence, lowest bit first, then the present values

@@ -318,6 +318,8 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   BRAID_ASSERT(is_last_noted_);
   is_last_noted_ = false;
   member.batch = &member.change->batch;
+  const schema::Catalog* const catalog = member.change->catalog.get();
+  if (catalog != nullptr && catalog->schema().needs_format_3()) needs_format_3_ = true;
   if (!member.transaction_writes.empty()) {
     needs_format_2_ = true;
     domain_state_ = domain_state();

@@ -52,8 +52,11 @@ class GroupDecision {
   Result<std::optional<Verdict>> decide(const Checkpoint& checkpoint);
 
   bool empty() const { return drafts_.empty(); }
-  /// Whether a record of the group is one that format 1 does not allow.
-  bool needs_format_2() const { return needs_format_2_; }
+  /// The lowest format that allows all records of the group.
+  std::uint32_t format_needed() const {
+    if (needs_format_3_) return 3;
+    return needs_format_2_ ? 2 : 1;
+  }
   /// Whether a verdict may rest on something that is not durable yet.
   bool rests_on_undurable() const { return !empty() || previous_ != nullptr; }
   Position first() const { return root_->position.next(); }
@@ -162,6 +165,7 @@ class GroupDecision {
   /// Set once the group has a transaction.
   std::optional<PendingState> domain_state_;
   bool needs_format_2_ = false;
+  bool needs_format_3_ = false;
   std::vector<BranchIncarnation> moved_;  // branches
   std::shared_ptr<manifest::Root> next_root_;
   std::shared_ptr<const manifest::Root> pending_root_;

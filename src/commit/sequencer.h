@@ -76,9 +76,9 @@ struct SequencerParts {
   StateApplier& applier;
   env::Failpoints& failpoints;
   DomainSet domains = {};
-  /// If set, called before a group that needs format 2 is appended: it makes the stored
-  /// format durably one that older versions refuse. An error refuses the group.
-  std::function<Status()> upgrade_format = {};
+  /// If set, called before a group that needs format 2 or later is appended: it durably
+  /// raises the stored format, so that older versions refuse the graph. An error refuses the group.
+  std::function<Status(std::uint32_t format)> upgrade_format = {};
 };
 
 class GroupDecision;

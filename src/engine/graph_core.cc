@@ -157,7 +157,8 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   options.state_lag_records_max = options_.open.state_lag_records_max;
   sequencer_ = std::make_unique<commit::Sequencer>(
       commit::SequencerParts{env_, *log_, roots_, *changes_, *fragments_, *applier_, failpoints_,
-                             options_.domains, [this] { return upgrade_format(); }},
+                             options_.domains,
+                             [this](std::uint32_t format) { return upgrade_format(format); }},
       options);
   writer_ = std::make_unique<write::Writer>(
       write::Writer::Parts{*store_, *sequencer_, *intents_, failpoints_, closed_},
@@ -220,6 +221,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
       BRAID_TRY(refuse_commits(env, directory));
       BRAID_TRY(directory.discard_unfinished_init());
       backend::FormatStamp stamp;
+      if (checked_schema.schema().needs_format_3()) stamp.format = 3;
       stamp.graph = GraphId{env::make_ulid(env.clock, env.random)};
       BRAID_TRY(directory.write_format(stamp));
       BRAID_TRY(env::ensure_directory(env.files, directory.log_path()));
@@ -344,10 +346,10 @@ exec::Counters GraphCore::queried() const {
   return counters_;
 }
 
-Status GraphCore::upgrade_format() {
-  if (is_format_upgraded_ || path_.empty()) return Unit{};
-  BRAID_TRY(backend::GraphDirectory(env_, path_).upgrade_format());
-  is_format_upgraded_ = true;
+Status GraphCore::upgrade_format(std::uint32_t format) {
+  if (durable_format_ >= format || path_.empty()) return Unit{};
+  BRAID_TRY(backend::GraphDirectory(env_, path_).upgrade_format(format));
+  durable_format_ = format;
   return Unit{};
 }
 

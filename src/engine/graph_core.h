@@ -170,7 +170,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   write::WriteRequest mutation_request(std::string_view text, const Parameters& parameters,
                                        const MutateOptions& options);
   /// SequencerParts::upgrade_format.
-  Status upgrade_format();
+  Status upgrade_format(std::uint32_t format);
   /// Of a handle that only reads: the root up to the log's tail.
   Result<std::shared_ptr<const manifest::Root>> follow();
   /// Takes the lock, then opens log and state.
@@ -228,7 +228,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   env::Mutex closing_mutex_;  // held while closing
   std::optional<Status> close_status_ BRAID_GUARDED_BY(closing_mutex_);
   /// Used only by the leader of a commit group.
-  bool is_format_upgraded_ = false;
+  std::uint32_t durable_format_ = 0;
   std::atomic<bool> closed_{false};
 };
 

@@ -27,6 +27,7 @@ Form form_of(const ir::ExpressionType& type) {
     case ScalarKind::f32:
     case ScalarKind::f64: return Form::real;
     case ScalarKind::string: return Form::text;
+    case ScalarKind::json:
     case ScalarKind::blob: return Form::general;
   }
   BRAID_ASSERT(false);

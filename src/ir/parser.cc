@@ -65,6 +65,7 @@ std::optional<Value> scalar(ScalarKind kind, const std::string& text) {
       return bytes ? std::optional(Value(Blob{*std::move(bytes)})) : std::nullopt;
     }
     case ScalarKind::string:
+    case ScalarKind::json:
     case ScalarKind::boolean: break;
   }
   return std::nullopt;

@@ -109,6 +109,7 @@ class Generator {
       case ScalarKind::string:
         if (type.shape != Shape::enumeration) return text();
         return type.enum_values[below(type.enum_values.size())];
+      case ScalarKind::json:
       case ScalarKind::blob: return Blob{bytes()};
       case ScalarKind::boolean: return below(2) == 0;
       case ScalarKind::i32: return static_cast<std::int32_t>(spread());

@@ -236,6 +236,7 @@ Refused read_scalar(const JsonCursor& cursor, const JsonToken& token, ScalarKind
       return keep<Date>(out, [&](auto& to) { return read_date(cursor, token, to); });
     case ScalarKind::date_time:
       return keep<DateTime>(out, [&](auto& to) { return read_date_time(cursor, token, to); });
+    case ScalarKind::json: break;
   }
   return Refusal{ErrorCode::internal, "a type of no kind"};
 }

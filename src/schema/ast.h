@@ -151,10 +151,17 @@ struct CardDeclaration {
   friend bool operator==(const CardDeclaration&, const CardDeclaration&) = default;
 };
 
-struct EdgeDeclaration {
-  Name name;
+/// `From -> To`. Each name is a node type or an interface.
+struct Endpoints {
   Name from;
   Name to;
+  friend bool operator==(const Endpoints&, const Endpoints&) = default;
+};
+
+struct EdgeDeclaration {
+  Name name;
+  /// One or more.
+  std::vector<Endpoints> endpoints;
   std::optional<CardDeclaration> card;
   std::vector<Annotation> annotations;
   std::vector<PropertyDeclaration> properties;
@@ -167,6 +174,8 @@ using Declaration = std::variant<InterfaceDeclaration, NodeDeclaration, EdgeDecl
 /// A whole `.pg` text, in the order it declares.
 struct Document {
   std::vector<Declaration> declarations;
+  /// The text is the one word `schemaless`, and there are no declarations.
+  bool is_schemaless = false;
   friend bool operator==(const Document&, const Document&) = default;
 };
 

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "braid/schemaless.h"
 #include "schema/token_reader.h"
 
 namespace braid::schema {
@@ -99,7 +100,14 @@ Result<Document> Parser::document() {
     if (token.kind == TokenKind::end) return out;
     std::string_view word;
     if (token.kind == TokenKind::identifier) word = token.text;
-    if (word == "interface") {
+    if (out.is_schemaless || (word == kSchemaless && !out.declarations.empty())) {
+      return Error(ErrorCode::parse_error,
+                   "a schemaless graph has no declarations; remove them or the word \"schemaless\"")
+          .at(token.span);
+    }
+    if (word == kSchemaless) {
+      out.is_schemaless = true;
+    } else if (word == "interface") {
       BRAID_ASSIGN(out.declarations.emplace_back(), interface_declaration());
     } else if (word == "node") {
       BRAID_ASSIGN(out.declarations.emplace_back(), node_declaration());
@@ -153,11 +161,15 @@ Result<EdgeDeclaration> Parser::edge_declaration() {
   BRAID_ASSIGN(out.name, tokens_.expect_name(TokenKind::type_name,
                                              "the edge type's name, with a capital first letter"));
   BRAID_TRY(tokens_.expect_symbol(":", "\":\" as in edge Knows: Person -> Person"));
-  BRAID_ASSIGN(out.from, tokens_.expect_name(TokenKind::type_name,
-                                             "the name of the node type that the edge leaves"));
-  BRAID_TRY(tokens_.expect_symbol("->", "\"->\" as in edge Knows: Person -> Person"));
-  BRAID_ASSIGN(out.to, tokens_.expect_name(TokenKind::type_name,
-                                           "the name of the node type that the edge enters"));
+  for (bool more = true; more;) {
+    Endpoints& pair = out.endpoints.emplace_back();
+    BRAID_ASSIGN(pair.from, tokens_.expect_name(TokenKind::type_name,
+                                                "the name of the node type that the edge leaves"));
+    BRAID_TRY(tokens_.expect_symbol("->", "\"->\" as in edge Knows: Person -> Person"));
+    BRAID_ASSIGN(pair.to, tokens_.expect_name(TokenKind::type_name,
+                                              "the name of the node type that the edge enters"));
+    BRAID_ASSIGN(more, tokens_.take_symbol(","));
+  }
 
   BRAID_TRY(edge_annotations(out));
   BRAID_ASSIGN(const bool has_body, tokens_.take_symbol("{"));
@@ -225,8 +237,8 @@ Result<PropertyDeclaration> Parser::property() {
 }
 
 constexpr std::string_view kTypes =
-    "a type: String, Bool, I32, I64, U32, U64, F32, F64, Date, DateTime, Blob, [ … ], Vector(n) or "
-    "enum(…)";
+    "a type: String, Bool, I32, I64, U32, U64, F32, F64, Date, DateTime, Blob, Json, [ … ], "
+    "Vector(n) or enum(…)";
 
 Result<TypeExpression> Parser::type() {
   TypeExpression out;

@@ -69,8 +69,8 @@ TEST(SchemaParser, EdgeThenAllItsParts) {
 
   const auto& edge = std::get<EdgeDeclaration>(document.declarations.at(0));
   EXPECT_EQ(edge.name.text, "WorksAt");
-  EXPECT_EQ(edge.from.text, "Person");
-  EXPECT_EQ(edge.to.text, "Company");
+  EXPECT_EQ(edge.endpoints.at(0).from.text, "Person");
+  EXPECT_EQ(edge.endpoints.at(0).to.text, "Company");
   ASSERT_TRUE(edge.card.has_value());
   EXPECT_EQ(edge.card->min, 1U);
   EXPECT_FALSE(edge.card->max.has_value());

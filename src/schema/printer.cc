@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.h"
+#include "braid/schemaless.h"
 
 namespace braid::schema {
 namespace {
@@ -147,8 +148,12 @@ void append(std::string& out, const NodeDeclaration& declaration) {
 }
 
 void append(std::string& out, const EdgeDeclaration& declaration) {
-  out += fmt::format("edge {}: {} -> {}", declaration.name.text, declaration.from.text,
-                     declaration.to.text);
+  out += "edge " + declaration.name.text;
+  char separator = ':';
+  for (const Endpoints& pair : declaration.endpoints) {
+    out += fmt::format("{} {} -> {}", separator, pair.from.text, pair.to.text);
+    separator = ',';
+  }
   if (declaration.card) {
     out += fmt::format(" @card({}..", declaration.card->min);
     if (declaration.card->max) out += std::to_string(*declaration.card->max);
@@ -167,6 +172,7 @@ void append(std::string& out, const EdgeDeclaration& declaration) {
 std::string print(const Annotation& annotation) { return annotation_text(annotation); }
 
 std::string print(const Document& document) {  // P1
+  if (document.is_schemaless) return fmt::format("{}\n", kSchemaless);
   std::string out;
   for (const Declaration& declaration : document.declarations) {
     if (!out.empty()) out += "\n";

@@ -39,7 +39,7 @@ bool contains(const List& list, std::string_view name) {
 /// One value whose equality has a meaning: what keys and unique tuples are made of.
 bool is_comparable(const PropertyType& type) {
   return (type.shape == Shape::scalar || type.shape == Shape::enumeration) &&
-         type.kind != ScalarKind::blob;
+         type.kind != ScalarKind::blob && type.kind != ScalarKind::json;
 }
 
 /// About the memory that a copy of the property takes.
@@ -85,6 +85,9 @@ Result<PropertyType> property_type(const TypeExpression& expression) {
   if (out.shape == Shape::list && out.kind == ScalarKind::blob) {
     return type_error(expression.place,
                       "a list cannot hold Blobs; put each Blob in a node of its own");
+  }
+  if (out.shape == Shape::list && out.kind == ScalarKind::json) {
+    return type_error(expression.place, "a list cannot hold Json; use Json, which can be an array");
   }
   if (out.shape == Shape::vector) {
     if (expression.vector_size < 1 || expression.vector_size > kVectorSizeMax) {

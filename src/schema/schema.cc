@@ -99,6 +99,14 @@ const EdgeType* Schema::edge_type(TableId id) const {
   return find_in(edge_types_, edges_by_id_, id);
 }
 
+const EdgeType* Schema::table_between(const EdgeType& edge, const NodeType& from,
+                                      const NodeType& to) const {
+  for (const EdgeType& table : tables_of(edge)) {
+    if (&from_type(table) == &from && &to_type(table) == &to) return &table;
+  }
+  return nullptr;
+}
+
 void Schema::rebuild_lookups() {
   nodes_by_name_.clear();
   edges_by_name_.clear();
@@ -113,6 +121,7 @@ void Schema::rebuild_lookups() {
   for (std::size_t i = 0; i < edge_types_.size(); ++i) {
     edge_types_[i].rebuild_lookups();
     edges_by_name_.emplace(edge_types_[i].name, i);
+    edges_by_name_.emplace(edge_types_[i].table_name, i);
     edges_by_folded_name_.emplace(folded_name(edge_types_[i].name), i);
     if (edge_types_[i].id.value != 0) edges_by_id_.emplace(edge_types_[i].id, i);
   }

@@ -118,6 +118,8 @@ struct RecordType {
   /// At most one a property.
   std::vector<Range> ranges;
   std::vector<Check> checks;
+  /// One of the two tables of a schemaless graph (schemaless.h).
+  bool is_schemaless = false;
 
   /// The index into `properties`, or nothing.
   std::optional<std::size_t> property_index(std::string_view property_name) const;
@@ -156,11 +158,21 @@ struct NodeType : RecordType {
   const Embed* embed_of(std::size_t property_position) const;
 };
 
+/// The table of the edges of one type between one pair of node types. An edge type that joins
+/// several pairs has several tables, with the same `name` and properties but with different ids.
 struct EdgeType : RecordType {
   /// Index into Schema::node_types().
   std::size_t from = 0;
   std::size_t to = 0;
+  /// Limits the sum over all tables of the edge type that have this source type.
   Cardinality cardinality;
+  /// Unique in the schema: `name`, or `Likes__Person__Post` if the edge type has several tables.
+  std::string table_name;
+  /// The tables of the edge type are `table_count` consecutive members of Schema::edge_types().
+  std::size_t first_table = 0;
+  std::size_t table_count = 1;
+  /// Index into Document::declarations. Not set in a schemaless graph.
+  std::size_t declaration = 0;
 };
 
 }  // namespace braid::schema

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/assert.h"
+#include "columnar/document.h"
 #include "columnar/value_codec.h"
 
 namespace braid::table {
@@ -61,9 +62,14 @@ void RowHash::replace(const schema::RecordType& type, bool is_edge, const RowIma
                       columnar::same_value(*old_value, *new_value);
     if (same) continue;
     const PropertyId property = type.properties[i].id;
+    const bool is_json = type.properties[i].type.kind == columnar::ScalarKind::json;
+    const auto hash = [&](const Value& value) {
+      if (!is_json || value.is_null()) return cells_.hash(property, value);
+      return cells_.hash(property, columnar::encode_document(value));
+    };
     base::Hash128 change;
-    if (new_value != nullptr) change += cells_.hash(property, *new_value);
-    if (old_value != nullptr) change -= cells_.hash(property, *old_value);
+    if (new_value != nullptr) change += hash(*new_value);
+    if (old_value != nullptr) change -= hash(*old_value);
     if (i + 1 < kSumsMax) {
       open_[i + 1] += change;
     } else {

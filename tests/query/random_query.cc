@@ -27,6 +27,7 @@ std::optional<Family> family_of(const ir::ExpressionType& type) {
     case ScalarKind::boolean: return Family::truth;
     case ScalarKind::date: return Family::date;
     case ScalarKind::date_time: return Family::time;
+    case ScalarKind::json:
     case ScalarKind::blob: return {};
     default: return Family::number;
   }

@@ -28,6 +28,7 @@ Value random_scalar(Chance& chance, ScalarKind kind) {
     case ScalarKind::string:
       return Value(one_of(std::string(), std::string("a"), std::string("ab"), std::string("b"),
                           std::string("Äb"), std::string("100%"), std::string("_")));
+    case ScalarKind::json:
     case ScalarKind::blob: return Blob{"x"};
     case ScalarKind::boolean: return pick(chance, 2) == 0;
     case ScalarKind::i32: return std::int32_t{one_of(-1, 0, 1, 2, 7)};

@@ -99,8 +99,8 @@ class Generator {
   EdgeDeclaration edge(std::uint64_t i, std::uint64_t nodes) {
     EdgeDeclaration one;
     one.name.text = "Edge" + std::to_string(i);
-    one.from.text = "Node_" + std::to_string(chance_.below(nodes));
-    one.to.text = "Node_" + std::to_string(chance_.below(nodes));
+    one.endpoints.emplace_back().from.text = "Node_" + std::to_string(chance_.below(nodes));
+    one.endpoints.back().to.text = "Node_" + std::to_string(chance_.below(nodes));
     if (chance_.one_in(2)) {
       one.card.emplace();
       one.card->min = chance_.below(3);

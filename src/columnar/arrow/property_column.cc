@@ -4,12 +4,15 @@
 #include <charconv>
 #include <vector>
 
+#include "columnar/document.h"
+
 namespace braid::columnar::arrow {
 namespace {
 
 TypeId id_of(ScalarKind kind) {
   switch (kind) {
     case ScalarKind::string: return TypeId::utf8;
+    case ScalarKind::json:
     case ScalarKind::blob: return TypeId::binary;
     case ScalarKind::boolean: return TypeId::boolean;
     case ScalarKind::i32: return TypeId::i32;
@@ -86,6 +89,7 @@ Status append_scalar(ArrayBuilder& builder, ScalarKind kind, const Value& value)
     case ScalarKind::f64: return append_fixed(builder, required(value.as<double>()));
     case ScalarKind::date: return append_fixed(builder, required(value.as<Date>()).days);
     case ScalarKind::date_time: return append_fixed(builder, required(value.as<DateTime>()).ms);
+    case ScalarKind::json: return append_bytes(builder, encode_document(value));
   }
   return Unit{};
 }
@@ -111,6 +115,10 @@ Value scalar_at(const Array& array, ScalarKind kind, std::size_t row) {
     case ScalarKind::f64: return array.values<double>()[row];
     case ScalarKind::date: return Date{array.values<std::int32_t>()[row]};
     case ScalarKind::date_time: return DateTime{array.values<std::int64_t>()[row]};
+    case ScalarKind::json: {
+      Result<Value> document = decode_document(array.bytes(row));
+      return document ? *std::move(document) : Value();  // null if damaged (A1)
+    }
   }
   return {};
 }

@@ -28,6 +28,7 @@ std::string kind_of(const ir::ExpressionType& type) {
   if (type.value.shape == Shape::vector) return "vector";
   switch (type.value.kind) {
     case ScalarKind::string: return "string";
+    case ScalarKind::json: return "json";
     case ScalarKind::blob: return "blob";
     case ScalarKind::boolean: return "bool";
     case ScalarKind::i32:

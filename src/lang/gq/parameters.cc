@@ -57,6 +57,7 @@ std::optional<Value> scalar(const Value& value, ScalarKind kind) {
   switch (kind) {
     case ScalarKind::string: return keep<std::string>(value);
     case ScalarKind::boolean: return keep<bool>(value);
+    case ScalarKind::json: return columnar::stored_as(value, {.kind = kind, .enum_values = {}});
     case ScalarKind::blob: return keep<Blob>(value);
     case ScalarKind::date: return from_text<Date>(value, columnar::parse_date);
     case ScalarKind::date_time: return from_text<DateTime>(value, columnar::parse_date_time);
