@@ -29,6 +29,7 @@
 #include "braid/history.h"
 #include "braid/ids.h"
 #include "braid/merge.h"
+#include "braid/operations.h"
 #include "braid/result.h"
 #include "braid/value.h"
 
@@ -120,6 +121,17 @@ class Graph {
   /// receipt has version 0. Errors: `bad_request`, `unsupported` {domain}, `resource_limit`, those
   /// of the operations and those of mutate().
   Result<Receipt> commit(const Transaction& transaction, const MutateOptions& options = {});
+
+  /// Applies the operations in order and commits them atomically. Without effect there is no
+  /// commit. `type_error`, `constraint_violation`, `key_conflict` and `bad_request` have the detail
+  /// `operation` if one operation caused them. Other errors: those of load().
+  Result<Receipt> apply(const std::vector<GraphOperation>& operations,
+                        const WriteOptions& options = {});
+  /// Replaces all nodes and edges of the branch with one commit, which stores only the difference.
+  /// `stale_version` unless the branch is at `expected` (Snapshot::version()); otherwise as
+  /// apply(), with the detail `node` or `edge` in place of `operation`.
+  Result<Receipt> replace(const GraphContent& content, Version expected,
+                          const WriteOptions& options = {});
 
   /// Makes a branch: one small record, however large the graph. A name has 1 to 255 bytes of UTF-8
   /// without control characters and does not begin with '-'. `already_exists`, `bad_request`,

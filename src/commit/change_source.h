@@ -26,6 +26,8 @@ class LogChangeSource : public table::ChangeSource {
       : log_(log), cache_bytes_max_(cache_bytes_max) {}
 
   Result<std::shared_ptr<const std::string>> changes_at(Position position) const override;
+  Result<std::shared_ptr<const std::string>> find_changes(Position position) const override;
+  Position durable_up_to() const override { return log_.tail().last; }
   /// Spares the first reader of a fresh commit the way to the disk.
   void remember(Position position, std::shared_ptr<const std::string> changes) const;
 
@@ -57,8 +59,13 @@ class GroupChangeSource : public table::ChangeSource {
   /// What it had is in the log.
   void forget_previous() { previous_ = nullptr; }
   Result<std::shared_ptr<const std::string>> changes_at(Position position) const override;
+  Result<std::shared_ptr<const std::string>> find_changes(Position position) const override;
+  Position durable_up_to() const override;
 
  private:
+  /// Null unless this group or the previous one has a change set at the position.
+  std::shared_ptr<const std::string> pending_at(Position position) const;
+
   const table::ChangeSource& log_;
   const GroupChangeSource* previous_;
   struct Pending {

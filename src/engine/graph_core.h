@@ -23,6 +23,7 @@
 #include "backend/graph_directory.h"
 #include "braid/graph_types.h"
 #include "braid/merge.h"
+#include "braid/operations.h"
 #include "commit/change_source.h"
 #include "commit/sequencer.h"
 #include "commit/state_applier.h"
@@ -99,6 +100,9 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<Receipt> commit(const Transaction& transaction, const MutateOptions& options);
   /// Commits what the request's plan builds; errors are those of Graph::mutate().
   Result<Receipt> write(const write::WriteRequest& request, const WriteOptions& options);
+  Result<Receipt> apply(const std::vector<GraphOperation>& operations, const WriteOptions& options);
+  Result<Receipt> replace(const GraphContent& content, Version expected,
+                          const WriteOptions& options);
   Result<BranchReceipt> create_branch(std::string_view name, const BranchOptions& options);
   Result<BranchReceipt> delete_branch(std::string_view name, const BranchOptions& options);
   Result<MergeResult> merge(std::string_view source, const MergeOptions& options);
@@ -169,6 +173,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   /// The request for a mutation. The arguments outlive it.
   write::WriteRequest mutation_request(std::string_view text, const Parameters& parameters,
                                        const MutateOptions& options);
+  /// Writes the index files that the branch lacks, if its last commit changed the schema.
+  void index_new_schema(std::string_view branch);
   /// SequencerParts::upgrade_format.
   Status upgrade_format(std::uint32_t format);
   /// Of a handle that only reads: the root up to the log's tail.

@@ -37,6 +37,10 @@
 #include "table/fold_builder.h"
 #include "table/layers.h"
 
+namespace braid::index {
+class IndexStore;
+}  // namespace braid::index
+
 namespace braid::fragments {
 
 class FragmentFile;
@@ -96,6 +100,9 @@ class FragmentStore : public table::FragmentSource {
       const table::Pin& pin, const std::shared_ptr<const schema::RecordType>& type) const override
       BRAID_EXCLUDES(mutex_);
 
+  /// The secondary indexes, whose files lie beside the adjacency files.
+  index::IndexStore& indexes() const { return *secondary_; }
+
   struct StageOptions {
     env::Crew crew = {};
     /// The files of one operation have ordinals of their own.
@@ -154,6 +161,12 @@ class FragmentStore : public table::FragmentSource {
 
  private:
   friend class FragmentFile;
+  class SecondaryFiles;
+  std::shared_ptr<index::IndexStore> open_secondary();
+  Status write_secondary(const table::Pin& pin,
+                         const std::shared_ptr<const schema::RecordType>& type, bool is_edge);
+  /// Writes and syncs a file below `objects/index`, then gives it its name (G5).
+  Status put_index(const std::string& path, std::string_view bytes);
   std::string path_of(std::string_view object) const;
   std::string deletes_path_of(std::string_view object) const;
   Result<std::shared_ptr<const env::MappedFile>> map(const table::Pin& pin) const;
@@ -196,6 +209,7 @@ class FragmentStore : public table::FragmentSource {
   const std::string indexes_;
   const std::string deletes_;
   const std::string runs_;
+  const std::shared_ptr<index::IndexStore> secondary_;
   mutable env::Mutex mutex_;
   /// A file is open once for each layout of its type that readers use.
   mutable std::multimap<std::string, std::shared_ptr<const table::Fragment>, std::less<>> open_

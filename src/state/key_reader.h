@@ -78,6 +78,7 @@ class KeyReader {
     switch (*family) {
       case KeyFamily::row: reader_.raw(16); return skip_id();
       case KeyFamily::unique: reader_.raw(20); return skip_id();
+      case KeyFamily::index: reader_.raw(8); [[fallthrough]];
       case KeyFamily::out_adjacency:
       case KeyFamily::in_adjacency:
         reader_.raw(16);

@@ -254,7 +254,8 @@ std::optional<std::pair<TableId, BranchIncarnation>> table_of_versioned_key(std:
   if (key.size() < kTablePrefixBytes) return std::nullopt;
   const auto family = key_family_of(key.front());
   const bool has_versions = family == KeyFamily::row || family == KeyFamily::unique ||
-                            family == KeyFamily::out_adjacency || family == KeyFamily::in_adjacency;
+                            family == KeyFamily::out_adjacency ||
+                            family == KeyFamily::in_adjacency || family == KeyFamily::index;
   if (!has_versions) return std::nullopt;
   return std::pair(TableId{base::big_endian_u64(key.substr(1, 8))},
                    BranchIncarnation{base::big_endian_u64(key.substr(9, 8))});
@@ -311,6 +312,40 @@ Result<UniqueKey> decode_unique_key(std::string_view key) {
   out.position = reader.position();
   BRAID_TRY(reader.finish("a unique key"));
   return out;
+}
+
+std::string index_prefix(TableId table, BranchIncarnation branch, std::uint64_t index) {
+  std::string key = begin_key(KeyFamily::index, 96);
+  put_table(key, table, branch);
+  base::put_big_endian(key, index);
+  return key;
+}
+
+std::string index_key(const IndexKey& entry) {
+  std::string key = index_prefix(entry.table, entry.branch, entry.index);
+  put_id(key, entry.values);
+  put_id(key, entry.id);
+  base::put_big_endian(key, ~entry.position.value);
+  return key;
+}
+
+Result<IndexKey> decode_index_key(std::string_view key) {
+  KeyReader reader(key);
+  IndexKey out;
+  reader.family(KeyFamily::index);
+  out.table = TableId{reader.u64()};
+  out.branch = BranchIncarnation{reader.u64()};
+  out.index = reader.u64();
+  out.values = reader.id();
+  out.id = reader.id();
+  out.position = reader.position();
+  BRAID_TRY(reader.finish("an index key"));
+  return out;
+}
+
+std::string with_id(std::string prefix, std::string_view id) {
+  put_id(prefix, id);
+  return prefix;
 }
 
 std::string adjacency_prefix(Direction direction, TableId edge_table, BranchIncarnation branch) {
@@ -503,6 +538,7 @@ Status check_key(std::string_view key) {
     case KeyFamily::pin: return status_of(decode_pin_key(key));
     case KeyFamily::recovery: return status_of(decode_recovery_key(key));
     case KeyFamily::row: return status_of(decode_row_key(key));
+    case KeyFamily::index: return status_of(decode_index_key(key));
     case KeyFamily::unique: return status_of(decode_unique_key(key));
     case KeyFamily::in_adjacency:
     case KeyFamily::out_adjacency: return status_of(decode_adjacency_key(key));

@@ -164,6 +164,24 @@ std::string unique_key(TableId table, BranchIncarnation branch, std::uint32_t co
                        std::string_view tuple, Position position);
 Result<UniqueKey> decode_unique_key(std::string_view key);
 
+// ---- index: the value is empty ------------------------------------------------------------------
+
+struct IndexKey {
+  TableId table;
+  BranchIncarnation branch;
+  /// The identity of the index, and the encoded values; both belong to the table layer.
+  std::uint64_t index = 0;
+  std::string values;
+  std::string id;
+  Position position;
+};
+/// All entries of one index.
+std::string index_prefix(TableId table, BranchIncarnation branch, std::uint64_t index);
+std::string index_key(const IndexKey& entry);
+Result<IndexKey> decode_index_key(std::string_view key);
+/// `prefix` followed by `id`, escaped and terminated as in every key.
+std::string with_id(std::string prefix, std::string_view id);
+
 // ---- adjacency ----------------------------------------------------------------------------------
 
 /// All edges of a table on a branch.

@@ -67,6 +67,16 @@ Result<std::optional<std::pair<std::string, std::string>>> MemoryState::seek(
   return std::optional<Entry>(std::move(found.front()));
 }
 
+Result<std::optional<std::string>> MemoryState::key_before(std::string_view end,
+                                                           std::string_view prefix) const {
+  reads_.fetch_add(1, std::memory_order_relaxed);
+  const env::Lock lock(mutex_);
+  auto at = entries_.lower_bound(range_limit(end, prefix));
+  if (at == entries_.begin() || !(--at)->first.starts_with(prefix))
+    return std::optional<std::string>();
+  return std::optional(at->first);
+}
+
 Status MemoryState::scan(std::string_view from, std::string_view prefix,
                          const EntryVisitor& visit) const {
   reads_.fetch_add(1, std::memory_order_relaxed);

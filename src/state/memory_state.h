@@ -27,6 +27,8 @@ class MemoryState final : public State {
       std::string_view from, std::string_view prefix) const override;
   /// Visits every entry that is there from beginning to end exactly once, and of those that are
   /// added or removed meanwhile, some.
+  Result<std::optional<std::string>> key_before(std::string_view end,
+                                                std::string_view prefix) const override;
   Status scan(std::string_view from, std::string_view prefix,
               const EntryVisitor& visit) const override;
   /// Nothing to do: memory does not survive a restart.

@@ -239,6 +239,18 @@ std::optional<OverlayEntryView> Overlay::seek(std::string_view from,
   return least->entry(index);
 }
 
+std::optional<OverlayEntryView> Overlay::seek_before(std::string_view end,
+                                                     std::string_view prefix) const {
+  const std::string limit = range_limit(end, prefix);
+  std::optional<OverlayEntryView> greatest;
+  for (const Level& level : levels_) {  // oldest first, so of equal keys the newest stays: S7
+    const std::size_t at = level.run->lower_bound(limit);
+    if (at == 0 || !level.run->key(at - 1).starts_with(prefix)) continue;
+    if (!greatest || level.run->key(at - 1) >= greatest->key) greatest = level.run->entry(at - 1);
+  }
+  return greatest;
+}
+
 void Overlay::scan(std::string_view from, std::string_view prefix,
                    const std::function<bool(const OverlayEntryView&)>& visit) const {
   for (Cursor cursor(*this, from, prefix); cursor.valid(); cursor.next()) {

@@ -23,6 +23,12 @@ inline std::optional<std::string> range_end(std::string_view prefix) {
   return end;
 }
 
+/// The exclusive upper bound of the keys below `end` that begin with `prefix`.
+inline std::string range_limit(std::string_view end, std::string_view prefix) {
+  const auto beyond = range_end(prefix);
+  return beyond && *beyond < end ? *beyond : std::string(end);
+}
+
 /// The key directly after `key`.
 inline std::string key_after(std::string_view key) {
   std::string after(key);

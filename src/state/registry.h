@@ -18,8 +18,8 @@ namespace braid::state {
 /// The format of state keys and values; part of the stamp that a state directory carries.
 /// 2: edges of delta rows of all types, by both ends. 3: folds. 4: idempotency keys of branches,
 /// and never without rows of files that were gone when it was made. 5: intents. 6: the sum of
-/// positions.
-inline constexpr std::uint32_t kStateFormat = 6;
+/// positions. 7: secondary index entries.
+inline constexpr std::uint32_t kStateFormat = 7;
 
 // X(number, name, since format version, what it is).
 #define BRAID_RECORD_TYPES(X)                                                                  \
@@ -71,7 +71,8 @@ inline constexpr std::uint32_t kStateFormat = 6;
   X('p', pin, 1, "fragments by table, branch and position")                    \
   X('r', row, 1, "rows by id, every version")                                  \
   X('s', intent, 5, "staged writes under way, by operation")                   \
-  X('u', unique, 1, "values of unique constraints, every version")
+  X('u', unique, 1, "values of unique constraints, every version")             \
+  X('x', index, 7, "indexed values of rows in the log, every version")
 
 #define BRAID_REGISTRY_ENUM(number, name, since, text) name = number,
 /// What a log record is.

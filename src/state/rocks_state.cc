@@ -459,6 +459,24 @@ Result<Found> RocksState::seek(std::string_view from, std::string_view prefix) c
   return Found();
 }
 
+Result<std::optional<std::string>> RocksState::key_before(std::string_view end,
+                                                          std::string_view prefix) const {
+  const std::string limit = range_limit(end, prefix);
+  if (limit <= prefix) return std::optional<std::string>();
+  const rocksdb::Slice lower(prefix);
+  const rocksdb::Slice upper(limit);
+  rocksdb::ReadOptions read;
+  read.total_order_seek = true;
+  read.ignore_range_deletions = true;  // see PrefixIterator
+  read.iterate_lower_bound = &lower;
+  read.iterate_upper_bound = &upper;
+  const std::unique_ptr<rocksdb::Iterator> iterator(database_->db->NewIterator(read));
+  iterator->SeekToLast();
+  if (iterator->Valid()) return std::optional(iterator->key().ToString());
+  if (!iterator->status().ok()) return database_->error(iterator->status());
+  return std::optional<std::string>();
+}
+
 Status RocksState::scan(std::string_view from, std::string_view prefix,
                         const EntryVisitor& visit) const {
   const auto status = PrefixIterator(*database_->db, from, prefix, Cache::kFill).visit_all(visit);

@@ -84,6 +84,8 @@ class RocksState final : public State {
   Result<std::optional<std::pair<std::string, std::string>>> seek(
       std::string_view from, std::string_view prefix) const override;
   /// Sees one state of the entries, however many batches are applied meanwhile.
+  Result<std::optional<std::string>> key_before(std::string_view end,
+                                                std::string_view prefix) const override;
   Status scan(std::string_view from, std::string_view prefix,
               const EntryVisitor& visit) const override;
   Status scan_uncached(std::string_view from, std::string_view prefix,

@@ -62,6 +62,16 @@ class State {
                                const EntryVisitor& visit) const {
     return scan(from, prefix, visit);
   }
+  /// The last key below `end` that begins with `prefix`. The default implementation scans.
+  virtual Result<std::optional<std::string>> key_before(std::string_view end,
+                                                        std::string_view prefix) const {
+    std::optional<std::string> last;
+    BRAID_TRY(scan(prefix, prefix, [&](std::string_view key, std::string_view) {
+      if (key < end) last = key;
+      return key < end;
+    }));
+    return last;
+  }
   /// Makes what was applied survive a restart. Never needed for correctness.
   virtual Status flush() = 0;
   /// A byte copy at the present position in the new directory `directory`.

@@ -35,6 +35,17 @@ Result<FoundEntry> StateView::seek(std::string_view from, std::string_view prefi
   return in_state;
 }
 
+Result<std::optional<std::string>> StateView::key_before(std::string_view end,
+                                                         std::string_view prefix) const {
+  for (;;) {
+    BRAID_ASSIGN(auto stored, state_->key_before(end, prefix));
+    const auto buffered = overlay_->seek_before(end, prefix);
+    if (!buffered || (stored && *stored > buffered->key)) return stored;
+    if (buffered->value) return std::optional<std::string>(buffered->key);
+    end = buffered->key;  // removed
+  }
+}
+
 StateView StateView::uncached() const {
   StateView view = *this;
   view.is_cached_ = false;

@@ -31,6 +31,9 @@ class StateView {
                                                                   std::string_view prefix) const;
   /// All entries whose key begins with `prefix`, from `from` (inclusive) on, in key order.
   Status scan(std::string_view from, std::string_view prefix, const EntryVisitor& visit) const;
+  /// The last key below `end` that begins with `prefix`.
+  Result<std::optional<std::string>> key_before(std::string_view end,
+                                                std::string_view prefix) const;
   /// The same entries, scanned by State::scan_uncached().
   StateView uncached() const;
   bool is_cached() const { return is_cached_; }

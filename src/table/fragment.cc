@@ -426,6 +426,19 @@ Result<std::uint32_t> Fragment::ordinal_of(FragmentPlace place) const {
   return static_cast<std::uint32_t>(before + place.row);
 }
 
+Result<FragmentPlace> Fragment::place_of(std::uint32_t ordinal) const {
+  BRAID_ASSIGN(const auto ends, batch_ends());
+  const auto end = std::upper_bound(ends->begin(), ends->end(), ordinal);
+  if (end == ends->end()) return note_damage(not_a_fragment("as many rows as its footer says"));
+  const auto index = static_cast<std::size_t>(end - ends->begin());
+  return FragmentPlace{index, ordinal - (index == 0 ? 0 : (*ends)[index - 1])};
+}
+
+Result<std::string> Fragment::id_at(FragmentPlace place) const {
+  BRAID_ASSIGN(const auto batch, this->batch(place.batch));
+  return std::string(batch->column(columns_.id).bytes(place.row));
+}
+
 Status FragmentCursor::seek(std::string_view from) {
   BRAID_ASSIGN(place_, fragment_->lower_bound(from));
   BRAID_ASSIGN(ordinal_, fragment_->ordinal_of(place_));

@@ -177,6 +177,10 @@ class Fragment {
   Result<std::optional<FragmentPlace>> find(std::string_view id) const;
   /// Counts the rows of all batches from 0. Requires: a place of this fragment.
   Result<std::uint32_t> ordinal_of(FragmentPlace place) const;
+  /// The reverse. `corrupt` if there is no such row.
+  Result<FragmentPlace> place_of(std::uint32_t ordinal) const;
+  /// Requires: a place of this fragment.
+  Result<std::string> id_at(FragmentPlace place) const;
   /// Requires: a place of this fragment.
   Result<FragmentRow> read(FragmentPlace place) const;
   /// To be asked before values of a property are read from columns(): compares them with their

@@ -41,6 +41,12 @@ class ChangeSource {
  public:
   virtual ~ChangeSource() = default;
   virtual Result<std::shared_ptr<const std::string>> changes_at(Position position) const = 0;
+  /// The same for any record; null if it has no change set.
+  virtual Result<std::shared_ptr<const std::string>> find_changes(Position position) const {
+    return changes_at(position);
+  }
+  /// Records up to this position are never discarded, so data derived from them may be cached.
+  virtual Position durable_up_to() const { return {}; }
 };
 
 /// One branch and how far up its own history counts; the branch it was forked from comes next.
@@ -150,6 +156,15 @@ class Image {
   /// Of a fragment of edges.
   Result<std::shared_ptr<const FragmentEdges>> adjacency_of(const PinnedFragment& pinned) const;
 
+  // For secondary indexes, which keep their own entries for unflushed rows.
+  const state::StateView& view() const { return view_; }
+  const ChangeSource& changes() const { return *source_; }
+  /// Null if the schema has never changed.
+  const SchemaVersion* schema_version() const { return version_.get(); }
+  /// `visit(step, ordinal of the step, its layers)` of each step that counts: none beyond a fold.
+  template <class Visit>
+  Status for_each_step(TableId table, const Visit& visit) const;
+
  private:
   friend class FoldBuilder;
   /// The newest entry of the prefixes that `prefix_on` makes, along the lineage.
@@ -176,9 +191,6 @@ class Image {
   /// Of one step, those after `folded_up_to`.
   Status collect_delta_versions(TableId table, const LineageStep& step, Position folded_up_to,
                                 DeltaVersions& newest_by_id) const;
-  /// `visit(step, ordinal of the step, its layers)` of each step that counts: none beyond a fold.
-  template <class Visit>
-  Status for_each_step(TableId table, const Visit& visit) const;
 
   class NodeEdges;
   Status collect_delta_edges(TableId table, const LineageStep& step, Position after,

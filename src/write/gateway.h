@@ -51,6 +51,8 @@ enum class Writes : std::uint8_t {
 #define BRAID_CHANGING_METHODS(X)                            \
   X(load, "load", rows, kChangeRows)                         \
   X(mutate, "mutate", rows, kChangeRows)                     \
+  X(apply, "apply", rows, kChangeRows)                       \
+  X(replace, "replace", rows, kChangeRows)                   \
   X(commit, "transaction", domains, kChangeDomain)           \
   X(merge, "merge", rows, kChangeRows)                       \
   X(resolve_conflicts, "merge resolve", rows, kChangeRows)   \

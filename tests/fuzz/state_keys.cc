@@ -77,6 +77,7 @@ bool is_key_of(KeyFamily family, std::string_view key) {
     case KeyFamily::fold: return encodes_again(key, decode_fold_key(key), fold_key);
     case KeyFamily::intent: return encodes_again(key, decode_intent_key(key), intent_key);
     case KeyFamily::recovery: return encodes_again(key, decode_recovery_key(key), recovery_key);
+    case KeyFamily::index: return encodes_again(key, decode_index_key(key), index_key);
     case KeyFamily::row: return is_row_key(key);
     case KeyFamily::unique: return is_unique_key(key);
     case KeyFamily::out_adjacency: return is_adjacency_key(key, Direction::kOut);
