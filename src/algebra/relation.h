@@ -89,7 +89,7 @@ struct Scan {
 /// Rows of one table by key or secondary index. It may return too many, so its conditions follow
 /// it as a filter.
 struct IndexLookup {
-  enum class By : std::uint8_t { id, key, properties, label };
+  enum class By : std::uint8_t { id, element_id, key, properties, label };
   Slot slot = 0;
   TableId table;
   By by = By::key;
@@ -117,13 +117,21 @@ struct Expand {
   bool is_reversed = false;
   /// Edges, or lists of edges, that it must not use.
   Slots distinct_from = {};
+  /// It can meet one of those only if that is a loop.
+  bool repeats_only_loops = false;
   /// Returns each row once, with the number of its matches in this slot.
   std::optional<Slot> count_into = {};
 };
 
 /// Keeps the rows for which all conditions are true, evaluating them in order.
 struct Filter {
+  enum class Mode : std::uint8_t {
+    exact,
+    tentative,  ///< keeps the rows if a condition fails, since they may be removed later
+    recheck,    ///< repeats tentative conditions, if one has failed
+  };
   std::vector<Expression> conditions;
+  Mode mode = Mode::exact;
 };
 
 /// Adds slots. A binding sees those before it.
@@ -297,6 +305,9 @@ struct Statement {
   std::vector<std::string> parameters;
   Mode mode = Mode::run;
   datum::F32As f32_as = datum::F32As::decimal;
+  /// Conditions that can fail may be evaluated early, or through an index. A plan may then skip a
+  /// row that would have caused an error.
+  bool may_skip_errors = false;
 
   Slot add_slot(std::string name = {}) {
     slot_names.push_back(std::move(name));

@@ -52,6 +52,8 @@ struct AggregateFunction {
   std::string name;
   /// The accumulator counts its memory against the budget.
   std::function<std::unique_ptr<Accumulator>(Budget& budget)> start;
+  /// Whether adding a value twice gives the same result as adding it once.
+  bool ignores_duplicates = false;
 };
 
 }  // namespace braid::datum
