@@ -276,7 +276,7 @@ struct Delete {
 struct Merge {
   Relation match;
   Relation on_create;
-  Relation on_match = {};
+  Relation on_match;
 };
 
 struct Operator {

@@ -68,8 +68,12 @@ bool operator==(const Expression& a, const Expression& b) {
   const bool same_pattern =
       a.pattern == b.pattern ||
       (a.pattern != nullptr && b.pattern != nullptr && *a.pattern == *b.pattern);
-  return a.op == b.op && a.type == b.type && a.index == b.index && a.property == b.property &&
-         columnar::same_value(a.literal, b.literal) && same_pattern && a.operands == b.operands;
+  const bool same_aggregate =
+      a.aggregate == b.aggregate ||
+      (a.aggregate != nullptr && b.aggregate != nullptr && *a.aggregate == *b.aggregate);
+  return a.op == b.op && same_aggregate && a.type == b.type && a.index == b.index &&
+         a.property == b.property && columnar::same_value(a.literal, b.literal) && same_pattern &&
+         a.operands == b.operands;
 }
 
 }  // namespace braid::ir

@@ -23,6 +23,7 @@
 
 namespace braid::ir {
 
+struct Aggregate;
 struct Pattern;
 
 inline constexpr std::size_t kDepthMax = 512;
@@ -43,6 +44,7 @@ Status check_depth(std::size_t depth);
   X(group_key, "key")       /* ReadQuery::keys[index] */                         \
   X(aggregate, "aggregate") /* ReadQuery::aggregates[index] */                   \
   X(output, "column")       /* ReadQuery::columns[index], only in `order` */     \
+  X(block, "block")         /* `aggregate` of the matches of `pattern` */        \
   X(exists, "exists")       /* whether `pattern` matches */
 
 #define BRAID_IR_OPERATORS(X)                                                      \
@@ -80,6 +82,10 @@ Status check_depth(std::size_t depth);
   X(coalesce, "coalesce")     /* the first that is not null */                     \
   X(to_date, "date")          /* of text or a DateTime */                          \
   X(to_date_time, "datetime") /* of text or a Date */                              \
+  X(add_months, "add-months") /* a Date or DateTime, an integer */                 \
+  X(add_days, "add-days")                                                          \
+  X(add_ms, "add-ms")         /* of a DateTime only */                             \
+  X(difference, "difference") /* of Dates in days, of DateTimes in milliseconds */ \
   X(list, "list")
 
 enum class Operator : std::uint8_t {
@@ -97,6 +103,7 @@ struct ExpressionType {
     value,  ///< a value of `value`
     node,
     edge,
+    path,
   };
   Kind kind = Kind::null;
   /// Never nullable. Of a list literal its elements' kind.
@@ -112,10 +119,11 @@ struct Expression {
   Value literal;
   /// Of a parameter, variable, group key, aggregate or output: which one.
   std::size_t index = 0;
-  /// Of a property: which one of the variable's type.
+  /// Of a property: its number (variables.h).
   std::size_t property = 0;
-  /// Of `exists`; never changed once made.
+  /// Of `exists` and `block`; never changed once made.
   std::shared_ptr<const Pattern> pattern;
+  std::shared_ptr<const Aggregate> aggregate;
   /// 1 for a leaf, more for `exists` around expressions.
   std::size_t depth = 1;
   /// Where it stands in the text that it came from, for errors while it runs. Means nothing else.

@@ -9,6 +9,7 @@
 #include "columnar/value_codec.h"
 #include "ir/type_predicates.h"
 #include "ir/typing.h"
+#include "ir/variables.h"
 
 namespace braid::ir {
 namespace {
@@ -38,7 +39,7 @@ Status check_literal(const Value& value) {
 Error broken(std::string message) { return fault("verify", std::move(message)); }
 
 Status ExpressionVerifier::bind(std::size_t variable, Variable::Kind kind) {
-  BRAID_TRY(type_of(variable, kind));
+  BRAID_TRY(check_variable(variable, kind));
   if (bound_[variable]) return broken(fmt::format("variable {} is bound twice", variable));
   bound_[variable] = true;
   visible_[variable] = true;
@@ -52,17 +53,16 @@ Status ExpressionVerifier::check_all_bound() const {
   return broken(fmt::format("variable {} is never bound", loose - bound_.begin()));
 }
 
-Result<const schema::RecordType*> ExpressionVerifier::type_of(std::size_t variable,
-                                                              Variable::Kind kind) const {
+Status ExpressionVerifier::check_variable(std::size_t variable, Variable::Kind kind) const {
   if (variable >= variables_.size() || variables_[variable].kind != kind) {
     return broken(fmt::format("there is no variable {} of that kind", variable));
   }
-  const TableId table = variables_[variable].table;
-  const schema::RecordType* type = nullptr;
-  if (kind == Variable::Kind::node) type = schema_.node_type(table);
-  if (kind == Variable::Kind::edge) type = schema_.edge_type(table);
-  if (type == nullptr) return broken(fmt::format("variable {} has no type", variable));
-  return type;
+  for (const TableId table : tables_of(variables_[variable])) {
+    const bool exists = kind == Variable::Kind::node ? schema_.node_type(table) != nullptr
+                                                     : schema_.edge_type(table) != nullptr;
+    if (!exists) return broken(fmt::format("variable {} has no type", variable));
+  }
+  return Unit{};
 }
 
 Status ExpressionVerifier::verify_pattern(const Pattern& pattern, std::size_t depth) {
@@ -78,35 +78,62 @@ Status ExpressionVerifier::verify_pattern(const Pattern& pattern, std::size_t de
 Status ExpressionVerifier::verify_block(const Pattern& pattern, std::size_t depth) {
   const std::size_t outside = visible_order_.size();
   BRAID_TRY(verify_pattern(pattern, depth));
-  while (visible_order_.size() > outside) {
-    visible_[visible_order_.back()] = false;
-    visible_order_.pop_back();
-  }
+  hide_after(outside);
   return Unit{};
 }
 
+void ExpressionVerifier::hide_after(std::size_t visible_count) {
+  while (visible_order_.size() > visible_count) {
+    visible_[visible_order_.back()] = false;
+    visible_order_.pop_back();
+  }
+}
+
+Result<Expression> ExpressionVerifier::remade_block(const Expression& leaf, std::size_t depth) {
+  if (leaf.pattern == nullptr || leaf.aggregate == nullptr) return broken("an incomplete block");
+  const std::size_t outside = visible_order_.size();
+  BRAID_TRY(verify_pattern(*leaf.pattern, depth));
+  const Aggregate& given = *leaf.aggregate;
+  BRAID_ASSIGN(Expression argument,
+               remade(given.argument, {.variables = true, .patterns = true}, depth + 1));
+  hide_after(outside);
+  BRAID_ASSIGN(Aggregate again, aggregate(given.function, given.distinct, std::move(argument)));
+  return block(leaf.pattern, std::move(again));
+}
+
 Status ExpressionVerifier::verify_step(const Step& step) {
-  const schema::EdgeType* edge = schema_.edge_type(step.table);
-  if (edge == nullptr) return broken("a step over no edge type");
+  for (const TableId table : tables_of(step)) {
+    if (schema_.edge_type(table) == nullptr) return broken("a step over no edge type");
+  }
   for (const std::size_t end : {step.from, step.to}) {
-    BRAID_TRY(type_of(end, Variable::Kind::node));
+    BRAID_TRY(check_variable(end, Variable::Kind::node));
     if (!visible_[end]) return broken(fmt::format("a step uses variable {} unbound", end));
   }
-  if (variables_[step.from].table != schema_.from_type(*edge).id ||
-      variables_[step.to].table != schema_.to_type(*edge).id) {
+  if (step.hops_min < 1 || step.hops_max < step.hops_min) return broken("impossible hop bounds");
+  if (step.other_tables.empty()) BRAID_TRY(verify_single_table(step));
+  if (step.edge && (step.hops_max > 1 || step.path)) return broken("one edge with several hops");
+  const std::optional<std::size_t> bound = step.edge ? step.edge : step.path;
+  if (!bound) return Unit{};
+  BRAID_TRY(bind(*bound, step.edge ? Variable::Kind::edge : Variable::Kind::path));
+  if (tables_of(variables_[*bound]) == tables_of(step)) return Unit{};
+  return broken("a step binds an edge of another type");
+}
+
+Status ExpressionVerifier::verify_single_table(const Step& step) const {
+  const schema::EdgeType* edge = schema_.edge_type(step.table);
+  const auto may_be = [this](std::size_t variable, const schema::NodeType& type) {
+    return std::ranges::count(tables_of(variables_[variable]), type.id) > 0;
+  };
+  if (!may_be(step.from, schema_.from_type(*edge)) || !may_be(step.to, schema_.to_type(*edge))) {
     return broken(fmt::format("a step over {} between other types", edge->name));
   }
   if (step.undirected && edge->from != edge->to) {
     return broken(fmt::format("an undirected step over {}, whose ends differ", edge->name));
   }
-  if (step.hops_min < 1 || step.hops_max < step.hops_min) return broken("impossible hop bounds");
-  if (step.hops_max > 1 && (step.edge || edge->from != edge->to)) {
+  if (step.hops_max > 1 && edge->from != edge->to) {
     return broken(fmt::format("{} allows one hop only here", edge->name));
   }
-  if (!step.edge) return Unit{};
-  BRAID_TRY(bind(*step.edge, Variable::Kind::edge));
-  if (variables_[*step.edge].table == step.table) return Unit{};
-  return broken("a step binds an edge of another type");
+  return Unit{};
 }
 
 Status ExpressionVerifier::verify_filter(const Expression& filter, std::size_t depth) {
@@ -151,6 +178,9 @@ Result<Expression> ExpressionVerifier::remade_leaf(const Expression& leaf, const
     case Operator::group_key:
     case Operator::aggregate:
     case Operator::output: return remade_result(leaf, leaves);
+    case Operator::block:
+      if (!leaves.patterns) return broken("a pattern has no place here");
+      return remade_block(leaf, depth);
     case Operator::exists: {
       if (!leaves.patterns || leaf.pattern == nullptr) return broken("a pattern has no place here");
       BRAID_TRY(verify_block(*leaf.pattern, depth));
@@ -174,9 +204,15 @@ Result<Expression> ExpressionVerifier::remade_variable(const Expression& leaf) c
   const Variable::Kind kind = variables_[leaf.index].kind;
   const bool is_end = leaf.op == Operator::source_id || leaf.op == Operator::target_id;
   if (is_end && kind != Variable::Kind::edge) return broken("a node has no ends");
+  if (kind == Variable::Kind::path && leaf.op != Operator::variable) {
+    return broken("a path has no properties");
+  }
   if (leaf.op != Operator::property) return variable(variables_, leaf.index, leaf.op);
-  BRAID_ASSIGN(const schema::RecordType* type, type_of(leaf.index, kind));
-  if (leaf.property >= type->properties.size()) return broken("there is no such property");
+  const schema::Property* const declared =
+      property_at(schema_, variables_[leaf.index], leaf.property);
+  if (declared == nullptr || !has_one_type(schema_, variables_[leaf.index], *declared)) {
+    return broken("there is no such property");
+  }
   return property(variables_, leaf.index, leaf.property, schema_);
 }
 

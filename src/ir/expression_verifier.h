@@ -52,9 +52,13 @@ class ExpressionVerifier {
   Status verify_pattern(const Pattern& pattern, std::size_t depth);
   /// A pattern whose variables nobody sees outside of it.
   Status verify_block(const Pattern& pattern, std::size_t depth);
+  void hide_after(std::size_t visible_count);
+  Result<Expression> remade_block(const Expression& leaf, std::size_t depth);
   Status verify_step(const Step& step);
+  /// The further rules for a step over one table.
+  Status verify_single_table(const Step& step) const;
   Status verify_filter(const Expression& filter, std::size_t depth);
-  Result<const schema::RecordType*> type_of(std::size_t variable, Variable::Kind kind) const;
+  Status check_variable(std::size_t variable, Variable::Kind kind) const;
   /// The same expression, made anew from its leaves up.
   Result<Expression> remade(const Expression& expression, const Leaves& leaves, std::size_t depth);
   Result<Expression> remade_leaf(const Expression& leaf, const Leaves& leaves, std::size_t depth);

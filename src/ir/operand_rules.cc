@@ -54,6 +54,12 @@ Arity arity_of(Operator op) {
   }
 }
 
+Status check_arity(Operator op, std::size_t operands) {
+  const Arity arity = arity_of(op);
+  if (operands >= arity.min && operands <= arity.max) return Unit{};
+  return fault("operands", fmt::format("{} does not take {} operands", spelling_of(op), operands));
+}
+
 Error wrong_kind(Operator op, std::size_t operand, const Expression& found,
                  std::string_view expected) {
   if (is_blob(found.type)) {
@@ -133,6 +139,10 @@ Status check_comparable(const ExpressionType& a, const ExpressionType& b, bool o
     if (is_blob(*side)) {
       return fault("blob", "a Blob is not a query value").with("operand", operand);
     }
+    if (is_json(*side) || side->kind == Kind::path) {
+      return fault("incomparable", describe(*side) + " cannot be compared")
+          .with("operand", operand);
+    }
     if (side->kind == Kind::value && !is_single(*side)) {
       return fault("list", fmt::format("{} cannot be compared; ask whether it contains a value",
                                        describe(*side)))
@@ -203,6 +213,30 @@ Result<ExpressionType> change_number(Operator op, const Operands& operands) {
   return value_type(keeps ? ScalarKind::u64 : ScalarKind::i64);
 }
 
+Result<ExpressionType> add_to_time(Operator op, const Operands& operands) {
+  const ExpressionType& time = operands[0].type;
+  const ExpressionType& count = operands[1].type;
+  if (time.kind != Kind::null && !is_time(time)) {
+    return fault("kind", "an interval applies to a Date or DateTime, not to " + describe(time));
+  }
+  if (count.kind != Kind::null && !is_integer(count)) {
+    return fault("kind", "an interval takes an integer, not " + describe(count));
+  }
+  if (op == Operator::add_ms && is_kind(time, ScalarKind::date)) {
+    return fault("kind", "a Date has no time of day")
+        .with("remedy", "convert it first: datetime(x)");
+  }
+  return time;
+}
+
+Result<ExpressionType> time_difference(const Operands& operands) {
+  const ExpressionType& a = operands[0].type;
+  const ExpressionType& b = operands[1].type;
+  if (is_time(b) && are_comparable(a, b)) return value_type(ScalarKind::i64);
+  return fault("kind", fmt::format("{} cannot be subtracted from {}", describe(b), describe(a)))
+      .with("remedy", "convert both sides with date(x) or datetime(x)");
+}
+
 Result<ExpressionType> to_f32(const Operands& operands) {
   const ExpressionType& type = operands[0].type;
   if (is_shape(type, Shape::list) && columnar::is_numeric(type.value.kind)) {
@@ -260,7 +294,9 @@ Result<ExpressionType> common(Operator op, Operands& operands) {
 Result<ExpressionType> list_of(Operands& operands) {
   BRAID_ASSIGN(const ExpressionType type, common(Operator::list, operands));
   if (type.kind == Kind::null) return type;
-  if (!is_single(type)) return wrong_kind(Operator::list, 0, operands[0], "single values");
+  if (!is_single(type) || is_json(type)) {
+    return wrong_kind(Operator::list, 0, operands[0], "single values");
+  }
   return value_type(type.value.kind, Shape::list);
 }
 
@@ -288,11 +324,7 @@ Status check_enumeration(const ExpressionType& enumeration, const Expression& te
 }
 
 Result<ExpressionType> fit_operands(Operator op, Operands& operands) {
-  const Arity arity = arity_of(op);
-  if (operands.size() < arity.min || operands.size() > arity.max) {
-    return fault("operands",
-                 fmt::format("{} does not take {} operands", spelling_of(op), operands.size()));
-  }
+  BRAID_TRY(check_arity(op, operands.size()));
   BRAID_TRY(check_untyped_lists(op, operands));
   switch (op) {
     case Operator::all_of:
@@ -328,7 +360,7 @@ Result<ExpressionType> fit_operands(Operator op, Operands& operands) {
       BRAID_TRY(expect(op, operands, is_text, "text"));
       return value_type(ScalarKind::string);
     case Operator::length:
-      if (!is_shape(operands[0].type, Shape::list)) {
+      if (!is_shape(operands[0].type, Shape::list) && operands[0].type.kind != Kind::path) {
         BRAID_TRY(expect(op, operands, is_text, "text or a list"));
       }
       return value_type(ScalarKind::i64);
@@ -343,6 +375,10 @@ Result<ExpressionType> fit_operands(Operator op, Operands& operands) {
     case Operator::to_date_time:
       BRAID_TRY(expect(op, operands, is_text_or_time, "text, a Date or DateTime"));
       return value_type(op == Operator::to_date ? ScalarKind::date : ScalarKind::date_time);
+    case Operator::add_months:
+    case Operator::add_days:
+    case Operator::add_ms: return add_to_time(op, operands);
+    case Operator::difference: return time_difference(operands);
     case Operator::list: return list_of(operands);
     default: break;
   }

@@ -15,6 +15,7 @@
 #include "ir/text_reader.h"
 #include "ir/type_predicates.h"
 #include "ir/typing.h"
+#include "ir/variables.h"
 #include "ir/verify.h"
 
 namespace braid::ir {
@@ -95,6 +96,8 @@ class Parser {
   Result<Pattern> pattern(std::size_t depth);
   Result<Step> step();
   Status group(ReadQuery& query);
+  Result<Tables> tables(bool of_nodes);
+  Result<Aggregate> aggregate_call(std::size_t depth);
   Result<Expression> whole_expression() { return expression(1); }
   Result<Expression> expression(std::size_t depth);
   Result<Expression> leaf(Operator op, std::size_t depth);
@@ -192,6 +195,30 @@ Status Parser::results(ReadQuery& query) {
   return optional_part("limit", query.limit);
 }
 
+Result<Aggregate> Parser::aggregate_call(std::size_t depth) {
+  const auto function = aggregate_named(reader_.peek(1).text);
+  if (!function || !reader_.take_part(name_of(*function))) {
+    return reader_.unexpected("an aggregate");
+  }
+  const bool distinct = reader_.take_part("distinct");
+  if (distinct) BRAID_TRY(reader_.expect_close());
+  BRAID_ASSIGN(Expression argument, expression(depth));
+  BRAID_TRY(reader_.expect_close());
+  return aggregate(*function, distinct, std::move(argument));
+}
+
+Result<Tables> Parser::tables(bool of_nodes) {
+  Tables out;
+  for (; reader_.is(TokenKind::atom); reader_.take()) {
+    const schema::RecordType* type = schema_.edge_type(reader_.peek().text);
+    if (of_nodes) type = schema_.node_type(reader_.peek().text);
+    if (type == nullptr) break;
+    out.push_back(type->id);
+  }
+  if (out.empty()) return reader_.unexpected(of_nodes ? "a node type" : "an edge type");
+  return out;
+}
+
 Status Parser::group(ReadQuery& query) {
   query.grouped = true;
   while (reader_.take_part("key")) {
@@ -199,14 +226,7 @@ Status Parser::group(ReadQuery& query) {
     query.keys.push_back(std::move(key));
   }
   while (!reader_.is(TokenKind::close)) {
-    const auto function = aggregate_named(reader_.peek(1).text);
-    if (!function || !reader_.take_part(name_of(*function))) {
-      return reader_.unexpected("an aggregate");
-    }
-    const bool distinct = reader_.take_part("distinct");
-    if (distinct) BRAID_TRY(reader_.expect_close());
-    BRAID_ASSIGN(Expression argument, last_expression());
-    BRAID_ASSIGN(Aggregate made, aggregate(*function, distinct, std::move(argument)));
+    BRAID_ASSIGN(Aggregate made, aggregate_call(1));
     query.aggregates.push_back(std::move(made));
   }
   reader_.take();
@@ -271,17 +291,13 @@ Result<Variable> Parser::declared() {
   reader_.take();
   Variable out;
   BRAID_ASSIGN(out.name, reader_.expect(TokenKind::string, "a name"));
-  const schema::RecordType* type = nullptr;
-  BRAID_ASSIGN(const std::string kind, reader_.expect(TokenKind::atom, "node or edge"));
-  if (kind == "node") {
-    type = schema_.node_type(reader_.peek().text);
-  } else if (kind == "edge") {
-    out.kind = Variable::Kind::edge;
-    type = schema_.edge_type(reader_.peek().text);
-  }
-  if (type == nullptr) return reader_.unexpected("a type of the schema");
+  const std::string& kind = reader_.peek().text;
+  if (kind != "node" && kind != "edge" && kind != "path")
+    return reader_.unexpected("node, edge or path");
+  if (kind != "node") out.kind = kind == "edge" ? Variable::Kind::edge : Variable::Kind::path;
   reader_.take();
-  out.table = type->id;
+  BRAID_ASSIGN(const Tables types, tables(out.kind == Variable::Kind::node));
+  set_tables(out, types);
   BRAID_TRY(reader_.expect_close());
   return out;
 }
@@ -304,8 +320,7 @@ Result<std::size_t> Parser::reference() {
 }
 
 Result<std::size_t> Parser::property_of(const Variable& variable) {
-  const schema::RecordType* const type = record_type(schema_, variable.table);
-  const auto index = type->property_index(reader_.peek().text);
+  const auto index = find_property(schema_, variable, reader_.peek().text);
   if (!reader_.is(TokenKind::atom) || !index) return reader_.unexpected("a property of the type");
   reader_.take();
   return *index;
@@ -350,10 +365,8 @@ Result<Pattern> Parser::pattern(std::size_t depth) {
 Result<Step> Parser::step() {
   Step out;
   BRAID_ASSIGN(out.from, reference());
-  const schema::EdgeType* edge = schema_.edge_type(reader_.peek().text);
-  if (!reader_.is(TokenKind::atom) || edge == nullptr) return reader_.unexpected("an edge type");
-  reader_.take();
-  out.table = edge->id;
+  BRAID_ASSIGN(const Tables types, tables(false));
+  set_tables(out, types);
   BRAID_ASSIGN(out.to, reference());
   if (reader_.take_part("undirected")) {
     out.undirected = true;
@@ -373,6 +386,12 @@ Result<Step> Parser::step() {
     BRAID_ASSIGN(out.edge, reference());
     BRAID_TRY(reader_.expect_close());
   }
+  if (reader_.take_part("path")) {
+    BRAID_ASSIGN(out.path, reference());
+    BRAID_TRY(reader_.expect_close());
+  }
+  out.is_path_reversed = reader_.take_part("reversed");
+  if (out.is_path_reversed) BRAID_TRY(reader_.expect_close());
   BRAID_TRY(reader_.expect_close());
   return out;
 }
@@ -442,6 +461,11 @@ Result<Expression> Parser::leaf(Operator op, std::size_t depth) {
     BRAID_TRY(reader_.expect_part("match"));
     BRAID_ASSIGN(Pattern block, pattern(depth));
     BRAID_ASSIGN(out, exists(std::move(block)));
+  } else if (op == Operator::block) {
+    BRAID_TRY(reader_.expect_part("match"));
+    BRAID_ASSIGN(Pattern inner, pattern(depth));
+    BRAID_ASSIGN(Aggregate total, aggregate_call(depth + 1));
+    BRAID_ASSIGN(out, block(std::make_shared<const Pattern>(std::move(inner)), std::move(total)));
   } else if (op == Operator::now) {
     out = now();
   } else if (op == Operator::parameter) {

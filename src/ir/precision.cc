@@ -203,10 +203,11 @@ Result<Expression> split_list(const Expression& list, const Expression& element,
   return make_at(list.span, Operator::any_of, std::move(cases));
 }
 
-/// Whether a test stands inside a number, as in `length([a < b])`. Splitting copies its operands,
-/// so splitting nested tests would take exponential space.
+/// Whether a test or block stands inside a number, as in `length([a < b])`. Splitting copies its
+/// operands, so splitting nested tests would take exponential space.
 bool contains_test(const Expression& value) {
-  return is_bool(value.type) || std::ranges::any_of(value.operands, contains_test);
+  return is_bool(value.type) || value.op == Operator::block ||
+         std::ranges::any_of(value.operands, contains_test);
 }
 
 /// What the operand beside `other` must be split by; nullptr if it need not be.

@@ -9,6 +9,7 @@
 #include "columnar/base64.h"
 #include "columnar/value_text.h"
 #include "ir/text_form.h"
+#include "ir/variables.h"
 
 namespace braid::ir {
 namespace {
@@ -75,6 +76,8 @@ class Printer {
   void variables();
   void pattern(std::string_view word, const Pattern& pattern);
   void step(const Step& step);
+  void tables(const Tables& tables);
+  void aggregate(const Aggregate& aggregate);
   void groups(const ReadQuery& query);
   void statement(const Statement& statement);
   const schema::RecordType& type_of(const Variable& variable) const;
@@ -190,9 +193,9 @@ void Printer::expression(const Expression& expression) {
       string(parameters_[expression.index].name);
       return add(")");
     case Operator::property: {
-      const auto& type = type_of((*variables_)[expression.index]);
+      const Variable& owner = (*variables_)[expression.index];
       return add(fmt::format("(property {} {})", references_[expression.index],
-                             type.properties[expression.property].name));
+                             property_at(schema_, owner, expression.property)->name));
     }
     case Operator::variable:
     case Operator::row_id:
@@ -204,10 +207,13 @@ void Printer::expression(const Expression& expression) {
     case Operator::group_key:
     case Operator::aggregate:
     case Operator::output: return add(fmt::format("({} {})", word, expression.index));
+    case Operator::block:
     case Operator::exists:
-      add("(exists");
+      add("(");
+      add(word);
       ++depth_;
       pattern("match", *expression.pattern);
+      if (expression.aggregate != nullptr) aggregate(*expression.aggregate);
       return close();
     default: break;
   }
@@ -233,11 +239,23 @@ void Printer::parameters() {
   close();
 }
 
+void Printer::tables(const Tables& tables) {
+  for (const TableId table : tables) {
+    const schema::EdgeType* const edge = schema_.edge_type(table);
+    add(" ");
+    add(edge != nullptr ? edge->table_name : schema_.node_type(table)->name);
+  }
+}
+
 void Printer::variable(const Variable& variable) {
   add(" (");
   string(variable.name);
-  add(variable.kind == Variable::Kind::node ? " node " : " edge ");
-  add(type_of(variable).name);
+  if (variable.kind == Variable::Kind::path) {
+    add(" path");
+  } else {
+    add(variable.kind == Variable::Kind::node ? " node" : " edge");
+  }
+  tables(tables_of(variable));
   add(")");
 }
 
@@ -250,13 +268,16 @@ void Printer::variables() {
 
 void Printer::step(const Step& step) {
   open("step");
-  add(fmt::format(" {} {} {}", references_[step.from], schema_.edge_type(step.table)->name,
-                  references_[step.to]));
+  add(" " + references_[step.from]);
+  tables(tables_of(step));
+  add(" " + references_[step.to]);
   if (step.undirected) add(" (undirected)");
   if (step.hops_min != 1 || step.hops_max != 1) {
     add(fmt::format(" (hops {} {})", step.hops_min, step.hops_max));
   }
   if (step.edge) add(fmt::format(" (edge {})", references_[*step.edge]));
+  if (step.path) add(fmt::format(" (path {})", references_[*step.path]));
+  if (step.is_path_reversed) add(" (reversed)");
   close();
 }
 
@@ -277,12 +298,14 @@ void Printer::pattern(std::string_view word, const Pattern& pattern) {
 void Printer::groups(const ReadQuery& query) {
   open("group");
   for (const Expression& key : query.keys) part("key", key);
-  for (const Aggregate& aggregate : query.aggregates) {
-    open(name_of(aggregate.function));
-    add(aggregate.distinct ? " (distinct) " : " ");
-    expression(aggregate.argument);
-    close();
-  }
+  for (const Aggregate& each : query.aggregates) aggregate(each);
+  close();
+}
+
+void Printer::aggregate(const Aggregate& aggregate) {
+  open(name_of(aggregate.function));
+  add(aggregate.distinct ? " (distinct) " : " ");
+  expression(aggregate.argument);
   close();
 }
 

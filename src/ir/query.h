@@ -25,13 +25,16 @@ struct Parameter {
   friend bool operator==(const Parameter&, const Parameter&) = default;
 };
 
-/// A node or an edge that a pattern binds.
+/// A node, edge or path that a pattern binds.
 struct Variable {
-  enum class Kind : std::uint8_t { node, edge };
+  enum class Kind : std::uint8_t { node, edge, path };
   /// Without `$`; empty if it has none. Two variables may have one name only in blocks apart.
   std::string name;
   Kind kind = Kind::node;
+  /// Of a path, that of its edges.
   TableId table;
+  /// Further tables that it ranges over (variables.h).
+  std::vector<TableId> other_tables = {};
   friend bool operator==(const Variable&, const Variable&) = default;
 };
 
@@ -46,14 +49,20 @@ struct Step {
   std::size_t from = 0;
   std::size_t to = 0;
   TableId table;
-  /// Requires that both ends have one type.
+  /// Over a single table, requires that both ends have one type.
   bool undirected = false;
-  /// 1 <= hops_min <= hops_max. More than one hop only over edges whose ends have one type: over
-  /// others, ways of two hops do not exist.
+  /// 1 <= hops_min <= hops_max. A single table allows more than one hop only if its ends have one
+  /// type.
   std::uint32_t hops_min = 1;
   std::uint32_t hops_max = 1;
   /// Variable of kind edge that it binds; one hop only.
   std::optional<std::size_t> edge;
+  /// Further edge tables. Together with `table`, they are all the tables of some edge types.
+  std::vector<TableId> other_tables = {};
+  /// Variable of kind path that it binds to a shortest path. `from` and `to` must then differ.
+  std::optional<std::size_t> path = {};
+  /// The path starts at `to`.
+  bool is_path_reversed = false;
   friend bool operator==(const Step&, const Step&) = default;
 };
 

@@ -81,6 +81,7 @@ bool is_time(const ExpressionType& type) {
 }
 bool is_text_or_time(const ExpressionType& type) { return is_text(type) || is_time(type); }
 bool is_blob(const ExpressionType& type) { return is_kind(type, ScalarKind::blob); }
+bool is_json(const ExpressionType& type) { return is_kind(type, ScalarKind::json); }
 
 bool is_untyped_list(const Expression& expression) {
   if (expression.type.kind != TypeKind::null) return false;
@@ -104,6 +105,7 @@ std::string describe(const ExpressionType& type) {
     case TypeKind::value: return columnar::to_string(type.value);
     case TypeKind::node: return "a node";
     case TypeKind::edge: return "an edge";
+    case TypeKind::path: return "a path";
   }
   BRAID_ASSERT(false);
   return {};

@@ -35,6 +35,7 @@ bool is_text(const ExpressionType& type);
 bool is_time(const ExpressionType& type);
 bool is_text_or_time(const ExpressionType& type);
 bool is_blob(const ExpressionType& type);
+bool is_json(const ExpressionType& type);
 
 /// A list without elements to tell its kind: of type null, yet not null.
 bool is_untyped_list(const Expression& expression);

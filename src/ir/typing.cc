@@ -12,6 +12,7 @@
 #include "ir/operand_rules.h"
 #include "ir/precision.h"
 #include "ir/type_predicates.h"
+#include "ir/variables.h"
 
 namespace braid::ir {
 namespace {
@@ -73,12 +74,11 @@ Expression parameter(const std::vector<Parameter>& parameters, std::size_t index
 Expression property(const std::vector<Variable>& variables, std::size_t index, std::size_t property,
                     const schema::Schema& schema) {
   BRAID_ASSERT(index < variables.size());
-  const TableId table = variables[index].table;
-  const schema::RecordType* const type = record_type(schema, table);
-  BRAID_ASSERT(type != nullptr && property < type->properties.size());
+  const schema::Property* const declared = property_at(schema, variables[index], property);
+  BRAID_ASSERT(declared != nullptr);
   Expression out;
   out.op = Operator::property;
-  out.type = type_of_values(type->properties[property].type);
+  out.type = type_of_values(declared->type);
   out.index = index;
   out.property = property;
   return out;
@@ -92,6 +92,7 @@ Expression variable(const std::vector<Variable>& variables, std::size_t index, O
   out.index = index;
   if (op == Operator::variable) {
     out.type.kind = is_edge ? Kind::edge : Kind::node;
+    if (variables[index].kind == Variable::Kind::path) out.type.kind = Kind::path;
     return out;
   }
   BRAID_ASSERT(op == Operator::row_id || op == Operator::type_name ||
@@ -114,6 +115,17 @@ Result<Expression> exists(Pattern pattern) {
   out.depth = 1 + depth_of(pattern);
   BRAID_TRY(check_depth(out.depth));  // N2
   out.pattern = std::make_shared<const Pattern>(std::move(pattern));
+  return out;
+}
+
+Result<Expression> block(std::shared_ptr<const Pattern> pattern, Aggregate aggregate) {
+  Expression out;
+  out.op = Operator::block;
+  out.type = aggregate.type;
+  out.depth = 1 + std::max(depth_of(*pattern), aggregate.argument.depth);
+  BRAID_TRY(check_depth(out.depth));  // N2
+  out.pattern = std::move(pattern);
+  out.aggregate = std::make_shared<const Aggregate>(std::move(aggregate));
   return out;
 }
 
@@ -159,7 +171,7 @@ Result<Expression> make(Operator op, std::vector<Expression> operands) {
 Result<Aggregate> aggregate(AggregateFunction function, bool distinct, Expression argument) {
   const ExpressionType& type = argument.type;
   const bool is_null = type.kind == Kind::null && !is_untyped_list(argument);
-  const bool is_value = is_null || (is_single(type) && !is_blob(type));
+  const bool is_value = is_null || (is_single(type) && !is_blob(type) && !is_json(type));
   const auto refuse = [&](std::string_view expected) {
     return fault(
                is_blob(type) ? "blob" : "kind",
@@ -201,7 +213,9 @@ Status check_column(const Expression& value) {
 
 Status check_order(const Expression& value) {
   BRAID_TRY(check_column(value));
-  if (value.type.kind == Kind::null || is_single(value.type)) return Unit{};
+  if (value.type.kind == Kind::null || (is_single(value.type) && !is_json(value.type))) {
+    return Unit{};
+  }
   return fault("incomparable", fmt::format("{} has no order", describe(value.type)));
 }
 
@@ -212,7 +226,9 @@ Status check_assignable(const PropertyType& property, const Expression& value) {
                             columnar::is_numeric(type.value.kind);
   const bool same_kind = type.kind == Kind::value && type.value.kind == property.kind;
   bool fits = false;
-  if (property.shape == Shape::vector) {
+  if (property.kind == ScalarKind::json) {
+    fits = is_untyped_list(value) || (type.kind == Kind::value && !is_blob(type));
+  } else if (property.shape == Shape::vector) {
     const auto* literals = value.literal.as<Value::List>();
     fits = is_shape(type, Shape::vector)
                ? type.value.vector_size == property.vector_size

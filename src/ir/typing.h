@@ -31,6 +31,8 @@ Expression variable(const std::vector<Variable>& variables, std::size_t index,
 Expression now();
 /// Errors: resource_limit for a pattern as deep as kDepthMax.
 Result<Expression> exists(Pattern pattern);
+/// An aggregate of the matches of a pattern. Errors: as exists().
+Result<Expression> block(std::shared_ptr<const Pattern> pattern, Aggregate aggregate);
 /// A group key, an aggregate or an output column of that type.
 Expression result(Operator op, std::size_t index, ExpressionType type);
 

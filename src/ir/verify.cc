@@ -91,6 +91,7 @@ Status verify_statement(const Statement& statement, const std::vector<Parameter>
   const bool is_edge = statement.row.kind == Variable::Kind::edge;
   const std::vector<Variable> variables{statement.row};
   ExpressionVerifier verifier(parameters, variables, nullptr, schema);
+  if (statement.row.kind == Variable::Kind::path) return broken("a change to a path");
   BRAID_TRY(verifier.bind(0, statement.row.kind));
   const schema::RecordType* type = schema.node_type(statement.row.table);
   if (is_edge) type = schema.edge_type(statement.row.table);

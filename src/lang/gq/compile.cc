@@ -16,6 +16,11 @@ namespace {
 
 Result<const syntax::Query*> query_named(const syntax::Document& document, std::string_view name) {
   const std::vector<syntax::Query>& queries = document.queries;
+  if (document.branch) {
+    return Error(
+        ErrorCode::bad_request,
+        "a branch statement cannot be prepared or combined with other changes; run it by itself");
+  }
   if (queries.empty()) return Error(ErrorCode::bad_request, "the text has no query");
   if (name.empty() && queries.size() == 1) return &queries.front();
   std::string names;
@@ -39,6 +44,10 @@ Result<const syntax::Query*> query_named(const syntax::Document& document, std::
 }  // namespace
 
 Result<Compiled> compile(const syntax::Query& query, const schema::Schema& schema) {
+  if (schema.is_schemaless()) {
+    return unsupported(".gq queries on a schemaless graph", query.name.span)
+        .with("remedy", "use Cypher: --lang cypher, or Language::kCypher in the C++ API");
+  }
   BRAID_ASSIGN(const ParameterTable parameters, ParameterTable::make(query.parameters));
   Compiled out;  // Q6: each part is made by ir/typing.h
   if (const auto* read = std::get_if<syntax::Read>(&query.body)) {

@@ -257,7 +257,7 @@ TEST(GqCompile, PicksTheQueryByName) {
   constexpr std::string_view kText =
       "query a() { match {} return { 1 as x } }\n"
       "query b() { profile match {} return { 2 as x } }\n"
-      "query later() { match { shortest $w: $a knows{1,5} $b } return { $w } }";
+      "query later() { match { $a: Person search($a.slug, \"x\") } return { $a } }";
   const auto named = compile(kText, "b", test_schema());
   ASSERT_TRUE(named) << to_string(named.error());
   EXPECT_EQ(named->mode, Compiled::Mode::profile);
@@ -265,7 +265,7 @@ TEST(GqCompile, PicksTheQueryByName) {
   EXPECT_EQ(compile(kText, "", test_schema()).error().code(), ErrorCode::bad_request);
   EXPECT_EQ(compile(kText, "c", test_schema()).error().code(), ErrorCode::not_found);
   EXPECT_EQ(compile("", "", test_schema()).error().code(), ErrorCode::bad_request);
-  EXPECT_EQ(*compile(kText, "later", test_schema()).error().detail("construct"), "shortest");
+  EXPECT_EQ(*compile(kText, "later", test_schema()).error().detail("construct"), "search()");
   EXPECT_EQ(compile("query a() { explain match {} return { 1 as x } }", "", test_schema())->mode,
             Compiled::Mode::explain);
 }
@@ -353,7 +353,8 @@ TEST(GqFaults, OfBindings) {
       {"$x: Person { ~agee~: 5 }", "T2"},
       {"$x: Person { age: ~\"x\"~ }", "T3"},
       {"$x: Person { kind: ~\"q\"~ }", "T3"},
-      {"$x: Person { ~tags~: \"q\" }", "T3"},
+      {"$x: Person { ~tags~: [\"q\"] }", "T3"},
+      {"$x: Person { tags: ~5~ }", "T3"},
       {"$x: Person { ~photo~: \"q\" }", "T3"},
       {"$p: ~Company~", "T5"},
       {"~$n~: Person", "T6"},
@@ -371,6 +372,17 @@ TEST(GqFaults, OfTraversals) {
       {"$p knows~{3,2}~ $x", "T15"},
       {"$p knows~{1,}~ $x", "T15"},
       {"$p <~worksAt~> $x", "T22"},
+      {"$p <knows | ~worksAt~> $x", "T22"},
+      {"$p (knows | ~likes~) $x", "T4"},
+      {"$p (knows | worksAt) ~$c~", "T5"},
+      {"$p * ~$x~", "T5"},
+      {"shortest $w: $p knows~{0,3}~ $x", "T15"},
+      {"shortest ~$c~: $p knows $x", "T23"},
+      {"shortest $w: $p knows $x $w.~age~ = 1", "T6"},
+      {"shortest $w: $p knows $x ~$w~ = $w", "T7"},
+      {"~sum~ { $p knows $x } > 1", "T8"},
+      {"sum(~$x.slug~) { $p knows $x } > 1", "T8"},
+      {"count { $p knows $x } > ~$x~.age", "T6"},
       {"$p $e: knows~{1,2}~ $x", "T23"},
       {"$p ~$p~: knows $x", "T23"},
       {"$p $e: knows $x $p ~$e~: knows $y", "T23"},
@@ -542,11 +554,8 @@ TEST(GqFaults, ConditionsBehindTheBracesOfAMatchAreToldWhereTheyStand) {
 }
 
 TEST(GqFaults, WhatIsNotThereYet) {
-  EXPECT_EQ(refused_clause("~shortest~ $w: $p knows{1,5} $x"), "unsupported");
   EXPECT_EQ(refused_clause("~search~($p.slug, \"x\")"), "unsupported");
   EXPECT_EQ(refused_result("{ $p } order { ~bm25~($p.slug, \"x\") }"), "unsupported");
-  EXPECT_EQ(refused_result("{ ~count~ { $p knows $x } }"), "unsupported");
-  EXPECT_EQ(refused_result("{ ~max~($x.age) { $p knows $x } }"), "unsupported");
 }
 
 /// What any text may do to the reader: a typed error with a place, or nothing wrong, quickly.

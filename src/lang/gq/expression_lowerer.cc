@@ -10,6 +10,8 @@
 #include "columnar/value_text.h"
 #include "ir/type_predicates.h"
 #include "ir/typing.h"
+#include "ir/variables.h"
+#include "lang/gq/date_arithmetic.h"
 
 namespace braid::gq {
 namespace {
@@ -104,6 +106,24 @@ Error unsupported(std::string construct, const SourceSpan& span) {
       .at(span);
 }
 
+Result<ir::Expression> property_named(const std::vector<ir::Variable>& variables, std::size_t index,
+                                      const syntax::Name& name, std::string_view code,
+                                      const schema::Schema& schema) {
+  const ir::Variable& owner = variables[index];
+  const auto number = ir::find_property(schema, owner, name.text);
+  if (number && ir::has_one_type(schema, owner, *ir::property_at(schema, owner, *number))) {
+    return ir::property(variables, index, *number, schema);
+  }
+  const std::string types = ir::type_names(schema, ir::tables_of(owner));
+  if (!number) {
+    return unknown_name(code, name, fmt::format("{} has no property {}", types, name.text),
+                        ir::record_type(schema, owner.table)->properties);
+  }
+  return type_fault(code, name.span,
+                    fmt::format("the type of {} depends on whether this is a {}", name.text, types))
+      .with("remedy", "name one of these types");
+}
+
 Result<ParameterTable> ParameterTable::make(const std::vector<syntax::Parameter>& declared) {
   ParameterTable out;
   for (const syntax::Parameter& parameter : declared) {
@@ -146,9 +166,13 @@ Result<ir::Expression> ExpressionLowerer::lower_any(const syntax::Expression& wr
     case Kind::attribute: return lower_variable(written);
     case Kind::word: return lower_word(written);
     case Kind::call: return lower_call(written);
-    case Kind::block:
-      if (written.name.text == "exists" && written.operands.empty()) return lower_exists(written);
-      return unsupported(fmt::format("{} with a block", written.name.text), written.name.span);
+    case Kind::block: return lower_subquery(written);
+    case Kind::add:
+      if (interval_unit_of(written.operands[0]) != nullptr) return lower_interval(written, 0);
+      [[fallthrough]];
+    case Kind::subtract:
+      if (interval_unit_of(written.operands[1]) != nullptr) return lower_interval(written, 1);
+      [[fallthrough]];
     default: return lower_operator(written);
   }
 }
@@ -164,10 +188,29 @@ Result<std::vector<ir::Expression>> ExpressionLowerer::lower_operands(
   return out;
 }
 
+Result<ir::Expression> ExpressionLowerer::lower_interval(const syntax::Expression& written,
+                                                         std::size_t side) {
+  const syntax::Expression& interval = written.operands[side];
+  if (interval.operands.size() != 1) {
+    return type_fault("T7", interval.span, interval.name.text + "() takes one integer");
+  }
+  BRAID_ASSIGN(ir::Expression time, lower(written.operands[1 - side]));
+  BRAID_ASSIGN(ir::Expression count, lower(interval.operands[0]));
+  Result<ir::Expression> out =
+      add_interval(std::move(time), std::move(count), *interval_unit_of(interval),
+                   written.kind == Kind::subtract);
+  if (!out) return typing_fault(out.error(), "T7", written.span);
+  return out;
+}
+
 // A quotient of a sum keeps its fraction, and a difference of sums is signed: queries such as
 // `sum(x) / count(x)` and `sum(a) - sum(b)` rely on both, whatever the type of the sum.
 Result<ir::Expression> ExpressionLowerer::make_operator(
     Operator op, std::vector<ir::Expression> operands) const {
+  if ((op == Operator::add || op == Operator::subtract) &&
+      (ir::is_time(operands[0].type) || ir::is_time(operands[1].type))) {
+    return time_arithmetic(std::move(operands), op == Operator::subtract);
+  }
   BRAID_ASSIGN(ir::Expression out, ir::make(op, std::move(operands)));
   if ((op != Operator::divide && op != Operator::subtract) || !is_integer_sum(out)) return out;
   if (op == Operator::divide) {
@@ -206,6 +249,10 @@ Result<ir::Expression> ExpressionLowerer::lower_call(const syntax::Expression& w
   if (written.distinct) {
     return type_fault("T8", written.span,
                       fmt::format("{} does not aggregate: leave \"distinct\" out", name));
+  }
+  if (interval_unit_of(written) != nullptr) {
+    return type_fault("T7", written.span,
+                      "an interval can only be added to or subtracted from a Date or DateTime");
   }
   if (name == "now") {
     if (written.operands.empty()) return ir::now();

@@ -18,6 +18,7 @@
 #include "braid/result.h"
 #include "ir/query.h"
 #include "lang/gq/syntax.h"
+#include "schema/schema.h"
 
 namespace braid::gq {
 
@@ -35,6 +36,12 @@ Error unknown_name(std::string_view code, const syntax::Name& name, std::string 
 /// What typing says, under `code` where no other code says it better.
 Error typing_fault(const Error& error, std::string_view code, const SourceSpan& span);
 Error unsupported(std::string construct, const SourceSpan& span);
+
+/// The property `name` of a variable. Errors: `code` if none of its types has the property, or if
+/// they disagree on its type.
+Result<ir::Expression> property_named(const std::vector<ir::Variable>& variables, std::size_t index,
+                                      const syntax::Name& name, std::string_view code,
+                                      const schema::Schema& schema);
 
 /// The parameters of a query, found by name.
 class ParameterTable {
@@ -70,7 +77,8 @@ class ExpressionLowerer {
   virtual Result<ir::Expression> lower_word(const syntax::Expression& written) = 0;
   virtual Result<ir::Expression> lower_aggregate(const syntax::Expression& written,
                                                  ir::AggregateFunction function) = 0;
-  virtual Result<ir::Expression> lower_exists(const syntax::Expression& written) = 0;
+  /// `exists { … }` or an aggregate block.
+  virtual Result<ir::Expression> lower_subquery(const syntax::Expression& written) = 0;
   /// Whether `value` is a sum of integers, or an integer computed from one.
   virtual bool is_integer_sum(const ir::Expression& /*value*/) const { return false; }
 
@@ -78,6 +86,8 @@ class ExpressionLowerer {
   Result<ir::Expression> lower_any(const syntax::Expression& written);
   Result<ir::Expression> lower_call(const syntax::Expression& written);
   Result<ir::Expression> lower_operator(const syntax::Expression& written);
+  /// A sum or difference whose operand number `side` is an interval.
+  Result<ir::Expression> lower_interval(const syntax::Expression& written, std::size_t side);
   Result<ir::Expression> make_operator(ir::Operator op, std::vector<ir::Expression> operands) const;
   Result<std::vector<ir::Expression>> lower_operands(const syntax::Expression& written);
 

@@ -56,8 +56,8 @@ bool is_one_of(std::string_view word, const std::string_view (&words)[N]) {
   return std::find(std::begin(words), std::end(words), word) != std::end(words);
 }
 
-const InfixOperator* operator_at(const TokenCursor& cursor) {
-  const Token& token = cursor.peek();
+const InfixOperator* operator_at(const TokenCursor& cursor, std::size_t ahead = 0) {
+  const Token& token = cursor.peek(ahead);
   if (token.kind == TokenKind::string) return nullptr;
   const std::string_view text = cursor.text_of(token);
   const auto* const found =
@@ -92,6 +92,10 @@ Status refuse_index(const TokenCursor& cursor) {
 }
 
 }  // namespace
+
+bool is_infix_operator(const TokenCursor& cursor, std::size_t ahead) {
+  return operator_at(cursor, ahead) != nullptr;
+}
 
 Status QueryReader::check_depth(std::size_t depth) const {
   return check_depth_at(depth, cursor_.peek().span);
@@ -171,6 +175,7 @@ Result<syntax::Expression> QueryReader::primary(std::size_t depth) {
     case TokenKind::integer:
     case TokenKind::floating: return number();
     case TokenKind::variable: return variable();
+    case TokenKind::at:
     case TokenKind::identifier: return word(depth);
     case TokenKind::left_bracket: return list(depth);
     case TokenKind::left_parenthesis: {
@@ -235,6 +240,12 @@ Result<syntax::Expression> QueryReader::word(std::size_t depth) {
   const SourceSpan span = cursor_.peek().span;
   if (is_one_of(text, kReserved)) return cursor_.unexpected(kExpected);
   Expression out = leaf(Kind::literal, span);
+  if (cursor_.is(TokenKind::at)) {
+    out.kind = Kind::word;
+    BRAID_ASSIGN(out.name, meta_field());
+    out.span = out.name.span;
+    return out;
+  }
   if (text == "null" || text == "true" || text == "false") {
     if (text != "null") out.value = text == "true";
     cursor_.take();

@@ -91,6 +91,11 @@ class Lexer {
   }
 
   Result<std::vector<Token>> run();
+  std::string_view first() {
+    if (!skip_blank() || at_end()) return {};
+    const std::size_t start = here_.byte;
+    return cut() ? text_.substr(start, here_.byte - start) : std::string_view();
+  }
 
  private:
   bool at_end() const { return here_.byte >= text_.size(); }
@@ -315,6 +320,8 @@ Result<std::vector<Token>> tokenize(std::string_view text) {
   }
   return Lexer(text).run();
 }
+
+std::string_view first_token(std::string_view text) { return Lexer(text).first(); }
 
 std::string string_value(std::string_view quoted, bool has_cr_line_ends) {
   BRAID_ASSERT(quoted.size() >= 2);

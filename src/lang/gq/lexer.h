@@ -44,6 +44,8 @@ inline constexpr std::size_t kTextBytesMax = std::size_t{1} << 20U;
   X(comma, ",")             \
   X(dot, ".")               \
   X(at, "@")                \
+  X(bar, "|")               \
+  X(semicolon, ";")         \
   X(question, "?")
 
 enum class TokenKind : std::uint8_t {
@@ -74,6 +76,9 @@ std::string describe(TokenKind kind);
 /// Errors: parse_error with the place of the first fault (also for what is not UTF-8);
 /// resource_limit for more than kTextBytesMax bytes. A byte order mark at the start is skipped.
 Result<std::vector<Token>> tokenize(std::string_view text);
+
+/// The text of the first token; empty if there is none or it is malformed.
+std::string_view first_token(std::string_view text);
 
 /// The characters that a string token stands for. Requires: the text of a token of kind `string`.
 std::string string_value(std::string_view quoted, bool has_cr_line_ends = false);

@@ -139,7 +139,7 @@ TEST(GqLexer, BytesThatAreNotUtf8AreRefused) {
 }
 
 TEST(GqLexer, StrayCharactersAreRefused) {
-  EXPECT_EQ(fault_of("a ; b"), (SourceSpan{1, 3, 2, 1}));
+  EXPECT_EQ(fault_of("a ~ b"), (SourceSpan{1, 3, 2, 1}));
   EXPECT_EQ(fault_of("é"), (SourceSpan{1, 1, 0, 2}));
   EXPECT_EQ(fault_of("!").byte, 0U);
   EXPECT_EQ(fault_of("$ a").length, 1U);

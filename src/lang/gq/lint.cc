@@ -10,6 +10,7 @@
 
 #include "ir/query.h"
 #include "ir/type_predicates.h"
+#include "ir/variables.h"
 #include "lang/gq/compile.h"
 #include "lang/gq/syntax_parser.h"
 
@@ -60,12 +61,15 @@ class Reads {
  public:
   explicit Reads(const schema::Schema& schema) : schema_(schema) {}
 
-  void add(TableId table) {
-    if (seen_.insert(table).second) names_.push_back(ir::record_type(schema_, table)->name);
+  void add(const ir::Tables& tables) {
+    for (TableId table : tables) {
+      if (const auto* edge = schema_.edge_type(table)) table = schema_.tables_of(*edge).front().id;
+      if (seen_.insert(table).second) names_.push_back(ir::record_type(schema_, table)->name);
+    }
   }
   void add(const ir::Pattern& pattern, const std::vector<ir::Variable>& variables) {
-    for (const std::size_t node : pattern.nodes) add(variables[node].table);
-    for (const ir::Step& step : pattern.steps) add(step.table);
+    for (const std::size_t node : pattern.nodes) add(ir::tables_of(variables[node]));
+    for (const ir::Step& step : pattern.steps) add(ir::tables_of(step));
     for (const ir::Expression& filter : pattern.filters) add(filter, variables);
     for (const auto* blocks : {&pattern.absent, &pattern.optional}) {
       for (const ir::Pattern& block : *blocks) add(block, variables);
@@ -73,6 +77,7 @@ class Reads {
   }
   void add(const ir::Expression& expression, const std::vector<ir::Variable>& variables) {
     if (expression.pattern != nullptr) add(*expression.pattern, variables);
+    if (expression.aggregate != nullptr) add(expression.aggregate->argument, variables);
     for (const ir::Expression& operand : expression.operands) add(operand, variables);
   }
   std::vector<std::string> take() && { return std::move(names_); }
@@ -145,8 +150,8 @@ void Linter::add_mutation(const ir::Mutation& mutation, const syntax::Query& wri
   for (std::size_t i = 0; i < mutation.statements.size(); ++i) {
     const ir::Statement& statement = mutation.statements[i];
     const TableId table = statement.row.table;
-    writes.add(table);
-    if (statement.where) reads.add(table);
+    writes.add(ir::tables_of(statement.row));
+    if (statement.where) reads.add(ir::tables_of(statement.row));
     for (const ir::Assignment& each : statement.assignments) set_[table].insert(each.property);
     const bool is_known = std::any_of(updated_.begin(), updated_.end(),
                                       [&](const Updated& u) { return u.type->id == table; });

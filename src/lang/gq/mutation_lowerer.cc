@@ -10,6 +10,7 @@
 
 #include "ir/type_predicates.h"
 #include "ir/typing.h"
+#include "ir/variables.h"
 
 namespace braid::gq {
 namespace {
@@ -37,7 +38,7 @@ class StatementLowerer : public ExpressionLowerer {
                                          ir::AggregateFunction /*function*/) override {
     return type_fault("T9", written.span, "a mutation looks at one row at a time: no aggregates");
   }
-  Result<ir::Expression> lower_exists(const syntax::Expression& written) override {
+  Result<ir::Expression> lower_subquery(const syntax::Expression& written) override {
     return unsupported("a block in a mutation", written.name.span);
   }
 
@@ -62,6 +63,15 @@ Status StatementLowerer::find_type() {
   const std::string& name = written_.type.text;
   const schema::EdgeType* edge = schema_.edge_type(name);
   node_ = schema_.node_type(name);
+  const ir::Tables nodes = ir::node_tables(schema_, name);
+  if (node_ == nullptr && edge == nullptr && !nodes.empty()) {
+    if (is_insert()) {
+      return type_fault(
+          "T10", written_.type.span,
+          fmt::format("{} is an interface; insert a {}", name, ir::type_names(schema_, nodes)));
+    }
+    node_ = schema_.node_type(nodes.front());
+  }
   if (node_ == nullptr && edge == nullptr) {
     const auto fault_among = [&](const auto& types) {
       return unknown_name("T10", written_.type, fmt::format("the schema has no type {}", name),
@@ -76,23 +86,23 @@ Status StatementLowerer::find_type() {
                         fmt::format("{} is a node type and an edge type; rename one", name));
     }
     const bool has_end =
-        std::any_of(written_.pairs.begin(), written_.pairs.end(),
-                    [](const syntax::Pair& pair) { return pair.name.text == "from"; });
+        std::any_of(written_.pairs.begin(), written_.pairs.end(), [](const syntax::Pair& pair) {
+          return pair.name.text == "from" || pair.name.text == "@src";
+        });
     if (has_end) node_ = nullptr;
   }
-  type_ = node_;
-  if (node_ == nullptr) type_ = edge;
+  ir::set_tables(out_.row, node_ == nullptr ? ir::edge_tables(schema_, *edge) : nodes);
   out_.row.kind = node_ == nullptr ? ir::Variable::Kind::edge : ir::Variable::Kind::node;
-  out_.row.table = type_->id;
+  type_ = ir::record_type(schema_, out_.row.table);
   row_ = {out_.row};
   return Unit{};
 }
 
 std::optional<ir::Expression>* StatementLowerer::identity_named(const std::string& name) {
-  if (type_->property_index(name)) return nullptr;
-  if (name == "id") return &out_.id;
-  if (node_ == nullptr && name == "from") return &out_.from;
-  if (node_ == nullptr && name == "to") return &out_.to;
+  if (ir::find_property(schema_, out_.row, name)) return nullptr;
+  if (name == "id" || name == "@id") return &out_.id;
+  if (node_ == nullptr && (name == "from" || name == "@src")) return &out_.from;
+  if (node_ == nullptr && (name == "to" || name == "@dst")) return &out_.to;
   return nullptr;
 }
 
@@ -102,15 +112,11 @@ Result<ir::Expression> StatementLowerer::lower_word(const syntax::Expression& wr
     return type_fault("T14", written.span,
                       fmt::format("a new row has no {0} yet; write \"{0}\" or a parameter", name));
   }
-  if (const auto index = type_->property_index(name)) {
-    return ir::property(row_, 0, *index, schema_);
-  }
   const std::optional<ir::Expression>* const identity = identity_named(name);
   if (identity == &out_.id) return ir::variable(row_, 0, Operator::row_id);
   if (identity == &out_.from) return ir::variable(row_, 0, Operator::source_id);
   if (identity == &out_.to) return ir::variable(row_, 0, Operator::target_id);
-  return unknown_name("T11", {name, written.span},
-                      fmt::format("{} has no property {}", type_->name, name), type_->properties);
+  return property_named(row_, 0, {name, written.span}, "T11", schema_);
 }
 
 Status StatementLowerer::add_pair(const syntax::Pair& pair) {
@@ -135,11 +141,19 @@ Status StatementLowerer::add_pair(const syntax::Pair& pair) {
 
 Status StatementLowerer::add_assignment(const syntax::Pair& pair, std::size_t property) {
   const schema::Property& declared = type_->properties[property];
-  const bool is_key = type_->is_key_member(property);
-  if (!is_insert() && is_key) {
+  for (const TableId table : ir::tables_of(out_.row)) {
+    const schema::RecordType& type = *ir::record_type(schema_, table);
+    const auto index = type.property_index(declared.name);
+    if (!index ||
+        ir::type_of_values(type.properties[*index].type) != ir::type_of_values(declared.type)) {
+      return type_fault("T11", pair.name.span,
+                        fmt::format("{} has no property {} of type {}", type.name, declared.name,
+                                    columnar::to_string(declared.type)));
+    }
+    if (is_insert() || !type.is_key_member(*index)) continue;
     return type_fault("T16", pair.name.span,
                       fmt::format("{} belongs to the key of {} and never changes; insert a new row",
-                                  declared.name, type_->name));
+                                  declared.name, type.name));
   }
   for (const ir::Assignment& other : out_.assignments) {
     if (other.property != property) continue;

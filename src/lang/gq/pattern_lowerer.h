@@ -19,11 +19,15 @@
 
 #include "braid/result.h"
 #include "ir/query.h"
+#include "lang/gq/endpoint_types.h"
 #include "lang/gq/expression_lowerer.h"
 #include "lang/gq/syntax.h"
 #include "schema/schema.h"
 
 namespace braid::gq {
+
+/// The name of an edge type as a traversal writes it, with a small first letter.
+std::string as_traversed(std::string_view type);
 
 class PatternLowerer : public ExpressionLowerer {
  public:
@@ -42,13 +46,15 @@ class PatternLowerer : public ExpressionLowerer {
   Result<ir::Expression> lower_word(const syntax::Expression& written) override;
   Result<ir::Expression> lower_aggregate(const syntax::Expression& written,
                                          ir::AggregateFunction function) override;
-  Result<ir::Expression> lower_exists(const syntax::Expression& written) override;
+  Result<ir::Expression> lower_subquery(const syntax::Expression& written) override;
 
  private:
   /// A traversal whose names are found.
   struct Walk {
     const syntax::Traversal* written = nullptr;
-    const schema::EdgeType* edge = nullptr;
+    /// One for each edge type, or one for all if there are several hops. Empty for an unresolved
+    /// `*`.
+    std::vector<EdgeSet> edges;
     std::size_t from = 0;
     std::size_t to = 0;
   };
@@ -69,19 +75,27 @@ class PatternLowerer : public ExpressionLowerer {
   Status collect(const std::vector<syntax::Clause>& clauses, ir::Pattern& pattern, Found& found);
   Result<Walk> collect_walk(const syntax::Traversal& written, ir::Pattern& pattern);
 
-  Status bind_types(const Found& found);
+  Error unknown_node_type(const syntax::Name& name) const;
+  /// The variables before `first_own` belong to enclosing patterns and keep their types.
+  Status bind_types(const Found& found, std::size_t first_own, ir::Pattern& pattern);
   /// Gives each end of each walk a type.
   void infer_types(const std::vector<Walk>& walks);
-  const schema::NodeType* type_of(std::size_t variable) const;
-  void set_type(std::size_t variable, const schema::NodeType& type) {
-    variables_[variable].table = type.id;
-  }
-  Status add_step(const Walk& walk, ir::Pattern& pattern);
-  Status add_hops(const Walk& walk, ir::Step& step, ir::Pattern& pattern) const;
+  bool is_typed(std::size_t variable) const { return variables_[variable].table != TableId(); }
+  ir::Tables types_of(std::size_t variable) const { return ir::tables_of(variables_[variable]); }
+  std::string describe(const EdgeSet& edges) const;
+  Status resolve_wildcard(Walk& walk) const;
+  /// A step with its ends, direction and tables.
+  Result<ir::Step> orient(const Walk& walk) const;
+  Status add_step(Walk& walk, ir::Pattern& pattern);
+  static Status set_hops(const syntax::Traversal& written, ir::Step& step);
   Status add_filters(const Found::Bound& binding, ir::Pattern& pattern);
   Status add_blocks(const std::vector<syntax::Clause>& clauses, ir::Pattern& pattern);
   /// A pattern whose names are forgotten afterwards.
   Result<ir::Pattern> lower_block(const std::vector<syntax::Clause>& clauses);
+  Result<ir::Expression> lower_aggregate_block(const syntax::Expression& written,
+                                               ir::AggregateFunction function);
+  /// Ends a block, before which there were `outside` names.
+  void leave_block(std::size_t outside);
 
   const schema::Schema& schema_;
   std::vector<ir::Variable> variables_;

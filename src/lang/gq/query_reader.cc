@@ -24,6 +24,29 @@ bool is_edge_word(std::string_view word) {
   return true;
 }
 
+/// Whether a variable is followed by several edge types, a quoted one or `*`, rather than by the
+/// rest of an expression or by another clause.
+bool starts_edge_selection(const TokenCursor& cursor) {
+  const auto starts_end = [&cursor](std::size_t ahead) {
+    return cursor.is(TokenKind::variable, ahead) || cursor.is(TokenKind::left_brace, ahead);
+  };
+  switch (cursor.peek(1).kind) {
+    case TokenKind::string: return starts_end(2);
+    case TokenKind::less:
+      return cursor.is(TokenKind::bar, 3) || cursor.is(TokenKind::star, 2) ||
+             (cursor.is(TokenKind::string, 2) && cursor.is(TokenKind::greater, 3));
+    case TokenKind::left_parenthesis: {
+      const bool is_value = cursor.is(TokenKind::variable, 2) || cursor.is_word("true", 2) ||
+                            cursor.is_word("false", 2) || cursor.is_word("null", 2);
+      return cursor.is(TokenKind::bar, 3) ||
+             (!is_value && cursor.is(TokenKind::right_parenthesis, 3) && starts_end(4));
+    }
+    case TokenKind::star:  // a product is not a condition unless an operator follows
+      return starts_end(2) && !cursor.is(TokenKind::dot, 3) && !is_infix_operator(cursor, 3);
+    default: return false;
+  }
+}
+
 /// `written` with white space made even: what a column is called that has no better name.
 std::string evened(std::string_view written) {
   std::string out;
@@ -112,6 +135,7 @@ bool QueryReader::starts_binding() const {
 
 bool QueryReader::starts_traversal() const {
   if (!cursor_.is(TokenKind::variable)) return false;
+  if (starts_edge_selection(cursor_)) return true;
   // No expression goes on with the name of a type: an edge is meant, and written otherwise.
   if (cursor_.is(TokenKind::type_name, cursor_.is(TokenKind::less, 1) ? 2 : 1)) return true;
   if (cursor_.is(TokenKind::variable, 1)) {
@@ -160,16 +184,34 @@ Result<Clause> QueryReader::binding(std::size_t depth) {
   return Clause{std::move(out)};
 }
 
-Result<Clause> QueryReader::traversal() {
+Status QueryReader::edge_types(syntax::Traversal& out) {
+  out.undirected = cursor_.take_if(TokenKind::less);
+  const bool is_bracketed = out.undirected || cursor_.take_if(TokenKind::left_parenthesis);
+  for (bool has_next = !cursor_.take_if(TokenKind::star); has_next;) {
+    const TokenKind kind =
+        cursor_.is(TokenKind::string) ? TokenKind::string : TokenKind::identifier;
+    BRAID_ASSIGN(out.edges.emplace_back(), cursor_.expect_name(kind, "the name of an edge type"));
+    has_next = is_bracketed && cursor_.take_if(TokenKind::bar);
+  }
+  if (is_bracketed) {
+    BRAID_TRY(cursor_.expect(out.undirected ? TokenKind::greater : TokenKind::right_parenthesis));
+  }
+  if (!cursor_.is(TokenKind::bar)) return Unit{};
+  return cursor_.unexpected("a variable at the edge's end")
+      .with("remedy", "put several edge types in parentheses: $a (knows | likes) $b");
+}
+
+Result<Clause> QueryReader::traversal(std::optional<syntax::Name> path) {
   syntax::Traversal out;
-  out.from = cursor_.take_name();
-  if (cursor_.is(TokenKind::variable)) {
+  out.is_shortest = path.has_value();
+  out.variable = std::move(path);
+  BRAID_ASSIGN(out.from,
+               cursor_.expect_name(TokenKind::variable, "a variable at the path's start"));
+  if (!out.is_shortest && cursor_.is(TokenKind::variable)) {
     out.variable = cursor_.take_name();
     cursor_.take();
   }
-  out.undirected = cursor_.take_if(TokenKind::less);
-  BRAID_ASSIGN(out.edge, cursor_.expect_name(TokenKind::identifier, "the name of an edge type"));
-  if (out.undirected) BRAID_TRY(cursor_.expect(TokenKind::greater));
+  BRAID_TRY(edge_types(out));
   if (cursor_.is(TokenKind::left_brace)) {
     BRAID_ASSIGN(out.hops, hops());
   }
@@ -177,16 +219,20 @@ Result<Clause> QueryReader::traversal() {
   return Clause{std::move(out)};
 }
 
-/// Read to its end, so that other queries of the text can be run.
 Result<Clause> QueryReader::shortest() {
-  const SourceSpan start = cursor_.take().span;
   cursor_.take();
-  BRAID_TRY(cursor_.expect(TokenKind::colon));
-  BRAID_TRY(cursor_.expect(TokenKind::variable));
-  BRAID_TRY(cursor_.expect(TokenKind::identifier));
-  if (cursor_.is(TokenKind::left_brace)) BRAID_TRY(hops());
-  BRAID_TRY(cursor_.expect(TokenKind::variable));
-  return Clause{syntax::Unsupported{"shortest", start}};
+  syntax::Name path = cursor_.take_name();
+  BRAID_TRY(cursor_.expect(TokenKind::colon, "after the name of the path"));
+  return traversal(std::move(path));
+}
+
+Result<syntax::Name> QueryReader::meta_field() {
+  const SourceSpan start = cursor_.take().span;
+  if (!cursor_.is_word("id") && !cursor_.is_word("src") && !cursor_.is_word("dst")) {
+    return cursor_.unexpected("\"id\", \"src\" or \"dst\"");
+  }
+  const syntax::Name word = cursor_.take_name();
+  return syntax::Name{"@" + word.text, joined(start, word.span)};
 }
 
 Result<syntax::Hops> QueryReader::hops() {
@@ -217,7 +263,9 @@ Result<std::vector<syntax::Pair>> QueryReader::pairs(std::size_t depth) {
   while (!cursor_.take_if(TokenKind::right_brace)) {
     syntax::Pair pair;
     BRAID_ASSIGN(pair.name,
-                 cursor_.expect_name(TokenKind::identifier, "a property's name or \"}\""));
+                 cursor_.is(TokenKind::at)
+                     ? meta_field()
+                     : cursor_.expect_name(TokenKind::identifier, "a property's name or \"}\""));
     BRAID_TRY(cursor_.expect(TokenKind::colon, "and a value"));
     BRAID_ASSIGN(pair.value, expression(depth));
     out.push_back(std::move(pair));

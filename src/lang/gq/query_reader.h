@@ -15,6 +15,8 @@
 
 namespace braid::gq {
 
+bool is_infix_operator(const TokenCursor& cursor, std::size_t ahead);
+
 class QueryReader {
  public:
   /// All of it must outlive the reader.
@@ -38,7 +40,11 @@ class QueryReader {
   Result<std::vector<syntax::Clause>> clauses(std::size_t depth);
   Result<syntax::Clause> clause(std::size_t depth);
   Result<syntax::Clause> binding(std::size_t depth);
-  Result<syntax::Clause> traversal();
+  /// `path`: the variable of `shortest`.
+  Result<syntax::Clause> traversal(std::optional<syntax::Name> path = {});
+  Status edge_types(syntax::Traversal& out);
+  /// `@id`, `@src` or `@dst`, as a name that includes the `@`.
+  Result<syntax::Name> meta_field();
   Result<syntax::Clause> shortest();
   Result<syntax::Hops> hops();
   bool starts_binding() const;

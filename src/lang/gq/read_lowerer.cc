@@ -19,7 +19,7 @@ using Kind = syntax::Expression::Kind;
 const std::vector<Operator>& match_leaves() {
   static const std::vector<Operator> leaves = {
       Operator::variable,  Operator::property,  Operator::row_id, Operator::source_id,
-      Operator::target_id, Operator::type_name, Operator::exists};
+      Operator::target_id, Operator::type_name, Operator::exists, Operator::block};
   return leaves;
 }
 
@@ -158,6 +158,7 @@ Result<ir::Expression> ReadLowerer::lower_word(const syntax::Expression& written
 bool ReadLowerer::is_integer_sum(const ir::Expression& value) const {
   if (!ir::is_integer(value.type)) return false;
   if (value.op == Operator::output) return is_integer_sum(out_.columns[value.index].value);
+  if (value.op == Operator::block) return value.aggregate->function == ir::AggregateFunction::sum;
   if (value.op == Operator::aggregate) {
     return out_.aggregates[value.index].function == ir::AggregateFunction::sum;
   }
@@ -166,9 +167,9 @@ bool ReadLowerer::is_integer_sum(const ir::Expression& value) const {
 }
 
 // A pattern is the same wherever it stands: it knows no columns, and aggregates nothing.
-Result<ir::Expression> ReadLowerer::lower_exists(const syntax::Expression& written) {
+Result<ir::Expression> ReadLowerer::lower_subquery(const syntax::Expression& written) {
   const Place before = std::exchange(place_, Place::match);
-  Result<ir::Expression> out = PatternLowerer::lower_exists(written);
+  Result<ir::Expression> out = PatternLowerer::lower_subquery(written);
   place_ = before;
   return out;
 }

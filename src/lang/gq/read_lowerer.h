@@ -32,7 +32,7 @@ class ReadLowerer : public PatternLowerer {
   Result<ir::Expression> lower_word(const syntax::Expression& written) override;
   Result<ir::Expression> lower_aggregate(const syntax::Expression& written,
                                          ir::AggregateFunction function) override;
-  Result<ir::Expression> lower_exists(const syntax::Expression& written) override;
+  Result<ir::Expression> lower_subquery(const syntax::Expression& written) override;
   bool is_integer_sum(const ir::Expression& value) const override;
 
  private:

@@ -98,8 +98,11 @@ struct Hops {
 struct Traversal {
   Name from;
   std::optional<Name> variable;
-  Name edge;
+  /// Alternatives; empty for `*`.
+  std::vector<Name> edges;
   bool undirected = false;
+  /// `shortest $variable: $from edge $to`.
+  bool is_shortest = false;
   std::optional<Hops> hops;
   Name to;
 };
@@ -112,15 +115,9 @@ struct Block {
   SourceSpan span;
 };
 
-/// What the grammar knows and this version does not run.
-struct Unsupported {
-  std::string construct;
-  SourceSpan span;
-};
-
 /// An Expression is a filter.
 struct Clause {
-  std::variant<Binding, Traversal, Block, Expression, Unsupported> content;
+  std::variant<Binding, Traversal, Block, Expression> content;
 };
 
 struct Projection {
@@ -172,9 +169,31 @@ struct Query {
   std::variant<Read, std::vector<Statement>> body;
 };
 
+/// `branch create draft from main` and the like.
+struct BranchStatement {
+  enum class Kind : std::uint8_t {
+    create,
+    remove,
+    merge,
+    plan_merge,
+    list,
+    diff_into,
+    diff_to,
+    merge_base
+  };
+  Kind kind = Kind::list;
+  std::string name;
+  /// What follows `from`, `into` or `to`.
+  std::optional<std::string> other;
+
+  bool writes() const { return kind <= Kind::merge; }
+};
+
 /// The queries of a text in its order; their names differ.
 struct Document {
   std::vector<Query> queries;
+  /// A text with a branch statement has no queries.
+  std::optional<BranchStatement> branch;
 };
 
 }  // namespace braid::gq::syntax

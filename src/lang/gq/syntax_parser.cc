@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "lang/gq/branch_reader.h"
 #include "lang/gq/query_reader.h"
 #include "lang/gq/token_cursor.h"
 
@@ -28,12 +29,17 @@ Result<ScalarKind> scalar(TokenCursor& cursor) {
     }
   }
   return cursor.unexpected(
-      "a type: String, Bool, I32, I64, U32, U64, F32, F64, Date, DateTime, [type] or Vector(n)");
+      "a type: String, Bool, I32, I64, U32, U64, F32, F64, Date, DateTime, Json, [type] or "
+      "Vector(n)");
 }
 
 Status parameter_type(TokenCursor& cursor, columnar::PropertyType& type) {
   if (cursor.take_if(TokenKind::left_bracket)) {
     type.shape = Shape::list;
+    if (cursor.text_of(cursor.peek()) == "Json") {
+      return cursor.unexpected("the type of the elements")
+          .with("remedy", "Json itself can hold an array");
+    }
     BRAID_ASSIGN(type.kind, scalar(cursor));
     BRAID_TRY(cursor.expect(TokenKind::right_bracket));
     return Unit{};
@@ -116,6 +122,11 @@ bool is_read(const TokenCursor& cursor) {
 }
 
 Result<Query> query(TokenCursor& cursor) {
+  BRAID_TRY(refuse_other_statement(cursor));
+  if (cursor.is_word("branch")) {
+    return cursor.unexpected("\"query\"")
+        .with("remedy", "a branch statement must be alone in its text");
+  }
   if (is_change(cursor) || is_read(cursor)) {
     return cursor.unexpected("\"query\"").with("remedy", "write query name() { … } around it");
   }
@@ -126,7 +137,9 @@ Result<Query> query(TokenCursor& cursor) {
   BRAID_ASSIGN(out.name, cursor.expect_name(TokenKind::identifier, "the query's name"));
   BRAID_TRY(parameters(cursor, out.parameters));
   BRAID_TRY(annotations(cursor, out));
+  BRAID_TRY(refuse_other_statement(cursor));
   BRAID_TRY(cursor.expect(TokenKind::left_brace, "and the query's body"));
+  BRAID_TRY(refuse_other_statement(cursor));
   QueryReader reader(cursor);
   if (is_change(cursor)) {
     BRAID_ASSIGN(out.body, reader.statements());
@@ -145,6 +158,9 @@ Result<Document> parse(std::string_view text) {
   BRAID_ASSIGN(std::vector<Token> tokens, tokenize(text));
   TokenCursor cursor(text, std::move(tokens));
   Document out;
+  if (cursor.is_word("branch")) {
+    BRAID_ASSIGN(out.branch, read_branch_statement(cursor));
+  }
   std::unordered_set<std::string> names;
   while (!cursor.is(TokenKind::end)) {
     BRAID_ASSIGN(Query next, query(cursor));
@@ -157,5 +173,7 @@ Result<Document> parse(std::string_view text) {
   }
   return out;
 }
+
+bool is_branch_statement(std::string_view text) { return first_token(text) == "branch"; }
 
 }  // namespace braid::gq::syntax

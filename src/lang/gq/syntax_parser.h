@@ -15,4 +15,7 @@ namespace braid::gq::syntax {
 /// long, or too deep (Q4), that with its place.
 Result<Document> parse(std::string_view text);
 
+/// Whether the first token is the word `branch`.
+bool is_branch_statement(std::string_view text);
+
 }  // namespace braid::gq::syntax

@@ -85,6 +85,7 @@ Result<Token> TokenCursor::expect(TokenKind kind, std::string_view purpose) {
 syntax::Name TokenCursor::take_name() {
   const Token& token = take();
   std::string_view text = text_of(token);
+  if (token.kind == TokenKind::string) return {string_value(text), token.span};
   if (token.kind == TokenKind::variable) text.remove_prefix(1);
   return {std::string(text), token.span};
 }

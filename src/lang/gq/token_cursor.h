@@ -51,7 +51,7 @@ class TokenCursor {
   /// `purpose` follows the token's description in the message.
   Result<Token> expect(TokenKind kind, std::string_view purpose = {});
   Result<syntax::Name> expect_name(TokenKind kind, std::string_view expected);
-  /// Takes a name or variable.
+  /// Takes a name, a variable or a quoted name.
   syntax::Name take_name();
 
  private:
