@@ -6,11 +6,13 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "cli/reports.h"
 #include "cli/rows.h"
 #include "cli/text.h"
 #include "columnar/base64.h"
+#include "columnar/document_text.h"
 #include "columnar/fields.h"
 #include "columnar/value_text.h"
 
@@ -75,9 +77,20 @@ Value properties_value(const std::optional<RowState>& state) {
   return state ? as_exported(state->properties) : Value();
 }
 
-std::string property_text(const RowState& state, const std::string& name) {
+Value property_of(const RowState& state, const std::string& name) {
   const Value* const value = columnar::find_field(state.properties, name);
-  return json_text(value == nullptr ? Value() : *value);
+  return value == nullptr ? Value() : *value;
+}
+
+std::string value_change_text(const Value& before, const Value& after) {
+  const std::string was = json_text(before);
+  const std::string is = json_text(after);
+  if (was != is) return was + " -> " + is;
+  std::string out;  // only their types differ, as with 1 and 1.0
+  columnar::append_extended_json(out, before);
+  out += " -> ";
+  columnar::append_extended_json(out, after);
+  return out;
 }
 
 bool has_moved(const RowDiff& row) {
@@ -135,12 +148,35 @@ std::string schema_changes_text(const std::vector<SchemaChange>& changes) {
   return out;
 }
 
+std::string type_text(const std::string& type) { return type.empty() ? "()" : type; }
+
+std::string endpoints_text(const RowState& edge) {
+  if (edge.from_type.empty()) return fmt::format(" {} -> {}", edge.from, edge.to);
+  return fmt::format(" {} {} -> {} {}", edge.from_type, edge.from, edge.to_type, edge.to);
+}
+
+std::string earlier_labels_text(const std::vector<std::string>& labels) {
+  return fmt::format(" (was {})", type_text(fmt::format("{}", fmt::join(labels, ":"))));
+}
+
+void append_labels_and_types(Value::Object& object, const std::string& type, const RowState& row) {
+  if (type.empty() || !row.labels.empty())
+    append_field(object, "labels", Value::List(row.labels.begin(), row.labels.end()));
+  if (row.from_type.empty()) return;
+  append_fields(object, make_fields({{"from_type", row.from_type}, {"to_type", row.to_type}}));
+}
+
 Value::Object row_diff_object(const RowDiff& row) {
   Value::Object out = make_fields({{"change", std::string(change_name(row.kind))},
                                    {type_member(row.is_edge), row.type},
                                    {"id", row.id}});
-  if (const auto& state = row.after ? row.after : row.before; row.is_edge && state) {
-    append_fields(out, make_fields({{"from", state->from}, {"to", state->to}}));
+  if (const auto& state = row.after ? row.after : row.before) {
+    if (row.is_edge) append_fields(out, make_fields({{"from", state->from}, {"to", state->to}}));
+    append_labels_and_types(out, row.type, *state);
+  }
+  if (row.before && row.after && row.before->labels != row.after->labels) {
+    append_field(out, "before_labels",
+                 Value::List(row.before->labels.begin(), row.before->labels.end()));
   }
   if (row.before && has_moved(row)) {
     append_fields(out,
@@ -154,16 +190,17 @@ Value::Object row_diff_object(const RowDiff& row) {
 }
 
 std::string row_diff_text(const RowDiff& row) {
-  std::string out = fmt::format("{} {} {}", sign_of(row.kind), row.type, row.id);
+  std::string out = fmt::format("{} {} {}", sign_of(row.kind), type_text(row.type), row.id);
   const std::optional<RowState>& state = row.after ? row.after : row.before;
-  if (row.is_edge && state) out += fmt::format(" {} -> {}", state->from, state->to);
+  if (row.is_edge && state) out += endpoints_text(*state);
   if (row.before && row.after) {
     if (has_moved(row)) out += fmt::format(" (was {} -> {})", row.before->from, row.before->to);
+    if (row.before->labels != row.after->labels) out += earlier_labels_text(row.before->labels);
     std::string_view separator = " ";
     for (std::size_t i = 0; i < row.changed.size(); ++i) {
-      out += fmt::format("{}{}: {} -> {}", std::exchange(separator, ", "), row.changed[i],
-                         property_text(*row.before, row.changed_before[i]),
-                         property_text(*row.after, row.changed[i]));
+      out += fmt::format("{}{}: {}", std::exchange(separator, ", "), row.changed[i],
+                         value_change_text(property_of(*row.before, row.changed_before[i]),
+                                           property_of(*row.after, row.changed[i])));
     }
   } else if (state) {
     out += ' ' + json_text(state->properties);
@@ -198,7 +235,7 @@ std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
   std::string out;
   const auto add_line = [&](const std::string& line) { out += printable(line) + '\n'; };
   for (const MergeConflict& conflict : conflicts) {
-    std::string subject = conflict.type;
+    std::string subject = type_text(conflict.type);
     for (const std::string* const part : {&conflict.row, &conflict.property}) {
       if (!part->empty()) subject += ' ' + *part;
     }

@@ -19,6 +19,15 @@ Value schema_changes_value(const std::vector<SchemaChange>& changes);
 std::string schema_changes_text(const std::vector<SchemaChange>& changes);
 
 /// `change`, `type` or `edge`, `id`, `before`, `after` and `changed`; for an edge also its ends.
+/// The type of a row for text output: "()" for a node without labels.
+std::string type_text(const std::string& type);
+/// ` a -> b`, or ` Person a -> Post b` if the node types are given.
+std::string endpoints_text(const RowState& edge);
+/// ` (was Person:Admin)`.
+std::string earlier_labels_text(const std::vector<std::string>& labels);
+/// Adds `labels`, `from_type` and `to_type` to the JSON of a row of `type`, where they apply.
+void append_labels_and_types(Value::Object& object, const std::string& type, const RowState& row);
+
 Value::Object row_diff_object(const RowDiff& row);
 /// One line: `~ Person ann role: "designer" -> "engineer"`.
 std::string row_diff_text(const RowDiff& row);

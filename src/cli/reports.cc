@@ -51,6 +51,10 @@ Value text_or_null(const std::string& text) {
   return text;
 }
 
+RowState heading_of(const RowChange& row) {
+  return {row.from, row.to, {}, row.labels, row.from_type, row.to_type};
+}
+
 Value row_value(const RowChange& row) {
   Value::Object out;
   add(out, "change", std::string(change_name(row.kind)));
@@ -60,6 +64,9 @@ Value row_value(const RowChange& row) {
     add(out, "from", row.from);
     add(out, "to", row.to);
   }
+  append_labels_and_types(out, row.type, heading_of(row));
+  if (row.labels_before)
+    add(out, "before_labels", Value::List(row.labels_before->begin(), row.labels_before->end()));
   add(out, "data", row.kind == RowChange::Kind::kDeleted ? Value() : Value(row.after));
   if (row.kind != RowChange::Kind::kInserted) {
     add(out, "before", row.before ? Value(*row.before) : Value());
@@ -85,8 +92,9 @@ std::string changed_values(const RowChange& row) {
 }
 
 std::string row_text(const RowChange& row) {
-  std::string out = fmt::format("{} {} {}", sign_of(row.kind), row.type, row.id);
-  if (row.is_edge) out += fmt::format(" {} -> {}", row.from, row.to);
+  std::string out = fmt::format("{} {} {}", sign_of(row.kind), type_text(row.type), row.id);
+  if (row.is_edge) out += endpoints_text(heading_of(row));
+  if (row.labels_before) out += earlier_labels_text(*row.labels_before);
   if (row.kind == RowChange::Kind::kUpdated && row.before) {
     out += changed_values(row);
   } else if (row.kind != RowChange::Kind::kDeleted || row.before) {
@@ -169,7 +177,7 @@ std::string changes_text(const std::vector<TypeChange>& changes, std::size_t wid
   std::string out;
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const TypeChange& change = changes[i];
-    std::string next = (i == 0 ? "" : ", ") + change.type;
+    std::string next = (i == 0 ? "" : ", ") + printable(type_text(change.type));
     if (change.inserted > 0) next += fmt::format(" +{}", change.inserted);
     if (change.updated > 0) next += fmt::format(" ~{}", change.updated);
     if (change.deleted > 0) next += fmt::format(" -{}", change.deleted);

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(columnar DEPS base env LIBS PkgConfig::xxhash PkgConfig::simdjson PkgConfig::lz4
+braid_layer(columnar DEPS base env temporal LIBS PkgConfig::xxhash PkgConfig::simdjson PkgConfig::lz4
   PkgConfig::zstd fmt::fmt)
 
 # The metadata of Arrow IPC: generated where it is built, never committed, and included as a system

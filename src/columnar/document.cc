@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
-#include <limits>
+#include <functional>
 #include <numeric>
 #include <utility>
 #include <vector>
@@ -12,6 +12,7 @@
 #include <simdjson.h>
 
 #include "base/assert.h"
+#include "columnar/document_text.h"
 #include "columnar/value_codec.h"
 
 namespace braid::columnar {
@@ -57,6 +58,9 @@ Error document_too_deep() {
 
 Result<Value> canonical_at(const Value& value, std::size_t depth) {
   if (value.tag() > Value::Tag::kDuration) return not_a_document("a node, edge or path");
+  if (const auto* text = value.as<std::string>()) {
+    return is_temporal_tag(value.tag()) ? canonical_temporal(value.tag(), *text) : value;
+  }
   if (const auto* number = value.as<std::int32_t>()) return Value(std::int64_t{*number});
   if (const auto* number = value.as<std::uint32_t>()) return Value(std::int64_t{*number});
   if (const auto* number = value.as<float>()) return Value(static_cast<double>(*number));
@@ -94,6 +98,11 @@ class DocumentCheck {
     const auto* text = value.as<std::string>();
     if (value.tag() != Value::Tag::kNone && (text == nullptr || !is_temporal_tag(value.tag()))) {
       return not_a_document("a node, edge or path");
+    }
+    if (is_temporal_tag(value.tag())) {
+      BRAID_ASSIGN(const Value canonical, canonical_temporal(value.tag(), *text));
+      if (!same_value(canonical, value))
+        return not_a_document("a temporal value that is not in canonical form");
     }
     if (text != nullptr) return check_text(*text);
     if (const auto* blob = value.as<Blob>()) return count(blob->bytes.size());

@@ -10,11 +10,13 @@
 #include "columnar/arrow/ipc_writer.h"
 #include "columnar/arrow/property_column.h"
 #include "columnar/value_text.h"
+#include "engine/export_arrow.h"
 #include "engine/snapshot_core.h"
 #include "exec/answer.h"
 #include "load/row_writer.h"
 #include "table/fragment.h"
 #include "table/fragment_columns.h"
+#include "table/schemaless_row.h"
 
 namespace braid::engine {
 namespace {
@@ -36,6 +38,7 @@ Error no_type(const schema::Schema& schema, std::string_view name) {
 }
 
 Status check_types(const ExportOptions& options, const schema::Schema& schema) {
+  if (schema.is_schemaless()) return Unit{};
   for (const std::string& type : options.types) {
     if (schema.node_type(type) != nullptr || schema.edge_type(type) != nullptr) continue;
     return no_type(schema, type);
@@ -43,20 +46,27 @@ Status check_types(const ExportOptions& options, const schema::Schema& schema) {
   return Unit{};
 }
 
+std::string_view export_order(const schema::NodeType& type) { return type.name; }
+std::pair<std::string_view, std::string_view> export_order(const schema::EdgeType& type) {
+  return {type.name, type.table_name};
+}
+
 // The wanted types by name: identities depend on the history of a schema, names do not.
 template <class Type>
 std::vector<const Type*> sorted(const std::vector<Type>& types, const ExportOptions& options) {
   std::vector<const Type*> out;
   for (const Type& type : types) {
-    if (is_wanted(options, type.name)) out.push_back(&type);
+    if (type.is_schemaless || is_wanted(options, type.name)) out.push_back(&type);
   }
-  std::sort(out.begin(), out.end(), [](const Type* a, const Type* b) { return a->name < b->name; });
+  std::sort(out.begin(), out.end(),
+            [](const Type* a, const Type* b) { return export_order(*a) < export_order(*b); });
   return out;
 }
 
 class Exporter {
  public:
-  Exporter(const table::Image& image, const ExportSink& sink) : image_(image), sink_(sink) {}
+  Exporter(const table::Image& image, const ExportOptions& options, const ExportSink& sink)
+      : image_(image), options_(options), sink_(sink) {}
 
   Status nodes(const schema::NodeType& type) {
     return rows(type.id, [&](const table::RowImage& row) {
@@ -64,8 +74,14 @@ class Exporter {
     });
   }
   Status edges(const schema::EdgeType& type) {
+    std::string_view from_type;
+    std::string_view to_type;
+    if (type.table_count > 1) {
+      from_type = image_.schema().from_type(type).name;
+      to_type = image_.schema().to_type(type).name;
+    }
     return rows(type.id, [&](const table::RowImage& row) {
-      load::append_edge(piece_, type, row.id, row.src, row.dst, row.values);
+      load::append_edge(piece_, type, row.id, row.src, row.dst, row.values, from_type, to_type);
     });
   }
   Status flush() {
@@ -78,13 +94,16 @@ class Exporter {
  private:
   template <class Append>
   Status rows(TableId table, const Append& append) {
+    const bool is_filtered = image_.schema().is_schemaless() && !options_.types.empty();
     return image_.uncached().scan(table, [&](const table::StoredRow& stored) -> Status {
+      if (is_filtered && !table::has_label_or_type(stored.row, options_.types)) return Unit{};
       append(stored.row);
       return piece_.size() < kPieceBytes ? Status(Unit{}) : flush();
     });
   }
 
   const table::Image& image_;
+  const ExportOptions& options_;
   const ExportSink& sink_;
   std::string piece_;
 };
@@ -182,7 +201,9 @@ class AnswerFile {
 
   static Column column_of(const ir::ExpressionType& type) {
     using columnar::arrow::DataType;
-    Column column{type.value, nullptr, type.kind != ir::ExpressionType::Kind::value};
+    Column column{type.value, nullptr,
+                  type.kind != ir::ExpressionType::Kind::value ||
+                      type.value.kind == columnar::ScalarKind::json};
     DataType of_values = columnar::arrow::TypeId::utf8;
     if (!column.is_json && type.value.shape == columnar::Shape::list) {
       column.type.shape = columnar::Shape::scalar;
@@ -242,8 +263,16 @@ Status SnapshotCore::query_arrow(std::string_view text, const Parameters& parame
 }
 
 Status SnapshotCore::export_arrow(std::string_view type, const ExportSink& sink) const {
-  BRAID_ASSIGN(const ExportedType exported, type_named(image_.schema(), type));
   ArrowPieces pieces(sink);
+  if (image_.schema().is_schemaless()) {
+    BRAID_TRY(export_schemaless(image_, type, pieces));
+    return pieces.flush();
+  }
+  BRAID_ASSIGN(const ExportedType exported, type_named(image_.schema(), type));
+  if (needs_converted_export(image_.schema(), *exported.type)) {
+    BRAID_TRY(export_converted(image_, *exported.type, pieces));
+    return pieces.flush();
+  }
   std::unique_ptr<table::FragmentWriter> writer;
   BRAID_TRY(
       image_.uncached().scan(exported.type->id, [&](const table::StoredRow& stored) -> Status {
@@ -264,7 +293,7 @@ Status SnapshotCore::export_arrow(std::string_view type, const ExportSink& sink)
 Status SnapshotCore::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
   const schema::Schema& schema = image_.schema();
   BRAID_TRY(check_types(options, schema));
-  Exporter exporter(image_, sink);
+  Exporter exporter(image_, options, sink);
   for (const auto* type : sorted(schema.node_types(), options)) BRAID_TRY(exporter.nodes(*type));
   for (const auto* type : sorted(schema.edge_types(), options)) BRAID_TRY(exporter.edges(*type));
   return exporter.flush();

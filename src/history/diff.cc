@@ -9,6 +9,8 @@
 #include "commit/committed_rows.h"
 #include "commit/replay.h"
 #include "history/history.h"
+#include "history/shown_rows.h"
+#include "table/schemaless_row.h"
 
 namespace braid::history {
 namespace {
@@ -27,6 +29,7 @@ Result<std::optional<table::StoredRow>> row_in(const table::Image& image, schema
 
 Status check_type_names(const DiffOptions& options, const schema::Schema& from,
                         const schema::Schema& to) {
+  if (to.is_schemaless()) return Unit{};
   for (const std::string& name : options.types) {
     const auto has_it = [&](const schema::Schema& schema) {
       return schema.node_type(name) != nullptr || schema.edge_type(name) != nullptr;
@@ -127,6 +130,8 @@ Status add_all_ids(const table::Image& image, schema::TypeRef type, std::set<std
 std::optional<RowDiff> compare_rows(const TypedRow& before, const TypedRow& after,
                                     const schema::Pairing& properties) {
   if (before.row == nullptr && after.row == nullptr) return std::nullopt;
+  if (after.type->is_schemaless)
+    return compare_schemaless_rows(*after.type.record, after.type.is_edge, before.row, after.row);
   RowDiff diff{RowChange::Kind::kUpdated, after.type->name, after.type.is_edge,
                (after.row != nullptr ? after.row : before.row)->id};
   if (before.row == nullptr) {
@@ -161,6 +166,11 @@ Result<Diff> diff_commits(const Store& store, const manifest::Root& root, const 
   const auto is_wanted = [&](const std::string& name) {
     return options.types.empty() || std::ranges::find(options.types, name) != options.types.end();
   };
+  const bool filters_rows = later.image.schema().is_schemaless() && !options.types.empty();
+  const auto is_wanted_row = [&](const std::optional<table::StoredRow>& stored) {
+    return stored && table::has_label_or_type(stored->row, options.types);
+  };
+  TypeTotals totals;
   Diff diff;
   if (from) diff.from = from->id;
   if (to) diff.to = to->id;
@@ -171,23 +181,24 @@ Result<Diff> diff_commits(const Store& store, const manifest::Root& root, const 
   const schema::Pairing pairing = schema::pair_types(before, after);
   for (std::size_t i = 0; i < after.size(); ++i) {
     const schema::TypeRef was = pairing[i] ? before[*pairing[i]] : schema::TypeRef{};
-    if (!is_wanted(after[i]->name) && !(was && is_wanted(was->name))) continue;
+    if (!filters_rows && !is_wanted(after[i]->name) && !(was && is_wanted(was->name))) continue;
     const schema::Pairing properties =
         was ? schema::pair_properties(*was.record, *after[i].record) : schema::Pairing();
-    TypeChange total{after[i]->name, after[i].is_edge};
     BRAID_ASSIGN(const std::set<std::string> ids, written.candidates(was, after[i]));
     for (const std::string& id : ids) {
       BRAID_ASSIGN(const auto old_row, row_in(earlier.image, was, id));
       BRAID_ASSIGN(const auto new_row, row_in(later.image, after[i], id));
+      if (filters_rows && !is_wanted_row(old_row) && !is_wanted_row(new_row)) continue;
       std::optional<RowDiff> row =
           compare_rows({was, old_row ? &old_row->row : nullptr},
                        {after[i], new_row ? &new_row->row : nullptr}, properties);
       if (!row) continue;
-      (!old_row ? total.inserted : new_row ? total.updated : total.deleted) += 1;
+      totals.count(row->type, row->is_edge, row->kind);
+      set_endpoint_types(later.image.schema(), after[i]->id, *row);
       if (!options.totals_only) diff.rows.push_back(*std::move(row));
     }
-    if (total.inserted + total.updated + total.deleted > 0) diff.totals.push_back(std::move(total));
   }
+  diff.totals = std::move(totals).take();
   return diff;
 }
 

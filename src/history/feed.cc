@@ -9,6 +9,8 @@
 #include "commit/committed_rows.h"
 #include "history/diff.h"
 #include "history/history.h"
+#include "history/shown_rows.h"
+#include "table/schemaless_row.h"
 
 namespace braid::history {
 namespace {
@@ -107,7 +109,8 @@ void add_entry(RowHistory& history, const RowVersion& newer, const RowVersion* o
   }
   std::optional<RowDiff> diff = compare_rows(before, newer.typed(), properties);
   if (older == nullptr && newer.change.kind == table::ChangeKind::remove) {
-    diff = RowDiff{RowChange::Kind::kDeleted, newer.type->name, newer.type.is_edge,
+    diff = RowDiff{RowChange::Kind::kDeleted,
+                   table::shown_type_name(*newer.type.record, newer.change.row), newer.type.is_edge,
                    newer.change.row.id};
   }
   if (!diff) return;
@@ -115,13 +118,50 @@ void add_entry(RowHistory& history, const RowVersion& newer, const RowVersion* o
   history.entries.push_back({newer.commit, *std::move(diff)});
 }
 
-Result<TableId> table_named(const schema::Schema& schema, const RowName& row) {
+/// In a schemaless graph the id alone identifies a node or an edge.
+Result<std::vector<TableId>> tables_named(const schema::Schema& schema, const RowName& row) {
+  std::vector<TableId> tables;
   for (const schema::TypeRef type : schema::types_of(schema)) {
-    if (type->name == row.type && type.is_edge == row.is_edge) return type->id;
+    if ((type->is_schemaless || type->name == row.type) && type.is_edge == row.is_edge)
+      tables.push_back(type->id);
   }
+  if (!tables.empty()) return tables;
   return Error(ErrorCode::bad_request, row.is_edge ? "the schema has no edge type with this name"
                                                    : "the schema has no node type with this name")
       .with("type", row.type);
+}
+
+Result<RowHistory> history_in_table(const Store& store, const manifest::Root& root, Revision at,
+                                    TableId table, const RowName& row,
+                                    const HistoryOptions& options) {
+  RowHistory history;
+  std::optional<RowVersion> newer;
+  const auto is_full = [&] {
+    return options.limit != 0 && history.entries.size() == options.limit;
+  };
+  while (at && !is_full()) {
+    BRAID_ASSIGN(const ReadCommit read, read_commit(store, at->position));
+    BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
+    at = links.first_parent();
+    const schema::TypeRef type{table::type_of(root.catalogs->schema_at(links.meta.catalog), table),
+                               row.is_edge};
+    if (!type) break;
+    if (std::ranges::count(links.meta.tables, table, &manifest::TableCounts::table) == 0) continue;
+    auto change = change_in(store, root, read, table, row.id);
+    history.is_truncated = !change && change.error().code() == ErrorCode::history_reclaimed;
+    if (history.is_truncated) break;
+    if (!change) return std::move(change).error();
+    if (!*change) continue;
+    RowVersion version{to_info(store, root, read), type, **std::move(change), type};
+    if (links.meta.catalog == read.record.position) {
+      const schema::Catalog& earlier = *root.catalogs->at(links.meta.catalog)->previous->catalog;
+      version.earlier_type.record = table::type_of(earlier.schema(), table);
+    }
+    if (newer) add_entry(history, *newer, &version);
+    newer = std::move(version);
+  }
+  if (newer && !is_full()) add_entry(history, *newer, nullptr);
+  return history;
 }
 
 }  // namespace
@@ -157,40 +197,27 @@ Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
 
 Result<RowHistory> row_history(const Store& store, const manifest::Root& root, const RowName& row,
                                const HistoryOptions& options) {
-  BRAID_ASSIGN(Revision at, start_of(store, root, options));
+  BRAID_ASSIGN(const Revision at, start_of(store, root, options));
   Position catalog = manifest::kFirstCatalog;
   if (at) {
     BRAID_ASSIGN(const CommitLinks links, links_at(store.log, at->position));
     catalog = links.meta.catalog;
   }
-  BRAID_ASSIGN(const TableId table, table_named(root.catalogs->schema_at(catalog), row));
+  const schema::Schema& schema = root.catalogs->schema_at(catalog);
+  BRAID_ASSIGN(const std::vector<TableId> tables, tables_named(schema, row));
   RowHistory history;
-  std::optional<RowVersion> newer;
-  const auto is_full = [&] {
-    return options.limit != 0 && history.entries.size() == options.limit;
-  };
-  while (at && !is_full()) {
-    BRAID_ASSIGN(const ReadCommit read, read_commit(store, at->position));
-    BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
-    at = links.first_parent();
-    const schema::TypeRef type{table::type_of(root.catalogs->schema_at(links.meta.catalog), table),
-                               row.is_edge};
-    if (!type) break;
-    if (std::ranges::count(links.meta.tables, table, &manifest::TableCounts::table) == 0) continue;
-    auto change = change_in(store, root, read, table, row.id);
-    history.is_truncated = !change && change.error().code() == ErrorCode::history_reclaimed;
-    if (history.is_truncated) break;
-    if (!change) return std::move(change).error();
-    if (!*change) continue;
-    RowVersion version{to_info(store, root, read), type, **std::move(change), type};
-    if (links.meta.catalog == read.record.position) {
-      const schema::Catalog& earlier = *root.catalogs->at(links.meta.catalog)->previous->catalog;
-      version.earlier_type.record = table::type_of(earlier.schema(), table);
+  for (const TableId table : tables) {
+    BRAID_ASSIGN(RowHistory part, history_in_table(store, root, at, table, row, options));
+    history.is_truncated = history.is_truncated || part.is_truncated;
+    for (RowHistory::Entry& entry : part.entries) {
+      set_endpoint_types(schema, table, entry.change);
+      history.entries.push_back(std::move(entry));
     }
-    if (newer) add_entry(history, *newer, &version);
-    newer = std::move(version);
   }
-  if (newer && !is_full()) add_entry(history, *newer, nullptr);
+  std::ranges::stable_sort(history.entries, std::greater<>(),
+                           [](const RowHistory::Entry& entry) { return entry.commit.position; });
+  if (options.limit != 0 && history.entries.size() > options.limit)
+    history.entries.resize(options.limit);
   return history;
 }
 

@@ -10,10 +10,12 @@
 #include "commit/committed_rows.h"
 #include "commit/replay.h"
 #include "history/branches.h"
+#include "history/shown_rows.h"
 #include "schema/evolution.h"
 #include "state/keys.h"
 #include "state/registry.h"
 #include "table/change_set.h"
+#include "table/schemaless_row.h"
 
 namespace braid::history {
 namespace {
@@ -46,9 +48,15 @@ class ShownRows {
     out.id = change.row.id;
     out.from = change.row.src;
     out.to = change.row.dst;
-    out.after = object_of(change.row.values, *type);
+    set_endpoint_types(schema_, table, out);
+    std::optional<table::StoredRow> before;
     if (change.kind != table::ChangeKind::insert && parent_ != nullptr) {
-      BRAID_ASSIGN(const auto before, parent_->row(table, change.row.id));
+      BRAID_ASSIGN(before, parent_->row(table, change.row.id));
+    }
+    if (type->is_schemaless) {
+      describe_schemaless_change(*type, before ? &before->row : nullptr, change.row, out);
+    } else {
+      out.after = object_of(change.row.values, *type);
       if (before) {
         const table::RowImage was =
             as_row_of(before->row, *table::type_of(parent_->schema(), table), *type);
@@ -144,6 +152,67 @@ Result<std::optional<manifest::CommitRef>> last_commit_in(const log::CommitLog& 
   return found;
 }
 
+// The graph before a commit; nullopt if nothing was, or a cleanup has given it up.
+Result<std::optional<PastBranch>> parent_of(const Store& store, const manifest::Root& root,
+                                            const manifest::CommitMeta& meta) {
+  if (meta.parents.empty()) return std::optional<PastBranch>();
+  ReadAt at;
+  at.commit = meta.parents.front().id;
+  auto parent = past_branch(store, root, at);
+  if (parent) return std::optional(*std::move(parent));
+  if (parent.error().code() != ErrorCode::history_reclaimed) return std::move(parent).error();
+  return std::optional<PastBranch>();
+}
+
+/// The changes of a schemaless commit by label and edge type. Requires: its rows are in its record.
+Result<std::vector<TypeChange>> totals_by_label(const Store& store, const manifest::Root& root,
+                                                const ReadCommit& read,
+                                                const schema::Schema& schema) {
+  BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(read.record, schema));
+  std::optional<table::Image> before;
+  TypeTotals totals;
+  for (const table::TableChanges& written : changes.tables) {
+    const schema::RecordType& type = *table::type_of(schema, written.table);
+    const bool is_edge = schema.edge_type(type.id) != nullptr;
+    for (const table::RowChange& change : written.rows) {
+      if (change.kind != table::ChangeKind::remove) {
+        TypeChange& total = totals.of(table::shown_type_name(type, change.row), is_edge);
+        ++(change.kind == table::ChangeKind::insert ? total.inserted : total.updated);
+        continue;
+      }
+      if (!before) {
+        BRAID_ASSIGN(const auto parent, parent_of(store, root, *read.commit.meta));
+        if (!parent) return Error(ErrorCode::history_reclaimed, "cleanup has removed the rows");
+        before.emplace(image_of(store, parent->root, parent->branch));
+      }
+      BRAID_ASSIGN(const auto removed, before->row(type.id, change.row.id));
+      ++totals.of(table::shown_type_name(type, removed ? removed->row : change.row), is_edge)
+            .deleted;
+    }
+  }
+  return std::move(totals).take();
+}
+
+std::vector<TypeChange> totals_of(const Store& store, const manifest::Root& root,
+                                  const ReadCommit& read, const schema::Schema& schema) {
+  // Listing a commit neither reads data files nor fails: without labels it counts nodes and edges.
+  if (schema.is_schemaless() && read.commit.pins.empty()) {
+    if (auto by_label = totals_by_label(store, root, read, schema)) return *std::move(by_label);
+  }
+  TypeTotals totals;
+  for (const manifest::TableCounts& counts : read.commit.meta->tables) {
+    const schema::RecordType* type = table::type_of(schema, counts.table);
+    const bool is_edge = schema.edge_type(counts.table) != nullptr;
+    std::string name = type == nullptr ? "?" : type->name;
+    if (schema.is_schemaless()) name = is_edge ? "(edges)" : "(nodes)";
+    TypeChange& total = totals.of(name, is_edge);
+    total.inserted += counts.inserted;
+    total.updated += counts.updated;
+    total.deleted += counts.removed;
+  }
+  return std::move(totals).take();
+}
+
 }  // namespace
 
 bool is_in_history(const manifest::Branch& branch, const manifest::CommitMeta& meta,
@@ -194,12 +263,7 @@ CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCom
   info.content_hash = hex_of(meta.content_hash);
   // A schema change may store rows again, to index them, but changes none.
   if (info.surface == "schema apply") return info;
-  for (const manifest::TableCounts& counts : meta.tables) {
-    const schema::RecordType* type = table::type_of(schema, counts.table);
-    info.changes.push_back({type == nullptr ? "?" : type->name,
-                            schema.edge_type(counts.table) != nullptr, counts.inserted,
-                            counts.updated, counts.removed});
-  }
+  info.changes = totals_of(store, root, read, schema);
   return info;
 }
 
@@ -347,18 +411,6 @@ void add_operations(const commit::TransactionPart& part, CommitDetail& detail) {
   add_events(part.events, detail);
 }
 
-// The graph before a commit; nullopt if nothing was, or a cleanup has given it up.
-Result<std::optional<PastBranch>> parent_of(const Store& store, const manifest::Root& root,
-                                            const manifest::CommitMeta& meta) {
-  if (meta.parents.empty()) return std::optional<PastBranch>();
-  ReadAt at;
-  at.commit = meta.parents.front().id;
-  auto parent = past_branch(store, root, at);
-  if (parent) return std::optional(*std::move(parent));
-  if (parent.error().code() != ErrorCode::history_reclaimed) return std::move(parent).error();
-  return std::optional<PastBranch>();
-}
-
 }  // namespace
 
 Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
@@ -395,6 +447,11 @@ Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
     BRAID_TRY(append_rows(store.fragments, pin, shared, rows));
   }
   detail.rows = std::move(rows).take();
+  if (schema.is_schemaless() && !read.commit.pins.empty()) {
+    TypeTotals totals;
+    for (const RowChange& row : detail.rows) totals.count(row.type, row.is_edge, row.kind);
+    detail.info.changes = std::move(totals).take();
+  }
   return detail;
 }
 

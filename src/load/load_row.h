@@ -13,6 +13,7 @@
 
 #include "braid/value.h"
 #include "schema/types.h"
+#include "table/row_source.h"
 
 namespace braid::load {
 
@@ -27,6 +28,8 @@ struct LoadRow {
   /// Of an edge: the identities of its ends.
   std::string from;
   std::string to;
+  /// If any is set, `edge_type` is only one of the tables that the edge may belong to.
+  table::UnknownEndpoints unknown_endpoints = {};
   /// Index into the type's properties, and the value, in the order of the text. A null clears; a
   /// property that is not here keeps its value or takes its default.
   std::vector<std::pair<std::size_t, Value>> assigned;

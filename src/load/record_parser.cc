@@ -10,13 +10,14 @@
 #include "base/assert.h"
 #include "base/similar_name.h"
 #include "columnar/value_text.h"
+#include "load/schemaless_record.h"
 
 namespace braid::load {
 namespace {
 
 constexpr std::string_view kIdentity = "@id";
 
-enum class Member : std::uint8_t { type, edge, from, to, data, unknown };
+enum class Member : std::uint8_t { type, edge, from, to, from_type, to_type, data, unknown };
 
 // Each record has several: one comparison of numbers each.
 Member member_of(std::string_view name) {
@@ -26,6 +27,8 @@ Member member_of(std::string_view name) {
     return number;
   };
   if (name == "to") return Member::to;
+  if (name == "from_type") return Member::from_type;
+  if (name == "to_type") return Member::to_type;
   if (name.size() != sizeof(std::uint32_t)) return Member::unknown;
   const std::uint32_t number = number_of(name);
   if (number == number_of("type")) return Member::type;
@@ -54,6 +57,11 @@ const columnar::PropertyType& endpoint_type() {
 
 std::optional<RecordFault> RecordParser::parse(std::string_view text, LoadRow& row) {
   begin(text, row);
+  if (schema_.is_schemaless()) {
+    std::optional<RecordFault> fault = read_schemaless_record(schema_, cursor_, row);
+    end_ = cursor_.position();
+    return fault;
+  }
   if (read_alike()) return std::nullopt;
   begin(text, row);
   if (!read_record()) return std::move(fault_);
@@ -71,6 +79,7 @@ void RecordParser::begin(std::string_view text, LoadRow& row) {
   row.id.reset();
   row.from.clear();
   row.to.clear();
+  row.unknown_endpoints = {};
   row.assigned.clear();
   type_ = nullptr;
   field_.clear();
@@ -86,6 +95,7 @@ bool RecordParser::read_alike() {
   type_ = form_.type;
   row_->node_type = form_.node_type;
   row_->edge_type = form_.edge_type;
+  row_->unknown_endpoints = form_.unknown_endpoints;
   row_->is_edge = form_.edge_type != nullptr;
   std::string_view rest = text_;
   for (const Form::Part& part : form_.parts) {
@@ -159,9 +169,12 @@ void RecordParser::learn_form() {
   form_.type = type_;
   form_.node_type = row_->node_type;
   form_.edge_type = row_->edge_type;
+  form_.unknown_endpoints = row_->unknown_endpoints;
 }
 
 bool RecordParser::read_record() {
+  from_type_at_.reset();
+  to_type_at_.reset();
   JsonToken record;
   if (!cursor_.value(record)) return syntax_fault();
   if (record.kind != Kind::object) return type_fault(record, "a record is an object", "object");
@@ -173,7 +186,7 @@ bool RecordParser::read_record() {
     if (!read_member(name)) return false;
   }
   end_ = cursor_.position();
-  return check_members() && identify();
+  return check_members() && apply_endpoint_types() && identify();
 }
 
 bool RecordParser::read_member(const JsonToken& name) {
@@ -183,6 +196,8 @@ bool RecordParser::read_member(const JsonToken& name) {
     case Member::edge: return read_type(name, true);
     case Member::from: return read_string_member(name, from_at_, row_->from);
     case Member::to: return read_string_member(name, to_at_, row_->to);
+    case Member::from_type: return read_string_member(name, from_type_at_, from_type_);
+    case Member::to_type: return read_string_member(name, to_type_at_, to_type_);
     case Member::data: break;
     case Member::unknown:
       unknown(name, "type, edge, from, to or data");
@@ -222,6 +237,8 @@ const schema::RecordType* RecordParser::find_type(bool is_edge) {
   if (is_edge) {
     if (last_edge_type_ == nullptr || last_edge_type_->name != text_of_type_) {
       last_edge_type_ = schema_.edge_type(text_of_type_);
+      // The internal name of a table is not the name of a type.
+      if (last_edge_type_ != nullptr && last_edge_type_->name != text_of_type_) return nullptr;
     }
     return row_->edge_type = last_edge_type_;
   }
@@ -285,6 +302,33 @@ bool RecordParser::check_members() {  // J3
   field_ = "data";
   cursor_.seek(*std::exchange(data_left_, std::nullopt));
   return read_data();
+}
+
+bool RecordParser::apply_endpoint_types() {
+  if (row_->is_edge && row_->edge_type->table_count > 1)
+    row_->unknown_endpoints = {!from_type_at_, !to_type_at_};
+  if (!from_type_at_ && !to_type_at_) return true;
+  field_ = from_type_at_ ? "from_type" : "to_type";
+  JsonToken wrong = from_type_at_ ? *from_type_at_ : *to_type_at_;
+  if (!row_->is_edge) return unknown(wrong, "an edge, if it has from_type or to_type");
+  const auto tables = schema_.tables_of(*row_->edge_type);
+  for (const schema::EdgeType& table : tables) {
+    if (from_type_at_ && schema_.from_type(table).name != from_type_) continue;
+    if (!to_type_at_ || schema_.to_type(table).name == to_type_) {
+      type_ = row_->edge_type = &table;
+      return true;
+    }
+    field_ = "to_type";
+    wrong = *to_type_at_;
+  }
+  constexpr std::size_t kPairsShown = 8;
+  std::string pairs;
+  for (const schema::EdgeType& table : tables.first(std::min(tables.size(), kPairsShown))) {
+    pairs += fmt::format("{}{} -> {}", pairs.empty() ? "" : ", ", schema_.from_type(table).name,
+                         schema_.to_type(table).name);
+  }
+  if (tables.size() > kPairsShown) pairs += ", …";
+  return type_fault(wrong, type_->name + " does not join these node types", std::move(pairs));
 }
 
 bool RecordParser::read_data() {

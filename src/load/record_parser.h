@@ -72,6 +72,7 @@ class RecordParser {
     const schema::RecordType* type = nullptr;
     const schema::NodeType* node_type = nullptr;
     const schema::EdgeType* edge_type = nullptr;
+    table::UnknownEndpoints unknown_endpoints;
     std::vector<Part> parts;
     std::string after;
   };
@@ -91,6 +92,8 @@ class RecordParser {
   bool read_string_member(const JsonToken& name, std::optional<JsonToken>& at, std::string& out);
   bool skip_data(const JsonToken& name);
   bool check_members();
+  /// Selects the edge's table as far as `from_type` and `to_type` determine it.
+  bool apply_endpoint_types();
   bool read_data();
   bool read_data_member(const JsonToken& name);
   /// Of the name in `field_`.
@@ -128,6 +131,10 @@ class RecordParser {
   std::optional<JsonToken> type_at_;
   std::optional<JsonToken> from_at_;
   std::optional<JsonToken> to_at_;
+  std::optional<JsonToken> from_type_at_;
+  std::optional<JsonToken> to_type_at_;
+  std::string from_type_;
+  std::string to_type_;
   std::optional<JsonToken> data_at_;
   /// Where a `data` begins that came before the type; nothing once it is read.
   std::optional<std::size_t> data_left_;

@@ -23,8 +23,9 @@ namespace braid::load {
 void append_node(std::string& out, const schema::NodeType& type, std::string_view id,
                  std::span<const Value> values);
 
-/// The same for an edge.
+/// The same for an edge. The node types of its endpoints are written if they are given.
 void append_edge(std::string& out, const schema::EdgeType& type, std::string_view id,
-                 std::string_view from, std::string_view to, std::span<const Value> values);
+                 std::string_view from, std::string_view to, std::span<const Value> values,
+                 std::string_view from_type = {}, std::string_view to_type = {});
 
 }  // namespace braid::load

@@ -76,7 +76,8 @@ class Blocks {
       block = &start({row.line, row.byte});
     }
     const std::size_t before = block->rows.size_bytes();
-    block->rows.add(row.type(), row.is_edge, row.id, row.from, row.to, row.assigned);
+    block->rows.add(row.type(), row.is_edge, row.id, row.from, row.to, row.assigned,
+                    row.unknown_endpoints);
     block->places.push_back({static_cast<std::uint32_t>(row.line - block->first.line),
                              static_cast<std::uint32_t>(row.byte - block->first.byte)});
     size_bytes_ += block->rows.size_bytes() - before;

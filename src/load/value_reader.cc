@@ -10,6 +10,7 @@
 #include "columnar/base64.h"
 #include "columnar/value_codec.h"
 #include "columnar/value_text.h"
+#include "load/document_reader.h"
 
 namespace braid::load {
 namespace {
@@ -314,6 +315,7 @@ std::optional<ValueProblem> read_vector(JsonCursor& cursor, const PropertyType& 
 
 std::optional<ValueProblem> read_present(JsonCursor& cursor, const PropertyType& type,
                                          const JsonToken& token, Value& out) {
+  if (type.kind == ScalarKind::json) return read_document(cursor, token, out);
   if (type.shape == Shape::list || type.shape == Shape::vector) {
     if (token.kind != Kind::array) {
       return problem(wrong_kind(token), columnar::to_string(type), token);

@@ -9,6 +9,7 @@
 //   F32, F64      a number that does not overflow, or "NaN", "Infinity", "-Infinity"
 //   Date          "YYYY-MM-DD", or an integer: days since 1970-01-01, in the years -9999 to 9999
 //   DateTime      columnar::parse_date_time, or an integer: milliseconds since then
+//   Json          any value (document_reader.h)
 //   lists         an array; Vector(n): an array of exactly n numbers
 //   nullable      null
 // Layer: load.

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "merge/constraint_resolver.h"
 
+#include <algorithm>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/utf8.h"
+#include "columnar/document.h"
 #include "columnar/value_text.h"
 #include "load/value_reader.h"
 #include "merge/violations.h"
+#include "table/edge_tables.h"
 
 namespace braid::merge {
 namespace {
@@ -21,11 +24,16 @@ class ViolationResolver {
     using Kind = MergeConflict::Kind;
     const MergedTable& table = tables_.at(violation.type->id);
     Sides<Value> values;
+    std::string type_name = violation.type->name;
     Kind kind = Kind::kCardinalityViolation;
     if (violation.kind == Violation::Kind::kCardinality) {
       for (const Side side : {kBase, kOurs, kTheirs}) {
-        BRAID_ASSIGN(const auto edges, table.edges_from(side, violation.id));
-        values[side] = std::uint64_t{edges.size()};
+        std::uint64_t count = 0;
+        for (const schema::EdgeType* counted : counted_tables(violation)) {
+          BRAID_ASSIGN(const auto edges, tables_.at(counted->id).edges_from(side, violation.id));
+          count += edges.size();
+        }
+        values[side] = count;
       }
     } else if (violation.kind == Violation::Kind::kUnique) {
       kind = Kind::kUniqueViolation;
@@ -34,21 +42,23 @@ class ViolationResolver {
       const bool is_orphan = violation.kind == Violation::Kind::kEndpoint;
       kind = is_orphan ? Kind::kOrphanEdge : Kind::kValueConstraintViolation;
       BRAID_ASSIGN(const auto rows, table.rows(violation.id));
+      type_name = table.type_name(rows);
       for (const Side side : {kBase, kOurs, kTheirs}) {
         values[side] = is_orphan ? table.row_value(rows[side])
                                  : table.cell_value(rows[side], violation.members);
       }
     }
-    return MergeConflict{{},
-                         kind,
-                         violation.type->name,
-                         violation.type.is_edge,
-                         violation.id,
-                         violation.property(),
-                         values[kBase],
-                         values[kOurs],
-                         values[kTheirs],
-                         violation.message};
+    return MergeConflict{
+        {},
+        kind,
+        std::move(type_name),
+        violation.type.is_edge,
+        violation.id,
+        violation.property(),
+        values[kBase],
+        values[kOurs],
+        values[kTheirs],
+        violation.message + (kind == Kind::kCardinalityViolation ? "" : table.pair_note())};
   }
 
   Status apply(const Violation& violation, const ConflictResolution& resolution) {
@@ -64,12 +74,16 @@ class ViolationResolver {
           BRAID_TRY(take(table, id, winner, violation.members));
         return Unit{};
       case Violation::Kind::kEndpoint: return take_edge(table, violation.id, winner);
-      case Violation::Kind::kCardinality: return take_edges(table, violation, winner);
+      case Violation::Kind::kCardinality: return take_edges(violation, winner);
     }
     return Unit{};
   }
 
  private:
+  std::vector<const schema::EdgeType*> counted_tables(const Violation& violation) const {
+    return table::tables_with_same_source(draft_.schema(), *violation.type.edge());
+  }
+
   /// For each side, an object with the tuple of each row that the side has.
   static Result<Sides<Value>> tuples_of(const MergedTable& table, const Violation& violation) {
     Sides<Value::Object> objects;
@@ -125,11 +139,16 @@ class ViolationResolver {
   }
 
   /// The node has exactly the winner's edges, or is removed if the winner lacks it.
-  Status take_edges(const MergedTable& edges, const Violation& violation, Side winner) {
-    BRAID_ASSIGN(std::vector<std::string> ids, edges.edges_from(winner, violation.id));
-    ids.insert(ids.end(), violation.rows.begin(), violation.rows.end());
-    for (const std::string& id : ids) BRAID_TRY(take(edges, id, winner, edges.cells().front()));
-    return take(tables_.at(draft_.schema().from_type(*edges.type().edge()).id), violation.id,
+  Status take_edges(const Violation& violation, Side winner) {
+    for (const schema::EdgeType* counted : counted_tables(violation)) {
+      const MergedTable& edges = tables_.at(counted->id);
+      BRAID_ASSIGN(std::vector<std::string> ids, edges.edges_from(winner, violation.id));
+      for (const auto& [owner, id] : violation.edges) {
+        if (owner == counted->id) ids.push_back(id);
+      }
+      for (const std::string& id : ids) BRAID_TRY(take(edges, id, winner, edges.cells().front()));
+    }
+    return take(tables_.at(draft_.schema().from_type(*violation.type.edge()).id), violation.id,
                 winner, {});
   }
 
@@ -141,6 +160,11 @@ class ViolationResolver {
 
 Result<Value> resolution_value(const schema::RecordType& type, std::size_t property,
                                const Value& value) {
+  if (type.properties[property].type.kind == columnar::ScalarKind::json && !value.is_null()) {
+    BRAID_ASSIGN(Value document, columnar::canonical_document(value));
+    BRAID_TRY(table::check_assigned(type, property, document));
+    return document;
+  }
   // Read as a load would read it, so that a caller with only JSON can express every type.
   std::string json;
   columnar::append_json(json, value, {.blob_prefix = true});

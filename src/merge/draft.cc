@@ -7,6 +7,7 @@
 #include "schema/evolution.h"
 #include "state/keys.h"
 #include "table/effects.h"
+#include "table/schemaless_row.h"
 #include "table/validators.h"
 
 namespace braid::merge {
@@ -56,7 +57,14 @@ Status Draft::adopt_schema() {
     const schema::Cardinality held = is_same_source ? was->cardinality : schema::Cardinality{};
     const bool has_lower_max =
         was != nullptr && edge.cardinality.max && (!held.max || edge.cardinality.max < held.max);
-    if (edge.cardinality.min > held.min || has_lower_max) new_cardinalities_.insert(edge.id);
+    const bool may_lose_edges =
+        was != nullptr && edge.cardinality.min > 0 &&
+        std::ranges::any_of(before.tables_of(*was), [&](const schema::EdgeType& other) {
+          const schema::EdgeType* const kept = schema_.edge_type(other.id);
+          return kept == nullptr || kept->first_table != edge.first_table;
+        });
+    if (edge.cardinality.min > held.min || has_lower_max || may_lose_edges)
+      new_cardinalities_.insert(edge.id);
   }
   return Unit{};
 }
@@ -113,7 +121,13 @@ void Draft::note_dropped(const schema::RecordType& before, const schema::RecordT
     if (std::ranges::find(dropped_data_, name) == dropped_data_.end())
       dropped_data_.push_back(name);
   };
-  if (after == nullptr) return note(before.name);
+  if (after == nullptr) {
+    const schema::Schema& earlier = stored_.schema();
+    const schema::EdgeType* const edge = earlier.edge_type(before.id);
+    if (edge == nullptr || edge->table_count == 1) return note(before.name);
+    return note(before.name + " (" + earlier.from_type(*edge).name + " -> " +
+                earlier.to_type(*edge).name + ")");
+  }
   for (std::size_t i = 0; i < row.values.size(); ++i) {
     const schema::Property& property = before.properties[i];
     if (!row.values[i].is_null() && after->property(property.id) == nullptr)
@@ -178,31 +192,31 @@ Result<std::optional<std::string>> Draft::stored_holder(TableId table, std::uint
   return stored_.unique_holder(table, constraint, tuple);
 }
 
-void Draft::finish_row(const schema::RecordType& type, Row& row, Finished& out) {
+void Draft::finish_row(const schema::RecordType& type, Row& row, Finished& out,
+                       history::TypeTotals& totals) {
   const bool is_changed = row.is_changed();
   if (!is_changed && !(row.is_reindexed && row.after)) return;
   const bool is_edge = schema_.edge_type(type.id) != nullptr;
   std::vector<table::TableChanges>& tables = out.built.changes.tables;
-  if (tables.empty() || tables.back().table != type.id) {
-    tables.push_back({type.id, {}});
-    out.totals.push_back({type.name, is_edge});
-  }
+  if (tables.empty() || tables.back().table != type.id) tables.push_back({type.id, {}});
   const table::RowImage* const before = row.before ? &row.before->row : nullptr;
+  TypeChange& total =
+      totals.of(table::shown_type_name(type, row.after ? *row.after : *before), is_edge);
   hash_.replace(type, is_edge, before, row.after ? &*row.after : nullptr);
   table::RowChange& change = tables.back().rows.emplace_back();
   if (before == nullptr) {
-    out.totals.back().inserted += 1;
+    total.inserted += 1;
     change.row = *std::move(row.after);
     return;
   }
   change.previous = row.before->stamp;
   if (!row.after) {
-    out.totals.back().deleted += 1;
+    total.deleted += 1;
     change.kind = table::ChangeKind::remove;
     change.row = {before->id, before->src, before->dst, std::vector<Value>(type.properties.size())};
     return;
   }
-  out.totals.back().updated += is_changed ? 1 : 0;
+  total.updated += is_changed ? 1 : 0;
   if (before->src != row.after->src)
     out.moved_edges.push_back({type.id, before->id, before->src, state::Direction::kOut});
   if (before->dst != row.after->dst)
@@ -213,10 +227,12 @@ void Draft::finish_row(const schema::RecordType& type, Row& row, Finished& out) 
 
 Draft::Finished Draft::finish() && {
   Finished out;
+  history::TypeTotals totals;
   for (auto& [table, rows] : tables_) {
     const schema::RecordType& type = *table::type_of(schema_, table);
-    for (auto& [id, row] : rows) finish_row(type, row, out);
+    for (auto& [id, row] : rows) finish_row(type, row, out, totals);
   }
+  out.totals = std::move(totals).take();
   std::erase_if(out.totals, [](const TypeChange& total) {
     return total.inserted + total.updated + total.deleted == 0;
   });

@@ -14,6 +14,7 @@
 
 #include "braid/graph_types.h"
 #include "commit/revision_change.h"
+#include "history/shown_rows.h"
 #include "table/change_builder.h"
 #include "table/row_hash.h"
 
@@ -86,7 +87,8 @@ class Draft {
   void note_dropped(const schema::RecordType& before, const schema::RecordType* after,
                     const table::RowImage& row);
   void note_key(TableId table, std::string key);
-  void finish_row(const schema::RecordType& type, Row& row, Finished& out);
+  void finish_row(const schema::RecordType& type, Row& row, Finished& out,
+                  history::TypeTotals& totals);
 
   const table::Image& stored_;
   const schema::Schema& schema_;

@@ -192,7 +192,7 @@ Result<MergeResult> with_receipt(const history::Store& store, MergeResult result
 }
 
 Status check_resolution(const ConflictResolution& resolution,
-                        const std::vector<MergeConflict>& conflicts) {
+                        const std::vector<MergeConflict>& conflicts, const schema::Schema& schema) {
   using Kind = MergeConflict::Kind;
   const auto conflict = std::ranges::find(conflicts, resolution.conflict, &MergeConflict::id);
   if (conflict == conflicts.end()) {
@@ -203,8 +203,12 @@ Status check_resolution(const ConflictResolution& resolution,
   const bool is_about_a_value = conflict->kind == Kind::kDivergentInsert ||
                                 conflict->kind == Kind::kDivergentUpdate ||
                                 conflict->kind == Kind::kValueConstraintViolation;
+  // The name of a schemaless property may contain a comma.
+  const bool is_about_several = schema.is_schemaless()
+                                    ? conflict->is_edge && conflict->property == "from, to"
+                                    : conflict->property.find(',') != std::string::npos;
   if (resolution.choice != ConflictResolution::Choice::kValue ||
-      (is_about_a_value && conflict->property.find(',') == std::string::npos))
+      (is_about_a_value && !is_about_several))
     return Unit{};
   return Error(ErrorCode::bad_request,
                "this conflict is not about the value of one property; choose ours or theirs")
@@ -315,7 +319,7 @@ Result<PendingMerge> resolve_conflicts(const write::Writer& writer,
                plan_branch_merge(writer.store(), target, session, MergeStrategy::kManual));
   MergeSession added{session.source, session.delete_source};
   for (const ConflictResolution& resolution : resolutions) {
-    BRAID_TRY(check_resolution(resolution, plan.result.conflicts));
+    BRAID_TRY(check_resolution(resolution, plan.result.conflicts, target.image.schema()));
     added.resolutions[resolution.conflict] = session.resolutions[resolution.conflict] = resolution;
   }
   // Before it is stored, so that a value of the wrong type is refused.

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "columnar/document.h"
 #include "columnar/fields.h"
 #include "domain/merge/merge_domain.h"
 
@@ -11,14 +12,25 @@ namespace {
 
 using Choice = ConflictResolution::Choice;
 
-// A resolution is stored under its conflict's id as "ours", "theirs", or a list of one value.
-Value::Object session_fields(const MergeSession& session) {
+/// A list of the one value, or a Blob with its encoded document. Fields keep no temporal tags and
+/// nest less deeply than documents.
+Value stored_resolution(const history::CommitView& target, const Value& value) {
+  Value plain = Value::List{value};
+  if (!target.image.schema().is_schemaless() && columnar::check_fields({{""}, {plain}}))
+    return plain;
+  const Result<Value> document = columnar::canonical_document(value);
+  if (!document) return plain;
+  return Blob{columnar::encode_document(*document)};
+}
+
+// A resolution is stored under its conflict's id as "ours", "theirs", or stored_resolution().
+Value::Object session_fields(const history::CommitView& target, const MergeSession& session) {
   Value::Object fields =
       columnar::make_fields({{"source", session.source}, {"delete_source", session.delete_source}});
   for (const auto& [id, resolution] : session.resolutions) {
     fields.names.push_back(id);
     if (resolution.choice == Choice::kValue) {
-      fields.values.emplace_back(Value::List{resolution.value});
+      fields.values.push_back(stored_resolution(target, resolution.value));
     } else {
       fields.values.emplace_back(resolution.choice == Choice::kOurs ? "ours" : "theirs");
     }
@@ -43,6 +55,9 @@ Result<std::optional<MergeSession>> find_session(const history::CommitView& targ
     const auto* const list = stored.as<Value::List>();
     if (list != nullptr && list->size() == 1) {
       session.resolutions[id] = {id, Choice::kValue, list->front()};
+    } else if (const Blob* const encoded = stored.as<Blob>()) {
+      BRAID_ASSIGN(Value document, columnar::decode_document(encoded->bytes));
+      session.resolutions[id] = {id, Choice::kValue, std::move(document)};
     } else {
       session.resolutions[id] = {id, stored == Value("theirs") ? Choice::kTheirs : Choice::kOurs};
     }
@@ -51,11 +66,11 @@ Result<std::optional<MergeSession>> find_session(const history::CommitView& targ
 }
 
 DomainRequest store_session(const history::CommitView& target, const MergeSession& session) {
-  return domain::set_merge_state(target.branch.incarnation, session_fields(session));
+  return domain::set_merge_state(target.branch.incarnation, session_fields(target, session));
 }
 
 DomainRequest remove_session(const history::CommitView& target, const MergeSession& session) {
-  Value::Object fields = session_fields(session);
+  Value::Object fields = session_fields(target, session);
   for (Value& value : fields.values) value = Value();
   return domain::set_merge_state(target.branch.incarnation, std::move(fields));
 }

@@ -52,6 +52,13 @@ bool satisfies(const TypeSlot& type, const schema::InterfaceDeclaration& interfa
   });
 }
 
+Error invalid_combination(const std::string& cause) {
+  return Error(ErrorCode::schema_conflict,
+               "the schema changes of both sides do not combine into a valid schema")
+      .with("cause", cause)
+      .with("remedy", "apply the same schema on both branches, then merge again");
+}
+
 Result<schema::Schema> generate_schema(std::vector<TypeSlot>& types,
                                        const Sides<const table::SchemaVersion*>& versions) {
   Interfaces interfaces = merged_interfaces(versions);
@@ -62,22 +69,30 @@ Result<schema::Schema> generate_schema(std::vector<TypeSlot>& types,
   for (const auto& [name, declaration] : interfaces)
     document.declarations.emplace_back(declaration);
   std::string text = schema::print(document);
+  std::map<std::size_t, std::string> declarations;  // by group
+  std::set<std::pair<std::size_t, std::pair<std::size_t, std::size_t>>> tables;
   for (const bool edges : {false, true}) {
     for (std::size_t i = 0; i < types.size(); ++i) {
       if (!types[i].merged || types[i].is_edge != edges) continue;
       std::erase_if(types[i].merged->interfaces, [&](const std::string& name) {
         return !interfaces.contains(name) || !satisfies(types[i], interfaces.at(name));
       });
-      text += type_text(types, i, std::nullopt) + "\n";
+      const std::string declaration = type_text(types, i, std::nullopt);
+      const auto [first, is_first] = declarations.emplace(types[i].group, declaration);
+      if (first->second != declaration ||
+          !tables.emplace(types[i].group, types[i].merged->endpoints).second) {
+        return invalid_combination("the pairs of " + types[i].merged->name +
+                                   " have no common declaration");
+      }
+      if (is_first) text += declaration + "\n";
     }
   }
   Result<schema::Document> parsed = schema::parse(text);
   Result<schema::Schema> resolved = parsed ? schema::resolve(*std::move(parsed)) : parsed.error();
-  if (resolved) return resolved;
-  return Error(ErrorCode::schema_conflict,
-               "the schema changes of both sides do not combine into a valid schema")
-      .with("cause", resolved.error().message())
-      .with("remedy", "apply the same schema on both branches, then merge again");
+  if (!resolved) return invalid_combination(resolved.error().message());
+  if (schema::types_of(*resolved).size() != tables.size())
+    return invalid_combination("the sides disagree about the node types that an edge type joins");
+  return resolved;
 }
 
 /// Whether the merged definitions are those of one side, apart from their order.
@@ -171,9 +186,14 @@ class IdChooser {
 
 }  // namespace
 
-schema::TypeRef type_for(const schema::Schema& schema, const TypeSlot& slot) {
-  if (slot.is_edge) return {schema.edge_type(slot.merged->name), true};
-  return {schema.node_type(slot.merged->name), false};
+schema::TypeRef type_for(const schema::Schema& schema, const std::vector<TypeSlot>& slots,
+                         const TypeSlot& slot) {
+  if (!slot.is_edge) return {schema.node_type(slot.merged->name), false};
+  const auto [from, to] = slot.merged->endpoints;
+  return {schema.table_between(*schema.edge_type(slot.merged->name),
+                               *schema.node_type(slots[from].merged->name),
+                               *schema.node_type(slots[to].merged->name)),
+          true};
 }
 
 Result<std::shared_ptr<const schema::Catalog>> merged_catalog(
@@ -195,7 +215,7 @@ Result<std::shared_ptr<const schema::Catalog>> merged_catalog(
   ids.edges.resize(schema.edge_types().size());
   for (const TypeSlot& slot : types) {
     if (!slot.merged) continue;
-    const schema::TypeRef type = type_for(schema, slot);
+    const schema::TypeRef type = type_for(schema, types, slot);
     schema::StableIds::OfType& chosen =
         type.is_edge
             ? ids.edges[static_cast<std::size_t>(type.edge() - schema.edge_types().data())]

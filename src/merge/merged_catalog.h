@@ -23,6 +23,7 @@ Result<std::shared_ptr<const schema::Catalog>> merged_catalog(
     std::uint64_t next_id);
 
 /// The type of `schema` that a merged slot became.
-schema::TypeRef type_for(const schema::Schema& schema, const TypeSlot& slot);
+schema::TypeRef type_for(const schema::Schema& schema, const std::vector<TypeSlot>& slots,
+                         const TypeSlot& slot);
 
 }  // namespace braid::merge

@@ -7,6 +7,9 @@
 #include "columnar/convert.h"
 #include "columnar/value_codec.h"
 #include "history/history.h"
+#include "merge/schemaless_columns.h"
+#include "schema/schemaless.h"
+#include "table/schemaless_row.h"
 
 namespace braid::merge {
 namespace {
@@ -110,8 +113,15 @@ Result<BaseRow> MergedTable::base_row(const std::string& id) const {
   for (const Rival& rival : rivals_) {
     BRAID_ASSIGN(auto other, row_in(rival.base, id, base.row));
     if (rival.ancestor && other != base.row) {
-      BRAID_ASSIGN(const auto ancestor, row_in(*rival.ancestor, id, std::nullopt));
-      merge_agreeing(base.row, other, ancestor, cells_);
+      BRAID_ASSIGN(auto ancestor, row_in(*rival.ancestor, id, std::nullopt));
+      if (type_->is_schemaless) {
+        const SchemalessColumns columns(type_.is_edge, {&base.row, &other, &ancestor});
+        merge_agreeing(base.row, other, ancestor, columns.cells());
+        if (base.row) columns.restore(*base.row);
+        if (other) columns.restore(*other);
+      } else {
+        merge_agreeing(base.row, other, ancestor, cells_);
+      }
     }
     if (other == base.row) continue;
     if (!base.row) std::swap(base.row, other);
@@ -181,10 +191,36 @@ Result<std::vector<std::string>> MergedTable::edges_from(Side side, const std::s
   return ids;
 }
 
+std::string MergedTable::type_name(const Sides<std::optional<table::RowImage>>& rows) const {
+  for (const std::optional<table::RowImage>& row : rows) {
+    if (row) return table::shown_type_name(*type_.record, *row);
+  }
+  return type_->name;
+}
+
+std::string MergedTable::pair_note() const {
+  if (!type_.is_edge || type_.edge()->table_count == 1) return {};
+  for (const Side side : {kOurs, kTheirs}) {
+    if (!slot_.types[side]) continue;
+    const schema::Schema& schema = views_[side]->image.schema();
+    const schema::EdgeType& edge = *slot_.types[side].edge();
+    return " (" + schema.from_type(edge).name + " -> " + schema.to_type(edge).name + ")";
+  }
+  return {};
+}
+
 Value MergedTable::row_value(const std::optional<table::RowImage>& row) const {
   if (!row) return {};
-  Value::Object object = history::object_of(row->values, *type_.record);
-  if (type_.is_edge) {
+  Value::Object object = type_->is_schemaless ? table::schemaless_properties(*row)
+                                              : history::object_of(row->values, *type_.record);
+  if (type_->is_schemaless && type_.is_edge) {  // a property may be called "from"
+    object.names.insert(object.names.begin(), {"@type", "@src", "@dst"});
+    object.values.insert(object.values.begin(),
+                         {row->values[schema::kTypeProperty], row->src, row->dst});
+  } else if (type_->is_schemaless) {
+    object.names.insert(object.names.begin(), "@labels");
+    object.values.insert(object.values.begin(), row->values[schema::kLabelsProperty]);
+  } else if (type_.is_edge) {
     object.names.insert(object.names.begin(), {"from", "to"});
     object.values.insert(object.values.begin(), {row->src, row->dst});
   }

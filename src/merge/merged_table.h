@@ -63,6 +63,10 @@ class MergedTable {
   /// The ids of the edges that leave a node on one side.
   Result<std::vector<std::string>> edges_from(Side side, const std::string& node) const;
 
+  /// For a conflict: the type's name, or the labels or edge type of the first side with the row.
+  std::string type_name(const Sides<std::optional<table::RowImage>>& rows) const;
+  /// " (Person -> Post)" if the edge type has several tables, in which an id may repeat.
+  std::string pair_note() const;
   /// For a conflict: the whole row as an object, or null.
   Value row_value(const std::optional<table::RowImage>& row) const;
   /// The value of one member, or an object of several; null without a row.

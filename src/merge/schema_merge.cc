@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "columnar/convert.h"
+#include "merge/edge_groups.h"
 
 namespace braid::merge {
 namespace {
@@ -143,7 +144,9 @@ TypeDefinition merge_type(const TypeSlot& slot, AttributeMerger& merger) {
           merger.member(base, ours, theirs, &TypeDefinition::cardinality),
           ours.key,
           merge_lists(before.uniques, ours.uniques, theirs.uniques, is_removed),
-          merge_lists(before.indexes, ours.indexes, theirs.indexes, is_removed)};
+          merge_lists(before.indexes, ours.indexes, theirs.indexes, is_removed),
+          merge_lists(before.interface_pairs, ours.interface_pairs, theirs.interface_pairs,
+                      kAlwaysRemoved)};
 }
 
 /// Whether a side has changed a definition by more than its @rename_from.
@@ -151,6 +154,10 @@ template <class Slot>
 bool has_changed(const Slot& slot, Side side) {
   const auto plain = [](auto definition) {
     if (definition) definition->annotations.erase("rename_from");
+    // Other pairs of an edge type are other tables.
+    if constexpr (std::is_same_v<Slot, TypeSlot>) {
+      if (definition) definition->interface_pairs.clear();
+    }
     return definition;
   };
   return plain(slot.sides[side]) != plain(slot.sides[kBase]);
@@ -166,6 +173,7 @@ class DefinitionMerger {
 
   Status run() {
     for (std::size_t type = 0; type < types_.size(); ++type) BRAID_TRY(merge_slot(type));
+    for (TypeSlot& type : types_) drop_with_group(type);
     separate_names(types_, std::nullopt);
     for (TypeSlot& type : types_) {
       if (!type.merged || !type.is_edge) continue;
@@ -268,6 +276,51 @@ class DefinitionMerger {
     });
   }
 
+  /// Whether `keeper` has changed the table, or one property of it, or the data in it.
+  Result<bool> is_used_in_table(std::size_t type, std::optional<std::size_t> property,
+                                Side keeper) const {
+    const TypeSlot& slot = types_[type];
+    const bool is_changed = property
+                                ? has_changed(slot.properties[*property], keeper) ||
+                                      is_newly_unique(slot, *property, keeper)
+                                : has_changed(slot, keeper) || has_changed_around(type, keeper);
+    if (is_changed) return true;
+    return has_new_values_(keeper, slot, property);
+  }
+
+  bool has_group(Side side, std::size_t group) const {
+    return std::ranges::any_of(
+        types_, [&](const TypeSlot& type) { return type.group == group && type.sides[side]; });
+  }
+
+  /// The same for all tables that the other side's drop applies to.
+  Result<bool> is_used(std::size_t type, std::optional<std::size_t> property, Side keeper) const {
+    const TypeSlot& slot = types_[type];
+    const bool is_one_pair = !property && has_group(keeper == kOurs ? kTheirs : kOurs, slot.group);
+    if (is_one_pair) return is_used_in_table(type, property, keeper);
+    for (const std::size_t other : slots_in_group(types_, slot.group)) {
+      if (!types_[other].sides[keeper]) continue;
+      const std::vector<PropertySlot>& properties = types_[other].properties;
+      std::optional<std::size_t> same;
+      for (std::size_t i = 0; property && i < properties.size(); ++i) {
+        if (properties[i].index[keeper] == slot.properties[*property].index[keeper]) same = i;
+      }
+      BRAID_ASSIGN(const bool is_in_use, is_used_in_table(other, same, keeper));
+      if (is_in_use) return true;
+    }
+    return false;
+  }
+
+  /// A pair that one side added is dropped if the other side's drop of the edge type has won.
+  void drop_with_group(TypeSlot& added) {
+    if (!added.merged || added.sides[kBase]) return;
+    const Side adder = added.sides[kOurs] ? kOurs : kTheirs;
+    if (has_group(adder == kOurs ? kTheirs : kOurs, added.group)) return;
+    for (const std::size_t other : slots_in_group(types_, added.group)) {
+      if (types_[other].sides[adder] && !types_[other].merged) added.merged.reset();
+    }
+  }
+
   /// Merges the definition of a type, or of one of its properties.
   template <class Slot, class MergeBoth>
   Status merge(Slot& slot, std::size_t type, std::optional<std::size_t> property,
@@ -286,12 +339,7 @@ class DefinitionMerger {
       slot.merged = slot.sides[keeper];
       return Unit{};
     }
-    bool is_in_use =
-        has_changed(slot, keeper) || (property ? is_newly_unique(types_[type], *property, keeper)
-                                               : has_changed_around(type, keeper));
-    if (!is_in_use) {
-      BRAID_ASSIGN(is_in_use, has_new_values_(keeper, types_[type], property));
-    }
+    BRAID_ASSIGN(const bool is_in_use, is_used(type, property, keeper));
     if (!is_in_use) return Unit{};
     const char* const message = keeper == kOurs
                                     ? "theirs dropped it, and ours changed it or its data"
@@ -322,6 +370,16 @@ class DefinitionMerger {
     return Unit{};
   }
 
+  /// The slots that are one declaration with `slot`.
+  static std::vector<std::size_t> declared_with(const std::vector<PropertySlot>& /*slots*/,
+                                                std::size_t slot) {
+    return {slot};
+  }
+  static std::vector<std::size_t> declared_with(const std::vector<TypeSlot>& slots,
+                                                std::size_t slot) {
+    return slots_in_group(slots, slots[slot].group);
+  }
+
   static std::string name_key(const PropertySlot& slot) { return slot.merged->name; }
   static std::string name_key(const TypeSlot& slot) {
     return slot.is_edge ? "edge " + schema::folded_name(slot.merged->name) : slot.merged->name;
@@ -338,11 +396,15 @@ class DefinitionMerger {
       for (std::size_t i = 0; i < slots.size() && !clash; ++i) {
         if (!slots[i].merged) continue;
         const auto [first, is_new] = by_name.emplace(name_key(slots[i]), i);
-        if (!is_new) clash = {first->second, i};
+        if (!is_new && !contains(declared_with(slots, i), first->second))
+          clash = {first->second, i};
       }
       if (!clash) return;
       const Side winner = winner_of(conflicts_.report(name_conflict(slots, *clash, type)));
-      for (const std::size_t i : {clash->first, clash->second}) {
+      std::vector<std::size_t> affected = declared_with(slots, clash->first);
+      for (const std::size_t i : declared_with(slots, clash->second)) affected.push_back(i);
+      for (const std::size_t i : affected) {
+        if (!slots[i].merged) continue;
         if (slots[i].sides[winner]) {
           slots[i].merged->name = slots[i].sides[winner]->name;
           slots[i].merged->annotations.erase("rename_from");
@@ -387,7 +449,10 @@ Status merge_definitions(std::vector<TypeSlot>& types, const HasNewValues& has_n
                          const std::map<std::size_t, Side>& relaxed, Conflicts& conflicts) {
   DefinitionMerger merger(types, has_new_values, conflicts);
   BRAID_TRY(merger.run());
-  for (const auto& [type, side] : relaxed) merger.relax(type, side);
+  for (const auto& [group, side] : relaxed) {
+    for (const std::size_t type : slots_in_group(types, group)) merger.relax(type, side);
+  }
+  complete_edge_groups(types);
   return Unit{};
 }
 

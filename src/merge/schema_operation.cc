@@ -65,6 +65,13 @@ Result<std::shared_ptr<const schema::Catalog>> next_catalog(const history::Commi
   BRAID_ASSIGN(const schema::Catalog catalog,
                schema::make_catalog(text, {current.get(), target.root->catalogs->next_id()}));
   if (catalog.text() == current->text()) return current;
+  if (current->schema().is_schemaless() || catalog.schema().is_schemaless()) {
+    return Error(ErrorCode::unsupported,
+                 current->schema().is_schemaless()
+                     ? "the graph is schemaless, so it has no schema to change"
+                     : "a typed graph cannot become schemaless")
+        .with("remedy", "create a new graph with init, and load the rows into it");
+  }
   schema::StableIds ids = catalog.ids();
   std::size_t index = 0;
   for (const schema::TypeRef type : schema::types_of(catalog.schema())) {

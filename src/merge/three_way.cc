@@ -11,6 +11,7 @@
 #include "merge/constraint_resolver.h"
 #include "merge/merged_catalog.h"
 #include "merge/schema_merge.h"
+#include "merge/schemaless_columns.h"
 
 namespace braid::merge {
 namespace {
@@ -32,18 +33,35 @@ class RowMerger {
     if ((rivals_.empty() && rows_[kTheirs] == rows_[kBase]) || rows_[kTheirs] == rows_[kOurs])
       return std::move(rows_[kOurs]);
     if (rivals_.empty() && rows_[kOurs] == rows_[kBase]) return std::move(rows_[kTheirs]);
+    type_name_ = table_.type_name(rows_);
     if (!rows_[kOurs] || !rows_[kTheirs]) {
       const char* const message = rows_[kOurs] ? "theirs deleted the row, and ours updated it"
                                                : "ours deleted the row, and theirs updated it";
       return std::move(
           rows_[winner_of(report(MergeConflict::Kind::kDeleteVsUpdate, nullptr, message))]);
     }
+    if (table_.type()->is_schemaless) return merge_schemaless();
     table::RowImage merged = *rows_[kOurs];
     for (const Cell& cell : table_.cells()) BRAID_TRY(merge_cell(cell, merged));
     return MaybeRow(std::move(merged));
   }
 
  private:
+  Result<MaybeRow> merge_schemaless() {
+    std::vector<MaybeRow*> versions{&rows_[kBase], &rows_[kOurs], &rows_[kTheirs]};
+    for (MaybeRow& rival : rivals_) versions.push_back(&rival);
+    const SchemalessColumns& columns = columns_.emplace(table_.type().is_edge, versions);
+    table::RowImage merged = *rows_[kOurs];
+    for (const Cell& cell : columns.cells()) BRAID_TRY(merge_cell(cell, merged));
+    columns.restore(merged);
+    return MaybeRow(std::move(merged));
+  }
+
+  std::string cell_name(const Cell& cell) const {
+    return columns_ && cell.size() == 1 ? columns_->name(cell.front().property)
+                                        : table_.cell_name(cell);
+  }
+
   Status merge_cell(const Cell& cell, table::RowImage& merged) {
     const table::RowImage& ours = *rows_[kOurs];
     const table::RowImage& theirs = *rows_[kTheirs];
@@ -58,7 +76,9 @@ class RowMerger {
           cell.size() == 1) {
         const std::size_t property = cell.front().property;
         BRAID_ASSIGN(merged.values[property],
-                     resolution_value(*table_.type().record, property, resolution->value));
+                     columns_
+                         ? columns_->resolved_value(property, resolution->value)
+                         : resolution_value(*table_.type().record, property, resolution->value));
       }
       if (winner_of(resolution) == kOurs) return Unit{};
     }
@@ -82,14 +102,14 @@ class RowMerger {
     };
     return conflicts_.report({{},
                               kind,
-                              table_.type()->name,
+                              type_name_,
                               table_.type().is_edge,
                               id_,
-                              cell == nullptr ? "" : table_.cell_name(*cell),
+                              cell == nullptr ? "" : cell_name(*cell),
                               value(kBase),
                               value(kOurs),
                               value(kTheirs),
-                              message});
+                              message + table_.pair_note()});
   }
 
   const MergedTable& table_;
@@ -97,6 +117,9 @@ class RowMerger {
   Sides<MaybeRow> rows_;
   std::vector<MaybeRow> rivals_;
   Conflicts& conflicts_;
+  std::string type_name_;
+  /// Set while the rows of a schemaless table have one column for each label and property.
+  std::optional<SchemalessColumns> columns_;
 };
 
 class ThreeWay {
@@ -125,14 +148,14 @@ class ThreeWay {
     MergedTables tables;
     for (const TypeSlot& slot : slots) {
       if (!slot.merged) continue;
-      const schema::TypeRef type = type_for(catalog->schema(), slot);
+      const schema::TypeRef type = type_for(catalog->schema(), slots, slot);
       MergedTable& table = tables.try_emplace(type->id, slot, type, views_).first->second;
       table.add_bases(other_bases_, catalog->schema());
       BRAID_TRY(merge_rows(table, draft, conflicts));
     }
     BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft, tables, conflicts));
     if (deadlock) {
-      const auto slot = static_cast<std::size_t>(&deadlock->table->slot() - slots.data());
+      const std::size_t slot = deadlock->table->slot().group;
       if (may_relax(deadlock->table->slot(), deadlock->winner) &&
           relaxed_.emplace(slot, deadlock->winner).second)
         return std::optional<ThreeWayResult>();

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "merge/edge_groups.h"
+
 namespace braid::merge {
 namespace {
 
@@ -82,11 +84,6 @@ void define_side(TypeSlot& slot, Side side, const std::vector<std::size_t>& prop
   }
 }
 
-template <class Slot>
-const auto& definition_of(const Slot& slot, std::optional<Side> side) {
-  return side ? slot.sides[*side] : slot.merged;
-}
-
 bool is_single(const Tuple& tuple) {
   return tuple.size() == 1 && tuple.front().kind == schema::Member::Kind::property;
 }
@@ -130,6 +127,7 @@ std::vector<TypeSlot> align_schemas(const Sides<const schema::Schema*>& schemas)
         define_side(slot, side, slots_of(properties, side, sizes[side]), type_slots[side]);
     }
   }
+  group_edge_tables(slots, schemas, type_slots);
   return slots;
 }
 
@@ -155,8 +153,7 @@ std::string type_text(const std::vector<TypeSlot>& types, std::size_t slot,
   if (!definition) return {};
   std::string text = (type.is_edge ? "edge " : "node ") + definition->name;
   if (type.is_edge) {
-    text += fmt::format(": {} -> {}", definition_of(types[definition->endpoints.first], side)->name,
-                        definition_of(types[definition->endpoints.second], side)->name);
+    text += ": " + pairs_text(types, type.group, side);
     if (definition->cardinality.limits())
       text += " " + schema::cardinality_text(definition->cardinality);
   }

@@ -28,6 +28,14 @@ struct PropertyDefinition {
 /// Member::property is a slot.
 using Tuple = std::vector<schema::Member>;
 
+/// An endpoint as an edge type declares it: an interface, or else the slot of a node type.
+struct DeclaredEnd {
+  std::string interface;
+  std::size_t node = 0;
+  friend bool operator==(const DeclaredEnd&, const DeclaredEnd&) = default;
+};
+using DeclaredPair = std::pair<DeclaredEnd, DeclaredEnd>;
+
 /// Without the properties.
 struct TypeDefinition {
   std::string name;
@@ -39,6 +47,8 @@ struct TypeDefinition {
   Tuple key;
   std::vector<Tuple> uniques;
   std::vector<Tuple> indexes;
+  /// Of an edge type: the declared pairs that name an interface.
+  std::vector<DeclaredPair> interface_pairs = {};
   friend bool operator==(const TypeDefinition&, const TypeDefinition&) = default;
 };
 
@@ -50,13 +60,22 @@ struct PropertySlot {
   std::optional<PropertyDefinition> merged;
 };
 
+/// One table.
 struct TypeSlot {
+  /// The first slot of the type. Only the tables of one edge type share it (edge_groups.h).
+  std::size_t group = 0;
   bool is_edge = false;
   Sides<schema::TypeRef> types;
   Sides<std::optional<TypeDefinition>> sides;
   std::vector<PropertySlot> properties;
   std::optional<TypeDefinition> merged;
 };
+
+/// The definition of one side, or the merged one for nullopt.
+template <class Slot>
+const auto& definition_of(const Slot& slot, std::optional<Side> side) {
+  return side ? slot.sides[*side] : slot.merged;
+}
 
 /// The types of all sides with `merged` unset: ours in order, then the others.
 std::vector<TypeSlot> align_schemas(const Sides<const schema::Schema*>& schemas);

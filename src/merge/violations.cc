@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "history/diff.h"
+#include "table/edge_tables.h"
 #include "table/effects.h"
 
 namespace braid::merge {
@@ -155,15 +156,27 @@ class TypeCheck {
   Status check_cardinality() {
     const schema::Cardinality& allowed = type_.edge()->cardinality;
     const schema::NodeType& nodes = end_type(Direction::kOut);
-    std::multimap<std::string_view, std::string_view> drafted;
-    for (const auto& [id, row] : rows_) {
-      if (row.after) drafted.emplace(row.after->src, id);
+    const auto tables = table::tables_with_same_source(draft_.schema(), *type_.edge());
+    if (tables.front() != type_.edge()) return Unit{};  // the check of the first table covers all
+    std::multimap<std::string_view, std::pair<TableId, std::string_view>> drafted;
+    std::set<std::string> sources;
+    for (const schema::EdgeType* counted : tables) {
+      for (const auto& [id, row] : draft_.rows(counted->id)) {
+        if (row.after)
+          drafted.emplace(row.after->src, std::pair(counted->id, std::string_view(id)));
+      }
+      BRAID_ASSIGN(auto more, TypeCheck(draft_, {counted, true}, out_).sources_to_check());
+      sources.merge(more);
     }
-    BRAID_ASSIGN(const std::set<std::string> sources, sources_to_check());
     for (const std::string& source : sources) {
-      BRAID_ASSIGN(std::vector<std::string> edges,
-                   draft_.stored_edges(type_->id, source, Direction::kOut));
-      std::erase_if(edges, [&](const std::string& id) { return rows_.contains(id); });
+      std::vector<std::pair<TableId, std::string>> edges;
+      for (const schema::EdgeType* counted : tables) {
+        BRAID_ASSIGN(auto stored, draft_.stored_edges(counted->id, source, Direction::kOut));
+        for (std::string& id : stored) {
+          if (!draft_.rows(counted->id).contains(id))
+            edges.emplace_back(counted->id, std::move(id));
+        }
+      }
       for (auto [edge, end] = drafted.equal_range(source); edge != end; ++edge)
         edges.emplace_back(edge->second);
       if (edges.size() >= allowed.min && (!allowed.max || edges.size() <= *allowed.max)) continue;
@@ -177,8 +190,9 @@ class TypeCheck {
                       type_,
                       source,
                       {},
-                      std::move(edges),
-                      std::move(message)});
+                      {},
+                      std::move(message),
+                      std::move(edges)});
     }
     return Unit{};
   }

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "merge/draft.h"
@@ -24,9 +25,11 @@ struct Violation {
   std::string id;
   /// The members whose values break the constraint; none for kEndpoint and kCardinality.
   std::vector<schema::Member> members = {};
-  /// For kUnique, all rows with the tuple. For kCardinality, the edges that leave the node.
+  /// For kUnique, all rows with the tuple.
   std::vector<std::string> rows = {};
   std::string message = {};
+  /// For kCardinality, the edges that leave the node, each with its table.
+  std::vector<std::pair<TableId, std::string>> edges = {};
 
   /// The members' names, separated by commas.
   std::string property() const;

@@ -79,6 +79,19 @@ auto predecessor(const Declared& declared, const Find& find) {
   return renamed != nullptr ? renamed : namesake;
 }
 
+/// Where an edge type has or had several tables, each continues the one between the same node
+/// types.
+const EdgeType* previous_table(const Schema& previous, const EdgeType& edge, const StableIds& ids) {
+  const EdgeType* const before = predecessor(edge, [&](std::string_view name) {
+    const EdgeType* const found = previous.edge_type(name);
+    return found != nullptr && found->name == name ? found : nullptr;
+  });
+  if (before == nullptr || (before->table_count == 1 && edge.table_count == 1)) return before;
+  const NodeType* const from = previous.node_type(ids.nodes[edge.from].id);
+  const NodeType* const to = previous.node_type(ids.nodes[edge.to].id);
+  return from != nullptr && to != nullptr ? previous.table_between(*before, *from, *to) : nullptr;
+}
+
 /// Draws from the counter, and remembers which identities of the previous catalog went on.
 class Assigner {
  public:
@@ -86,11 +99,9 @@ class Assigner {
 
   std::uint64_t next_id() const { return next_id_; }
 
-  /// `find` gives the previous type of a name, or nullptr.
-  template <class Find>
-  Result<StableIds::OfType> assign(const RecordType& type, const Find& find) {
+  /// `before`: the table that `type` continues, or nullptr.
+  Result<StableIds::OfType> assign(const RecordType& type, const RecordType* before) {
     StableIds::OfType out;
-    const RecordType* before = predecessor(type, find);
     BRAID_ASSIGN(const std::uint64_t id, continued_or_drawn(before, type.name, type.span));
     out.id = TableId{id};
     for (const Property& property : type.properties) {
@@ -193,16 +204,15 @@ Result<Catalog> assign_identities(Schema schema, const IdentityOptions& options)
   Assigner assigner(previous == nullptr ? first : std::max(first, previous->next_id()));
   StableIds ids;
   for (const NodeType& type : schema.node_types()) {
-    BRAID_ASSIGN(ids.nodes.emplace_back(),
-                 assigner.assign(type, [previous](std::string_view name) -> const NodeType* {
-                   return previous == nullptr ? nullptr : previous->schema().node_type(name);
-                 }));
+    const NodeType* const before = predecessor(type, [previous](std::string_view name) {
+      return previous == nullptr ? nullptr : previous->schema().node_type(name);
+    });
+    BRAID_ASSIGN(ids.nodes.emplace_back(), assigner.assign(type, before));
   }
   for (const EdgeType& type : schema.edge_types()) {
-    BRAID_ASSIGN(ids.edges.emplace_back(),
-                 assigner.assign(type, [previous](std::string_view name) -> const EdgeType* {
-                   return previous == nullptr ? nullptr : previous->schema().edge_type(name);
-                 }));
+    const EdgeType* const before =
+        previous == nullptr ? nullptr : previous_table(previous->schema(), type, ids);
+    BRAID_ASSIGN(ids.edges.emplace_back(), assigner.assign(type, before));
   }
   ids.next_id = assigner.next_id();
   return Catalog::make(std::move(schema), ids);

@@ -105,8 +105,10 @@ class TypeComparison {
 
   void add(Kind kind, const std::string& property, std::string before, std::string after) {
     if (before == after) return;
-    out_.push_back(
-        {kind, later_->name, later_.is_edge, property, std::move(before), std::move(after)});
+    SchemaChange change{kind,     later_->name,      later_.is_edge,
+                        property, std::move(before), std::move(after)};
+    const bool may_repeat = later_.is_edge && later_.edge()->table_count > 1;
+    if (!may_repeat || std::ranges::count(out_, change) == 0) out_.push_back(std::move(change));
   }
 
   void run() {
@@ -220,6 +222,11 @@ std::string endpoints_text(const Schema& schema, const EdgeType& edge) {
   return schema.from_type(edge).name + " -> " + schema.to_type(edge).name;
 }
 
+std::vector<TypeRef> without_edges(std::vector<TypeRef> types) {
+  std::erase_if(types, [](TypeRef type) { return type.is_edge; });
+  return types;
+}
+
 std::string heading_text(const Schema& schema, TypeRef type) {
   if (!type.is_edge) return "node " + type->name;
   return fmt::format("edge {}: {}", type->name, endpoints_text(schema, *type.edge()));
@@ -235,9 +242,15 @@ std::vector<TypeRef> types_of(const Schema& schema) {
 }
 
 Pairing pair_types(const std::vector<TypeRef>& earlier, const std::vector<TypeRef>& later) {
-  const auto is_alike = [](TypeRef a, TypeRef b) {
-    return a.is_edge == b.is_edge && has_same_key(*a.record, *b.record) &&
-           has_same_key(*b.record, *a.record);
+  std::optional<Pairing> nodes;
+  const auto joins_same_pair = [&](const EdgeType& a, const EdgeType& b) {
+    if (a.table_count == 1 && b.table_count == 1) return true;  // its endpoints may change
+    if (!nodes) nodes = pair_types(without_edges(earlier), without_edges(later));
+    return (*nodes)[b.from] == a.from && (*nodes)[b.to] == a.to;
+  };
+  const auto is_alike = [&](TypeRef a, TypeRef b) {
+    return a.is_edge == b.is_edge && (!a.is_edge || joins_same_pair(*a.edge(), *b.edge())) &&
+           has_same_key(*a.record, *b.record) && has_same_key(*b.record, *a.record);
   };
   return pair_up(
       earlier, later, [](TypeRef a, TypeRef b) { return a->id == b->id; },

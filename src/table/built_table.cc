@@ -102,7 +102,8 @@ void BuiltTable::take_out_unchanged() {
   rows_.ordinals.resize(kept);
 }
 
-Status BuiltTable::remove_others(const Image& image, RowHash& hash, RowCounts& counts) {
+Status BuiltTable::remove_others(const Image& image, RowHash& hash, RowCounts& counts,
+                                 const std::function<bool(const RowImage&)>& is_replaced) {
   PendingRows::Table all;
   all.type = type_;
   std::size_t next = 0;
@@ -117,7 +118,7 @@ Status BuiltTable::remove_others(const Image& image, RowHash& hash, RowCounts& c
     take_until(id);
     const bool stays = (next < rows_.changes.size() && rows_.changes[next].row.id == id) ||
                        std::binary_search(unchanged_.begin(), unchanged_.end(), id);
-    if (stays) return Unit{};
+    if (stays || !is_replaced(stored.row)) return Unit{};
     hash.replace(*type_, is_edge_, &stored.row, nullptr);
     (is_edge_ ? counts.edges_deleted : counts.nodes_deleted) += 1;
     RowImage gone{id, stored.row.src, stored.row.dst, {}};

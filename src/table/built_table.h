@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -55,8 +56,9 @@ class BuiltTable {
   /// id.
   void sort();
   std::optional<Failure>& failure() { return failure_; }
-  /// What the image has besides goes. Requires: sort(), and no failure.
-  Status remove_others(const Image& image, RowHash& hash, RowCounts& counts);
+  /// Removes the other rows of the image that `is_replaced` selects. Requires: sort(), no failure.
+  Status remove_others(const Image& image, RowHash& hash, RowCounts& counts,
+                       const std::function<bool(const RowImage&)>& is_replaced);
   PendingRows::Table& rows() { return rows_; }
 
  private:

@@ -4,16 +4,19 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/assert.h"
+#include "columnar/document_text.h"
 #include "columnar/value_codec.h"
 #include "columnar/value_text.h"
 #include "state/keys.h"
 #include "table/built_table.h"
 #include "table/row_hash.h"
+#include "table/schemaless_row.h"
 #include "table/validators.h"
 
 namespace braid::table {
@@ -74,7 +77,16 @@ Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& st
   }
   change.kind = ChangeKind::update;
   change.previous = stored.stamp;
-  if (mode == WriteMode::merge) {
+  if (write.type->is_schemaless) {
+    if (write.is_edge && labels_or_type(change.row) != labels_or_type(stored.row)) {
+      return row_error(ErrorCode::key_conflict,
+                       fmt::format("the edge \"{}\" already has the type {}", stored.row.id,
+                                   shown_type_name(*write.type, stored.row)),
+                       *write.type, write.ordinal, stored.row.id)
+          .with("remedy", "give the new edge another id");
+    }
+    complete_schemaless_row(change.row, mode == WriteMode::merge ? &stored.row : nullptr);
+  } else if (mode == WriteMode::merge) {
     RowImage merged = stored.row;
     for (const auto& [index, value] : write.assigned) {
       merged.values[index] = change.row.values[index];
@@ -172,6 +184,7 @@ class alignas(kCacheLineBytes) Part {
     }
     BRAID_ASSIGN(const auto pointer, stored_->find_stored(table, change.row.id));
     if (!pointer) {
+      if (write.type->is_schemaless) complete_schemaless_row(change.row, nullptr);
       BRAID_TRY(validate_row({*write.type, change, write.ordinal}));
       count(write, nullptr, change);
       return true;
@@ -267,6 +280,52 @@ std::optional<Failure> build_tables(std::vector<Part>& parts, Tables& tables,
   return failure;
 }
 
+Status check_plain_json(const Value& value) {
+  const Value* const found = columnar::find_non_json(value);
+  if (found == nullptr) return Unit{};
+  const std::string actual =
+      found->is<double>() ? "a number that is not finite" : columnar::describe(*found);
+  return Error(ErrorCode::type_error, "a Json value cannot contain " + actual)
+      .with("expected", "Json")
+      .with("actual", actual)
+      .with("remedy", "convert it to a string");
+}
+
+/// An overwrite replaces an edge type in all of its tables.
+void add_other_tables_of_edge_types(const schema::Schema& schema, Tables& tables) {
+  for (const schema::EdgeType& edge : schema.edge_types()) {
+    if (edge.table_count == 1 || !tables.contains(edge.id)) continue;
+    for (const schema::EdgeType& other : schema.tables_of(edge))
+      tables.try_emplace(other.id, other, true);
+  }
+}
+
+/// Selects the stored rows that an overwrite replaces. In a schemaless graph they are those that
+/// share a label or edge type with a loaded row. Having no label counts as one more label.
+std::function<bool(const RowImage&)> overwritten_rows(const RowSource& rows,
+                                                      const schema::RecordType& type) {
+  if (!type.is_schemaless) return [](const RowImage&) { return true; };
+  const auto groups_of = [](const RowImage& row) {
+    std::vector<std::string> names = labels_or_type(row);
+    if (names.empty()) names.emplace_back();
+    return names;
+  };
+  std::set<std::string> loaded;
+  RowWrite write;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (rows.type(i).id != type.id) continue;
+    rows.read(i, write);
+    RowImage row;
+    row.values.resize(type.properties.size());
+    for (auto& [index, value] : write.assigned) row.values[index] = std::move(value);
+    for (std::string& name : groups_of(row)) loaded.insert(std::move(name));
+  }
+  return [groups_of, names = std::move(loaded)](const RowImage& row) {
+    return std::ranges::any_of(groups_of(row),
+                               [&](const std::string& name) { return names.contains(name); });
+  };
+}
+
 }  // namespace
 
 Status make_row(RowWrite& write, RowImage& row) {
@@ -277,6 +336,9 @@ Status make_row(RowWrite& write, RowImage& row) {
 Status check_assigned(const schema::RecordType& type, std::size_t property, const Value& value) {
   if (value.is_null()) return Unit{};
   Status fits = columnar::check_value(type.properties[property].type, value);
+  if (fits && type.properties[property].type.kind == columnar::ScalarKind::json &&
+      !type.is_schemaless)
+    fits = check_plain_json(value);
   if (fits) return fits;
   return std::move(fits)
       .error()
@@ -365,10 +427,12 @@ Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& op
   std::vector<std::string> edge_keys;
   for (Part& part : parts) part.take(out, hash, edge_keys);
   append(std::move(edge_keys), out.footprint.keys);
+  if (options.mode == WriteMode::overwrite) add_other_tables_of_edge_types(image.schema(), tables);
   for (auto& [id, table] : tables) {
     if (options.mode == WriteMode::overwrite) {
       out.footprint.tables.push_back(id);
-      BRAID_TRY(table.remove_others(image, hash, out.counts));
+      BRAID_TRY(table.remove_others(image, hash, out.counts,
+                                    overwritten_rows(rows, *type_of(image.schema(), id))));
     }
     if (!table.rows().changes.empty()) pending.add_table(id, std::move(table.rows()));
   }

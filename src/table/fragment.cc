@@ -314,6 +314,11 @@ Result<FragmentRow> Fragment::row_of(const arrow::RecordBatch& batch, std::size_
     const auto& column = columns_.properties[i];
     if (!column) continue;
     out.row.values[i] = arrow::value_at(batch.column(*column), type_->properties[i].type, row);
+    if (out.row.values[i].is_null() &&
+        type_->properties[i].type.kind == columnar::ScalarKind::json &&
+        !batch.column(*column).is_null(row)) {
+      return Error(ErrorCode::corrupt, "a Json value in a fragment is malformed");
+    }
   }
   const auto number_in = [&](std::size_t column) {
     return batch.column(column).values<std::uint64_t>()[row];

@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "columnar/value_codec.h"
 #include "state/keys.h"
+#include "table/edge_tables.h"
 
 namespace braid::table {
 namespace {
@@ -119,6 +120,24 @@ Status MutationBuilder::insert(const RowWrite& row) {
   }
   found.now = std::move(made);
   return Unit{};
+}
+
+Status MutationBuilder::insert_resolving_endpoints(const RowWrite& row) {
+  const schema::EdgeType* const edge = image_.schema().edge_type(row.type->id);
+  if (edge == nullptr || edge->table_count == 1) return insert(row);
+  const auto exists = [this](TableId nodes, std::string_view id) -> Result<bool> {
+    read_key(nodes, id);
+    const Pending& rows = pending(nodes);
+    if (const auto found = rows.find(id); found != rows.end()) return found->second.has_value();
+    BRAID_ASSIGN(const auto stored, image_.find(nodes, id));
+    return stored.has_value();
+  };
+  RowWrite resolved = row;
+  BRAID_ASSIGN(
+      resolved.type,
+      choose_edge_table(image_.schema(), row, {.source = true, .target = true}, exists,
+                        R"(create the edge in Cypher, or load it with "from_type" and "to_type")"));
+  return insert(resolved);
 }
 
 Status MutationBuilder::bring_back(const Table& table, Before& before) {

@@ -43,6 +43,9 @@ class MutationBuilder {
   /// type a new row, with row.fresh_id unless row.id is given; `key_conflict` if it is there.
   /// Errors: as build_changes().
   Status insert(const RowWrite& row);
+  /// As insert(), but `row.type` may be any table of an edge type: the table is chosen by the types
+  /// in which the endpoints exist now. Errors: also those of choose_edge_table().
+  Status insert_resolving_endpoints(const RowWrite& row);
   /// Sets the assigned properties, by index; null clears. `constraint_violation` {constraint: key}
   /// for another value of a member of the row's key, `type_error`, `not_found`.
   Status update(TableId table, std::string_view id,

@@ -17,6 +17,8 @@ namespace {
 constexpr std::uint8_t kIsEdge = 1;
 constexpr std::uint8_t kIdGiven = 2;
 constexpr std::uint8_t kIdDrawn = 4;
+constexpr std::uint8_t kSourceUnknown = 8;
+constexpr std::uint8_t kTargetUnknown = 16;
 
 using UlidBytes = decltype(Ulid::bytes);
 
@@ -33,14 +35,15 @@ std::uint64_t PackedBlock::number_of(const schema::RecordType& type) {
 
 void PackedBlock::add(const schema::RecordType& type, bool is_edge,
                       const std::optional<std::string>& id, std::string_view src,
-                      std::string_view dst, const Assigned& assigned) {
+                      std::string_view dst, const Assigned& assigned, UnknownEndpoints unknown) {
   BRAID_ASSERT(bytes_.size() <= std::numeric_limits<std::uint32_t>::max());
   begins_.push_back(static_cast<std::uint32_t>(bytes_.size()));
   const bool is_drawn = !id && !type.is_keyed();
   undrawn_ += is_drawn ? 1 : 0;
   base::ByteWriter writer(std::move(bytes_));
-  writer.u8(static_cast<std::uint8_t>((is_edge ? kIsEdge : 0) | (id ? kIdGiven : 0) |
-                                      (is_drawn ? kIdDrawn : 0)));
+  writer.u8(static_cast<std::uint8_t>(
+      (is_edge ? kIsEdge : 0) | (id ? kIdGiven : 0) | (is_drawn ? kIdDrawn : 0) |
+      (unknown.source ? kSourceUnknown : 0) | (unknown.target ? kTargetUnknown : 0)));
   if (is_drawn) writer.array(UlidBytes{});
   writer.varint(number_of(type));
   if (id) writer.bytes(*id);
@@ -53,6 +56,26 @@ void PackedBlock::add(const schema::RecordType& type, bool is_edge,
     writer.varint(index * 2 + (value.is_null() ? 1 : 0));
     if (!value.is_null()) columnar::encode_value(writer, type.properties[index].type, value);
   }
+  bytes_ = std::move(writer).take();
+}
+
+UnknownEndpoints PackedBlock::unknown_endpoints(std::size_t index) const {
+  const auto flags = static_cast<std::uint8_t>(bytes_[begins_[index]]);
+  return {(flags & kSourceUnknown) != 0, (flags & kTargetUnknown) != 0};
+}
+
+void PackedBlock::add_as(const schema::RecordType& type, const PackedBlock& from,
+                         std::size_t index) {
+  const std::size_t end = index + 1 < from.size() ? from.begins_[index + 1] : from.bytes_.size();
+  base::ByteReader reader(std::string_view(from.bytes_).substr(0, end).substr(from.begins_[index]));
+  begins_.push_back(static_cast<std::uint32_t>(bytes_.size()));
+  base::ByteWriter writer(std::move(bytes_));
+  const std::uint8_t flags = reader.u8();
+  writer.u8(static_cast<std::uint8_t>(flags & (kIsEdge | kIdGiven | kIdDrawn)));
+  if ((flags & kIdDrawn) != 0) writer.raw(reader.raw(sizeof(UlidBytes)));
+  reader.varint();  // the earlier type
+  writer.varint(number_of(type));
+  writer.raw(reader.raw(reader.remaining()));
   bytes_ = std::move(writer).take();
 }
 

@@ -40,6 +40,13 @@ struct RowWrite {
   std::size_t ordinal = 0;
 };
 
+/// The endpoints of an edge whose node types must still be found from their ids (edge_tables.h).
+struct UnknownEndpoints {
+  bool source = false;
+  bool target = false;
+  bool any() const { return source || target; }
+};
+
 class RowSource {
  public:
   virtual ~RowSource() = default;
@@ -70,7 +77,13 @@ class PackedBlock {
   /// Of an unkeyed type, a row without `id` keeps room for one that draw_ids() fills in; of a keyed
   /// type, `id` may be left out. Requires: values of their types; `type` outlives the block.
   void add(const schema::RecordType& type, bool is_edge, const std::optional<std::string>& id,
-           std::string_view src, std::string_view dst, const Assigned& assigned);
+           std::string_view src, std::string_view dst, const Assigned& assigned,
+           UnknownEndpoints unknown = {});
+  /// Requires: index < size().
+  UnknownEndpoints unknown_endpoints(std::size_t index) const;
+  /// Adds a row of another block under `type`, which has the same properties. Its endpoint types
+  /// count as known.
+  void add_as(const schema::RecordType& type, const PackedBlock& from, std::size_t index);
   /// Calls `draw` for each row that needs an id, in order.
   void draw_ids(const std::function<Ulid()>& draw);
   /// How many rows were added that need one.

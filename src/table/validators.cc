@@ -13,7 +13,9 @@
 #include "base/utf8.h"
 #include "columnar/value_text.h"
 #include "state/keys.h"
+#include "table/edge_tables.h"
 #include "table/effects.h"
+#include "table/schemaless_row.h"
 
 namespace braid::table {
 namespace {
@@ -129,7 +131,8 @@ Status validate_endpoint(const PendingRows& rows, const RowRef& edge,
   const Error error =
       violation("endpoint",
                 fmt::format("there is no {} \"{}\" for the edge {} to {}", node_type.name, id,
-                            edge.type.name, which == "from" ? "leave" : "reach"),
+                            shown_type_name(edge.type, edge.change.row),
+                            which == "from" ? "leave" : "reach"),
                 edge)
           .with("field", std::string(which))
           .with("value", std::string(id));
@@ -213,27 +216,36 @@ class CardinalityCheck {
       : rows_(rows),
         type_(type),
         from_(rows.image().schema().from_type(type)),
-        edges_(rows.table(type.id)),
+        tables_(tables_with_same_source(rows.image().schema(), type)),
         nodes_(type.cardinality.min > 0 ? rows.table(from_.id) : nullptr),
-        index_((edges_ ? edges_->changes.size() : 0) + (nodes_ ? nodes_->changes.size() : 0)) {}
+        index_(changed_edges() + (nodes_ ? nodes_->changes.size() : 0)) {}
 
   Status run(Footprint& footprint) {
-    if (edges_ != nullptr) count_edges();
+    if (tables_.front() != &type_) return Unit{};  // the check of the first table covers all
+    for (const schema::EdgeType* table : tables_) {
+      if (const PendingRows::Table* edges = rows_.table(table->id)) count_edges(*edges);
+    }
     if (nodes_ != nullptr) add_new_nodes();
     if (touched_.empty()) return Unit{};
     const bool by_source = touched_.size() <= kSourcesNotedMax;
-    if (!by_source) footprint.tables.push_back(type_.id);
+    for (const schema::EdgeType* table : tables_) {
+      if (!by_source) footprint.tables.push_back(table->id);
+    }
     const bool removes_nodes = rows_.removes_of(from_.id);
     for (const Touched& source : touched_) {
       if (removes_nodes) {
         const RowChange* node = rows_.find(from_.id, source.id);
         if (node != nullptr && node->kind == ChangeKind::remove) continue;
       }
-      if (by_source) {
-        footprint.keys.push_back(state::adjacency_endpoint_prefix(
-            state::Direction::kOut, type_.id, rows_.image().branch(), source.id));
+      std::uint64_t before = 0;
+      for (const schema::EdgeType* table : tables_) {
+        if (by_source) {
+          footprint.keys.push_back(state::adjacency_endpoint_prefix(
+              state::Direction::kOut, table->id, rows_.image().branch(), source.id));
+        }
+        BRAID_ASSIGN(const std::uint64_t stored, rows_.out_degree(table->id, source.id));
+        before += stored;
       }
-      BRAID_ASSIGN(const std::uint64_t before, rows_.out_degree(type_.id, source.id));
       const auto degree =
           static_cast<std::uint64_t>(static_cast<std::int64_t>(before) + source.change);
       if (!admits(type_.cardinality, degree)) return refuse(source, degree);
@@ -260,13 +272,21 @@ class CardinalityCheck {
     return touched_[number];
   }
 
-  void count_edges() {
-    for (std::size_t at = 0; at < edges_->changes.size(); ++at) {
-      const RowChange& edge = edges_->changes[at];
+  std::size_t changed_edges() const {
+    std::size_t count = 0;
+    for (const schema::EdgeType* table : tables_) {
+      if (const PendingRows::Table* edges = rows_.table(table->id)) count += edges->changes.size();
+    }
+    return count;
+  }
+
+  void count_edges(const PendingRows::Table& edges) {
+    for (std::size_t at = 0; at < edges.changes.size(); ++at) {
+      const RowChange& edge = edges.changes[at];
       Touched& source = touch(edge.row.src);
       if (edge.kind == ChangeKind::insert) source.change += 1;
       if (edge.kind == ChangeKind::remove) source.change -= 1;
-      source.table = edges_;
+      source.table = &edges;
       source.at = at;
     }
   }
@@ -295,7 +315,7 @@ class CardinalityCheck {
   const PendingRows& rows_;
   const schema::EdgeType& type_;
   const schema::NodeType& from_;
-  const PendingRows::Table* edges_;
+  std::vector<const schema::EdgeType*> tables_;
   /// Those that need an edge.
   const PendingRows::Table* nodes_;
   TextIndex index_;
@@ -323,10 +343,11 @@ Status validate_removed_ends(const PendingRows& rows, const schema::EdgeType& ty
     if (!loses_from && !(to_goes && is_removed(rows, to.id, edge.row.dst))) return Unit{};
     const schema::NodeType& node_type = loses_from ? from : to;
     const std::string& node = loses_from ? edge.row.src : edge.row.dst;
-    return row_error(ErrorCode::constraint_violation,
-                     fmt::format("{} \"{}\" would go while the {} \"{}\" ends there",
-                                 node_type.name, node, type.name, edge.row.id),
-                     type, kNoOrdinal, edge.row.id)
+    return row_error(
+               ErrorCode::constraint_violation,
+               fmt::format("{} \"{}\" would go while the {} \"{}\" ends there", node_type.name,
+                           node, shown_type_name(type, edge.row), edge.row.id),
+               type, kNoOrdinal, edge.row.id)
         .with("constraint", "endpoint")
         .with("field", loses_from ? "from" : "to")
         .with("value", node);
@@ -506,6 +527,10 @@ Status validate_row(const RowRef& row) {
         .with("field", type.properties[i].name)
         .with("expected", columnar::to_string(type.properties[i].type));
   }
+  for (std::size_t i = 0; type.is_schemaless && i < values.size(); ++i) {
+    const Status valid = check_schemaless_column(i, values[i]);
+    if (!valid) return valid.error().with("field", type.properties[i].name);
+  }
   for (const schema::Range& range : type.ranges) {
     const Value& value = values[range.property];
     if (value.is_null() || in_range(range, value)) continue;
@@ -557,7 +582,8 @@ Status validate_image(const PendingRows& rows, Footprint& footprint, const env::
   }
   for (const schema::EdgeType& type : schema.edge_types()) {
     if (!type.cardinality.limits()) continue;
-    if (rows.table(type.id) == nullptr && rows.table(schema.from_type(type).id) == nullptr)
+    if (type.table_count == 1 && rows.table(type.id) == nullptr &&
+        rows.table(schema.from_type(type).id) == nullptr)
       continue;
     checks.add([&](Footprint& read) { return CardinalityCheck(rows, type).run(read); });
   }

@@ -11,6 +11,7 @@
 #include "commit/conditions.h"
 #include "history/branches.h"
 #include "write/branch_operation.h"
+#include "write/load_endpoints.h"
 #include "write/load_input.h"
 #include "write/load_pieces.h"
 #include "write/staged_write.h"
@@ -68,7 +69,7 @@ constexpr std::uint64_t kWholeRowsMax = std::uint64_t{4} << 20;
 class LoadAttempts {
  public:
   /// The rows point into `catalog`.
-  LoadAttempts(const Gateway& gateway, const LoadOptions& options, const LoadRows& rows,
+  LoadAttempts(const Gateway& gateway, const LoadOptions& options, LoadRows& rows,
                std::shared_ptr<const schema::Catalog> catalog, const table::BuildOptions& build)
       : writer_(gateway.writer()),
         gateway_(gateway),
@@ -79,7 +80,10 @@ class LoadAttempts {
 
   Result<commit::Outcome> run(commit::MutationBatch& batch,
                               std::shared_ptr<const manifest::Root> root) {
-    const auto commit = [this](commit::PreparedChange& change, const table::Image& image) {
+    const auto commit = [this](commit::PreparedChange& change,
+                               const table::Image& image) -> Result<commit::Outcome> {
+      if (rows_.has_unknown_endpoints())
+        BRAID_TRY(resolve_endpoint_types(rows_, image, build_, writer_.env().random.u64()));
       change.reliance = reliance(image.schema());
       return is_one_piece(image.schema()) ? commit_whole(change, image)
                                           : commit_pieces(change, image);
@@ -163,7 +167,7 @@ class LoadAttempts {
   const Writer& writer_;
   const Gateway gateway_;
   const LoadOptions& options_;
-  const LoadRows& rows_;
+  LoadRows& rows_;
   const std::shared_ptr<const schema::Catalog> catalog_;
   const table::BuildOptions build_;
   /// Once they are wanted in one piece; whoever builds again may outlive this.

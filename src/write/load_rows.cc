@@ -47,6 +47,7 @@ constexpr std::uint64_t kBuiltTimesPacked = 3;
 struct Counts {
   /// Ids that the blocks before it need.
   std::uint64_t drawn_before = 0;
+  bool has_unknown_endpoints = false;
   std::size_t rows[2] = {0, 0};
   std::size_t named[2] = {0, 0};
   std::uint64_t built_bytes[2] = {0, 0};
@@ -57,6 +58,7 @@ void count(const table::PackedBlock& block, Counts& counts) {
     const std::size_t kind = block.is_edge(i) ? 1 : 0;
     const bool is_named = !block.is_drawn(i);
     counts.rows[kind] += 1;
+    if (block.unknown_endpoints(i).any()) counts.has_unknown_endpoints = true;
     counts.named[kind] += is_named ? 1 : 0;
     counts.built_bytes[kind] += kBuiltRowBytes + (is_named ? kBuiltIdBytes : 0) +
                                 block.type(i).properties.size() * sizeof(Value);
@@ -94,6 +96,7 @@ Status LoadRows::add(std::vector<load::RowBlock> blocks, const env::Crew& crew) 
     block.first = from.first;
     block.rows = from.rows.size();
     block.edges = counts[i].rows[1];
+    block.has_unknown_endpoints = counts[i].has_unknown_endpoints;
     for (const std::size_t kind : {0U, 1U}) {
       block.built_bytes[kind] = counts[i].built_bytes[kind];
       block.named[kind] = counts[i].named[kind];
@@ -112,6 +115,63 @@ Status LoadRows::add(std::vector<load::RowBlock> blocks, const env::Crew& crew) 
     }
     blocks_.push_back(std::move(block));
   }
+  return Unit{};
+}
+
+bool LoadRows::has_unknown_endpoints() const {
+  return std::ranges::any_of(blocks_, &Block::has_unknown_endpoints);
+}
+
+Status LoadRows::assign_edge_tables(const ChooseTable& choose, const env::Crew& crew) {
+  std::vector<Block*> pending;
+  for (Block& block : blocks_) {
+    if (block.has_unknown_endpoints) pending.push_back(&block);
+  }
+  const std::size_t step = pending.size() > 1 ? crew.threads() : 1;  // G9
+  for (std::size_t begin = 0; begin < pending.size(); begin += step) {
+    std::vector<Result<table::PackedBlock>> results(std::min(step, pending.size() - begin),
+                                                    table::PackedBlock());
+    crew.run(results.size(),
+             [&](std::size_t i) { results[i] = with_edge_tables(*pending[begin + i], choose); });
+    for (std::size_t i = 0; i < results.size(); ++i) {
+      BRAID_ASSIGN(table::PackedBlock rows, std::move(results[i]));
+      BRAID_TRY(replace_rows(*pending[begin + i], std::move(rows)));
+    }
+  }
+  return Unit{};
+}
+
+Result<table::PackedBlock> LoadRows::with_edge_tables(const Block& block,
+                                                      const ChooseTable& choose) const {
+  BRAID_ASSIGN(const auto rows, packed(block));
+  table::PackedBlock out;
+  table::RowWrite edge;
+  for (std::size_t i = 0; i < rows->size(); ++i) {
+    const schema::RecordType* type = &rows->type(i);
+    if (const table::UnknownEndpoints unknown = rows->unknown_endpoints(i); unknown.any()) {
+      rows->read(i, edge);
+      edge.ordinal = block.first_row + i;
+      BRAID_ASSIGN(type, choose(edge, unknown));
+    }
+    out.add_as(*type, *rows, i);
+  }
+  out.shrink();
+  return out;
+}
+
+Status LoadRows::replace_rows(Block& block, table::PackedBlock rows) {
+  types_.insert(rows.types().begin(), rows.types().end());
+  if (block.packed != nullptr) {
+    block.packed = std::make_shared<const table::PackedBlock>(std::move(rows));
+  } else {
+    BRAID_ASSIGN(const std::string places,
+                 run_->read(block.at + block.packed_bytes, block.rows * kPlaceBytes));
+    const std::string bytes = rows.packed();
+    BRAID_ASSIGN(block.at, run_->append(bytes + places));
+    block.packed_bytes = bytes.size();
+    block.spilled_types = rows.types();
+  }
+  block.has_unknown_endpoints = false;
   return Unit{};
 }
 

@@ -6,11 +6,12 @@
 //   G9  Of the rows, no more bytes stand in memory than they may, but for the blocks that are being
 //       added or built.
 // Layer: write.
-// Threads: add() by one thread, before all others; the rest from any.
+// Threads: add() and assign_edge_tables() by one thread, before all others; the rest from any.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -36,6 +37,13 @@ class LoadRows {
   void begin_file(std::string name) { files_.push_back(std::move(name)); }
   /// Draws the ids that rows need. Errors: those of the private file.
   Status add(std::vector<load::RowBlock> blocks, const env::Crew& crew);
+
+  /// Whether the table of some edge depends on the types in which its endpoints exist.
+  bool has_unknown_endpoints() const;
+  using ChooseTable = std::function<Result<const schema::EdgeType*>(const table::RowWrite&,
+                                                                    table::UnknownEndpoints)>;
+  /// Moves each such edge to the table that `choose` returns, which runs on the crew's threads.
+  Status assign_edge_tables(const ChooseTable& choose, const env::Crew& crew);
 
   std::size_t size() const { return size_; }
   bool is_in_memory() const { return run_ == nullptr; }
@@ -81,6 +89,7 @@ class LoadRows {
     load::RowPlace first;
     std::size_t rows = 0;
     std::size_t edges = 0;
+    bool has_unknown_endpoints = false;
     /// Of its nodes and of its edges.
     std::size_t named[2] = {0, 0};
     /// The same; an estimate.
@@ -99,6 +108,8 @@ class LoadRows {
   };
 
   Status spill(Block& block);
+  Result<table::PackedBlock> with_edge_tables(const Block& block, const ChooseTable& choose) const;
+  Status replace_rows(Block& block, table::PackedBlock rows);
   Result<std::shared_ptr<const table::PackedBlock>> packed(const Block& block) const;
   Result<load::RowBlock::Offset> place(const Block& block, std::size_t row) const;
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid init
+#include "braid/schemaless.h"
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
@@ -11,15 +12,23 @@ namespace {
 constexpr Option kSchema{.name = "--schema",
                          .value = "FILE",
                          .help = "The schema file (.pg); - for standard input",
-                         .is_required = true,
                          .is_input = true};
+constexpr Option kWithoutSchema{.name = "--schemaless",
+                                .help = "Allow any labels, edge types and properties"};
 constexpr Option kIfNotExists{.name = "--if-not-exists",
                               .help = "Succeed if the graph already exists with this schema"};
 
+std::string check_init(const Arguments& arguments) {
+  if (arguments.has(kSchema) != arguments.has(kWithoutSchema)) return {};
+  return "specify one of --schema FILE and --schemaless";
+}
+
 Result<int> run_init(Context& context) {
   const Arguments& arguments = context.arguments();
-  BRAID_ASSIGN(const std::string schema,
-               context.read_source(arguments.text(kSchema), kSchemaBytesMax));
+  std::string schema(kSchemaless);
+  if (arguments.has(kSchema)) {
+    BRAID_ASSIGN(schema, context.read_source(arguments.text(kSchema), kSchemaBytesMax));
+  }
   InitOptions init;
   init.if_not_exists = arguments.has(kIfNotExists);
   init.actor = arguments.text(kActor);
@@ -44,11 +53,14 @@ Result<int> run_init(Context& context) {
 }  // namespace
 
 void declare(Commands& commands) {
-  commands.push_back({.name = "init",
-                      .summary = "Create a new graph",
-                      .examples = {"braid init shop.braid --schema shop.pg"},
-                      .options = options(kGraph, kSchema, kIfNotExists, kActor, kLockOptions),
-                      .run = run_init});
+  commands.push_back(
+      {.name = "init",
+       .summary = "Create a new graph",
+       .examples = {"braid init shop.braid --schema shop.pg",
+                    "braid init notes.braid --schemaless"},
+       .options = options(kGraph, kSchema, kWithoutSchema, kIfNotExists, kActor, kLockOptions),
+       .check = check_init,
+       .run = run_init});
 }
 
 }  // namespace braid::cli::init_group

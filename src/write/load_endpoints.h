@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the node types of edge endpoints that a load names only by their ids.
+// Layer: write.
+// Threads: runs on the caller's thread and its crew.
+#pragma once
+
+#include <cstdint>
+
+#include "table/change_builder.h"
+#include "write/load_rows.h"
+
+namespace braid::write {
+
+/// Assigns each edge to the table whose node types hold its endpoints, in `image` or in the load
+/// itself. `seed` is random. Errors: those of table::choose_edge_table() and of the spill file.
+Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
+                              const table::BuildOptions& options, std::uint64_t seed);
+
+}  // namespace braid::write
