@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "lang/cypher/compile.h"
+
+#include <utility>
+#include <vector>
+
+#include "lang/cypher/lowerer.h"
+#include "lang/cypher/parser.h"
+
+namespace braid::cypher {
+
+Result<algebra::Statement> compile(std::string_view text, const schema::Schema& schema,
+                                   std::span<const std::shared_ptr<const Procedure>> procedures) {
+  BRAID_ASSIGN(std::vector<Token> tokens, tokenize(text));
+  SyntaxTree tree;
+  BRAID_TRY(Parser(text, std::move(tokens), tree).parse_statement());
+  return Lowerer(schema, procedures).lower_statement(tree);
+}
+
+}  // namespace braid::cypher

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <fmt/core.h>
+
+#include "base/similar_name.h"
+#include "lang/cypher/lowerer.h"
+
+namespace braid::cypher {
+namespace {
+
+/// A function that is an expression of the algebra.
+struct Intrinsic {
+  std::string_view name;
+  Expression::Kind kind;
+  TypeSet argument;
+  StaticType result;
+};
+
+constexpr Intrinsic kIntrinsics[] = {
+    {"coalesce", Expression::Kind::coalesce, kAnyType, {}},
+    {"elementid", Expression::Kind::element_id, kNode | kEdge, {kString}},
+    {"endnode", Expression::Kind::target, kEdge, {kNode}},
+    {"exists", Expression::Kind::is_null, kAnyType, {kBoolean}},
+    {"id", Expression::Kind::row_id, kNode | kEdge, {}},
+    {"keys", Expression::Kind::keys, kMapLike, {kList, kString}},
+    {"labels", Expression::Kind::labels, kNode, {kList, kString}},
+    {"properties", Expression::Kind::properties, kMapLike, {kMap}},
+    {"startnode", Expression::Kind::source, kEdge, {kNode}},
+    {"type", Expression::Kind::type_name, kEdge, {kString}}};
+
+Error unknown_function(const Term& term) {
+  std::vector<std::string_view> known = functions::names();
+  known.emplace_back("count");
+  for (const Intrinsic& intrinsic : kIntrinsics) known.push_back(intrinsic.name);
+  return base::suggesting(
+      semantic_error("UnknownFunction", "there is no function " + cited(term.name), term.span),
+      term.name, known, std::identity{});
+}
+
+/// Follows nodes and relationships through lists, so that their properties can be checked.
+StaticType result_type(std::string_view name, TypeSet declared, const StaticType& first) {
+  if (name == "collect") return first.list();
+  if (name == "head" || name == "last") return first.element();
+  if (name == "nodes") return {kList, kNode};
+  if (name == "relationships") return {kList, kEdge};
+  return {declared};
+}
+
+}  // namespace
+
+Typed Lowerer::lower_call(const Term& term, const Scope& scope) {
+  const functions::Definition* definition = functions::find(term.name);
+  Typed out = definition == nullptr ? lower_intrinsic(term, scope)
+                                    : Typed{algebra::call(definition->scalar, {})};
+  if (definition != nullptr)
+    out.type = lower_arguments(term, *definition, scope, out.value.operands);
+  if (term.is_distinct) {
+    fail("InvalidAggregation", "DISTINCT is only allowed in an aggregate function", term.span);
+  }
+  if (is_in_aggregate_ && term.name == "rand") {
+    fail("NonConstantExpression",
+         "rand() cannot be used inside an aggregate; compute it in an earlier WITH", term.span);
+  }
+  return out;
+}
+
+Typed Lowerer::lower_intrinsic(const Term& term, const Scope& scope) {
+  const auto* intrinsic = std::ranges::find(kIntrinsics, term.name, &Intrinsic::name);
+  if (intrinsic == std::end(kIntrinsics)) {
+    check(unknown_function(term));
+    return {};
+  }
+  const std::size_t most = intrinsic->kind == Expression::Kind::coalesce ? SIZE_MAX : 1;
+  if (!check_arity(term.name, term.operands.size(), 1, most, term.span)) return {};
+  if (term.name == "exists") {
+    const Term& operand = *term.operands[0];
+    if (operand.kind == Term::Kind::pattern) return lower_query_term(operand, scope);
+    if (operand.kind != Term::Kind::property && operand.kind != Term::Kind::subscript) {
+      return fail("InvalidArgumentExpression",
+                  "exists() expects a property or a pattern; use IS NOT NULL", operand.span);
+    }
+  }
+  Expression out{.kind = intrinsic->kind};
+  for (const Term* operand : term.operands) {
+    out.operands.push_back(lower_as(*operand, intrinsic->argument, cited(term.name), scope).value);
+  }
+  if (term.name == "exists") out = algebra::unary(Expression::Kind::negation, std::move(out));
+  return {std::move(out), intrinsic->result};
+}
+
+StaticType Lowerer::lower_arguments(const Term& term, const functions::Definition& definition,
+                                    const Scope& scope, std::vector<Expression>& out) {
+  if (!check_arity(term.name, term.operands.size(), definition.required,
+                   definition.arguments.size(), term.span))
+    return {};
+  StaticType first;
+  for (std::size_t index = 0; index < term.operands.size(); ++index) {
+    const Term& operand = *term.operands[index];
+    const TypeSet wanted = definition.arguments[index];
+    Typed argument = wanted == kBoolean ? Typed{lower_condition(operand, scope)}
+                                        : lower_as(operand, wanted, cited(term.name), scope);
+    if (index == 0) first = argument.type;
+    out.push_back(std::move(argument.value));
+  }
+  return result_type(term.name, definition.result, first);
+}
+
+bool Lowerer::check_arity(std::string_view name, std::size_t count, std::size_t least,
+                          std::size_t most, SourceSpan span) {
+  if (count >= least && count <= most) return true;
+  const std::size_t bound = count < least ? least : most;
+  const std::string_view qualifier = least == most ? "" : count < least ? "at least " : "at most ";
+  fail("InvalidNumberOfArguments",
+       fmt::format("{} takes {}{} argument{}, but got {}", cited(name), qualifier, bound,
+                   bound == 1 ? "" : "s", count),
+       span);
+  return false;
+}
+
+}  // namespace braid::cypher

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "lang/cypher/schema_names.h"
+
+#include <algorithm>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "algebra/names.h"
+#include "base/similar_name.h"
+#include "lang/cypher/errors.h"
+
+namespace braid::cypher {
+namespace {
+
+bool satisfies(const Term* labels, const std::function<bool(std::string_view)>& has_label) {
+  if (labels == nullptr) return true;
+  const auto holds = [&](const Term* operand) { return satisfies(operand, has_label); };
+  switch (labels->kind) {
+    case Term::Kind::label: return has_label(labels->name);
+    case Term::Kind::negation: return !holds(labels->operands[0]);
+    case Term::Kind::any_of: return std::ranges::any_of(labels->operands, holds);
+    default: return std::ranges::all_of(labels->operands, holds);
+  }
+}
+
+std::vector<const schema::RecordType*> possible_types(const schema::Schema& schema,
+                                                      const StaticType& owner) {
+  std::vector<const schema::RecordType*> out;
+  for (const schema::NodeType& type : schema.node_types()) {
+    const auto has_label = [&](std::string_view name) { return algebra::has_label(type, name); };
+    if ((owner.types & kNode) != 0 && satisfies(owner.labels, has_label)) out.push_back(&type);
+  }
+  for (const schema::EdgeType& type : schema.edge_types()) {
+    const auto has_type = [&](std::string_view name) {
+      return std::ranges::count(algebra::edge_tables(schema, name), &type) != 0;
+    };
+    if ((owner.types & kEdge) != 0 && satisfies(owner.labels, has_type)) out.push_back(&type);
+  }
+  return out;
+}
+
+Error unknown_name(std::string_view reason, const std::string& message, std::string_view name,
+                   const NameSet& known, SourceSpan span) {
+  const std::string similar = base::did_you_mean(name, known, std::identity{});
+  return datum::fault("SemanticError", reason, message + cited(name))
+      .with("remedy", similar.empty() ? "check the name, or add it to the schema" : similar)
+      .at(span);
+}
+
+}  // namespace
+
+NameSet declared_labels(const schema::Schema& schema, TypeSet owners) {
+  NameSet names;
+  if ((owners & kNode) != 0) {
+    for (const schema::NodeType& type : schema.node_types()) {
+      names.insert(type.name);
+      names.insert(type.interfaces.begin(), type.interfaces.end());
+    }
+  }
+  if ((owners & kEdge) != 0) {
+    for (const schema::EdgeType& type : schema.edge_types())
+      names.insert(algebra::declared_name(type));
+  }
+  return names;
+}
+
+NameSet declared_properties(const schema::Schema& schema, const StaticType& owner) {
+  NameSet names;
+  for (const schema::RecordType* type : possible_types(schema, owner)) {
+    for (const schema::Property& property : type->properties) names.insert(property.name);
+  }
+  return names;
+}
+
+Status check_label(const schema::Schema& schema, TypeSet owners, const Term& label) {
+  if (schema.is_schemaless() || !possible_types(schema, {owners, kAnyType, &label}).empty())
+    return Unit{};
+  const NameSet known = declared_labels(schema, owners);
+  if (owners == kEdge) {
+    return unknown_name("UnknownRelationshipType", "the schema has no edge type ", label.name,
+                        known, label.span);
+  }
+  return unknown_name("UnknownLabel", "the schema has no node type or implemented interface ",
+                      label.name, known, label.span);
+}
+
+Status check_property(const schema::Schema& schema, const StaticType& owner, std::string_view name,
+                      SourceSpan span) {
+  if (schema.is_schemaless() || (owner.types & ~(kNode | kEdge)) != 0) return Unit{};
+  const std::vector<const schema::RecordType*> types = possible_types(schema, owner);
+  const auto has_it = [&](const schema::RecordType* type) {
+    return type->property(name) != nullptr;
+  };
+  if (types.empty() || std::ranges::any_of(types, has_it)) return Unit{};
+  const std::string message = types.size() == 1 ? cited(types[0]->name) + " has no property "
+                                                : "none of the matching types has a property ";
+  return unknown_name("UnknownProperty", message, name, declared_properties(schema, owner), span);
+}
+
+}  // namespace braid::cypher

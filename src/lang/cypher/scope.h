@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+// The variables that an expression can see, and what is known of their types.
+// Layer: cypher. Threads: values.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "functions/library.h"
+#include "lang/cypher/syntax.h"
+
+namespace braid::cypher {
+
+using functions::kAnyType;
+using functions::type_set;
+using functions::TypeSet;
+
+inline constexpr TypeSet kBoolean = type_set(datum::Type::boolean);
+inline constexpr TypeSet kInteger = type_set(datum::Type::integer);
+inline constexpr TypeSet kFloat = type_set(datum::Type::real);
+inline constexpr TypeSet kString = type_set(datum::Type::string);
+inline constexpr TypeSet kList = type_set(datum::Type::list);
+inline constexpr TypeSet kMap = type_set(datum::Type::map);
+inline constexpr TypeSet kNode = type_set(datum::Type::node);
+inline constexpr TypeSet kEdge = type_set(datum::Type::edge);
+inline constexpr TypeSet kPath = type_set(datum::Type::path);
+inline constexpr TypeSet kMapLike = kMap | kNode | kEdge;
+inline constexpr TypeSet kTemporal =
+    type_set(datum::Type::date, datum::Type::local_time, datum::Type::time,
+             datum::Type::local_date_time, datum::Type::date_time, datum::Type::duration);
+
+/// For messages: "Integer or Float".
+std::string describe(TypeSet types);
+
+/// What a value may be, besides null. The compiler rejects a use that fits none of the types.
+struct StaticType {
+  TypeSet types = kAnyType;
+  /// Of the elements, if it is a list.
+  TypeSet elements = kAnyType;
+  /// A label expression that the value, or each element, satisfies.
+  const Term* labels = nullptr;
+
+  StaticType element() const {
+    return types == kList ? StaticType{elements, kAnyType, labels} : StaticType{};
+  }
+  StaticType list() const { return {kList, types, labels}; }
+};
+
+struct Variable {
+  algebra::Slot slot = 0;
+  StaticType type = {};
+};
+
+struct Scope {
+  struct Computed {
+    const Term* term = nullptr;
+    Variable variable;
+  };
+
+  /// Its variables stay visible after a WITH in this scope.
+  const Scope* parent = nullptr;
+  std::map<std::string, Variable, std::less<>> variables = {};
+
+  // After DISTINCT or an aggregation, the input is only visible through the projected expressions.
+  /// By Term::hash.
+  std::multimap<std::size_t, Computed> computed = {};
+  /// The input of an aggregation, while its columns are lowered.
+  const Scope* ungrouped = nullptr;
+  /// Next to an aggregate, only grouping keys that are variables or properties may be used.
+  bool is_beside_aggregate = false;
+
+  /// nullptr if it is not visible.
+  const Variable* find(std::string_view name) const;
+  /// Of this scope alone.
+  const Variable* find_computed(const Term& term) const;
+  /// Whether it is an input of an enclosing aggregation.
+  bool is_ungrouped(std::string_view name) const;
+  std::vector<std::string_view> visible_names() const;
+};
+
+/// Whether the term may refer to a variable that this scope itself declares.
+bool mentions(const Term& term, const Scope& scope);
+
+}  // namespace braid::cypher
