@@ -4,6 +4,7 @@
 #include "backend/lock_wait.h"
 #include "commit/record.h"
 #include "env/memory_file_system.h"
+#include "index/index_store.h"
 #include "log/file_log.h"
 #include "log/memory_log.h"
 #include "recovery/recovery.h"
@@ -170,6 +171,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
           checkpoints_for(*state_, checkpoints_.get()),
           [this] { return lock_readers_out(options_.open.lock_wait_ms); }},
       options_.maintenance);
+  fragments_->indexes().set_writable(true);
   intents_->start(*sequencer_);
   return Unit{};
 }
@@ -461,6 +463,7 @@ Status GraphCore::finish() {
   if (options_.open.read_only) return Unit{};
   // It was not opened to the end: the system had no more threads, say.
   if (maintenance_ == nullptr) return log_ == nullptr ? Status(Unit{}) : log_->close();
+  fragments_->indexes().set_writable(false);
   maintenance_->stop();
   intents_->stop();
   sequencer_->close();

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The operations of GraphCore on revisions: merges, schema changes, tags, diffs and the feed.
 #include "engine/graph_core.h"
+#include "history/branches.h"
 #include "history/diff.h"
 #include "history/feed.h"
 #include "history/history.h"
+#include "index/index_store.h"
 #include "manifest/hidden_branch.h"
 #include "merge/merge_operation.h"
 #include "merge/revision_commit.h"
@@ -12,10 +14,20 @@
 
 namespace braid::engine {
 
+void GraphCore::index_new_schema(std::string_view branch) {
+  const auto present = root();
+  if (!present) return;
+  const auto found = history::find_branch(**present, branch);
+  if (!found || !(*found)->head || (*found)->head->position != (*found)->catalog) return;
+  fragments_->indexes().backfill(history::image_of(*store_, *present, **found));
+}
+
 Result<MergeResult> GraphCore::merge(std::string_view source, const MergeOptions& options) {
   BRAID_ASSIGN(const write::Writer* const side, writer());
   const env::Lock lock(revision_mutex_);
-  return merge::merge_branch(*side, source, options);
+  auto result = merge::merge_branch(*side, source, options);
+  if (result) index_new_schema(options.branch);
+  return result;
 }
 
 Result<PendingMerge> GraphCore::resolve_conflicts(
@@ -34,20 +46,26 @@ Status GraphCore::abort_merge(const WriteOptions& options) {
 Result<MergeResult> GraphCore::revert(std::string_view revision, const MergeOptions& options) {
   BRAID_ASSIGN(const write::Writer* const side, writer());
   const env::Lock lock(revision_mutex_);
-  return merge::replay_commit(*side, write::Method::revert, revision, options);
+  auto result = merge::replay_commit(*side, write::Method::revert, revision, options);
+  if (result) index_new_schema(options.branch);
+  return result;
 }
 
 Result<MergeResult> GraphCore::cherry_pick(std::string_view revision, const MergeOptions& options) {
   BRAID_ASSIGN(const write::Writer* const side, writer());
   const env::Lock lock(revision_mutex_);
-  return merge::replay_commit(*side, write::Method::cherry_pick, revision, options);
+  auto result = merge::replay_commit(*side, write::Method::cherry_pick, revision, options);
+  if (result) index_new_schema(options.branch);
+  return result;
 }
 
 Result<SchemaResult> GraphCore::apply_schema(std::string_view schema,
                                              const SchemaOptions& options) {
   BRAID_ASSIGN(const write::Writer* const side, writer());
   const env::Lock lock(revision_mutex_);
-  return merge::apply_schema(*side, schema, options);
+  auto result = merge::apply_schema(*side, schema, options);
+  if (result) index_new_schema(options.branch);
+  return result;
 }
 
 Result<BranchReceipt> GraphCore::create_tag(std::string_view name, const BranchOptions& options) {

@@ -74,6 +74,7 @@ Result<table::Pin> FragmentFile::finish() {
   parts_.reset();
   BRAID_TRY(store_.files_.sync_directory(env::parent_of(path_)));        // G3
   if (is_edge_) static_cast<void>(store_.write_index(pin, type_).ok());  // G5
+  static_cast<void>(store_.write_secondary(pin, type_, is_edge_).ok());
   return pin;
 }
 

@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "base/hash.h"
 #include "index/adjacency_builder.h"
+#include "index/index_store.h"
 
 namespace braid::fragments {
 namespace {
@@ -22,7 +23,7 @@ constexpr std::string_view kRunSuffix = ".run";
 constexpr std::string_view kUnfinished = ".tmp";
 
 constexpr std::string_view kIndexSuffix = ".adj";
-constexpr std::string_view kUnfinishedIndexSuffix = ".adj.tmp";
+constexpr std::string_view kSecondarySuffix = ".idx";
 constexpr const char* kIndexRemedy = "delete this file: it is made from the rows when needed";
 
 // The name without its ending; nullopt if it has another one.
@@ -65,7 +66,8 @@ FragmentStore::FragmentStore(env::FileSystem& files, std::string directory)
       fragments_(env::join(directory_, "fragments")),
       indexes_(env::join(directory_, "index")),
       deletes_(env::join(directory_, "deletes")),
-      runs_(env::join(directory_, "runs")) {}
+      runs_(env::join(directory_, "runs")),
+      secondary_(open_secondary()) {}
 
 std::string FragmentStore::path_of(std::string_view object) const {
   return env::join(env::join(fragments_, shard_of(object)), object);
@@ -244,14 +246,16 @@ Status FragmentStore::write_index(const table::Pin& pin,
   BRAID_ASSIGN(const auto mapped, map(pin));
   BRAID_ASSIGN(const auto rows, table::Fragment::open(mapped->bytes(), mapped, type, true));
   BRAID_ASSIGN(const arrow::Buffer bytes, index::build_adjacency(*rows, pin));
-  const std::string path = index_path_of(pin.object);
-  const std::string unfinished =
-      std::string(*without(path, kIndexSuffix)) + std::string(kUnfinishedIndexSuffix);
+  return put_index(index_path_of(pin.object), bytes.bytes());
+}
+
+Status FragmentStore::put_index(const std::string& path, std::string_view bytes) {
+  const std::string unfinished = path + std::string(kUnfinished);
   BRAID_TRY(make_folders(indexes_, path));
   Status written = Unit{};
   {
     BRAID_ASSIGN(const auto file, files_.open(unfinished, env::OpenMode::kCreateNew));
-    written = file->write_at(0, bytes.bytes());
+    written = file->write_at(0, bytes);
     if (written) written = file->sync();
   }
   if (written) written = files_.rename(unfinished, path);  // G5
@@ -382,6 +386,7 @@ std::size_t FragmentStore::open_count() const {
 
 template <class IsDead>
 void FragmentStore::close_files(const IsDead& is_dead) {
+  secondary_->close(is_dead);
   const env::Lock lock(mutex_);
   const auto is_closed = [&](const auto& entry) { return is_dead(entry.first); };
   std::erase_if(open_, is_closed);
@@ -414,6 +419,9 @@ std::string object_of(std::string_view name) {
   if (const auto finished = without(name, kUnfinished)) name = *finished;
   if (const auto base = without(name, kIndexSuffix))
     return std::string(*base) + std::string(kSuffix);
+  if (const auto base = without(name, kSecondarySuffix);
+      base && base->rfind('.') != std::string_view::npos)
+    return std::string(base->substr(0, base->rfind('.'))) + std::string(kSuffix);
   const bool is_ours =
       name.ends_with(kSuffix) || name.ends_with(kDeletesSuffix) || name.ends_with(kRunSuffix);
   return is_ours ? std::string(name) : std::string();

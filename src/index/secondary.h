@@ -65,7 +65,7 @@ class Cursor {
 Result<std::unique_ptr<Cursor>> open(const table::Image& image, const Lookup& lookup,
                                      IndexStore& store);
 
-/// The approximate number of rows that the lookup returns. It reads no rows.
+/// The approximate number of rows that the lookup returns. The cost does not depend on it.
 Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, IndexStore& store);
 
 }  // namespace braid::index

@@ -254,6 +254,8 @@ Result<std::uint64_t> Maintenance::erase_below(const table::Floor& floor) {
   for (const Direction direction : {Direction::kOut, Direction::kIn}) {
     prefixes.push_back(state::adjacency_prefix(direction, floor.table, floor.branch));
   }
+  prefixes.push_back(state::index_prefix(floor.table, floor.branch, 0));
+  prefixes.back().resize(state::kTablePrefixBytes);  // of all indexes that the table has had
   for (const std::string& prefix : prefixes) {
     BRAID_ASSIGN(const std::uint64_t count, erase_versions(prefix, floor, false));
     erased += count;
@@ -276,8 +278,8 @@ Result<std::uint64_t> Maintenance::erase_deleted_branches() {
   const Position seen = held.back()->position;
   using state::KeyFamily;
   std::uint64_t erased = 0;
-  for (const KeyFamily family :
-       {KeyFamily::row, KeyFamily::unique, KeyFamily::out_adjacency, KeyFamily::in_adjacency}) {
+  for (const KeyFamily family : {KeyFamily::row, KeyFamily::unique, KeyFamily::out_adjacency,
+                                 KeyFamily::in_adjacency, KeyFamily::index}) {
     const std::string all(1, static_cast<char>(family));
     std::optional<std::string> from = all;
     while (from) {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "commit/record.h"
+#include "index/index_store.h"
 #include "manifest/hidden_branch.h"
 #include "state/keys.h"
 #include "table/effects.h"
@@ -70,6 +71,12 @@ manifest::Root copy_of_root(Maintenance& maintenance, const manifest::RootHolder
   manifest::Root copy;
   maintenance.while_paused([&] { copy = *roots.get(); });
   return copy;
+}
+
+void backfill_indexes(const history::Store& store) {
+  const auto root = store.roots.get();
+  for (const manifest::Branch* const branch : root->branches.list())
+    store.fragments.indexes().backfill(history::image_of(store, root, *branch));
 }
 
 }  // namespace
@@ -173,6 +180,7 @@ Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
     }
   }
   forget_metered(metered);
+  backfill_indexes(parts_.writer.store());
   if (options.checkpoint) {
     BRAID_TRY(parts_.applier.drain());
     BRAID_ASSIGN(report.checkpoint, checkpoint());

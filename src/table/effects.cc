@@ -4,6 +4,7 @@
 #include "base/assert.h"
 #include "columnar/value_codec.h"
 #include "state/keys.h"
+#include "table/index_definition.h"
 
 namespace braid::table {
 namespace {
@@ -33,6 +34,18 @@ void append_row(const RowChange& change, RowPlace row_place, const schema::Recor
   append_index_effects(change.row, live, type, place, writes);
 }
 
+void append_secondary_entries(const TableChanges& changes, const schema::RecordType& type,
+                              RecordPlace place, std::vector<state::StateWrite>& writes) {
+  if (type.indexes.empty() && !type.is_schemaless) return;
+  for (const IndexDefinition& index : indexes_of(type)) {
+    if (!index.is_in_state()) continue;
+    for (const RowChange& change : changes.rows) {
+      if (change.kind != ChangeKind::remove)
+        append_index_entries(index, type.id, change.row, place, writes);
+    }
+  }
+}
+
 }  // namespace
 
 bool has_index_effects(const schema::RecordType& type) { return !type.uniques.empty(); }
@@ -60,6 +73,7 @@ void append_effects(const ChangeSet& changes, const EncodedChangeSet& encoded,
     for (std::size_t r = 0; r < table.rows.size(); ++r) {
       append_row(table.rows[r], encoded.places[t][r], *type, edge, place, writes);
     }
+    append_secondary_entries(table, *type, place, writes);
   }
 }
 

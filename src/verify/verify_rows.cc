@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "commit/replay.h"
+#include "index/index_store.h"
 #include "table/effects.h"
 
 namespace braid::verify {
@@ -38,6 +39,9 @@ Status VerifiedRows::check_file(const table::Pin& pin,
                                 bool is_edge) {
   if (!checked_.insert(pin.object).second) return Unit{};
   BRAID_TRY(fragments_.verify(pin, type, is_edge));
+  BRAID_ASSIGN(const auto rows, fragments_.fragment(pin, type, is_edge));
+  const Status secondary = fragments_.indexes().verify(pin, *rows, *type);
+  if (!secondary) note_(secondary.error());
   if (!is_edge) return Unit{};
   const Status index = fragments_.verify_index(pin, type);  // G5
   if (!index) note_(index.error());

@@ -134,6 +134,9 @@ bool VerifiedState::may_be_erased(std::string_view key) const {  // G8
   if (const auto row = state::decode_row_key(key)) {
     return row->position <= floor_of(row->table, row->branch);
   }
+  if (const auto entry = state::decode_index_key(key)) {
+    return entry->position <= floor_of(entry->table, entry->branch);
+  }
   if (const auto edge = state::decode_adjacency_key(key)) {
     return edge->position <= floor_of(edge->edge_table, edge->branch);
   }

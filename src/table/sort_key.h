@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// Encodes values as bytes that sort as ORDER BY sorts the values (docs/formats/indexes.md).
+//
+// Equal numbers have the same key whatever their types, so widening a property changes no key. No
+// key is a prefix of another, so keys can be concatenated. The first byte identifies the type.
+// Threads: pure functions.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "braid/value.h"
+
+namespace braid::table {
+
+/// Only the first `size_max` bytes of `out` are valid afterwards; the rest may be incomplete.
+void append_sort_key(std::string& out, const Value& value,
+                     std::size_t size_max = std::string::npos);
+/// The key of a string.
+void append_text_key(std::string& out, std::string_view text);
+/// What the keys of all strings that start with `prefix` have in common.
+void append_prefix_key(std::string& out, std::string_view prefix);
+
+}  // namespace braid::table
