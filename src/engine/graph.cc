@@ -190,6 +190,16 @@ Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOption
   return change<Method::commit>(*core_, transaction, options);
 }
 
+Result<Receipt> Graph::apply(const std::vector<GraphOperation>& operations,
+                             const WriteOptions& options) {
+  return change<Method::apply>(*core_, operations, options);
+}
+
+Result<Receipt> Graph::replace(const GraphContent& content, Version expected,
+                               const WriteOptions& options) {
+  return change<Method::replace>(*core_, content, expected, options);
+}
+
 Result<MergeResult> Graph::merge(std::string_view source, const MergeOptions& options) {
   return change<Method::merge>(*core_, source, options);
 }

@@ -55,6 +55,11 @@ class Authorisation : public testing::Test {
       case Method::mutate:
         return code_of(core_->mutate(R"(query q() { insert Item { slug: "b", count: 1 } })", {},
                                      by_ada<MutateOptions>()));
+      case Method::apply: return code_of(core_->apply({}, by_ada<WriteOptions>()));
+      case Method::replace: {
+        const auto code = code_of(core_->replace({}, Version{99}, by_ada<WriteOptions>()));
+        return code == ErrorCode::stale_version ? std::nullopt : code;
+      }
       case Method::commit:
         return code_of(core_->commit({.operations = {kv::put("k", "v")}}, by_ada<MutateOptions>()));
       case Method::merge: return code_of(core_->merge("main", by_ada<MergeOptions>()));
@@ -91,6 +96,8 @@ TEST_F(Authorisation, EachMethodAsksOnceForItsPermission) {
   for (const Method method : kMethods) EXPECT_EQ(call(method), std::nullopt);
 
   EXPECT_EQ(asked_, (std::vector<Question>{{"ada", Permission::kChangeRows, "main"},
+                                           {"ada", Permission::kChangeRows, "main"},
+                                           {"ada", Permission::kChangeRows, "main"},
                                            {"ada", Permission::kChangeRows, "main"},
                                            {"ada", Permission::kChangeDomain, ""},
                                            {"ada", Permission::kChangeRows, "main"},
