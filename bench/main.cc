@@ -7,6 +7,7 @@
 //   braid_bench query [--directory D] [--repetitions N] [--duration-ms N] [--items N] [--links N]
 //                     [--facts N] [--only NAME] [--for-peers 1] [--answer-once 1]
 //   braid_bench merge [--directory D] [--repetitions N] [--rows N] [--scale N]
+//   braid_bench index [--directory D] [--repetitions N] [--rows N] [--scale N]
 //   braid_bench --smoke          a short run of everything, for CI: it must work, not be fast
 #include <cstdio>
 #include <cstdlib>
@@ -20,6 +21,7 @@
 #include "adjacency.h"
 #include "churn.h"
 #include "commit.h"
+#include "index.h"
 #include "merge.h"
 #include "query.h"
 
@@ -36,6 +38,7 @@ int usage() {
              "                         [--items N] [--links N] [--facts N] [--only NAME]\n"
              "                         [--for-peers 1] [--answer-once 1]\n"
              "       braid_bench merge [--directory D] [--repetitions N] [--rows N] [--scale N]\n"
+             "       braid_bench index [--directory D] [--repetitions N] [--rows N] [--scale N]\n"
              "       braid_bench --smoke\n");
   return 2;
 }
@@ -129,9 +132,11 @@ int run_query(const std::vector<std::string_view>& arguments) {
   return 1;
 }
 
-/// A short run of everything but commits.
-int run_merge(const std::vector<std::string_view>& arguments) {
-  braid::bench::MergeBenchOptions options;
+/// Runs a benchmark that compares a small graph with a large one.
+template <class Options>
+int run_scaled(braid::Status (*bench)(const Options&),
+               const std::vector<std::string_view>& arguments) {
+  Options options;
   std::filesystem::path parent = std::filesystem::current_path();
   for (std::size_t i = 1; i + 1 < arguments.size(); i += 2) {
     const std::string word(arguments[i + 1]);
@@ -148,16 +153,26 @@ int run_merge(const std::vector<std::string_view>& arguments) {
       return usage();
     }
   }
-  options.directory = emptied(parent / "braid_merge.tmp");
-  const braid::Status status = braid::bench::bench_merge(options);
+  options.directory = emptied(parent / fmt::format("braid_{}.tmp", arguments[0]));
+  const braid::Status status = bench(options);
   std::filesystem::remove_all(options.directory);
   if (status) return 0;
   fmt::print(stderr, "braid_bench: {}\n", braid::to_string(status.error()));
   return 1;
 }
 
+int run_merge(const std::vector<std::string_view>& arguments) {
+  return run_scaled(braid::bench::bench_merge, arguments);
+}
+
+int run_index(const std::vector<std::string_view>& arguments) {
+  return run_scaled(braid::bench::bench_index, arguments);
+}
+
+/// A short run of everything but commits.
 int run_smoke() {
   if (run_merge({"merge", "--rows", "4000", "--scale", "2", "--repetitions", "1"}) != 0) return 1;
+  if (run_index({"index", "--rows", "4000", "--scale", "2", "--repetitions", "1"}) != 0) return 1;
   if (!braid::bench::bench_adjacency({.repetitions = 1, .edges = 10'000})) return 1;
   if (run_churn({"churn", "--duration-ms", "500", "--items", "500"}) != 0) return 1;
   const std::filesystem::path directory = std::filesystem::current_path() / "braid_query.tmp";
@@ -175,6 +190,7 @@ int main(int argc, char** argv) {
   if (arguments.size() % 2 == 0) return usage();  // a command, then options with their values
   if (arguments[0] == "adjacency") return run_adjacency(arguments);
   if (arguments[0] == "churn") return run_churn(arguments);
+  if (arguments[0] == "index") return run_index(arguments);
   if (arguments[0] == "merge") return run_merge(arguments);
   if (arguments[0] == "query") return run_query(arguments);
   braid::bench::CommitBenchOptions options;

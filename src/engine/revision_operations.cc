@@ -19,7 +19,7 @@ void GraphCore::index_new_schema(std::string_view branch) {
   if (!present) return;
   const auto found = history::find_branch(**present, branch);
   if (!found || !(*found)->head || (*found)->head->position != (*found)->catalog) return;
-  fragments_->indexes().backfill(history::image_of(*store_, *present, **found));
+  fragments_->indexes().backfill({history::image_of(*store_, *present, **found)});
 }
 
 Result<MergeResult> GraphCore::merge(std::string_view source, const MergeOptions& options) {

@@ -71,11 +71,13 @@ Status IndexStore::create(const FragmentIndex& target) {
   return directory_->write(target.pin, target.definition.id, built.bytes());
 }
 
-Status IndexStore::backfill_table(const table::Image& image, const schema::RecordType& type) {
+Status IndexStore::backfill_table(const table::Image& image, const schema::RecordType& type,
+                                  std::set<SlotName>& done) {
   for (const table::IndexDefinition& definition : table::indexes_of(type)) {
     if (!definition.has_files()) continue;
     BRAID_ASSIGN(const auto fragments, image.fragments(type.id));
     for (const table::PinnedFragment& pinned : fragments) {
+      if (!done.emplace(pinned.pin->object, definition.id).second) continue;
       if (!is_writable()) return Unit{};  // the graph is being closed
       BRAID_ASSIGN(const auto rows, image.open(pinned));
       BRAID_TRY(repair({*pinned.pin, *rows, type, definition}));
@@ -84,11 +86,14 @@ Status IndexStore::backfill_table(const table::Image& image, const schema::Recor
   return Unit{};
 }
 
-void IndexStore::backfill(const table::Image& image) {
-  for (const auto& type : image.schema().node_types())
-    static_cast<void>(backfill_table(image, type).ok());
-  for (const auto& type : image.schema().edge_types())
-    static_cast<void>(backfill_table(image, type).ok());
+void IndexStore::backfill(const std::vector<table::Image>& images) {
+  std::set<SlotName> done;  // branches share fragments
+  for (const table::Image& image : images) {
+    for (const auto& type : image.schema().node_types())
+      static_cast<void>(backfill_table(image, type, done).ok());
+    for (const auto& type : image.schema().edge_types())
+      static_cast<void>(backfill_table(image, type, done).ok());
+  }
 }
 
 Status IndexStore::verify(const table::Pin& pin, const table::Fragment& rows,

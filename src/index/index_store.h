@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -54,8 +55,8 @@ class IndexStore {
   Result<IndexFile> repair(const FragmentIndex& target) BRAID_EXCLUDES(mutex_, build_mutex_);
   /// Writes the file of a new fragment. Requires: a directory.
   Status create(const FragmentIndex& target);
-  /// Repairs the files of all fragments of a snapshot. A file that fails is left for a later call.
-  void backfill(const table::Image& image) BRAID_EXCLUDES(mutex_, build_mutex_);
+  /// Repairs the files of all fragments of the snapshots. A failure is left for a later call.
+  void backfill(const std::vector<table::Image>& images) BRAID_EXCLUDES(mutex_, build_mutex_);
   /// `corrupt` {file, remedy} if an index file of the fragment is damaged, or if one that `type`
   /// defines differs from the rows. Requires: a directory.
   Status verify(const table::Pin& pin, const table::Fragment& rows,
@@ -79,7 +80,8 @@ class IndexStore {
   Slot slot_of(const FragmentIndex& target) BRAID_EXCLUDES(mutex_);
   IndexFile keep(const FragmentIndex& target, Slot slot) BRAID_EXCLUDES(mutex_);
   bool is_writable() BRAID_EXCLUDES(build_mutex_);
-  Status backfill_table(const table::Image& image, const schema::RecordType& type);
+  Status backfill_table(const table::Image& image, const schema::RecordType& type,
+                        std::set<SlotName>& done);
 
   const std::unique_ptr<IndexDirectory> directory_ = nullptr;
   UnflushedCache unflushed_;

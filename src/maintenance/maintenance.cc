@@ -75,8 +75,10 @@ manifest::Root copy_of_root(Maintenance& maintenance, const manifest::RootHolder
 
 void backfill_indexes(const history::Store& store) {
   const auto root = store.roots.get();
+  std::vector<table::Image> heads;
   for (const manifest::Branch* const branch : root->branches.list())
-    store.fragments.indexes().backfill(history::image_of(store, root, *branch));
+    heads.push_back(history::image_of(store, root, *branch));
+  store.fragments.indexes().backfill(heads);
 }
 
 }  // namespace

@@ -83,6 +83,13 @@ TEST(StateKeysGolden, AdjacencyKeyNamesTheEndpointThenTheEdge) {
             "dedddcdbdad9d8d7");
 }
 
+TEST(StateKeysGolden, IndexEntriesHoldValuesThenRowId) {
+  const std::string key = index_key({TableId{1}, BranchIncarnation{2}, 3, "v", "i", Position{4}});
+  EXPECT_EQ(base::hex(key),
+            "78000000000000000100000000000000020000000000000003760001690001fffffffffffffffb");
+  EXPECT_EQ(index_key(*decode_index_key(key)), key);
+}
+
 TEST(StateKeysGolden, MetaEntriesHoldStampAndAppliedPosition) {
   EXPECT_EQ(kStampKey, "m/format");
   EXPECT_EQ(kAppliedKey, "m/applied");
@@ -178,9 +185,9 @@ TEST(StateKeys, MalformedValueIsRefusedAsCorrupt) {
   for (const std::string& value : {std::string(), std::string(7, 'x'), std::string(9, 'x')}) {
     EXPECT_EQ(decode_position_value(value).error().code(), ErrorCode::corrupt);
   }
-  EXPECT_EQ(decode_stamp_value(std::string("\6\0\0\0", 4) + std::string(15, 'x')).error().code(),
+  EXPECT_EQ(decode_stamp_value(std::string("\7\0\0\0", 4) + std::string(15, 'x')).error().code(),
             ErrorCode::corrupt);
-  EXPECT_EQ(decode_stamp_value(std::string("\6\0\0\0", 4) + std::string(17, 'x')).error().code(),
+  EXPECT_EQ(decode_stamp_value(std::string("\7\0\0\0", 4) + std::string(17, 'x')).error().code(),
             ErrorCode::corrupt);
   EXPECT_EQ(decode_stamp_value("\1").error().code(), ErrorCode::corrupt);
   EXPECT_EQ(decode_applied_value(std::string(39, 'x')).error().code(), ErrorCode::corrupt);

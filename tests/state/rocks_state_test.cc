@@ -176,11 +176,11 @@ TEST_F(RocksStateTest, StateOfAnotherGraphIsRefusedWithBothIds) {
 
 // S10
 TEST(RocksStamp, OtherFormatIsToldApartFromDamage) {
-  const auto newer = decode_stamp_value(std::string("\x07\0\0\0and more than we know", 25));
+  const auto newer = decode_stamp_value(std::string("\x08\0\0\0and more than we know", 25));
   ASSERT_FALSE(newer);
   EXPECT_EQ(newer.error().code(), ErrorCode::format_mismatch);
-  EXPECT_EQ(*newer.error().detail("found"), "7");
-  EXPECT_EQ(*newer.error().detail("supported"), "6");
+  EXPECT_EQ(*newer.error().detail("found"), "8");
+  EXPECT_EQ(*newer.error().detail("supported"), "7");
 }
 
 TEST_F(RocksStateTest, SecondWriterIsLockedOut) {

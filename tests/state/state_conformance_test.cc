@@ -28,7 +28,7 @@ INSTANTIATE_TEST_SUITE_P(Kinds, StateConformance, ::testing::Values(Kind::kMemor
 TEST_P(StateConformance, NewStateStandsBeforeTheFirstRecord) {
   EXPECT_EQ(state_->applied(), Applied{});
   EXPECT_EQ(get("b"), std::nullopt);
-  EXPECT_EQ(get(kStampKey), stamp_value({.format = 6, .graph = graph_of(1)}));
+  EXPECT_EQ(get(kStampKey), stamp_value({.format = 7, .graph = graph_of(1)}));
 }
 
 // S1
@@ -46,6 +46,14 @@ TEST_P(StateConformance, LaterWriteOfABatchWins) {
   apply(1, {{"ba", "1"}, {"ba", std::nullopt}, {"bb", std::nullopt}, {"bb", "2"}});
   EXPECT_EQ(get("ba"), std::nullopt);
   EXPECT_EQ(get("bb"), "2");
+}
+
+TEST_P(StateConformance, KeyBeforeStaysWithinThePrefix) {
+  apply(1, {{"aa", ""}, {"ba", ""}, {"bc", ""}, {"ca", ""}});
+  EXPECT_EQ(*state_->key_before("z", "b"), "bc");
+  EXPECT_EQ(*state_->key_before("bc", "b"), "ba");
+  EXPECT_EQ(*state_->key_before("ba", "b"), std::nullopt);
+  EXPECT_EQ(*state_->key_before("ab", "b"), std::nullopt);
 }
 
 TEST_P(StateConformance, RemovalOfNothingIsFine) {
