@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "optimizer/limits.h"
+
+namespace braid::optimizer {
+
+void project_after_limits(Relation& relation) {
+  for (std::size_t limit = 0; limit < relation.size(); ++limit) {
+    if (!algebra::is<algebra::Limit>(relation[limit])) continue;
+    SlotSet needed;
+    algebra::Project late;
+    for (std::size_t at = limit; at-- > 0;) {
+      if (algebra::is<algebra::Sort>(relation[at])) {
+        algebra::add_slots(relation[at], needed);
+        continue;
+      }
+      auto* const project = as<algebra::Project>(relation[at]);
+      if (project == nullptr) break;
+      std::vector<algebra::Binding> early;
+      for (auto each = project->bindings.rbegin(); each != project->bindings.rend(); ++each) {
+        const bool stays = needed.contains(each->slot) || algebra::can_fail(each->value);
+        if (stays) algebra::add_slots(each->value, needed);
+        (stays ? early : late.bindings).push_back(std::move(*each));
+      }
+      std::reverse(early.begin(), early.end());
+      project->bindings = std::move(early);
+    }
+    std::reverse(late.bindings.begin(), late.bindings.end());
+    relation.insert(relation.begin() + static_cast<std::ptrdiff_t>(limit) + 1,
+                    Operator{std::move(late)});
+  }
+  std::erase_if(relation, [](const Operator& op) {
+    const auto* const project = as<algebra::Project>(op);
+    return project != nullptr && project->bindings.empty();
+  });
+}
+
+std::optional<TopRows> find_top_rows(const Relation& relation) {
+  std::map<Slot, const Expression*> definitions;
+  for (std::size_t at = 1; at + 1 < relation.size(); ++at) {
+    const Operator& op = relation[at];
+    if (const auto* const project = as<algebra::Project>(op)) {
+      for (const algebra::Binding& each : project->bindings) definitions[each.slot] = &each.value;
+      continue;
+    }
+    if (algebra::is<algebra::Filter, algebra::Match, algebra::Apply, algebra::Distinct>(op)) continue;
+    const auto* const sort = as<algebra::Sort>(op);
+    const auto* const limit = as<algebra::Limit>(relation[at + 1]);
+    if (sort == nullptr || sort->keys.empty() || limit == nullptr || !limit->count) break;
+    const algebra::Sort::Key& key = sort->keys.front();
+    const Expression* value = &key.value;
+    while (value->kind == Expression::Kind::slot && definitions.contains(value->slot)) {
+      value = definitions.at(value->slot);
+    }
+    if (value->kind != Expression::Kind::property) break;
+    if (value->operands[0].kind != Expression::Kind::slot) break;
+    return TopRows{{value->operands[0].slot, value->names[0], key.descending, key.nulls_first}, at};
+  }
+  return std::nullopt;
+}
+
+}  // namespace braid::optimizer

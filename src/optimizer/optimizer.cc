@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "optimizer/optimizer.h"
+
+#include <cmath>
+
+#include "optimizer/limits.h"
+#include "optimizer/liveness.h"
+#include "optimizer/match_planner.h"
+
+namespace braid::optimizer {
+namespace {
+
+using Kind = Expression::Kind;
+
+/// Assumed for a list that is unwound, and for a procedure.
+constexpr double kGeneratedRows = 10;
+
+SlotFacts facts_of(const Expression& value, const Scope& scope) {
+  const SlotFacts* const facts = value.kind == Kind::slot ? scope.find(value.slot) : nullptr;
+  return facts == nullptr ? SlotFacts{} : *facts;
+}
+
+/// Makes the conditions of a Filter that directly follows a Match available to index selection.
+void absorb_filters(Relation& relation) {
+  Relation out;
+  for (Operator& op : relation) {
+    auto* const filter = as<algebra::Filter>(op);
+    auto* const match = out.empty() ? nullptr : as<algebra::Match>(out.back());
+    if (filter == nullptr || match == nullptr) {
+      out.push_back(std::move(op));
+      continue;
+    }
+    for (Expression& each : filter->conditions) match->conditions.push_back(std::move(each));
+  }
+  relation = std::move(out);
+}
+
+class Planner {
+ public:
+  Planner(const Context& context, bool is_read_only)
+      : context_(context), is_read_only_(is_read_only) {}
+
+  Status plan(Relation& relation, Scope& scope) {
+    if (context_.statement.may_skip_errors) absorb_filters(relation);
+    project_after_limits(relation);
+    // The index does not have the changes of a running statement in order.
+    std::optional<TopRows> top = is_read_only_ ? find_top_rows(relation) : std::nullopt;
+    Relation out;
+    for (Operator& op : relation) {
+      if (auto* const match = as<algebra::Match>(op)) {
+        BRAID_ASSIGN(Relation steps, plan_pattern(*match, scope, top ? &top->order : nullptr));
+        const auto first = std::find_if_not(steps.begin(), steps.end(), algebra::is<algebra::Filter>);
+        const auto* const lookup = first == steps.end() ? nullptr : as<algebra::IndexLookup>(*first);
+        if (top && lookup != nullptr && lookup->is_ordered) {
+          as<algebra::Sort>(relation[top->sort])->is_presorted = true;
+        }
+        for (Operator& step : steps) out.push_back(std::move(step));
+      } else {
+        BRAID_TRY(plan_operator(op, scope));
+        op.estimated_rows = scope.rows;
+        out.push_back(std::move(op));
+      }
+      top.reset();
+    }
+    relation = std::move(out);
+    return Unit{};
+  }
+
+ private:
+  Status check_size(std::size_t more) const {
+    if (graph_operators_ + more <= kGraphOperatorsMax) return Unit{};
+    return Error(ErrorCode::resource_limit,
+                 "the query matches too many nodes and edges; split it into several queries")
+        .with("resource", "query_operations")
+        .with("limit", kGraphOperatorsMax);
+  }
+
+  Result<Relation> plan_pattern(algebra::Match& match, Scope& scope, const WantedOrder* order) {
+    BRAID_TRY(check_size(std::max(match.edges.size(), match.nodes.size() / 4)));
+    BRAID_ASSIGN(Relation steps,
+                 plan_match(std::move(match), scope, order, is_read_only_, context_));
+    Scope inside = scope.nested();
+    inside.is_repeated = true;
+    BRAID_TRY(plan_subqueries(steps, inside));
+    return steps;
+  }
+
+  /// For operators that are planned, except for their expressions.
+  Status plan_subqueries(Relation& steps, Scope& scope) {
+    for (Operator& step : steps) {
+      if (algebra::is<algebra::Scan, algebra::IndexLookup, algebra::Expand>(step)) ++graph_operators_;
+      BRAID_TRY(check_size(0));
+      const auto parts = algebra::parts_of(step);
+      for (const Slot slot : parts.slots) scope.define(slot);
+      for (Expression* expression : parts.expressions) BRAID_TRY(plan(*expression, scope));
+      for (Relation* inner : parts.relations) BRAID_TRY(plan_subqueries(*inner, scope));
+    }
+    return Unit{};
+  }
+
+  Status plan(Expression& expression, const Scope& scope) {
+    const Kind kind = expression.kind;
+    Scope inside = scope.nested();
+    const bool binds = kind == Kind::let || (kind >= Kind::comprehension && kind <= Kind::reduce);
+    if (binds) inside.define(expression.slot);
+    if (kind == Kind::reduce) inside.define(expression.accumulator);
+    for (Expression& operand : expression.operands) BRAID_TRY(plan(operand, binds ? inside : scope));
+    if (!expression.relation) return Unit{};
+    Relation inner = *expression.relation;
+    BRAID_TRY(plan(inner, inside));
+    expression.relation = std::make_shared<const Relation>(std::move(inner));
+    return Unit{};
+  }
+
+  Status plan_operator(Operator& op, Scope& scope) {
+    if (auto* const apply = as<algebra::Apply>(op)) return plan_apply(*apply, scope);
+    if (auto* const merge = as<algebra::Merge>(op)) return plan_merge(*merge, scope);
+    note_effect(op, scope);
+    const auto parts = algebra::parts_of(op);
+    double branch_rows = 0;
+    for (Relation* inner : parts.relations) {
+      Scope inside = scope.nested();
+      BRAID_TRY(plan(*inner, inside));
+      branch_rows += inside.rows;
+      if (algebra::is<algebra::Join>(op)) scope.slots.merge(inside.slots);
+    }
+    if (!parts.relations.empty()) scope.rows *= branch_rows;
+    for (const Slot slot : parts.slots) scope.define(slot);
+    for (Expression* expression : parts.expressions) BRAID_TRY(plan(*expression, scope));
+    if (const auto* const aggregate = as<algebra::Aggregate>(op)) {
+      scope.rows = aggregate->keys.empty() ? 1 : std::pow(scope.rows, 0.75);
+      // An aggregate without keys also has a row if no row passed the checks of outer slots.
+      std::erase_if(scope.slots, [&](const auto& entry) {
+        return scope.outer != nullptr && scope.outer->has(entry.first);
+      });
+    }
+    return Unit{};
+  }
+
+  static void note_effect(Operator& op, Scope& scope) {
+    if (const auto* const project = as<algebra::Project>(op)) {
+      for (const auto& each : project->bindings) scope.slots[each.slot] = facts_of(each.value, scope);
+    } else if (auto* const aggregate = as<algebra::Aggregate>(op)) {
+      for (const auto& key : aggregate->keys) scope.slots[key.slot] = facts_of(key.value, scope);
+      for (algebra::Aggregate::Call& call : aggregate->calls) {
+        if (call.function || call.is_distinct || call.arguments.empty()) continue;
+        if (!facts_of(call.arguments.front(), scope).may_be_null) call.arguments.clear();
+      }
+    } else if (const auto* const limit = as<algebra::Limit>(op); limit && limit->count) {
+      const datum::Datum& count = limit->count->value;
+      if (count.is_number()) scope.rows = std::min(scope.rows, std::max(count.as_real(), 0.0));
+    } else if (algebra::is<algebra::Unwind, algebra::ProcedureCall>(op)) {
+      scope.rows = std::max(scope.rows, 1.0) * kGeneratedRows;
+    }
+  }
+
+  Status plan_apply(algebra::Apply& apply, Scope& scope) {
+    Scope inside = scope.nested();
+    BRAID_TRY(plan(apply.inner, inside));
+    const bool is_optional = apply.kind == algebra::Apply::Kind::optional;
+    if (!is_optional && apply.kind != algebra::Apply::Kind::inner) return Unit{};
+    for (auto& [slot, facts] : inside.slots) {
+      facts.may_be_null = facts.may_be_null || is_optional;
+      if (!scope.has(slot)) scope.slots[slot] = std::move(facts);
+    }
+    scope.rows *= std::max(inside.rows, 1.0);
+    return Unit{};
+  }
+
+  Status plan_merge(algebra::Merge& merge, Scope& scope) {
+    Scope created = scope.nested();
+    BRAID_TRY(plan(merge.on_create, created));
+    Scope matched = scope.nested();
+    BRAID_TRY(plan(merge.match, matched));
+    BRAID_TRY(plan(merge.on_match, matched));
+    for (const auto& [slot, facts] : matched.slots) scope.define(slot);
+    return Unit{};
+  }
+
+  const Context& context_;
+  const bool is_read_only_;
+  std::size_t graph_operators_ = 0;
+};
+
+}  // namespace
+
+Result<algebra::Statement> optimize(algebra::Statement statement, const schema::Schema& schema,
+                                    Statistics& statistics, const Switches& switches,
+                                    const datum::Budget& budget) {
+  const Context context{statement, schema, statistics, switches, budget};
+  Scope scope;
+  BRAID_TRY(Planner(context, !algebra::writes(statement.relation)).plan(statement.relation, scope));
+  mark_last_uses(statement);
+  return statement;
+}
+
+}  // namespace braid::optimizer

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// A Match with its labels and edge types resolved to tables, and its conditions analysed.
+// Layer: optimizer. Threads: values.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "optimizer/scope.h"
+
+namespace braid::optimizer {
+
+struct PatternNode {
+  std::vector<std::string> labels;
+  /// The tables that have the labels, and those of them that the node's edges also allow.
+  Tables labelled;
+  Tables tables;
+  double rows = 0;
+  /// Positions in Pattern::edges.
+  std::vector<std::size_t> edges;
+};
+
+struct PatternEdge {
+  algebra::EdgePattern pattern;
+  Tables tables;
+  double rows = 0;
+
+  bool is_one_hop() const { return pattern.hops_min == 1 && pattern.hops_max == 1; }
+  bool is_shortest() const {
+    return pattern.traversal == algebra::Traversal::shortest ||
+           pattern.traversal == algebra::Traversal::all_shortest;
+  }
+};
+
+struct Condition {
+  enum class Placement : std::uint8_t { early, tentative, last };
+  Expression expression;
+  /// The slots of the pattern that it uses and that were not defined before.
+  Slots needs;
+  /// Whether it uses a slot that was defined before.
+  bool is_correlated = false;
+  Placement placement = Placement::early;
+};
+
+struct Pattern {
+  std::map<Slot, PatternNode> nodes;
+  std::vector<PatternEdge> edges;
+  std::vector<Condition> conditions;
+  /// For each slot that the pattern defines, the positions of the conditions that need it.
+  std::map<Slot, std::vector<std::size_t>> conditions_of;
+  bool has_distinct_edges = true;
+};
+
+Pattern resolve(algebra::Match match, const Scope& scope, const Context& context);
+
+algebra::Direction reverse(algebra::Direction direction);
+/// The node tables that edges of these tables lead to.
+Tables far_ends(const Tables& edges, algebra::Direction direction, const schema::Schema& schema);
+Expression has_labels(Slot slot, std::vector<std::string> labels);
+/// The fraction of rows that a condition is expected to keep.
+double selectivity(const Expression& condition);
+
+}  // namespace braid::optimizer

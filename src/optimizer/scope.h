@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the optimizer knows at one point of a relation.
+// Layer: optimizer. Threads: one.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "algebra/analysis.h"
+#include "optimizer/optimizer.h"
+
+namespace braid::optimizer {
+
+using algebra::as;
+using algebra::Expression;
+using algebra::Operator;
+using algebra::Relation;
+using algebra::Slot;
+using algebra::Slots;
+using algebra::SlotSet;
+using Tables = std::vector<TableId>;
+
+template <class T>
+bool contains(const std::vector<T>& list, const T& element) {
+  return std::find(list.begin(), list.end(), element) != list.end();
+}
+
+struct Context {
+  algebra::Statement& statement;
+  const schema::Schema& schema;
+  Statistics& statistics;
+  const Switches& switches;
+  const datum::Budget& budget;
+};
+
+struct SlotFacts {
+  /// Set if the slot holds a node of one of these tables, or null.
+  std::optional<Tables> tables = {};
+  bool may_be_null = true;
+};
+
+/// The slots that are defined, and the expected number of rows.
+struct Scope {
+  const Scope* outer = nullptr;
+  std::map<Slot, SlotFacts> slots = {};
+  double rows = 1;
+  /// Whether the operators here are expected to run for more than one row of an outer relation.
+  bool is_repeated = false;
+
+  Scope nested() const { return {this, {}, 1, has_many_rows()}; }
+  bool has_many_rows() const { return is_repeated || rows > 1; }
+  const SlotFacts* find(Slot slot) const {
+    for (const Scope* scope = this; scope != nullptr; scope = scope->outer) {
+      if (const auto at = scope->slots.find(slot); at != scope->slots.end()) return &at->second;
+    }
+    return nullptr;
+  }
+  bool has(Slot slot) const { return find(slot) != nullptr; }
+  void define(Slot slot) {
+    if (!has(slot)) slots.emplace(slot, SlotFacts{});
+  }
+};
+
+/// An order that would let a later sort with a limit stop early.
+struct WantedOrder {
+  Slot slot = 0;
+  std::string property;
+  bool descending = false;
+  bool nulls_first = false;
+};
+
+}  // namespace braid::optimizer
