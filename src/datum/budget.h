@@ -29,6 +29,8 @@ class Budget {
   Budget(const Budget&) = delete;
   Budget& operator=(const Budget&) = delete;
 
+  const env::Clock& clock() const { return clock_; }
+
   /// Counts the bytes even if that exceeds the limit (`resource_limit`).
   Status hold(std::uint64_t bytes) {
     held_bytes_ += bytes;

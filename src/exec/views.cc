@@ -123,6 +123,18 @@ Result<std::shared_ptr<const index::Topology>> ImageViews::topology(
   return topologies_.emplace(edge.id, std::move(made)).first->second;
 }
 
+std::shared_ptr<const table::NumberedRows> ImageViews::cached_rows(TableId table) {
+  const env::Lock lock(mutex_);
+  const auto found = rows_.find(table);
+  return found == rows_.end() ? nullptr : found->second;
+}
+
+std::shared_ptr<const index::Topology> ImageViews::cached_topology(TableId table) {
+  const env::Lock lock(mutex_);
+  const auto found = topologies_.find(table);
+  return found == topologies_.end() ? nullptr : found->second;
+}
+
 bool ImageViews::are_many(const LookUps& look_ups, const table::Image& image,
                           const std::shared_ptr<const void>& keeps_image) {
   const TableId table = look_ups.table;

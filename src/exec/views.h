@@ -53,6 +53,9 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
                                                           const schema::EdgeType& edge,
                                                           const std::function<Status()>& may_go_on)
       BRAID_EXCLUDES(mutex_);
+  /// What rows() or topology() has already built; otherwise nullptr.
+  std::shared_ptr<const table::NumberedRows> cached_rows(TableId table) BRAID_EXCLUDES(mutex_);
+  std::shared_ptr<const index::Topology> cached_topology(TableId table) BRAID_EXCLUDES(mutex_);
   /// Counts these look-ups, and says whether the table, of edges their topology, is to be used as a
   /// whole: it is at hand, or they alone are worth it. When those of many queries are, it is made
   /// beside them. `keeps_image`: see Request.

@@ -96,6 +96,10 @@ Result<std::shared_ptr<const FragmentTopology>> FragmentTopology::of(
     out.nodes[at] = ends.target[edge];
     topology->has_parallel_ = topology->has_parallel_ || (at > out.offsets[ends.source[edge]] &&
                                                           out.nodes[at - 1] == out.nodes[at]);
+    if (ends.source[edge] == ends.target[edge]) {
+      topology->loops_.resize(out.offsets.size());
+      topology->loops_[ends.source[edge]] = true;
+    }
     out.edges[at] = edge;
   }
   BRAID_TRY(may_go_on());

@@ -60,6 +60,9 @@ class FragmentTopology {
   }
   /// Whether two edges go the same way between the same nodes.
   bool has_parallel() const { return has_parallel_; }
+  /// Whether an edge joins two rows of the same number.
+  bool has_loops() const { return !loops_.empty(); }
+  bool has_loop(RowNumber node) const { return node < loops_.size() && loops_[node]; }
   /// Live edges an end of which is no live node of a fragment.
   const std::vector<RowNumber>& unresolved() const { return unresolved_; }
 
@@ -83,6 +86,7 @@ class FragmentTopology {
   Side out_;
   Side in_;
   bool has_parallel_ = false;
+  std::vector<bool> loops_;
   std::vector<RowNumber> unresolved_;
 };
 
@@ -106,6 +110,9 @@ class Topology {
     if (!is_plain_ || base_->has_parallel()) return std::nullopt;
     return base_->range(direction, node).nodes;
   }
+
+  /// The topology of the fragments, if no later change affects it; otherwise nullptr.
+  const FragmentTopology* plain() const { return is_plain_ ? base_.get() : nullptr; }
 
   explicit Topology(Token) {}
 

@@ -61,10 +61,10 @@ class Liveness {
         live.contains(expand.pattern.slot)) {
       return;
     }
-    // Counting long paths would not stop at the first one.
-    if (expand.pattern.hops_max > 1 && expand.pattern.traversal != algebra::Traversal::reachable) {
-      return;
-    }
+    const algebra::EdgePattern& pattern = expand.pattern;
+    const bool is_path = pattern.traversal != algebra::Traversal::edge &&
+                         pattern.traversal != algebra::Traversal::reachable;
+    if (is_path || pattern.hops_min != 1 || pattern.hops_max != 1) return;
     expand.count_into = statement_.add_slot();
     if (duplicates.counter == nullptr) return;
     duplicates.counter->weights.push_back(*expand.count_into);

@@ -7,21 +7,13 @@
 #include <vector>
 
 #include "algebra/relation.h"
+#include "optimizer/switches.h"
 #include "schema/schema.h"
 
 namespace braid::optimizer {
 
 /// The most scans, lookups and expansions in one plan.
 inline constexpr std::size_t kGraphOperatorsMax = 4096;
-
-/// Each optimization can be switched off, so that tests can compare plans.
-struct Switches {
-  bool choose_order = true;
-  bool push_filters = true;
-  /// Keys and secondary indexes.
-  bool use_keys = true;
-  bool hash_joins = true;
-};
 
 /// What the optimizer knows of the stored data.
 class Statistics {

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// One run of a planned statement on a snapshot: the entry to this layer.
+// Layer: runtime. Threads: one at a time.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "runtime/pipeline.h"
+
+namespace braid::runtime {
+
+using Rows = std::vector<std::vector<Value>>;
+
+class Execution {
+ public:
+  /// `plan` comes from make_plan(). It outlives the execution, as does what `source` refers to.
+  Execution(const algebra::Statement& plan, Source source, Request request);
+
+  // After an error, only counters() may be called.
+  /// The next rows of the result; none after the last.
+  Result<Rows> next();
+  /// All remaining rows. They count against the memory limit.
+  Result<Rows> collect();
+  /// The next rows as datums, in the slots of the plan's outputs. Do not mix with next().
+  Result<Batch> next_batch() { return pipeline_.next(); }
+  /// What a writing statement changes. Requires: all rows have been read.
+  Result<table::BuiltChanges> changes(table::MutationBuilder builder);
+
+  /// The plan with the rows that each operator has returned. Requires: Request::wants_profile.
+  std::vector<std::string> profile();
+  Context& context() { return context_; }
+  const Counters& counters() { return context_.counters(); }
+
+ private:
+  /// Appends some rows; none after the last.
+  Status fetch(Rows& out);
+
+  const algebra::Statement& plan_;
+  Context context_;
+  Pipeline pipeline_;
+  Batch batch_;
+  std::size_t batch_row_ = 0;
+  std::uint64_t result_rows_ = 0;
+  datum::Reservation result_memory_;
+};
+
+}  // namespace braid::runtime

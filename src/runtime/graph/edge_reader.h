@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the edges of a node in some edge tables: by single lookups at first, and through the
+// topology of a table once that pays off (table_reader.h).
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "algebra/relation.h"
+#include "runtime/graph/graph_view.h"
+
+namespace braid::runtime {
+
+struct Hop {
+  Element node = kNoElement;
+  Element edge = kNoElement;
+};
+
+class EdgeReader {
+ public:
+  /// `types` restricts the edges of a schemaless graph, and outlives the reader.
+  EdgeReader(GraphView& graph, std::span<const TableId> tables, algebra::Direction direction,
+             std::span<const std::string> types);
+
+  /// Announces that the edges of so many nodes are about to be read.
+  Status expect(std::size_t nodes);
+  /// Appends the edges of `node`; only those that lead to `end`, unless that is kNoElement.
+  Status append(Element node, Element end, std::vector<Hop>& out);
+
+  /// One table in one direction, whose row numbers need only an offset to become elements.
+  struct Direct {
+    const index::FragmentTopology* topology = nullptr;
+    state::Direction direction = state::Direction::kOut;
+    Element near = 0;
+    Element far = 0;
+    Element edges = 0;
+
+    index::FragmentTopology::Range range(Element node) const {
+      if (static_cast<std::uint64_t>(node - near) >= kLocalBit) return {};
+      return topology->range(direction, row_number(node));
+    }
+  };
+  /// Without a topology if append() has more to do than to copy a range.
+  Direct direct() const;
+
+ private:
+  struct Route {
+    TableReader* edges = nullptr;
+    TableReader* near = nullptr;
+    TableReader* far = nullptr;
+    state::Direction direction = state::Direction::kOut;
+    /// The route in the other direction returns the loops.
+    bool skips_loops = false;
+    std::shared_ptr<const index::Topology> topology = {};
+    LookupMeter meter = {};
+  };
+
+  Status count_lookups(Route& route, std::size_t lookups);
+  Status append_stored(Route& route, Element node, Element end, std::vector<Hop>& out);
+  void append_numbered(const Route& route, Element node, Element end, std::vector<Hop>& out);
+  void append_created(const Route& route, Element node, Element end, std::vector<Hop>& out);
+  Result<bool> is_wanted(Element edge);
+
+  GraphView& graph_;
+  std::span<const std::string> types_;
+  std::vector<Route> routes_;
+  std::vector<index::Neighbor> neighbors_;
+};
+
+}  // namespace braid::runtime

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the rows of one table by id, key or secondary index, including those that the statement
+// has created or changed.
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "algebra/relation.h"
+#include "runtime/graph/graph_view.h"
+
+namespace braid::runtime {
+
+/// The values of the expressions of an algebra::IndexLookup, with one element of `one_of` as the
+/// last of `equal`.
+struct Probe {
+  std::vector<Datum> equal;
+  std::optional<Datum> low, high, prefix;
+};
+
+/// Nothing if no stored value can match.
+std::optional<index::Lookup> to_lookup(const algebra::IndexLookup& lookup, const Probe& probe);
+
+class RowFinder {
+ public:
+  RowFinder(GraphView& graph, const algebra::IndexLookup& lookup)
+      : graph_(graph), lookup_(lookup), table_(graph.table(lookup.table)) {}
+
+  Type element_type() const { return table_.edge_type() == nullptr ? Type::node : Type::edge; }
+  Status start(const Probe& probe);
+  /// kNoElement after the last row.
+  Result<Element> next();
+  void stop();
+
+ private:
+  std::optional<std::string> id_of(const Probe& probe) const;
+  Status add_changed(const std::vector<std::string>& properties, std::span<const Datum> values);
+
+  GraphView& graph_;
+  const algebra::IndexLookup& lookup_;
+  TableReader& table_;
+  std::unique_ptr<index::Cursor> cursor_;
+  /// In reverse order.
+  std::vector<Element> waiting_;
+};
+
+}  // namespace braid::runtime

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "runtime/graph/stored_row.h"
+
+#include "columnar/arrow/property_column.h"
+#include "columnar/document.h"
+#include "schema/schemaless.h"
+
+namespace braid::runtime {
+namespace {
+
+namespace arrow = columnar::arrow;
+using columnar::ScalarKind;
+using columnar::Shape;
+
+Result<Datum> view_of(const Value& value, datum::F32As f32_as) {
+  if (const auto* text = value.as<std::string>(); text && value.tag() == Value::Tag::kNone) {
+    return Datum::view(*text);
+  }
+  return datum::from_value(value, f32_as);
+}
+
+Result<Datum> view_of_document(std::string_view bytes) {
+  using Holds = columnar::DocumentView::Kind;
+  const columnar::DocumentView view = columnar::view_document(bytes);
+  switch (view.kind) {
+    case Holds::kBool: return Datum::boolean(view.integer != 0);
+    case Holds::kInteger: return Datum::integer(view.integer);
+    case Holds::kFloat: return Datum::real(view.real);
+    case Holds::kString: return Datum::view(view.bytes);
+    case Holds::kDate: return Datum::packed(Type::date, view.integer);
+    default: break;
+  }
+  BRAID_ASSIGN(const Value value, columnar::decode_document(bytes));
+  return datum::from_value(value);
+}
+
+/// nullptr if the value is null.
+Result<const arrow::Array*> checked_array(const StoredRow& row, std::size_t position) {
+  const arrow::Array* const array = row.block->columns.properties[position];
+  if (array == nullptr) return array;
+  BRAID_TRY(row.block->check_values(position));
+  return array->is_null(row.offset) ? nullptr : array;
+}
+
+template <class Stored>
+void copy_as(const arrow::Array& array, Element first, std::span<const Element> rows,
+             std::int64_t* out) {
+  const Stored* const values = array.values<Stored>().data();
+  for (const Element row : rows) {
+    if constexpr (std::is_floating_point_v<Stored>) {
+      *out++ = std::bit_cast<std::int64_t>(double{values[row - first]});
+    } else {
+      *out++ = values[row - first];
+    }
+  }
+}
+
+}  // namespace
+
+Result<Datum> StoredRow::property_at(const schema::RecordType& type, std::size_t position,
+                                     datum::F32As f32_as) const {
+  if (image != nullptr) return view_of(image->values[position], f32_as);
+  BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, position));
+  if (array == nullptr) return Datum();
+  const columnar::PropertyType& declared = type.properties[position].type;
+  if (declared.shape != Shape::list) {
+    if (declared.kind == ScalarKind::string) return Datum::view(array->bytes(offset));
+    if (declared.kind == ScalarKind::json) return view_of_document(array->bytes(offset));
+  }
+  return datum::from_value(arrow::value_at(*array, declared, offset), f32_as);
+}
+
+Result<Datum> StoredRow::property(const schema::RecordType& type, std::string_view name,
+                                  datum::F32As f32_as) const {
+  if (!type.is_schemaless) {
+    const auto position = type.property_index(name);
+    return position ? property_at(type, *position, f32_as) : Datum();
+  }
+  if (image != nullptr) {
+    const auto* const object = image->values[schema::kPropertiesProperty].as<Value::Object>();
+    const Value* const value = object == nullptr ? nullptr : columnar::find_member(*object, name);
+    return value == nullptr ? Datum() : view_of(*value, f32_as);
+  }
+  BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, schema::kPropertiesProperty));
+  if (array == nullptr) return Datum();
+  BRAID_ASSIGN(const auto member, columnar::find_member(array->bytes(offset), name));
+  return member ? view_of_document(*member) : Datum();
+}
+
+Result<Datum::Map> StoredRow::properties(const schema::RecordType& type,
+                                         datum::F32As f32_as) const {
+  Datum::Map out;
+  if (type.is_schemaless) {
+    BRAID_ASSIGN(const Datum all, property_at(type, schema::kPropertiesProperty, f32_as));
+    if (all.is(Type::map)) out = all.entries();
+    return out;
+  }
+  for (std::size_t position = 0; position < type.properties.size(); ++position) {
+    BRAID_ASSIGN(Datum value, property_at(type, position, f32_as));
+    if (!value.is_null()) out.emplace_back(type.properties[position].name, std::move(value));
+  }
+  return out;
+}
+
+Status StoredRow::labels(bool is_edge, std::vector<std::string_view>& out) const {
+  const std::size_t position = is_edge ? schema::kTypeProperty : schema::kLabelsProperty;
+  if (image != nullptr) {
+    const Value& value = image->values[position];
+    if (const auto* type = value.as<std::string>()) out.emplace_back(*type);
+    if (const auto* list = value.as<Value::List>()) {
+      for (const Value& label : *list) out.emplace_back(*label.as<std::string>());
+    }
+    return Unit{};
+  }
+  BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, position));
+  if (array == nullptr) return Unit{};
+  if (is_edge) {
+    out.push_back(array->bytes(offset));
+    return Unit{};
+  }
+  const arrow::ListRange range = array->list(offset);
+  for (std::size_t i = 0; i < range.size; ++i) out.push_back(array->child().bytes(range.begin + i));
+  return Unit{};
+}
+
+std::string_view StoredRow::end_id(bool is_source) const {
+  if (image != nullptr) return is_source ? image->src : image->dst;
+  return (is_source ? block->columns.src : block->columns.dst)->bytes(offset);
+}
+
+Type packed_type_of(const columnar::PropertyType& type, datum::F32As f32_as) {
+  if (type.shape != Shape::scalar) return Type::null;
+  switch (type.kind) {
+    case ScalarKind::boolean: return Type::boolean;
+    case ScalarKind::i32:
+    case ScalarKind::u32:
+    case ScalarKind::i64: return Type::integer;
+    case ScalarKind::f32: return f32_as == datum::F32As::exact ? Type::real : Type::null;
+    case ScalarKind::f64: return Type::real;
+    case ScalarKind::date: return Type::date;
+    case ScalarKind::date_time: return Type::date_time;
+    default: return Type::null;
+  }
+}
+
+void copy_packed(const arrow::Array& array, Element first, std::span<const Element> rows,
+                 std::int64_t* out) {
+  switch (array.type().id()) {
+    case arrow::TypeId::boolean: {
+      const arrow::BitmapView bits = array.bits();
+      for (const Element row : rows) *out++ = bits[static_cast<std::size_t>(row - first)] ? 1 : 0;
+      return;
+    }
+    case arrow::TypeId::i32:
+    case arrow::TypeId::date32: return copy_as<std::int32_t>(array, first, rows, out);
+    case arrow::TypeId::u32: return copy_as<std::uint32_t>(array, first, rows, out);
+    case arrow::TypeId::f32: return copy_as<float>(array, first, rows, out);
+    case arrow::TypeId::f64: return copy_as<double>(array, first, rows, out);
+    default: return copy_as<std::int64_t>(array, first, rows, out);
+  }
+}
+
+}  // namespace braid::runtime

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the properties of a committed row as datums, in place where possible.
+// Layer: runtime. Threads: pure functions.
+#pragma once
+
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "datum/convert.h"
+#include "runtime/graph/element.h"
+#include "table/row_numbers.h"
+
+namespace braid::runtime {
+
+/// Either a decoded row, or a position in a batch of a fragment. The texts of the datums that it
+/// returns point into that row or fragment.
+struct StoredRow {
+  const table::RowImage* image = nullptr;
+  const table::RowBlock* block = nullptr;
+  std::size_t offset = 0;
+
+  /// Null if the row does not have the property.
+  Result<Datum> property(const schema::RecordType& type, std::string_view name,
+                         datum::F32As f32_as) const;
+  /// For a typed row.
+  Result<Datum> property_at(const schema::RecordType& type, std::size_t position,
+                            datum::F32As f32_as) const;
+  /// Those that are not null.
+  Result<datum::Datum::Map> properties(const schema::RecordType& type, datum::F32As f32_as) const;
+  /// Appends the labels of a schemaless node, or the type of a schemaless edge.
+  Status labels(bool is_edge, std::vector<std::string_view>& out) const;
+  std::string_view end_id(bool is_source) const;
+};
+
+/// The type of packed datum that copy_packed() makes of a property; Type::null if it cannot.
+Type packed_type_of(const columnar::PropertyType& type, datum::F32As f32_as);
+/// Copies the values of `rows`, which lie in the array whose first row is `first`.
+void copy_packed(const columnar::arrow::Array& array, Element first, std::span<const Element> rows,
+                 std::int64_t* out);
+
+}  // namespace braid::runtime

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// The committed rows of one table, as one statement sees them.
+//
+// At first rows are looked up one by one, so that a small query costs the same in a table of any
+// size. Once the lookups have cost as much as numbering the whole table, or if that is cached, the
+// reader switches to table::NumberedRows. A row keeps the Element that it first got.
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <unordered_map>
+
+#include "runtime/graph/read_set.h"
+#include "runtime/graph/stored_row.h"
+#include "runtime/options.h"
+#include "runtime/source.h"
+
+namespace braid::runtime {
+
+/// What the readers of one statement share.
+struct ReadContext {
+  const Source& source;
+  const Options& options;
+  datum::Budget& budget;
+  datum::F32As f32_as;
+  /// Only a statement that writes has one.
+  std::optional<ReadSet> reads = {};
+  Counters counters = {};
+
+  /// Passes on the error of building a view. After a timeout the view is built in the background,
+  /// so that a query with a short time limit does not fail for ever.
+  Error gave_up(TableId table, Error error) const;
+};
+
+/// Decides when single lookups in a table should give way to its view.
+class LookupMeter {
+ public:
+  bool is_view_due(TableId table, std::uint64_t lookups, const ReadContext& context);
+
+ private:
+  std::uint64_t count_ = 0;
+  std::uint64_t next_check_ = 0;
+  double worth_ = 0;
+};
+
+class TableReader {
+ public:
+  TableReader(std::size_t position, ReadContext& context);
+
+  const schema::RecordType& type() const { return *type_; }
+  /// nullptr for a node table.
+  const schema::EdgeType* edge_type() const { return edge_type_; }
+  Element first() const { return first_; }
+
+  /// Switches to numbered rows.
+  Result<const table::NumberedRows*> numbered();
+  /// Whether element_of() is ever more than `first() + row`.
+  bool has_aliases() const { return !has_alias_.empty(); }
+  // These two require numbered(). A new row has table::kNoRow.
+  Element element_of(table::RowNumber row) const {
+    return has_aliases() && has_alias_[row] ? locals_->aliases.at(row) : first_ + row;
+  }
+  table::RowNumber number_of(Element element) const {
+    return (element & kLocalBit) == 0 ? row_number(element) : local(element).number;
+  }
+
+  /// kNoElement if there is no such row.
+  Result<Element> find(std::string_view id);
+  /// For a row that is known to exist. `pointer` may be null.
+  Result<Element> adopt(std::string_view id, const table::RowPointer* pointer);
+  /// For a row that the statement creates. The functions below do not accept it.
+  Result<Element> allocate();
+
+  std::string_view id(Element element) const;
+  Result<StoredRow> row(Element element);
+  /// A property of a typed table for many rows. Nothing unless it can be copied from fragments.
+  Result<std::optional<Column>> packed_property(std::size_t position,
+                                                std::span<const Element> elements);
+
+ private:
+  struct Local {
+    std::optional<std::string> id;
+    std::optional<table::RowPointer> pointer;
+    table::RowNumber number = table::kNoRow;
+    StoredRow row;
+    std::unique_ptr<table::RowImage> image;
+  };
+  struct Locals {
+    std::deque<Local> rows;
+    std::unordered_map<std::string_view, Element> by_id;
+    std::unordered_map<table::RowNumber, Element> aliases;
+    std::map<std::pair<const table::Fragment*, std::size_t>, table::RowBlock> blocks;
+  };
+
+  Local& local(Element element) const { return locals_->rows[row_number(element)]; }
+  Status count_lookup();
+  table::RowNumber locate(std::string_view id, const table::RowPointer* pointer);
+  const table::RowBlock& block_of(table::RowNumber row);
+  Status load(Local& entry);
+
+  ReadContext& context_;
+  const Element first_;
+  const schema::RecordType* type_ = nullptr;
+  const schema::EdgeType* edge_type_ = nullptr;
+  std::shared_ptr<const table::NumberedRows> rows_;
+  const table::RowBlock* last_block_ = nullptr;
+  std::unique_ptr<Locals> locals_;
+  std::vector<bool> has_alias_;
+  LookupMeter meter_;
+  datum::Reservation memory_;
+};
+
+}  // namespace braid::runtime

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "runtime/group_table.h"
+
+#include <algorithm>
+
+#include "datum/compare.h"
+#include "runtime/batch.h"
+
+namespace braid::runtime {
+namespace {
+
+std::vector<std::uint32_t> hashes_of(std::span<const ColumnPointer> keys, std::size_t rows) {
+  std::vector<std::uint32_t> hashes(rows);
+  for (const ColumnPointer& key : keys) {
+    std::uint64_t hash = 0;
+    for (std::size_t row = 0; row < rows; ++row) {
+      if (row == 0 || !key->is_constant()) {
+        hash = key->is_packed() ? datum::hash_of((*key)[row]) : datum::hash_of(key->datums()[row]);
+      }
+      hashes[row] = static_cast<std::uint32_t>((hash + hashes[row]) * 0x9E3779B97F4A7C15U >> 32U);
+    }
+  }
+  return hashes;
+}
+
+bool is_same_key(const Column& stored, std::size_t group, const Column& given, std::size_t row) {
+  const Type type = stored.packed_type();
+  if (type == given.packed_type() && type != Type::null && type != Type::real) {
+    return stored.bits()[group] == given.bits()[row * given.stride()] &&
+           stored.is_null(group) == given.is_null(row);
+  }
+  if (stored.is_packed() || given.is_packed()) return datum::order(stored[group], given[row]) == 0;
+  return datum::order(stored.datums()[group], given.datums()[row * given.stride()]) == 0;
+}
+
+}  // namespace
+
+std::size_t GroupTable::probe(std::span<const ColumnPointer> keys, std::size_t row,
+                              std::uint32_t hash) const {
+  const std::size_t mask = entries_.size() - 1;
+  for (std::size_t at = hash & mask;; at = (at + 1) & mask) {
+    const Entry& entry = entries_[at];
+    if (entry.group == kAbsent) return at;
+    bool is_match = entry.hash == hash;
+    for (std::size_t i = 0; is_match && i < keys.size(); ++i) {
+      is_match = is_same_key(keys_[i], entry.group, *keys[i], row);
+    }
+    if (is_match) return at;
+  }
+}
+
+void GroupTable::grow() {
+  std::vector<Entry> larger(std::max<std::size_t>(16, 2 * entries_.size()));
+  const std::size_t mask = larger.size() - 1;
+  for (const Entry& entry : entries_) {
+    if (entry.group == kAbsent) continue;
+    std::size_t at = entry.hash & mask;
+    while (larger[at].group != kAbsent) at = (at + 1) & mask;
+    larger[at] = entry;
+  }
+  entries_ = std::move(larger);
+}
+
+Result<Selection> GroupTable::insert(std::span<const ColumnPointer> keys, std::size_t rows,
+                                     Selection* firsts) {
+  BRAID_TRY(check_row_count(size_ + rows));
+  keys_.resize(keys.size());
+  Selection groups = hashes_of(keys, rows);  // each hash is replaced by its group
+  for (std::uint32_t row = 0; row < rows; ++row) {
+    if (2 * size_ >= entries_.size()) grow();
+    Entry& entry = entries_[probe(keys, row, groups[row])];
+    if (entry.group == kAbsent) {
+      entry = {groups[row], static_cast<std::uint32_t>(size_++)};
+      for (std::size_t i = 0; i < keys.size(); ++i) keys_[i].push_back((*keys[i])[row]);
+      if (firsts != nullptr) firsts->push_back(row);
+    }
+    groups[row] = entry.group;
+  }
+  std::uint64_t bytes = entries_.size() * sizeof(Entry);
+  for (const Column& key : keys_) bytes += key.bytes();
+  BRAID_TRY(memory_.resize(bytes));
+  return groups;
+}
+
+Selection GroupTable::find(std::span<const ColumnPointer> keys, std::size_t rows) const {
+  Selection groups = hashes_of(keys, rows);
+  for (std::size_t row = 0; row < rows; ++row) {
+    groups[row] = size_ == 0 ? kAbsent : entries_[probe(keys, row, groups[row])].group;
+  }
+  return groups;
+}
+
+void GroupTable::clear() {
+  entries_.clear();
+  keys_.clear();
+  size_ = 0;
+  memory_.clear();
+}
+
+}  // namespace braid::runtime

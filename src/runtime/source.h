@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// The snapshot that a statement reads, with the caches and indexes that serve it.
+// Layer: runtime. Threads: any.
+#pragma once
+
+#include <memory>
+
+#include "exec/views.h"
+#include "index/secondary.h"
+#include "table/image.h"
+
+namespace braid::runtime {
+
+struct Source {
+  const table::Image& image;
+  /// Of this image.
+  exec::ImageViews& views;
+  index::IndexStore& indexes;
+  /// Keeps the image readable while its views are built in the background. If null, the statement
+  /// builds the views that it needs.
+  std::shared_ptr<const void> keeps_image = nullptr;
+};
+
+}  // namespace braid::runtime

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// A stage is the running state of one operator. Stages do not call each other: a Pipeline moves
+// batches between them, so a statement can pause after any batch.
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <memory>
+#include <utility>
+
+#include "algebra/analysis.h"
+#include "runtime/context.h"
+
+namespace braid::runtime {
+
+using algebra::Operator;
+
+class Stage {
+ public:
+  Stage(Context& context, const Operator& op) : context_(context), op_(op) {}
+  virtual ~Stage() = default;
+  Stage(const Stage&) = delete;
+  Stage& operator=(const Stage&) = delete;
+
+  /// Prepares a new run of the relation, which starts with `argument`.
+  virtual void reset(const Batch& /*argument*/) { input_ = {}; }
+  /// Takes a batch that is not empty. Requires: next() has returned an empty batch since the last.
+  virtual Status push(Batch batch) = 0;
+  /// No more input follows.
+  virtual Status finish() { return Unit{}; }
+  /// An empty batch once the input so far is used up. By default, `input_` as push() left it.
+  virtual Result<Batch> next() { return std::exchange(input_, {}); }
+  /// Whether more input cannot change the output.
+  virtual bool is_satisfied() const { return false; }
+
+ protected:
+  template <class Details>
+  const Details& details() const {
+    return *algebra::as<Details>(op_);
+  }
+  bool is_needed(Slot slot) const;
+  /// These rows of `input_`, without the columns that no later operator needs.
+  Batch extend(const Selection& rows) const { return input_.gather(rows, op_.dropped); }
+
+  Context& context_;
+  const Operator& op_;
+  Batch input_;
+};
+
+/// A stage that makes any number of rows from each input row, and can stop between any two.
+class RowExpander : public Stage {
+ public:
+  using Stage::Stage;
+  Status push(Batch batch) final;
+  Result<Batch> next() override;
+
+ protected:
+  /// Called once for each input batch. Discards any rows that an error has left behind.
+  virtual Status prepare() = 0;
+  virtual Status start(std::size_t row) = 0;
+  /// Makes more rows for the input row; fewer than `room` if these are its last.
+  virtual Result<std::size_t> produce(std::size_t room) = 0;
+  /// Moves the columns of the rows that were made to the batch.
+  virtual void attach(Batch& out) = 0;
+
+  /// Set by stages whose rows are costly: batches start small, in case a limit needs only few.
+  bool starts_small_ = false;
+  std::size_t row_ = 0;
+
+ private:
+  bool is_started_ = false;
+  std::size_t batch_rows_ = 0;
+};
+
+using StagePointer = std::unique_ptr<Stage>;
+
+// Each makes the stage for the operators that it names.
+StagePointer make_scan_or_lookup(Context& context, const Operator& op);
+StagePointer make_expand(Context& context, const Operator& op);
+StagePointer make_path_search(Context& context, const Operator& op);
+/// Filter, Project, Unwind, Limit, ProcedureCall.
+StagePointer make_row_stage(Context& context, const Operator& op);
+/// Join, Apply, Union.
+StagePointer make_join(Context& context, const Operator& op);
+/// Aggregate, Distinct.
+StagePointer make_grouping(Context& context, const Operator& op);
+/// `limit`: the next operator, if it is one.
+StagePointer make_sort(Context& context, const Operator& op, const algebra::Limit* limit);
+/// Create, Update, Delete, Merge.
+StagePointer make_write(Context& context, const Operator& op);
+/// Holds back all rows until its input ends.
+StagePointer make_barrier(Context& context, const Operator& op);
+
+/// The rows that a Limit keeps: from `begin` up to `end`, which may be UINT64_MAX.
+struct RowRange {
+  std::uint64_t begin = 0;
+  std::uint64_t end = UINT64_MAX;
+};
+Result<RowRange> range_of(const algebra::Limit& limit, Context& context);
+
+/// The node in a row of a column; kNoElement for null, and an error for any other value.
+Result<Element> node_at(const Column& column, std::size_t row);
+/// Replaces `out` by the edges, and elements of lists of edges, that a row has in these slots.
+void edges_at(const Batch& batch, const Slots& slots, std::size_t row, std::vector<Element>& out);
+
+}  // namespace braid::runtime
