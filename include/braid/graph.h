@@ -31,6 +31,7 @@
 #include "braid/merge.h"
 #include "braid/operations.h"
 #include "braid/result.h"
+#include "braid/statement.h"
 #include "braid/value.h"
 
 namespace braid {
@@ -53,7 +54,18 @@ class Snapshot {
                             std::string_view name = {}) const;
   Result<QueryResult> query(std::string_view text, const Parameters& parameters,
                             const QueryOptions& options) const;
-  /// The same answer as an Arrow IPC file, each column of the type of its values
+  /// Compiles a read or a write once, to run it many times. Errors: those of the text.
+  Result<PreparedStatement> prepare(std::string_view text, Language language = Language::kGq,
+                                    std::string_view name = {}) const;
+  /// A prepared statement has its own language and name; those in the options are ignored.
+  Result<QueryResult> query(const PreparedStatement& statement, const Parameters& parameters = {},
+                            const QueryOptions& options = {}) const;
+  /// Runs a query as its rows are read, so that the result need not fit in memory.
+  Result<QueryCursor> stream(std::string_view text, const Parameters& parameters = {},
+                             const QueryOptions& options = {}) const;
+  Result<QueryCursor> stream(const PreparedStatement& statement, const Parameters& parameters = {},
+                             const QueryOptions& options = {}) const;
+  /// The result of a query as an Arrow IPC file, each column of the type of its values
   /// (docs/formats/arrow.md). Whole nodes and edges are JSON texts: return their properties to have
   /// them typed.
   Status query_arrow(std::string_view text, const Parameters& parameters,
@@ -112,6 +124,14 @@ class Graph {
   /// update or delete relied on: decide again; and those of load().
   Result<Receipt> mutate(std::string_view text, const Parameters& parameters = {},
                          const MutateOptions& options = {});
+
+  /// Runs any statement on `options.branch` and returns its rows. A write commits as in mutate().
+  /// A read sees the head of the branch, and ignores the key, the fence and the preconditions.
+  Result<StatementResult> execute(std::string_view text, const Parameters& parameters = {},
+                                  const MutateOptions& options = {});
+  Result<StatementResult> execute(const PreparedStatement& statement,
+                                  const Parameters& parameters = {},
+                                  const MutateOptions& options = {});
 
   /// Commits domain operations, such as those of kv.h, and an optional graph mutation atomically.
   /// The fence applies to every scope that the operations address and to the mutation's branch.

@@ -29,16 +29,18 @@ std::string word_for(Enum value, const std::array<const char*, kSize>& words) {
 }
 
 constexpr std::array kExpressionWords = {
-    "literal", "parameter", "slot", "call", "and", "or", "coalesce", "case", "let", "not",
-    "is_null", "compare", "in", "starts with", "list", "map", "path", "property", "subscript",
-    "has_labels", "labels", "type", "properties", "keys", "id", "element_id", "source", "target",
-    "comprehension", "all", "any", "none", "single", "reduce", "exists", "count", "collect",
-    "scalar"};
+    "literal",       "parameter",  "slot",  "call",     "and",        "or",         "coalesce",
+    "case",          "let",        "not",   "is_null",  "compare",    "in",         "starts with",
+    "list",          "map",        "path",  "property", "subscript",  "has_labels", "labels",
+    "type",          "properties", "keys",  "id",       "element_id", "source",     "target",
+    "comprehension", "all",        "any",   "none",     "single",     "reduce",     "exists",
+    "count",         "collect",    "scalar"};
 static_assert(kExpressionWords.size() == static_cast<std::size_t>(Expression::Kind::scalar) + 1);
 
-constexpr std::array kOperatorWords = {
-    "match", "scan", "find", "expand", "filter", "project", "unwind", "join", "apply", "union",
-    "aggregate", "distinct", "sort", "limit", "call", "create", "update", "delete", "merge"};
+constexpr std::array kOperatorWords = {"match",     "scan",     "find",   "expand", "filter",
+                                       "project",   "unwind",   "join",   "apply",  "union",
+                                       "aggregate", "distinct", "sort",   "limit",  "call",
+                                       "create",    "update",   "delete", "merge"};
 static_assert(kOperatorWords.size() == std::variant_size_v<decltype(Operator::details)>);
 
 std::string literal_text(const datum::Datum& literal) {
@@ -128,8 +130,9 @@ class PlanPrinter {
   }
 
   std::string lookup_text(const IndexLookup& lookup) const {
-    std::string out = fmt::format("{}: {} by {}", text(lookup.slot), text(lookup.table),
-                                  word_for(lookup.by, std::array{"id", "element id", "key", "index", "label"}));
+    std::string out =
+        fmt::format("{}: {} by {}", text(lookup.slot), text(lookup.table),
+                    word_for(lookup.by, std::array{"id", "element id", "key", "index", "label"}));
     if (!lookup.properties.empty()) out += " (" + joined(lookup.properties) + ")";
     if (!lookup.equal.empty()) out += " = " + joined(texts(lookup.equal));
     if (lookup.one_of) out += " in " + text(*lookup.one_of);
@@ -150,8 +153,10 @@ class PlanPrinter {
     }
     return fmt::format(
         "{} {} {}[{}]{} {}{}",
-        expand.is_closing ? "connect" : expand.count_into ? "count" : "expand", text(pattern.from),
-        pattern.direction == Direction::incoming ? "<-" : "-", edge,
+        expand.is_closing   ? "connect"
+        : expand.count_into ? "count"
+                            : "expand",
+        text(pattern.from), pattern.direction == Direction::incoming ? "<-" : "-", edge,
         pattern.direction == Direction::outgoing ? "->" : "-", text(pattern.to),
         word_for(pattern.traversal, std::array{"", "", " shortest", " all shortest", ""}));
   }

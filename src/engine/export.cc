@@ -11,8 +11,9 @@
 #include "columnar/arrow/property_column.h"
 #include "columnar/value_text.h"
 #include "engine/export_arrow.h"
+#include "engine/query_run.h"
+#include "engine/result_types.h"
 #include "engine/snapshot_core.h"
-#include "exec/answer.h"
 #include "load/row_writer.h"
 #include "table/fragment.h"
 #include "table/fragment_columns.h"
@@ -158,11 +159,13 @@ Status write_empty(columnar::arrow::Sink& sink, const ExportedType& exported) {
 /// The rows of an answer as batches of a file.
 class AnswerFile {
  public:
-  static Result<AnswerFile> begin(columnar::arrow::Sink& sink, const exec::Answer& answer) {
+  static Result<AnswerFile> begin(columnar::arrow::Sink& sink, const QueryResult& answer,
+                                  const ir::ReadQuery* query) {
+    const auto inferred = infer_column_types(answer);
     std::vector<Column> columns;
     auto schema = std::make_shared<columnar::arrow::Schema>();
     for (std::size_t i = 0; i < answer.columns.size(); ++i) {
-      columns.push_back(column_of(answer.types[i]));
+      columns.push_back(column_of(query != nullptr ? query->columns[i].value.type : inferred[i]));
       schema->fields.push_back({answer.columns[i], columns.back().builder->type()});
     }
     BRAID_ASSIGN(auto writer, columnar::arrow::IpcWriter::begin(sink, schema));
@@ -254,9 +257,11 @@ class AnswerFile {
 
 Status SnapshotCore::query_arrow(std::string_view text, const Parameters& parameters,
                                  const QueryOptions& options, const ExportSink& sink) const {
-  BRAID_ASSIGN(const exec::Answer answer, this->answer(text, parameters, options));
+  BRAID_ASSIGN(const auto started,
+               QueryRun::start(*this, {text, options.name, options.language}, parameters, options));
+  BRAID_ASSIGN(const QueryResult answer, started->collect());
   ArrowPieces pieces(sink);
-  BRAID_ASSIGN(AnswerFile file, AnswerFile::begin(pieces, answer));
+  BRAID_ASSIGN(AnswerFile file, AnswerFile::begin(pieces, answer, started->typed_query()));
   for (const std::vector<Value>& row : answer.rows) BRAID_TRY(file.append(row));
   BRAID_TRY(file.finish());
   return pieces.flush();

@@ -3,12 +3,11 @@
 #include "braid/graph.h"
 
 #include <algorithm>
-#include <new>
-#include <system_error>
 
 #include <fmt/format.h>
 
 #include "engine/graph_core.h"
+#include "engine/guarded.h"
 #include "engine/snapshot_core.h"
 #include "env/real.h"
 #include "write/callers_function.h"
@@ -50,20 +49,7 @@ LoadSource LoadSource::from_file(std::string path) {
 
 namespace {
 
-// No exception leaves the library: what the standard library throws where the machine has no more
-// to give is an error like any other.
-template <class Work>
-auto guarded(const Work& work) -> decltype(work()) {
-  try {
-    return work();
-  } catch (const std::bad_alloc&) {
-    return Error(ErrorCode::resource_limit, "there is no more memory").with("resource", "memory");
-  } catch (const std::system_error& error) {
-    return Error(ErrorCode::resource_limit, "the system has no more threads to give")
-        .with("resource", "threads")
-        .with("cause", error.what());
-  }
-}
+using engine::guarded;
 
 /// As the caller's, but for what it throws.
 ExportSink without_exceptions(const ExportSink& sink) {

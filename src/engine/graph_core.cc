@@ -338,12 +338,12 @@ Result<std::shared_ptr<GraphCore>> GraphCore::in_memory(env::Env& env, std::stri
   return core;
 }
 
-void GraphCore::count(const exec::Counters& counters) {
+void GraphCore::count(const runtime::Counters& counters) {
   const env::Lock lock(counters_mutex_);
   counters_ += counters;
 }
 
-exec::Counters GraphCore::queried() const {
+runtime::Counters GraphCore::queried() const {
   const env::Lock lock(counters_mutex_);
   return counters_;
 }

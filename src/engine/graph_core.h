@@ -28,10 +28,10 @@
 #include "commit/sequencer.h"
 #include "commit/state_applier.h"
 #include "domain/registry.h"
+#include "engine/cursors.h"
 #include "engine/query_cache.h"
 #include "env/env.h"
 #include "env/failpoints.h"
-#include "exec/run.h"
 #include "exec/views.h"
 #include "fragments/fragment_store.h"
 #include "history/names.h"
@@ -41,6 +41,7 @@
 #include "maintenance/maintenance.h"
 #include "manifest/root.h"
 #include "recovery/checkpoints.h"
+#include "runtime/options.h"
 #include "write/write_operation.h"
 #include "write/writer.h"
 
@@ -65,7 +66,7 @@ struct CoreOptions {
   maintenance::MaintenanceOptions maintenance = {};
   commit::DomainSet domains = domain::registered();
   /// How queries are run; their limits come with each.
-  exec::Run::Options query = {};
+  runtime::Options query = {};
   /// A handle that only reads keeps what it followed in memory, up to so many bytes; then it looks
   /// whether the writer's state has them.
   std::uint64_t followed_bytes_max = std::uint64_t{64} << 20;
@@ -97,6 +98,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<Receipt> load(std::vector<LoadSource> sources, const LoadOptions& options);
   Result<Receipt> mutate(std::string_view text, const Parameters& parameters,
                          const MutateOptions& options);
+  Result<StatementResult> execute(const QueryText& query, const Parameters& parameters,
+                                  const MutateOptions& options);
   Result<Receipt> commit(const Transaction& transaction, const MutateOptions& options);
   /// Commits what the request's plan builds; errors are those of Graph::mutate().
   Result<Receipt> write(const write::WriteRequest& request, const WriteOptions& options);
@@ -148,10 +151,11 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   fragments::FragmentStore& fragments() const { return *fragments_; }
   exec::Views& views() { return views_; }
   QueryCache& queries() { return queries_; }
+  IdleCursors& idle_cursors() { return idle_cursors_; }
   /// Adds what one query did to queried().
-  void count(const exec::Counters& counters) BRAID_EXCLUDES(counters_mutex_);
+  void count(const runtime::Counters& counters) BRAID_EXCLUDES(counters_mutex_);
   /// What all queries did since the graph was opened.
-  exec::Counters queried() const BRAID_EXCLUDES(counters_mutex_);
+  runtime::Counters queried() const BRAID_EXCLUDES(counters_mutex_);
   const history::Names& names() const { return *names_; }
   /// The root that readers get: of a read-only core, after looking for what the writer has done.
   Result<std::shared_ptr<const manifest::Root>> root();
@@ -171,10 +175,9 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
 
  private:
   /// The request for a mutation. The arguments outlive it.
-  write::WriteRequest mutation_request(std::string_view text, const Parameters& parameters,
-                                       const MutateOptions& options);
-  /// Writes the index files that the branch lacks, if its last commit changed the schema.
-  void index_new_schema(std::string_view branch);
+  write::WriteRequest mutation_request(const QueryText& query, const Parameters& parameters,
+                                       const MutateOptions& options,
+                                       const std::shared_ptr<QueryResult>& returned = nullptr);
   /// SequencerParts::upgrade_format.
   Status upgrade_format(std::uint32_t format);
   /// Of a handle that only reads: the root up to the log's tail.
@@ -217,9 +220,10 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<env::FileSystem> memory_files_;  // of a graph without a directory
   std::unique_ptr<fragments::FragmentStore> fragments_;
   exec::Views views_;
-  QueryCache queries_;
+  QueryCache queries_{options_.open.procedures};
+  IdleCursors idle_cursors_{env_};
   mutable env::Mutex counters_mutex_;
-  exec::Counters counters_ BRAID_GUARDED_BY(counters_mutex_);
+  runtime::Counters counters_ BRAID_GUARDED_BY(counters_mutex_);
   manifest::RootHolder roots_;
   std::optional<history::Store> store_;
   std::unique_ptr<commit::StateApplier> applier_;

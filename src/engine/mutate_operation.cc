@@ -6,6 +6,7 @@
 
 #include "columnar/value_text.h"
 #include "engine/graph_core.h"
+#include "engine/statement_write.h"
 #include "exec/mutation.h"
 #include "lang/gq/compile.h"
 #include "table/mutation_builder.h"
@@ -16,13 +17,24 @@ namespace {
 
 using Kind = ir::Statement::Kind;
 
+// JSON does not tell 1 from 1.0, or a date from its text, but an untyped parameter does.
+void put_types(base::ByteWriter& writer, const Value& value) {
+  const bool is_float = value.is<double>() || value.is<float>();
+  writer.u8(is_float ? 1 : value.is<Date>() || value.is<DateTime>() ? 2 : value.is<Blob>() ? 3 : 0);
+  writer.u8(static_cast<std::uint8_t>(value.tag()));
+  const auto* const object = value.as<Value::Object>();
+  if (const auto* const parts = object != nullptr ? &object->values : value.as<Value::List>()) {
+    for (const Value& part : *parts) put_types(writer, part);
+  }
+}
+
 // As the client sent it. `all` is consent and no part of it: who was asked for that at the first
 // attempt sends the retry without.
-base::Digest digest_of(std::string_view text, const Parameters& parameters,
-                       const MutateOptions& options) {
+base::Digest digest_of(const QueryText& query, const Parameters& parameters) {
+  const bool is_cypher = query.language == Language::kCypher;
   base::ByteWriter writer;
-  writer.bytes(text);
-  writer.bytes(options.name);
+  writer.bytes(query.text);
+  writer.bytes(query.name);
   writer.u8(0);  // where `all` stood: keys that earlier builds stored without it still fit
   writer.varint(parameters.size());
   for (const auto& [name, value] : parameters) {
@@ -30,8 +42,9 @@ base::Digest digest_of(std::string_view text, const Parameters& parameters,
     columnar::append_json(json, value);
     writer.bytes(name);
     writer.bytes(json);
+    if (is_cypher) put_types(writer, value);
   }
-  return base::sha256({"mutate\n", writer.view()});
+  return base::sha256({is_cypher ? "cypher\n" : "mutate\n", writer.view()});
 }
 
 Status check_confirmed(const ir::Mutation& mutation, bool all) {
@@ -83,19 +96,22 @@ Error in_text(const Error& error, const ir::Mutation& mutation,
 
 }  // namespace
 
-write::WriteRequest GraphCore::mutation_request(std::string_view text, const Parameters& parameters,
-                                                const MutateOptions& options) {
+write::WriteRequest GraphCore::mutation_request(const QueryText& query,
+                                                const Parameters& parameters,
+                                                const MutateOptions& options,
+                                                const std::shared_ptr<QueryResult>& returned) {
   write::WriteRequest request;
   request.method = write::Method::mutate;
-  request.digest = digest_of(text, parameters, options);
-  request.plan = [&, text](const std::shared_ptr<const schema::Catalog>& catalog)
+  request.digest = digest_of(query, parameters);
+  request.plan = [&, query, returned](const std::shared_ptr<const schema::Catalog>& catalog)
       -> Result<write::WriteRequest::Plan> {
-    BRAID_ASSIGN(const auto compiled, queries_.compile(text, options.name, catalog));
-    const auto* const found = std::get_if<ir::Mutation>(&compiled->query);
-    if (found == nullptr) {
+    BRAID_ASSIGN(const auto compiled, queries_.compile(query, catalog));
+    if (compiled->is_query()) {
       return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
           .with("method", "query");
     }
+    const ir::Mutation* const found = compiled->gq_mutation();
+    if (found == nullptr) return plan_statement(*this, compiled, parameters, options, returned);
     BRAID_TRY(check_confirmed(*found, options.all));
     BRAID_ASSIGN(std::vector<Value> values, gq::bind(found->parameters, parameters));
     std::vector<std::string> fresh_ids;
@@ -111,7 +127,7 @@ write::WriteRequest GraphCore::mutation_request(std::string_view text, const Par
                                                                : default_query_memory_bytes()](
                      const table::Image& image) -> Result<table::BuiltChanges> {
       table::MutationBuilder builder(image, {writer_->hash_salt()});
-      exec::Request how{now, env_.clock, options_.query};
+      exec::Request how{now, env_.clock};
       how.options.limits.memory_bytes = memory_bytes;
       const Status applied = exec::apply(*found, values, fresh_ids, how, image, views_, builder);
       if (!applied) {
@@ -129,15 +145,16 @@ write::WriteRequest GraphCore::mutation_request(std::string_view text, const Par
 
 Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& parameters,
                                   const MutateOptions& options) {
-  return write(mutation_request(text, parameters, options), options);
+  return write(mutation_request({text, options.name, options.language}, parameters, options),
+               options);
 }
 
 Result<Receipt> GraphCore::commit(const Transaction& transaction, const MutateOptions& options) {
   BRAID_ASSIGN(const write::Writer* const side, writer());
   if (!transaction.mutation)
     return write::commit_operations(*side, transaction.operations, options);
-  write::WriteRequest request =
-      mutation_request(*transaction.mutation, transaction.parameters, options);
+  write::WriteRequest request = mutation_request(
+      {*transaction.mutation, options.name, options.language}, transaction.parameters, options);
   request.operations = transaction.operations;
   return write::commit_request(*side, request, options);
 }

@@ -3,32 +3,65 @@
 
 #include <utility>
 
+#include "engine/compiled_query.h"
+#include "write/callers_function.h"
+
 namespace braid::engine {
 
-Result<std::shared_ptr<const KeptQuery>> QueryCache::compile(
-    std::string_view text, std::string_view name,
-    const std::shared_ptr<const schema::Catalog>& catalog) {
+std::shared_ptr<const CompiledQuery> PreparedCore::latest() const {
+  const env::Lock lock(mutex_);
+  return latest_;
+}
+
+void PreparedCore::keep(std::shared_ptr<const CompiledQuery> compiled) const {
+  const env::Lock lock(mutex_);
+  latest_ = std::move(compiled);
+}
+
+QueryCache::QueryCache(const std::vector<Procedure>& procedures) {
+  for (Procedure procedure : procedures) {
+    procedure.run = [name = procedure.name,
+                     run = procedure.run](const std::vector<Value>& arguments) {
+      return write::call_out(name, [&] { return run(arguments); });
+    };
+    procedures_.push_back(std::make_shared<const Procedure>(std::move(procedure)));
+  }
+}
+
+Result<std::shared_ptr<const CompiledQuery>> QueryCache::compile(
+    const QueryText& query, const std::shared_ptr<const schema::Catalog>& catalog) {
+  if (query.prepared == nullptr) return find_or_compile(query, catalog);
+  auto compiled = query.prepared->latest();
+  if (compiled != nullptr && compiled->catalog() == catalog.get()) return compiled;
+  BRAID_ASSIGN(compiled, find_or_compile(query, catalog));
+  query.prepared->keep(compiled);
+  return compiled;
+}
+
+Result<std::shared_ptr<const CompiledQuery>> QueryCache::find_or_compile(
+    const QueryText& query, const std::shared_ptr<const schema::Catalog>& catalog) {
+  const Key key{query.text, query.name, query.language, catalog.get()};
   {
     const env::Lock lock(mutex_);
-    if (const auto found = by_key_.find({text, name, catalog.get()}); found != by_key_.end()) {
+    if (const auto found = by_key_.find(key); found != by_key_.end()) {
       entries_.splice(entries_.begin(), entries_, found->second);
       return entries_.front().query;
     }
   }
-  BRAID_ASSIGN(gq::Compiled compiled, gq::compile(text, name, catalog->schema()));
-  auto query = std::make_shared<const KeptQuery>(std::move(compiled));
-  if (text.size() > kTextBytesMax) return query;
+  BRAID_ASSIGN(auto compiled, CompiledQuery::compile(query, catalog, procedures_));
+  if (query.text.size() > kTextBytesMax) return compiled;
   const env::Lock lock(mutex_);
-  if (by_key_.contains({text, name, catalog.get()})) return query;  // somebody was faster
-  entries_.push_front({std::string(text), std::string(name), catalog, query});
-  const Entry& kept = entries_.front();
-  by_key_.emplace(Key{kept.text, kept.name, kept.catalog.get()}, entries_.begin());
+  if (by_key_.contains(key)) return compiled;  // somebody was faster
+  const auto key_of_entry = [](const Entry& entry) {
+    return Key{entry.text, entry.name, entry.language, entry.query->catalog()};
+  };
+  entries_.push_front({std::string(query.text), std::string(query.name), query.language, compiled});
+  by_key_.emplace(key_of_entry(entries_.front()), entries_.begin());
   if (entries_.size() > kQueriesMax) {
-    const Entry& last = entries_.back();
-    by_key_.erase({last.text, last.name, last.catalog.get()});
+    by_key_.erase(key_of_entry(entries_.back()));
     entries_.pop_back();
   }
-  return query;
+  return compiled;
 }
 
 }  // namespace braid::engine

@@ -13,18 +13,43 @@
 #include <string_view>
 #include <tuple>
 #include <utility>
+#include <vector>
 
+#include "braid/query_types.h"
 #include "braid/result.h"
 #include "env/mutex.h"
-#include "exec/run.h"
-#include "lang/gq/compile.h"
 #include "schema/catalog.h"
 
 namespace braid::engine {
 
-struct KeptQuery : gq::Compiled {
-  explicit KeptQuery(gq::Compiled compiled) : gq::Compiled(std::move(compiled)) {}
-  mutable exec::KeptPlans plans;
+class CompiledQuery;
+class PreparedCore;
+using Procedures = std::vector<std::shared_ptr<const Procedure>>;
+
+struct QueryText {
+  std::string_view text;
+  std::string_view name = {};
+  Language language = Language::kGq;
+  /// If set, it keeps the compiled query even when the cache does not.
+  const PreparedCore* prepared = nullptr;
+};
+
+class PreparedCore {
+ public:
+  explicit PreparedCore(const QueryText& source)
+      : text_(source.text), name_(source.name), language_(source.language) {}
+
+  QueryText query() const { return {text_, name_, language_, this}; }
+  /// As it was last compiled; nullptr before that.
+  std::shared_ptr<const CompiledQuery> latest() const BRAID_EXCLUDES(mutex_);
+  void keep(std::shared_ptr<const CompiledQuery> compiled) const BRAID_EXCLUDES(mutex_);
+
+ private:
+  const std::string text_;
+  const std::string name_;
+  const Language language_;
+  mutable env::Mutex mutex_;
+  mutable std::shared_ptr<const CompiledQuery> latest_ BRAID_GUARDED_BY(mutex_);
 };
 
 class QueryCache {
@@ -33,22 +58,27 @@ class QueryCache {
   /// Longer texts are compiled each time.
   static constexpr std::size_t kTextBytesMax = 16 * 1024;
 
-  /// As gq::compile().
-  Result<std::shared_ptr<const KeptQuery>> compile(
-      std::string_view text, std::string_view name,
-      const std::shared_ptr<const schema::Catalog>& catalog) BRAID_EXCLUDES(mutex_);
+  explicit QueryCache(const std::vector<Procedure>& procedures);
+
+  /// As CompiledQuery::compile().
+  Result<std::shared_ptr<const CompiledQuery>> compile(
+      const QueryText& query, const std::shared_ptr<const schema::Catalog>& catalog);
 
  private:
   struct Entry {
     std::string text;
     std::string name;
-    /// Keeps the address from being another catalog's.
-    std::shared_ptr<const schema::Catalog> catalog;
-    std::shared_ptr<const KeptQuery> query;
+    Language language;
+    std::shared_ptr<const CompiledQuery> query;
   };
   /// Views of the entry's own texts.
-  using Key = std::tuple<std::string_view, std::string_view, const schema::Catalog*>;
+  using Key = std::tuple<std::string_view, std::string_view, Language, const schema::Catalog*>;
 
+  Result<std::shared_ptr<const CompiledQuery>> find_or_compile(
+      const QueryText& query, const std::shared_ptr<const schema::Catalog>& catalog)
+      BRAID_EXCLUDES(mutex_);
+
+  Procedures procedures_;
   env::Mutex mutex_;
   /// The last asked first.
   std::list<Entry> entries_ BRAID_GUARDED_BY(mutex_);

@@ -3,7 +3,7 @@
 
 #include "base/assert.h"
 #include "engine/graph_core.h"
-#include "exec/answer.h"
+#include "engine/query_run.h"
 
 namespace braid::engine {
 
@@ -31,64 +31,19 @@ SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
       image_(history::image_of(core_->store(), root_, branch_)),
       views_(core_->views().of_image(key_of(*root_, branch_))) {}
 
-namespace {
-
-/// One row a line.
-exec::Answer answer_of_lines(std::string_view text) {
-  exec::Answer answer;
-  answer.columns.emplace_back("plan");
-  answer.types.push_back({ir::ExpressionType::Kind::value, {}});
-  while (!text.empty()) {
-    const std::size_t end = text.find('\n');
-    answer.rows.push_back({std::string(text.substr(0, end))});
-    text.remove_prefix(end + 1);
-  }
-  return answer;
+runtime::Source SnapshotCore::source() const {
+  return {image_, *views_, core_->fragments().indexes(), root_};
 }
 
-}  // namespace
-
-Result<exec::Answer> SnapshotCore::answer(std::string_view text, const Parameters& parameters,
-                                          const QueryOptions& options) const {
-  using Mode = QueryOptions::Mode;
-  BRAID_ASSIGN(const auto compiled, core_->queries().compile(text, options.name, catalog()));
-  const auto* const read = std::get_if<ir::ReadQuery>(&compiled->query);
-  if (read == nullptr) {
-    return Error(ErrorCode::bad_request, "this query changes the graph; run it as a mutation")
-        .with("method", "mutate");
-  }
-  Mode mode = options.mode;
-  if (compiled->mode == gq::Compiled::Mode::explain) mode = Mode::kExplain;
-  if (compiled->mode == gq::Compiled::Mode::profile) mode = Mode::kProfile;
-  const env::Clock& clock = core_->env().clock;
-  exec::Request request{DateTime{clock.now_ms()},
-                        clock,
-                        core_->options().query,
-                        mode == Mode::kProfile,
-                        views_,
-                        &compiled->plans,
-                        root_->layers,
-                        root_};
-  request.options.limits = {options.memory_bytes_max, options.rows_max, options.time_ms_max};
-  if (mode == Mode::kExplain) {
-    BRAID_ASSIGN(const std::string plan, exec::explain(*read, request, image_, core_->views()));
-    return answer_of_lines(plan);
-  }
-  BRAID_ASSIGN(const std::vector<Value> values, gq::bind(read->parameters, parameters));
-  auto answer = exec::read(*read, values, request, image_, core_->views());
-  if (!answer) {
-    core_->views().note_failure(answer.error());
-    return answer;
-  }
-  core_->count(answer->counters);
-  if (mode == Mode::kProfile) return answer_of_lines(answer->profile);
-  return answer;
+Result<QueryResult> SnapshotCore::run(const QueryText& text, const Parameters& parameters,
+                                      const QueryOptions& options) const {
+  BRAID_ASSIGN(const auto started, QueryRun::start(*this, text, parameters, options));
+  return started->collect();
 }
 
 Result<QueryResult> SnapshotCore::query(std::string_view text, const Parameters& parameters,
                                         const QueryOptions& options) const {
-  BRAID_ASSIGN(exec::Answer answer, this->answer(text, parameters, options));
-  return QueryResult{std::move(answer.columns), std::move(answer.rows)};
+  return run({text, options.name, options.language}, parameters, options);
 }
 
 Result<QueryResult> SnapshotCore::read(const DomainRequest& request) const {

@@ -7,17 +7,14 @@
 #include <string_view>
 
 #include "braid/graph.h"
-#include "exec/views.h"
 #include "manifest/root.h"
+#include "runtime/source.h"
 #include "table/image.h"
-
-namespace braid::exec {
-struct Answer;
-}
 
 namespace braid::engine {
 
 class GraphCore;
+struct QueryText;
 
 class SnapshotCore {
  public:
@@ -32,6 +29,11 @@ class SnapshotCore {
     return root_->catalogs->at(branch_.catalog)->catalog;
   }
   const table::Image& image() const { return image_; }
+  const std::shared_ptr<GraphCore>& core() const { return core_; }
+  runtime::Source source() const;
+  /// Ignores the name and language of the options.
+  Result<QueryResult> run(const QueryText& text, const Parameters& parameters,
+                          const QueryOptions& options) const;
   Result<QueryResult> query(std::string_view text, const Parameters& parameters,
                             const QueryOptions& options) const;
   Result<QueryResult> query(std::string_view text, const Parameters& parameters,
@@ -47,10 +49,6 @@ class SnapshotCore {
   Status export_arrow(std::string_view type, const ExportSink& sink) const;
 
  private:
-  /// With the types of its columns.
-  Result<exec::Answer> answer(std::string_view text, const Parameters& parameters,
-                              const QueryOptions& options) const;
-
   std::shared_ptr<GraphCore> core_;  // keeps log and state alive
   std::shared_ptr<const manifest::Root> root_;
   const manifest::Branch branch_;

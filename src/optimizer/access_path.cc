@@ -160,7 +160,8 @@ class AccessChooser {
       if (next.low.value != nullptr) lookup.low = use(next.low, candidate);
       if (next.high.value != nullptr) lookup.high = use(next.high, candidate);
     }
-    candidate.rows *= (lookup.prefix ? 0.05 : 1) * (lookup.low ? 0.25 : 1) * (lookup.high ? 0.25 : 1);
+    candidate.rows *=
+        (lookup.prefix ? 0.05 : 1) * (lookup.low ? 0.25 : 1) * (lookup.high ? 0.25 : 1);
     // An automatic index has no entry for a row without the property.
     const bool has_all_rows = next.is_not_null || !context_.schema.is_schemaless();
     if (order_ != nullptr && order_->property == property && has_all_rows) {

@@ -42,7 +42,8 @@ std::optional<TopRows> find_top_rows(const Relation& relation) {
       for (const algebra::Binding& each : project->bindings) definitions[each.slot] = &each.value;
       continue;
     }
-    if (algebra::is<algebra::Filter, algebra::Match, algebra::Apply, algebra::Distinct>(op)) continue;
+    if (algebra::is<algebra::Filter, algebra::Match, algebra::Apply, algebra::Distinct>(op))
+      continue;
     const auto* const sort = as<algebra::Sort>(op);
     const auto* const limit = as<algebra::Limit>(relation[at + 1]);
     if (sort == nullptr || sort->keys.empty() || limit == nullptr || !limit->count) break;

@@ -7,7 +7,8 @@
 
 namespace braid::optimizer {
 
-/// Sets Operator::dropped, Expand::count_into and Aggregate::weights throughout a planned statement.
+/// Sets Operator::dropped, Expand::count_into and Aggregate::weights throughout a planned
+/// statement.
 void mark_last_uses(algebra::Statement& statement);
 
 }  // namespace braid::optimizer

@@ -322,12 +322,14 @@ void PartialPlan::filter_shared_edges(std::size_t position) {
     if (!may_share_edges(edge, other)) continue;
     if (edge.pattern.traversal == Traversal::edge && other.pattern.traversal == Traversal::edge) {
       filter(algebra::compare(Comparison::not_equal, slot_value(edge.pattern.slot),
-                              slot_value(other.pattern.slot)), 1);
+                              slot_value(other.pattern.slot)),
+             1);
       continue;
     }
     const Slot each = context_.statement.add_slot();
-    Expression none = algebra::binary(
-        Kind::for_none, as_list(edge), algebra::binary(Kind::in_list, slot_value(each), as_list(other)));
+    Expression none =
+        algebra::binary(Kind::for_none, as_list(edge),
+                        algebra::binary(Kind::in_list, slot_value(each), as_list(other)));
     none.slot = each;
     filter(std::move(none), 1);
   }
@@ -382,7 +384,8 @@ void PartialPlan::expand(std::size_t position) {
 void PartialPlan::place_defined_edge(std::size_t position) {
   const algebra::EdgePattern& edge = pattern_.edges[position].pattern;
   Expression has_type{.kind = Kind::any_of};
-  for (const std::string& type : edge.types) has_type.operands.push_back(has_labels(edge.slot, {type}));
+  for (const std::string& type : edge.types)
+    has_type.operands.push_back(has_labels(edge.slot, {type}));
   filter(edge.types.empty() ? has_labels(edge.slot, {}) : std::move(has_type), 1);
   filter_shared_edges(position);
   note_placed(position);
@@ -461,7 +464,8 @@ Relation PartialPlan::finish(Scope& scope) && {
 Result<Relation> plan_match(algebra::Match match, Scope& scope, const WantedOrder* order,
                             bool is_read_only, const Context& context) {
   const Pattern pattern = resolve(std::move(match), scope, context);
-  PartialPlan empty(pattern, Scope{&scope, {}, scope.rows, scope.is_repeated}, is_read_only, context);
+  PartialPlan empty(pattern, Scope{&scope, {}, scope.rows, scope.is_repeated}, is_read_only,
+                    context);
   empty.begin();
   BRAID_ASSIGN(PartialPlan plan, std::move(empty).cheapest(order));
   return std::move(plan).finish(scope);

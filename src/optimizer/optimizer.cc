@@ -49,8 +49,10 @@ class Planner {
     for (Operator& op : relation) {
       if (auto* const match = as<algebra::Match>(op)) {
         BRAID_ASSIGN(Relation steps, plan_pattern(*match, scope, top ? &top->order : nullptr));
-        const auto first = std::find_if_not(steps.begin(), steps.end(), algebra::is<algebra::Filter>);
-        const auto* const lookup = first == steps.end() ? nullptr : as<algebra::IndexLookup>(*first);
+        const auto first =
+            std::find_if_not(steps.begin(), steps.end(), algebra::is<algebra::Filter>);
+        const auto* const lookup =
+            first == steps.end() ? nullptr : as<algebra::IndexLookup>(*first);
         if (top && lookup != nullptr && lookup->is_ordered) {
           as<algebra::Sort>(relation[top->sort])->is_presorted = true;
         }
@@ -88,7 +90,8 @@ class Planner {
   /// For operators that are planned, except for their expressions.
   Status plan_subqueries(Relation& steps, Scope& scope) {
     for (Operator& step : steps) {
-      if (algebra::is<algebra::Scan, algebra::IndexLookup, algebra::Expand>(step)) ++graph_operators_;
+      if (algebra::is<algebra::Scan, algebra::IndexLookup, algebra::Expand>(step))
+        ++graph_operators_;
       BRAID_TRY(check_size(0));
       const auto parts = algebra::parts_of(step);
       for (const Slot slot : parts.slots) scope.define(slot);
@@ -104,7 +107,8 @@ class Planner {
     const bool binds = kind == Kind::let || (kind >= Kind::comprehension && kind <= Kind::reduce);
     if (binds) inside.define(expression.slot);
     if (kind == Kind::reduce) inside.define(expression.accumulator);
-    for (Expression& operand : expression.operands) BRAID_TRY(plan(operand, binds ? inside : scope));
+    for (Expression& operand : expression.operands)
+      BRAID_TRY(plan(operand, binds ? inside : scope));
     if (!expression.relation) return Unit{};
     Relation inner = *expression.relation;
     BRAID_TRY(plan(inner, inside));
@@ -139,7 +143,8 @@ class Planner {
 
   static void note_effect(Operator& op, Scope& scope) {
     if (const auto* const project = as<algebra::Project>(op)) {
-      for (const auto& each : project->bindings) scope.slots[each.slot] = facts_of(each.value, scope);
+      for (const auto& each : project->bindings)
+        scope.slots[each.slot] = facts_of(each.value, scope);
     } else if (auto* const aggregate = as<algebra::Aggregate>(op)) {
       for (const auto& key : aggregate->keys) scope.slots[key.slot] = facts_of(key.value, scope);
       for (algebra::Aggregate::Call& call : aggregate->calls) {

@@ -8,6 +8,7 @@ namespace {
 
 using algebra::Direction;
 using Kind = Expression::Kind;
+using Placement = Condition::Placement;
 
 void flatten(Expression condition, std::vector<Expression>& out, bool may_skip_errors) {
   if (condition.kind != Kind::all_of || (!may_skip_errors && algebra::can_fail(condition))) {
@@ -34,7 +35,6 @@ bool fails_for_some_rows(const Expression& expression) {
 }
 
 Condition::Placement placement_of(const Expression& condition, const Context& context) {
-  using Placement = Condition::Placement;
   if (algebra::is_volatile(condition)) return Placement::last;
   if (!context.statement.may_skip_errors) {
     return algebra::can_fail(condition) ? Placement::last : Placement::early;
@@ -80,7 +80,8 @@ void narrow(PatternEdge& edge, Pattern& pattern, const schema::Schema& schema) {
     std::erase_if(edge.tables, [&](TableId table) {
       const TableId source = schema.from_type(*schema.edge_type(table)).id;
       const TableId target = schema.to_type(*schema.edge_type(table)).id;
-      return !(direction != Direction::incoming && contains(from, source) && contains(to, target)) &&
+      return !(direction != Direction::incoming && contains(from, source) &&
+               contains(to, target)) &&
              !(direction != Direction::outgoing && contains(from, target) && contains(to, source));
     });
   }
@@ -117,7 +118,8 @@ void count_rows(Pattern& pattern, const Context& context) {
 void add_condition(Expression expression, Pattern& pattern, const Scope& scope,
                    const Context& context) {
   if (expression.kind == Kind::has_labels && expression.operands[0].kind == Kind::slot) {
-    if (const auto at = pattern.nodes.find(expression.operands[0].slot); at != pattern.nodes.end()) {
+    if (const auto at = pattern.nodes.find(expression.operands[0].slot);
+        at != pattern.nodes.end()) {
       for (std::string& label : expression.names) at->second.labels.push_back(std::move(label));
       return;
     }

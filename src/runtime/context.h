@@ -41,7 +41,8 @@ struct Context {
         budget(request.clock, request.limits),
         calls{budget, request.now, request.random_seed},
         graph({source, request.options, budget, plan.f32_as}),
-        evaluator(*this), may_skip_errors(plan.may_skip_errors) {
+        evaluator(*this),
+        may_skip_errors(plan.may_skip_errors) {
     if (!request.first_id) return;
     graph.context().reads.emplace();
     writer.emplace(graph, *request.first_id);

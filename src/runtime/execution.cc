@@ -65,7 +65,8 @@ Status Execution::fetch(Rows& out) {
         .with("limit", limit);
   }
   if (out.empty()) out.reserve(batch_.size - batch_row_);
-  for (std::uint64_t total = 0; batch_row_ < batch_.size && total < kFetchedBytesMax; ++batch_row_) {
+  for (std::uint64_t total = 0; batch_row_ < batch_.size && total < kFetchedBytesMax;
+       ++batch_row_) {
     std::vector<Value>& row = out.emplace_back();
     row.reserve(plan_.outputs.size());
     for (const algebra::Statement::Output& output : plan_.outputs) {

@@ -24,7 +24,8 @@ Pipeline::Pipeline(Context& context, const algebra::Relation& relation)
   steps_.reserve(relation.size());
   for (const Operator& op : relation) {
     const bool writes = context.writer && algebra::writes(op);
-    if (writes && !steps_.empty() && steps_.back().op) steps_.push_back({make_barrier(context, op)});
+    if (writes && !steps_.empty() && steps_.back().op)
+      steps_.push_back({make_barrier(context, op)});
     steps_.push_back({make_stage(context, op, &op == &relation.back() ? nullptr : &op + 1), &op});
     if (writes) steps_.push_back({make_barrier(context, op)});
   }

@@ -46,7 +46,8 @@ Result<std::vector<Datum::List>> call_procedure(const Procedure& procedure,
     for (std::size_t i = 0; i < row.size(); ++i) {
       BRAID_ASSIGN(Datum value, datum::from_value(row[i]));
       BRAID_TRY(value.charge(graph.context().budget));
-      BRAID_ASSIGN(cells.emplace_back(), as_field(std::move(value), procedure.results[i], procedure));
+      BRAID_ASSIGN(cells.emplace_back(),
+                   as_field(std::move(value), procedure.results[i], procedure));
     }
   }
   return out;

@@ -114,7 +114,8 @@ Result<ColumnPointer> Evaluator::first_applicable(const Expression& expression,
   for (std::size_t at = 0; at < operands.size() && !open.empty(); ++at) {
     Selection chosen = open;
     if (is_choice && at + 1 < operands.size()) {
-      BRAID_ASSIGN(chosen, select(operands[at], open.size() == batch.size ? batch : batch.gather(open)));
+      BRAID_ASSIGN(chosen,
+                   select(operands[at], open.size() == batch.size ? batch : batch.gather(open)));
       for (std::uint32_t& row : chosen) row = open[row];
       ++at;
       if (chosen.empty()) continue;

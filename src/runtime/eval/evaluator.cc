@@ -88,7 +88,8 @@ Result<ColumnPointer> Evaluator::strict(const Expression& expression, const Batc
   BRAID_TRY(context_.budget.step(1 + rows / 16));
   const auto apply = [&]() -> Result<Column> {
     if (expression.function) return expression.function->apply(operands, rows, context_.calls);
-    if (expression.kind != Kind::in_list) return primitive(expression, operands, rows, context_.graph);
+    if (expression.kind != Kind::in_list)
+      return primitive(expression, operands, rows, context_.graph);
     auto& index = list_indexes_[&expression];
     if (index == nullptr) index = std::make_unique<ListIndex>(context_.budget);
     return index->contains(*operands[0], *operands[1], rows);

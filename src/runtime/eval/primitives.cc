@@ -50,7 +50,8 @@ Result<Datum> path_of(Operands operands, std::size_t row, GraphView& graph) {
   Datum::List path{(*operands[0])[row]};
   for (const ColumnPointer& operand : operands.subspan(1)) {
     const Datum step = (*operand)[row];
-    for (const Datum& edge : step.is(Type::list) ? std::span(step.elements()) : std::span(&step, 1)) {
+    for (const Datum& edge :
+         step.is(Type::list) ? std::span(step.elements()) : std::span(&step, 1)) {
       if (!edge.is(Type::edge)) return Datum();
       BRAID_ASSIGN(Element next, graph.end_of(edge.bits(), false));
       if (next == path.back().bits()) {
@@ -171,7 +172,8 @@ Result<Column> primitive(const Expression& expression, Operands operands, std::s
     return Column(Type::boolean, std::move(bits));
   }
   const bool has_elements = first.packed_type() == Type::node || first.packed_type() == Type::edge;
-  if (kind == Primitive::property && has_elements) return graph.property(first, expression.names[0]);
+  if (kind == Primitive::property && has_elements)
+    return graph.property(first, expression.names[0]);
   return build_column(rows, budget, [&](std::size_t row) {
     return first.is_null(row) ? Datum() : of_value(expression, first[row], operands, row, graph);
   });

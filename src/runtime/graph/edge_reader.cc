@@ -139,7 +139,8 @@ Status EdgeReader::append(Element node, Element end, std::vector<Hop>& out) {
     if (table_position(node) != table_position(route.near->first())) continue;
     if (end != kNoElement && table_position(end) != table_position(route.far->first())) continue;
     std::size_t kept = out.size();
-    if (!changes.is_new(node) && !changes.is_new(end)) BRAID_TRY(append_stored(route, node, end, out));
+    if (!changes.is_new(node) && !changes.is_new(end))
+      BRAID_TRY(append_stored(route, node, end, out));
     if (has_changes) append_created(route, node, end, out);
     followed += out.size() - kept;
     if (!route.skips_loops && !has_changes && types_.empty()) continue;

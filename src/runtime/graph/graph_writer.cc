@@ -171,11 +171,13 @@ Status GraphWriter::check_deleted_nodes() {
   for (const Element node : undetached_) {
     BRAID_ASSIGN(const std::vector<Hop> hops, edges_of(node));
     if (hops.empty()) continue;
-    return located(Error(ErrorCode::constraint_violation,
-                 "a deleted node still has relationships; delete them too, or use DETACH DELETE",
-                 {{"class", "ConstraintVerificationFailed"},
-                  {"reason", "DeleteConnectedNode"},
-                  {"id", std::string(graph_.id(node).text())}}), graph_.changes().find(node)->span);
+    return located(
+        Error(ErrorCode::constraint_violation,
+              "a deleted node still has relationships; delete them too, or use DETACH DELETE",
+              {{"class", "ConstraintVerificationFailed"},
+               {"reason", "DeleteConnectedNode"},
+               {"id", std::string(graph_.id(node).text())}}),
+        graph_.changes().find(node)->span);
   }
   return Unit{};
 }

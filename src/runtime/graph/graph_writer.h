@@ -23,7 +23,8 @@ class GraphWriter {
   Result<Element> create_node(const std::vector<std::string>& labels);
   Result<Element> create_edge(const std::string& type, Element source, Element target);
   /// Null removes the property. `is_copied`: the value was read from another node or edge.
-  Status set_property(Element element, const std::string& name, Datum value, bool is_copied = false);
+  Status set_property(Element element, const std::string& name, Datum value,
+                      bool is_copied = false);
   Status set_labels(Element node, const std::vector<std::string>& labels, bool are_present);
   Status remove(Element element, bool detach);
   /// `constraint_violation` if a deleted node still has an edge.

@@ -48,9 +48,9 @@ Result<Value> to_stored(const Datum& value, const schema::RecordType& type, std:
   const columnar::PropertyType& declared = property->type;
   const auto refusal = [&] {
     const std::string expected = columnar::to_string(declared);
-    return invalid_property(name, fmt::format("{}.{} has the type {} and cannot hold this {}{}",
-                                              type.name, name, expected, name_of(value.type()),
-                                              remedy_for(value, declared.kind)))
+    return invalid_property(
+               name, fmt::format("{}.{} has the type {} and cannot hold this {}{}", type.name, name,
+                                 expected, name_of(value.type()), remedy_for(value, declared.kind)))
         .with("expected", expected);
   };
   const bool is_instant = declared.kind == columnar::ScalarKind::date_time;

@@ -86,7 +86,8 @@ class Stager {
     }
     return Error(ErrorCode::key_conflict,
                  fmt::format("{} \"{}\" already exists; MERGE on its key alone, then SET the other "
-                             "properties", row.type->name, id),
+                             "properties",
+                             row.type->name, id),
                  {{"type", row.type->name}, {"id", id}});
   }
 
@@ -95,7 +96,8 @@ class Stager {
     table::RowWrite row;
     row.type = &graph_.table_of(element).type();
     BRAID_ASSIGN(row.assigned, assignments(element, *draft));
-    if (!draft->is_new) return builder_.update(row.type->id, graph_.id(element).text(), row.assigned);
+    if (!draft->is_new)
+      return builder_.update(row.type->id, graph_.id(element).text(), row.assigned);
     row.ordinal = position;
     row.fresh_id = draft->id;
     row.is_edge = draft->source != kNoElement;

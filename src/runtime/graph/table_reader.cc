@@ -15,7 +15,9 @@ Error missing_row(std::string_view id) {
 
 /// How many elements at the front are in [first, first + size).
 std::size_t count_within(std::span<const Element> elements, Element first, std::uint32_t size) {
-  const auto is_within = [&](Element each) { return static_cast<std::uint64_t>(each - first) < size; };
+  const auto is_within = [&](Element each) {
+    return static_cast<std::uint64_t>(each - first) < size;
+  };
   return static_cast<std::size_t>(std::find_if_not(elements.begin(), elements.end(), is_within) -
                                   elements.begin());
 }
@@ -206,7 +208,8 @@ Result<std::optional<Column>> TableReader::packed_property(std::size_t position,
     }
     const table::RowBlock& block = block_of(row_number(element));
     const Element first = first_ + block.first;
-    auto run = elements.subspan(at, std::min<std::size_t>(elements.size() - at, has_deltas ? 64 : SIZE_MAX));
+    auto run = elements.subspan(
+        at, std::min<std::size_t>(elements.size() - at, has_deltas ? 64 : SIZE_MAX));
     run = run.first(count_within(run, first, block.rows));
     if (has_deltas) run = {run.begin(), std::find_if(run.begin(), run.end(), is_delta)};
     const columnar::arrow::Array* const array = block.columns.properties[position];

@@ -65,7 +65,9 @@ class ExpandStage final : public RowExpander {
       if (!std::is_sorted(hops_.begin(), hops_.end(), by_node)) {
         std::sort(hops_.begin(), hops_.end(), by_node);
       }
-      const auto same_node = [](const Hop& left, const Hop& right) { return left.node == right.node; };
+      const auto same_node = [](const Hop& left, const Hop& right) {
+        return left.node == right.node;
+      };
       hops_.erase(std::unique(hops_.begin(), hops_.end(), same_node), hops_.end());
     }
     if (hops_.empty()) return Unit{};
@@ -90,7 +92,8 @@ class ExpandStage final : public RowExpander {
     const algebra::EdgePattern& pattern = expand_.pattern;
     if (needs_nodes_) out.set(pattern.to, Column(Type::node, std::exchange(nodes_, {})));
     if (needs_edges_) out.set(pattern.slot, Column(Type::edge, std::exchange(edges_, {})));
-    if (is_by_pair_ && is_needed(pattern.slot)) out.set(pattern.slot, Column::constant(Datum::integer(1)));
+    if (is_by_pair_ && is_needed(pattern.slot))
+      out.set(pattern.slot, Column::constant(Datum::integer(1)));
   }
 
   bool is_repeated(table::RowNumber edge, std::size_t row) const {
@@ -104,7 +107,8 @@ class ExpandStage final : public RowExpander {
     const std::span<const Element> starts = starts_->bits();
     const std::size_t first = row_;
     std::size_t size = 0;
-    for (std::size_t row = row_; row < starts.size() && size < context_.batch_rows() + taken_; ++row) {
+    for (std::size_t row = row_; row < starts.size() && size < context_.batch_rows() + taken_;
+         ++row) {
       const auto nodes = direct_.range(starts[row]).nodes;
       __builtin_prefetch(nodes.data());
       size += nodes.size();
@@ -153,7 +157,8 @@ class ExpandStage final : public RowExpander {
     for (const Element* earlier : earlier_) {
       for (std::size_t row = 0; row < starts.size(); ++row) {
         if (table_position(earlier[row]) != table_position(direct.edges)) continue;
-        if (expand_.repeats_only_loops && !direct.topology->has_loop(row_number(starts[row]))) continue;
+        if (expand_.repeats_only_loops && !direct.topology->has_loop(row_number(starts[row])))
+          continue;
         const auto edges = direct.range(starts[row]).edges;
         counts[row] -= std::count(edges.begin(), edges.end(), row_number(earlier[row]));
       }

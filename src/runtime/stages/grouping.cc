@@ -53,7 +53,8 @@ class CallState {
   Result<Selection> rows_to_add(const ColumnPointer& values, const Selection& groups) {
     Selection rows;
     if (call_.is_distinct) {
-      const std::array key = {datum::share(Column(Type::integer, {groups.begin(), groups.end()})), values};
+      const std::array key = {datum::share(Column(Type::integer, {groups.begin(), groups.end()})),
+                              values};
       BRAID_TRY(seen_.insert(key, groups.size(), &rows));
     } else {
       rows = positions(0, groups.size());
@@ -74,7 +75,8 @@ class CallState {
     } else if (weights == nullptr) {
       for (const std::uint32_t group : groups) ++counts_[group];
     } else if (group_count == 1) {
-      counts_[0] = std::accumulate(weights->bits().begin(), weights->bits().end(), counts_[0], plus);
+      counts_[0] =
+          std::accumulate(weights->bits().begin(), weights->bits().end(), counts_[0], plus);
     } else {
       for (std::size_t row = 0; row < groups.size(); ++row) {
         counts_[groups[row]] = plus(counts_[groups[row]], weights->bits()[row]);
@@ -98,7 +100,8 @@ ColumnPointer product_of(const Slots& slots, const Batch& batch) {
   for (const Slot slot : slots) {
     const std::span<const std::int64_t> factors = batch.column(slot)->bits();
     for (std::size_t row = 0; row < batch.size; ++row) {
-      if (__builtin_mul_overflow(product[row], factors[row], &product[row])) product[row] = kUncountable;
+      if (__builtin_mul_overflow(product[row], factors[row], &product[row]))
+        product[row] = kUncountable;
     }
   }
   return datum::share(Column(Type::integer, std::move(product)));
@@ -116,7 +119,8 @@ class AggregateStage final : public Stage {
       calls_.push_back(std::make_unique<CallState>(call, context_));
     }
     results_ = {};
-    for (const auto& [slot, values] : argument.columns) results_.set(slot, Column::constant((*values)[0]));
+    for (const auto& [slot, values] : argument.columns)
+      results_.set(slot, Column::constant((*values)[0]));
     returned_ = 0;
   }
 
@@ -146,7 +150,8 @@ class AggregateStage final : public Stage {
 
   Result<Batch> next() override {
     if (returned_ == results_.size) return Batch();
-    const Selection rows = positions(returned_, std::min(results_.size, returned_ + context_.batch_rows()));
+    const Selection rows =
+        positions(returned_, std::min(results_.size, returned_ + context_.batch_rows()));
     returned_ += rows.size();
     Batch out = results_.gather(rows);
     for (std::size_t i = 0; i < aggregate_.keys.size(); ++i) {

@@ -51,8 +51,8 @@ class HashJoinStage final : public RowExpander {
     return Unit{};
   }
   Status start(std::size_t row) override {
-    const bool has_null = std::any_of(keys_.begin(), keys_.end(),
-                                      [row](const ColumnPointer& key) { return key->is_null(row); });
+    const bool has_null = std::any_of(
+        keys_.begin(), keys_.end(), [row](const ColumnPointer& key) { return key->is_null(row); });
     match_ = has_null || group_of_[row] == GroupTable::kAbsent ? kEnd : first_row_[group_of_[row]];
     return Unit{};
   }

@@ -255,7 +255,8 @@ class BreadthFirstSearch final : public PathSearch {
       if (is_result(visit.node, visit.distance)) {
         if (route_.empty()) follow(visit.link);
         edges.clear();
-        for (auto at = route_.rbegin(); at != route_.rend(); ++at) edges.push_back(links_[*at].edge);
+        for (auto at = route_.rbegin(); at != route_.rend(); ++at)
+          edges.push_back(links_[*at].edge);
         BRAID_TRY(emit(visit.node, edges, visit.distance));
         ++made;
         next_route();

@@ -53,7 +53,8 @@ class UnwindStage final : public RowExpander {
  private:
   Status prepare() override {
     elements_ = {};
-    BRAID_ASSIGN(lists_, context_.evaluator.evaluate(details<algebra::Unwind>().list.value, input_));
+    BRAID_ASSIGN(lists_,
+                 context_.evaluator.evaluate(details<algebra::Unwind>().list.value, input_));
     return Unit{};
   }
   Status start(std::size_t row) override {
@@ -88,7 +89,9 @@ class LimitStage final : public Stage {
   }
   Status push(Batch batch) override {
     BRAID_TRY(evaluate_range());
-    const auto within = [&](std::uint64_t row) { return std::clamp(row, seen_, seen_ + batch.size) - seen_; };
+    const auto within = [&](std::uint64_t row) {
+      return std::clamp(row, seen_, seen_ + batch.size) - seen_;
+    };
     const Selection rows = positions(within(range_->begin), within(range_->end));
     seen_ += batch.size;
     input_ = rows.size() == batch.size ? std::move(batch) : batch.gather(rows);
@@ -123,7 +126,8 @@ class ProcedureStage final : public RowExpander {
   Status start(std::size_t row) override {
     Datum::List arguments;
     for (const ColumnPointer& argument : arguments_) arguments.push_back((*argument)[row]);
-    BRAID_ASSIGN(results_, located(call_procedure(*call_.procedure, arguments, context_.graph), call_.span));
+    BRAID_ASSIGN(results_,
+                 located(call_procedure(*call_.procedure, arguments, context_.graph), call_.span));
     taken_ = 0;
     return context_.budget.poll();
   }
@@ -154,7 +158,8 @@ Result<std::uint64_t> row_count_of(const Expression& count, std::string_view cla
   if (value.is(Type::natural)) return std::uint64_t{INT64_MAX};
   if (!value.is(Type::integer)) {
     return located(datum::fault("SyntaxError", "InvalidArgumentType",
-                                datum::wrong_type(clause, "an Integer", value).message()), count.span);
+                                datum::wrong_type(clause, "an Integer", value).message()),
+                   count.span);
   }
   if (value.bits() >= 0) return static_cast<std::uint64_t>(value.bits());
   return located(datum::fault("SyntaxError", "NegativeIntegerArgument",

@@ -43,7 +43,8 @@ class ScanStage final : public RowExpander {
     if (rows->is_plain() && !table.has_aliases() && changes.drafts.empty()) {
       const std::size_t count = std::min<std::size_t>(size - found_.size(), rows->end() - stored_);
       found_.resize(found_.size() + count);
-      std::iota(found_.end() - static_cast<std::ptrdiff_t>(count), found_.end(), table.first() + stored_);
+      std::iota(found_.end() - static_cast<std::ptrdiff_t>(count), found_.end(),
+                table.first() + stored_);
       stored_ += static_cast<table::RowNumber>(count);
       return Unit{};
     }

@@ -61,8 +61,9 @@ class SortStage final : public Stage {
     batch.drop(op_.dropped);
     BRAID_TRY(rows_.append(batch));
     BRAID_TRY(keys_.append(keys));
-    const bool is_due = sort_.is_presorted && !bound_ ? rows_.size() >= wanted_
-                                                      : rows_.size() / 2 >= std::max<std::uint64_t>(wanted_, 64);
+    const bool is_due = sort_.is_presorted && !bound_
+                            ? rows_.size() >= wanted_
+                            : rows_.size() / 2 >= std::max<std::uint64_t>(wanted_, 64);
     return is_due ? prune() : Unit{};
   }
 
@@ -114,12 +115,15 @@ class SortStage final : public Stage {
     for (Slot i = 0; size > 0 && i < sort_.keys.size(); ++i) keys.push_back(&keys_.column(i));
     const auto precedes = [&](std::uint32_t left, std::uint32_t right) {
       for (std::size_t i = 0; i < keys.size(); ++i) {
-        const std::weak_ordering ordering = order_by(sort_.keys[i], *keys[i], left, *keys[i], right);
+        const std::weak_ordering ordering =
+            order_by(sort_.keys[i], *keys[i], left, *keys[i], right);
         if (ordering != 0) return ordering < 0;
       }
       return left < right;
     };
-    const auto at = [&](std::size_t position) { return order.data() + std::min(position, order.size()); };
+    const auto at = [&](std::size_t position) {
+      return order.data() + std::min(position, order.size());
+    };
     if (wanted_ < size) {
       std::nth_element(at(0), at(wanted_), at(size), precedes);
       order.resize(wanted_);

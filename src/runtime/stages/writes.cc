@@ -10,7 +10,8 @@ namespace {
 
 class BarrierStage final : public Stage {
  public:
-  BarrierStage(Context& context, const Operator& op) : Stage(context, op), memory_(context.budget) {}
+  BarrierStage(Context& context, const Operator& op)
+      : Stage(context, op), memory_(context.budget) {}
 
   void reset(const Batch& /*argument*/) override {
     batches_.clear();
@@ -58,7 +59,8 @@ class CreateStage final : public Stage {
         BRAID_ASSIGN(created[row], located(create(element, row), element.span));
         if (maps != nullptr) BRAID_TRY(located(fill(created[row], (*maps)[row]), element.span));
       }
-      input_.set(element.slot, Column(element.is_edge ? Type::edge : Type::node, std::move(created)));
+      input_.set(element.slot,
+                 Column(element.is_edge ? Type::edge : Type::node, std::move(created)));
     }
     return Unit{};
   }
@@ -82,7 +84,8 @@ class CreateStage final : public Stage {
           !datum::compare(datum::Comparison::equal, value, value).value_or(false)) {
         return datum::fault("SemanticError", "MergeReadOwnWrites",
                             fmt::format("MERGE can never match the property {}, which is null or "
-                                        "NaN; assign it with SET instead", name));
+                                        "NaN; assign it with SET instead",
+                                        name));
       }
       BRAID_TRY(context_.writer->set_property(element, name, value));
     }
@@ -117,9 +120,11 @@ class UpdateStage final : public Stage {
       if (!target.is(Type::node)) return datum::wrong_type("a label change", "a Node", target);
       return writer.set_labels(target.bits(), item.names, item.kind == Item::Kind::add_labels);
     }
-    if (!target.is_element()) return datum::wrong_type("a property change", "a Node or Relationship", target);
+    if (!target.is_element())
+      return datum::wrong_type("a property change", "a Node or Relationship", target);
     BRAID_ASSIGN(const Datum value, context_.evaluator.single(item.value, row));
-    if (item.kind == Item::Kind::set_property) return writer.set_property(target.bits(), item.names[0], value);
+    if (item.kind == Item::Kind::set_property)
+      return writer.set_property(target.bits(), item.names[0], value);
     BRAID_ASSIGN(const Datum::Map entries, entries_of(value, "SET", context_.graph));
     if (item.kind == Item::Kind::replace_properties) {
       BRAID_ASSIGN(const Datum::Map old, entries_of(target, "SET", context_.graph));
@@ -152,8 +157,10 @@ class DeleteStage final : public Stage {
  private:
   Status remove(const Datum& target) {
     if (target.is_null()) return Unit{};
-    if (target.is_element()) return context_.writer->remove(target.bits(), details<algebra::Delete>().detach);
-    if (!target.is(Type::path)) return datum::wrong_type("DELETE", "a Node, Relationship or Path", target);
+    if (target.is_element())
+      return context_.writer->remove(target.bits(), details<algebra::Delete>().detach);
+    if (!target.is(Type::path))
+      return datum::wrong_type("DELETE", "a Node, Relationship or Path", target);
     for (const Datum& element : target.elements()) BRAID_TRY(remove(element));
     return Unit{};
   }

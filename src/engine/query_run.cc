@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/query_run.h"
+
+#include "engine/graph_core.h"
+
+namespace braid::engine {
+
+QueryResult plan_result(std::vector<std::string> lines) {
+  QueryResult result{{"plan"}, {}};
+  for (std::string& line : lines) result.rows.push_back({Value(std::move(line))});
+  return result;
+}
+
+Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
+                                                  const QueryText& query,
+                                                  const Parameters& parameters,
+                                                  const QueryOptions& options) {
+  using Mode = algebra::Statement::Mode;
+  GraphCore& core = *snapshot.core();
+  auto run = std::make_unique<QueryRun>(core);
+  BRAID_ASSIGN(run->compiled_, core.queries().compile(query, snapshot.catalog()));
+  const CompiledQuery& compiled = *run->compiled_;
+  Mode mode = compiled.statement().mode;
+  if (mode == Mode::run && options.mode != QueryOptions::Mode::kRun) {
+    mode = options.mode == QueryOptions::Mode::kExplain ? Mode::explain : Mode::profile;
+  }
+  if (compiled.writes() && (mode != Mode::explain || compiled.gq_mutation() != nullptr)) {
+    return Error(ErrorCode::bad_request, "this query changes the graph; run it as a mutation")
+        .with("method", "mutate");
+  }
+  const env::Clock& clock = core.env().clock;
+  runtime::Request request{clock,
+                           DateTime{clock.now_ms()},
+                           core.options().query,
+                           {options.memory_bytes_max, options.time_ms_max, options.cancellation},
+                           options.rows_max};
+  runtime::Source source = snapshot.source();
+  BRAID_ASSIGN(run->plan_, compiled.plan(source, snapshot.root().layers, request.options,
+                                         datum::Budget(clock, request.limits)));
+  if (mode == Mode::explain) {
+    run->result_ = plan_result(runtime::explain(*run->plan_, source.image.schema()));
+    return run;
+  }
+  BRAID_ASSIGN(request.parameters, compiled.bind(parameters));
+  if (compiled.is_volatile()) request.random_seed = core.env().random.u64();
+  request.wants_profile = mode == Mode::profile;
+  run->result_.columns = compiled.columns();
+  run->execution_.emplace(*run->plan_, std::move(source), std::move(request));
+  while (mode == Mode::profile && run->execution_) {
+    BRAID_ASSIGN(const runtime::Rows rows, run->next());
+    if (!rows.empty()) continue;
+    run->result_ = plan_result(run->execution_->profile());
+    run->execution_.reset();
+  }
+  return run;
+}
+
+void QueryRun::note_end(const Result<runtime::Rows>& rows) {
+  if (rows) {
+    core_.count(execution_->counters());
+  } else {
+    core_.views().note_failure(rows.error());
+  }
+}
+
+Result<runtime::Rows> QueryRun::next() {
+  if (!execution_) return std::exchange(result_.rows, {});
+  auto rows = execution_->next();
+  if (!rows || rows->empty()) note_end(rows);
+  return rows;
+}
+
+Result<QueryResult> QueryRun::collect() {
+  if (execution_) {
+    auto rows = execution_->collect();
+    note_end(rows);
+    BRAID_ASSIGN(result_.rows, std::move(rows));
+  }
+  return std::move(result_);
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// One run of a read query on a snapshot, or the plan that stands in for its rows.
+// Threads: one at a time.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "engine/compiled_query.h"
+#include "engine/snapshot_core.h"
+#include "runtime/execution.h"
+
+namespace braid::engine {
+
+class QueryRun {
+ public:
+  /// The snapshot outlives the run. `bad_request` {method} for a statement that writes.
+  static Result<std::unique_ptr<QueryRun>> start(const SnapshotCore& snapshot,
+                                                 const QueryText& query,
+                                                 const Parameters& parameters,
+                                                 const QueryOptions& options);
+  explicit QueryRun(GraphCore& core) : core_(core) {}
+
+  const std::vector<std::string>& columns() const { return result_.columns; }
+  /// The query whose rows these are, if it is in .gq and so declares their types.
+  const ir::ReadQuery* typed_query() const { return execution_ ? compiled_->gq_read() : nullptr; }
+  /// Empty after the last row.
+  Result<runtime::Rows> next();
+  /// All rows. The run is then used up.
+  Result<QueryResult> collect();
+
+ private:
+  /// Reports the end of the execution to the graph.
+  void note_end(const Result<runtime::Rows>& rows);
+
+  GraphCore& core_;
+  std::shared_ptr<const CompiledQuery> compiled_;
+  std::shared_ptr<const algebra::Statement> plan_;
+  std::optional<runtime::Execution> execution_;
+  /// Has rows only if there is no execution.
+  QueryResult result_;
+};
+
+/// One row for each line, in the column `plan`.
+QueryResult plan_result(std::vector<std::string> lines);
+
+}  // namespace braid::engine

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statement_write.h"
+
+#include "engine/graph_core.h"
+#include "engine/query_run.h"
+
+namespace braid::engine {
+namespace {
+
+/// A pure function of the image: every run has the same time, ids and random numbers (T6).
+struct StatementBuild {
+  GraphCore& core;
+  std::shared_ptr<const CompiledQuery> compiled;
+  std::shared_ptr<const void> layers;
+  std::uint64_t hash_salt = 0;
+  runtime::Request request;
+  std::shared_ptr<QueryResult> returned;
+
+  Result<table::BuiltChanges> operator()(const table::Image& image) const {
+    auto built = run(image);
+    if (!built) core.views().note_failure(built.error());
+    return built;
+  }
+
+  Result<table::BuiltChanges> run(const table::Image& image) const {
+    exec::ImageViews views(core.views());
+    const runtime::Source source{image, views, core.fragments().indexes()};
+    BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request.options,
+                                                 datum::Budget(request.clock, request.limits)));
+    runtime::Execution execution(*plan, source, request);
+    BRAID_ASSIGN(runtime::Rows rows, execution.collect());
+    core.count(execution.counters());
+    if (returned != nullptr) {
+      *returned = request.wants_profile ? plan_result(execution.profile())
+                                        : QueryResult{compiled->columns(), std::move(rows)};
+    }
+    return execution.changes(table::MutationBuilder(image, {hash_salt}));
+  }
+};
+
+std::uint64_t memory_limit_of(const MutateOptions& options) {
+  return options.memory_bytes_max != 0 ? options.memory_bytes_max : default_query_memory_bytes();
+}
+
+}  // namespace
+
+Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
+                                                 std::shared_ptr<const CompiledQuery> compiled,
+                                                 const Parameters& parameters,
+                                                 const MutateOptions& options,
+                                                 std::shared_ptr<QueryResult> returned) {
+  const env::Env& env = core.env();
+  runtime::Request request{env.clock,
+                           DateTime{env.clock.now_ms()},
+                           core.options().query,
+                           {memory_limit_of(options), options.time_ms_max, options.cancellation}};
+  BRAID_ASSIGN(request.parameters, compiled->bind(parameters));
+  if (compiled->is_volatile()) request.random_seed = env.random.u64();
+  request.first_id = env::make_ulid(env.clock, env.random);
+  request.wants_profile = compiled->statement().mode == algebra::Statement::Mode::profile;
+  BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+  BRAID_ASSIGN(const auto root, core.root());
+  write::WriteRequest::Plan plan;
+  if (algebra::only_upserts(compiled->statement().relation)) {
+    plan.when_touched = write::WhenTouched::kPreparedAgain;
+  }
+  plan.build = StatementBuild{core,
+                              std::move(compiled),
+                              root->layers,
+                              writer->hash_salt(),
+                              std::move(request),
+                              std::move(returned)};
+  return plan;
+}
+
+Result<StatementResult> GraphCore::execute(const QueryText& query, const Parameters& parameters,
+                                           const MutateOptions& options) {
+  StatementResult result;
+  // What does not compile goes to the gateway, which may hold a receipt for it.
+  if (const auto head = snapshot(options.branch)) {
+    const auto compiled = queries_.compile(query, (*head)->catalog());
+    if (!compiled && options_.open.read_only) return compiled.error();
+    if (compiled && (*compiled)->is_query()) {
+      BRAID_ASSIGN(result.returned, (*head)->run(query, parameters,
+                                                 {.name = {},
+                                                  .memory_bytes_max = memory_limit_of(options),
+                                                  .time_ms_max = options.time_ms_max,
+                                                  .cancellation = options.cancellation}));
+      result.receipt.version = (*head)->branch().version;
+      return result;
+    }
+  }
+  const auto returned = std::make_shared<QueryResult>();
+  BRAID_ASSIGN(result.receipt,
+               write(mutation_request(query, parameters, options, returned), options));
+  if (!result.receipt.replayed) result.returned = std::move(*returned);
+  return result;
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes a change for the commit gateway from a statement of the algebra that writes.
+// Threads: any.
+#pragma once
+
+#include <memory>
+
+#include "engine/compiled_query.h"
+#include "write/write_operation.h"
+
+namespace braid::engine {
+
+class GraphCore;
+
+/// Each time the change is built, the statement's rows replace `returned`, unless that is null.
+Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
+                                                 std::shared_ptr<const CompiledQuery> compiled,
+                                                 const Parameters& parameters,
+                                                 const MutateOptions& options,
+                                                 std::shared_ptr<QueryResult> returned);
+
+}  // namespace braid::engine
