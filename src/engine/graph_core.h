@@ -178,6 +178,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   write::WriteRequest mutation_request(const QueryText& query, const Parameters& parameters,
                                        const MutateOptions& options,
                                        const std::shared_ptr<QueryResult>& returned = nullptr);
+  /// Writes the index files that the branch lacks, if its last commit changed the schema.
+  void index_new_schema(std::string_view branch);
   /// SequencerParts::upgrade_format.
   Status upgrade_format(std::uint32_t format);
   /// Of a handle that only reads: the root up to the log's tail.
