@@ -2,10 +2,12 @@
 // Everything a user of the library includes. Layer: engine.
 #pragma once
 
+#include "braid/elements.h"
 #include "braid/error.h"
 #include "braid/graph.h"
 #include "braid/ids.h"
 #include "braid/kv.h"
 #include "braid/result.h"
 #include "braid/schemaless.h"
+#include "braid/temporal.h"
 #include "braid/value.h"

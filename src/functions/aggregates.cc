@@ -281,11 +281,12 @@ struct Percentile {
 
 template <class State>
 void add_aggregate(Registry& registry, const char* name, std::initializer_list<TypeSet> arguments,
-                   TypeSet result) {
+                   TypeSet result, bool ignores_duplicates = false) {
   const auto start = [name, types = *arguments.begin()](datum::Budget& budget) {
     return std::make_unique<GroupStates<State>>(std::string(name) + "()", types, budget);
   };
-  registry.aggregate(arguments, result, {name, start});
+  registry.aggregate(arguments, result,
+                     {.name = name, .start = start, .ignores_duplicates = ignores_duplicates});
 }
 
 }  // namespace
@@ -293,8 +294,8 @@ void add_aggregate(Registry& registry, const char* name, std::initializer_list<T
 void add_aggregates(Registry& registry) {
   add_aggregate<Sum<false>>(registry, "sum", {kNumber | kDuration}, kNumber | kDuration);
   add_aggregate<Sum<true>>(registry, "avg", {kNumber | kDuration}, kReal | kDuration);
-  add_aggregate<Extreme<false>>(registry, "min", {kAnyType}, kAnyType);
-  add_aggregate<Extreme<true>>(registry, "max", {kAnyType}, kAnyType);
+  add_aggregate<Extreme<false>>(registry, "min", {kAnyType}, kAnyType, /*ignores_duplicates=*/true);
+  add_aggregate<Extreme<true>>(registry, "max", {kAnyType}, kAnyType, /*ignores_duplicates=*/true);
   add_aggregate<Collection>(registry, "collect", {kAnyType}, kList);
   add_aggregate<Deviation<true>>(registry, "stDev", {kNumber}, kReal);
   add_aggregate<Deviation<false>>(registry, "stDevP", {kNumber}, kReal);

@@ -135,11 +135,14 @@ void add_moment_functions(Registry& registry, Kind kind) {
   const auto at_start = [kind](const Call& call) {
     return current_moment(call, kind, call.context.now.ms);
   };
+  const auto real_time = [kind](const Call& call) {
+    return current_moment(call, kind, call.budget().clock().now_ms());
+  };
   registry.scalar(name, {kString | kMap | kMoment}, result, construct, {.optional = 1});
   registry.scalar(name + ".truncate", {kString, kMoment, kMap}, result, truncated, {.optional = 2});
   registry.scalar(name + ".statement", {kString | kMap}, result, at_start, {.optional = 1});
   registry.scalar(name + ".transaction", {kString | kMap}, result, at_start, {.optional = 1});
-  registry.scalar(name + ".realtime", {kString | kMap}, result, at_start,
+  registry.scalar(name + ".realtime", {kString | kMap}, result, real_time,
                   {.optional = 1, .is_volatile = true});
 }
 
