@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "braid/query_types.h"
 #include "braid/result.h"
 #include "cli/error_text.h"
 
@@ -90,6 +91,8 @@ class Arguments {
 
   /// Set by the shell: the statement as the user typed it, for error positions.
   std::optional<Source> statement;
+  /// Set by the shell: cancels the statement when the user presses Ctrl-C.
+  std::optional<Cancellation> cancellation;
 
  private:
   const Command* command_;

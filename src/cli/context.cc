@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "cli/changes.h"
 #include "cli/options.h"
 #include "cli/reports.h"
 #include "cli/rows.h"
@@ -28,6 +29,36 @@ Error key_is_in_use(const KeyUse& use) {
   }
   return Error(ErrorCode::busy, "this idempotency key has been used, and the graph is still locked")
       .with("position", use.position.value);
+}
+
+Error unprinted_commit(const Value::Object& receipt, const Error& cause) {
+  Error error(cause.code(), "the change is committed; only its receipt could not be printed");
+  for (std::size_t i = 0; i < receipt.names.size(); ++i) {
+    const std::string& name = receipt.names[i];
+    const auto* const text = receipt.values[i].as<std::string>();
+    if (text != nullptr && (name == "commit" || name == "key")) error = error.with(name, *text);
+  }
+  return error.with("remedy", "do not repeat the command").with("cause", to_string(cause));
+}
+
+Status print_rows_and_receipt(Context& context, const QueryResult& rows, Value::Object receipt) {
+  const Format format = format_of(context.arguments());
+  if (format == Format::json) {
+    Value::List objects;
+    for (const auto& row : rows.rows) objects.emplace_back(Value::Object{rows.columns, row});
+    append_field(receipt, "columns", Value::List(rows.columns.begin(), rows.columns.end()));
+    append_field(receipt, "rows", std::move(objects));
+    return context.print_object(receipt);
+  }
+  BRAID_TRY(context.print_rows(rows));
+  if (!is_streamable(format)) {
+    BRAID_TRY(context.print_bytes("\n"));
+    return context.print_object(receipt);
+  }
+  // Standard output holds only rows, so that it is a valid file of its format.
+  BRAID_TRY(context.console().flush());
+  context.console().message(format == Format::jsonl ? json_line(receipt) : object_lines(receipt));
+  return Unit{};
 }
 
 }  // namespace
@@ -146,9 +177,10 @@ Status Context::print_object(const Value::Object& object) {
                          : object_lines(object));
 }
 
-Status Context::print_rows(const QueryResult& rows) {
+Status Context::print_rows(const QueryResult& rows, bool continues) {
   has_begun_ = true;
-  return write_rows(console_, rows, {format_of(arguments_), arguments_.has(kJsonSafeIntegers)});
+  return write_rows(console_, rows,
+                    {format_of(arguments_), arguments_.has(kJsonSafeIntegers), continues});
 }
 
 Status Context::print_either(const Value::Object& object, std::string_view text) {
@@ -163,15 +195,7 @@ Status Context::print_committed(const Value::Object& receipt) {
   Status printed = print_object(receipt);
   if (printed) printed = console_.flush();
   if (printed) return printed;
-  Error error(printed.error().code(),
-              "the change is committed; only its receipt could not be printed");
-  for (std::size_t i = 0; i < receipt.names.size(); ++i) {
-    const std::string& name = receipt.names[i];
-    const auto* const text = receipt.values[i].as<std::string>();
-    if (text != nullptr && (name == "commit" || name == "key")) error = error.with(name, *text);
-  }
-  return error.with("remedy", "do not repeat the command")
-      .with("cause", to_string(printed.error()));
+  return unprinted_commit(receipt, printed.error());
 }
 
 Status Context::print_receipt(const Receipt& receipt, std::string_view unchanged_reason) {
@@ -184,6 +208,14 @@ Status Context::print_receipt(const Receipt& receipt, std::string_view unchanged
     console_.message("the branch now has this fence\n");
   }
   return Unit{};
+}
+
+Status Context::print_returned(const StatementResult& result) {
+  const Value::Object receipt = receipt_object(result.receipt);
+  Status printed = print_rows_and_receipt(*this, result.returned, receipt);
+  if (printed) printed = console_.flush();
+  if (printed || !result.receipt.commit) return printed;
+  return unprinted_commit(receipt, printed.error());
 }
 
 void Context::note(const std::string& text) const {

@@ -63,8 +63,8 @@ class Context {
 
   /// Prints `name: value` lines, or one line of JSON.
   Status print_object(const Value::Object& object);
-  /// Prints rows in the format that --format or --json selects.
-  Status print_rows(const QueryResult& rows);
+  /// Prints rows in the format that --format or --json selects. See RowOptions for `continues`.
+  Status print_rows(const QueryResult& rows, bool continues = false);
   /// Prints `object` if JSON is requested, otherwise `text`.
   Status print_either(const Value::Object& object, std::string_view text);
   /// Prints bytes unchanged.
@@ -77,6 +77,9 @@ class Context {
   /// print_committed() for a write to the graph. If there is no commit, also explains that with
   /// `unchanged_reason`.
   Status print_receipt(const Receipt& receipt, std::string_view unchanged_reason);
+  /// Prints the rows that a mutation returned together with its receipt. Fails as
+  /// print_committed().
+  Status print_returned(const StatementResult& result);
   /// Prints a note on standard error.
   void note(const std::string& text) const;
   /// Succeeds if --yes is given or the user agrees. `consequence` says what the command will do.

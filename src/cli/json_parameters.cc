@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -20,6 +21,8 @@ namespace {
 using load::JsonCursor;
 using load::JsonToken;
 using Step = JsonCursor::Step;
+
+constexpr std::size_t kParameterDepthMax = 256;
 
 SourceSpan span_at(std::string_view text, std::size_t byte, std::size_t length) {
   SourceSpan span;
@@ -58,9 +61,9 @@ class Reader {
         .at(*fault.span());
   }
   Status check_utf8() const;
-  Result<Value> value();
-  Result<Value> list();
-  Result<Value> scalar(const JsonToken& token) const;
+  Result<Value> value(std::size_t depth);
+  Result<Value> list(std::size_t depth);
+  Result<Value::Object> object(std::size_t depth);
   Result<Value> number(const JsonToken& token) const;
 
   std::string_view text_;
@@ -78,22 +81,13 @@ Result<Parameters> Reader::run() {
   Parameters out;
   BRAID_TRY(check_utf8());
   if (text_.find_first_not_of(" \t\r\n") == std::string_view::npos) return out;
+  if (text_.starts_with("\xEF\xBB\xBF")) cursor_.seek(3);
   JsonToken token;
   if (!cursor_.value(token)) return no_object(fault());
   if (token.kind == JsonToken::Kind::object) {
-    bool first = true;
-    JsonToken name;
-    for (;;) {
-      const Step step = cursor_.member(first, name);
-      if (step == Step::fault) return fault();
-      if (step == Step::end) break;
-      first = false;
-      std::string key = cursor_.string(name);
-      BRAID_ASSIGN(Value held, value());
-      if (!out.emplace(key, std::move(held)).second) {
-        return error_at(name, ErrorCode::parse_error,
-                        fmt::format("the parameter {} is specified twice", key));
-      }
+    BRAID_ASSIGN(Value::Object members, object(0));
+    for (std::size_t i = 0; i < members.names.size(); ++i) {
+      out.emplace(std::move(members.names[i]), std::move(members.values[i]));
     }
   } else if (token.kind != JsonToken::Kind::null) {
     return no_object(error_at(token, ErrorCode::parse_error, ""));
@@ -106,26 +100,37 @@ Result<Parameters> Reader::run() {
   return out;
 }
 
-Result<Value> Reader::value() {
-  JsonToken token;
-  if (!cursor_.value(token)) return fault();
-  if (token.kind == JsonToken::Kind::array) return list();
-  return scalar(token);
+Result<Value::Object> Reader::object(std::size_t depth) {
+  Value::Object out;
+  std::set<std::string> seen;
+  for (;;) {
+    JsonToken name;
+    const Step step = cursor_.member(seen.empty(), name);
+    if (step == Step::fault) return fault();
+    if (step == Step::end) return out;
+    const std::string& key = out.names.emplace_back(cursor_.string(name));
+    BRAID_ASSIGN(out.values.emplace_back(), value(depth));
+    if (!seen.insert(key).second) {
+      return error_at(
+          name, ErrorCode::parse_error,
+          fmt::format("the {} {} is specified twice", depth == 0 ? "parameter" : "key", key));
+    }
+  }
 }
 
-Result<Value> Reader::list() {
+Result<Value> Reader::list(std::size_t depth) {
   Value::List out;
   for (;;) {
     const Step step = cursor_.element(out.empty());
     if (step == Step::fault) return fault();
     if (step == Step::end) return Value(std::move(out));
-    JsonToken token;
-    if (!cursor_.value(token)) return fault();
-    BRAID_ASSIGN(out.emplace_back(), scalar(token));
+    BRAID_ASSIGN(out.emplace_back(), value(depth));
   }
 }
 
-Result<Value> Reader::scalar(const JsonToken& token) const {
+Result<Value> Reader::value(std::size_t depth) {
+  JsonToken token;
+  if (!cursor_.value(token)) return fault();
   switch (token.kind) {
     case JsonToken::Kind::null: return Value();
     case JsonToken::Kind::boolean: return Value(cursor_.raw(token) == "true");
@@ -134,8 +139,14 @@ Result<Value> Reader::scalar(const JsonToken& token) const {
     case JsonToken::Kind::object:
     case JsonToken::Kind::array: break;
   }
-  return error_at(token, ErrorCode::unsupported,
-                  "a parameter must be a string, number, true, false, null or an array of these");
+  if (depth == kParameterDepthMax) {
+    return error_at(token, ErrorCode::resource_limit,
+                    "arrays and objects are nested too deeply; flatten them")
+        .with("limit", kParameterDepthMax);
+  }
+  if (token.kind == JsonToken::Kind::array) return list(depth + 1);
+  BRAID_ASSIGN(Value::Object members, object(depth + 1));
+  return Value(std::move(members));
 }
 
 Result<Value> Reader::number(const JsonToken& token) const {

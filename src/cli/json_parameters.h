@@ -11,10 +11,9 @@
 
 namespace braid::cli {
 
-/// The members of a JSON object; none for `null` or a blank text. Values are null, booleans,
-/// numbers, strings and arrays of these; which type they are to have, the query says.
-/// Errors: parse_error with a span in `json`, also for a name that stands twice; unsupported for an
-/// object or an array inside an array.
+/// The members of a JSON object; none for `null` or a blank text.
+/// Errors have a span in `json`: parse_error, also for a duplicate name; resource_limit for more
+/// than 256 levels of nesting.
 Result<Parameters> parse_parameters(std::string_view json);
 
 }  // namespace braid::cli

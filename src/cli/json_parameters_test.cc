@@ -65,10 +65,11 @@ TEST(CliParameters, WhatIsNoObjectIsToldWhatOneLooksLike) {
   }
 }
 
-TEST(CliParameters, NestedValuesAreRefused) {
-  EXPECT_EQ(fault_of("{\"a\":{}}").code(), ErrorCode::unsupported);
-  EXPECT_EQ(fault_of("{\"a\":[[1]]}").span(), (SourceSpan{1, 7, 6, 1}));
-  EXPECT_EQ(fault_of("{\"a\":" + std::string(50'000, '[')).code(), ErrorCode::unsupported);
+TEST(CliParameters, ValuesNestUpToALimit) {
+  EXPECT_EQ(value_of(R"([{"a":[true]}])"),
+            Value(Value::List{Value::Object{{"a"}, {Value(Value::List{true})}}}));
+  EXPECT_EQ(fault_of(R"({"a":{"b":1,"b":2}})").span(), (SourceSpan{1, 13, 12, 3}));
+  EXPECT_EQ(fault_of("{\"a\":" + std::string(50'000, '[')).code(), ErrorCode::resource_limit);
 }
 
 }  // namespace

@@ -4,7 +4,10 @@
 // Threads: one thread.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "braid/graph.h"
 #include "cli/command.h"
@@ -16,7 +19,7 @@ inline constexpr Option kQueryName{.name = "NAME",
                                    .help = "The query to run, if the text contains several"};
 inline constexpr Option kQueryText{.name = "-e",
                                    .value = "TEXT",
-                                   .help = "The query text (.gq)",
+                                   .help = "The query text",
                                    .check = nullptr,
                                    .excludes = "--file"};
 inline constexpr Option kQueryFile{.name = "--file",
@@ -32,13 +35,36 @@ inline constexpr Option kParametersFile{
     .value = "FILE",
     .help = "Read the parameters from FILE; - for standard input",
     .is_input = true};
-inline constexpr Option kQueryInputOptions[] = {kQueryText, kQueryFile, kParameters,
+/// By the values of Language.
+inline constexpr std::string_view kLanguageNames[] = {"gq", "cypher"};
+inline constexpr Option kLanguage{
+    .name = "--lang",
+    .value = "LANGUAGE",
+    .help = "gq or cypher (default: cypher for a .cypher file or a schemaless graph)",
+    .choices = kLanguageNames};
+inline constexpr Option kQueryInputOptions[] = {kQueryText, kQueryFile, kLanguage, kParameters,
                                                 kParametersFile};
 
 struct QueryInput {
   std::string text;
   Parameters parameters;
+  // Set by split_query().
+  Language language = Language::kGq;
+  /// At least one. A .gq text is one statement.
+  std::vector<SourceSpan> statements = {};
+
+  std::string_view statement(std::size_t i) const {
+    return std::string_view(text).substr(statements[i].byte, statements[i].length);
+  }
 };
+
+std::optional<Language> language_named(std::string_view name);
+/// From --lang, or else from the suffix of --file.
+std::optional<Language> stated_language(const Arguments& arguments);
+/// Cypher for a schemaless graph.
+Language default_language(const Snapshot& snapshot);
+/// The size limit of a text that may be in the stated language.
+std::size_t query_bytes_max(const Arguments& arguments);
 
 /// A Command::check that requires -e or --file.
 std::string require_query(const Arguments& arguments);
@@ -46,7 +72,11 @@ std::string require_query(const Arguments& arguments);
 /// Reads the parameters and the text. The positions of later errors refer to the text.
 Result<QueryInput> read_query(Context& context);
 
-/// If `error` is about a parameter and none were supplied, adds a hint on how to supply it.
-Error with_parameter_hint(const Error& error, const Arguments& arguments);
+/// Chooses the language and finds the statements. If there are several, checks the syntax of all.
+Status split_query(Context& context, const Graph& graph, QueryInput& input);
+
+/// The error of statement `i` with its position in the whole text, and with hints about options.
+Error statement_error(const Error& error, const Context& context, const QueryInput& input,
+                      std::size_t i);
 
 }  // namespace braid::cli

@@ -10,9 +10,11 @@
 #include <fmt/ranges.h>
 
 #include "cli/changes.h"
+#include "cli/cypher_script.h"
 #include "cli/rows.h"
 #include "cli/text.h"
 #include "columnar/value_text.h"
+#include "lang/cypher/compile.h"
 #include "schema/parser.h"
 #include "schema/schema.h"
 
@@ -409,6 +411,17 @@ LintReport lint_schema(std::string_view text) {
 LintReport lint_queries(std::string_view text, const schema::Schema& schema) {
   gq::LintResult linted = gq::lint(text, schema);
   return {std::move(linted.findings), std::move(linted.queries)};
+}
+
+LintReport lint_cypher(std::string_view text, const schema::Schema& schema) {
+  const auto statements = split_script(text);
+  if (!statements) return {{finding_of(statements.error())}};
+  LintReport report;
+  for (const SourceSpan& span : *statements) {
+    const auto compiled = cypher::compile(text.substr(span.byte, span.length), schema);
+    if (!compiled) report.findings.push_back(finding_of(placed_in_script(compiled.error(), span)));
+  }
+  return report;
 }
 
 std::string lint_text(const LintReport& report, const Source& source) {

@@ -61,6 +61,8 @@ struct LintReport {
 /// parse, resolve and lint: the first error is a finding too (Q000 for a parse error).
 LintReport lint_schema(std::string_view text);
 LintReport lint_queries(std::string_view text, const schema::Schema& schema);
+/// The first error of each statement.
+LintReport lint_cypher(std::string_view text, const schema::Schema& schema);
 /// What each query does, each finding with its line and a caret, then the verdict.
 std::string lint_text(const LintReport& report, const Source& source);
 /// `status` (ok, warning, error), `findings`, and of queries `queries`.

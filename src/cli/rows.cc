@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.h"
+#include "cli/element_text.h"
 #include "cli/error_text.h"
 #include "cli/text.h"
 #include "columnar/value_text.h"
@@ -96,7 +97,8 @@ Status write_kv(Console& console, const QueryResult& result) {
     Value::Object flat;
     for (std::size_t i = 0; i < result.columns.size(); ++i) {
       const Value& value = result.rows[row][i];
-      if (const auto* object = value.as<Value::Object>()) {
+      const auto* object = value.as<Value::Object>();
+      if (object != nullptr && !object->names.empty() && value.tag() != Value::Tag::kPath) {
         for (std::size_t k = 0; k < object->names.size(); ++k) {
           flat.names.push_back(fmt::format("{}.{}", result.columns[i], object->names[k]));
           flat.values.push_back(object->values[k]);
@@ -126,13 +128,13 @@ void append_csv_field(std::string& out, std::string_view text) {
   out += '"';
 }
 
-Status write_csv(Console& console, const QueryResult& result) {
+Status write_csv(Console& console, const QueryResult& result, bool has_header) {
   std::string line;
   for (std::size_t i = 0; i < result.columns.size(); ++i) {
     if (i > 0) line += ',';
     append_csv_field(line, result.columns[i]);
   }
-  BRAID_TRY(console.write(line + "\r\n"));
+  if (has_header) BRAID_TRY(console.write(line + "\r\n"));
   for (const std::vector<Value>& row : result.rows) {
     line.clear();
     for (std::size_t i = 0; i < row.size(); ++i) {
@@ -174,7 +176,12 @@ std::optional<Format> format_named(std::string_view name) {
   return static_cast<Format>(found - std::begin(kFormatNames));
 }
 
-std::string cell_text(const Value& value) { return printable(bare_text(value)); }
+std::string cell_text(const Value& value) {
+  if (!value.is<Value::List>() && !value.is<Value::Object>()) return printable(bare_text(value));
+  std::string text;
+  append_readable(text, value);
+  return printable(text);
+}
 
 std::string object_lines(const Value::Object& object) {
   std::string out;
@@ -191,7 +198,7 @@ Status write_rows(Console& console, const QueryResult& result, const RowOptions&
   switch (options.format) {
     case Format::table: return Table(result).write(console);
     case Format::kv: return write_kv(console, result);
-    case Format::csv: return write_csv(console, result);
+    case Format::csv: return write_csv(console, result, !options.continues);
     case Format::jsonl: return write_jsonl(console, result, options.safe_integers);
     case Format::json: return write_json(console, result, options.safe_integers);
   }

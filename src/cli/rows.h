@@ -25,14 +25,21 @@ enum class Format : std::uint8_t {
 /// By their values.
 inline constexpr std::string_view kFormatNames[] = {"table", "kv", "csv", "jsonl", "json"};
 std::optional<Format> format_named(std::string_view name);
+/// Whether rows can be printed before the whole result is known.
+inline bool is_streamable(Format format) {
+  return format == Format::csv || format == Format::jsonl;
+}
 
 struct RowOptions {
   Format format = Format::table;
   /// Of json and jsonl: integers beyond ±(2^53 - 1) as strings.
   bool safe_integers = false;
+  /// These rows follow others of the same result. Requires: is_streamable(format).
+  bool continues = false;
 };
 
-/// A value on one line without quotes, safe for a terminal: objects, lists and vectors as JSON.
+/// A value on one line without quotes, safe for a terminal: objects, lists and vectors as JSON,
+/// and the graph elements of Cypher as patterns.
 std::string cell_text(const Value& value);
 
 Status write_rows(Console& console, const QueryResult& result, const RowOptions& options);

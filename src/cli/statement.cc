@@ -28,6 +28,7 @@ bool wants_more(std::string_view query, std::size_t end) {
 void Statement::add(std::string_view line) {
   const std::size_t begin = text_.size();
   text_.append(line).append("\n");
+  if (language_ == Language::kCypher) script_.scan(text_);
   const auto at = [this](std::size_t i) { return i < text_.size() ? text_[i] : '\0'; };
   for (std::size_t i = begin; i < text_.size(); ++i) {
     const char c = text_[i];
@@ -71,12 +72,44 @@ std::string_view Statement::first_word() const {
 }
 
 bool Statement::begins_anew() const {
-  constexpr std::string_view kWords[] = {"delete",  "explain", "insert", "match",
-                                         "profile", "query",   "update"};
+  constexpr std::string_view kWords[] = {"branch", "delete",  "explain", "insert",
+                                         "match",  "profile", "query",   "update"};
   return std::find(std::begin(kWords), std::end(kWords), first_word()) != std::end(kWords);
 }
 
+// Running a statement as soon as it is complete would run `delete … where a = 1` before the next
+// line adds `and b = 2`.
+bool Statement::ends_before(std::string_view line) const {
+  if (is_empty()) return false;
+  if (is_cypher()) return line.starts_with('.') && !script_.is_nested();
+  Statement next(1);
+  next.add(line);
+  const bool is_blank = line.find_first_not_of(" \t") == std::string_view::npos;
+  const bool begins_cypher = language_ == Language::kCypher && is_cypher_keyword(next.first_word());
+  return (is_blank || line.starts_with('.') || next.begins_anew() || begins_cypher) &&
+         is_complete();
+}
+
+bool Statement::writes() const {
+  if (is_cypher()) {
+    return std::ranges::any_of(script_.statements(), [this](const SourceSpan& span) {
+      const auto shape = inspect_cypher(std::string_view(text_).substr(span.byte, span.length));
+      return shape && shape->writes;
+    });
+  }
+  const auto parsed = gq::syntax::parse(query());
+  if (parsed && parsed->branch) return parsed->branch->writes();
+  if (!parsed || parsed->queries.empty()) return false;
+  return !std::holds_alternative<gq::syntax::Read>(parsed->queries.front().body);
+}
+
 bool Statement::is_complete() const {
+  if (is_cypher()) {
+    if (is_terminated()) return true;
+    if (text_.find('\n') + 1 != text_.size()) return false;
+    const auto shape = inspect_cypher(text_);
+    return shape && shape->ends_in_return;
+  }
   if (text_.size() > gq::kTextBytesMax) return true;  // the parser says so
   if (depth_ > 0 || inside_ != Inside::nothing) return false;
   if (is_query()) return !wants_more(text_, text_.size());
@@ -84,7 +117,7 @@ bool Statement::is_complete() const {
 }
 
 std::string Statement::query() const {
-  if (is_query()) return text_;
+  if (is_query() || is_cypher()) return text_;
   std::string query = std::string(kHead).append(text_);
   // Of one that lacks its end, the parser is to miss that and not to find a bracket of ours.
   return is_complete() ? query.append(kTail) : query;
@@ -93,7 +126,7 @@ std::string Statement::query() const {
 Source Statement::source(std::string name) const {
   Source source{std::move(name), text_};
   source.first_line = first_line_;
-  if (!is_query()) {
+  if (!is_query() && !is_cypher()) {
     source.bytes_before = kHead.size();
     source.lines_before = 1;
   }

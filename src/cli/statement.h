@@ -10,6 +10,8 @@
 #include <string>
 #include <string_view>
 
+#include "braid/query_types.h"
+#include "cli/cypher_script.h"
 #include "cli/error_text.h"
 
 namespace braid::cli {
@@ -17,7 +19,8 @@ namespace braid::cli {
 class Statement {
  public:
   /// `line` is counted from 1, in what places of errors refer to.
-  explicit Statement(std::uint32_t line) : first_line_(line) {}
+  explicit Statement(std::uint32_t line, Language language = Language::kGq)
+      : first_line_(line), language_(language) {}
 
   /// Adds a line without its end.
   void add(std::string_view line);
@@ -27,12 +30,20 @@ class Statement {
   bool is_empty() const { return !first_token_ && inside_ == Inside::nothing; }
   /// Nothing is missing: it is whole, though more may follow as `limit 5` does, or wrong before its
   /// end. Parses only where all brackets, texts and comments are closed, so that a long one is not
-  /// read again and again.
+  /// read again and again. Cypher is complete with a semicolon, or as one line that ends in RETURN.
   bool is_complete() const;
   /// Its first word is one that statements begin with, and nothing else does where one is complete.
   bool begins_anew() const;
-  /// It brings its own `query name() { … }`.
-  bool is_query() const { return first_word() == "query"; }
+  /// It brings its own `query name() { … }`, or is a branch statement, which needs none.
+  bool is_query() const { return first_word() == "query" || first_word() == "branch"; }
+  /// Text that can only be .gq is .gq, whatever language was chosen.
+  bool is_cypher() const { return language_ == Language::kCypher && !is_query(); }
+  /// Cypher that ends in a semicolon.
+  bool is_terminated() const { return is_cypher() && script_.is_terminated(); }
+  /// Whether `line` is no part of it, in input that does not pause after each statement.
+  bool ends_before(std::string_view line) const;
+  /// False if it has a syntax error.
+  bool writes() const;
 
   /// The text of a query: its own, or one made around it.
   std::string query() const;
@@ -47,6 +58,8 @@ class Statement {
 
   std::string text_;
   std::uint32_t first_line_;
+  Language language_;
+  ScriptScanner script_;
   std::optional<std::size_t> first_token_;
   Inside inside_ = Inside::nothing;
   /// Brackets that are open.

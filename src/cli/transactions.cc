@@ -49,7 +49,7 @@ bool has_mutation(const Arguments& arguments) {
 
 std::string check_transaction_options(const Arguments& arguments) {
   if (has_mutation(arguments)) return {};
-  for (const Option& option : {kMutationName, kParameters, kParametersFile, kIfCommit}) {
+  for (const Option& option : {kMutationName, kLanguage, kParameters, kParametersFile, kIfCommit}) {
     if (arguments.has(option)) {
       return fmt::format("{} applies to a graph mutation: add -e or --file", option.name);
     }
@@ -61,22 +61,31 @@ Result<int> commit_operation(Context& context, DomainRequest operation) {
   const Arguments& arguments = context.arguments();
   Transaction transaction;
   transaction.operations.push_back(std::move(operation));
+  QueryInput input;
   if (has_mutation(arguments)) {
-    BRAID_ASSIGN(QueryInput input, read_query(context));
-    transaction.mutation = std::move(input.text);
-    transaction.parameters = std::move(input.parameters);
+    BRAID_ASSIGN(input, read_query(context));
   }
   MutateOptions write{write_options_of(arguments)};
   write.name = arguments.text(kMutationName);
   write.all = arguments.has(kYes);
   return context.write_graph([&](Graph& graph) -> Status {
+    if (has_mutation(arguments)) {
+      BRAID_TRY(split_query(context, graph, input));
+      if (input.statements.size() > 1)
+        return Error(ErrorCode::bad_request,
+                     "a transaction takes one Cypher statement; combine the statements with WITH");
+      transaction.mutation = input.statement(0);
+      transaction.parameters = std::move(input.parameters);
+      write.language = input.language;
+    }
     Result<Receipt> receipt = graph.commit(transaction, write);
     if (!receipt && receipt.error().code() == ErrorCode::confirmation_required) {
       BRAID_TRY(context.confirm(receipt.error().message()));
       write.all = true;
       receipt = graph.commit(transaction, write);
     }
-    if (!receipt) return with_parameter_hint(receipt.error(), arguments);
+    if (!receipt && !has_mutation(arguments)) return receipt.error();
+    if (!receipt) return statement_error(receipt.error(), context, input, 0);
     const Value::Object printed = transaction_receipt(*receipt, has_mutation(arguments));
     return receipt->commit ? context.print_committed(printed) : context.print_object(printed);
   });

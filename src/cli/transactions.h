@@ -22,9 +22,10 @@ inline constexpr Option kMutationName{
 inline constexpr Option kTransactionOptions[] = {
     kFence.with_help("Fencing token: later writers with a lower token or none are rejected"),
     kIfVersion.with_help("Write only if scope_version is N; with a mutation, the branch version"),
-    kQueryText.with_help("A graph mutation (.gq) to commit atomically with this write"),
+    kQueryText.with_help("A graph mutation to commit atomically with this write"),
     kQueryFile.with_help("Read the mutation from FILE; - for standard input"),
     kMutationName,
+    kLanguage,
     kParameters.with_help("The mutation's parameters, as a JSON object"),
     kParametersFile,
     kBranch.with_help("The branch of the mutation"),

@@ -4,6 +4,7 @@
 import os
 import pty
 import select
+import signal
 import subprocess
 import tempfile
 import time
@@ -43,11 +44,11 @@ class Terminal(unittest.TestCase):
         return subprocess.run([BRAID, *words], input=text, check=True, capture_output=True,
                               encoding="utf-8", timeout=60).stdout
 
-    def read_to_prompt(self):
+    def read_to_prompt(self, prompt=PROMPT):
         """All that is shown until the shell waits for a statement."""
         shown = b""
         end = time.monotonic() + 60
-        while not shown.endswith(PROMPT):
+        while not shown.endswith(prompt):
             ready, _, _ = select.select([self.screen], [], [], max(0, end - time.monotonic()))
             self.assertTrue(ready, shown)
             shown += os.read(self.screen, 4096)
@@ -64,6 +65,23 @@ class Terminal(unittest.TestCase):
         self.enter('delete Knows where from = "a"\n  and to = "b"\n')
         left = [line for line in self.braid("export", self.graph).splitlines() if "Knows" in line]
         self.assertEqual(len(left), 2, left)
+
+    def test_typed_cypher_continues_until_a_semicolon(self):
+        self.enter(".lang cypher\n")
+        os.write(self.screen, b"CREATE (p:Person {slug: 'd'})\n")
+        self.read_to_prompt(b"...> ")
+        self.assertIn("edges_inserted: 1", self.enter("CREATE (p)-[:Knows]->(p);\n"))
+        self.assertIn("\r\n 4\r\n", self.enter("MATCH (p:Person) RETURN count(p) AS n\n"))
+
+    def test_interrupt_cancels_only_the_running_statement(self):
+        self.enter(".lang cypher\n")
+        self.enter(".format csv\n")
+        os.write(self.screen, b"RETURN 6 * 7; UNWIND range(1, 99999) AS a "
+                              b"UNWIND range(1, 99999) AS b RETURN sum(a % b);\n")
+        self.read_to_prompt(b"42\r\r\n")
+        self.shell.send_signal(signal.SIGINT)
+        self.assertIn("error[cancelled]", self.read_to_prompt())
+        self.assertIn("56", self.enter("RETURN 7 * 8;\n"))
 
 
 if __name__ == "__main__":

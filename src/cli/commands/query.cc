@@ -2,7 +2,11 @@
 // braid query, braid mutate
 #include <algorithm>
 
+#include <fmt/core.h>
+
+#include "braid/statement.h"
 #include "cli/context.h"
+#include "cli/cypher_script.h"
 #include "cli/groups.h"
 #include "cli/options.h"
 #include "cli/query_input.h"
@@ -38,8 +42,11 @@ std::uint64_t memory_limit(const Arguments& arguments) {
   return memory_of(arguments.text(kMemory)).value_or(default_query_memory_bytes());
 }
 
-QueryOptions query_options(const Arguments& arguments) {
+QueryOptions query_options(const Arguments& arguments, Language language) {
   QueryOptions query;
+  query.language = language;
+  query.cancellation = arguments.cancellation;
+  query.idle_ms_max = 0;  // the output may go to a pager
   query.name = arguments.text(kQueryName);
   query.memory_bytes_max = memory_limit(arguments);
   query.rows_max = arguments.number(kLimitRows).value_or(0);
@@ -52,40 +59,124 @@ QueryOptions query_options(const Arguments& arguments) {
   return query;
 }
 
+Status stream_rows(Context& context, QueryCursor& cursor) {
+  QueryResult batch{cursor.columns(), {}};
+  for (bool continues = false;; continues = true) {
+    BRAID_ASSIGN(batch.rows, cursor.next());
+    BRAID_TRY(context.print_rows(batch, continues));
+    if (batch.rows.empty()) return Unit{};
+    BRAID_TRY(context.console().flush());
+  }
+}
+
+Status read_statement(Context& context, const Snapshot& snapshot, const QueryInput& input,
+                      std::size_t i) {
+  const Arguments& arguments = context.arguments();
+  const QueryOptions query = query_options(arguments, input.language);
+  const std::string_view text = input.statement(i);
+  if (arguments.text(kQueryFormat) == "arrow")
+    return snapshot.query_arrow(text, input.parameters, query, context.output_sink());
+  // A result beyond --limit-rows prints nothing.
+  if (is_streamable(format_of(arguments)) && query.rows_max == 0) {
+    BRAID_ASSIGN(QueryCursor cursor, snapshot.stream(text, input.parameters, query));
+    return stream_rows(context, cursor);
+  }
+  BRAID_ASSIGN(const QueryResult rows, snapshot.query(text, input.parameters, query));
+  return context.print_rows(rows);
+}
+
+Status separate_results(Context& context, std::size_t i) {
+  if (i == 0 || prints_json(context.arguments())) return Unit{};
+  return context.print_bytes(format_of(context.arguments()) == Format::csv ? "\r\n" : "\n");
+}
+
 Result<int> run_query(Context& context) {
   const Arguments& arguments = context.arguments();
-  BRAID_ASSIGN(const QueryInput input, read_query(context));
+  BRAID_ASSIGN(QueryInput input, read_query(context));
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
   BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
-  const QueryOptions query = query_options(arguments);
-  if (arguments.text(kQueryFormat) == "arrow") {
-    const Status written =
-        snapshot.query_arrow(input.text, input.parameters, query, context.output_sink());
-    if (!written) return with_parameter_hint(written.error(), arguments);
-    return 0;
+  BRAID_TRY(split_query(context, graph, input));
+  if (input.statements.size() > 1 && arguments.text(kQueryFormat) == "arrow") {
+    return Error(ErrorCode::bad_request,
+                 "an Arrow file holds one result; run each statement separately");
   }
-  const Result<QueryResult> rows = snapshot.query(input.text, input.parameters, query);
-  if (!rows) return with_parameter_hint(rows.error(), arguments);
-  BRAID_TRY(context.print_rows(*rows));
+  for (std::size_t i = 0; i < input.statements.size(); ++i) {
+    BRAID_TRY(separate_results(context, i));
+    const Status done = read_statement(context, snapshot, input, i);
+    if (!done) return statement_error(done.error(), context, input, i);
+  }
   return 0;
 }
 
-Result<int> run_mutate(Context& context) {
-  const Arguments& arguments = context.arguments();
-  BRAID_ASSIGN(const QueryInput input, read_query(context));
-  MutateOptions mutate{write_options_of(arguments)};
-  mutate.name = arguments.text(kQueryName);
-  mutate.all = arguments.has(kYes);
-  mutate.memory_bytes_max = memory_limit(arguments);
-  return context.write_graph([&](Graph& graph) -> Status {
-    Result<Receipt> receipt = graph.mutate(input.text, input.parameters, mutate);
-    if (!receipt && receipt.error().code() == ErrorCode::confirmation_required) {
-      BRAID_TRY(context.confirm(receipt.error().message()));
-      mutate.all = true;
-      receipt = graph.mutate(input.text, input.parameters, mutate);
+/// Runs the statements of a text in order, each as a commit of its own.
+class MutationRun {
+ public:
+  MutationRun(Context& context, Graph& graph, const QueryInput& input)
+      : context_(context),
+        graph_(graph),
+        input_(input),
+        options_{write_options_of(context.arguments())} {
+    const QueryOptions query = query_options(context.arguments(), input.language);
+    options_.name = query.name;
+    options_.all = context.arguments().has(kYes);
+    options_.memory_bytes_max = query.memory_bytes_max;
+    options_.language = query.language;
+    options_.time_ms_max = query.time_ms_max;
+    options_.cancellation = query.cancellation;
+  }
+
+  Status run() {
+    for (std::size_t i = 0; i < input_.statements.size(); ++i) {
+      const Status done = run_statement(i);
+      if (done) continue;
+      const Error error = statement_error(done.error(), context_, input_, i);
+      return is_script() ? error.with("statements_committed", commits_) : error;
     }
-    if (!receipt) return with_parameter_hint(receipt.error(), arguments);
-    return context.print_receipt(*receipt, "no row matched, or all already had these values");
+    return Unit{};
+  }
+
+ private:
+  bool is_script() const { return input_.statements.size() > 1; }
+
+  Status run_statement(std::size_t i) {
+    BRAID_TRY(separate_results(context_, i));
+    if (is_script() && !inspect_cypher(input_.statement(i))->writes) {
+      BRAID_ASSIGN(const Snapshot snapshot, graph_.read(options_.branch));
+      return read_statement(context_, snapshot, input_, i);
+    }
+    BRAID_ASSIGN(const StatementResult result, execute(i));
+    if (result.receipt.commit) {
+      ++commits_;
+      if (options_.if_commit) options_.if_commit = result.receipt.commit;
+      if (options_.if_version) options_.if_version = result.receipt.version;
+    }
+    if (!result.returned.columns.empty()) return context_.print_returned(result);
+    return context_.print_receipt(result.receipt,
+                                  "no row matched, or all already had these values");
+  }
+
+  Result<StatementResult> execute(std::size_t i) {
+    MutateOptions mutate = options_;
+    if (i > 0 && !mutate.key.empty()) mutate.key += fmt::format("#{}", i + 1);
+    auto result = graph_.execute(input_.statement(i), input_.parameters, mutate);
+    if (result || result.error().code() != ErrorCode::confirmation_required) return result;
+    BRAID_TRY(context_.confirm(result.error().message()));
+    mutate.all = true;
+    return graph_.execute(input_.statement(i), input_.parameters, mutate);
+  }
+
+  Context& context_;
+  Graph& graph_;
+  const QueryInput& input_;
+  MutateOptions options_;
+  std::uint64_t commits_ = 0;
+};
+
+Result<int> run_mutate(Context& context) {
+  BRAID_ASSIGN(QueryInput input, read_query(context));
+  return context.write_graph([&](Graph& graph) -> Status {
+    BRAID_TRY(split_query(context, graph, input));
+    return MutationRun(context, graph, input).run();
   });
 }
 
@@ -97,7 +188,8 @@ void declare(Commands& commands) {
        .summary = "Run a query",
        .examples = {R"(braid query shop.braid --file people.gq person --params '{"slug":"ann"}')",
                     "braid query shop.braid -e 'query q() { match { $p: Person { slug: \"ann\" } } "
-                    "return { $p } }'"},
+                    "return { $p } }'",
+                    "braid query shop.braid --lang cypher -e 'MATCH (p:Person) RETURN p.slug'"},
        .options = options(kGraph, kQueryName, kQueryInputOptions, kReadOptions, kQueryFormat,
                           kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kExplain, kProfile),
        .check = require_query,
@@ -106,10 +198,11 @@ void declare(Commands& commands) {
       {.name = "mutate",
        .summary = "Insert, update or delete rows in one commit",
        .examples = {"braid mutate shop.braid -e 'query q() { update Person set { age: 31 } "
-                    "where slug = \"ann\" }'"},
+                    "where slug = \"ann\" }'",
+                    "braid mutate shop.braid --file changes.cypher"},
        .options = options(kGraph, kQueryName, kQueryInputOptions,
                           kYes.with_help("Allow an update or delete of all rows of a type"),
-                          kMemory, kBranchWriteOptions, kWriteOptions),
+                          kRowOptions, kTimeout, kMemory, kBranchWriteOptions, kWriteOptions),
        .check = require_query,
        .run = run_mutate});
 }

@@ -6,10 +6,10 @@
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
+#include "cli/query_input.h"
 #include "cli/reports.h"
 #include "cli/text.h"
 #include "columnar/fields.h"
-#include "lang/gq/lexer.h"
 #include "schema/catalog.h"
 
 namespace braid::cli::schema_group {
@@ -22,7 +22,7 @@ constexpr Option kSchema{.name = "--schema",
                          .is_input = true};
 constexpr Option kQueries{.name = "--file",
                           .value = "FILE",
-                          .help = "Queries (.gq) to check against the schema; - for standard input",
+                          .help = "Queries to check against the schema; - for standard input",
                           .is_input = true};
 
 Result<int> run_show(Context& context) {
@@ -118,7 +118,10 @@ Result<LintReport> lint_files(Context& context) {
   if (!arguments.has(kQueries)) return lint_schema(text);
   BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(text));
   BRAID_ASSIGN(const std::string queries,
-               context.read_source(arguments.text(kQueries), gq::kTextBytesMax));
+               context.read_source(arguments.text(kQueries), query_bytes_max(arguments)));
+  const Language usual = catalog.schema().is_schemaless() ? Language::kCypher : Language::kGq;
+  if (stated_language(arguments).value_or(usual) == Language::kCypher)
+    return lint_cypher(queries, catalog.schema());
   return lint_queries(queries, catalog.schema());
 }
 
@@ -158,7 +161,7 @@ void declare(Commands& commands) {
   commands.push_back({.name = "lint",
                       .summary = "Check a schema, or queries against a schema, without a graph",
                       .examples = {"braid lint --schema shop.pg --file people.gq"},
-                      .options = options(kSchema, kQueries),
+                      .options = options(kSchema, kQueries, kLanguage),
                       .run = run_lint});
 }
 

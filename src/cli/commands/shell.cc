@@ -21,24 +21,30 @@
 #include "cli/transactions.h"
 #include "cli/words.h"
 #include "env/allocator_tuning.h"
-#include "lang/gq/syntax_parser.h"
+#include "env/interrupt.h"
 #include "schema/catalog.h"
 
 namespace braid::cli::shell_group {
 namespace {
 
 constexpr std::string_view kHelp =
-    "Statements:\n"
+    "Statements in .gq:\n"
     "  match { $p: Person } return { $p.name } limit 5\n"
     "  insert Person { slug: \"ann\" }   update …   delete …   query name() { … }\n"
     "A complete statement runs at the end of its line. An incomplete one continues on the next\n"
     "line; an empty line submits it as it is.\n"
+    "Statements in Cypher:\n"
+    "  MATCH (p:Person) RETURN p.name LIMIT 5;\n"
+    "A statement runs at a semicolon or an empty line. One line that ends in RETURN … needs "
+    "neither.\n"
+    "Ctrl-C cancels a running statement.\n"
     "Commands:\n"
     "  .help [COMMAND]   Show this help, or the help of a braid command\n"
     "  .schema           Show the schema\n"
     "  .log              List the last 10 commits\n"
     "  .branch NAME      Switch to another branch\n"
     "  .format FORMAT    Set the output format: table, kv, csv, jsonl or json\n"
+    "  .lang LANGUAGE    Set the language of later statements: gq or cypher\n"
     "  .params JSON      Set the parameters of later statements\n"
     "  .quit             Exit the shell (or press Ctrl-D)\n"
     "  .COMMAND …        Run a braid command on this graph, such as .verify or .branch list\n";
@@ -47,16 +53,21 @@ constexpr std::string_view kFencedBranch =
     "a shell started with --fence cannot switch branches; start another shell";
 
 constexpr std::string_view kWords[] = {
-    ".branch", ".format", ".help",       ".log",     ".params", ".quit",  ".schema", "and",
-    "as",      "asc",     "avg",         "contains", "count",   "delete", "desc",    "distinct",
-    "exists",  "explain", "insert",      "is",       "limit",   "match",  "max",     "min",
-    "not",     "null",    "offset",      "optional", "or",      "order",  "profile", "query",
-    "return",  "set",     "starts_with", "sum",      "update",  "where"};
+    ".branch",  ".format", ".help",   ".lang",       ".log",     ".params", ".quit",  ".schema",
+    "and",      "as",      "asc",     "avg",         "contains", "count",   "delete", "desc",
+    "distinct", "exists",  "explain", "insert",      "is",       "limit",   "match",  "max",
+    "min",      "not",     "null",    "offset",      "optional", "or",      "order",  "profile",
+    "query",    "return",  "set",     "starts_with", "sum",      "update",  "where"};
 
-bool changes(const std::string& text) {
-  const auto parsed = gq::syntax::parse(text);
-  if (!parsed || parsed->queries.empty()) return false;
-  return !std::holds_alternative<gq::syntax::Read>(parsed->queries.front().body);
+constexpr std::string_view kCypherWords[] = {
+    "CALL",    "CONTAINS", "CREATE", "DELETE", "DETACH",   "DISTINCT", "EXISTS",  "EXPLAIN",
+    "FOREACH", "LIMIT",    "MATCH",  "MERGE",  "OPTIONAL", "ORDER",    "PROFILE", "REMOVE",
+    "RETURN",  "SET",      "SKIP",   "UNION",  "UNWIND",   "WHERE",    "WITH"};
+
+/// Of the running statement. A signal handler takes no context.
+Cancellation& interruption() {
+  static Cancellation cancellation;
+  return cancellation;
 }
 
 bool is_blank(std::string_view line) {
@@ -102,7 +113,7 @@ class Shell {
         format_(format_of(context.arguments())) {}
 
   Result<int> run() {
-    BRAID_TRY(offer_words());
+    BRAID_TRY(read_schema());
     if (is_person_) console_.message("Enter a statement, or .help for help.\n");
     // A person counts the lines of a statement, a file all of its own.
     std::uint32_t line_number = 0;
@@ -112,7 +123,7 @@ class Shell {
       if (!read) break;
       std::string_view line = *read;
       if (++line_number == 1) line = without_mark(line);
-      if (ends_before(line, statement)) {
+      if (statement.ends_before(line)) {
         if (const int status = execute(statement); ends(status)) return status;
         statement = Statement(1);
       }
@@ -122,12 +133,16 @@ class Shell {
           if (const int status = command(line); ends(status)) return status;
           continue;
         }
-        statement = Statement(is_person_ ? 1 : line_number);
+        // A semicolon may follow a statement that has already run.
+        if (line == ";" && language_ == Language::kCypher) continue;
+        statement = Statement(is_person_ ? 1 : line_number, language_);
       }
       statement.add(line);
-      if (statement.is_empty() || !lines_.is_pause()) continue;
-      if (!is_blank(line) && !statement.is_complete()) continue;
-      execute(statement);
+      if (statement.is_empty()) continue;
+      const bool is_ready = statement.is_terminated() ||
+                            (lines_.is_pause() && (is_blank(line) || statement.is_complete()));
+      if (!is_ready) continue;
+      if (const int status = execute(statement); ends(status)) return status;
       statement = Statement(1);
     }
     const int status = statement.is_empty() ? 0 : execute(statement);
@@ -137,27 +152,19 @@ class Shell {
  private:
   bool ends(int status) const { return status != 0 && !is_person_; }
 
-  /// Of a file, a pipe, or what is pasted, where a statement ends shows only behind it: were it run
-  /// as soon as it is whole, `delete … where a = 1` would be done before the next line says
-  /// `and b = 2`.
-  bool ends_before(std::string_view line, const Statement& statement) const {
-    if (statement.is_empty()) return false;
-    Statement next(1);
-    next.add(line);
-    const bool may_end = is_blank(line) || line.starts_with('.') || next.begins_anew();
-    return may_end && statement.is_complete();
-  }
-
-  /// Names of the schema beside the words of the language. Fails if the graph cannot be read.
-  Status offer_words() {
+  /// Chooses the language and the words to complete. Fails if the graph cannot be read.
+  Status read_schema() {
     std::vector<std::string> words(std::begin(kWords), std::end(kWords));
+    words.insert(words.end(), std::begin(kCypherWords), std::end(kCypherWords));
     for (const Command& command : all_commands()) {
       if (command.parent_name().empty()) words.push_back(fmt::format(".{}", command.name));
     }
     BRAID_ASSIGN(const Graph graph, context_.open_for_reading());
     BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch_));
+    language_ = stated_language(context_.arguments()).value_or(default_language(snapshot));
     BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(snapshot.schema()));
     const auto add = [&words](const schema::RecordType& type) {
+      if (type.is_schemaless) return;
       words.push_back(type.name);
       for (const schema::Property& property : type.properties) words.push_back(property.name);
     };
@@ -197,19 +204,26 @@ class Shell {
       supply(kFence, own.texts(kFence));
     }
     if (!parameters_.empty() && !arguments.has(kParametersFile)) supply(kParameters, {parameters_});
+    if (language_ == Language::kCypher && arguments.has(kQueryText)) supply(kLanguage, {"cypher"});
     const Option* const format = target.find(kFormat.name);
     if (format != nullptr && format->is_row_format) {
       supply(kFormat, {std::string(kFormatNames[static_cast<std::size_t>(format_)])});
     } else if (is_json() && target.has_json) {
       arguments.set(kJson);
     }
+    std::optional<env::InterruptGuard> guard;
+    if (is_person_ && (target.name == "query" || target.name == "mutate")) {
+      arguments.cancellation = interruption() = Cancellation();
+      guard.emplace([](int /*signal*/) { interruption().cancel(); });
+    }
     return cli::run(arguments, console_);
   }
 
   int execute(const Statement& statement) {
     const std::string text = statement.query();
-    Arguments arguments(command_named(changes(text) ? "mutate" : "query"));
+    Arguments arguments(command_named(statement.writes() ? "mutate" : "query"));
     arguments.set(kQueryText, {text});
+    arguments.set(kLanguage, {statement.is_cypher() ? "cypher" : "gq"});
     arguments.statement = statement.source(is_person_ ? "statement" : "standard input");
     // The shell's --yes covers statements only, not commands such as .cleanup.
     if (context_.arguments().has(kYes)) arguments.set(kYes);
@@ -237,6 +251,7 @@ class Shell {
     const std::string_view name = line.substr(0, space);
     const std::string rest(line.substr(std::min(space + 1, line.size())));
     if (name == ".params") return set_parameters(rest);
+    if (name == ".lang") return set_language(rest);
     if (name == ".format") return set_format(rest);
     if (name == ".help" && is_blank(rest)) {
       console_.message(kHelp);
@@ -291,6 +306,13 @@ class Shell {
     return 0;
   }
 
+  int set_language(const std::string& name) {
+    const auto language = language_named(name);
+    if (!language) return refuse("the language must be gq or cypher");
+    language_ = *language;
+    return 0;
+  }
+
   int set_format(const std::string& name) {
     const auto format = format_named(name);
     if (!format) {
@@ -306,6 +328,7 @@ class Shell {
   const bool is_person_;
   std::string branch_;
   Format format_;
+  Language language_ = Language::kGq;
   /// The JSON text of the last .params command.
   std::string parameters_;
 };
@@ -324,9 +347,10 @@ void declare(Commands& commands) {
       {.name = "shell",
        .summary = "Query and modify a graph interactively",
        .examples = {"braid shell shop.braid"},
-       .options = options(kGraph, kBranch, kFence,
-                          kYes.with_help("Allow updates and deletes of all rows of a type"), kActor,
-                          kLockOptions),
+       .options = options(
+           kGraph, kBranch, kFence,
+           kLanguage.with_help("gq or cypher (default: cypher for a schemaless graph)"),
+           kYes.with_help("Allow updates and deletes of all rows of a type"), kActor, kLockOptions),
        .run = run_shell});
 }
 
