@@ -25,6 +25,7 @@ class WantedRows {
   bool has(std::string_view id) const { return by_id_.contains(id); }
 
   Status add(table::RowWrite write) {
+    if (type_.is_schemaless) BRAID_TRY(merge_schemaless(write, nullptr));
     Row wanted{{}, write.ordinal};
     BRAID_TRY(table::make_row(write, wanted.row));
     const bool has_identity = write.id || type_.is_keyed();

@@ -23,16 +23,16 @@ class OperationApplier {
     const NodeExists exists = [this](TableId table, std::string_view id) {
       return has_row(table, id);
     };
-    const auto add = [&](Result<table::RowWrite> row, const PropertyValues& given) -> Status {
+    const auto add = [&](Result<table::RowWrite> row) -> Status {
       if (!row) return row.error();
       row->ordinal = ordinal;
       row->fresh_id = fresh_id.to_string();
-      return upsert(*row, given);
+      return upsert(*row);
     };
     if (const auto* const node = std::get_if<AddNode>(&operation))
-      return add(row_of(schema_, *node), node->properties);
+      return add(row_of(schema_, *node));
     if (const auto* const edge = std::get_if<AddEdge>(&operation))
-      return add(row_of(schema_, *edge, exists), edge->properties);
+      return add(row_of(schema_, *edge, exists));
     if (const auto* const removal = std::get_if<RemoveNode>(&operation)) {
       BRAID_ASSIGN(const auto* const type, find_node_table(schema_, removal->node, exists));
       return type == nullptr ? Status(Unit{}) : builder_.remove(type->id, removal->node.id);
@@ -60,11 +60,12 @@ class OperationApplier {
     return stored ? std::optional(std::move(stored->row)) : std::nullopt;
   }
 
-  Status upsert(table::RowWrite& row, const PropertyValues& given) {
+  Status upsert(table::RowWrite& row) {
     if (row.id) {
       BRAID_ASSIGN(const auto stored, current_row(row.type->id, *row.id));
-      if (stored) return update(row, given, *stored);
+      if (stored) return update(row, *stored);
     }
+    if (schema_.is_schemaless()) BRAID_TRY(merge_schemaless(row, nullptr));
     BRAID_TRY(builder_.insert(row));
     if (!row.is_edge) return Unit{};
     BRAID_ASSIGN(std::string id, table::id_of(row));
@@ -72,9 +73,9 @@ class OperationApplier {
     return Unit{};
   }
 
-  Status update(table::RowWrite& row, const PropertyValues& given, const table::RowImage& stored) {
+  Status update(table::RowWrite& row, const table::RowImage& stored) {
     if (row.src != stored.src || row.dst != stored.dst) return table::other_ends(row, stored);
-    if (schema_.is_schemaless()) BRAID_TRY(keep_stored_values(row, given, stored));
+    if (schema_.is_schemaless()) BRAID_TRY(merge_schemaless(row, &stored));
     return builder_.update(row.type->id, stored.id, row.assigned);
   }
 

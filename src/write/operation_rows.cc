@@ -13,6 +13,7 @@
 #include "columnar/document.h"
 #include "columnar/number.h"
 #include "schema/schemaless.h"
+#include "table/schemaless_row.h"
 
 namespace braid::write {
 namespace {
@@ -37,10 +38,6 @@ Result<const schema::NodeType*> stated_type(const schema::Schema& schema, const 
   return declared_node_type(schema, node.type);
 }
 
-Value label_list(const std::set<std::string>& labels) {
-  return Value::List(labels.begin(), labels.end());
-}
-
 Status assign_typed(table::RowWrite& row, const PropertyValues& properties) {
   const schema::RecordType& type = *row.type;
   for (const auto& [name, value] : properties) {
@@ -59,7 +56,6 @@ Status assign_typed(table::RowWrite& row, const PropertyValues& properties) {
 Status assign_schemaless(table::RowWrite& row, Value labels, const PropertyValues& properties) {
   Value::Object object;
   for (const auto& [name, value] : properties) {
-    if (value.is_null()) continue;
     auto document = columnar::canonical_document(value);
     if (!document) return document.error().with("field", name);
     object.names.push_back(name);
@@ -170,10 +166,8 @@ Result<table::RowWrite> row_of(const schema::Schema& schema, const AddNode& node
   BRAID_ASSIGN(table::RowWrite row, row_with_id(node.id));
   if (schema.is_schemaless()) {
     const std::set<std::string> labels(node.labels.begin(), node.labels.end());
-    if (labels.contains(""))
-      return Error(ErrorCode::type_error, "a label cannot be empty").with("field", "labels");
     row.type = &schema.node_types().front();
-    BRAID_TRY(assign_schemaless(row, label_list(labels), node.properties));
+    BRAID_TRY(assign_schemaless(row, Value::List(labels.begin(), labels.end()), node.properties));
     return row;
   }
   if (node.labels.size() != 1) {
@@ -197,33 +191,18 @@ Result<table::RowWrite> row_of(const schema::Schema& schema, const AddEdge& edge
   return row;
 }
 
-Status keep_stored_values(table::RowWrite& row, const PropertyValues& given,
-                          const table::RowImage& stored) {
-  Value& labels = row.assigned[schema::kLabelsProperty].second;
-  const Value& stored_labels = stored.values[schema::kLabelsProperty];
-  if (row.is_edge && labels != stored_labels) {
+Status merge_schemaless(table::RowWrite& row, const table::RowImage* stored) {
+  table::RowImage merged;
+  for (auto& [column, value] : row.assigned) merged.values.push_back(std::move(value));
+  if (row.is_edge && stored != nullptr &&
+      merged.values[schema::kTypeProperty] != stored->values[schema::kTypeProperty]) {
     return Error(ErrorCode::key_conflict,
-                 fmt::format("the edge \"{}\" has another type", stored.id))
-        .with("id", stored.id)
+                 fmt::format("the edge \"{}\" has another type", stored->id))
+        .with("id", stored->id)
         .with("remedy", "remove the edge first, or use another id");
   }
-  if (const auto* const kept = stored_labels.as<Value::List>()) {
-    std::set<std::string> all;
-    for (const Value::List* const list : {kept, labels.as<Value::List>()}) {
-      for (const Value& label : *list) all.insert(*label.as<std::string>());
-    }
-    labels = label_list(all);
-  }
-  Value& properties = row.assigned[schema::kPropertiesProperty].second;
-  Value::Object merged = *properties.as<Value::Object>();
-  const auto* const earlier = stored.values[schema::kPropertiesProperty].as<Value::Object>();
-  for (std::size_t i = 0; earlier != nullptr && i < earlier->names.size(); ++i) {
-    if (given.contains(earlier->names[i])) continue;
-    merged.names.push_back(earlier->names[i]);
-    merged.values.push_back(earlier->values[i]);
-  }
-  columnar::sort_members(merged);
-  properties = std::move(merged);
+  table::complete_schemaless_row(merged, stored);
+  for (auto& [column, value] : row.assigned) value = std::move(merged.values[column]);
   return Unit{};
 }
 

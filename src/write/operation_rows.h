@@ -4,7 +4,7 @@
 // Threads: pure functions.
 #pragma once
 
-#include <functional>
+#include <cstddef>
 #include <string_view>
 #include <vector>
 
@@ -12,11 +12,12 @@
 #include "braid/result.h"
 #include "schema/schema.h"
 #include "table/change_set.h"
+#include "table/edge_tables.h"
 #include "table/row_source.h"
 
 namespace braid::write {
 
-using NodeExists = std::function<Result<bool>(TableId table, std::string_view id)>;
+using table::NodeExists;
 
 /// All node tables, then all edge tables.
 std::vector<const schema::RecordType*> all_tables(const schema::Schema& schema);
@@ -39,9 +40,8 @@ Result<table::RowWrite> row_of(const schema::Schema& schema, const AddNode& node
 Result<table::RowWrite> row_of(const schema::Schema& schema, const AddEdge& edge,
                                const NodeExists& exists);
 
-/// Adds to a schemaless row the labels of `stored`, and those of its properties that `given` does
-/// not name. `key_conflict` if an edge would change its type.
-Status keep_stored_values(table::RowWrite& row, const PropertyValues& given,
-                          const table::RowImage& stored);
+/// Completes a schemaless result of row_of(): adds the labels and properties of `stored`, if it is
+/// given, and removes null properties. `key_conflict` if an edge would change its type.
+Status merge_schemaless(table::RowWrite& row, const table::RowImage* stored);
 
 }  // namespace braid::write

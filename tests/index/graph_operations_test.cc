@@ -111,6 +111,7 @@ TEST_F(GraphOperations, WithoutASchemaThenLabelsAndPropertiesAreMerged) {
   EXPECT_EQ(counts_in(receipt), (Counts{0, 1, 0, 0, 1, 3}));
   EXPECT_EQ(rows(),
             (Lines{"Node a[[A,B,C],{w:text,y:2}]", "Node b[[],{}]", "Edge a>b[S,{v:true,w:1}]"}));
+  EXPECT_EQ(code_of(core_->apply({AddNode{{""}}}, {})), ErrorCode::type_error);
   EXPECT_EQ(code_of(core_->apply({AddEdge{"T", {"a"}, {"b"}, {}, "s"}}, {})),
             ErrorCode::key_conflict);
 }
