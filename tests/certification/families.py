@@ -29,6 +29,9 @@ edge Knows: Person -> Person { note: String? }
 edge Lives: Person -> City { }
 """
 
+# Also adds a property, because the checks tell schemas apart by their properties.
+INDEXED_SCHEMA = SCHEMA.replace("name: String", "name: String @index  email: String?")
+
 # More text than a record of the log takes (1 MiB): such a change goes into files first.
 LONG = "long text " * 4000
 # 17 rows of this are more than 64 MiB. Files of that size are confirmed before they are published:
@@ -276,6 +279,14 @@ def merge_resolved(model):
     model.pending = None
 
 
+def cypher_writes(model):
+    image = model["main"]
+    image.put("Person", "cy", name="Cy")
+    image.join("Knows", "cy", "p0")
+    image.put("Person", "p0", count=5)
+    image.remove("Person", "p4")
+
+
 def on_side(name, statements, change):
     return mutation(name, statements, lambda m: change(m["side"]), "--branch", "side",
                     branch="side")
@@ -304,6 +315,14 @@ RESOLVE = Family("resolve", ["branch", "resolve", "graph", CONFLICT, "--value", 
                  lambda m: setattr(m, "pending", ("side", ["agreed"])),
                  refused=(["--into", "side"], "not_found"), has_key=False, commits=False,
                  revises=True, setup=PENDING)
+ADD_INDEX = Family("schema_index", ["schema", "apply", "graph", "--schema", "indexed.pg"],
+                   lambda m: setattr(m["main"], "schema", INDEXED_SCHEMA),
+                   files={"indexed.pg": INDEXED_SCHEMA}, revises=True)
+CYPHER = """MATCH (gone:Person {slug: 'p4'}), (friend:Person {slug: 'p0'})
+            MERGE (new:Person {slug: 'cy', name: 'Cy'})
+            CREATE (new)-[:Knows]->(friend)
+            SET friend.count = friend.count + 5
+            DETACH DELETE gone"""
 FIRST_CAS = ["cas", "cursor", "1", "--expect-absent"]
 NEXT_CAS = ["cas", "cursor", "1", "--expect", "0"]
 SMALL = ["-e", 'query q() { insert Person { slug: "dan", name: "Dan" } '
@@ -387,4 +406,7 @@ FAMILIES = [
     Family("revert", ["revert", "graph", "HEAD"],
            lambda m: m["main"].nodes["Person", "p1"].pop("note")),
     Family("cherry_pick", ["cherry-pick", "graph", "side"], merge_aside),
+    Family("cypher", ["mutate", "graph", "--lang", "cypher", "-e", CYPHER], cypher_writes),
+    ADD_INDEX,
+    load("load_indexed", LONG_PEOPLE, long_people, route="staged", setup=(ADD_INDEX,)),
 ]

@@ -20,6 +20,7 @@ BY_NAME = {family.name: family for family in FAMILIES}
 # --quick leaves out what goes the same way as another family, and the large load, which takes
 # seconds each time: that is in `takeover` alone.
 QUICK = [name for name in BY_NAME if name not in {
+    "schema_index", "load_indexed",
     "insert_edges", "update_edges", "load_merge", "load_staged_edges", "load_confirmed",
     "fenced", "kv_put", "kv_cas", "kv_delete_absent", "kv_batch_staged", "kv_delete",
     "kv_batch_format2", "kv_batch_staged_format2", "merge", "merge_schema", "merge_manual",
