@@ -179,7 +179,7 @@ TEST_F(CliCommand, FaultyParametersAreShownWithTheirPlace) {
 TEST_F(CliCommand, TooMuchInputIsAResourceLimit) {
   console_.input.assign((std::size_t{1} << 20U) + 1, ' ');
 
-  EXPECT_EQ(run_words({"query", "/nonexistent", "--file", "-", "--json"}), 5);
+  EXPECT_EQ(run_words({"query", "/nonexistent", "--file", "-", "--lang", "gq", "--json"}), 5);
   EXPECT_THAT(console_.messages, StartsWith("{\"code\":\"resource_limit\""));
 }
 

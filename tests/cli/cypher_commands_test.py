@@ -131,7 +131,7 @@ class Schemaless(GraphCase):
 
     def test_key_value_write_takes_a_cypher_mutation(self):
         done = self.run_program([BRAID, "kv", "put", self.graph,
-                                 "space", "key", "--value", "v", "-e", "CREATE ({n: 5});"])
+                                 "key", "value", "-e", "CREATE ({n: 5});"])
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(self.numbers(), [5])
 

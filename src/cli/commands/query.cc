@@ -11,6 +11,7 @@
 #include "cli/options.h"
 #include "cli/query_input.h"
 #include "cli/words.h"
+#include "lang/gq/syntax_parser.h"
 
 namespace braid::cli::query_group {
 namespace {
@@ -158,11 +159,19 @@ class MutationRun {
   Result<StatementResult> execute(std::size_t i) {
     MutateOptions mutate = options_;
     if (i > 0 && !mutate.key.empty()) mutate.key += fmt::format("#{}", i + 1);
-    auto result = graph_.execute(input_.statement(i), input_.parameters, mutate);
+    auto result = submit(input_.statement(i), mutate);
     if (result || result.error().code() != ErrorCode::confirmation_required) return result;
     BRAID_TRY(context_.confirm(result.error().message()));
     mutate.all = true;
-    return graph_.execute(input_.statement(i), input_.parameters, mutate);
+    return submit(input_.statement(i), mutate);
+  }
+
+  Result<StatementResult> submit(std::string_view text, const MutateOptions& mutate) {
+    if (input_.language == Language::kCypher || gq::syntax::is_branch_statement(text))
+      return graph_.execute(text, input_.parameters, mutate);
+    // Unlike execute(), this rejects a query that only reads.
+    BRAID_ASSIGN(Receipt receipt, graph_.mutate(text, input_.parameters, mutate));
+    return StatementResult{std::move(receipt), {}};
   }
 
   Context& context_;
