@@ -149,4 +149,23 @@ assert.equal(all.numRows, things.length + many);
 assert.ok(all.batches.length > 1);
 assert.equal(all.get(2 + 69_999).toJSON()['t.name'], id(69_999));
 assert.equal(answered('match { $t: Nothing } return { $t.name }').numRows, 0);
+
+// Types whose exported columns differ from the stored ones.
+const converted = (name, text, records, type) => {
+  const path = join(scratch, name);
+  execFileSync(braid, ['init', path, '--schema', '-'], { input: text });
+  execFileSync(braid, ['load', path, '--data', '-'], { input: records });
+  const file = execFileSync(braid, ['export', path, '--type', type, '--format', 'arrow']);
+  return JSON.parse(JSON.stringify(arrow.tableFromIPC(file).toArray()));
+};
+assert.deepEqual(
+  converted('pairs', 'node A {} node B {} edge E: A -> A, A -> B { extra: Json? }', `
+    {"type":"A","data":{"id":"a"}} {"type":"B","data":{"id":"b"}}
+    {"edge":"E","from":"a","to":"a","data":{"id":"2"}}
+    {"edge":"E","from":"a","to":"b","data":{"id":"1","extra":[1.0]}}`, 'E'),
+  [{ id: '2', src: 'a', dst: 'a', extra: null, '@from_type': 'A', '@to_type': 'A' },
+    { id: '1', src: 'a', dst: 'b', extra: '[1.0]', '@from_type': 'A', '@to_type': 'B' }]);
+assert.deepEqual(
+  converted('schemaless', 'schemaless', '{"id":"a","labels":["B","A"],"data":{"n":1}} {"id":"b"}', 'B'),
+  [{ id: 'a', labels: ['A', 'B'], properties: '{"n":1}' }]);
 rmSync(scratch, { recursive: true });

@@ -5,6 +5,8 @@ if(TARGET braid)
   add_test(NAME compat.kv COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/kv_test.py)
   add_test(NAME compat.merge
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/merge_test.py)
-  set_tests_properties(compat.kv compat.merge PROPERTIES LABELS process
+  add_test(NAME compat.format3
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/format3_test.py)
+  set_tests_properties(compat.kv compat.merge compat.format3 PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
 endif()

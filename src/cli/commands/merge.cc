@@ -162,8 +162,7 @@ Result<ConflictResolution> resolution_of(const Arguments& arguments) {
   if (parsed && parsed->size() == 1) {
     return ConflictResolution{conflict, Choice::kValue, parsed->begin()->second};
   }
-  return Error(ErrorCode::bad_request,
-               "--value is not a JSON string, number, boolean, array or null")
+  return Error(ErrorCode::bad_request, "--value is not valid JSON")
       .with("remedy", R"(put a string in double quotes: --value '"text"')");
 }
 
