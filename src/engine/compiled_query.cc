@@ -28,6 +28,7 @@ Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
     if (const ir::ReadQuery* const read = out->gq_read()) {
       statement = gq::lower(*read, schema);
     } else {
+      out->table_writes_ = gq::lower(*out->gq_mutation(), schema);
       for (const auto& each : out->gq_mutation()->parameters)
         statement.parameters.push_back(each.name);
     }

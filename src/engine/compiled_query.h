@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "algebra/relation.h"
+#include "algebra/table_write.h"
 #include "braid/graph_types.h"
 #include "engine/query_cache.h"
 #include "lang/gq/compile.h"
@@ -29,6 +29,8 @@ class CompiledQuery {
   /// The checked form of a .gq query of that kind; otherwise nullptr.
   const ir::ReadQuery* gq_read() const;
   const ir::Mutation* gq_mutation() const;
+  /// Of a .gq mutation.
+  const algebra::TableWrites& table_writes() const { return table_writes_; }
   bool writes() const { return writes_; }
   /// Whether running it returns rows, or a plan, and changes nothing.
   bool is_query() const {
@@ -50,6 +52,7 @@ class CompiledQuery {
   std::shared_ptr<const schema::Catalog> catalog_;
   std::optional<gq::Compiled> gq_;
   algebra::Statement statement_;
+  algebra::TableWrites table_writes_;
   bool writes_ = false;
   bool is_volatile_ = false;
 

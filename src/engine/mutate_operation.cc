@@ -5,10 +5,11 @@
 #include <string>
 
 #include "columnar/value_text.h"
+#include "engine/branch_statement.h"
 #include "engine/graph_core.h"
 #include "engine/statement_write.h"
-#include "exec/mutation.h"
 #include "lang/gq/compile.h"
+#include "runtime/table_writes.h"
 #include "table/mutation_builder.h"
 #include "write/write_operation.h"
 
@@ -121,15 +122,13 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
     write::WriteRequest::Plan plan;
     plan.when_touched = when_touched(*found);
     // Whoever asks again gets the same time and ids (T6).
-    plan.build = [this, catalog, compiled, found, values = std::move(values),
-                  fresh_ids = std::move(fresh_ids), now = DateTime{env_.clock.now_ms()},
-                  memory_bytes = options.memory_bytes_max != 0 ? options.memory_bytes_max
-                                                               : default_query_memory_bytes()](
+    plan.build = [this, compiled, found, values = std::move(values),
+                  fresh_ids = std::move(fresh_ids), how = request_for_write(*this, options)](
                      const table::Image& image) -> Result<table::BuiltChanges> {
       table::MutationBuilder builder(image, {writer_->hash_salt()});
-      exec::Request how{now, env_.clock};
-      how.options.limits.memory_bytes = memory_bytes;
-      const Status applied = exec::apply(*found, values, fresh_ids, how, image, views_, builder);
+      const auto applied = runtime::apply_writes({compiled, &compiled->table_writes()},
+                                                 {values, fresh_ids, views_, fragments_->indexes()},
+                                                 how, image, builder);
       if (!applied) {
         views_.note_failure(applied.error());
         return in_text(applied.error(), *found, fresh_ids);
@@ -145,6 +144,10 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
 
 Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& parameters,
                                   const MutateOptions& options) {
+  if (is_branch_statement(text, options.language)) {
+    BRAID_ASSIGN(StatementResult done, execute_branch_statement(*this, text, parameters, options));
+    return std::move(done.receipt);
+  }
   return write(mutation_request({text, options.name, options.language}, parameters, options),
                options);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/query_run.h"
 
+#include "engine/branch_statement.h"
 #include "engine/graph_core.h"
 
 namespace braid::engine {
@@ -18,6 +19,11 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   using Mode = algebra::Statement::Mode;
   GraphCore& core = *snapshot.core();
   auto run = std::make_unique<QueryRun>(core);
+  if (is_branch_statement(query.text, query.language)) {
+    BRAID_ASSIGN(run->result_, query_branch_statement(core, query.text, parameters,
+                                                      snapshot.branch().name, options));
+    return run;
+  }
   BRAID_ASSIGN(run->compiled_, core.queries().compile(query, snapshot.catalog()));
   const CompiledQuery& compiled = *run->compiled_;
   Mode mode = compiled.statement().mode;

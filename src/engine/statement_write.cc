@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statement_write.h"
 
+#include "engine/branch_statement.h"
 #include "engine/graph_core.h"
 #include "engine/query_run.h"
 
@@ -44,16 +45,21 @@ std::uint64_t memory_limit_of(const MutateOptions& options) {
 
 }  // namespace
 
+runtime::Request request_for_write(GraphCore& core, const MutateOptions& options) {
+  const env::Clock& clock = core.env().clock;
+  return {clock,
+          DateTime{clock.now_ms()},
+          core.options().query,
+          {memory_limit_of(options), options.time_ms_max, options.cancellation}};
+}
+
 Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
                                                  std::shared_ptr<const CompiledQuery> compiled,
                                                  const Parameters& parameters,
                                                  const MutateOptions& options,
                                                  std::shared_ptr<QueryResult> returned) {
   const env::Env& env = core.env();
-  runtime::Request request{env.clock,
-                           DateTime{env.clock.now_ms()},
-                           core.options().query,
-                           {memory_limit_of(options), options.time_ms_max, options.cancellation}};
+  runtime::Request request = request_for_write(core, options);
   BRAID_ASSIGN(request.parameters, compiled->bind(parameters));
   if (compiled->is_volatile()) request.random_seed = env.random.u64();
   request.first_id = env::make_ulid(env.clock, env.random);
@@ -75,6 +81,9 @@ Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
 
 Result<StatementResult> GraphCore::execute(const QueryText& query, const Parameters& parameters,
                                            const MutateOptions& options) {
+  if (is_branch_statement(query.text, query.language)) {
+    return execute_branch_statement(*this, query.text, parameters, options);
+  }
   StatementResult result;
   // What does not compile goes to the gateway, which may hold a receipt for it.
   if (const auto head = snapshot(options.branch)) {

@@ -6,11 +6,15 @@
 #include <memory>
 
 #include "engine/compiled_query.h"
+#include "runtime/context.h"
 #include "write/write_operation.h"
 
 namespace braid::engine {
 
 class GraphCore;
+
+/// The time, settings and limits of a statement that writes.
+runtime::Request request_for_write(GraphCore& core, const MutateOptions& options);
 
 /// Each time the change is built, the statement's rows replace `returned`, unless that is null.
 Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,

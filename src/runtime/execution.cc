@@ -12,6 +12,20 @@ namespace {
 /// next() returns fewer rows than a batch if they are larger than this.
 constexpr std::uint64_t kFetchedBytesMax = std::uint64_t{1} << 20U;
 
+/// A small list of nodes can stand for a very large value, so these are counted as they are read.
+Result<Value> cell_of(const Datum& cell, GraphView& graph) {
+  if (cell.is(Type::integer)) return Value(cell.bits());
+  std::uint64_t bytes = 0;
+  return datum::to_value(cell, [&](const Datum& element) -> Result<Value> {
+    BRAID_ASSIGN(Value value, graph.to_value(element));
+    bytes += size_of(value);
+    BRAID_TRY(graph.context().budget.admit(bytes));
+    return value;
+  });
+}
+
+}  // namespace
+
 std::uint64_t size_of(const Value& value) {
   std::uint64_t bytes = sizeof(Value);
   if (const auto* text = value.as<std::string>()) {
@@ -28,20 +42,6 @@ std::uint64_t size_of(const Value& value) {
   }
   return bytes;
 }
-
-/// A small list of nodes can stand for a very large value, so these are counted as they are read.
-Result<Value> cell_of(const Datum& cell, GraphView& graph) {
-  if (cell.is(Type::integer)) return Value(cell.bits());
-  std::uint64_t bytes = 0;
-  return datum::to_value(cell, [&](const Datum& element) -> Result<Value> {
-    BRAID_ASSIGN(Value value, graph.to_value(element));
-    bytes += size_of(value);
-    BRAID_TRY(graph.context().budget.admit(bytes));
-    return value;
-  });
-}
-
-}  // namespace
 
 Execution::Execution(const algebra::Statement& plan, Source source, Request request)
     : plan_(plan),

@@ -12,6 +12,9 @@ namespace braid::runtime {
 
 using Rows = std::vector<std::vector<Value>>;
 
+/// The approximate memory of a value, in bytes.
+std::uint64_t size_of(const Value& value);
+
 class Execution {
  public:
   /// `plan` comes from make_plan(). It outlives the execution, as does what `source` refers to.

@@ -42,7 +42,7 @@ engine::CoreOptions options_of(Mode mode) {
     options.load.piece_rows = 3;
   }
   if (mode == Mode::plain) {
-    options.query.switches = {false, false, false, false, false};
+    options.query.switches = {false, false, false, false};
   }
   return options;
 }
@@ -79,7 +79,9 @@ class Player {
     check_way_taken(script);
   }
   /// What its queries did.
-  exec::Counters counted() const { return core_ == nullptr ? exec::Counters() : core_->queried(); }
+  runtime::Counters counted() const {
+    return core_ == nullptr ? runtime::Counters() : core_->queried();
+  }
 
  private:
   void play(const Statement& statement) {
@@ -124,7 +126,7 @@ class Player {
   }
 
   void reopen() {
-    const exec::Counters counted = core_->queried();
+    const runtime::Counters counted = core_->queried();
     ASSERT_TRUE(core_->close().ok());
     core_ = nullptr;
     auto core = engine::GraphCore::open(env::real_env(), folder_.string(), options_of(mode_));
@@ -247,7 +249,7 @@ TEST_P(Golden, AnswersTheSameInEveryMode) {
   ASSERT_TRUE(script.ok()) << to_string(script.error());
   const fs::path folder =
       fs::temp_directory_path() / ("braid-golden-" + GetParam().stem().string());
-  std::map<Mode, exec::Counters> counted;
+  std::map<Mode, runtime::Counters> counted;
   for (const Mode mode : kModes) {
     Player player(mode, folder);
     player.play(*script);

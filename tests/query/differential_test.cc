@@ -9,12 +9,12 @@
 
 #include "columnar/value_text.h"
 #include "env/env.h"
-#include "exec/answer.h"
 #include "ir/text_form.h"
 #include "ir/verify.h"
 #include "query/naive.h"
 #include "query/naive_value.h"
 #include "query/random_query.h"
+#include "query/run_query.h"
 
 namespace braid::query_test {
 namespace {
@@ -66,16 +66,15 @@ bool are_among(const Rows& some, Rows all) {
   });
 }
 
-exec::Request random_request(Chance& chance) {
-  exec::Request request{DateTime{0}, env::real_env().clock, {}, true};
-  plan::Switches& switches = request.options.switches;
-  for (bool* one : {&switches.choose_order, &switches.push_filters, &switches.use_keys,
-                    &switches.use_adjacency, &switches.hash_joins}) {
+runtime::Request random_request(Chance& chance) {
+  runtime::Request request{.clock = env::real_env().clock, .wants_profile = true};
+  optimizer::Switches& switches = request.options.switches;
+  for (bool* one :
+       {&switches.choose_order, &switches.push_filters, &switches.use_keys, &switches.hash_joins}) {
     *one = pick(chance, 3) != 0;
   }
   request.options.batch_rows = pick(chance, 2) == 0 ? 2 : 2048;
-  if (pick(chance, 3) == 0) request.options.stages_at_once = 1 + pick(chance, 2);
-  if (pick(chance, 2) == 0) request.options.rows_a_look_up = 1e9;  // tables are opened at once
+  if (pick(chance, 2) == 0) request.options.rows_per_lookup = 1e9;  // tables are opened at once
   return request;
 }
 
@@ -85,7 +84,7 @@ void check(std::uint64_t seed) {
   const SmallWorld world(graph, chance);
   const table::Image image = world.image();
   const RandomQuery random = random_query(chance);
-  exec::Request request = random_request(chance);
+  runtime::Request request = random_request(chance);
   const Status verified = ir::verify(random.query, *schema());
   ASSERT_TRUE(verified.ok()) << "seed " << seed << ": " << to_string(verified.error());
   SCOPED_TRACE("seed " + std::to_string(seed) + "\n" + ir::print(random.query, *schema()) +
@@ -93,13 +92,10 @@ void check(std::uint64_t seed) {
 
   const NaiveAnswer expected = evaluate(random.query, random.parameters, graph);
   exec::Views views;
-  exec::KeptPlans plans;
   if (pick(chance, 2) == 0) {  // what the first of two runs has kept serves the second
-    request.image_views = views.of_image({});
-    request.plans = &plans;
-    (void)exec::read(random.query, random.parameters, request, image, views);
+    (void)run_query(random.query, random.parameters, request, image, views);
   }
-  const auto answer = exec::read(random.query, random.parameters, request, image, views);
+  const auto answer = run_query(random.query, random.parameters, request, image, views);
 
   const bool stops_early = random.query.limit.has_value();
   if (expected.is_error) {
@@ -126,7 +122,7 @@ void check(std::uint64_t seed) {
   }
 }
 
-// W1 W2 W3 W4 W5 X1 X2 X3 X4 T20 I5
+// W2 X3 X4 T20 I5
 TEST(RandomQueries, AnswerAsThePlainEvaluatorDoes) {
   const std::uint64_t one = setting("BRAID_QUERY_SEED", 0);
   if (one != 0) return check(one);

@@ -3,8 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "env/env.h"
-#include "exec/answer.h"
 #include "ir/typing.h"
+#include "optimizer/optimizer.h"
+#include "query/run_query.h"
 #include "query/slow_clock.h"
 #include "query/small_graph.h"
 
@@ -71,13 +72,13 @@ Result<Rows> answer(const ir::ReadQuery& query, std::size_t items) {
   const SmallWorld world(linked_items(items), chance);
   const table::Image image = world.image();
   exec::Views views;
-  const exec::Request request{DateTime{0}, env::real_env().clock};
-  BRAID_ASSIGN(exec::Answer answer, exec::read(query, {}, request, image, views));
+  const runtime::Request request{env::real_env().clock};
+  BRAID_ASSIGN(Answer answer, run_query(query, {}, request, image, views));
   return std::move(answer.rows);
 }
 
 TEST(LargeQuery, AsManyOperationsAreRunAsThereMayBe) {
-  ir::ReadQuery query = query_of_items(exec::Plans::kOperationsMax - 1, true);
+  ir::ReadQuery query = query_of_items(optimizer::kGraphOperatorsMax - 1, true);
   aggregate(query, ir::AggregateFunction::minimum);
   const auto rows = answer(query, 1);
   ASSERT_TRUE(rows.ok()) << to_string(rows.error());
@@ -85,7 +86,7 @@ TEST(LargeQuery, AsManyOperationsAreRunAsThereMayBe) {
 }
 
 TEST(LargeQuery, MoreOperationsAreRefused) {
-  ir::ReadQuery query = query_of_items(exec::Plans::kOperationsMax, true);
+  ir::ReadQuery query = query_of_items(optimizer::kGraphOperatorsMax, true);
   aggregate(query, ir::AggregateFunction::minimum);
   const auto rows = answer(query, 1);
   ASSERT_FALSE(rows.ok());
@@ -101,10 +102,10 @@ TEST(LargeQuery, TimeLimitHoldsWhileItIsPlanned) {
   const table::Image image = world.image();
   exec::Views views;
   const SlowClock clock;
-  exec::Request request{DateTime{0}, clock};
-  request.options.limits.time_ms = 100;
+  runtime::Request request{clock};
+  request.limits.time_ms = 100;
 
-  const auto plan = exec::explain(query, request, image, views);
+  const auto plan = run_query(query, {}, request, image, views);
 
   ASSERT_FALSE(plan.ok());
   EXPECT_EQ(plan.error().code(), ErrorCode::deadline_exceeded);

@@ -8,8 +8,8 @@
 
 #include "env/env.h"
 #include "env/manual.h"
-#include "exec/answer.h"
 #include "ir/text_form.h"
+#include "query/run_query.h"
 #include "query/slow_clock.h"
 #include "query/small_graph.h"
 
@@ -36,8 +36,13 @@ SmallGraph items() {
   return graph;
 }
 
+struct Settings : runtime::Options {
+  datum::Budget::Limits limits;
+  std::uint64_t rows_max = 0;
+};
+
 /// What a read of items $a and $b fails with, if it does.
-std::optional<Error> fault_of(const std::string& text, const exec::Run::Options& options,
+std::optional<Error> fault_of(const std::string& text, const Settings& options,
                               const env::Clock& clock) {
   const auto query = ir::parse(
       "(read \"q\" (variables (\"a\" node Item) (\"b\" node Item)) " + text + ")", *schema());
@@ -46,14 +51,14 @@ std::optional<Error> fault_of(const std::string& text, const exec::Run::Options&
   const SmallWorld world(items(), chance);
   const table::Image image = world.image();
   exec::Views views;
-  const exec::Request request{DateTime{0}, clock, options};
-  const auto answer = exec::read(std::get<ir::ReadQuery>(*query), {}, request, image, views);
+  const runtime::Request request{clock, {}, options, options.limits, options.rows_max};
+  const auto answer = run_query(std::get<ir::ReadQuery>(*query), {}, request, image, views);
   if (answer) return std::nullopt;
   return answer.error();
 }
 
 /// The limit that it hits: "" if none.
-std::string limit_hit(const std::string& text, const exec::Run::Options& options,
+std::string limit_hit(const std::string& text, const Settings& options,
                       const env::Clock& clock = env::real_env().clock) {
   const std::optional<Error> fault = fault_of(text, options, clock);
   if (!fault) return "";
@@ -65,10 +70,10 @@ constexpr const char* kPairs = "(match (nodes $a $b) (filter (= (id $a) (id $b))
 constexpr const char* kId = "(columns (\"x\" (id $a)))";
 
 TEST(QueryLimits, WhoeverKeepsRowsAsksForItsMemory) {
-  exec::Run::Options small;
+  Settings small;
   small.limits.memory_bytes = 3'000;
   small.switches.use_keys = false;  // pairs are joined
-  exec::Run::Options large;
+  Settings large;
   for (const std::string& results :
        {std::string(kId), std::string(kId) + " (distinct)",
         std::string(kId) + " (order (desc (id $a)))",
@@ -85,15 +90,15 @@ TEST(QueryLimits, WhoeverKeepsRowsAsksForItsMemory) {
 TEST(QueryLimits, WhatIsCollectedCountsAsOftenAsItIsKept) {
   const std::string all = "(match (nodes $a $b)) (group (collect ";
   const std::string rest = "(id $a))) (columns (\"x\" (aggregate 0)))";
-  exec::Run::Options options;
+  Settings options;
   options.limits.memory_bytes = 200'000;
   EXPECT_EQ(limit_hit(all + rest, options), "query_memory_bytes");
   EXPECT_EQ(limit_hit(all + "(distinct) " + rest, options), "");
 }
 
 TEST(QueryLimits, TheAnswerHasNoMoreRowsThanItMay) {
-  exec::Run::Options options;
-  options.limits.rows = 5;
+  Settings options;
+  options.rows_max = 5;
   const std::string all = std::string(kPairs) + kId;
   EXPECT_EQ(limit_hit(all, options), "query_rows");
   EXPECT_EQ(limit_hit(all + " (limit 5)", options), "");
@@ -103,7 +108,7 @@ TEST(QueryLimits, TheAnswerHasNoMoreRowsThanItMay) {
 }
 
 TEST(QueryLimits, ItEndsWhenItsTimeIsOver) {
-  exec::Run::Options options;
+  Settings options;
   options.batch_rows = 2;
   options.limits.time_ms = 30;
   const std::string all = std::string(kPairs) + kId;
@@ -115,7 +120,7 @@ TEST(QueryLimits, ItEndsWhenItsTimeIsOver) {
 constexpr const char* kAllPairs = "(match (nodes $a $b)) ";
 
 TEST(QueryLimits, TheLastSortIsWorkThatTheClockSees) {
-  exec::Run::Options options;
+  Settings options;
   options.batch_rows = 100;
   options.limits.time_ms = 1'000'000;  // without one, nobody looks at the clock
   const std::string ordered = std::string(kAllPairs) + kId + " (order (desc (id $a)))";
@@ -134,13 +139,13 @@ std::string count_of(const std::string& value) {
 }
 
 TEST(QueryLimits, WhatFunctionsMakeOfOneBatchCountsWhileItIsMade) {
-  exec::Run::Options options;
+  Settings options;
   options.limits.memory_bytes = kItems * kTextBytes / 2;
-  exec::Run::Options in_parts = options;
+  Settings in_parts = options;
   in_parts.batch_rows = 10;
   for (const std::string value :
        {"(lower (property $a text))", "(length (upper (property $a text)))",
-        "(list (property $a text))", "(coalesce (lower (property $a text)) \"\")"}) {
+        "(list (lower (property $a text)))", "(coalesce (lower (property $a text)) \"\")"}) {
     const std::string text = kPairs + count_of(value);
     const auto fault = fault_of(text, options, env::real_env().clock);
     ASSERT_TRUE(fault) << value;
@@ -152,7 +157,7 @@ TEST(QueryLimits, WhatFunctionsMakeOfOneBatchCountsWhileItIsMade) {
 }
 
 TEST(QueryLimits, LongTextsOfOneBatchAreWorkThatTheClockSees) {
-  exec::Run::Options options;
+  Settings options;
   options.limits.time_ms = 40;  // looks: some for each of five batches, 100 for 100 MB of text
   const std::string cells = "(columns (\"x\" (property $a text)))";
   for (const std::string& text :
@@ -165,14 +170,14 @@ TEST(QueryLimits, LongTextsOfOneBatchAreWorkThatTheClockSees) {
 }
 
 TEST(QueryLimits, OfRowsBeyondTheLimitNothingIsMade) {
-  exec::Run::Options options;
+  Settings options;
   options.limits.memory_bytes = 30 * kTextBytes;
-  options.limits.rows = 50;
+  options.rows_max = 50;
   const std::string texts = "(columns (\"x\" (property $a text)))";
   const std::string made = "(columns (\"x\" (lower (property $a text))))";
   EXPECT_EQ(limit_hit(kPairs + texts, options), "query_rows");
   EXPECT_EQ(limit_hit(kPairs + made + " (limit 5)", options), "");
-  options.limits.rows = 0;
+  options.rows_max = 0;
   EXPECT_EQ(limit_hit(kPairs + texts, options), "query_memory_bytes");
 }
 
@@ -191,11 +196,9 @@ TEST(QueryLimits, WhatAQueryHasNoTimeToMakeIsThereForTheNext) {
   exec::Views views(&workers);
   const auto read = [&](std::uint64_t time_ms) {
     const SlowClock clock;
-    exec::Request request{DateTime{0}, clock};
-    request.image_views = views.of_image({});
-    request.keeps_image = std::make_shared<int>(0);
-    request.options.limits.time_ms = time_ms;
-    return exec::read(std::get<ir::ReadQuery>(*query), {}, request, image, views);
+    runtime::Request request{clock};
+    request.limits.time_ms = time_ms;
+    return run_query(std::get<ir::ReadQuery>(*query), {}, request, image, views);
   };
   std::uint64_t time_ms = 1;
   std::size_t steps = 0;

@@ -4,8 +4,9 @@
 
 #include <cstdlib>
 
-#include "exec/mutation.h"
 #include "lang/gq/compile.h"
+#include "lang/gq/lower.h"
+#include "runtime/table_writes.h"
 #include "support/mutation_fixture.h"
 
 namespace braid::graph_test {
@@ -33,8 +34,10 @@ class Interleaving {
       BRAID_ASSIGN(const gq::Compiled compiled, gq::compile(text, "", image.schema()));
       const auto& mutation = std::get<ir::Mutation>(compiled.query);
       const std::vector<std::string> fresh(mutation.statements.size(), fresh_id);
-      BRAID_TRY(exec::apply(mutation, {}, fresh, {DateTime{0}, machine_.env.clock}, image, views_,
-                            builder));
+      const auto writes =
+          std::make_shared<algebra::TableWrites>(gq::lower(mutation, image.schema()));
+      BRAID_TRY(runtime::apply_writes(writes, {{}, fresh, views_, core_->fragments().indexes()},
+                                      {machine_.env.clock}, image, builder));
       if (std::exchange(*is_first, false)) meanwhile();
       return Unit{};
     };

@@ -40,7 +40,9 @@ class AlgebraBuilder {
   algebra::Expression condition(const ir::Expression& expression);
   /// An aggregate of the matches of `pattern`, in a new slot.
   algebra::Aggregate::Call aggregate(const ir::Aggregate& aggregate, const ir::Pattern& pattern);
-  /// Requires: a pattern has bound it.
+  /// Gives a variable a new slot, as relation() does for those of its pattern.
+  algebra::Slot bind(std::size_t variable);
+  /// Requires: it is bound.
   algebra::Expression variable(std::size_t index);
 
   /// Grows whenever a translated part can fail for some values.
@@ -50,7 +52,6 @@ class AlgebraBuilder {
   static constexpr algebra::Slot kUnbound = UINT32_MAX;
   struct Stage;
 
-  algebra::Slot bind(std::size_t variable);
   algebra::Slot use(std::size_t variable);
   void add_node(std::size_t variable, algebra::Match& match);
   void add_step(const ir::Step& step, algebra::Slot first_slot, algebra::Match& match);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lowers a type-checked read to the operator algebra.
+// Lowers a type-checked query to the operator algebra.
 //
 // Invariants
 //   X4  The result depends only on the query, its parameters, the time and the snapshot. Without
@@ -9,14 +9,15 @@
 
 #include <vector>
 
-#include "algebra/relation.h"
+#include "algebra/table_write.h"
 #include "ir/query.h"
 #include "schema/schema.h"
 
 namespace braid::gq {
 
-/// The statement refers to neither argument. Requires: a verified query.
+/// The result refers to neither argument. Requires: a verified query.
 algebra::Statement lower(const ir::ReadQuery& query, const schema::Schema& schema);
+algebra::TableWrites lower(const ir::Mutation& mutation, const schema::Schema& schema);
 
 /// The parameters of a lowered statement, from the result of bind().
 Result<std::vector<datum::Datum>> parameter_datums(const std::vector<Value>& values);

@@ -12,7 +12,6 @@ namespace braid::gq {
 
 Result<datum::Column> apply_to_rows(const RowFunction& compute, Arguments arguments,
                                     std::size_t rows, datum::Budget& budget) {
-  constexpr std::uint64_t kBytesPerStep = 256;
   std::array<datum::Datum, 3> values;
   BRAID_ASSERT(arguments.size() <= values.size());
   const bool is_constant = std::all_of(arguments.begin(), arguments.end(),

@@ -11,6 +11,9 @@
 
 namespace braid::gq {
 
+/// Reading this much text counts as one Budget::step().
+inline constexpr std::uint64_t kBytesPerStep = 256;
+
 using Arguments = std::span<const datum::ColumnPointer>;
 /// Gets three datums: the arguments, none of which is null, followed by nulls.
 using RowFunction = std::function<Result<datum::Datum>(const datum::Datum* arguments)>;

@@ -6,6 +6,7 @@
 #include <limits>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -47,6 +48,25 @@ Result<Datum> substring_of(const Datum* row) {
   text.remove_prefix(prefix_bytes(text, saturated(row[1])));
   if (!row[2].is_null()) text = text.substr(0, prefix_bytes(text, saturated(row[2])));
   return Datum::string(std::string(text));
+}
+
+Result<Column> contains_text(Arguments arguments, std::size_t rows, datum::CallContext& context) {
+  const Column& texts = *arguments[0];
+  const Column& parts = *arguments[1];
+  std::vector<std::int64_t> found(rows);
+  std::vector<std::uint8_t> nulls;
+  for (std::size_t row = 0; row < rows; ++row) {
+    if (texts.is_null(row) || parts.is_null(row)) {
+      nulls.resize(rows);
+      nulls[row] = 1;
+      continue;
+    }
+    const std::string_view text = texts.datums()[row * texts.stride()].text();
+    BRAID_TRY(context.budget.step(text.size() / kBytesPerStep));
+    const std::string_view part = parts.datums()[row * parts.stride()].text();
+    found[row] = text.find(part) == std::string_view::npos ? 0 : 1;
+  }
+  return Column(Type::boolean, std::move(found), std::move(nulls));
 }
 
 Result<Datum> length_of(const Datum* row) {
@@ -159,7 +179,7 @@ FunctionPointer function_of(const ir::Expression& expression) {
       return column_function(name, false, [](Arguments, std::size_t, datum::CallContext& context) {
         return Column::constant(Datum::packed(Type::date_time, context.now.ms));
       });
-    case Operator::contains_text: return string_function("contains", "contains");
+    case Operator::contains_text: return column_function("contains", false, contains_text);
     case Operator::lower: return string_function(name, "tolower");
     case Operator::upper: return string_function(name, "toupper");
     case Operator::length: return length_function();

@@ -29,13 +29,14 @@ class RowFinder {
       : graph_(graph), lookup_(lookup), table_(graph.table(lookup.table)) {}
 
   Type element_type() const { return table_.edge_type() == nullptr ? Type::node : Type::edge; }
+  /// For a lookup by id or key. Nothing if no row can have these values.
+  std::optional<std::string> id_of(const Probe& probe) const;
   Status start(const Probe& probe);
   /// kNoElement after the last row.
   Result<Element> next();
   void stop();
 
  private:
-  std::optional<std::string> id_of(const Probe& probe) const;
   Status add_changed(const std::vector<std::string>& properties, std::span<const Datum> values);
 
   GraphView& graph_;

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "exec/mutation.h"
-
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "env/env.h"
+#include "index/index_store.h"
 #include "ir/text_form.h"
+#include "lang/gq/lower.h"
+#include "runtime/table_writes.h"
 #include "table/fragment_fixture.h"
 #include "table/table_fixture.h"
 
-namespace braid::exec {
+namespace braid::query_test {
 namespace {
 
 using table::kAgeAt;
@@ -20,19 +21,20 @@ class MutationRun : public testing::Test {
  protected:
   /// Statements over the schema of the table tests, on the rows so far.
   Result<table::BuiltChanges> build(const std::string& statements,
-                                    const plan::Switches& switches = {}) {
+                                    const optimizer::Switches& switches = {}) {
     return build(statements, world.image(), switches);
   }
   Result<table::BuiltChanges> build(const std::string& statements, const table::Image& image,
-                                    const plan::Switches& switches = {}) {
+                                    const optimizer::Switches& switches = {}) {
     const auto query = ir::parse("(mutation \"m\" " + statements + ")", *table::test_schema());
     EXPECT_TRUE(query.ok()) << to_string(query.error());
     const auto& mutation = std::get<ir::Mutation>(*query);
     table::MutationBuilder builder(image, {7});
     const std::vector<std::string> fresh(mutation.statements.size(), "fresh");
-    Request request{DateTime{0}, env::real_env().clock, options};
     request.options.switches = switches;
-    BRAID_TRY(apply(mutation, {}, fresh, request, image, views, builder));
+    const auto writes = std::make_shared<algebra::TableWrites>(gq::lower(mutation, image.schema()));
+    BRAID_ASSIGN(counters, runtime::apply_writes(writes, {{}, fresh, views, indexes}, request,
+                                                 image, builder));
     return std::move(builder).finish();
   }
   void run(const std::string& statements) {
@@ -53,8 +55,10 @@ class MutationRun : public testing::Test {
   }
 
   table::World world;
-  Views views;
-  Run::Options options;
+  exec::Views views;
+  index::IndexStore indexes;
+  runtime::Request request{env::real_env().clock};
+  runtime::Counters counters;
 };
 
 constexpr const char* kThree = R"(
@@ -115,6 +119,16 @@ TEST_F(MutationRun, AKeyNamesOneRowAndTheTableIsNotRead) {
   EXPECT_FALSE(predicate.may_mean(std::vector{aged(30), aged(32)}));
 }
 
+TEST_F(MutationRun, AnIndexFindsRowsAsEarlierStatementsLeftThem) {
+  run(kThree);
+  run(R"((update ("" node Person) (set badge (property $0 age))))");
+  run(R"((update ("" node Person) (set badge 7) (where (= (property $0 badge) 30)))
+         (update ("" node Person) (set age 1) (where (= (property $0 badge) 7)))
+         (update ("" node Person) (set age 2) (where (= (property $0 badge) 30))))");
+  EXPECT_EQ(ages(), "ann=1 bob=31 eve=");
+  EXPECT_EQ(counters.rows_scanned, 0U);
+}
+
 TEST_F(MutationRun, WhatIsAssignedToAllRowsCountsAsHeld) {
   constexpr std::size_t kTitleBytes = 10'000;
   std::vector<table::RowWrite> docs;
@@ -123,13 +137,13 @@ TEST_F(MutationRun, WhatIsAssignedToAllRowsCountsAsHeld) {
     docs.push_back(table::with_id(table::node("Doc", {{0, title}}), std::string(1, id)));
   }
   world.load(docs);
-  options.batch_rows = 1;
-  options.limits.memory_bytes = 5 * kTitleBytes;
+  request.options.batch_rows = 1;
+  request.limits.memory_bytes = 5 * kTitleBytes;
   const char* const text = R"((update ("" node Doc) (set title (lower (property $0 title)))))";
   const auto refused = build(text);
   ASSERT_FALSE(refused.ok());
   EXPECT_EQ(refused.error().code(), ErrorCode::resource_limit);
-  options.limits.memory_bytes = 15 * kTitleBytes;
+  request.limits.memory_bytes = 15 * kTitleBytes;
   EXPECT_TRUE(build(text).ok());
 }
 
@@ -156,7 +170,7 @@ TEST_F(MutationRun, EdgesAreFoundByWhatIsSaidOfTheirIds) {
   for (const auto& [condition, removed] : cases) {
     const std::string text = std::string("(remove (\"\" edge Knows) (where ") + condition + "))";
     const auto looked_up = build(text);
-    const auto scanned = build(text, {true, true, false, false, true});
+    const auto scanned = build(text, {.use_keys = false});
     ASSERT_TRUE(looked_up.ok() && scanned.ok()) << condition;
     EXPECT_EQ(looked_up->counts.edges_deleted, removed) << condition;
     EXPECT_EQ(looked_up->changes, scanned->changes) << condition;
@@ -190,7 +204,7 @@ TEST_F(MutationRun, WhetherAConditionFailsDoesNotDependOnHowRowsAreFound) {  // 
   const std::string text = R"((update ("" node Person) (set age 7)
       (where (and (> (/ 60 (property $0 age)) 1) (= (property $0 email) "ann")))))";
   const auto looked_up = build(text);
-  const auto scanned = build(text, {true, true, false, true, true});
+  const auto scanned = build(text, {.use_keys = false});
   ASSERT_TRUE(looked_up.ok() && scanned.ok());
   EXPECT_EQ(looked_up->changes, scanned->changes);
   EXPECT_EQ(looked_up->counts.nodes_updated, 1U);
@@ -235,4 +249,4 @@ TEST_F(MutationRun, ValueThatThePropertyCannotHoldIsRefusedWithItsPlace) {
 }
 
 }  // namespace
-}  // namespace braid::exec
+}  // namespace braid::query_test

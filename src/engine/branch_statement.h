@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the branch statements of .gq through the branch, merge and diff operations of a graph.
+// Threads: any.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "braid/graph_types.h"
+
+namespace braid::engine {
+
+class GraphCore;
+
+bool is_branch_statement(std::string_view text, Language language);
+
+// Both require is_branch_statement(). They see the current heads of all branches.
+
+/// `branch`: the default target. `bad_request` for a statement that writes.
+Result<QueryResult> query_branch_statement(GraphCore& core, std::string_view text,
+                                           const Parameters& parameters, const std::string& branch,
+                                           const QueryOptions& options);
+/// `merge_conflicts` for a merge with conflicts.
+Result<StatementResult> execute_branch_statement(GraphCore& core, std::string_view text,
+                                                 const Parameters& parameters,
+                                                 const MutateOptions& options);
+
+}  // namespace braid::engine
