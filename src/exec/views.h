@@ -58,7 +58,7 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
   std::shared_ptr<const index::Topology> cached_topology(TableId table) BRAID_EXCLUDES(mutex_);
   /// Counts these look-ups, and says whether the table, of edges their topology, is to be used as a
   /// whole: it is at hand, or they alone are worth it. When those of many queries are, it is made
-  /// beside them. `keeps_image`: see Request.
+  /// beside them. `keeps_image`: see runtime::Source.
   bool are_many(const LookUps& look_ups, const table::Image& image,
                 const std::shared_ptr<const void>& keeps_image) BRAID_EXCLUDES(mutex_);
   /// Has the table, of edges their topology, made beside the queries, once; false if nobody can.
@@ -97,7 +97,7 @@ class Views {
       const table::Image& image, const schema::EdgeType& edge,
       const std::function<Status()>& may_go_on) BRAID_EXCLUDES(mutex_);
 
-  /// Images with equal ones are the same, and number their rows alike (X1).
+  /// Images with equal ones are the same, and number their rows alike.
   struct ImageKey {
     /// Branches, and up to where each is shown.
     std::vector<std::pair<BranchIncarnation, Position>> lineage;

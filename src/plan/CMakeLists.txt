@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_layer(plan DEPS base columnar schema ir LIBS fmt::fmt)
