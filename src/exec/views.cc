@@ -98,8 +98,7 @@ Result<std::shared_ptr<const table::NumberedRows>> ImageViews::rows(
     if (const auto found = rows_.find(table); found != rows_.end()) return found->second;
   }
   BRAID_ASSIGN(auto base, views_.fragment_rows(image, table, may_go_on));
-  BRAID_ASSIGN(auto made,
-               table::NumberedRows::of(image, table, std::move(base), nullptr, may_go_on));
+  BRAID_ASSIGN(auto made, table::NumberedRows::of(image, table, std::move(base), may_go_on));
   const env::Lock lock(mutex_);
   return rows_.emplace(table, std::move(made)).first->second;
 }

@@ -96,7 +96,7 @@ class Topology {
   };
 
  public:
-  /// All of one image, changed by what is pending in it; `base` of the same fragments.
+  /// All of one image; `base` of the same fragments.
   static std::shared_ptr<const Topology> of(std::shared_ptr<const FragmentTopology> base,
                                             std::shared_ptr<const table::NumberedRows> edges,
                                             const table::NumberedRows& sources,

@@ -11,11 +11,10 @@ namespace braid::table {
 
 Result<std::shared_ptr<const NumberedRows>> NumberedRows::of(
     const Image& image, TableId table, std::shared_ptr<const FragmentRows> base,
-    const UncommittedRows* pending, const MayGoOn& may_go_on) {
+    const MayGoOn& may_go_on) {
   auto rows = std::make_shared<NumberedRows>(Token{});
   rows->base_ = std::move(base);
   BRAID_TRY(rows->collect(image, table, may_go_on));
-  if (pending != nullptr && !pending->empty()) rows->lay_over(*pending);
   if (rows->deltas_.size() >= kNoRow - rows->base_->end()) {
     return Error(ErrorCode::resource_limit, "a table has more rows than can be numbered")
         .with("resource", "table_rows")
@@ -44,26 +43,6 @@ Status NumberedRows::collect(const Image& image, TableId table, const MayGoOn& m
         deltas_.push_back(std::move(delta));
         return Unit{};
       });
-}
-
-void NumberedRows::lay_over(const UncommittedRows& pending) {
-  std::vector<Delta> all;
-  all.reserve(deltas_.size() + pending.size());
-  auto delta = deltas_.begin();
-  for (const auto& [id, row] : pending) {
-    while (delta != deltas_.end() && delta->row.id < id) all.push_back(std::move(*delta++));
-    if (delta != deltas_.end() && delta->row.id == id) ++delta;
-    Delta changed;
-    changed.is_live = row.has_value();
-    if (row) {
-      changed.row = *row;
-    } else {
-      changed.row.id = id;
-    }
-    all.push_back(std::move(changed));
-  }
-  std::move(delta, deltas_.end(), std::back_inserter(all));
-  deltas_ = std::move(all);
 }
 
 // T20. Numbers behind those of the base belong to the deltas in their order, also to those that

@@ -3,13 +3,12 @@
 // laid over it: numbered, found by id, gone over in order of their numbers, read column by column.
 //
 // Invariants
-//   T20  The live numbers are one to one the rows of Image::scan(), changed by what is pending. A
+//   T20  The live numbers are one to one the rows of Image::scan(). A
 //        row of a fragment keeps its number when a delta row changes it, so that what was worked
 //        out of fragments alone (FragmentRows, index/topology.h) serves images to come.
 // Layer: table. Threads: immutable; any thread.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -23,9 +22,6 @@
 
 namespace braid::table {
 
-/// Rows that are changed (nullopt: removed) and not committed, by id.
-using UncommittedRows = std::map<std::string, std::optional<RowImage>, std::less<>>;
-
 class NumberedRows {
   struct Token {
     explicit Token() = default;
@@ -36,7 +32,7 @@ class NumberedRows {
   /// there.
   static Result<std::shared_ptr<const NumberedRows>> of(const Image& image, TableId table,
                                                         std::shared_ptr<const FragmentRows> base,
-                                                        const UncommittedRows* pending = nullptr,
+
                                                         const MayGoOn& may_go_on = go_on);
 
   const std::shared_ptr<const FragmentRows>& base() const { return base_; }
@@ -68,7 +64,6 @@ class NumberedRows {
 
  private:
   Status collect(const Image& image, TableId table, const MayGoOn& may_go_on);
-  void lay_over(const UncommittedRows& pending);
   void number();
 
   std::shared_ptr<const FragmentRows> base_;
