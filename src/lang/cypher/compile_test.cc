@@ -70,7 +70,7 @@ TEST(CypherCompile, InvalidStatementHasItsReason) {
       {"MATCH p = shortestPath(()-[*2..]-()) RETURN p", "InvalidRelationshipPattern"},
       {"MATCH p = shortestPath(()-[*]-()) WHERE length(p) > 1 RETURN p", "unsupported"},
       {"MATCH shortestPath((a)-[* {x: a.x}]-()) RETURN a", "unsupported"},
-      {"MATCH (a)-->{1,3}(b) RETURN b", "unsupported"},
+      {"MATCH ((a)-->(b)){1,3} RETURN b", "unsupported"},
       {"LOAD CSV FROM 'a' AS row RETURN row", "unsupported"},
       {"CREATE CONSTRAINT FOR (n:A) REQUIRE n.x IS UNIQUE", "unsupported"},
       {"RETURN 1; RETURN 2", "unsupported"}};

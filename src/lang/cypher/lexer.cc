@@ -206,12 +206,15 @@ class Lexer {
 void pair_brackets(std::vector<Token>& tokens) {
   std::vector<std::uint32_t> open;
   for (std::uint32_t index = 0; index < tokens.size(); ++index) {
-    if (tokens[index].kind != Token::Kind::symbol) continue;
+    if (tokens[index].kind != Token::Kind::symbol && !tokens[index].is("WHERE")) continue;
     const char symbol = tokens[index].text.front();
     if (symbol == '(' || symbol == '[' || symbol == '{') open.push_back(index);
     if (open.empty()) continue;
     Token& opening = tokens[open.back()];
-    if (symbol == ',') opening.has_comma = true;
+    const bool is_separator = symbol == ',' || symbol == '|' || tokens[index].is("WHERE");
+    if (is_separator && opening.to_first_separator == 0) {
+      opening.to_first_separator = index - open.back();
+    }
     if (symbol == '|') opening.to_last_bar = index - open.back();
     if (symbol == ')' || symbol == ']' || symbol == '}') {
       opening.to_closing = index - open.back();

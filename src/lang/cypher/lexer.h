@@ -25,7 +25,8 @@ struct Token {
   std::uint32_t to_closing = 0;
   /// To the last `|` that is directly inside the brackets.
   std::uint32_t to_last_bar = 0;
-  bool has_comma = false;
+  /// To the first `,`, `|` or WHERE that is directly inside them.
+  std::uint32_t to_first_separator = 0;
 
   bool is_name() const { return kind == Kind::word || kind == Kind::quoted_name; }
   /// `spelling` is a symbol, or a keyword in upper case.

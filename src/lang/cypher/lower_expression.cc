@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "lang/cypher/lowerer.h"
+#include "lang/cypher/map_functions.h"
 
 namespace braid::cypher {
 namespace {
@@ -49,24 +50,6 @@ datum::Datum fold(Expression collection) {
   return datum::Datum::map(std::move(entries));
 }
 
-/// The entries of the first map, overridden by those of the second.
-Result<datum::Column> merge_maps(std::span<const datum::ColumnPointer> arguments, std::size_t rows,
-                                 datum::CallContext& context) {
-  datum::Column out;
-  for (std::size_t row = 0; row < rows; ++row) {
-    datum::Datum::Map entries;
-    for (const datum::ColumnPointer& argument : arguments) {
-      const datum::Datum map = (*argument)[row];
-      if (map.is(datum::Type::map))
-        entries.insert(entries.end(), map.entries().begin(), map.entries().end());
-    }
-    datum::Datum merged = datum::Datum::map(std::move(entries));
-    BRAID_TRY(merged.charge(context.budget));
-    out.push_back(std::move(merged));
-  }
-  return out;
-}
-
 }  // namespace
 
 Typed Lowerer::lower(const Term& term, const Scope& scope) {
@@ -96,6 +79,7 @@ Typed Lowerer::lower_by_kind(const Term& term, const Scope& scope) {
   using Kind = Term::Kind;
   switch (term.kind) {
     case Kind::literal:
+    case Kind::case_subject:
     case Kind::parameter:
     case Kind::variable: return lower_leaf(term, scope);
     case Kind::list:
@@ -133,6 +117,7 @@ Typed Lowerer::lower_by_kind(const Term& term, const Scope& scope) {
 }
 
 Typed Lowerer::lower_leaf(const Term& term, const Scope& scope) {
+  if (term.kind == Term::Kind::case_subject) return {algebra::slot_value(case_subject_)};
   if (term.kind == Term::Kind::parameter) return {parameter(term.name)};
   if (term.kind == Term::Kind::literal) {
     return {algebra::literal(term.value),
@@ -164,9 +149,7 @@ Typed Lowerer::lower_map_projection(const Term& term, const Scope& scope) {
       lower_as(*term.operands[0], kMapLike | kTemporal, "a map projection", scope).value;
   Expression map = lower_collection(*term.operands[1], scope).value;
   if (term.name == "*") {
-    map = algebra::binary(Kind::call, algebra::unary(Kind::properties, owner), std::move(map));
-    map.function =
-        std::make_shared<datum::Function>(datum::Function{"merge maps", merge_maps, false, false});
+    map = merged_map(algebra::unary(Kind::properties, owner), std::move(map));
   }
   Expression out = algebra::binary(Kind::choice, algebra::unary(Kind::is_null, owner), {});
   out.operands.push_back(std::move(map));
@@ -234,11 +217,9 @@ Typed Lowerer::lower_case(const Term& term, const Scope& scope) {
   const Slot subject = has_subject ? statement_.add_slot() : 0;
   Expression choice{.kind = Expression::Kind::choice};
   for (std::size_t index = has_subject ? 1 : 0; index + 1 < term.operands.size(); index += 2) {
-    const Term& when = *term.operands[index];
-    choice.operands.push_back(has_subject ? algebra::compare(datum::Comparison::equal,
-                                                             algebra::slot_value(subject),
-                                                             lower(when, scope).value)
-                                          : lower_condition(when, scope));
+    const Slot outer_subject = std::exchange(case_subject_, subject);
+    choice.operands.push_back(lower_condition(*term.operands[index], scope));
+    case_subject_ = outer_subject;
     choice.operands.push_back(lower(*term.operands[index + 1], scope).value);
   }
   choice.operands.push_back(lower(*term.operands.back(), scope).value);

@@ -32,6 +32,9 @@ constexpr Intrinsic kIntrinsics[] = {
     {"type", Expression::Kind::type_name, kEdge, {kString}}};
 
 Error unknown_function(const Term& term) {
+  if (term.name == "point" || term.name == "distance" || term.name.starts_with("point.")) {
+    return unsupported("a spatial function", "store coordinates as numbers", term.span);
+  }
   std::vector<std::string_view> known = functions::names();
   known.emplace_back("count");
   for (const Intrinsic& intrinsic : kIntrinsics) known.push_back(intrinsic.name);

@@ -109,9 +109,7 @@ ResultColumns Lowerer::list_columns(const Clause& clause, const Scope& scope, bo
     }
   }
   for (const Item& item : clause.items) columns.push_back({item.name, {}, item.term});
-  if (columns.empty() && clause.kind == Clause::Kind::returning) {
-    fail("NoVariablesInScope", "RETURN * has no variables to return", clause.span);
-  }
+
   return columns;
 }
 

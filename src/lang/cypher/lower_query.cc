@@ -69,8 +69,12 @@ ResultColumns Lowerer::lower_branch(const Clauses& clauses, const Scope* outer, 
     }
   }
   if (last.kind == Clause::Kind::returning) {
-    if (context == Context::importing_call || context == Context::scoped_call)
+    if (columns.empty() && context != Context::expression) {
+      fail("NoVariablesInScope", "RETURN * has no variables to return", last.span);
+    }
+    if (context == Context::importing_call || context == Context::scoped_call) {
       require_aliases(last);
+    }
     return columns;
   }
   const bool is_call = last.kind == Clause::Kind::procedure || last.kind == Clause::Kind::subquery;

@@ -3,6 +3,7 @@
 #include <variant>
 
 #include "lang/cypher/lowerer.h"
+#include "lang/cypher/map_functions.h"
 
 namespace braid::cypher {
 
@@ -129,7 +130,10 @@ void Lowerer::lower_assignments(const std::vector<Assignment>& assignments, cons
     } else if (target.kind == Term::Kind::property) {
       check(check_property(schema_, owner.type, target.name, target.span));
       item.names.push_back(target.name);
-      if (assignment.value != nullptr) item.value = lower(*assignment.value, scope).value;
+      item.value = lower(*assignment.value, scope).value;
+    } else if (target.kind == Term::Kind::subscript) {
+      Typed key = lower_as(*target.operands[1], kString, "a property name", scope);
+      item.value = single_entry_map(std::move(key.value), lower(*assignment.value, scope).value);
     } else {
       item.value = written_properties(*assignment.value, owner.type, scope);
     }

@@ -192,6 +192,7 @@ class Lowerer {
   algebra::Slots reads_;
   std::size_t query_terms_ = 0;
   std::size_t expanded_variables_ = 0;
+  Slot case_subject_ = 0;
   bool is_read_only_ = false;
   bool is_in_aggregate_ = false;
 };

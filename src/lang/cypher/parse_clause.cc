@@ -284,12 +284,10 @@ void Parser::parse_assignments(bool is_removal, std::vector<Assignment>& out) {
     const Term* target = parse_postfix();
     if (target->kind == Term::Kind::label_test) {
       out.push_back({is_removal ? remove_labels : add_labels, target, nullptr});
-    } else if (target->kind == Term::Kind::property) {
+    } else if (target->kind == Term::Kind::property || target->kind == Term::Kind::subscript) {
       if (!is_removal) expect("=");
-      out.push_back({set_property, target, is_removal ? nullptr : parse_expression()});
-    } else if (target->kind == Term::Kind::subscript) {
-      fail(unsupported("changing a subscript", "use SET n += map, or assign the whole list",
-                       target->span));
+      out.push_back({target->kind == Term::Kind::property ? set_property : merge_properties, target,
+                     is_removal ? constant({}, target->span) : parse_expression()});
     } else if (target->kind == Term::Kind::variable && !is_removal) {
       const bool is_merging = accept("+=");
       if (!is_merging) expect("=");

@@ -77,6 +77,7 @@ const Term* Parser::parse_expression(Precedence above) {
   for (Precedence level = precedence_of(peek()); level > above; level = precedence_of(peek())) {
     left = finish(parse_infix(left, level), start);
   }
+  if (at("|") && at("|", 1)) fail(unsupported("the operator ||", "use +", peek().span));
   if (at("NOT") && at("IN", 1)) fail(unsupported("NOT IN", "write NOT x IN list", peek().span));
   --expression_depth_;
   return left;
@@ -227,11 +228,12 @@ const Term* Parser::parse_parameter() {
 
 const Term* Parser::parse_brackets() {
   const Token* outer_separator = std::exchange(separator_, &peek(peek().to_last_bar));
+  const bool is_list = at(",", peek().to_first_separator);
   const Token& opening = take();
   const Term* out = nullptr;
   if (opening.to_last_bar != 0 && at_pattern(at_variable() && at("=", 1) ? 2 : 0)) {
     out = parse_query_term(Term::Kind::pattern_comprehension, opening.span);
-  } else if (at_variable() && at("IN", 1) && !opening.has_comma) {
+  } else if (at_variable() && at("IN", 1) && !is_list) {
     Term& term = start_term(Term::Kind::comprehension);
     parse_iteration(term);
     term.operands.push_back(accept("WHERE") ? parse_expression()
@@ -297,13 +299,32 @@ const Term* Parser::parse_case() {
                               : start_term(Term::Kind::simple_case, {parse_expression()});
   expect("WHEN");
   do {
-    term.operands.push_back(parse_expression());
+    term.operands.push_back(term.kind == Term::Kind::simple_case ? parse_case_tests()
+                                                                 : parse_expression());
     expect("THEN");
     term.operands.push_back(parse_expression());
   } while (accept("WHEN"));
   term.operands.push_back(accept("ELSE") ? parse_expression() : constant({}, start));
   expect("END");
   return finish(term, start);
+}
+
+const Term* Parser::parse_case_tests() {
+  const SourceSpan start = peek().span;
+  const Term* subject = finish(start_term(Term::Kind::case_subject), start);
+  Terms tests;
+  do {
+    const Precedence level = at("THEN", 1) || at(".", 1) ? Precedence::none : precedence_of(peek());
+    if (level == Precedence::comparison || level == Precedence::predicate) {
+      tests.push_back(finish(parse_infix(subject, level), start));
+      continue;
+    }
+    Term& equality = start_term(Term::Kind::comparison, {subject, parse_expression()});
+    equality.names.emplace_back("=");
+    tests.push_back(finish(equality, start));
+  } while (accept(","));
+  if (tests.size() == 1) return tests[0];
+  return finish(start_term(Term::Kind::any_of, std::move(tests)), start);
 }
 
 std::string Parser::parse_qualified_name() {

@@ -77,7 +77,7 @@ void Parser::parse_chain(PathSyntax& path) {
   path.nodes.push_back(parse_node());
   while (at("-") || (at("<") && at("-", 1))) {
     path.edges.push_back(parse_edge());
-    if (at("{") || at("+") || at("*")) fail(quantified_pattern_error(peek().span));
+    parse_hop_quantifier(path.edges.back());
     path.nodes.push_back(parse_node());
   }
   for (; parentheses > 0; --parentheses) {
@@ -130,6 +130,20 @@ void Parser::parse_hops(EdgeSyntax& edge) {
   edge.hops_min = parse_hop_count(1);
   edge.hops_max = has_minimum ? edge.hops_min : algebra::kUnboundedHops;
   if (accept("..")) edge.hops_max = parse_hop_count(algebra::kUnboundedHops);
+}
+
+void Parser::parse_hop_quantifier(EdgeSyntax& edge) {
+  if (edge.traversal != algebra::Traversal::edge || !(at("{") || at("+") || at("*"))) return;
+  edge.traversal = algebra::Traversal::trails;
+  if (!take_if("{")) {
+    edge.hops_min = take().is("+") ? 1 : 0;
+    edge.hops_max = algebra::kUnboundedHops;
+    return;
+  }
+  if (at("}")) fail_expecting("a number");
+  edge.hops_min = parse_hop_count(0);
+  edge.hops_max = accept(",") ? parse_hop_count(algebra::kUnboundedHops) : edge.hops_min;
+  expect("}");
 }
 
 std::uint32_t Parser::parse_hop_count(std::uint32_t otherwise) {

@@ -64,6 +64,7 @@ class Parser : private TokenCursor {
   ElementSyntax parse_node();
   EdgeSyntax parse_edge();
   void parse_hops(EdgeSyntax& edge);
+  void parse_hop_quantifier(EdgeSyntax& edge);
   std::uint32_t parse_hop_count(std::uint32_t otherwise);
   void parse_element_filters(ElementSyntax& element);
   const Term* parse_labels();
@@ -93,6 +94,7 @@ class Parser : private TokenCursor {
   const Term* parse_map();
   const Term* parse_map_projection();
   const Term* parse_case();
+  const Term* parse_case_tests();
   std::string parse_qualified_name();
   const Term* parse_function();
   void parse_iteration(Term& term);

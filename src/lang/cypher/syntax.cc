@@ -10,7 +10,7 @@ namespace {
 std::size_t lowered_levels(const Term& term) {
   switch (term.kind) {
     case Term::Kind::comparison: return 2 * term.names.size() - 1;
-    case Term::Kind::simple_case:
+    case Term::Kind::simple_case: return 2;
     case Term::Kind::map_projection: return 3;
     default: return term.query != nullptr ? 3 : 1;
   }

@@ -38,7 +38,8 @@ struct Term {
     in_list,
     starts_with,
     searched_case,  ///< condition, value, ..., otherwise
-    simple_case,    ///< subject, candidate, value, ..., otherwise
+    simple_case,    ///< subject, condition, value, ..., otherwise
+    case_subject,   ///< the subject, in those conditions
 
     /// A subject and a label expression, which combines the next two kinds with all_of, any_of and
     /// negation.
@@ -124,7 +125,7 @@ struct SortItem {
 
 struct Assignment {
   algebra::Update::Item::Kind kind = algebra::Update::Item::Kind::set_property;
-  /// A property, a variable or a label test, according to `kind`.
+  /// A property, a subscript, a variable or a label test, according to `kind`.
   const Term* target = nullptr;
   const Term* value = nullptr;
 };

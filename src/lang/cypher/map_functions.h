@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+// Map operations that some constructs lower to. They cannot be called by name.
+// Layer: cypher. Threads: pure functions.
+#pragma once
+
+#include "algebra/expression.h"
+
+namespace braid::cypher {
+
+/// The entries of both maps; `overrides` wins. Null counts as an empty map.
+algebra::Expression merged_map(algebra::Expression base, algebra::Expression overrides);
+/// A map with one entry, whose key must evaluate to a string.
+algebra::Expression single_entry_map(algebra::Expression key, algebra::Expression value);
+
+}  // namespace braid::cypher
