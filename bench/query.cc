@@ -59,6 +59,19 @@ struct Question {
   bool is_keyed;
   /// The same by plain loops; of the key, if it is keyed.
   std::function<std::int64_t(std::int64_t)> plain;
+  Language language = Language::kGq;
+};
+
+/// Each step has its own MATCH, because a .gq pattern may use an edge twice.
+constexpr std::pair<std::string_view, std::string_view> kInCypher[] = {
+    {"two-hop count", "MATCH (a:Item)-[:Link]->(b) MATCH (b)-[:Link]->(c) RETURN count(c)"},
+    {"filtered sum", "MATCH (f:Fact) WHERE f.part < 10 RETURN sum(f.size)"},
+    {"key query", "MATCH (a:Item {key: $k}) RETURN a.size"},
+    {"one hop", "MATCH (a:Item {key: $k})-[:Link]->(b) RETURN b.size"},
+    {"two hops", "MATCH (a:Item {key: $k})-[:Link]->(b) MATCH (b)-[:Link]->(c) RETURN max(c.size)"},
+    {"three hops",
+     "MATCH (a:Item {key: $k})-[:Link]->(b) MATCH (b)-[:Link]->(c) "
+     "MATCH (c)-[:Link]->(d) RETURN max(d.size)"},
 };
 
 /// Those that go over everything come first: what they leave at hand serves the others, as it would
@@ -143,7 +156,9 @@ Result<std::int64_t> ask(const engine::SnapshotCore& core, const Snapshot& snaps
   }
   Parameters parameters;
   if (question.is_keyed) parameters.emplace("k", key);
-  BRAID_ASSIGN(const QueryResult result, snapshot.query(question.text, parameters));
+  QueryOptions how;
+  how.language = question.language;
+  BRAID_ASSIGN(const QueryResult result, snapshot.query(question.text, parameters, how));
   std::int64_t sum = 0;
   for (const std::vector<Value>& row : result.rows) sum += number_in(row.front());
   return sum;
@@ -239,6 +254,12 @@ Status bench_query(const QueryBenchOptions& options) {
     for (const Question& question : questions_on(data, keys)) {
       if (!question.name.starts_with(options.only)) continue;
       BRAID_TRY(measure(options, data, question, *core, snapshot));
+      for (const auto& [name, text] : kInCypher) {
+        if (name != question.name || options.for_peers) continue;
+        const Question same{"  in Cypher", text, question.is_keyed, question.plain,
+                            Language::kCypher};
+        BRAID_TRY(measure(options, data, same, *core, snapshot));
+      }
     }
   }
   return graph->close();

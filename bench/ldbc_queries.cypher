@@ -1,0 +1,121 @@
+// Queries of the kinds in the LDBC SNB interactive workload and in LSQB, for ldbc_answers.py. They
+// are not the official queries. Kùzu lets a pattern repeat an edge and openCypher does not, so each
+// is written to mean the same under both rules.
+
+// profile
+MATCH (p:Person {id: 933})-[:Person_isLocatedIn]->(c:Place)
+RETURN p.firstName AS first, p.lastName AS last, p.birthday AS born, c.name AS city;
+
+// recent comments and their threads
+MATCH (:Person {id: 933})<-[:Comment_hasCreator]-(c:Comment)
+WITH c ORDER BY c.creationDate DESC, c.id LIMIT 10
+MATCH (c)-[:replyOf_Comment*0..10]->(:Comment)-[:replyOf_Post]->(p:Post)-[:Post_hasCreator]->(a:Person)
+RETURN c.id AS reply, p.id AS post, a.firstName AS author ORDER BY reply;
+
+// friends
+MATCH (:Person {id: 2199023256077})-[k:knows]-(f:Person)
+RETURN f.id AS id, f.firstName AS name, k.creationDate AS since ORDER BY since DESC, id;
+
+// replies from friends and strangers
+MATCH (a:Person {id: 933})<-[:Post_hasCreator]-(:Post)<-[:replyOf_Post]-(c:Comment)-[:Comment_hasCreator]->(b:Person)
+OPTIONAL MATCH (a)-[k:knows]-(b)
+RETURN c.id AS id, c.content AS content, k.creationDate IS NOT NULL AS friend ORDER BY id;
+
+// namesakes within three hops
+MATCH path = (p:Person {id: 933})-[:knows*1..3]-(f:Person {firstName: 'John'})
+WITH f, min(length(path)) AS distance
+MATCH (f)-[:Person_isLocatedIn]->(c:Place)
+RETURN f.id AS id, f.lastName AS name, distance, c.name AS city ORDER BY distance, name, id LIMIT 20;
+
+// recent messages of friends
+MATCH (:Person {id: 2199023256077})-[:knows]-(f:Person)<-[:Post_hasCreator|Comment_hasCreator]-(m)
+WHERE m.creationDate <= 20120601000000000
+RETURN f.id AS friend, m.id AS id, coalesce(m.content, m.imageFile) AS text, m.creationDate AS created
+ORDER BY created DESC, id LIMIT 20;
+
+// new topics
+MATCH (:Person {id: 2199023256077})-[:knows]-(:Person)<-[:Post_hasCreator]-(p:Post)-[:Post_hasTag]->(t:Tag)
+WITH t, sum(CASE WHEN p.creationDate >= 20120101000000000 THEN 1 ELSE 0 END) AS recent, count(*) AS total
+WHERE recent = total
+RETURN t.name AS tag, total ORDER BY total DESC, tag LIMIT 10;
+
+// new groups
+MATCH (p:Person {id: 933})-[:knows*1..2]-(f:Person) WHERE f.id <> p.id
+WITH DISTINCT f
+MATCH (f)<-[m:hasMember]-(forum:Forum) WHERE m.joinDate > 20120801000000000
+OPTIONAL MATCH (f)<-[:Post_hasCreator]-(post:Post)<-[:containerOf]-(forum)
+RETURN forum.id AS id, forum.title AS title, count(post.id) AS posts ORDER BY posts DESC, id LIMIT 20;
+
+// tags that occur together
+MATCH (t:Tag {name: 'Augustine_of_Hippo'})<-[:Post_hasTag]-(p:Post)-[:Post_hasTag]->(o:Tag) WHERE o.id <> t.id
+RETURN o.name AS tag, count(*) AS posts ORDER BY posts DESC, tag LIMIT 10;
+
+// recent likes
+MATCH (p:Person {id: 2199023256077})<-[:Post_hasCreator]-(:Post)<-[l:likes_Post]-(f:Person)
+WHERE NOT EXISTS { MATCH (f)-[:knows]-(p) }
+RETURN f.id AS id, max(l.creationDate) AS latest ORDER BY latest DESC, id LIMIT 20;
+
+// recent posts within two hops
+MATCH (p:Person {id: 933})-[:knows*1..2]-(f:Person) WHERE f.id <> p.id
+WITH DISTINCT f
+MATCH (f)<-[:Post_hasCreator]-(m:Post) WHERE m.creationDate < 20120101000000000
+RETURN f.firstName AS name, m.id AS id, m.creationDate AS created ORDER BY created DESC, id LIMIT 20;
+
+// job referrals
+MATCH (p:Person {id: 933})-[:knows*1..2]-(f:Person)-[w:workAt]->(o:Organisation)-[:Organisation_isLocatedIn]->(:Place {name: 'China'})
+WHERE f.id <> p.id AND w.workFrom < 2010
+RETURN DISTINCT f.id AS id, o.name AS company, w.workFrom AS since ORDER BY since, id, company DESC LIMIT 10;
+
+// experts
+MATCH (:Person {id: 2199023256077})-[:knows]-(f:Person)<-[:Comment_hasCreator]-(c:Comment)-[:replyOf_Post]->(:Post)
+      -[:Post_hasTag]->(t:Tag)-[:hasType]->(:TagClass)-[:isSubclassOf*0..6]->(:TagClass {name: 'Artist'})
+RETURN f.id AS id, count(DISTINCT c.id) AS replies, count(DISTINCT t.name) AS tags ORDER BY replies DESC, id LIMIT 20;
+
+// lengths by browser
+UNWIND ['Chrome', 'Firefox', 'Opera'] AS browser
+MATCH (c:Comment) WHERE c.browserUsed = browser AND c.content STARTS WITH 'About'
+RETURN browser, count(*) AS comments, avg(c.length) AS mean, min(c.length) AS least ORDER BY browser;
+
+// long chain
+MATCH (:Place)<-[:isPartOf]-(:Place)<-[:Person_isLocatedIn]-(:Person)<-[:hasMember]-(:Forum)-[:containerOf]->(:Post)
+      <-[:replyOf_Post]-(:Comment)-[:Comment_hasTag]->(:Tag)-[:hasType]->(:TagClass)
+RETURN count(*) AS n;
+
+// replies between friends
+MATCH (a:Person)-[:knows]-(b:Person), (a)<-[:Comment_hasCreator]-(:Comment)-[:replyOf_Post]->(:Post)-[:Post_hasCreator]->(b)
+RETURN count(*) AS n;
+
+// triangles in one country
+MATCH (a:Person)-[:knows]-(b:Person)-[:knows]-(c:Person)-[:knows]-(a)
+MATCH (a)-[:Person_isLocatedIn]->(:Place)-[:isPartOf]->(country:Place)
+MATCH (b)-[:Person_isLocatedIn]->(:Place)-[:isPartOf]->(country)
+MATCH (c)-[:Person_isLocatedIn]->(:Place)-[:isPartOf]->(country)
+RETURN count(*) AS n;
+
+// star
+MATCH (:Tag)<-[:Post_hasTag]-(m:Post)-[:Post_hasCreator]->(:Person), (m)<-[:likes_Post]-(:Person), (m)<-[:replyOf_Post]-(:Comment)
+RETURN count(*) AS n;
+
+// replies with other tags
+MATCH (a:Tag)<-[:Post_hasTag]-(:Post)<-[:replyOf_Post]-(:Comment)-[:Comment_hasTag]->(b:Tag) WHERE a.id <> b.id
+RETURN count(*) AS n;
+
+// interests two hops away
+MATCH (a:Person)-[:knows]-(:Person)-[:knows]-(c:Person)-[:hasInterest]->(:Tag) WHERE a.id <> c.id
+RETURN count(*) AS n;
+
+// optional star
+MATCH (:Tag)<-[:Post_hasTag]-(m:Post)-[:Post_hasCreator]->(:Person)
+OPTIONAL MATCH (m)<-[:likes_Post]-(:Person)
+OPTIONAL MATCH (m)<-[:replyOf_Post]-(:Comment)
+RETURN count(*) AS n;
+
+// replies that drop a tag
+MATCH (a:Tag)<-[:Post_hasTag]-(:Post)<-[:replyOf_Post]-(c:Comment)-[:Comment_hasTag]->(b:Tag)
+WHERE a.id <> b.id AND NOT EXISTS { MATCH (c)-[:Comment_hasTag]->(a) }
+RETURN count(*) AS n;
+
+// interests of strangers two hops away
+MATCH (a:Person)-[:knows]-(:Person)-[:knows]-(c:Person)-[:hasInterest]->(:Tag)
+WHERE a.id <> c.id AND NOT EXISTS { MATCH (a)-[:knows]-(c) }
+RETURN count(*) AS n;

@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: Apache-2.0
+braid_test(statements_suite LAYERS engine LABELS unit)
+braid_label_tests(statements_suite threads conflicts cursors)
+
+add_test(NAME statements.differential
+  COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/differential_test.py)
+set_tests_properties(statements.differential PROPERTIES LABELS "process;statements" TIMEOUT 1800
+  ENVIRONMENT "BRAID_TCK_DRIVER=$<TARGET_FILE:tck_driver>;PYTHONDONTWRITEBYTECODE=1;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/tck")

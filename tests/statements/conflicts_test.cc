@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+// Cypher writes beside other commits, and their retries.
+#include <thread>
+
+#include "statements/fixture.h"
+
+namespace braid::graph_test {
+namespace {
+
+struct Race {
+  const char* statement;
+  /// Commits after the statement has read, and before it commits.
+  const char* rival;
+  const char* outcome;
+};
+
+constexpr const char* kRefused = "read_set_changed";
+constexpr const char* kCreditAnn = "MATCH (a:Account {owner: 'ann'}) SET a.balance = a.balance + 1";
+constexpr const char* kCreditPayee =
+    "MATCH (:Account {k: 1})-[:Pays {amount: 5}]->(a) SET a.balance = a.balance + 1";
+constexpr const char* kCountPayments =
+    "MATCH (a:Account {k: 1})-[:Pays]->() WITH a, count(*) AS n SET a.balance = n";
+constexpr const char* kNewPayment =
+    "MATCH (a:Account {k: 1}), (b:Account {k: 3}) CREATE (a)-[:Pays {amount: 5}]->(b)";
+
+TEST(CypherConflicts, OnlyACommitThatChangesWhatWasReadConflicts) {
+  const std::vector<Race> races = {
+      {kCreditAnn, "MATCH (a:Account {k: 1}) SET a.balance = 0", kRefused},
+      {kCreditAnn, "MATCH (a:Account {k: 1}) SET a.owner = 'eve'", kRefused},
+      {kCreditAnn, "MATCH (a:Account {k: 2}) SET a.owner = 'ann'", kRefused},
+      {kCreditAnn, "CREATE (:Account {k: 4, owner: 'ann'})", kRefused},
+      {kCreditAnn, "CREATE (:Account {k: 4, owner: 'eve'})", "[11]"},
+      {kCreditAnn, "MATCH (a:Account {k: 2}) SET a.balance = 0", "[11]"},
+      {kCreditPayee, kNewPayment, kRefused},
+      {kCreditPayee, "MATCH ()-[p:Pays]->() SET p.amount = 6", kRefused},
+      {kCreditPayee, "MATCH (a:Account {k: 3}) CREATE (a)-[:Pays]->(a)", "[21]"},
+      {kCountPayments, "MATCH ()-[p:Pays]->() DELETE p", kRefused},
+      {kCountPayments, "MATCH (a:Account {k: 2}) DETACH DELETE a", kRefused},
+      {"MATCH (a:Account {k: 1}), (b:Account {k: 2}) SET a.balance = b.balance",
+       "MATCH (a:Account {k: 1}), (b:Account {k: 2}) SET b.balance = a.balance", kRefused},
+      {"MATCH (a:Account) WHERE a.balance > 25 SET a.owner = 'rich'",
+       "CREATE (:Account {k: 4, balance: 40})", kRefused},
+      {"MATCH (a:Account {k: 2}), (b:Account {k: 3}) DELETE b", kNewPayment, kRefused},
+      {kNewPayment, "MATCH (a:Account {k: 3}) DELETE a", ""},
+      {"MERGE (a:Account {k: 4}) ON CREATE SET a.balance = 0 ON MATCH SET a.balance = a.balance + "
+       "1",
+       "CREATE (:Account {k: 4, balance: 40})", "[41]"},
+  };
+  for (const char* schema : {kAccounts, "schemaless"}) {
+    for (const Race& race : races) {
+      SCOPED_TRACE(fmt::format("{}\n{}\n{}", schema, race.statement, race.rival));
+      std::optional<Graph> graph;
+      bool is_first_run = true;
+      OpenOptions options;
+      options.procedures.push_back({"rival", {}, {}, [&](const std::vector<Value>&) {
+                                      if (std::exchange(is_first_run, false)) {
+                                        EXPECT_EQ(run(*graph, race.rival), "");
+                                      }
+                                      return Procedure::Rows();
+                                    }});
+      graph = *Graph::in_memory(schema, options);
+      ASSERT_EQ(run(*graph,
+                    "CREATE (:Account {k: 1, owner: 'ann', balance: 10})-[:Pays {amount: 5}]->"
+                    "(:Account {k: 2, balance: 20}), (:Account {k: 3, balance: 30})"),
+                "");
+
+      EXPECT_EQ(run(*graph, fmt::format("{} WITH a CALL rival() RETURN a.balance", race.statement)),
+                race.outcome);
+      EXPECT_EQ(findings_of(graph->verify()), "");
+    }
+  }
+}
+
+TEST(CypherConflicts, ConcurrentMergesOfOneKeyMakeOneNodeAndLoseNoUpdate) {
+  for (const char* schema : {kAccounts, "schemaless"}) {
+    Graph graph = *Graph::in_memory(schema);
+    std::vector<std::thread> writers;
+    for (int i = 0; i < 8; ++i) {
+      writers.emplace_back([&graph] {
+        for (std::int64_t k = 1; k <= 20; ++k) {
+          EXPECT_EQ(run(graph,
+                        "MERGE (bank:Account {k: 0}) MERGE (a:Account {k: $k}) "
+                        "MERGE (bank)-[:Pays]->(a) SET a.balance = coalesce(a.balance, 0) + 1",
+                        {{"k", k}}),
+                    "");
+        }
+      });
+    }
+    for (std::thread& writer : writers) writer.join();
+
+    EXPECT_EQ(run(graph, "MATCH (a) RETURN count(*), sum(a.balance)"), "[21,160]");
+    EXPECT_EQ(run(graph, "MATCH ()-->() RETURN count(*)"), "[20]");
+  }
+}
+
+TEST(CypherRetry, TheSameRequestIsReplayedAndAnotherIsRefused) {
+  Graph graph = *Graph::in_memory("schemaless");
+  auto options = in_cypher<MutateOptions>();
+  options.key = "once";
+  const char* const create = "CREATE (a {v: $v}) RETURN a.v";
+  ASSERT_EQ(run(graph, create, {{"v", 1}}, options), "[1]");
+
+  const auto again = graph.execute(create, {{"v", 1}}, options);
+
+  ASSERT_GOOD(again);
+  EXPECT_TRUE(again->receipt.replayed);
+  EXPECT_EQ(again->receipt.nodes_inserted, 1U);
+  EXPECT_EQ(run(graph, create, {{"v", 1.0}}, options), "idempotency_conflict");
+  EXPECT_EQ(run(graph, "MATCH (a) RETURN count(*)"), "[1]");
+}
+
+TEST(CypherWrites, AFailingStatementCommitsNothing) {
+  Graph graph = *Graph::in_memory(kAccounts);
+  EXPECT_EQ(run(graph, "UNWIND [1, 0] AS k CREATE (a:Account {k: k}) RETURN 1 / k"), "type_error");
+  EXPECT_EQ(run(graph, "UNWIND [1, 1] AS k CREATE (:Account {k: k})"), "key_conflict");
+  EXPECT_EQ(run(graph, "CREATE (:Account {k: 1}), (:Account)"), "constraint_violation");
+  EXPECT_EQ(graph.read()->version(), Version{0});
+}
+
+}  // namespace
+}  // namespace braid::graph_test
