@@ -29,7 +29,7 @@ class Budget {
   Budget(const Budget&) = delete;
   Budget& operator=(const Budget&) = delete;
 
-  const env::Clock& clock() const { return clock_; }
+  const env::Clock& time_source() const { return clock_; }
 
   /// Counts the bytes even if that exceeds the limit (`resource_limit`).
   Status hold(std::uint64_t bytes) {

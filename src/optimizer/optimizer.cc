@@ -154,6 +154,12 @@ class Planner {
     } else if (const auto* const limit = as<algebra::Limit>(op); limit && limit->count) {
       const datum::Datum& count = limit->count->value;
       if (count.is_number()) scope.rows = std::min(scope.rows, std::max(count.as_real(), 0.0));
+    } else if (auto* const sort = as<algebra::Sort>(op)) {
+      // The runtime's own order of nodes can differ from one run to the next.
+      for (algebra::Sort::Key& key : sort->keys) {
+        if (facts_of(key.value, scope).tables)
+          key.value = algebra::unary(Kind::element_id, key.value);
+      }
     } else if (algebra::is<algebra::Unwind, algebra::ProcedureCall>(op)) {
       scope.rows = std::max(scope.rows, 1.0) * kGeneratedRows;
     }

@@ -109,6 +109,14 @@ TEST(CypherRetry, TheSameRequestIsReplayedAndAnotherIsRefused) {
   EXPECT_EQ(run(graph, "MATCH (a) RETURN count(*)"), "[1]");
 }
 
+TEST(CypherWrites, MergeRefusesAValueThatWouldBeStoredAsAnother) {
+  Graph graph = *Graph::in_memory("node Event { at: DateTime?  size: F32? }");
+  EXPECT_EQ(run(graph, "MERGE (:Event {at: datetime('2020-01-01T10:00+01:00')})"), "type_error");
+  EXPECT_EQ(run(graph, "MERGE (:Event {size: 0.123456789123})"), "type_error");
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(run(graph, "MERGE (:Event {size: 4.1})"), "");
+  EXPECT_EQ(run(graph, "MATCH (e) RETURN e.size"), "[4.1]");
+}
+
 TEST(CypherWrites, AFailingStatementCommitsNothing) {
   Graph graph = *Graph::in_memory(kAccounts);
   EXPECT_EQ(run(graph, "UNWIND [1, 0] AS k CREATE (a:Account {k: k}) RETURN 1 / k"), "type_error");

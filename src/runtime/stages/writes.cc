@@ -88,6 +88,14 @@ class CreateStage final : public Stage {
                                         name));
       }
       BRAID_TRY(context_.writer->set_property(element, name, value));
+      if (!details<algebra::Create>().rejects_nulls) continue;
+      BRAID_ASSIGN(const Datum stored, context_.graph.property(element, name));
+      if (datum::order(stored, value) == 0) continue;
+      return datum::fault("SemanticError", "MergeReadOwnWrites",
+                          fmt::format("MERGE can never match the property {}, because its type "
+                                      "rounds this number or converts this time to UTC; give the "
+                                      "value as it is stored",
+                                      name));
     }
     return Unit{};
   }
