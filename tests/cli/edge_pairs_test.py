@@ -72,6 +72,16 @@ class Rows(PairsCase):
         self.braid("load --data - --memory 64M", data="\n".join(map(json.dumps, rows)))
         self.assertEqual(self.targets(), [TO_COMMENT] * 8_500 + [TO_POST] * 8_500)
 
+    def test_both_languages_insert_into_all_pairs(self):
+        self.fill(targets="")
+        self.mutate("main", 'insert Likes { from: "ann", to: "c" }')
+        self.refused("type_error", "mutate -e", 'insert Likes { from: "ann", to: "both" }')
+        self.braid("mutate --lang cypher -e",
+                   "MATCH (a:Person), (b:Post {name: 'both'}) CREATE (a)-[:Likes]->(b)")
+        self.assertEqual(self.targets(), [TO_COMMENT, ("Post", "both")])
+        self.assertEqual(self.query("MATCH ()-[e]->(:Message) RETURN type(e), count(*)",
+                                    "--lang cypher"), [("Likes", 2)])
+
     def test_overwrite_replaces_all_pairs(self):
         self.fill()
         self.load([likes("c")], mode="overwrite")

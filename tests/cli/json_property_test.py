@@ -51,6 +51,13 @@ class JsonProperty(GraphCase):
         self.braid("load --data -", data=deepest)
         self.assertEqual(self.braid("export"), deepest)
 
+    def test_cypher_stores_maps_but_no_temporal_values(self):
+        self.create(SCHEMA, [node("a")])
+        self.braid("mutate --lang cypher -e", "MATCH (p) SET p.extra = {b: [1, null], a: 2.0}")
+        self.refused("type_error", "mutate --lang cypher -e", "MATCH (p) SET p.extra = [date()]")
+        self.assertEqual(self.braid("export"), record('{"a":2.0,"b":[1,null]}'))
+        self.assertEqual(self.query("MATCH (p) RETURN p.extra.b[0]", "--lang cypher"), [(1,)])
+
     def test_json_is_no_key_and_no_list_element(self):
         self.create(PLAIN, [])
         for declaration in ("Json @key", "Json @unique", "[Json]", 'Json @check("a")'):

@@ -66,6 +66,14 @@ class Loading(SchemalessCase):
             self.verify()
             self.expire()
 
+    def test_values_written_in_cypher_keep_their_types_through_export_and_load(self):
+        values = ("[date('2024-03-05'), datetime('2024-03-05T10:00Z'), localtime('10:15'), "
+                  "datetime('2024-03-05T10:00[Europe/Oslo]'), duration('PT1.5S'), 2.0]")
+        self.braid("mutate --lang cypher -e", f"UNWIND {values} AS v CREATE (:Value {{v: v}})")
+        self.create("schemaless", self.export())
+        self.assertEqual(self.query(f"MATCH (n:Value) WHERE n.v IN {values} RETURN count(*)",
+                                    "--lang cypher"), [(6,)])
+
     def test_records_of_typed_graphs_and_integer_ids_are_accepted(self):
         self.create("schemaless", [
             {"edge": "Has", "from": 1, "to": "b", "to_type": "B", "data": {"id": "e"}},
