@@ -61,7 +61,7 @@ class Typed(GraphCase):
         self.braid("shell", data="branch create b\nbranch delete a\nbranch list\n")
         self.braid("shell --lang cypher", data="branch create c\n from b\nRETURN 1;\n")
         rows = lines_of(self.output("query --format jsonl -e", "branch list"))
-        self.assertEqual(sorted(row["name"] for row in rows), ["b", "c", "main"])
+        self.assertEqual(sorted(row["branch"] for row in rows), ["b", "c", "main"])
 
 
 class Schemaless(GraphCase):
