@@ -30,7 +30,8 @@ class TaggedMembers {
   PropertyMap rest() const {
     PropertyMap properties;
     for (const auto& [key, value] : members_) {
-      if (value != nullptr && !value->is_null()) properties.emplace(key, *value);
+      if (value == nullptr || value->is_null()) continue;
+      properties.emplace(key.substr(key.starts_with("@@") ? 1 : 0), *value);
     }
     return properties;
   }

@@ -136,7 +136,7 @@ void add_moment_functions(Registry& registry, Kind kind) {
     return current_moment(call, kind, call.context.now.ms);
   };
   const auto real_time = [kind](const Call& call) {
-    return current_moment(call, kind, call.budget().clock().now_ms());
+    return current_moment(call, kind, call.budget().time_source().now_ms());
   };
   registry.scalar(name, {kString | kMap | kMoment}, result, construct, {.optional = 1});
   registry.scalar(name + ".truncate", {kString, kMoment, kMap}, result, truncated, {.optional = 2});

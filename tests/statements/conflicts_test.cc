@@ -117,6 +117,17 @@ TEST(CypherWrites, MergeRefusesAValueThatWouldBeStoredAsAnother) {
   EXPECT_EQ(run(graph, "MATCH (e) RETURN e.size"), "[4.1]");
 }
 
+TEST(CypherWrites, APropertyDoesNotHideTheTypeOfItsEdge) {
+  Graph graph = *Graph::in_memory("schemaless");
+  const auto result = graph.execute("CREATE ()-[e:T {`@type`: 'own'}]->() RETURN e", {},
+                                    in_cypher<MutateOptions>());
+  ASSERT_GOOD(result);
+  const Value& edge = result->returned.rows[0][0];
+  EXPECT_EQ(edge.as<Value::Object>()->names.back(), "@@type");
+  EXPECT_EQ(as_edge(edge)->type, "T");
+  EXPECT_EQ(as_edge(edge)->properties.at("@type"), Value("own"));
+}
+
 TEST(CypherWrites, AFailingStatementCommitsNothing) {
   Graph graph = *Graph::in_memory(kAccounts);
   EXPECT_EQ(run(graph, "UNWIND [1, 0] AS k CREATE (a:Account {k: k}) RETURN 1 / k"), "type_error");

@@ -167,7 +167,7 @@ Result<Value> GraphView::element_value(Element element) {
   BRAID_ASSIGN(Datum::Map entries, properties(element));
   for (auto& [name, entry] : entries) {
     BRAID_ASSIGN(Value value, to_value(entry));
-    add(std::move(name), std::move(value));
+    add(name.starts_with('@') ? "@" + name : std::move(name), std::move(value));
   }
   return Value::tagged(is_edge ? Value::Tag::kEdge : Value::Tag::kNode, std::move(object));
 }
