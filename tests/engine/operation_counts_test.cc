@@ -282,12 +282,11 @@ TEST_P(OperationCounts, OfStagedChangesAreARecordAndAFileMore) {
   EXPECT_EQ(cost_of_load(items("n", 4), LoadMode::kAppend), staged(kKey + kRows));
   EXPECT_EQ(cost_of_load(items("old", 4, 7), LoadMode::kMerge), staged(kKey + kRows)) << "upsert";
   EXPECT_EQ(cost_of_mutation(kFourInserts), staged(kKey + kRows));
-  // `where` goes over the table, then the statement changes each row by its id.
-  constexpr std::uint64_t kScan = 1;
+  // `where` looks up each key, then the statement changes each row by its id.
   const std::string where = " where slug in [\"old0\", \"old1\", \"old2\", \"old3\"]";
-  EXPECT_EQ(cost_of_mutation("update Item set { count: 3 }" + where), staged(kKey + kScan + kRows));
+  EXPECT_EQ(cost_of_mutation("update Item set { count: 3 }" + where), staged(kKey + 2 * kRows));
   constexpr std::uint64_t kEdges = 1;  // as inline
-  EXPECT_EQ(cost_of_mutation("delete Item" + where), staged(kKey + kScan + kRows + kEdges));
+  EXPECT_EQ(cost_of_mutation("delete Item" + where), staged(kKey + 2 * kRows + kEdges));
 }
 
 // The branch is a record of its own, whose drawn key is looked up in the committer. That of the
@@ -334,12 +333,10 @@ TEST_P(ConfirmedOperationCounts, AreARecordMoreThanOfStagedChanges) {
   EXPECT_EQ(cost_of_load(items("n", 4), LoadMode::kAppend), confirmed(kKey + kRows));
   EXPECT_EQ(cost_of_load(items("old", 4, 7), LoadMode::kMerge), confirmed(kKey + kRows));
   EXPECT_EQ(cost_of_mutation(kFourInserts), confirmed(kKey + kRows));
-  constexpr std::uint64_t kScan = 1;
   const std::string where = " where slug in [\"old0\", \"old1\", \"old2\", \"old3\"]";
-  EXPECT_EQ(cost_of_mutation("update Item set { count: 3 }" + where),
-            confirmed(kKey + kScan + kRows));
+  EXPECT_EQ(cost_of_mutation("update Item set { count: 3 }" + where), confirmed(kKey + 2 * kRows));
   constexpr std::uint64_t kEdges = 1;
-  EXPECT_EQ(cost_of_mutation("delete Item" + where), confirmed(kKey + kScan + kRows + kEdges));
+  EXPECT_EQ(cost_of_mutation("delete Item" + where), confirmed(kKey + 2 * kRows + kEdges));
 }
 
 TEST_P(ConfirmedOperationCounts, OfOverwritingAreAScanMoreThanOfMerging) {
