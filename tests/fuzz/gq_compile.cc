@@ -12,6 +12,7 @@
 #include "ir/verify.h"
 #include "lang/gq/compile.h"
 #include "lang/gq/lexer.h"
+#include "lang/gq/lower.h"
 #include "lang/gq/syntax_parser.h"
 #include "schema/catalog.h"
 
@@ -58,6 +59,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto verified = std::visit(
         [&](const auto& each) { return braid::ir::verify(each, schema); }, compiled->query);
     BRAID_ASSERT(verified.ok());  // Q6
+    std::visit([&](const auto& each) { braid::gq::lower(each, schema); }, compiled->query);
     const std::string printed = braid::ir::print(compiled->query, schema);
     const auto again = braid::ir::parse(printed, schema);
     BRAID_ASSERT(again.ok());

@@ -5,6 +5,7 @@
 #include <limits>
 #include <utility>
 
+#include "ir/type_predicates.h"
 #include "lang/gq/algebra_builder.h"
 #include "lang/gq/result_values.h"
 
@@ -44,6 +45,9 @@ class ReadBuilder {
   algebra::Expression sort_value(std::size_t column);
   /// The variable whose value this is; nullptr unless it is a node, edge or path.
   const ir::Variable* variable_of(const ir::Expression& expression) const;
+  /// For `value` of this expression: a sort key by which null elements of a list come first.
+  algebra::Expression nulls_first(algebra::Expression value, const ir::Expression& expression);
+  void skip_matches_if_zero(const ir::Expression& limit);
   void add_groups();
   void add_columns();
   algebra::Sort sort();
@@ -80,6 +84,36 @@ algebra::Expression ReadBuilder::sort_value(std::size_t column) {
 const ir::Variable* ReadBuilder::variable_of(const ir::Expression& expression) const {
   if (expression.op == Operator::group_key) return variable_of(query_.keys[expression.index]);
   return expression.op == Operator::variable ? &query_.variables[expression.index] : nullptr;
+}
+
+algebra::Expression ReadBuilder::nulls_first(algebra::Expression value,
+                                             const ir::Expression& expression) {
+  // Stored lists, parameters and the results of `collect` have no null elements.
+  if (!ir::is_shape(expression.type, columnar::Shape::list) || expression.operands.empty())
+    return value;
+  algebra::Expression out{.kind = AlgebraKind::comprehension, .slot = out_.add_slot()};
+  const algebra::Expression element = algebra::slot_value(out.slot);
+  algebra::Expression is_present =
+      algebra::unary(AlgebraKind::negation, algebra::unary(AlgebraKind::is_null, element));
+  out.operands = {std::move(value), algebra::literal(datum::Datum::boolean(true)),
+                  algebra::binary(AlgebraKind::list, std::move(is_present), element)};
+  return out;
+}
+
+// With `limit 0` no expression is evaluated, so none can fail.
+void ReadBuilder::skip_matches_if_zero(const ir::Expression& limit) {
+  if (limit.op == Operator::literal && limit.literal != Value(std::int64_t{0})) return;
+  algebra::Expression is_wanted =
+      algebra::binary(AlgebraKind::coalesce,
+                      algebra::compare(datum::Comparison::greater, builder_.value(limit),
+                                       algebra::literal(datum::Datum::integer(0))),
+                      algebra::literal(datum::Datum::boolean(true)));
+  if (auto* const match = std::get_if<algebra::Match>(&out_.relation.front().details)) {
+    match->conditions.push_back(std::move(is_wanted));
+  } else {
+    out_.relation.insert(out_.relation.begin(),
+                         algebra::Operator{algebra::Filter{{std::move(is_wanted)}}});
+  }
 }
 
 void ReadBuilder::add_groups() {
@@ -140,13 +174,14 @@ algebra::Sort ReadBuilder::sort() {
   bool is_total = query_.grouped;
   for (std::size_t i = 0; i < keys_.size(); ++i) {
     if (variable_of(query_.keys[i]) == nullptr) {
-      add_tie_breaker(algebra::slot_value(keys_[i]), nullptr, out);
+      add_tie_breaker(nulls_first(algebra::slot_value(keys_[i]), query_.keys[i]), nullptr, out);
     } else {
       is_total = false;
     }
   }
   for (std::size_t i = 0; !is_total && i < columns_.size(); ++i) {
-    add_tie_breaker(sort_value(i), variable_of(query_.columns[i].value), out);
+    const ir::Expression& column = query_.columns[i].value;
+    add_tie_breaker(nulls_first(sort_value(i), column), variable_of(column), out);
   }
   return out;
 }
@@ -205,6 +240,9 @@ algebra::Statement ReadBuilder::build() && {
   if (query_.limit)
     limit.count = row_count(*query_.limit, "limit", std::numeric_limits<std::int64_t>::max());
   if (limit.offset || limit.count) out_.relation.push_back({std::move(limit)});
+  if (query_.limit && !query_.grouped && builder_.failing_parts() > 0) {
+    skip_matches_if_zero(*query_.limit);
+  }
   add_outputs();
   return std::move(out_);
 }
