@@ -126,6 +126,9 @@ class [[nodiscard]] Error {
   Error prefixed(std::string_view context) const;
 
  private:
+  template <class T>
+  friend class Result;
+
   struct Body {
     ErrorCode code;
     std::string message;

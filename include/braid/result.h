@@ -87,22 +87,19 @@ class [[nodiscard]] Result {
     if (is_ok_) {
       std::construct_at(std::addressof(value_), std::forward<Other>(other).value_);
     } else {
-      std::construct_at(&error_, std::forward<Other>(other).error_);
+      error_ = std::forward<Other>(other).error_;
     }
   }
   void destroy() {
-    if (is_ok_) {
-      value_.~T();
-    } else {
-      error_.~Error();
-    }
+    if (is_ok_) value_.~T();
   }
 
-  // Not a std::variant: instantiating one for every T dominates the time to compile.
+  // Not a std::variant: instantiating one for every T takes a quarter of the time to compile. The
+  // error is outside the union because GCC 12 otherwise warns that it may be uninitialized.
   union {
     T value_;
-    Error error_;
   };
+  Error error_{nullptr};
   bool is_ok_;
 };
 
