@@ -53,4 +53,11 @@ Result<Datum> temporal_field(const Datum& value, std::string_view name) {
   return Datum::integer(static_cast<std::int64_t>(*number));
 }
 
+Datum as_utc_milliseconds(const Datum& value) {
+  if (!value.is(Type::date_time) || value.is_packed()) return value;
+  const temporal::Wide ns = moment_of(value).epoch_ns();
+  const auto ms = static_cast<std::int64_t>(ns / 1'000'000);
+  return temporal::Wide{ms} * 1'000'000 == ns ? Datum::packed(Type::date_time, ms) : value;
+}
+
 }  // namespace braid::datum

@@ -26,6 +26,9 @@ Result<Datum> from_temporal(Result<T> value) {
   return from_temporal(*std::move(value));
 }
 
+/// A date_time as the same instant in UTC, if that is a whole millisecond. Otherwise the value.
+Datum as_utc_milliseconds(const Datum& value);
+
 // Each requires a datum of a fitting type.
 temporal::Moment moment_of(const Datum& value);
 inline const temporal::Duration& duration_of(const Datum& value) {

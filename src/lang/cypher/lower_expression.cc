@@ -4,6 +4,7 @@
 
 #include "lang/cypher/lowerer.h"
 #include "lang/cypher/map_functions.h"
+#include "lang/cypher/stored_form.h"
 
 namespace braid::cypher {
 namespace {
@@ -172,7 +173,8 @@ Typed Lowerer::lower_access(const Term& term, const Scope& scope) {
               .at(term.span));
   }
   check(check_property(schema_, owner.type, term.name, term.span));
-  return {algebra::property(std::move(owner.value), term.name)};
+  return {algebra::property(std::move(owner.value), term.name),
+          property_type(schema_, owner.type, term.name)};
 }
 
 Typed Lowerer::lower_logic(Expression::Kind kind, const Term& term, const Scope& scope) {
@@ -182,29 +184,47 @@ Typed Lowerer::lower_logic(Expression::Kind kind, const Term& term, const Scope&
   return out;
 }
 
+void Lowerer::align_operands(Typed& left, Typed& right, SourceSpan span) {
+  if (left.type.stored.has_value() == right.type.stored.has_value()) return;
+  const columnar::ScalarKind kind = left.type.stored ? *left.type.stored : *right.type.stored;
+  Typed& other = left.type.stored ? right : left;
+  const bool is_date = kind == columnar::ScalarKind::date;
+  if (other.type.types == kString && (is_date || kind == columnar::ScalarKind::date_time)) {
+    fail("InvalidArgumentType",
+         "a " + std::string(name_of(kind)) +
+             " property cannot be compared with a String; convert the string with " +
+             (is_date ? "date()" : "datetime()"),
+         span);
+  }
+  other.value = in_stored_form(std::move(other.value), kind);
+}
+
 Typed Lowerer::lower_predicate(Expression::Kind kind, const Term& term, const Scope& scope) {
-  Typed out{algebra::unary(kind, lower(*term.operands[0], scope).value), {kBoolean}};
-  if (term.operands.size() == 1) return out;
+  Typed left = lower(*term.operands[0], scope);
+  if (term.operands.size() == 1) return {algebra::unary(kind, std::move(left.value)), {kBoolean}};
   Typed right = lower(*term.operands[1], scope);
-  if (kind == Expression::Kind::in_list) require(right.type, kList, "IN", term.operands[1]->span);
-  out.value.operands.push_back(std::move(right.value));
-  return out;
+  if (kind == Expression::Kind::in_list) {
+    require(right.type, kList, "IN", term.operands[1]->span);
+    align_operands(left, right, term.span);
+  }
+  return {algebra::binary(kind, std::move(left.value), std::move(right.value)), {kBoolean}};
 }
 
 Typed Lowerer::lower_comparison(const Term& term, const Scope& scope) {
   Expression chain{.kind = Expression::Kind::all_of};
   std::vector<algebra::Binding> shared;
-  Expression left = lower(*term.operands[0], scope).value;
+  Typed left = lower(*term.operands[0], scope);
   for (std::size_t index = 0; index < term.names.size(); ++index) {
-    Expression right = lower(*term.operands[index + 1], scope).value;
+    Typed right = lower(*term.operands[index + 1], scope);
     const bool is_shared = index + 1 < term.names.size();
-    if (is_shared && !is_repeatable(right)) {
+    if (is_shared && !is_repeatable(right.value)) {
       const Slot slot = statement_.add_slot();
-      shared.push_back({slot, std::exchange(right, algebra::slot_value(slot))});
+      shared.push_back({slot, std::exchange(right.value, algebra::slot_value(slot))});
     }
-    Expression first = std::exchange(left, is_shared ? right : Expression());
-    chain.operands.push_back(
-        algebra::compare(comparison_of(term.names[index]), std::move(first), std::move(right)));
+    Typed first = std::exchange(left, is_shared ? right : Typed());
+    align_operands(first, right, term.span);
+    chain.operands.push_back(algebra::compare(comparison_of(term.names[index]),
+                                              std::move(first.value), std::move(right.value)));
   }
   if (chain.operands.size() == 1) return {std::move(chain.operands[0]), {kBoolean}};
   for (algebra::Binding& binding : shared)

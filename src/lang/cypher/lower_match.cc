@@ -195,12 +195,18 @@ void Lowerer::add_filters(const ElementSyntax& element, const Variable& variable
     const Slot subject = is_list ? declare(element.variable, variable.type, inner) : variable.slot;
     const std::size_t first_read = reads_.size();
     reads_.push_back(variable.slot);
-    Expression test =
-        property == nullptr
-            ? lower_condition(term, inner)
-            : algebra::compare(datum::Comparison::equal,
-                               algebra::property(algebra::slot_value(subject), *property),
-                               lower(term, inner).value);
+    Expression test;
+    if (property == nullptr) {
+      test = lower_condition(term, inner);
+    } else {
+      Typed actual{algebra::property(algebra::slot_value(subject), *property),
+                   property_type(schema_, variable.type, *property)};
+      Typed wanted = lower(term, inner);
+      wanted.type.stored.reset();  // MERGE stores it in this property, wherever it comes from
+      align_operands(actual, wanted, term.span);
+      test = algebra::compare(datum::Comparison::equal, std::move(actual.value),
+                              std::move(wanted.value));
+    }
     test.span = term.span;
     add_condition(
         is_list ? for_each_edge(variable.slot, subject, std::move(test)) : std::move(test),

@@ -167,6 +167,8 @@ class Lowerer {
   Typed lower_map_projection(const Term& term, const Scope& scope);
   Typed lower_access(const Term& term, const Scope& scope);
   Typed lower_logic(Expression::Kind kind, const Term& term, const Scope& scope);
+  /// Prepares a value for its comparison with a typed property (stored_form.h).
+  void align_operands(Typed& left, Typed& right, SourceSpan span);
   Typed lower_predicate(Expression::Kind kind, const Term& term, const Scope& scope);
   Typed lower_comparison(const Term& term, const Scope& scope);
   Typed lower_case(const Term& term, const Scope& scope);

@@ -73,6 +73,19 @@ NameSet declared_properties(const schema::Schema& schema, const StaticType& owne
   return names;
 }
 
+StaticType property_type(const schema::Schema& schema, const StaticType& owner,
+                         std::string_view name) {
+  StaticType out;
+  if (schema.is_schemaless() || (owner.types & ~(kNode | kEdge)) != 0) return out;
+  for (const schema::RecordType* type : possible_types(schema, owner)) {
+    const schema::Property* property = type->property(name);
+    if (property == nullptr) continue;
+    if (out.stored && out.stored != property->type.kind) return {};
+    out.stored = property->type.kind;
+  }
+  return out;
+}
+
 Status check_label(const schema::Schema& schema, TypeSet owners, const Term& label) {
   if (schema.is_schemaless() || !possible_types(schema, {owners, kAnyType, &label}).empty())
     return Unit{};

@@ -17,6 +17,9 @@ using NameSet = std::set<std::string_view>;
 NameSet declared_labels(const schema::Schema& schema, TypeSet owners);
 NameSet declared_properties(const schema::Schema& schema, const StaticType& owner);
 
+StaticType property_type(const schema::Schema& schema, const StaticType& owner,
+                         std::string_view name);
+
 Status check_label(const schema::Schema& schema, TypeSet owners, const Term& label);
 /// Fails if the owner is known to be a node or edge, and none of its types has the property.
 Status check_property(const schema::Schema& schema, const StaticType& owner, std::string_view name,

@@ -5,10 +5,12 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "columnar/type.h"
 #include "functions/library.h"
 #include "lang/cypher/syntax.h"
 
@@ -42,6 +44,8 @@ struct StaticType {
   TypeSet elements = kAnyType;
   /// A label expression that the value, or each element, satisfies.
   const Term* labels = nullptr;
+  /// Set for a property of a typed graph, if all of its possible declarations agree on the kind.
+  std::optional<columnar::ScalarKind> stored = {};
 
   StaticType element() const {
     return types == kList ? StaticType{elements, kAnyType, labels} : StaticType{};

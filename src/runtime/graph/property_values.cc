@@ -6,6 +6,7 @@
 #include "columnar/number.h"
 #include "columnar/value_codec.h"
 #include "datum/convert.h"
+#include "datum/temporal.h"
 
 namespace braid::runtime {
 namespace {
@@ -15,18 +16,13 @@ Error invalid_property(std::string_view name, std::string message) {
       .with("field", std::string(name));
 }
 
-/// The same instant in UTC, if it is a whole millisecond. Other values are returned unchanged.
 Datum in_utc(const Datum& value) {
   if (value.is(Type::list)) {
     Datum::List elements;
     for (const Datum& element : value.elements()) elements.push_back(in_utc(element));
     return Datum::list(std::move(elements));
   }
-  if (!value.is(Type::date_time) || value.is_packed()) return value;
-  const auto ms = datum::temporal_field(value, "epochMillis");
-  const auto ns = datum::temporal_field(value, "nanosecond");
-  if (!ms || !ns || ns->bits() % 1'000'000 != 0) return value;
-  return Datum::packed(Type::date_time, ms->bits());
+  return datum::as_utc_milliseconds(value);
 }
 
 std::string_view remedy_for(const Datum& value, columnar::ScalarKind kind) {
