@@ -51,7 +51,7 @@ MATCH (t:Tag {name: 'Augustine_of_Hippo'})<-[:Post_hasTag]-(p:Post)-[:Post_hasTa
 RETURN o.name AS tag, count(*) AS posts ORDER BY posts DESC, tag LIMIT 10;
 
 // recent likes
-MATCH (p:Person {id: 2199023256077})<-[:Post_hasCreator]-(:Post)<-[l:likes_Post]-(f:Person)
+MATCH (p:Person {firstName: 'John'})<-[:Post_hasCreator]-(:Post)<-[l:likes_Post]-(f:Person)
 WHERE NOT EXISTS { MATCH (f)-[:knows]-(p) }
 RETURN f.id AS id, max(l.creationDate) AS latest ORDER BY latest DESC, id LIMIT 20;
 

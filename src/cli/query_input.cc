@@ -152,7 +152,7 @@ Error statement_error(const Error& error, const Context& context, const QueryInp
                       std::size_t i) {
   const Error hinted =
       with_parameter_hint(with_language_hint(error, context, input.language), context.arguments());
-  const Error placed = placed_in_script(hinted, input.statements[i]);
+  Error placed = placed_in_script(hinted, input.statements[i]);
   if (input.statements.size() == 1) return placed;
   if (placed.span()) return placed.with("statement", i + 1);
   return placed.with("statement", i + 1).at(input.statements[i]);

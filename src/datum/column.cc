@@ -2,6 +2,7 @@
 #include "datum/column.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace braid::datum {
 namespace {
@@ -20,6 +21,13 @@ Column Column::constant(Datum value) {
   Column out;
   out.push_back(std::move(value));
   out.stride_ = 0;
+  return out;
+}
+
+Column Column::sequence(Type type, std::int64_t first, std::size_t size) {
+  Column out(type, std::vector<std::int64_t>(size));
+  std::iota(out.bits_.begin(), out.bits_.end(), first);
+  out.is_sequence_ = true;
   return out;
 }
 

@@ -25,6 +25,10 @@ class Column {
   /// One value that stands for any number of rows.
   static Column constant(Datum value);
 
+  /// `first`, `first + 1`, and so on. Nothing may be appended to it.
+  static Column sequence(Type type, std::int64_t first, std::size_t size);
+
+  bool is_sequence() const { return is_sequence_; }
   bool is_constant() const { return stride_ == 0; }
   /// 0 for a constant, otherwise 1: row `i` is at `i * stride()`.
   std::size_t stride() const { return stride_; }
@@ -75,6 +79,7 @@ class Column {
 
   Type type_ = Type::null;
   std::uint8_t stride_ = 1;
+  bool is_sequence_ = false;
   std::vector<std::int64_t> bits_;
   std::vector<std::uint8_t> nulls_;
   std::vector<Datum> datums_;

@@ -40,6 +40,7 @@ bool integer_operation_fails(T a, T b, T& out) {
 
 /// A packed column of integers or reals as reals. `scratch` receives a converted column.
 const Column& real_column(const Column& column, Column& scratch) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): no caller passes a temporary
   if (column.packed_type() == Type::real) return column;
   if (column.is_constant()) return scratch = Column::constant(Datum::real(column[0].as_real()));
   std::vector<std::int64_t> bits(column.bits().begin(), column.bits().end());

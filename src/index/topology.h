@@ -58,6 +58,10 @@ class FragmentTopology {
     const std::uint32_t size = side.offsets[std::size_t{node} + 1] - begin;
     return {std::span(side.nodes).subspan(begin, size), std::span(side.edges).subspan(begin, size)};
   }
+  /// Where the range of each node begins, followed by where the last one ends.
+  std::span<const std::uint32_t> offsets(state::Direction direction) const {
+    return (direction == state::Direction::kOut ? out_ : in_).offsets;
+  }
   /// Whether two edges go the same way between the same nodes.
   bool has_parallel() const { return has_parallel_; }
   /// Whether an edge joins two rows of the same number.

@@ -187,10 +187,21 @@ class AccessChooser {
     if (is_selective || lookup.is_ordered || fixed > 0) offer(std::move(candidate));
   }
 
+  /// The runtime knows the values, and so chooses which of these indexes to read.
+  void add_other_equalities(Candidate& candidate) const {
+    IndexLookup& lookup = candidate.lookup;
+    for (const auto& [property, restriction] : restrictions_) {
+      if (restriction.equal.value == nullptr || property == lookup.properties.front()) continue;
+      lookup.properties.push_back(property);
+      lookup.equal.push_back(use(restriction.equal, candidate));
+    }
+  }
+
   void consider_automatic_indexes() {
     for (const auto& [property, restriction] : restrictions_) {
       if (property != kRowIdField && property != kElementIdField) consider_index({property}, false);
     }
+    if (best_ && !best_->lookup.equal.empty()) add_other_equalities(*best_);
     const auto node = pattern_.nodes.find(slot_);
     // A statement can add nodes to a label that is rare now, so a known value is the safer choice.
     if (node == pattern_.nodes.end() || (best_ && !best_->is_literal && is_point(*best_))) return;

@@ -56,7 +56,7 @@ void Batch::drop(std::span<const Slot> slots) {
 
 Batch Batch::gather(std::span<const std::uint32_t> rows, std::span<const Slot> without) const {
   Batch out{.size = rows.size(), .settled = settled};
-  out.columns.reserve(columns.size() + 2);
+  out.columns.reserve(columns.size() + 2);  // most operators add one or two
   const bool is_same = size == 1 && rows.size() == 1;
   for (const auto& [slot, values] : columns) {
     if (std::binary_search(without.begin(), without.end(), slot)) continue;

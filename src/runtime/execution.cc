@@ -9,6 +9,8 @@
 namespace braid::runtime {
 namespace {
 
+/// A row without its values, and the room that a growing result keeps for it.
+constexpr std::uint64_t kRowBytes = 96;
 /// next() returns fewer rows than a batch if they are larger than this.
 constexpr std::uint64_t kFetchedBytesMax = std::uint64_t{1} << 20U;
 
@@ -72,8 +74,7 @@ Status Execution::fetch(Rows& out) {
     for (const algebra::Statement::Output& output : plan_.outputs) {
       BRAID_ASSIGN(Value cell, cell_of((*batch_.column(output.slot))[batch_row_], context_.graph));
       if (output.convert) cell = output.convert(std::move(cell));
-      // With the row itself, and the room that a growing result keeps for it.
-      const std::uint64_t bytes = size_of(cell) + (row.empty() ? 96 : 0);
+      const std::uint64_t bytes = size_of(cell) + (row.empty() ? kRowBytes : 0);
       row.push_back(std::move(cell));
       total += bytes;
       BRAID_TRY(result_memory_.grow(bytes));
@@ -91,10 +92,12 @@ Result<Rows> Execution::next() {
 
 Result<Rows> Execution::collect() {
   Rows rows;
-  do {
+  for (std::uint64_t batches = 1;; ++batches) {
     BRAID_TRY(fetch(rows));
-  } while (batch_.size > 0);
-  return rows;
+    if (batch_.size == 0) return rows;
+    if (batches % kBatchesBetweenForecasts != 0 || context_.request.rows_max != 0) continue;
+    BRAID_TRY(pipeline_.check_room(kRowBytes + plan_.outputs.size() * sizeof(Value)));
+  }
 }
 
 Result<table::BuiltChanges> Execution::changes(table::MutationBuilder builder) {

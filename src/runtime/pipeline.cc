@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/pipeline.h"
 
+#include <algorithm>
+
 namespace braid::runtime {
 namespace {
 
@@ -42,11 +44,22 @@ Status Pipeline::count_input(Step& step, std::uint64_t bytes) {
   return memory_.resize(input_bytes_);
 }
 
+Status Pipeline::check_room(std::size_t position, std::size_t bytes_per_row) {
+  double rows = 0;
+  for (std::size_t at = source_; at < position && bytes_per_row > 0; ++at) {
+    rows = std::min(steps_[at].stage->rows_ahead(rows), 1e18);
+  }
+  return datum::Reservation(context_.budget)
+      .grow(static_cast<std::uint64_t>(std::min(rows * static_cast<double>(bytes_per_row), 1e18)));
+}
+
 Status Pipeline::push(std::size_t position, Batch batch) {
   Step& step = steps_[position];
   BRAID_TRY(context_.budget.poll());
   if (batch.size > 1) BRAID_TRY(count_input(step, batch.bytes()));
   BRAID_TRY(step.stage->push(std::move(batch)));
+  if (++step.batches % kBatchesBetweenForecasts == 0)
+    BRAID_TRY(check_room(position, step.stage->bytes_per_row()));
   if (position > 0 && !step.stage->is_satisfied()) return Unit{};
   source_ = position;
   return step.stage->finish();

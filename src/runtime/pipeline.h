@@ -9,6 +9,8 @@
 
 namespace braid::runtime {
 
+inline constexpr std::uint64_t kBatchesBetweenForecasts = 32;
+
 class Pipeline {
  public:
   /// The relation is planned, and outlives the pipeline.
@@ -18,6 +20,8 @@ class Pipeline {
   void start(Batch argument);
   /// An empty batch after the last.
   Result<Batch> next();
+  /// `resource_limit` if the rows that are certain to come cannot be kept at so many bytes each.
+  Status check_room(std::size_t bytes_per_row) { return check_room(steps_.size(), bytes_per_row); }
 
  private:
   struct Step {
@@ -25,8 +29,10 @@ class Pipeline {
     /// Null for a barrier.
     const Operator* op = nullptr;
     std::uint64_t input_bytes = 0;
+    std::uint64_t batches = 0;
   };
 
+  Status check_room(std::size_t position, std::size_t bytes_per_row);
   Status push(std::size_t position, Batch batch);
   Status count_input(Step& step, std::uint64_t bytes);
 

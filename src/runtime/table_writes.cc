@@ -161,7 +161,7 @@ Status WriteRun::insert(const std::string& fresh_id) {
     BRAID_ASSIGN(Value stored, storable(assignment, std::move(value)));
     row.assigned.emplace_back(assignment.property, std::move(stored));
   }
-  return builder_.insert_resolving_endpoints(std::move(row));
+  return builder_.insert_resolving_endpoints(row);
 }
 
 Status WriteRun::evaluate_candidates() {

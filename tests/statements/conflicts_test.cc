@@ -109,12 +109,29 @@ TEST(CypherRetry, TheSameRequestIsReplayedAndAnotherIsRefused) {
   EXPECT_EQ(run(graph, "MATCH (a) RETURN count(*)"), "[1]");
 }
 
-TEST(CypherWrites, MergeRefusesAValueThatWouldBeStoredAsAnother) {
-  Graph graph = *Graph::in_memory("node Event { at: DateTime?  size: F32? }");
-  EXPECT_EQ(run(graph, "MERGE (:Event {at: datetime('2020-01-01T10:00+01:00')})"), "type_error");
-  EXPECT_EQ(run(graph, "MERGE (:Event {size: 0.123456789123})"), "type_error");
-  for (int i = 0; i < 2; ++i) EXPECT_EQ(run(graph, "MERGE (:Event {size: 4.1})"), "");
-  EXPECT_EQ(run(graph, "MATCH (e) RETURN e.size"), "[4.1]");
+TEST(CypherWrites, AValueThatIsConvertedForStorageIsFoundAgain) {
+  Graph graph = *Graph::in_memory("node Event { at: DateTime @index  size: F32  total: F64 }");
+  const std::string given = "WITH datetime('2020-01-01T10:00+01:00') AS t, 0.123456789123 AS s ";
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_EQ(run(graph, given + "MERGE (:Event {at: t, size: s, total: 9007199254740993})"), "");
+  }
+  EXPECT_EQ(run(graph,
+                given + "MATCH (e) RETURN e.at = t, e.at < t, t <= e.at, e.size IN [s], e.at.hour"),
+            "[true,false,true,true,9]");
+  EXPECT_EQ(run(graph, "MATCH (e) WHERE e.at > '2019-01-01' RETURN e"), "type_error");
+}
+
+TEST(CypherWrites, MergeOnSeveralPropertiesUsesTheSelectiveOne) {
+  Graph graph = *Graph::in_memory("schemaless");
+  const auto rows_found = [&graph](int first) {
+    const std::string plan = run(graph,
+                                 "PROFILE UNWIND range($first, $first + 299) AS i "
+                                 "MERGE (:User {a: 1, id: i, z: 1})",
+                                 {{"first", first}});
+    return std::stoi(plan.substr(plan.find("  ", plan.find("by index"))));
+  };
+  EXPECT_EQ(rows_found(1), 0);
+  EXPECT_EQ(rows_found(201), 100);
 }
 
 TEST(CypherWrites, APropertyDoesNotHideTheTypeOfItsEdge) {

@@ -104,6 +104,20 @@ TEST(CypherLimits, EveryOperatorThatKeepsRowsMeetsTheMemoryLimit) {
   }
 }
 
+TEST(CypherLimits, AProductThatCannotFitIsRefusedBeforeItFillsTheMemory) {
+  Graph graph = *Graph::in_memory("schemaless");
+  ASSERT_EQ(run(graph, "UNWIND range(1, 500) AS k CREATE ({k: k})"), "");
+  auto options = in_cypher<MutateOptions>();
+  options.memory_bytes_max = 1 << 30;
+  for (const char* text :
+       {"MATCH (a), (b), (c), (d) RETURN d.k", "MATCH (a), (b), (c), (d) CREATE ()",
+        "UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b RETURN a ORDER BY b"}) {
+    const auto result = graph.execute(text, {}, options);
+    ASSERT_EQ(code_of(result), ErrorCode::resource_limit) << text;
+    EXPECT_GT(std::stod(*result.error().detail("actual")), 100e9) << text;
+  }
+}
+
 TEST(CypherIndexes, LookupsRangesAndOrderedReadsScanNothing) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"a.owner = 'o77' RETURN a.k", "[77]"},

@@ -40,8 +40,14 @@ Status EdgeReader::count_lookups(Route& route, std::size_t lookups) {
   return Unit{};
 }
 
-Status EdgeReader::expect(std::size_t nodes) {
-  for (Route& route : routes_) BRAID_TRY(count_lookups(route, nodes));
+Status EdgeReader::expect(std::size_t nodes, double estimated_edges) {
+  // Finding the edges of a node costs several lookups. An estimate is trusted only once many nodes
+  // have arrived, because a filter or a limit may leave few.
+  constexpr std::size_t kLookupsPerNode = 4;
+  constexpr std::size_t kManyNodes = 128;
+  std::size_t lookups = kLookupsPerNode * nodes;
+  if (nodes >= kManyNodes) lookups += static_cast<std::size_t>(std::min(estimated_edges, 1e12));
+  for (Route& route : routes_) BRAID_TRY(count_lookups(route, lookups));
   return Unit{};
 }
 

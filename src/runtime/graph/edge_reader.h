@@ -24,8 +24,9 @@ class EdgeReader {
   EdgeReader(GraphView& graph, std::span<const TableId> tables, algebra::Direction direction,
              std::span<const std::string> types);
 
-  /// Announces that the edges of so many nodes are about to be read.
-  Status expect(std::size_t nodes);
+  /// Announces that the edges of so many nodes are about to be read, and how many edges the
+  /// plan expects in all.
+  Status expect(std::size_t nodes, double estimated_edges);
   /// Appends the edges of `node`; only those that lead to `end`, unless that is kNoElement.
   Status append(Element node, Element end, std::vector<Hop>& out);
 

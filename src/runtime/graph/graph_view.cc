@@ -66,7 +66,7 @@ Result<Column> GraphView::property(const Column& elements, std::string_view name
         position = reader->type().property_index(name);
       }
       if (i == 0 && position && elements.nulls().empty()) {
-        BRAID_ASSIGN(auto packed, reader->packed_property(*position, bits));
+        BRAID_ASSIGN(auto packed, reader->packed_property(*position, elements));
         if (packed) return *std::move(packed);
       }
       if (position) {

@@ -106,6 +106,23 @@ Status RowFinder::add_changed(const std::vector<std::string>& properties,
   return Unit{};
 }
 
+Result<index::Lookup> RowFinder::most_selective(const index::Lookup& all) {
+  constexpr std::uint64_t kFewRows = 4;
+  const auto only = [&all](std::size_t member) {
+    return index::Lookup{all.table, false, {all.properties[member]}, {all.equal[member]}};
+  };
+  if (std::exchange(rows_read_, 0) <= kFewRows && member_) return only(*member_);
+  const Source& source = graph_.context().source;
+  std::uint64_t fewest = UINT64_MAX;
+  for (std::size_t member = 0; member < all.equal.size() && fewest > 1; ++member) {
+    BRAID_ASSIGN(const std::uint64_t rows,
+                 index::estimate(source.image, only(member), source.indexes));
+    if (rows < fewest) member_ = member;
+    fewest = std::min(fewest, rows);
+  }
+  return only(*member_);
+}
+
 Status RowFinder::start(const Probe& probe) {
   stop();
   ReadContext& context = graph_.context();
@@ -118,8 +135,11 @@ Status RowFinder::start(const Probe& probe) {
     const Datum value = Datum::view(*id);
     return context.reads ? add_changed({kIdProperty}, {&value, 1}) : Unit{};
   }
-  const std::optional<index::Lookup> request = to_lookup(lookup_, probe);
+  std::optional<index::Lookup> request = to_lookup(lookup_, probe);
   if (!request) return Unit{};
+  if (table_.type().is_schemaless && probe.equal.size() > 1) {
+    BRAID_ASSIGN(request, most_selective(*request));
+  }
   ++context.counters.keys_looked_up;
   BRAID_ASSIGN(cursor_, index::open(context.source.image, *request, context.source.indexes));
   if (!context.reads) return Unit{};
@@ -137,6 +157,7 @@ Result<Element> RowFinder::next() {
   while (cursor_ != nullptr) {
     BRAID_ASSIGN(const auto match, cursor_->next());
     if (!match) break;
+    ++rows_read_;
     if (auto& reads = graph_.context().reads) reads->add_row(lookup_.table, match->id);
     BRAID_ASSIGN(const Element row, table_.adopt(match->id, &match->pointer));
     if (graph_.changes().find(row) == nullptr) return row;

@@ -37,12 +37,16 @@ class RowFinder {
   void stop();
 
  private:
+  /// A schemaless graph has one index for each property. A choice is kept while it finds few rows.
+  Result<index::Lookup> most_selective(const index::Lookup& all);
   Status add_changed(const std::vector<std::string>& properties, std::span<const Datum> values);
 
   GraphView& graph_;
   const algebra::IndexLookup& lookup_;
   TableReader& table_;
   std::unique_ptr<index::Cursor> cursor_;
+  std::optional<std::size_t> member_;
+  std::uint64_t rows_read_ = 0;
   /// In reverse order.
   std::vector<Element> waiting_;
 };

@@ -85,10 +85,10 @@ class Stager {
       if (!stored) return Unit{};
     }
     return Error(ErrorCode::key_conflict,
-                 fmt::format("{} \"{}\" already exists; MERGE on its key alone, then SET the other "
-                             "properties",
-                             row.type->name, id),
-                 {{"type", row.type->name}, {"id", id}});
+                 fmt::format("{} \"{}\" already exists", row.type->name, id),
+                 {{"type", row.type->name},
+                  {"id", id},
+                  {"remedy", "MERGE on the key alone, then SET the other properties"}});
   }
 
   Status write(std::size_t position) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/graph/stored_row.h"
 
+#include <numeric>
+
 #include "columnar/arrow/property_column.h"
 #include "columnar/document.h"
 #include "schema/schemaless.h"
@@ -141,6 +143,19 @@ Type packed_type_of(const columnar::PropertyType& type, datum::F32As f32_as) {
     case ScalarKind::date_time: return Type::date_time;
     default: return Type::null;
   }
+}
+
+std::vector<std::int64_t> packed_range(const arrow::Array& array, std::size_t offset,
+                                       std::size_t size) {
+  const auto widened = [&](auto values) {
+    return std::vector<std::int64_t>(values.data() + offset, values.data() + offset + size);
+  };
+  if (arrow::holds<std::int32_t>(array.type().id())) return widened(array.values<std::int32_t>());
+  if (arrow::holds<std::int64_t>(array.type().id())) return widened(array.values<std::int64_t>());
+  std::vector<std::int64_t> out(size);
+  std::iota(out.begin(), out.end(), static_cast<Element>(offset));
+  copy_packed(array, 0, out, out.data());
+  return out;
 }
 
 void copy_packed(const arrow::Array& array, Element first, std::span<const Element> rows,

@@ -69,13 +69,14 @@ Result<const table::NumberedRows*> TableReader::numbered() {
   if (!rows) return context_.gave_up(type_->id, rows.error());
   rows_ = *std::move(rows);
   if (locals_ == nullptr || locals_->by_id.empty()) return rows_.get();
-  has_alias_.resize(rows_->end());
+  aliases_.assign(rows_->end(), table::kNoRow);
+  numbers_.assign(locals_->rows.size(), table::kNoRow);
   for (const auto& [id, element] : locals_->by_id) {
-    Local& entry = local(element);
-    entry.number = locate(id, entry.pointer ? &*entry.pointer : nullptr);
-    if (entry.number == table::kNoRow) return missing_row(id);
-    has_alias_[entry.number] = true;
-    locals_->aliases.emplace(entry.number, element);
+    const Local& entry = local(element);
+    const table::RowNumber number = locate(id, entry.pointer ? &*entry.pointer : nullptr);
+    if (number == table::kNoRow) return missing_row(id);
+    aliases_[number] = row_number(element);
+    numbers_[row_number(element)] = number;
   }
   return rows_.get();
 }
@@ -183,9 +184,19 @@ Result<StoredRow> TableReader::row(Element element) {
 }
 
 Result<std::optional<Column>> TableReader::packed_property(std::size_t position,
-                                                           std::span<const Element> elements) {
+                                                           const Column& column) {
+  const std::span<const Element> elements = column.bits();
   const Type type = packed_type_of(type_->properties[position].type, context_.f32_as);
   if (type == Type::null || rows_ == nullptr || context_.reads) return std::nullopt;
+  if (column.is_sequence() && rows_->deltas().empty()) {
+    const table::RowBlock& block = block_of(row_number(elements.front()));
+    const std::size_t offset = row_number(elements.front()) - block.first;
+    const columnar::arrow::Array* const array = block.columns.properties[position];
+    if (offset + elements.size() <= block.rows && array != nullptr && array->null_count() == 0) {
+      BRAID_TRY(block.check_values(position));
+      return Column(type, packed_range(*array, offset, elements.size()));
+    }
+  }
   std::vector<std::int64_t> bits(elements.size());
   std::vector<std::uint8_t> nulls;
   const auto set_null = [&](std::size_t at) {

@@ -58,13 +58,14 @@ class TableReader {
   /// Switches to numbered rows.
   Result<const table::NumberedRows*> numbered();
   /// Whether element_of() is ever more than `first() + row`.
-  bool has_aliases() const { return !has_alias_.empty(); }
-  // These two require numbered(). A new row has table::kNoRow.
+  bool has_aliases() const { return !aliases_.empty(); }
+  // These two require numbered(), and a committed row.
   Element element_of(table::RowNumber row) const {
-    return has_aliases() && has_alias_[row] ? locals_->aliases.at(row) : first_ + row;
+    return first_ +
+           (has_aliases() && aliases_[row] != table::kNoRow ? kLocalBit + aliases_[row] : row);
   }
   table::RowNumber number_of(Element element) const {
-    return (element & kLocalBit) == 0 ? row_number(element) : local(element).number;
+    return (element & kLocalBit) == 0 ? row_number(element) : numbers_[row_number(element)];
   }
 
   /// kNoElement if there is no such row.
@@ -77,21 +78,18 @@ class TableReader {
   std::string_view id(Element element) const;
   Result<StoredRow> row(Element element);
   /// A property of a typed table for many rows. Nothing unless it can be copied from fragments.
-  Result<std::optional<Column>> packed_property(std::size_t position,
-                                                std::span<const Element> elements);
+  Result<std::optional<Column>> packed_property(std::size_t position, const Column& column);
 
  private:
   struct Local {
     std::optional<std::string> id;
     std::optional<table::RowPointer> pointer;
-    table::RowNumber number = table::kNoRow;
     StoredRow row;
     std::unique_ptr<table::RowImage> image;
   };
   struct Locals {
     std::deque<Local> rows;
     std::unordered_map<std::string_view, Element> by_id;
-    std::unordered_map<table::RowNumber, Element> aliases;
     std::map<std::pair<const table::Fragment*, std::size_t>, table::RowBlock> blocks;
   };
 
@@ -108,7 +106,9 @@ class TableReader {
   std::shared_ptr<const table::NumberedRows> rows_;
   const table::RowBlock* last_block_ = nullptr;
   std::unique_ptr<Locals> locals_;
-  std::vector<bool> has_alias_;
+  /// For the rows found before the switch: the local number by row number, and the reverse.
+  std::vector<table::RowNumber> aliases_;
+  std::vector<table::RowNumber> numbers_;
   LookupMeter meter_;
   datum::Reservation memory_;
 };

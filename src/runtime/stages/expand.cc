@@ -7,6 +7,10 @@
 namespace braid::runtime {
 namespace {
 
+void add_offset(std::span<const table::RowNumber> rows, Element offset, Element* out) {
+  for (const table::RowNumber row : rows) *out++ = offset + row;
+}
+
 class ExpandStage final : public RowExpander {
  public:
   ExpandStage(Context& context, const Operator& op)
@@ -29,12 +33,12 @@ class ExpandStage final : public RowExpander {
     edges_.clear();
     taken_ = 0;
     starts_ = input_.column(expand_.pattern.from).get();
-    BRAID_TRY(reader_.expect(input_.size));
+    BRAID_TRY(reader_.expect(input_.size, op_.estimated_rows));
     direct_ = reader_.direct();
     const index::FragmentTopology* const topology = direct_.topology;
     if (topology == nullptr) return Unit{};
-    const bool may_repeat = !expand_.distinct_from.empty();
-    checks_repeats_ = may_repeat && (!expand_.repeats_only_loops || topology->has_loops());
+    checks_repeats_ =
+        !expand_.distinct_from.empty() && (!expand_.repeats_only_loops || topology->has_loops());
     const auto holds = [](const Column& column, Type type) {
       return column.packed_type() == type && column.nulls().empty() && !column.is_constant();
     };
@@ -96,6 +100,10 @@ class ExpandStage final : public RowExpander {
       out.set(pattern.slot, Column::constant(Datum::integer(1)));
   }
 
+  bool may_repeat(Element start) const {
+    return !expand_.repeats_only_loops || direct_.topology->has_loop(row_number(start));
+  }
+
   bool is_repeated(table::RowNumber edge, std::size_t row) const {
     bool is_same = false;
     for (const Element* edges : earlier_) is_same = is_same || edges[row] == direct_.edges + edge;
@@ -114,7 +122,8 @@ class ExpandStage final : public RowExpander {
       size += nodes.size();
     }
     size = std::min(size - taken_, context_.batch_rows());
-    Selection parents(size);
+    const bool has_parents = needs_parents();
+    Selection parents(has_parents ? size : 0);
     nodes_.resize(size);
     edges_.resize(needs_edges_ ? size : 0);
     std::size_t made = 0;
@@ -122,58 +131,72 @@ class ExpandStage final : public RowExpander {
       if (input_.is_settled(row_)) continue;
       const auto range = direct_.range(starts[row_]);
       const auto parent = static_cast<std::uint32_t>(row_);
-      const Element far = direct_.far;
+      const auto copy = [&](std::size_t from, std::size_t count) {
+        add_offset(range.nodes.subspan(from, count), direct_.far, nodes_.data() + made);
+        if (needs_edges_)
+          add_offset(range.edges.subspan(from, count), direct_.edges, edges_.data() + made);
+        if (has_parents) std::fill_n(parents.data() + made, count, parent);
+        made += count;
+      };
       std::size_t at = taken_;
+      if (!checks_repeats_ || !may_repeat(starts[row_])) {
+        const std::size_t count = std::min(range.nodes.size() - at, size - made);
+        copy(at, count);
+        at += count;
+      }
       for (; at < range.nodes.size() && made < size; ++at) {
-        if (checks_repeats_ && is_repeated(range.edges[at], parent)) continue;
-        if (needs_edges_) edges_[made] = direct_.edges + range.edges[at];
-        nodes_[made] = far + range.nodes[at];
-        parents[made++] = parent;
+        if (!is_repeated(range.edges[at], parent)) copy(at, 1);
       }
       taken_ = at;
       if (at < range.nodes.size()) break;
     }
     context_.counters().nodes_expanded += row_ - first;
     context_.counters().edges_followed += made;
-    parents.resize(made);
+    parents.resize(has_parents ? made : 0);
     nodes_.resize(made);
     edges_.resize(needs_edges_ ? made : 0);
-    Batch out = extend(parents);
+    Batch out = has_parents ? extend(parents) : Batch{made};
     attach(out);
     return out;
   }
 
-  void count_ranges(std::span<std::int64_t> counts) {
+  /// Returns false only if no count is 0.
+  bool count_ranges(std::span<std::int64_t> counts) {
     const EdgeReader::Direct direct = direct_;
     const std::span<const Element> starts = starts_->bits();
+    const std::span<const std::uint32_t> offsets = direct.topology->offsets(direct.direction);
+    const std::size_t nodes = offsets.empty() ? 0 : offsets.size() - 1;
     std::uint64_t total = 0;
+    std::int64_t signs = 0;
     for (std::size_t row = 0; row < starts.size(); ++row) {
-      const std::size_t size = direct.range(starts[row]).edges.size();
-      counts[row] = static_cast<std::int64_t>(size);
+      const auto node = static_cast<std::size_t>(starts[row] - direct.near);
+      const std::uint32_t size = node < nodes ? offsets[node + 1] - offsets[node] : 0;
+      counts[row] = size;
       total += size;
+      signs |= std::int64_t{size} - 1;
     }
     context_.counters().nodes_expanded += starts.size();
     context_.counters().edges_followed += total;
     for (const Element* earlier : earlier_) {
       for (std::size_t row = 0; row < starts.size(); ++row) {
         if (table_position(earlier[row]) != table_position(direct.edges)) continue;
-        if (expand_.repeats_only_loops && !direct.topology->has_loop(row_number(starts[row])))
-          continue;
+        if (!may_repeat(starts[row])) continue;
         const auto edges = direct.range(starts[row]).edges;
         counts[row] -= std::count(edges.begin(), edges.end(), row_number(earlier[row]));
       }
     }
+    return signs < 0 || !earlier_.empty();
   }
 
   Result<Batch> count() {
     std::vector<std::int64_t> counts(input_.size);
-    if (direct_.topology != nullptr) count_ranges(counts);
+    const bool may_have_zeros = direct_.topology == nullptr || count_ranges(counts);
     for (std::size_t row = 0; direct_.topology == nullptr && row < input_.size; ++row) {
       if (input_.is_settled(row)) continue;
       BRAID_TRY(start(row));
       counts[row] = static_cast<std::int64_t>(hops_.size());
     }
-    if (std::find(counts.begin(), counts.end(), 0) != counts.end()) {
+    if (may_have_zeros && std::find(counts.begin(), counts.end(), 0) != counts.end()) {
       Selection matched = positions(0, counts.size());
       std::erase_if(matched, [&](std::uint32_t row) { return counts[row] == 0; });
       std::erase(counts, 0);

@@ -13,6 +13,22 @@ namespace {
 /// Stands for this count and all larger ones.
 constexpr std::int64_t kUncountable = INT64_MAX;
 
+std::int64_t plus(std::int64_t count, std::int64_t more) {
+  return __builtin_add_overflow(count, more, &count) ? kUncountable : count;
+}
+
+std::int64_t total_of(std::span<const std::int64_t> counts) {
+  // Counts of 32 bits cannot overflow within a batch, and a loop without checks is vectorised.
+  std::uint64_t total = 0;
+  std::int64_t any_bits = 0;
+  for (const std::int64_t count : counts) {
+    total += static_cast<std::uint64_t>(count);
+    any_bits |= count;
+  }
+  if (any_bits <= UINT32_MAX) return static_cast<std::int64_t>(total);
+  return std::accumulate(counts.begin(), counts.end(), std::int64_t{0}, plus);
+}
+
 /// One aggregate call, for all groups.
 class CallState {
  public:
@@ -67,16 +83,12 @@ class CallState {
                     std::size_t group_count, const Column* weights) {
     if (accumulator_) return located(accumulator_->add(arguments, groups, group_count), call_.span);
     counts_.resize(group_count);
-    const auto plus = [](std::int64_t count, std::int64_t more) {
-      return __builtin_add_overflow(count, more, &count) ? kUncountable : count;
-    };
     if (weights == nullptr && group_count == 1) {
       counts_[0] += static_cast<std::int64_t>(groups.size());
     } else if (weights == nullptr) {
       for (const std::uint32_t group : groups) ++counts_[group];
     } else if (group_count == 1) {
-      counts_[0] =
-          std::accumulate(weights->bits().begin(), weights->bits().end(), counts_[0], plus);
+      counts_[0] = plus(counts_[0], total_of(weights->bits()));
     } else {
       for (std::size_t row = 0; row < groups.size(); ++row) {
         counts_[groups[row]] = plus(counts_[groups[row]], weights->bits()[row]);

@@ -17,6 +17,11 @@ class HashJoinStage final : public RowExpander {
         rows_(context.budget),
         groups_(context.budget) {}
 
+  double rows_ahead(double more_input) const override {
+    return join_.left_keys.empty() ? (more_input + rows_left()) * static_cast<double>(rows_.size())
+                                   : 0;
+  }
+
  private:
   static constexpr std::uint32_t kEnd = GroupTable::kAbsent;
 

@@ -84,7 +84,7 @@ class PathSearch : public RowExpander {
   Status prepare() final {
     nodes_.clear();
     paths_ = {};
-    return reader_.expect(input_.size);
+    return reader_.expect(input_.size, pattern_.hops_max > 3 ? 0 : op_.estimated_rows);
   }
 
   void attach(Batch& out) final {

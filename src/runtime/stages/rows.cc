@@ -44,11 +44,24 @@ class ProjectStage final : public Stage {
     input_ = std::move(batch);
     return Unit{};
   }
+  double rows_ahead(double more_input) const override { return more_input; }
 };
 
 class UnwindStage final : public RowExpander {
  public:
   using RowExpander::RowExpander;
+
+  double rows_ahead(double more_input) const override {
+    if (!list_.is(Type::list)) return 0;
+    const Expression& list = details<algebra::Unwind>().list.value;
+    const bool is_fixed = algebra::slots_of(list).empty() && !algebra::is_volatile(list);
+    double rows = is_fixed ? more_input * static_cast<double>(list_.elements().size()) : 0;
+    for (std::size_t row = row_ + 1; row < input_.size; ++row) {
+      const Datum later = (*lists_)[row];
+      if (later.is(Type::list)) rows += static_cast<double>(later.elements().size());
+    }
+    return rows + static_cast<double>(left_.size());
+  }
 
  private:
   Status prepare() override {

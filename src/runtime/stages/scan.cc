@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Scan and IndexLookup.
-#include <numeric>
 #include <unordered_set>
 
 #include "runtime/graph/row_finder.h"
@@ -13,9 +12,27 @@ class ScanStage final : public RowExpander {
  public:
   using RowExpander::RowExpander;
 
+  double rows_ahead(double /*more_input*/) const override {
+    return row_ < input_.size && live_rows_ > stored_ ? static_cast<double>(live_rows_ - stored_)
+                                                      : 0;
+  }
+
+  Result<Batch> next() override {
+    const std::size_t size = context_.batch_rows();
+    if (row_ >= input_.size || stored_ + size > plain_end_ || input_.is_settled(row_))
+      return RowExpander::next();
+    Batch out =
+        needs_parents() ? extend(Selection(size, static_cast<std::uint32_t>(row_))) : Batch{size};
+    out.set(details<algebra::Scan>().slot, Column::sequence(type_, first_ + stored_, size));
+    stored_ += static_cast<table::RowNumber>(size);
+    context_.counters().rows_scanned += size;
+    return out;
+  }
+
  private:
   Status prepare() override {
     found_.clear();
+    plain_end_ = 0;
     return Unit{};
   }
   Status start(std::size_t /*row*/) override {
@@ -40,14 +57,10 @@ class ScanStage final : public RowExpander {
     BRAID_ASSIGN(const table::NumberedRows* const rows, table.numbered());
     if (auto& reads = context_.graph.context().reads) reads->add_table(table.type().id);
     Changes& changes = context_.graph.changes();
-    if (rows->is_plain() && !table.has_aliases() && changes.drafts.empty()) {
-      const std::size_t count = std::min<std::size_t>(size - found_.size(), rows->end() - stored_);
-      found_.resize(found_.size() + count);
-      std::iota(found_.end() - static_cast<std::ptrdiff_t>(count), found_.end(),
-                table.first() + stored_);
-      stored_ += static_cast<table::RowNumber>(count);
-      return Unit{};
-    }
+    plain_end_ =
+        rows->is_plain() && !table.has_aliases() && changes.drafts.empty() ? rows->end() : 0;
+    first_ = table.first();
+    live_rows_ = changes.drafts.empty() ? rows->count() : 0;
     const auto add = [&](Element element) {
       if (!changes.is_deleted(element)) found_.push_back(element);
     };
@@ -67,6 +80,10 @@ class ScanStage final : public RowExpander {
   std::size_t table_ = 0;
   table::RowNumber stored_ = 0;
   std::size_t created_ = 0;
+  /// The current table's elements are consecutive from `first_` up to this row.
+  table::RowNumber plain_end_ = 0;
+  Element first_ = 0;
+  std::uint64_t live_rows_ = 0;
   Type type_ = Type::node;
   std::vector<Element> found_;
 };

@@ -67,6 +67,9 @@ class SortStage final : public Stage {
     return is_due ? prune() : Unit{};
   }
 
+  std::size_t bytes_per_row() const override {
+    return wanted_ < INT64_MAX ? 0 : sizeof(std::int64_t) * (1 + sort_.keys.size());
+  }
   bool is_satisfied() const override { return is_satisfied_; }
 
   Status finish() override {

@@ -9,6 +9,12 @@ bool Stage::is_needed(Slot slot) const {
   return !std::binary_search(op_.dropped.begin(), op_.dropped.end(), slot);
 }
 
+bool Stage::needs_parents() const {
+  return !input_.origins.empty() ||
+         std::any_of(input_.columns.begin(), input_.columns.end(),
+                     [this](const auto& entry) { return is_needed(entry.first); });
+}
+
 Status RowExpander::push(Batch batch) {
   input_ = std::move(batch);
   row_ = 0;

@@ -32,12 +32,20 @@ class Stage {
   /// Whether more input cannot change the output.
   virtual bool is_satisfied() const { return false; }
 
+  // Lower bounds, with which a query that cannot fit fails before it fills the memory.
+  /// The rows that it has yet to return, if at least `more_input` rows are still to come.
+  virtual double rows_ahead(double /*more_input*/) const { return 0; }
+  /// The memory that it keeps for each input row.
+  virtual std::size_t bytes_per_row() const { return 0; }
+
  protected:
   template <class Details>
   const Details& details() const {
     return *algebra::as<Details>(op_);
   }
   bool is_needed(Slot slot) const;
+  /// Whether extend() has anything to copy.
+  bool needs_parents() const;
   /// These rows of `input_`, without the columns that no later operator needs.
   Batch extend(const Selection& rows) const { return input_.gather(rows, op_.dropped); }
 
@@ -61,6 +69,11 @@ class RowExpander : public Stage {
   virtual Result<std::size_t> produce(std::size_t room) = 0;
   /// Moves the columns of the rows that were made to the batch.
   virtual void attach(Batch& out) = 0;
+
+  /// The input rows after the current one.
+  double rows_left() const {
+    return row_ < input_.size ? static_cast<double>(input_.size - row_ - 1) : 0;
+  }
 
   /// Set by stages whose rows are costly: batches start small, in case a limit needs only few.
   bool starts_small_ = false;

@@ -21,9 +21,10 @@ class BarrierStage final : public Stage {
   }
   Status push(Batch batch) override {
     const Batch& kept = batches_.emplace_back(std::move(batch));
-    // Rows without columns count too, since each is about to cause a write.
-    return memory_.grow(sizeof(Batch) + kept.bytes() + 64 * kept.size);
+    return memory_.grow(sizeof(Batch) + kept.bytes() + bytes_per_row() * kept.size);
   }
+  // Rows without columns count too, since each is about to cause a write.
+  std::size_t bytes_per_row() const override { return 64; }
   Status finish() override {
     is_open_ = true;
     return Unit{};
@@ -88,14 +89,6 @@ class CreateStage final : public Stage {
                                         name));
       }
       BRAID_TRY(context_.writer->set_property(element, name, value));
-      if (!details<algebra::Create>().rejects_nulls) continue;
-      BRAID_ASSIGN(const Datum stored, context_.graph.property(element, name));
-      if (datum::order(stored, value) == 0) continue;
-      return datum::fault("SemanticError", "MergeReadOwnWrites",
-                          fmt::format("MERGE can never match the property {}, because its type "
-                                      "rounds this number or converts this time to UTC; give the "
-                                      "value as it is stored",
-                                      name));
     }
     return Unit{};
   }
