@@ -3,31 +3,44 @@
 
 namespace braid::optimizer {
 
-void project_after_limits(Relation& relation) {
-  for (std::size_t limit = 0; limit < relation.size(); ++limit) {
-    if (!algebra::is<algebra::Limit>(relation[limit])) continue;
-    SlotSet needed;
-    algebra::Project late;
-    for (std::size_t at = limit; at-- > 0;) {
-      if (algebra::is<algebra::Sort>(relation[at])) {
-        algebra::add_slots(relation[at], needed);
-        continue;
-      }
-      auto* const project = as<algebra::Project>(relation[at]);
-      if (project == nullptr) break;
-      std::vector<algebra::Binding> early;
-      for (auto each = project->bindings.rbegin(); each != project->bindings.rend(); ++each) {
-        const bool stays = needed.contains(each->slot) || algebra::can_fail(each->value);
-        if (stays) algebra::add_slots(each->value, needed);
-        (stays ? early : late.bindings).push_back(std::move(*each));
-      }
-      std::reverse(early.begin(), early.end());
-      project->bindings = std::move(early);
+namespace {
+
+/// Takes the bindings that can wait from the projections at the end of these operators.
+algebra::Project take_late_bindings(std::span<Operator> before) {
+  SlotSet needed;
+  algebra::Project late;
+  for (auto op = before.rbegin(); op != before.rend(); ++op) {
+    if (algebra::is<algebra::Sort>(*op)) {
+      algebra::add_slots(*op, needed);
+      continue;
     }
-    std::reverse(late.bindings.begin(), late.bindings.end());
-    relation.insert(relation.begin() + static_cast<std::ptrdiff_t>(limit) + 1,
-                    Operator{std::move(late)});
+    auto* const project = as<algebra::Project>(*op);
+    if (project == nullptr) break;
+    std::vector<algebra::Binding> early;
+    for (auto each = project->bindings.rbegin(); each != project->bindings.rend(); ++each) {
+      const bool stays = needed.contains(each->slot) || algebra::can_fail(each->value);
+      if (stays) algebra::add_slots(each->value, needed);
+      (stays ? early : late.bindings).push_back(std::move(*each));
+    }
+    std::reverse(early.begin(), early.end());
+    project->bindings = std::move(early);
   }
+  std::reverse(late.bindings.begin(), late.bindings.end());
+  return late;
+}
+
+}  // namespace
+
+void project_after_limits(Relation& relation) {
+  Relation out;
+  std::size_t settled = 0;  // a binding moves only once
+  for (Operator& op : relation) {
+    out.push_back(std::move(op));
+    if (!algebra::is<algebra::Limit>(out.back())) continue;
+    out.push_back({take_late_bindings(std::span(out).subspan(settled, out.size() - 1 - settled))});
+    settled = out.size();
+  }
+  relation = std::move(out);
   std::erase_if(relation, [](const Operator& op) {
     const auto* const project = as<algebra::Project>(op);
     return project != nullptr && project->bindings.empty();

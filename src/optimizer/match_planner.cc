@@ -66,6 +66,7 @@ class PartialPlan {
   std::vector<AccessPath> starts(const WantedOrder* order) const;
   double rows_after_filters(const AccessPath& path) const;
   void start(AccessPath path);
+  bool prefers_hash_join(const AccessPath& path) const;
   Status start_or_join();
   Status join(Slot member);
   Status complete();
@@ -206,12 +207,26 @@ void PartialPlan::start(AccessPath path) {
   }
 }
 
+bool PartialPlan::prefers_hash_join(const AccessPath& path) const {
+  constexpr double kProbesMin = 1024;
+  constexpr double kRowsHashedPerProbe = 100;
+  if (!is_read_only_ || path.lookups.empty() || scope_.rows < kProbesMin) return false;
+  const algebra::IndexLookup& lookup = path.lookups.front();
+  const auto is_correlated = [](const Expression& value) {
+    return !algebra::slots_of(value).empty();
+  };
+  return lookup.by == algebra::IndexLookup::By::properties &&
+         std::any_of(lookup.equal.begin(), lookup.equal.end(), is_correlated) &&
+         scope_.rows * kRowsHashedPerProbe > context_.statistics.rows(lookup.table);
+}
+
 Status PartialPlan::start_or_join() {
   std::vector<AccessPath> paths = starts(nullptr);
   AccessPath& best = *std::min_element(paths.begin(), paths.end(), [&](auto& left, auto& right) {
     return rows_after_filters(left) < rows_after_filters(right);
   });
-  const bool is_repeated_work = !best.scanned.empty() || (!best.is_correlated && best.rows > 1);
+  const bool is_repeated_work =
+      !best.scanned.empty() || (!best.is_correlated && best.rows > 1) || prefers_hash_join(best);
   // Conditions on the steps of a path can use slots that the right side of a join does not have.
   const bool can_detach = std::all_of(pattern_.edges.begin(), pattern_.edges.end(), [](auto& edge) {
     return edge.pattern.each_edge.empty() && edge.pattern.each_node.empty() && !edge.is_shortest();

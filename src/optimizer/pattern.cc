@@ -10,9 +10,28 @@ using algebra::Direction;
 using Kind = Expression::Kind;
 using Placement = Condition::Placement;
 
+/// Rewrites `n.p = 1 OR n.p = $x` as `n.p IN [1, $x]`, which an index can answer.
+Expression as_membership(Expression condition) {
+  if (condition.kind != Kind::any_of || condition.operands.empty()) return condition;
+  Expression values{.kind = Kind::list};
+  for (const Expression& test : condition.operands) {
+    if (test.kind != Kind::compare || test.comparison != datum::Comparison::equal) return condition;
+    const Expression& field = test.operands[0];
+    const Expression& first = condition.operands[0].operands[0];
+    if (field.kind != Kind::property || field.operands[0].kind != Kind::slot ||
+        field.names != first.names || field.operands[0].slot != first.operands[0].slot ||
+        test.operands[1].kind > Kind::parameter) {
+      return condition;
+    }
+    values.operands.push_back(test.operands[1]);
+  }
+  return algebra::binary(Kind::in_list, std::move(condition.operands[0].operands[0]),
+                         std::move(values));
+}
+
 void flatten(Expression condition, std::vector<Expression>& out, bool may_skip_errors) {
   if (condition.kind != Kind::all_of || (!may_skip_errors && algebra::can_fail(condition))) {
-    out.push_back(std::move(condition));
+    out.push_back(as_membership(std::move(condition)));
     return;
   }
   for (Expression& operand : condition.operands) flatten(std::move(operand), out, may_skip_errors);

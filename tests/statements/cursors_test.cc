@@ -122,6 +122,7 @@ TEST(CypherIndexes, LookupsRangesAndOrderedReadsScanNothing) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"a.owner = 'o77' RETURN a.k", "[77]"},
       {"a.balance IN [-3, -3, 5] RETURN a.k", "[3]"},
+      {"a.owner = 'o5' OR a.owner = 'o7' RETURN sum(a.k)", "[12]"},
       {"-12 < a.balance <= -10 RETURN sum(a.k)", "[21]"},
       {"a.owner STARTS WITH 'o29' RETURN count(*)", "[11]"},
       {"a.balance IS NOT NULL RETURN a.k ORDER BY a.balance LIMIT 2", "[300][299]"},
@@ -140,6 +141,27 @@ TEST(CypherIndexes, LookupsRangesAndOrderedReadsScanNothing) {
       EXPECT_EQ(json_of(*result), expected) << ending;
       EXPECT_EQ(core->queried().rows_scanned, 0U) << ending;
     }
+  }
+}
+
+TEST(CypherIndexes, ALookupThatFindsMostRowsBecomesAScan) {
+  for (const char* schema : {kAccounts, "schemaless"}) {
+    SimMachine machine;
+    const auto core = *engine::GraphCore::init(machine.env, "/g", schema, {}, manual_options());
+    ASSERT_GOOD(
+        core->mutate("UNWIND range(1, 5000) AS k CREATE (:Account {k: k, balance: 100 / k})", {},
+                     in_cypher<MutateOptions>()));
+    const auto rows_of_query = [&](const char* text) {
+      return json_of(*Snapshot(*core->snapshot("main")).query(text, {}, in_cypher<QueryOptions>()));
+    };
+
+    // Accounts 1 and 2, and the 4,900 after the hundredth.
+    EXPECT_EQ(rows_of_query("MATCH (a:Account) WHERE a.balance IN [100, 0, 50] RETURN count(*)"),
+              "[4902]");
+    EXPECT_EQ(core->queried().rows_scanned, 5000U);
+    EXPECT_EQ(rows_of_query("MATCH (a:Account) RETURN sum(a.k)"), "[12502500]");
+    EXPECT_EQ(rows_of_query("MATCH (a:Account) MATCH (b:Account {balance: a.k}) RETURN count(*)"),
+              "[100]");
   }
 }
 

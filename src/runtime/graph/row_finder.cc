@@ -6,6 +6,7 @@
 
 #include "columnar/number.h"
 #include "columnar/value_text.h"
+#include "runtime/planning.h"
 
 namespace braid::runtime {
 namespace {
@@ -123,6 +124,46 @@ Result<index::Lookup> RowFinder::most_selective(const index::Lookup& all) {
   return only(*member_);
 }
 
+Status RowFinder::scan_if_cheaper(const index::Lookup& request) {
+  // Most lookups end within a few rows, and then need no estimate.
+  constexpr std::size_t kRowsAhead = 16;
+  constexpr double kFoundRowsMin = 1024;
+  while (ahead_.size() < kRowsAhead) {
+    BRAID_ASSIGN(auto match, cursor_->next());
+    if (!match) break;
+    ahead_.push_back(*std::move(match));
+  }
+  std::reverse(ahead_.begin(), ahead_.end());
+  if (ahead_.size() < kRowsAhead) {
+    cursor_.reset();
+    return Unit{};
+  }
+  const Source& source = graph_.context().source;
+  BRAID_ASSIGN(const std::uint64_t estimate,
+               index::estimate(source.image, request, source.indexes));
+  const auto found = static_cast<double>(estimate);
+  const double stored = flushed_rows(source.image, lookup_.table);
+  // So many rows are scanned and filtered in the time that the index takes for one.
+  const double speedup = table_.type().is_schemaless ? 10 : 200;
+  if (std::min(found, stored) < kFoundRowsMin || found * speedup < stored) return Unit{};
+  stop();
+  BRAID_ASSIGN(scanned_, table_.numbered());
+  next_row_ = 0;
+  member_.reset();
+  return Unit{};
+}
+
+std::size_t RowFinder::scan(std::size_t room, std::vector<Element>& out) {
+  std::size_t made = 0;
+  for (; made < room && next_row_ < scanned_->end(); ++next_row_) {
+    if (!scanned_->is_live(next_row_)) continue;
+    out.push_back(table_.element_of(next_row_));
+    ++made;
+  }
+  graph_.context().counters.rows_scanned += made;
+  return made;
+}
+
 Status RowFinder::start(const Probe& probe) {
   stop();
   ReadContext& context = graph_.context();
@@ -142,7 +183,7 @@ Status RowFinder::start(const Probe& probe) {
   }
   ++context.counters.keys_looked_up;
   BRAID_ASSIGN(cursor_, index::open(context.source.image, *request, context.source.indexes));
-  if (!context.reads) return Unit{};
+  if (!context.reads) return lookup_.is_ordered ? Unit{} : scan_if_cheaper(*request);
   std::vector<std::string> fixed = lookup_.properties;
   fixed.resize(std::min(fixed.size(), probe.equal.size()));
   if (probe.equal.empty()) {
@@ -154,6 +195,12 @@ Status RowFinder::start(const Probe& probe) {
 }
 
 Result<Element> RowFinder::next() {
+  if (!ahead_.empty()) {
+    const index::Match match = std::move(ahead_.back());
+    ahead_.pop_back();
+    ++rows_read_;
+    return table_.adopt(match.id, &match.pointer);
+  }
   while (cursor_ != nullptr) {
     BRAID_ASSIGN(const auto match, cursor_->next());
     if (!match) break;
@@ -171,7 +218,9 @@ Result<Element> RowFinder::next() {
 
 void RowFinder::stop() {
   cursor_.reset();
+  ahead_.clear();
   waiting_.clear();
+  scanned_ = nullptr;
 }
 
 }  // namespace braid::runtime

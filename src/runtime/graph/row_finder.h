@@ -35,10 +35,16 @@ class RowFinder {
   /// kNoElement after the last row.
   Result<Element> next();
   void stop();
+  /// Whether the probe matches so many rows that the caller should filter the whole table, which
+  /// it then reads with scan() and not with next().
+  bool is_scanning() const { return scanned_ != nullptr; }
+  /// Appends up to `room` rows, and returns how many.
+  std::size_t scan(std::size_t room, std::vector<Element>& out);
 
  private:
   /// A schemaless graph has one index for each property. A choice is kept while it finds few rows.
   Result<index::Lookup> most_selective(const index::Lookup& all);
+  Status scan_if_cheaper(const index::Lookup& request);
   Status add_changed(const std::vector<std::string>& properties, std::span<const Datum> values);
 
   GraphView& graph_;
@@ -47,7 +53,10 @@ class RowFinder {
   std::unique_ptr<index::Cursor> cursor_;
   std::optional<std::size_t> member_;
   std::uint64_t rows_read_ = 0;
-  /// In reverse order.
+  const table::NumberedRows* scanned_ = nullptr;
+  table::RowNumber next_row_ = 0;
+  /// What comes before and after the rest of the cursor, in reverse order.
+  std::vector<index::Match> ahead_;
   std::vector<Element> waiting_;
 };
 

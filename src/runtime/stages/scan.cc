@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Scan and IndexLookup.
+#include <algorithm>
 #include <unordered_set>
 
 #include "runtime/graph/row_finder.h"
@@ -139,6 +140,18 @@ class LookupStage final : public RowExpander {
   Result<std::size_t> produce(std::size_t room) override {
     std::size_t made = 0;
     while (made < room) {
+      if (finder_.is_scanning()) {
+        const std::size_t before = found_.size();
+        if (finder_.scan(room - made, found_) == 0) break;
+        if (!seen_.empty()) {
+          found_.erase(
+              std::remove_if(found_.begin() + static_cast<std::ptrdiff_t>(before), found_.end(),
+                             [this](Element row) { return seen_.contains(row); }),
+              found_.end());
+        }
+        made += found_.size() - before;
+        continue;
+      }
       BRAID_ASSIGN(const Element element, finder_.next());
       if (element == kNoElement) {
         if (choices_.is_null() || choice_ == choices_.elements().size()) break;
