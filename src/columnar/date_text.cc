@@ -156,24 +156,50 @@ std::optional<std::int64_t> scan_zone_ms(Scanner& scanner) {
   if (scanner.done() || scanner.skip_any("Zz")) return 0;
   const bool behind = scanner.skip('-');
   if (!behind && !scanner.skip('+')) return std::nullopt;
-  const auto hours = scanner.number_up_to(2, 23);
-  if (!hours || !scanner.skip(':')) return std::nullopt;
-  const auto minutes = scanner.number_up_to(2, 59);
-  if (!minutes) return std::nullopt;
+  std::optional<unsigned> hours;
+  std::optional<unsigned> minutes = 0;
+  if (const auto both = scanner.number(4)) {
+    hours = *both / 100;
+    minutes = *both % 100;
+  } else {
+    hours = scanner.number(2);
+    if (scanner.skip(':')) minutes = scanner.number(2);
+  }
+  if (!hours || !minutes || *hours > 23 || *minutes > 59) return std::nullopt;
   const std::int64_t ms = (std::int64_t{*hours} * 60 + *minutes) * 60'000;
   return behind ? -ms : ms;
 }
 
-Error malformed(std::string_view text, std::string_view type, std::string expected) {
-  std::string message(type);
-  message += " is written " + expected;
+Error invalid_value(std::string_view text, std::string message, std::string expected) {
   return Error(ErrorCode::type_error, std::move(message))
       .with("expected", std::move(expected))
       .with("actual", std::string(text.substr(0, 80)));
 }
 
+Error malformed(std::string_view text, std::string_view type, std::string expected) {
+  std::string message(type);
+  message += " is written " + expected;
+  return invalid_value(text, std::move(message), std::move(expected));
+}
+
 Error bad_time(std::string_view text) {
   return malformed(text, "a DateTime", "YYYY-MM-DDTHH:MM:SS[.mmm][Z|+HH:MM]");
+}
+
+/// The error for a text that scan_date() refuses although it begins with the form YYYY-MM-DD.
+std::optional<Error> impossible_date(std::string_view text) {
+  Scanner scanner(text);
+  const auto year = scan_year(scanner);
+  if (!year || !scanner.skip('-')) return std::nullopt;
+  const auto month = scanner.number(2);
+  if (!month || !scanner.skip('-') || !scanner.number(2)) return std::nullopt;
+  std::string message = "there is no such date: ";
+  if (*month == 0 || *month > 12) {
+    message += "the month must be 01 to 12";
+  } else {
+    message += "this month has the days 01 to " + std::to_string(days_in_month(*year, *month));
+  }
+  return invalid_value(text, std::move(message), "YYYY-MM-DD");
 }
 
 /// day * 86 400 000 + ms, unless it leaves 64 bits. Requires: 0 <= ms < kDayMs.
@@ -228,7 +254,15 @@ std::string to_text(DateTime time) {
 Result<Date> parse_date(std::string_view text) {
   Scanner scanner(text);
   const auto days = scan_date(scanner);
-  if (!days || !scanner.done()) return malformed(text, "a Date", "YYYY-MM-DD");
+  if (!days) return impossible_date(text).value_or(malformed(text, "a Date", "YYYY-MM-DD"));
+  if (!scanner.done()) {
+    const Result<DateTime> time = parse_date_time(text);
+    if (!time) return malformed(text, "a Date", "YYYY-MM-DD");
+    if (time->ms % kDayMs != 0 || days_of(*time) != *days) {
+      return invalid_value(text, "a Date has no time of day, and this time is not midnight UTC",
+                           "YYYY-MM-DD");
+    }
+  }
   if (*days < std::numeric_limits<std::int32_t>::min() ||
       *days > std::numeric_limits<std::int32_t>::max()) {
     return malformed(text, "a Date", "YYYY-MM-DD between -5877641-06-23 and +5881580-07-11");
@@ -239,7 +273,7 @@ Result<Date> parse_date(std::string_view text) {
 Result<DateTime> parse_date_time(std::string_view text) {
   Scanner scanner(text);
   const auto days = scan_date(scanner);
-  if (!days) return bad_time(text);
+  if (!days) return impossible_date(text).value_or(bad_time(text));
   std::int64_t ms = 0;
   std::int64_t zone_ms = 0;
   if (!scanner.done()) {
@@ -248,8 +282,12 @@ Result<DateTime> parse_date_time(std::string_view text) {
     if (!hours || !scanner.skip(':')) return bad_time(text);
     const auto minutes = scanner.number_up_to(2, 59);
     if (!minutes || !scanner.skip(':')) return bad_time(text);
-    const auto seconds = scanner.number_up_to(2, 59);
+    const auto seconds = scanner.number_up_to(2, 60);
     if (!seconds) return bad_time(text);
+    if (*seconds == 60) {
+      return invalid_value(text, "a DateTime cannot hold a leap second; write second 59 instead",
+                           "seconds from 00 to 59");
+    }
     ms = ((std::int64_t{*hours} * 60 + *minutes) * 60 + *seconds) * 1'000;
     const Fraction fraction = scan_fraction(scanner, ms);
     const auto zone = scan_zone_ms(scanner);

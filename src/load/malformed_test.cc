@@ -155,7 +155,7 @@ constexpr Malformed kValues[] = {
     {"{\"type\":\"Thing\",\"data\":{\"f64\":~\"nan\"}}", kType, "f64"},
     {"{\"type\":\"Thing\",\"data\":{\"f64\":~\"+Infinity\"}}", kType, "f64"},
     {"{\"type\":\"Thing\",\"data\":{\"date\":~\"2026-02-29\"}}", kType, "date"},
-    {"{\"type\":\"Thing\",\"data\":{\"date\":~\"2026-01-01T00:00:00Z\"}}", kType, "date"},
+    {"{\"type\":\"Thing\",\"data\":{\"date\":~\"2026-01-01T12:00:00Z\"}}", kType, "date"},
     {"{\"type\":\"Thing\",\"data\":{\"date\":~2147483648}}", kType, "date"},
     {"{\"type\":\"Thing\",\"data\":{\"date\":~1.5}}", kType, "date"},
     {"{\"type\":\"Thing\",\"data\":{\"date\":~\"0\"}}", kType, "date"},

@@ -116,6 +116,17 @@ std::optional<Value> converted(const Value& value, const PropertyType& type) {
 }
 
 /// Before any value is missed: one that is given under a misspelt name is not missing.
+/// Why a string is no value of a Date or DateTime parameter; empty for anything else.
+std::string time_text_problem(const Value& value, ScalarKind kind) {
+  const auto* const text = value.as<std::string>();
+  const auto problem = [](const auto& parsed) {
+    return parsed ? std::string() : parsed.error().message();
+  };
+  if (text == nullptr) return {};
+  if (kind == ScalarKind::date) return problem(columnar::parse_date(*text));
+  return kind == ScalarKind::date_time ? problem(columnar::parse_date_time(*text)) : "";
+}
+
 Status check_names(const std::vector<ir::Parameter>& declared, const Parameters& given) {
   std::unordered_set<std::string_view> names;
   for (const ir::Parameter& parameter : declared) names.insert(parameter.name);
@@ -156,6 +167,8 @@ Result<std::vector<Value>> bind(const std::vector<ir::Parameter>& declared,
               .with("parameter", name)
               .with("expected", expected)
               .with("actual", columnar::describe(value));
+      const std::string problem = time_text_problem(value, type.kind);
+      if (!problem.empty()) return error.with("remedy", problem);
       if (type.kind != ScalarKind::date) return error;
       return error.with("remedy", "write a date as a string: \"YYYY-MM-DD\"");
     }
