@@ -130,7 +130,7 @@ Result<Value> Reader::list(std::size_t depth) {
 
 Result<Value> Reader::value(std::size_t depth) {
   JsonToken token;
-  if (!cursor_.value(token)) return fault();
+  if (!cursor_.value_or_non_finite(token)) return fault();
   switch (token.kind) {
     case JsonToken::Kind::null: return Value();
     case JsonToken::Kind::boolean: return Value(cursor_.raw(token) == "true");

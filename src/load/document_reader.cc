@@ -49,6 +49,10 @@ class DocumentReader {
     return refuse(ErrorCode::parse_error, fault.what, {.begin = fault.at, .end = fault.at});
   }
 
+  bool next_value(JsonToken& token) {
+    return is_extended_ ? cursor_.value_or_non_finite(token) : cursor_.value(token);
+  }
+
   Problem read(const JsonToken& token, std::size_t depth, Value& out) {
     if (++values_ > kTextValuesMax)
       return refuse(ErrorCode::resource_limit, "a value may have at most 64 MiB", token);
@@ -94,7 +98,7 @@ class DocumentReader {
       const JsonCursor::Step step = cursor_.element(list.empty());
       if (step == JsonCursor::Step::end) break;
       JsonToken token;
-      if (step == JsonCursor::Step::fault || !cursor_.value(token)) return malformed();
+      if (step == JsonCursor::Step::fault || !next_value(token)) return malformed();
       if (Problem found = read(token, depth + 1, list.emplace_back())) return found;
     }
     out = std::move(list);
@@ -109,7 +113,7 @@ class DocumentReader {
       const JsonCursor::Step step = cursor_.member(object.names.empty(), token);
       if (step == JsonCursor::Step::end) break;
       keys_.push_back(token);
-      if (step == JsonCursor::Step::fault || !cursor_.value(token)) return malformed();
+      if (step == JsonCursor::Step::fault || !next_value(token)) return malformed();
       if (object.names.emplace_back(cursor_.string(keys_.back())).starts_with('$'))
         may_have_wrapper_ = true;
       Value& value = object.values.emplace_back();

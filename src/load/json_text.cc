@@ -162,6 +162,18 @@ bool JsonCursor::value(JsonToken& token) {
   return fail(position_, "expected a value");
 }
 
+bool JsonCursor::value_or_non_finite(JsonToken& token) {
+  if (value(token)) return true;
+  for (const std::string_view word : {"NaN", "Infinity", "-Infinity"}) {
+    if (!text_.substr(token.begin).starts_with(word)) continue;
+    token.kind = JsonToken::Kind::number;
+    token.fractional = true;
+    token.end = position_ = token.begin + word.size();
+    return true;
+  }
+  return false;
+}
+
 JsonCursor::Step JsonCursor::separator(bool first, char close, std::string_view expected) {
   skip_space();
   if (here() == close) {

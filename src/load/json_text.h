@@ -81,6 +81,9 @@ class JsonCursor {
   /// Reads a value: a scalar whole, of an object or array the opening bracket.
   /// False: see fault().
   bool value(JsonToken& token);
+  /// Like value(), but also reads NaN, Infinity and -Infinity as fractional numbers. They are not
+  /// JSON, so J1 does not apply.
+  bool value_or_non_finite(JsonToken& token);
   /// The next member's name and colon, `first` right behind the opening bracket. `more`: value()
   /// comes next. `end`: the closing bracket has been read.
   Step member(bool first, JsonToken& name);

@@ -67,11 +67,50 @@ std::optional<T> narrowed(const Integer& integer) {
   return static_cast<T>(0 - integer.magnitude);
 }
 
+/// Whether a number token is NaN or an infinity.
+bool is_non_finite(std::string_view number) { return number.back() > '9'; }
+
+/// Whether a JSON number is an integer. Decided on its digits, since a double would round them.
+bool is_whole(std::string_view number) {
+  const std::size_t e = std::min(number.find_first_of("eE"), number.size());
+  const std::string_view digits = number.substr(0, e);
+  const std::size_t last_at = digits.find_last_of("123456789");
+  if (last_at == std::string_view::npos) return true;
+  std::string_view power = e < number.size() ? number.substr(e + 1) : "0";
+  if (power.starts_with('+')) power.remove_prefix(1);
+  std::int64_t exponent = 0;
+  if (std::from_chars(power.data(), power.data() + power.size(), exponent).ec != std::errc())
+    return !power.starts_with('-');
+  const auto last = static_cast<std::int64_t>(last_at);
+  const auto point = static_cast<std::int64_t>(std::min(digits.find('.'), digits.size()));
+  return exponent >= (last > point ? last - point : last - point + 1);
+}
+
+/// Reads an integer that is written as a float, such as 5.0 or 1e3.
+template <class T>
+Refused read_whole_float(std::string_view number, T& out) {
+  if (is_non_finite(number)) {
+    return Refusal{.message = "found " + std::string(number),
+                   .remedy = "write a missing value as null"};
+  }
+  if (!is_whole(number)) return Refusal{.message = "found a number with a fraction"};
+  double real = 0;
+  const auto read = std::from_chars(number.data(), number.data() + number.size(), real);
+  if (read.ec != std::errc() || std::abs(real) >= 0x1p53) {
+    return Refusal{.message = "found a float so large that it may have been rounded",
+                   .remedy = "write the integer without a fraction or exponent"};
+  }
+  const auto value = narrowed<T>({real < 0, static_cast<std::uint64_t>(std::abs(real))});
+  if (!value) return Refusal{.message = "the number is out of range"};
+  out = *value;
+  return std::nullopt;
+}
+
 template <class T>
 Refused read_integer(const JsonCursor& cursor, const JsonToken& token, bool strings, T& out) {
   const bool from_string = token.kind == Kind::string && strings;
   if (!from_string && token.kind != Kind::number) return wrong_kind(token);
-  if (token.fractional) return Refusal{.message = "found a number with a fraction or exponent"};
+  if (token.fractional) return read_whole_float(cursor.raw(token), out);
   const auto integer =
       from_string ? parse_integer(cursor.string(token)) : parse_integer(cursor.raw(token));
   if (!integer && from_string) return Refusal{.message = "found a string that is no integer"};
@@ -122,7 +161,7 @@ Refused read_float(const JsonCursor& cursor, const JsonToken& token, T& out) {
   const auto read = std::from_chars(raw.data(), raw.data() + raw.size(), out);
   if (read.ec == std::errc::result_out_of_range && is_tiny(raw)) {
     out = raw.starts_with('-') ? -T{0} : T{0};
-  } else if (read.ec != std::errc() || !std::isfinite(out)) {
+  } else if (read.ec != std::errc() || (!std::isfinite(out) && !is_non_finite(raw))) {
     return Refusal{.message = "the number is out of range"};
   }
   return std::nullopt;
@@ -155,13 +194,21 @@ Refused read_blob(const JsonCursor& cursor, const JsonToken& token, Blob& out) {
   return std::nullopt;
 }
 
+/// Reads days or milliseconds. A float is refused: it is usually Unix seconds or a spreadsheet's
+/// serial date.
+Refused read_time_count(const JsonCursor& cursor, const JsonToken& token, std::int64_t& out) {
+  if (token.fractional && !is_non_finite(cursor.raw(token)))
+    return Refusal{.message = "found a number with a fraction or exponent"};
+  return read_integer(cursor, token, false, out);
+}
+
 /// An integer outside the years of four digits is most likely YYYYMMDD or a Unix time. Such a year
 /// can still be written as text, which is how export writes it.
 Refused read_day_count(const JsonCursor& cursor, const JsonToken& token, Date& out) {
   constexpr std::int64_t kDaysMin = -4'371'587;  // -9999-01-01
   constexpr std::int64_t kDaysMax = 2'932'896;   // 9999-12-31
   std::int64_t days = 0;
-  if (Refused refused = read_integer(cursor, token, false, days)) return refused;
+  if (Refused refused = read_time_count(cursor, token, days)) return refused;
   if (days >= kDaysMin && days <= kDaysMax) {
     out.days = static_cast<std::int32_t>(days);
     return std::nullopt;
@@ -187,7 +234,7 @@ Refused read_date(const JsonCursor& cursor, const JsonToken& token, Date& out) {
 }
 
 Refused read_date_time(const JsonCursor& cursor, const JsonToken& token, DateTime& out) {
-  if (token.kind != Kind::string) return read_integer(cursor, token, false, out.ms);
+  if (token.kind != Kind::string) return read_time_count(cursor, token, out.ms);
   const auto time = columnar::parse_date_time(cursor.string(token));
   if (!time) return Refusal{.message = time.error().message()};
   out = *time;
@@ -265,7 +312,7 @@ std::optional<ValueProblem> read_elements(JsonCursor& cursor, ScalarKind kind, R
     if (step == JsonCursor::Step::end) return std::nullopt;
     std::optional<ValueProblem> found;
     JsonToken element;
-    if (step == JsonCursor::Step::fault || !cursor.value(element)) {
+    if (step == JsonCursor::Step::fault || !cursor.value_or_non_finite(element)) {
       found = syntax_problem(cursor);
     } else if (auto refused = read(element)) {
       found = problem(*std::move(refused), std::string(columnar::name_of(kind)), element);
@@ -339,7 +386,9 @@ std::optional<ValueProblem> read_present(JsonCursor& cursor, const PropertyType&
 
 std::optional<ValueProblem> read_value(JsonCursor& cursor, const PropertyType& type, Value& out) {
   JsonToken token;
-  if (!cursor.value(token)) return syntax_problem(cursor);
+  const bool is_read =
+      type.kind == ScalarKind::json ? cursor.value(token) : cursor.value_or_non_finite(token);
+  if (!is_read) return syntax_problem(cursor);
   if (token.kind != Kind::null) return read_present(cursor, type, token, out);
   if (!type.nullable) {
     return problem({.message = "found null, and the property is required"},

@@ -4,9 +4,9 @@
 //   String, enum  a string
 //   Blob          "base64:…"; any other string names bytes elsewhere, which is refused
 //   Bool          true or false
-//   I32, U32      an integer; a number with a fraction or exponent is none
+//   I32, U32      an integer, also written as a float (5.0) if its magnitude is below 2^53
 //   I64, U64      likewise, or a string of its decimal digits
-//   F32, F64      a number that does not overflow, or "NaN", "Infinity", "-Infinity"
+//   F32, F64      a number that does not overflow, or NaN, Infinity, -Infinity, quoted or not
 //   Date          "YYYY-MM-DD", or an integer: days since 1970-01-01, in the years -9999 to 9999
 //   DateTime      columnar::parse_date_time, or an integer: milliseconds since then
 //   Json          any value (document_reader.h)
