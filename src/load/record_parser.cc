@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,14 +11,16 @@
 #include "base/assert.h"
 #include "base/similar_name.h"
 #include "columnar/value_text.h"
+#include "load/endpoint_id.h"
 #include "load/schemaless_record.h"
+#include "schema/endpoint_keys.h"
 
 namespace braid::load {
 namespace {
 
 constexpr std::string_view kIdentity = "@id";
 
-enum class Member : std::uint8_t { type, edge, from, to, from_type, to_type, data, unknown };
+enum class Member : std::uint8_t { type, edge, from, to, from_type, to_type, id, data, unknown };
 
 // Each record has several: one comparison of numbers each.
 Member member_of(std::string_view name) {
@@ -27,6 +30,7 @@ Member member_of(std::string_view name) {
     return number;
   };
   if (name == "to") return Member::to;
+  if (name == "id") return Member::id;
   if (name == "from_type") return Member::from_type;
   if (name == "to_type") return Member::to_type;
   if (name.size() != sizeof(std::uint32_t)) return Member::unknown;
@@ -121,13 +125,10 @@ bool RecordParser::read_part(const Form::Part& part) {
     row_->assigned.emplace_back(part.property, std::move(value));
     return true;
   }
+  if (part.goal == Form::Part::Goal::from) return read_endpoint(from_at_, row_->from);
+  if (part.goal == Form::Part::Goal::to) return read_endpoint(to_at_, row_->to);
   JsonToken token;
   if (!cursor_.value(token) || token.kind != Kind::string) return false;
-  switch (part.goal) {
-    case Form::Part::Goal::from: cursor_.string(token, row_->from); return true;
-    case Form::Part::Goal::to: cursor_.string(token, row_->to); return true;
-    default: break;
-  }
   id_at_ = token;
   cursor_.string(token, row_->id.emplace());
   return !row_->id->empty();
@@ -194,13 +195,14 @@ bool RecordParser::read_member(const JsonToken& name) {
   switch (member_of(field_)) {
     case Member::type: return read_type(name, false);
     case Member::edge: return read_type(name, true);
-    case Member::from: return read_string_member(name, from_at_, row_->from);
-    case Member::to: return read_string_member(name, to_at_, row_->to);
+    case Member::from: return from_at_ ? repeated(name) : read_endpoint(from_at_, row_->from);
+    case Member::to: return to_at_ ? repeated(name) : read_endpoint(to_at_, row_->to);
     case Member::from_type: return read_string_member(name, from_type_at_, from_type_);
     case Member::to_type: return read_string_member(name, to_type_at_, to_type_);
+    case Member::id: return read_identity(name);
     case Member::data: break;
     case Member::unknown:
-      unknown(name, "type, edge, from, to or data");
+      unknown(name, "type, edge, from, to, id or data");
       fault_.remedy = kRecordForm;
       return false;
   }
@@ -236,9 +238,10 @@ bool RecordParser::read_type(const JsonToken& name, bool is_edge) {
 const schema::RecordType* RecordParser::find_type(bool is_edge) {
   if (is_edge) {
     if (last_edge_type_ == nullptr || last_edge_type_->name != text_of_type_) {
-      last_edge_type_ = schema_.edge_type(text_of_type_);
+      last_edge_type_ = schema_.edge_type_folded(text_of_type_);
       // The internal name of a table is not the name of a type.
-      if (last_edge_type_ != nullptr && last_edge_type_->name != text_of_type_) return nullptr;
+      if (last_edge_type_ != nullptr && last_edge_type_->name.size() != text_of_type_.size())
+        last_edge_type_ = nullptr;
     }
     return row_->edge_type = last_edge_type_;
   }
@@ -258,6 +261,44 @@ bool RecordParser::read_string_member(const JsonToken& name, std::optional<JsonT
   cursor_.string(value, out);
   at = value;
   return true;
+}
+
+bool RecordParser::read_endpoint(std::optional<JsonToken>& at, std::string& out) {
+  JsonToken& value = at.emplace();
+  if (!cursor_.value(value)) return syntax_fault();
+  if (value.kind == Kind::number) return true;
+  if (value.kind != Kind::string) return type_fault(value, "expected a string", "String");
+  cursor_.string(value, out);
+  return true;
+}
+
+bool RecordParser::normalize_endpoint(bool is_from) {
+  const JsonToken& token = is_from ? *from_at_ : *to_at_;
+  std::string& id = is_from ? row_->from : row_->to;
+  if (token.kind == Kind::string && !id.starts_with('[')) return true;
+  std::span<const schema::EdgeType> tables(row_->edge_type, 1);
+  if (is_from ? row_->unknown_endpoints.source : row_->unknown_endpoints.target)
+    tables = schema_.tables_of(*row_->edge_type);
+  const schema::EndpointKeys keys = schema::endpoint_keys(schema_, tables, is_from);
+  if (token.kind == Kind::string) {
+    if (!keys.are_composite) return true;  // a String key may look like an array
+    if (auto compact = composite_key_id(id)) id = *std::move(compact);
+    return true;
+  }
+  field_ = is_from ? "from" : "to";
+  if (!keys.has_integer)
+    return type_fault(token, "expected a string: the node type has no integer key", "String");
+  auto digits = integer_key_id(cursor_.raw(token));
+  if (!digits) return type_fault(token, "expected an exact integer of 64 bits", "an integer");
+  id = *std::move(digits);
+  return true;
+}
+
+bool RecordParser::read_identity(const JsonToken& name) {
+  if (!id_at_) return read_string_member(name, id_at_, row_->id.emplace());
+  repeated(name);
+  fault_.message = "the record gives its identity twice";
+  return false;
 }
 
 bool RecordParser::skip_data(const JsonToken& name) {
@@ -355,13 +396,7 @@ bool RecordParser::read_data_member(const JsonToken& name) {
     fault_.remedy = remedy_for(field_, type_->properties);
     return false;
   }
-  std::string id;
-  if (!read_string_member(name, id_at_, id)) return false;
-  if (id.empty() && !type_->is_keyed()) {
-    return type_fault(*id_at_, "an identity is not empty", "String");
-  }
-  row_->id = std::move(id);
-  return true;
+  return read_identity(name);
 }
 
 std::optional<std::size_t> RecordParser::find_property() {
@@ -391,7 +426,12 @@ bool RecordParser::read_property(const JsonToken& name, std::size_t index) {
 }
 
 bool RecordParser::identify() {
-  if (!type_->is_keyed()) return true;
+  if (row_->is_edge && (!normalize_endpoint(true) || !normalize_endpoint(false))) return false;
+  if (!type_->is_keyed()) {
+    if (!row_->id || !row_->id->empty()) return true;
+    field_ = type_->property_index("id") ? kIdentity : "id";
+    return type_fault(*id_at_, "an identity is not empty", "String");
+  }
   std::string key;
   if (!key_of_row(key)) return false;
   if (!wants_key()) return true;

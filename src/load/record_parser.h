@@ -4,7 +4,8 @@
 // Two forms: {"type": T, "data": {…}} and {"edge": E, "from": id, "to": id, "data": {…}}, members
 // in any order, `data` optional. In `data` stand properties and, unless the type has a property of
 // that name, `id`: the identity, optional. A type with a property `id` takes `@id` instead. For a
-// keyed type an identity that is given must be the text of the key.
+// keyed type an identity that is given must be the text of the key. The identity may instead be
+// given as `id` beside `data`.
 //
 // Invariants
 //   J3  A row is accepted only whole: every member known and given once, every value of its type.
@@ -90,6 +91,10 @@ class RecordParser {
   /// Of the name in `text_of_type_`; nullptr: there is none.
   const schema::RecordType* find_type(bool is_edge);
   bool read_string_member(const JsonToken& name, std::optional<JsonToken>& at, std::string& out);
+  bool read_endpoint(std::optional<JsonToken>& at, std::string& out);
+  /// Converts an integer or a composite key to the node's id, once the edge's table is known.
+  bool normalize_endpoint(bool is_from);
+  bool read_identity(const JsonToken& name);
   bool skip_data(const JsonToken& name);
   bool check_members();
   /// Selects the edge's table as far as `from_type` and `to_type` determine it.

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "load/endpoint_id.h"
+
+#include "columnar/value_text.h"
+#include "load/json_text.h"
+#include "load/value_reader.h"
+
+namespace braid::load {
+
+std::optional<std::string> integer_key_id(std::string_view number) {
+  columnar::PropertyType type;
+  type.kind = number.starts_with('-') ? columnar::ScalarKind::i64 : columnar::ScalarKind::u64;
+  JsonCursor cursor(number);
+  Value value;
+  if (read_value(cursor, type, value)) return std::nullopt;
+  std::string id;
+  columnar::append_json(id, value);
+  return id;
+}
+
+std::optional<std::string> composite_key_id(std::string_view array) {
+  JsonCursor cursor(array);
+  JsonToken token;
+  if (!cursor.value(token) || token.kind != JsonToken::Kind::array) return std::nullopt;
+  std::string id = "[";
+  for (bool first = true;; first = false) {
+    const JsonCursor::Step step = cursor.element(first);
+    if (step == JsonCursor::Step::end) break;
+    if (step == JsonCursor::Step::fault || !cursor.value(token)) return std::nullopt;
+    std::optional<std::string> member;
+    if (token.kind == JsonToken::Kind::string) member = cursor.string(token);
+    if (token.kind == JsonToken::Kind::number) member = integer_key_id(cursor.raw(token));
+    if (token.kind == JsonToken::Kind::boolean) member = cursor.raw(token);
+    if (!member) return std::nullopt;
+    if (!first) id += ',';
+    columnar::append_json_string(id, *member);
+  }
+  if (cursor.position() != array.size()) return std::nullopt;
+  id += ']';
+  return id;
+}
+
+}  // namespace braid::load
