@@ -32,6 +32,8 @@ class Decoder {
  public:
   virtual ~Decoder() = default;
   virtual std::string_view name() const = 0;
+  /// Whether zero bytes may follow the last member.
+  virtual bool allows_padding() const { return false; }
   virtual Step step(std::string_view in, char* out, std::size_t size) = 0;
 };
 
@@ -44,6 +46,7 @@ class GzipDecoder final : public Decoder {
   GzipDecoder& operator=(const GzipDecoder&) = delete;
 
   std::string_view name() const override { return "gzip"; }
+  bool allows_padding() const override { return true; }
   Step step(std::string_view in, char* out, std::size_t size) override {
     if (!begun_) return {.outcome = Step::Outcome::too_large};
     constexpr std::size_t kMost = std::numeric_limits<uInt>::max();
@@ -102,6 +105,10 @@ class Decompression {
       if (begin_ == end_ && !ended_) BRAID_TRY(fill());
       // J8: the end is the end only between two members.
       if (begin_ == end_ && ended_ && between_) return std::size_t{0};
+      if (between_ && buffer_[begin_] == '\0' && decoder_->allows_padding()) {
+        BRAID_TRY(skip_padding());
+        continue;
+      }
       const Step step =
           decoder_->step(std::string_view(buffer_).substr(begin_, end_ - begin_), out, size);
       begin_ += step.consumed;
@@ -126,6 +133,15 @@ class Decompression {
     BRAID_ASSIGN(end_, source_(buffer_.data(), buffer_.size()));
     begin_ = 0;
     ended_ = end_ == 0;
+    return Unit{};
+  }
+  Status skip_padding() {
+    while (!ended_) {
+      for (; begin_ < end_; ++begin_, ++byte_) {
+        if (buffer_[begin_] != '\0') return damaged("is damaged");
+      }
+      BRAID_TRY(fill());
+    }
     return Unit{};
   }
   Error damaged(std::string_view what) const {

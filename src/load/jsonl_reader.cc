@@ -68,6 +68,14 @@ RecordFault of_unclosed(std::string_view text, const RecordFault& fault) {
   return {ErrorCode::parse_error, "the record is not closed: '}' is missing", 0, 0, "", "'}'"};
 }
 
+/// Whether a file begins with a UTF-16 or UTF-32 byte order mark, or with a bracket in UTF-16.
+bool is_wide_encoding(std::string_view text) {
+  using std::string_view_literals::operator""sv;
+  constexpr std::string_view kStarts[] = {"\xFF\xFE"sv, "\xFE\xFF"sv, "\0\0\xFE"sv, "{\0"sv,
+                                          "\0{"sv,      "[\0"sv,      "\0["sv};
+  return std::ranges::any_of(kStarts, [text](auto start) { return text.starts_with(start); });
+}
+
 }  // namespace
 
 ByteSource source_of(std::string_view text) {
@@ -179,6 +187,10 @@ Result<bool> JsonlReader::skip_to_record() {
     while (window().size() < kByteOrderMark.size()) {
       BRAID_ASSIGN(const bool more, fill());
       if (!more) break;
+    }
+    if (is_wide_encoding(window())) {
+      return fault_error({}, {ErrorCode::parse_error, "the text is UTF-16 or UTF-32, not UTF-8", 0,
+                              1, "", "UTF-8", "save the file as UTF-8, or convert it with iconv"});
     }
     if (window().starts_with(kByteOrderMark)) {
       begin_ += kByteOrderMark.size();
