@@ -187,6 +187,12 @@ Status Context::print_either(const Value::Object& object, std::string_view text)
   return prints_json(arguments_) ? print_object(object) : print_bytes(text);
 }
 
+Status Context::check_arrow_output() const {
+  if (!console_.prints_to_terminal()) return Unit{};
+  return Error(ErrorCode::bad_request, "an Arrow file is binary and is not written to a terminal")
+      .with("remedy", "redirect the output, for example with > rows.arrow");
+}
+
 ExportSink Context::output_sink() {
   return [this](std::string_view piece) { return print_bytes(piece); };
 }

@@ -30,6 +30,7 @@ class ConvertedFile {
         edge_(image.schema().edge_type(type.id)),
         names_(names) {
     columnar::arrow::Schema columns = table::fragment_schema(type, edge_ != nullptr, {});
+    if (type.property_index("id")) columns.fields.front().name = "@id";
     const std::size_t first = columns.fields.size() - type.properties.size();
     for (std::size_t i = 0; i < type.properties.size(); ++i) {
       if (is_json_property(type.properties[i]))
@@ -134,7 +135,7 @@ Result<bool> has_row_named(const table::Image& image, TableId id,
 
 bool needs_converted_export(const schema::Schema& schema, const schema::RecordType& type) {
   const schema::EdgeType* const edge = schema.edge_type(type.id);
-  return (edge != nullptr && edge->table_count > 1) ||
+  return (edge != nullptr && edge->table_count > 1) || type.property_index("id").has_value() ||
          std::ranges::any_of(type.properties, is_json_property);
 }
 

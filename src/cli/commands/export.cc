@@ -27,6 +27,7 @@ std::string check_types(const Arguments& arguments) {
 
 Result<int> run_export(Context& context) {
   const Arguments& arguments = context.arguments();
+  if (is_arrow(arguments)) BRAID_TRY(context.check_arrow_output());
   OpenOptions open;
   open.up_to = up_to_of(arguments);
   BRAID_ASSIGN(const Graph graph, context.open_for_reading(open));

@@ -93,6 +93,7 @@ Status separate_results(Context& context, std::size_t i) {
 
 Result<int> run_query(Context& context) {
   const Arguments& arguments = context.arguments();
+  if (arguments.text(kQueryFormat) == "arrow") BRAID_TRY(context.check_arrow_output());
   BRAID_ASSIGN(QueryInput input, read_query(context));
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
   BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
