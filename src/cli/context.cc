@@ -168,6 +168,7 @@ LoadSource Context::stream_input(const std::string& path) {
 
 Status Context::print_bytes(std::string_view bytes) {
   has_begun_ = true;
+  has_output_ = true;
   return console_.write(bytes);
 }
 
@@ -179,8 +180,18 @@ Status Context::print_object(const Value::Object& object) {
 
 Status Context::print_rows(const QueryResult& rows, bool continues) {
   has_begun_ = true;
-  return write_rows(console_, rows,
-                    {format_of(arguments_), arguments_.has(kJsonSafeIntegers), continues});
+  const Format format = format_of(arguments_);
+  if (is_csv(format) && !console_.prints_to_terminal()) {
+    // Excel reads a file as UTF-8 only if it has a byte order mark.
+    if (format == Format::csv_excel && !has_output_) BRAID_TRY(print_bytes("\xEF\xBB\xBF"));
+    if (format == Format::csv && !has_noted_formulas_ && has_formula_text(rows)) {
+      has_noted_formulas_ = true;
+      note(
+          "some text begins with =, +, - or @, which a spreadsheet runs as a formula; use --format "
+          "csv-excel for spreadsheets");
+    }
+  }
+  return write_rows(console_, rows, {format, arguments_.has(kJsonSafeIntegers), continues});
 }
 
 Status Context::print_either(const Value::Object& object, std::string_view text) {

@@ -97,6 +97,8 @@ class Context {
   std::optional<Source> source_;
   /// Standard input has been read or output written, so the command cannot be run again.
   bool has_begun_ = false;
+  bool has_output_ = false;
+  bool has_noted_formulas_ = false;
   /// The state store on disk is damaged, so readers build their own from the log.
   bool ignores_state_ = false;
 };

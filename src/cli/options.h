@@ -44,7 +44,7 @@ inline constexpr Option kDrawGraph{
 inline constexpr Option kJson{.name = "--json", .help = "Print results and errors as JSON"};
 inline constexpr Option kFormat{.name = "--format",
                                 .value = "FORMAT",
-                                .help = "Output format: table, kv, csv, jsonl or json",
+                                .help = "Output format: table, kv, csv, csv-excel, jsonl or json",
                                 .default_value = "table",
                                 .choices = kFormatNames,
                                 .excludes = "--json",

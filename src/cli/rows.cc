@@ -113,9 +113,17 @@ Status write_kv(Console& console, const QueryResult& result) {
   return Unit{};
 }
 
-void append_csv_field(std::string& out, std::string_view text) {
+bool looks_like_formula(std::string_view text) {
+  const std::size_t first = text.find_first_not_of(" \t\r\n");
+  return first != std::string_view::npos &&
+         std::string_view("=+-@").find(text[first]) != std::string_view::npos;
+}
+
+void append_csv_field(std::string& out, std::string_view text, bool for_excel) {
+  // Spreadsheets may also split at semicolons and tabs.
+  const std::string_view special = for_excel ? ",\"\r\n;\t" : ",\"\r\n";
   const bool plain = !text.empty() && text.front() != ' ' && text.back() != ' ' &&
-                     text.find_first_of(",\"\r\n") == std::string_view::npos;
+                     text.find_first_of(special) == std::string_view::npos;
   if (plain) {
     out += text;
     return;
@@ -128,18 +136,26 @@ void append_csv_field(std::string& out, std::string_view text) {
   out += '"';
 }
 
-Status write_csv(Console& console, const QueryResult& result, bool has_header) {
+Status write_csv(Console& console, const QueryResult& result, const RowOptions& options) {
+  const bool for_excel = options.format == Format::csv_excel;
+  const bool is_terminal = console.prints_to_terminal();
   std::string line;
+  const auto append = [&](const Value& value) {
+    std::string text = bare_text(value);
+    if (for_excel && !is_number(value) && looks_like_formula(text)) text.insert(0, 1, '\'');
+    if (is_terminal) text = printable(text);
+    append_csv_field(line, text, for_excel);
+  };
   for (std::size_t i = 0; i < result.columns.size(); ++i) {
     if (i > 0) line += ',';
-    append_csv_field(line, result.columns[i]);
+    append(result.columns[i]);
   }
-  if (has_header) BRAID_TRY(console.write(line + "\r\n"));
+  if (!options.continues) BRAID_TRY(console.write(line + "\r\n"));
   for (const std::vector<Value>& row : result.rows) {
     line.clear();
     for (std::size_t i = 0; i < row.size(); ++i) {
       if (i > 0) line += ',';
-      if (!row[i].is_null()) append_csv_field(line, bare_text(row[i]));
+      if (!row[i].is_null()) append(row[i]);
     }
     BRAID_TRY(console.write(line + "\r\n"));
   }
@@ -191,6 +207,15 @@ std::string object_lines(const Value::Object& object) {
   return out;
 }
 
+bool has_formula_text(const QueryResult& result) {
+  const auto is_formula = [](const Value& value) {
+    const auto* const text = value.as<std::string>();
+    return text != nullptr && looks_like_formula(*text);
+  };
+  return std::ranges::any_of(result.rows,
+                             [&](const auto& row) { return std::ranges::any_of(row, is_formula); });
+}
+
 Status write_rows(Console& console, const QueryResult& result, const RowOptions& options) {
   for (const std::vector<Value>& row : result.rows) {
     BRAID_ASSERT(row.size() == result.columns.size());
@@ -198,7 +223,8 @@ Status write_rows(Console& console, const QueryResult& result, const RowOptions&
   switch (options.format) {
     case Format::table: return Table(result).write(console);
     case Format::kv: return write_kv(console, result);
-    case Format::csv: return write_csv(console, result, !options.continues);
+    case Format::csv:
+    case Format::csv_excel: return write_csv(console, result, options);
     case Format::jsonl: return write_jsonl(console, result, options.safe_integers);
     case Format::json: return write_json(console, result, options.safe_integers);
   }

@@ -16,9 +16,11 @@
 namespace braid::cli::query_group {
 namespace {
 
-constexpr std::string_view kQueryFormats[] = {"table", "kv", "csv", "jsonl", "json", "arrow"};
+constexpr std::string_view kQueryFormats[] = {"table", "kv",   "csv",  "csv-excel",
+                                              "jsonl", "json", "arrow"};
 constexpr Option kQueryFormat = [] {
-  Option option = kFormat.with_help("Output format: table, kv, csv, jsonl, json or arrow");
+  Option option =
+      kFormat.with_help("Output format: table, kv, csv, csv-excel, jsonl, json or arrow");
   option.choices = kQueryFormats;
   return option;
 }();
@@ -88,7 +90,7 @@ Status read_statement(Context& context, const Snapshot& snapshot, const QueryInp
 
 Status separate_results(Context& context, std::size_t i) {
   if (i == 0 || prints_json(context.arguments())) return Unit{};
-  return context.print_bytes(format_of(context.arguments()) == Format::csv ? "\r\n" : "\n");
+  return context.print_bytes(is_csv(format_of(context.arguments())) ? "\r\n" : "\n");
 }
 
 Result<int> run_query(Context& context) {

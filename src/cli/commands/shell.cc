@@ -43,7 +43,7 @@ constexpr std::string_view kHelp =
     "  .schema           Show the schema\n"
     "  .log              List the last 10 commits\n"
     "  .branch NAME      Switch to another branch\n"
-    "  .format FORMAT    Set the output format: table, kv, csv, jsonl or json\n"
+    "  .format FORMAT    Set the output format: table, kv, csv, csv-excel, jsonl or json\n"
     "  .lang LANGUAGE    Set the language of later statements: gq or cypher\n"
     "  .params JSON      Set the parameters of later statements\n"
     "  .quit             Exit the shell (or press Ctrl-D)\n"
