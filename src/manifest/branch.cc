@@ -17,6 +17,19 @@ std::uint8_t encoding_of(const Branch& branch) {
   if (branch.catalog != kFirstCatalog) return kCatalogBranchEncoding;
   return branch.fence.epoch != 0 ? kFencedBranchEncoding : kBranchEncoding;
 }
+
+/// Whether a name has only Unicode spaces and zero-width characters. Requires: UTF-8.
+bool is_blank_name(std::string_view name) {
+  constexpr std::u32string_view kSpaces =
+      U" \u00A0\u1680\u2028\u2029\u202F\u205F\u2060\u3000\uFEFF";
+  while (!name.empty()) {
+    const auto [point, size] = base::decode_utf8(name);
+    if ((point < 0x2000 || point > 0x200F) && kSpaces.find(point) == std::u32string_view::npos)
+      return false;
+    name.remove_prefix(size);
+  }
+  return true;
+}
 }  // namespace
 
 bool operator<(const StoredFence& left, const StoredFence& right) {
@@ -40,6 +53,7 @@ Status check_branch_name(std::string_view name) {
   if (Ulid::parse(name)) return refuse("the name of a branch may not be a commit's id");
   if (name.front() == '-') return refuse("the name of a branch may not begin with '-'");
   if (base::utf8_end(name) != name.size()) return refuse("the name of a branch is not UTF-8");
+  if (is_blank_name(name)) return refuse("the name of a branch may not be only white space");
   for (std::size_t i = 0; i < name.size(); ++i) {
     const auto byte = static_cast<unsigned char>(name[i]);
     // U+0080 to U+009F are C2 80 to C2 9F.
