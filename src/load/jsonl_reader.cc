@@ -113,7 +113,12 @@ Result<bool> JsonlReader::next(LoadRow& row) {
 Result<bool> JsonlReader::read(LoadRow& row) {
   BRAID_ASSIGN(const bool found, skip_to_record());
   if (!found) return false;
-  if (read_line(row)) return true;
+  // An array may be one long line, whose end must not be searched for each record.
+  if (array_ != InArray::none) {
+    array_ = InArray::record;
+  } else if (read_line(row)) {
+    return true;
+  }
   BRAID_ASSIGN(const std::string_view text, frame_record(row));
   if (!simdjson::validate_utf8(text.data(), text.size())) {
     const std::size_t at = utf8_end(text);
@@ -200,18 +205,42 @@ Result<bool> JsonlReader::skip_to_record() {
   for (;;) {
     const std::size_t at = window().find_first_not_of(kSpace);
     consume(std::min(at, window().size()));
-    if (at != std::string_view::npos) break;
+    if (at != std::string_view::npos) {
+      if (take_array_punctuation()) continue;
+      break;
+    }
     BRAID_ASSIGN(const bool more, fill());
-    if (!more) return false;
+    if (more) continue;
+    if (array_ == InArray::none) return false;
+    return fault_error(
+        {}, {ErrorCode::parse_error, "the array is not closed: ']' is missing", 0, 0, "", "']'"});
   }
-  if (window().front() == '{') return true;
+  if (window().front() == '{' && array_ != InArray::record) return true;
   // What stands there is shown as far as its line goes, however the source has cut it (J4).
   while (window().size() < 8 * kShownMax) {
     BRAID_ASSIGN(const bool more, fill());
     if (!more) break;
   }
+  if (array_ == InArray::record) {
+    return fault_error(window(), {ErrorCode::parse_error, "expected ',' or ']'", 0, 1, "", "JSON"});
+  }
   return fault_error(window(),
                      {ErrorCode::parse_error, "a record begins with '{'", 0, 1, "", "a record"});
+}
+
+bool JsonlReader::take_array_punctuation() {
+  const char next = window().front();
+  if (next == '[' && array_ == InArray::none) {
+    array_ = InArray::bracket;
+  } else if (next == ',' && array_ == InArray::record) {
+    array_ = InArray::comma;
+  } else if (next == ']' && (array_ == InArray::bracket || array_ == InArray::record)) {
+    array_ = InArray::none;
+  } else {
+    return false;
+  }
+  consume(1);
+  return true;
 }
 
 Result<std::string_view> JsonlReader::frame_record(LoadRow& row) {

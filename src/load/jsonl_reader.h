@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A stream of JSON records as typed rows: JSON Lines, or values of several lines one after the
-// other. Files of any size in bounded memory; a byte order mark, CRLF or CR, blank lines and a
-// missing final newline are accepted.
+// other, or arrays of records. Files of any size in bounded memory; a byte order mark, CRLF or CR,
+// blank lines and a missing final newline are accepted.
 //
 // Every error has the details file, line, byte, field, value and expected (field and value where
 // there is one) and a span. Lines count from 1, bytes from 0 with the byte order mark.
@@ -80,12 +80,17 @@ class JsonlReader {
     bool follows_cr = false;
   };
 
+  /// The last thing that was read of an open array of records.
+  enum class InArray : std::uint8_t { none, bracket, record, comma };
+
   Result<bool> read(LoadRow& row);
   /// False if the record at the front of the window is not one of a single line, or is faulty.
   bool read_line(LoadRow& row);
   /// False at the end of the text.
   Result<bool> fill();
   Result<bool> skip_to_record();
+  /// Consumes the first byte of the window if it is a bracket or comma that may come next.
+  bool take_array_punctuation();
   /// The text of the record at the front of the window, all of it.
   Result<std::string_view> frame_record(LoadRow& row);
   Error unframed(JsonFrame::Outcome outcome, std::size_t at, LoadRow& row);
@@ -106,6 +111,7 @@ class JsonlReader {
   bool ended_ = false;
   /// Of begin_.
   Place place_;
+  InArray array_ = InArray::none;
   std::optional<Error> failed_;
 };
 

@@ -21,7 +21,12 @@ constexpr auto kType = ErrorCode::type_error;
 
 constexpr Malformed kSyntax[] = {
     {"~x", kParse, ""},
-    {"~[]", kParse, ""},
+    {"[~[]]", kParse, ""},
+    {"[~,{\"type\":\"Thing\"}]", kParse, ""},
+    {"[{\"type\":\"Thing\"}~", kParse, ""},
+    {"[{\"type\":\"Thing\"},~]", kParse, ""},
+    {"[{\"type\":\"Thing\"} ~{\"type\":\"Thing\"}]", kParse, ""},
+    {"[{\"type\":\"Thing\"}]~]", kParse, ""},
     {"~\"text\"", kParse, ""},
     {"~,{}", kParse, ""},
     {"{\"type\":\"Thing\"}~,", kParse, ""},

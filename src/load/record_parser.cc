@@ -239,9 +239,6 @@ const schema::RecordType* RecordParser::find_type(bool is_edge) {
   if (is_edge) {
     if (last_edge_type_ == nullptr || last_edge_type_->name != text_of_type_) {
       last_edge_type_ = schema_.edge_type_folded(text_of_type_);
-      // The internal name of a table is not the name of a type.
-      if (last_edge_type_ != nullptr && last_edge_type_->name.size() != text_of_type_.size())
-        last_edge_type_ = nullptr;
     }
     return row_->edge_type = last_edge_type_;
   }

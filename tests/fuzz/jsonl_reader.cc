@@ -204,7 +204,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const bool last = i + 1 == whole.rows.size();
     if (last && whole.error) continue;  // what is behind it is no JSON
     const std::uint64_t end = last ? text.size() : whole.rows[i + 1].byte;
-    require_json(text.substr(whole.rows[i].byte, end - whole.rows[i].byte));
+    const std::string_view record = text.substr(whole.rows[i].byte, end - whole.rows[i].byte);
+    require_json(record.substr(0, record.find_last_not_of("[], \t\r\n") + 1));
   }
   return 0;
 }
