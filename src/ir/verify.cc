@@ -16,11 +16,12 @@ namespace {
 
 using Leaves = ExpressionVerifier::Leaves;
 
-Status verify_parameters(const std::vector<Parameter>& parameters) {
+Status verify_parameters(const std::vector<Parameter>& parameters, bool allows_blobs) {
   std::unordered_set<std::string_view> names;
   for (const Parameter& parameter : parameters) {
     if (!names.insert(parameter.name).second) return broken("two parameters have one name");
-    if (parameter.type.kind == columnar::ScalarKind::blob) return broken("a parameter is a Blob");
+    if (!allows_blobs && parameter.type.kind == columnar::ScalarKind::blob)
+      return broken("a parameter is a Blob");
   }
   return Unit{};
 }
@@ -102,6 +103,7 @@ Status verify_statement(const Statement& statement, const std::vector<Parameter>
     const bool is_allowed = is_insert && (is_edge || id == &statement.id);
     if (!*id || !is_allowed) return broken("the ids of a row are missing, or not for this one");
     BRAID_TRY(verifier.verify(**id, {}));
+    if (id != &statement.id && is_integer((*id)->type)) continue;
     if ((*id)->type.kind != ExpressionType::Kind::null && !is_text((*id)->type)) {
       return broken("an id that is no String");
     }
@@ -121,7 +123,7 @@ Status verify_statement(const Statement& statement, const std::vector<Parameter>
 }  // namespace
 
 Status verify(const ReadQuery& query, const schema::Schema& schema) {
-  BRAID_TRY(verify_parameters(query.parameters));
+  BRAID_TRY(verify_parameters(query.parameters, false));
   ExpressionVerifier verifier(query.parameters, query.variables, &query, schema);
   BRAID_TRY(verifier.match(query.match));  // N3
   BRAID_TRY(verify_results(verifier, query));
@@ -131,7 +133,7 @@ Status verify(const ReadQuery& query, const schema::Schema& schema) {
 }
 
 Status verify(const Mutation& mutation, const schema::Schema& schema) {
-  BRAID_TRY(verify_parameters(mutation.parameters));
+  BRAID_TRY(verify_parameters(mutation.parameters, true));
   if (mutation.statements.empty()) return broken("a mutation without statements");
   const auto removes = [](const Statement& s) { return s.kind == Statement::Kind::remove; };
   const auto& statements = mutation.statements;

@@ -48,7 +48,9 @@ Result<Compiled> compile(const syntax::Query& query, const schema::Schema& schem
     return unsupported(".gq queries on a schemaless graph", query.name.span)
         .with("remedy", "use Cypher: --lang cypher, or Language::kCypher in the C++ API");
   }
-  BRAID_ASSIGN(const ParameterTable parameters, ParameterTable::make(query.parameters));
+  const bool is_mutation = !std::holds_alternative<syntax::Read>(query.body);
+  BRAID_ASSIGN(const ParameterTable parameters,
+               ParameterTable::make(query.parameters, is_mutation));
   Compiled out;  // Q6: each part is made by ir/typing.h
   if (const auto* read = std::get_if<syntax::Read>(&query.body)) {
     BRAID_ASSIGN(ir::ReadQuery lowered, ReadLowerer(parameters, schema).run(*read));

@@ -124,10 +124,12 @@ Result<ir::Expression> property_named(const std::vector<ir::Variable>& variables
       .with("remedy", "name one of these types");
 }
 
-Result<ParameterTable> ParameterTable::make(const std::vector<syntax::Parameter>& declared) {
+Result<ParameterTable> ParameterTable::make(const std::vector<syntax::Parameter>& declared,
+                                            bool is_mutation) {
   ParameterTable out;
   for (const syntax::Parameter& parameter : declared) {
-    if (parameter.type.kind == ScalarKind::blob) {
+    if (parameter.type.kind == ScalarKind::blob &&
+        (!is_mutation || parameter.type.shape != columnar::Shape::scalar)) {
       return type_fault("T24", parameter.type_span, "a Blob is not a query value");
     }
     out.by_name_.emplace(parameter.name.text, out.all_.size());

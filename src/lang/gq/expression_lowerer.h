@@ -46,8 +46,9 @@ Result<ir::Expression> property_named(const std::vector<ir::Variable>& variables
 /// The parameters of a query, found by name.
 class ParameterTable {
  public:
-  /// Errors: T24 for a Blob.
-  static Result<ParameterTable> make(const std::vector<syntax::Parameter>& declared);
+  /// Errors: T24 for a Blob, unless the query is a mutation.
+  static Result<ParameterTable> make(const std::vector<syntax::Parameter>& declared,
+                                     bool is_mutation);
   const std::vector<ir::Parameter>& all() const { return all_; }
   std::optional<std::size_t> find(std::string_view name) const;
 

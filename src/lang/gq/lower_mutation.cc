@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lowers the statements of a mutation to writes on single tables.
 #include <algorithm>
+#include <cstdint>
+#include <string>
 #include <utility>
 
 #include "ir/type_predicates.h"
@@ -8,6 +10,7 @@
 #include "lang/gq/algebra_builder.h"
 #include "lang/gq/lower.h"
 #include "lang/gq/result_values.h"
+#include "lang/gq/row_function.h"
 
 namespace braid::gq {
 namespace {
@@ -43,6 +46,8 @@ class WriteBuilder {
     return type_.property_index(ir::property_at(schema_, statement_.row, property)->name);
   }
   algebra::Expression field(const ir::Expression& leaf);
+  /// The node id for a string or an integer key.
+  algebra::Expression endpoint(const ir::Expression& given);
   void add_conditions();
   /// The constant that a safe condition says this part of the row is equal to.
   std::optional<algebra::Expression> required_value(Operator part, std::size_t position = 0);
@@ -78,6 +83,16 @@ algebra::Expression WriteBuilder::field(const ir::Expression& leaf) {
   wanted.slot = slots_.add_slot();
   out_.fields.push_back(wanted);
   return algebra::slot_value(wanted.slot);
+}
+
+algebra::Expression WriteBuilder::endpoint(const ir::Expression& given) {
+  if (!ir::is_integer(given.type)) return builder_.value(given);
+  const auto digits = [](const datum::Datum* key) -> Result<datum::Datum> {
+    return datum::Datum::string(key->is(datum::Type::natural)
+                                    ? std::to_string(static_cast<std::uint64_t>(key->bits()))
+                                    : std::to_string(key->bits()));
+  };
+  return algebra::call(row_function("key_id", false, digits), {builder_.value(given)});
 }
 
 void WriteBuilder::add_conditions() {
@@ -155,8 +170,8 @@ TableWrite WriteBuilder::build() && {
   }
   if (statement_.kind == ir::Statement::Kind::insert) {
     if (statement_.id) out_.id = builder_.value(*statement_.id);
-    if (statement_.from) out_.source = builder_.value(*statement_.from);
-    if (statement_.to) out_.target = builder_.value(*statement_.to);
+    if (statement_.from) out_.source = endpoint(*statement_.from);
+    if (statement_.to) out_.target = endpoint(*statement_.to);
     return std::move(out_);
   }
   const bool updates = statement_.kind == ir::Statement::Kind::update;
@@ -185,8 +200,11 @@ algebra::TableWrites lower(const ir::Mutation& mutation, const schema::Schema& s
     };
     for (const ir::Assignment& each : statement.assignments) mark_assigned(each.value);
     if (statement.id) mark_assigned(*statement.id);
-    if (statement.from) mark_assigned(*statement.from);
-    if (statement.to) mark_assigned(*statement.to);
+    for (const auto* end : {&statement.from, &statement.to}) {
+      if (!*end) continue;
+      mark_assigned(**end);
+      if (ir::is_integer((*end)->type)) mark_parameters(**end, out.is_evaluated);
+    }
   }
   return out;
 }

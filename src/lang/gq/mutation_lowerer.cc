@@ -11,6 +11,8 @@
 #include "ir/type_predicates.h"
 #include "ir/typing.h"
 #include "ir/variables.h"
+#include "lang/gq/blob_text.h"
+#include "schema/endpoint_keys.h"
 
 namespace braid::gq {
 namespace {
@@ -136,6 +138,10 @@ Status StatementLowerer::add_pair(const syntax::Pair& pair) {
   }
   BRAID_ASSIGN(*identity, lower(pair.value));
   if (ir::is_text((*identity)->type)) return Unit{};
+  if (identity != &out_.id && ir::is_integer((*identity)->type)) {
+    const auto tables = schema_.tables_of(*schema_.edge_type(type_->id));
+    if (schema::endpoint_keys(schema_, tables, identity == &out_.from).has_integer) return Unit{};
+  }
   return type_fault("T3", pair.value.span, fmt::format("{} is a String", name));
 }
 
@@ -160,6 +166,16 @@ Status StatementLowerer::add_assignment(const syntax::Pair& pair, std::size_t pr
     return type_fault("T13", pair.name.span, fmt::format("{} is set twice", declared.name));
   }
   BRAID_ASSIGN(ir::Expression value, lower(pair.value));
+  if (declared.type.kind == columnar::ScalarKind::blob && value.op == Operator::literal &&
+      value.literal.is<std::string>()) {
+    auto blob = blob_from_text(*value.literal.as<std::string>());
+    if (!blob) {
+      return type_fault("T3", pair.value.span, fmt::format("{} is a Blob", declared.name))
+          .with("remedy", std::string(kBlobRemedy));
+    }
+    value = ir::literal(*std::move(blob));
+    value.span = pair.value.span;
+  }
   const Status fit = ir::check_assignable(declared.type, value);
   if (!fit) return typing_fault(fit.error(), "T3", pair.value.span);
   const bool is_null = value.op == Operator::literal && value.literal.is_null();

@@ -13,6 +13,7 @@
 #include "columnar/number.h"
 #include "columnar/value_codec.h"
 #include "columnar/value_text.h"
+#include "lang/gq/blob_text.h"
 
 namespace braid::gq {
 namespace {
@@ -58,7 +59,7 @@ std::optional<Value> scalar(const Value& value, ScalarKind kind) {
     case ScalarKind::string: return keep<std::string>(value);
     case ScalarKind::boolean: return keep<bool>(value);
     case ScalarKind::json: return columnar::stored_as(value, {.kind = kind, .enum_values = {}});
-    case ScalarKind::blob: return keep<Blob>(value);
+    case ScalarKind::blob: return text != nullptr ? blob_from_text(*text) : keep<Blob>(value);
     case ScalarKind::date: return from_text<Date>(value, columnar::parse_date);
     case ScalarKind::date_time: return from_text<DateTime>(value, columnar::parse_date_time);
     case ScalarKind::i64:
@@ -115,7 +116,6 @@ std::optional<Value> converted(const Value& value, const PropertyType& type) {
   return scalar(value, type.kind);
 }
 
-/// Before any value is missed: one that is given under a misspelt name is not missing.
 /// Why a string is no value of a Date or DateTime parameter; empty for anything else.
 std::string time_text_problem(const Value& value, ScalarKind kind) {
   const auto* const text = value.as<std::string>();
@@ -127,6 +127,7 @@ std::string time_text_problem(const Value& value, ScalarKind kind) {
   return kind == ScalarKind::date_time ? problem(columnar::parse_date_time(*text)) : "";
 }
 
+/// Before any value is missed: one that is given under a misspelt name is not missing.
 Status check_names(const std::vector<ir::Parameter>& declared, const Parameters& given) {
   std::unordered_set<std::string_view> names;
   for (const ir::Parameter& parameter : declared) names.insert(parameter.name);
@@ -167,6 +168,7 @@ Result<std::vector<Value>> bind(const std::vector<ir::Parameter>& declared,
               .with("parameter", name)
               .with("expected", expected)
               .with("actual", columnar::describe(value));
+      if (type.kind == ScalarKind::blob) return error.with("remedy", std::string(kBlobRemedy));
       const std::string problem = time_text_problem(value, type.kind);
       if (!problem.empty()) return error.with("remedy", problem);
       if (type.kind != ScalarKind::date) return error;
