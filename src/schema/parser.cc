@@ -209,11 +209,13 @@ Result<Parser::Body> Parser::body(Where where) {
       }
       BRAID_ASSIGN(out.constraints.emplace_back(),
                    constraint(*std::exchange(constraint_ahead_, std::nullopt)));
+      BRAID_TRY(tokens_.take_symbol(","));
       continue;
     }
     BRAID_ASSIGN(const Token* token, tokens_.peek());
     if (token->kind == TokenKind::identifier) {
       BRAID_ASSIGN(out.properties.emplace_back(), property());
+      if (!constraint_ahead_) BRAID_TRY(tokens_.take_symbol(","));
     } else if (token->kind == TokenKind::symbol && token->text == "}") {
       BRAID_TRY(tokens_.next());
       return out;

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid init
+#include <algorithm>
+#include <variant>
+
 #include "braid/schemaless.h"
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
 #include "cli/reports.h"
+#include "schema/parser.h"
 
 namespace braid::cli::init_group {
 namespace {
@@ -21,6 +25,14 @@ constexpr Option kIfNotExists{.name = "--if-not-exists",
 std::string check_init(const Arguments& arguments) {
   if (arguments.has(kSchema) != arguments.has(kWithoutSchema)) return {};
   return "specify one of --schema FILE and --schemaless";
+}
+
+bool lacks_node_types(const std::string& text) {
+  const auto document = schema::parse(text);
+  return document && !document->is_schemaless &&
+         std::ranges::none_of(document->declarations, [](const auto& declaration) {
+           return std::holds_alternative<schema::NodeDeclaration>(declaration);
+         });
 }
 
 Result<int> run_init(Context& context) {
@@ -42,6 +54,11 @@ Result<int> run_init(Context& context) {
   BRAID_TRY(context.print_object(
       {{"graph", "commit", "version"}, {graph_of(arguments), commit, snapshot.version().value}}));
   BRAID_TRY(context.close(graph));
+  if (lacks_node_types(schema)) {
+    context.note(
+        "the schema declares no node types, so the graph cannot hold nodes or edges; add types "
+        "with \"braid schema apply\"");
+  }
   // Schema warnings are easiest to act on before the graph has rows.
   const LintReport lint = lint_schema(schema);
   if (!prints_json(arguments) && !lint.findings.empty()) {
