@@ -40,10 +40,10 @@ std::string to_text(Date date);
 std::string to_text(DateTime time);
 
 /// The date that `text` names. A signed year has 4 to 9 digits; -0000 is refused, and so is a time
-/// behind the date. `type_error` with `expected` otherwise.
+/// other than midnight UTC. `type_error` with `expected` otherwise.
 Result<Date> parse_date(std::string_view text);
 
-/// `DATE`, `DATEtHH:MM:SS` or `DATEtHH:MM:SS.f…` and an optional zone (`Z` or ±HH:MM; none means
+/// `DATE`, `DATEtHH:MM:SS` or `DATEtHH:MM:SS.f…` and an optional zone (`Z`, ±HH[[:]MM]; none is
 /// UTC), where t is `T` or one space; without a time, midnight. Digits of the fraction beyond the
 /// third must be 0: a time finer than the type holds is refused, never cut. Second 60 and hour 24
 /// are refused. `type_error` with `expected` otherwise.

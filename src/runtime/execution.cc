@@ -26,6 +26,27 @@ Result<Value> cell_of(const Datum& cell, GraphView& graph) {
   });
 }
 
+void build_views_in_background(const algebra::Relation& relation, const Source& source);
+
+void build_views_in_background(const Expression& expression, const Source& source) {
+  for (const Expression& operand : expression.operands) build_views_in_background(operand, source);
+  if (expression.relation) build_views_in_background(*expression.relation, source);
+}
+
+void build_views_in_background(const algebra::Relation& relation, const Source& source) {
+  for (const Operator& op : relation) {
+    std::span<const TableId> tables;
+    if (const auto* scan = algebra::as<algebra::Scan>(op)) tables = scan->tables;
+    if (const auto* expand = algebra::as<algebra::Expand>(op)) tables = expand->tables;
+    if (const auto* lookup = algebra::as<algebra::IndexLookup>(op)) tables = {&lookup->table, 1};
+    for (const TableId table : tables)
+      source.views.make_beside(table, source.image, source.keeps_image);
+    const auto parts = algebra::parts_of(op);
+    for (const auto* inner : parts.relations) build_views_in_background(*inner, source);
+    for (const auto* each : parts.expressions) build_views_in_background(*each, source);
+  }
+}
+
 }  // namespace
 
 std::uint64_t size_of(const Value& value) {
@@ -53,10 +74,20 @@ Execution::Execution(const algebra::Statement& plan, Source source, Request requ
   pipeline_.start({1});
 }
 
+Result<Batch> Execution::next_batch() {
+  auto batch = pipeline_.next();
+  // Otherwise a query with a short time limit would start the same work, and fail, every time.
+  if (!batch && batch.error().code() == ErrorCode::deadline_exceeded &&
+      context_.graph.context().has_unfinished_view) {
+    build_views_in_background(plan_.relation, context_.source);
+  }
+  return batch;
+}
+
 Status Execution::fetch(Rows& out) {
   BRAID_TRY(context_.budget.poll());
   while (batch_row_ == batch_.size || plan_.outputs.empty()) {
-    BRAID_ASSIGN(batch_, pipeline_.next());
+    BRAID_ASSIGN(batch_, next_batch());
     batch_row_ = 0;
     if (batch_.size == 0) return Unit{};
     if (!plan_.outputs.empty()) result_rows_ += batch_.size;

@@ -25,17 +25,15 @@ class Execution {
   Result<Rows> next();
   /// All remaining rows. They count against the memory limit.
   Result<Rows> collect();
-  /// The next rows as datums, in the slots of the plan's outputs. Do not mix with next().
-  Result<Batch> next_batch() { return pipeline_.next(); }
   /// What a writing statement changes. Requires: all rows have been read.
   Result<table::BuiltChanges> changes(table::MutationBuilder builder);
 
   /// The plan with the rows that each operator has returned. Requires: Request::wants_profile.
   std::vector<std::string> profile();
-  Context& context() { return context_; }
   const Counters& counters() { return context_.counters(); }
 
  private:
+  Result<Batch> next_batch();
   /// Appends some rows; none after the last.
   Status fetch(Rows& out);
 

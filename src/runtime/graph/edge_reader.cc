@@ -32,8 +32,8 @@ Status EdgeReader::count_lookups(Route& route, std::size_t lookups) {
     if (!route.meter.is_view_due(type.id, lookups, context)) return Unit{};
     auto built = context.source.views.topology(context.source.image, type,
                                                [&context] { return context.budget.poll(); });
-    if (!built) return context.gave_up(type.id, built.error());
-    topology = *std::move(built);
+    context.has_unfinished_view = !built;
+    BRAID_ASSIGN(topology, std::move(built));
   }
   for (TableReader* reader : {route.edges, route.near, route.far}) BRAID_TRY(reader->numbered());
   route.topology = std::move(topology);

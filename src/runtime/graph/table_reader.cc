@@ -24,13 +24,6 @@ std::size_t count_within(std::span<const Element> elements, Element first, std::
 
 }  // namespace
 
-Error ReadContext::gave_up(TableId table, Error error) const {
-  if (error.code() == ErrorCode::deadline_exceeded) {
-    source.views.make_beside(table, source.image, source.keeps_image);
-  }
-  return error;
-}
-
 bool LookupMeter::is_view_due(TableId table, std::uint64_t lookups, const ReadContext& context) {
   // A view also reads all rows that are not flushed yet, and these are not counted.
   constexpr double kUnflushedRows = 4096;
@@ -66,8 +59,8 @@ Result<const table::NumberedRows*> TableReader::numbered() {
   if (rows_ != nullptr) return rows_.get();
   auto rows = context_.source.views.rows(context_.source.image, type_->id,
                                          [this] { return context_.budget.poll(); });
-  if (!rows) return context_.gave_up(type_->id, rows.error());
-  rows_ = *std::move(rows);
+  context_.has_unfinished_view = !rows;
+  BRAID_ASSIGN(rows_, std::move(rows));
   if (locals_ == nullptr || locals_->by_id.empty()) return rows_.get();
   aliases_.assign(rows_->end(), table::kNoRow);
   numbers_.assign(locals_->rows.size(), table::kNoRow);

@@ -29,10 +29,8 @@ struct ReadContext {
   /// Only a statement that writes has one.
   std::optional<ReadSet> reads = {};
   Counters counters = {};
-
-  /// Passes on the error of building a view. After a timeout the view is built in the background,
-  /// so that a query with a short time limit does not fail for ever.
-  Error gave_up(TableId table, Error error) const;
+  /// Whether building a view has failed, for example because the time was over.
+  bool has_unfinished_view = false;
 };
 
 /// Decides when single lookups in a table should give way to its view.
