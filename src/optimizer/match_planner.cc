@@ -40,10 +40,10 @@ Expression choice(Expression condition, Expression then, Expression otherwise) {
 /// One plan under construction. It is copied to try several starts.
 class PartialPlan {
  public:
-  PartialPlan(const Pattern& pattern, Scope scope, bool is_read_only, const Context& context)
+  PartialPlan(const Pattern& pattern, Scope scope, const Demand& demand, const Context& context)
       : pattern_(pattern),
         context_(context),
-        is_read_only_(is_read_only),
+        demand_(demand),
         scope_(std::move(scope)),
         is_edge_placed_(pattern.edges.size()),
         is_condition_placed_(pattern.conditions.size()) {}
@@ -71,6 +71,7 @@ class PartialPlan {
   Status join(Slot member);
   Status complete();
 
+  bool can_be_counted(const PatternEdge& edge, Slot end) const;
   double fan_out(const PatternEdge& edge) const;
   std::size_t next_edge() const;
   void expand(std::size_t position);
@@ -81,7 +82,7 @@ class PartialPlan {
 
   const Pattern& pattern_;
   const Context& context_;
-  bool is_read_only_;
+  const Demand& demand_;
   Scope scope_;
   /// Whether this is the right side of a join, which cannot see the slots before the pattern.
   bool is_detached_ = false;
@@ -191,7 +192,7 @@ void PartialPlan::start(AccessPath path) {
   const double rows = path.rows;
   const std::vector<std::size_t> counted = path.conditions;
   const bool is_scan = path.lookups.empty();
-  const bool is_exact = is_read_only_ && path.lookups.size() == 1 &&
+  const bool is_exact = demand_.is_read_only && path.lookups.size() == 1 &&
                         path.lookups.front().by <= algebra::IndexLookup::By::key;
   for (const std::size_t position : counted) is_condition_placed_[position] = is_exact;
   emit(to_operator(std::move(path), context_), rows);
@@ -210,7 +211,7 @@ void PartialPlan::start(AccessPath path) {
 bool PartialPlan::prefers_hash_join(const AccessPath& path) const {
   constexpr double kProbesMin = 1024;
   constexpr double kRowsHashedPerProbe = 100;
-  if (!is_read_only_ || path.lookups.empty() || scope_.rows < kProbesMin) return false;
+  if (!demand_.is_read_only || path.lookups.empty() || scope_.rows < kProbesMin) return false;
   const algebra::IndexLookup& lookup = path.lookups.front();
   const auto is_correlated = [](const Expression& value) {
     return !algebra::slots_of(value).empty();
@@ -240,7 +241,8 @@ Status PartialPlan::start_or_join() {
 
 // Plans the connected part of the pattern around `member` on its own.
 Status PartialPlan::join(Slot member) {
-  PartialPlan part(pattern_, Scope{}, is_read_only_, context_);
+  const Demand all_rows{demand_.is_read_only};
+  PartialPlan part(pattern_, Scope{}, all_rows, context_);
   part.is_detached_ = true;
   for (Slots waiting{member}; !waiting.empty();) {
     const Slot slot = waiting.back();
@@ -287,6 +289,22 @@ Status PartialPlan::join(Slot member) {
   return Unit{};
 }
 
+// This only steers the estimates; mark_last_uses() decides which steps are counted.
+bool PartialPlan::can_be_counted(const PatternEdge& edge, Slot end) const {
+  const PatternNode& node = pattern_.nodes.at(end);
+  if (!demand_.read_slots || !edge.is_one_hop() || node.edges.size() != 1) return false;
+  if (context_.schema.is_schemaless() && !node.labels.empty()) return false;
+  for (const Slot slot : {end, edge.pattern.slot}) {
+    if (demand_.read_slots->contains(slot) || !pattern_.conditions_of.at(slot).empty())
+      return false;
+  }
+  for (std::size_t i = 0; pattern_.has_distinct_edges && i < pattern_.edges.size(); ++i) {
+    const PatternEdge& other = pattern_.edges[i];
+    if (&other != &edge && !is_edge_placed_[i] && may_share_edges(edge, other)) return false;
+  }
+  return true;
+}
+
 double PartialPlan::fan_out(const PatternEdge& edge) const {
   const algebra::EdgePattern& step = edge.pattern;
   const bool is_forward = scope_.has(step.from);
@@ -296,7 +314,8 @@ double PartialPlan::fan_out(const PatternEdge& edge) const {
   double rows = edge.rows / start_rows * (step.direction == Direction::both ? 2 : 1);
   if (!edge.is_one_hop()) rows = std::pow(rows + 1, std::min(step.hops_max, 4U));
   if (step.traversal > Traversal::trails) rows = std::min(rows, end_rows);
-  return scope_.has(end) ? std::min(std::sqrt(rows / end_rows), 0.9) : rows;
+  if (scope_.has(end)) return std::min(std::sqrt(rows / end_rows), 0.9);
+  return can_be_counted(edge, end) ? std::min(rows, 1.0) : rows;
 }
 
 std::size_t PartialPlan::next_edge() const {
@@ -476,13 +495,12 @@ Relation PartialPlan::finish(Scope& scope) && {
 
 }  // namespace
 
-Result<Relation> plan_match(algebra::Match match, Scope& scope, const WantedOrder* order,
-                            bool is_read_only, const Context& context) {
+Result<Relation> plan_match(algebra::Match match, Scope& scope, const Demand& demand,
+                            const Context& context) {
   const Pattern pattern = resolve(std::move(match), scope, context);
-  PartialPlan empty(pattern, Scope{&scope, {}, scope.rows, scope.is_repeated}, is_read_only,
-                    context);
+  PartialPlan empty(pattern, Scope{&scope, {}, scope.rows, scope.is_repeated}, demand, context);
   empty.begin();
-  BRAID_ASSIGN(PartialPlan plan, std::move(empty).cheapest(order));
+  BRAID_ASSIGN(PartialPlan plan, std::move(empty).cheapest(demand.order));
   return std::move(plan).finish(scope);
 }
 

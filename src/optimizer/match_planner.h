@@ -8,9 +8,8 @@
 
 namespace braid::optimizer {
 
-/// Defines the pattern's slots in `scope`. `order` may be null. `is_read_only`: of the statement.
-/// Subqueries in the conditions are left as they are.
-Result<Relation> plan_match(algebra::Match match, Scope& scope, const WantedOrder* order,
-                            bool is_read_only, const Context& context);
+/// Defines the pattern's slots in `scope`. Subqueries in the conditions are left as they are.
+Result<Relation> plan_match(algebra::Match match, Scope& scope, const Demand& demand,
+                            const Context& context);
 
 }  // namespace braid::optimizer

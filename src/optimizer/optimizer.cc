@@ -20,19 +20,65 @@ SlotFacts facts_of(const Expression& value, const Scope& scope) {
   return facts == nullptr ? SlotFacts{} : *facts;
 }
 
-/// Makes the conditions of a Filter that directly follows a Match available to index selection.
-void absorb_filters(Relation& relation) {
+/// Whether a small pattern means the same as a part of a larger one.
+bool can_be_fused(const Operator& op) {
+  constexpr std::size_t kNodesMax = 8;
+  const auto* const match = as<algebra::Match>(op);
+  if (match == nullptr || match->nodes.size() > kNodesMax || algebra::is_volatile(op)) return false;
+  if (match->has_distinct_edges && match->edges.size() > 1) return false;
+  return std::all_of(match->edges.begin(), match->edges.end(),
+                     [](const auto& edge) { return edge.traversal == algebra::Traversal::edge; });
+}
+
+/// A pattern finds the ends of a known edge faster on its own.
+bool reuses_edge(const algebra::Match& earlier, const algebra::Match& later) {
+  for (const algebra::EdgePattern& known : earlier.edges) {
+    for (const algebra::EdgePattern& edge : later.edges) {
+      if (edge.slot == known.slot) return true;
+    }
+  }
+  return false;
+}
+
+/// Joins a Match with the filters and patterns that directly follow it, to plan them together.
+void fuse_matches(Relation& relation) {
+  const auto move_all = [](auto& from, auto& to) {
+    for (auto& each : from) to.push_back(std::move(each));
+  };
   Relation out;
   for (Operator& op : relation) {
-    auto* const filter = as<algebra::Filter>(op);
     auto* const match = out.empty() ? nullptr : as<algebra::Match>(out.back());
-    if (filter == nullptr || match == nullptr) {
+    if (auto* const filter = as<algebra::Filter>(op); filter != nullptr && match != nullptr) {
+      move_all(filter->conditions, match->conditions);
+    } else if (match != nullptr && can_be_fused(out.back()) && can_be_fused(op) &&
+               !reuses_edge(*match, *as<algebra::Match>(op))) {
+      algebra::Match& next = *as<algebra::Match>(op);
+      move_all(next.nodes, match->nodes);
+      move_all(next.edges, match->edges);
+      move_all(next.conditions, match->conditions);
+      match->has_distinct_edges = false;
+    } else {
       out.push_back(std::move(op));
-      continue;
     }
-    for (Expression& each : filter->conditions) match->conditions.push_back(std::move(each));
   }
   relation = std::move(out);
+}
+
+/// Demand::read_slots for a pattern that this operator follows.
+std::optional<SlotSet> slots_read_by(const Operator& op) {
+  const auto* const aggregate = as<algebra::Aggregate>(op);
+  if (aggregate == nullptr) return std::nullopt;
+  SlotSet slots;
+  for (const algebra::Binding& key : aggregate->keys) algebra::add_slots(key.value, slots);
+  for (const algebra::Aggregate::Call& call : aggregate->calls) {
+    if (call.function && !call.is_distinct && !call.function->ignores_duplicates)
+      return std::nullopt;
+    for (const Expression& argument : call.arguments) {
+      const bool counts_rows = !call.function && !call.is_distinct && argument.kind == Kind::slot;
+      if (!counts_rows) algebra::add_slots(argument, slots);
+    }
+  }
+  return slots;
 }
 
 class Planner {
@@ -41,14 +87,16 @@ class Planner {
       : context_(context), is_read_only_(is_read_only) {}
 
   Status plan(Relation& relation, Scope& scope) {
-    if (context_.statement.may_skip_errors) absorb_filters(relation);
+    if (context_.statement.may_skip_errors) fuse_matches(relation);
     project_after_limits(relation);
     // The index does not have the changes of a running statement in order.
     std::optional<TopRows> top = is_read_only_ ? find_top_rows(relation) : std::nullopt;
     Relation out;
     for (Operator& op : relation) {
       if (auto* const match = as<algebra::Match>(op)) {
-        BRAID_ASSIGN(Relation steps, plan_pattern(*match, scope, top ? &top->order : nullptr));
+        Demand demand{is_read_only_, top ? &top->order : nullptr};
+        if (&op != &relation.back()) demand.read_slots = slots_read_by(*(&op + 1));
+        BRAID_ASSIGN(Relation steps, plan_pattern(*match, scope, demand));
         const auto first =
             std::find_if_not(steps.begin(), steps.end(), algebra::is<algebra::Filter>);
         const auto* const lookup =
@@ -77,10 +125,9 @@ class Planner {
         .with("limit", kGraphOperatorsMax);
   }
 
-  Result<Relation> plan_pattern(algebra::Match& match, Scope& scope, const WantedOrder* order) {
+  Result<Relation> plan_pattern(algebra::Match& match, Scope& scope, const Demand& demand) {
     BRAID_TRY(check_size(std::max(match.edges.size(), match.nodes.size() / 4)));
-    BRAID_ASSIGN(Relation steps,
-                 plan_match(std::move(match), scope, order, is_read_only_, context_));
+    BRAID_ASSIGN(Relation steps, plan_match(std::move(match), scope, demand, context_));
     Scope inside = scope.nested();
     inside.is_repeated = true;
     BRAID_TRY(plan_subqueries(steps, inside));

@@ -72,4 +72,12 @@ struct WantedOrder {
   bool nulls_first = false;
 };
 
+/// What the rest of the statement asks of a pattern.
+struct Demand {
+  bool is_read_only = true;
+  const WantedOrder* order = nullptr;
+  /// If set, only these slots are read, and a step to any other can be counted instead of followed.
+  std::optional<SlotSet> read_slots = {};
+};
+
 }  // namespace braid::optimizer

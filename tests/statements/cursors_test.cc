@@ -118,6 +118,24 @@ TEST(CypherLimits, AProductThatCannotFitIsRefusedBeforeItFillsTheMemory) {
   }
 }
 
+TEST(Planning, ACountOfTwoHopsMultipliesTheDegreesOfTheMiddleNode) {
+  SimMachine machine;
+  const auto core = *engine::GraphCore::init(machine.env, "/g", kAccounts, {}, manual_options());
+  ASSERT_GOOD(
+      core->mutate("UNWIND range(1, 20) AS k CREATE (:Account {k: k}) WITH count(*) AS n "
+                   "MATCH (a), (b) CREATE (a)-[:Pays]->(b)",
+                   {}, in_cypher<MutateOptions>()));
+  const Snapshot snapshot(*core->snapshot("main"));
+
+  EXPECT_EQ(json_of(*snapshot.query(
+                "query q() { match { $a pays $b $b pays $c } return { count($c) } }")),
+            "[8000]");
+  EXPECT_EQ(json_of(*snapshot.query("MATCH (a)-->(b) MATCH (b)-->(c) RETURN count(c)", {},
+                                    in_cypher<QueryOptions>())),
+            "[8000]");
+  EXPECT_EQ(core->queried().nodes_expanded, 2U * 2 * 20);
+}
+
 TEST(CypherIndexes, LookupsRangesAndOrderedReadsScanNothing) {
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"a.owner = 'o77' RETURN a.k", "[77]"},
