@@ -108,13 +108,6 @@ class Topology {
 
   /// Appends the edges of a node (I5).
   void neighbors(state::Direction direction, RowNumber node, std::vector<Neighbor>& out) const;
-  /// The other ends of a node's edges, ascending and each once, if they lie side by side.
-  std::optional<std::span<const RowNumber>> nodes(state::Direction direction,
-                                                  RowNumber node) const {
-    if (!is_plain_ || base_->has_parallel()) return std::nullopt;
-    return base_->range(direction, node).nodes;
-  }
-
   /// The topology of the fragments, if no later change affects it; otherwise nullptr.
   const FragmentTopology* plain() const { return is_plain_ ? base_.get() : nullptr; }
 
