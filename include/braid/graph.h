@@ -39,6 +39,7 @@ namespace braid {
 namespace engine {
 class GraphCore;
 class SnapshotCore;
+struct Handles;
 }  // namespace engine
 
 /// An immutable view of one branch at one commit.
@@ -85,6 +86,7 @@ class Snapshot {
   Status export_arrow(std::string_view type, const ExportSink& sink) const;
 
  private:
+  friend struct engine::Handles;
   std::shared_ptr<const engine::SnapshotCore> core_;
 };
 
@@ -281,6 +283,7 @@ class Graph {
   Status close();
 
  private:
+  friend struct engine::Handles;
   explicit Graph(std::shared_ptr<engine::GraphCore> core);
   std::shared_ptr<engine::GraphCore> core_;
 };

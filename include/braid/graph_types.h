@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -51,6 +52,9 @@ struct Access {
   std::string_view scope = {};
 };
 
+struct EmbeddingOptions;
+struct InputOptions;
+
 struct OpenOptions {
   /// Takes no lock, changes no file, follows a live writer: sees a change with the next one, or up
   /// to about 100 ms after it was acknowledged.
@@ -82,16 +86,27 @@ struct OpenOptions {
   std::function<bool(const Access&)> authorise = {};
   /// What Cypher statements can run with CALL.
   std::vector<Procedure> procedures = {};
+  /// The endpoint that turns text into vectors (embedding.h). Null: none is contacted.
+  std::shared_ptr<const EmbeddingOptions> embedding = {};
+  /// Whether a handle that writes advances projections in the background. optimize() always does.
+  bool background_projections = true;
 };
 
 /// One input of a load.
 struct LoadSource {
-  /// For error messages. If it ends in `.gz` or `.zst`, the bytes are gzip or Zstandard.
+  /// For error messages. Its suffix helps to detect the format and the compression.
   std::string name;
   /// Fills the buffer with the next bytes and returns how many; 0 at the end. Asked by one thread
   /// at a time, perhaps not the caller of load(), and never after load() has returned.
   std::function<Result<std::size_t>(char* out, std::size_t size)> read;
+  /// Null: the defaults of InputOptions (input.h).
+  std::shared_ptr<const InputOptions> options = {};
+  /// A file with the same bytes, if there is one. Without it, Parquet is copied to a temporary
+  /// file.
+  std::string path = {};
 
+  /// Returns this source with these options.
+  LoadSource with(InputOptions input) const;
   static LoadSource from_text(std::string name, std::string text);
   /// Opened when the load starts.
   static LoadSource from_file(std::string path);
@@ -103,6 +118,9 @@ enum class LoadMode : std::uint8_t {
   /// The types that have rows here have these rows and no others afterwards; `constraint_violation`
   /// if an edge of another type would lose an end.
   kOverwrite,
+  /// Upsert by id that replaces the whole row: omitted properties become null, and an edge can
+  /// move.
+  kReplace,
 };
 
 /// Shuts out a writer that was superseded and does not know it (docs/user/fences.md). A branch
@@ -142,6 +160,34 @@ struct LoadProgress {
   std::uint64_t rows_parsed = 0;
 };
 
+/// A value was ambiguous or lost precision.
+struct LoadWarning {
+  /// A stable name, such as "time_unit".
+  std::string kind;
+  /// Says how the value was read, and names the option that settles it.
+  std::string message;
+  /// Where it first occurred.
+  std::string file = {};
+  std::uint64_t line = 0;
+  std::string column = {};
+};
+
+/// A row that cannot be loaded.
+struct BadRow {
+  /// Has the details `file` and `line`, and `field` and `value` if one value is at fault.
+  Error error;
+  /// The index of its source.
+  std::size_t source = 0;
+  /// With LoadOptions::skip_bad_rows, the row as UTF-8 text without a line end, and the header line
+  /// that makes such rows a file. Rows of JSON, Parquet and Arrow are JSON objects without a
+  /// header.
+  std::string text = {};
+  std::string header = {};
+};
+
+/// How many bad rows a failed load reports.
+inline constexpr std::size_t kBadRowsReported = 20;
+
 inline constexpr std::uint64_t kLoadMemoryBytesMin = std::uint64_t{64} << 20;
 
 struct LoadOptions : WriteOptions {
@@ -162,6 +208,15 @@ struct LoadOptions : WriteOptions {
   /// Told now and then, once for each MiB of text or so; each number only grows. By one thread at a
   /// time, perhaps not the caller's, and never after load() has returned. May not use the graph.
   std::function<void(const LoadProgress&)> progress = {};
+  /// Called once for each kind of warning in each column. Threads: as for `progress`.
+  std::function<void(const LoadWarning&)> warn = {};
+  /// Receives the first kBadRowsReported bad rows of a load that fails, or all rows that are
+  /// skipped, before the commit. An error ends the load. Threads: as for `progress`.
+  std::function<Status(const BadRow&)> bad_row = {};
+  /// Commits the other rows instead of failing.
+  bool skip_bad_rows = false;
+  /// Checks the rows and commits nothing. The receipt has the counts but no commit.
+  bool dry_run = false;
 };
 
 /// What a committed (or replayed) change is answered with.
@@ -217,6 +272,8 @@ struct QueryOptions {
   /// A Cursor that is not read for this long releases its snapshot, and its next call fails with
   /// `deadline_exceeded`. 0: never.
   std::uint64_t idle_ms_max = 600'000;
+  /// Makes a vector search compare every vector instead of using an approximate index.
+  bool exact_search = false;
 };
 
 struct QueryResult {

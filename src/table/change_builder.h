@@ -29,6 +29,7 @@ enum class WriteMode : std::uint8_t {
   append,     ///< a row that exists is `key_conflict`
   merge,      ///< upsert: named properties are set, others keep their value
   overwrite,  ///< the tables that have rows here have these rows and no others afterwards
+  replace,    ///< upsert of the whole row: omitted properties become null, and an edge can move
 };
 
 struct RowCounts {

@@ -35,6 +35,7 @@ table::WriteMode write_mode_of(LoadMode mode) {
   switch (mode) {
     case LoadMode::kAppend: return table::WriteMode::append;
     case LoadMode::kMerge: return table::WriteMode::merge;
+    case LoadMode::kReplace: return table::WriteMode::replace;
     case LoadMode::kOverwrite: return table::WriteMode::overwrite;
   }
   return table::WriteMode::append;

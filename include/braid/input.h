@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// How a load reads its files (docs/user/loading.md).
+//
+//   graph.load({braid::LoadSource::from_file("people.csv").with({.type = "Person"})});
+//
+// Layer: columnar.
+// Threads: values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace braid {
+
+enum class InputFormat : std::uint8_t { kDetect, kJson, kCsv, kParquet, kArrow };
+
+/// How to read a date such as 01/02/2026.
+enum class DateOrder : std::uint8_t { kDetect, kDayFirst, kMonthFirst };
+
+/// What an integer means in a Date or DateTime property.
+enum class TimeUnit : std::uint8_t {
+  kDefault,  ///< days or milliseconds since 1970, with a warning if that is implausible
+  kDays,
+  kSeconds,
+  kMilliseconds,
+  kMicroseconds,
+  kNanoseconds,
+  kDigits,  ///< YYYYMMDD, optionally followed by hhmmss and milliseconds
+};
+
+/// How values are spelled.
+struct ValueOptions {
+  /// '.' or ','; 0: detect.
+  char decimal_mark = 0;
+  DateOrder date_order = DateOrder::kDetect;
+  TimeUnit time_unit = TimeUnit::kDefault;
+  /// Drops the digits of a time that its property cannot hold without a warning.
+  bool truncate_times = false;
+  /// Unquoted CSV fields that mean null, in addition to the empty field.
+  std::vector<std::string> null_values = {};
+  /// Separates the elements of a list that is not written as a JSON array.
+  char list_delimiter = ';';
+};
+
+/// The layout of a CSV file. What is not set is detected.
+struct CsvOptions {
+  char delimiter = 0;
+  /// A name that iconv knows, such as "windows-1252".
+  std::string encoding = {};
+  std::optional<bool> has_header = {};
+  /// The number of lines above the header.
+  std::optional<std::uint32_t> skip_lines = {};
+  /// The names of the columns, for a file without a header or in place of its header.
+  std::vector<std::string> columns = {};
+};
+
+struct InputOptions {
+  /// The node or edge type of all rows. Empty: the rows, the header or the file name give it.
+  std::string type = {};
+  /// The columns that hold an edge's endpoints.
+  std::string from_column = {};
+  std::string to_column = {};
+  /// The node types of the endpoints, if the edge type joins several pairs of them.
+  std::string from_type = {};
+  std::string to_type = {};
+  /// The column that identifies a row.
+  std::string id_column = {};
+  /// Pairs of a column and the property that it fills.
+  std::vector<std::pair<std::string, std::string>> rename = {};
+  /// Columns that are not loaded.
+  std::vector<std::string> skip = {};
+  InputFormat format = InputFormat::kDetect;
+  CsvOptions csv = {};
+  ValueOptions values = {};
+};
+
+}  // namespace braid

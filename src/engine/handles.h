@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives the public functions outside graph.h access to what a handle refers to.
+// Layer: engine.
+#pragma once
+
+#include <memory>
+
+#include "braid/graph.h"
+
+namespace braid::engine {
+
+struct Handles {
+  static const std::shared_ptr<GraphCore>& core(const Graph& graph) { return graph.core_; }
+  static const std::shared_ptr<const SnapshotCore>& core(const Snapshot& snapshot) {
+    return snapshot.core_;
+  }
+};
+
+}  // namespace braid::engine

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <memory>
+#include <utility>
+
+#include "braid/graph_types.h"
+#include "braid/input.h"
+
+namespace braid {
+
+LoadSource LoadSource::with(InputOptions input) const {
+  LoadSource source = *this;
+  source.options = std::make_shared<const InputOptions>(std::move(input));
+  return source;
+}
+
+}  // namespace braid

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Detects the compression, format and encoding of an input, and opens its reader.
+// Layer: tabular.
+// Threads: one at a time.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "env/env.h"
+#include "load/jsonl_reader.h"
+#include "load/warnings.h"
+#include "tabular/table_source.h"
+
+namespace braid::tabular {
+
+struct Input {
+  std::string name;
+  /// The decompressed bytes. A reader need not read them to the end.
+  load::ByteSource bytes;
+  InputOptions options = {};
+  /// A file that holds the same bytes; empty if there is none.
+  std::string path = {};
+  /// The property names of the input's type, if it is known. They help to find the header.
+  std::vector<std::string> known_columns = {};
+  std::size_t record_bytes_max = load::kRecordBytesMax;
+  /// What a reader may use for buffers.
+  std::uint64_t memory_bytes = std::uint64_t{256} << 20U;
+};
+
+/// Reads the first bytes, to recognise compression whatever the name.
+Result<Input> input_of(LoadSource source);
+
+/// One of the two is set.
+struct OpenedInput {
+  std::unique_ptr<TableSource> table = {};
+  /// Records for load::JsonlReader, in UTF-8.
+  load::ByteSource records = {};
+};
+
+/// Opens the inputs of one load in order. A CSV file without a header can continue the one before.
+class InputOpener {
+ public:
+  explicit InputOpener(env::Env& env) : env_(env) {}
+  /// `warnings` outlives the result, and may grow while it is read.
+  Result<OpenedInput> open(Input input, load::Warnings& warnings);
+
+ private:
+  env::Env& env_;
+};
+
+}  // namespace braid::tabular

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns the rows of tables into nodes and edges.
+// Layer: tabular.
+// Threads: see each method.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "load/load_row.h"
+#include "schema/schema.h"
+#include "tabular/open_input.h"
+
+namespace braid::tabular {
+
+/// Receives the rows of a chunk in order. Returning false stops the chunk.
+struct MappedRows {
+  std::function<bool(const Row& source, load::LoadRow& row)> good;
+  std::function<bool(const Row& source, Error error)> bad;
+};
+
+/// Maps the inputs of one load, in order.
+class RowMapper {
+ public:
+  /// `schema` outlives the mapper and its rows.
+  explicit RowMapper(const schema::Schema& schema);
+  ~RowMapper();
+
+  /// Call it before the input is opened; it sets Input::known_columns.
+  Status begin(Input& input);
+  /// Call it with the first chunk of an input. Returns whether the chunks may be mapped on several
+  /// threads at once; otherwise they must be mapped in order.
+  Result<bool> prepare(Chunk& first, load::Warnings& warnings);
+  /// An error concerns the whole input, such as a column that matches no property.
+  Status map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings);
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace braid::tabular
