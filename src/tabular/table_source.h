@@ -69,6 +69,10 @@ class Chunk {
   virtual Result<bool> next(Row& row) = 0;
   /// BadRow::text of the row that next() has just returned.
   virtual std::string text_of(const Row& row) = 0;
+  /// Returns to the first row, or returns false if it cannot. Chunks with text cells can.
+  virtual bool rewind() { return false; }
+  /// Whether the rows are JSON objects, whose members may differ.
+  virtual bool is_json() const { return false; }
 };
 
 class TableSource {
