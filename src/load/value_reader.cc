@@ -11,6 +11,7 @@
 #include "columnar/value_codec.h"
 #include "columnar/value_text.h"
 #include "load/document_reader.h"
+#include "load/time_reader.h"
 
 namespace braid::load {
 namespace {
@@ -25,14 +26,6 @@ std::string_view name_of(Kind kind) {
                                          "null",     "an object", "an array"};
   return kNames[static_cast<std::size_t>(kind)];
 }
-
-/// What the functions below report; the caller adds type and token.
-struct Refusal {
-  ErrorCode code = ErrorCode::type_error;
-  std::string message;
-  std::string remedy = {};
-};
-using Refused = std::optional<Refusal>;
 
 Refusal wrong_kind(const JsonToken& token) {
   return {.message = "found " + std::string(name_of(token.kind))};
@@ -289,6 +282,26 @@ Refused read_scalar(const JsonCursor& cursor, const JsonToken& token, ScalarKind
   return Refusal{ErrorCode::internal, "a type of no kind"};
 }
 
+Refused read_scalar_in(const ValueContext* context, const JsonCursor& cursor,
+                       const JsonToken& token, ScalarKind kind, Value& out) {
+  if (context == nullptr || (kind != ScalarKind::date && kind != ScalarKind::date_time))
+    return read_scalar(cursor, token, kind, out);
+  if (token.kind == Kind::string) {
+    if (token.escaped) return read_time(cursor.string(token), kind, *context, out);
+    return read_time(cursor.plain_string(token), kind, *context, out);
+  }
+  if (token.kind != Kind::number) return wrong_kind(token);
+  if (context->options.time_unit != TimeUnit::kDefault)
+    return read_time(cursor.raw(token), kind, *context, out);
+  Refused refused = read_scalar(cursor, token, kind, out);
+  if (!refused) {
+    check_default_unit(out, *context);
+  } else if (!is_non_finite(cursor.raw(token))) {
+    refused->remedy += (refused->remedy.empty() ? "" : ", or ") + std::string(kTimeUnitRemedy);
+  }
+  return refused;
+}
+
 ValueProblem problem(Refusal refusal, std::string expected, const JsonToken& token) {
   std::string message = "expected " + expected + ": " + std::move(refusal.message);
   return {refusal.code, std::move(message), std::move(expected),
@@ -324,12 +337,13 @@ std::optional<ValueProblem> read_elements(JsonCursor& cursor, ScalarKind kind, R
   }
 }
 
-std::optional<ValueProblem> read_list(JsonCursor& cursor, const PropertyType& type, Value& out) {
+std::optional<ValueProblem> read_list(JsonCursor& cursor, const PropertyType& type,
+                                      const ValueContext* context, Value& out) {
   Value::List list;
   std::size_t bytes = 0;
   auto found = read_elements(cursor, type.kind, [&](const JsonToken& token) -> Refused {
     Value element;
-    Refused refused = read_scalar(cursor, token, type.kind, element);
+    Refused refused = read_scalar_in(context, cursor, token, type.kind, element);
     if (refused) return refused;
     const auto* text = element.as<std::string>();
     bytes += text == nullptr ? sizeof(std::uint64_t) : text->size();
@@ -361,16 +375,17 @@ std::optional<ValueProblem> read_vector(JsonCursor& cursor, const PropertyType& 
 }
 
 std::optional<ValueProblem> read_present(JsonCursor& cursor, const PropertyType& type,
-                                         const JsonToken& token, Value& out) {
+                                         const JsonToken& token, const ValueContext* context,
+                                         Value& out) {
   if (type.kind == ScalarKind::json) return read_document(cursor, token, out);
   if (type.shape == Shape::list || type.shape == Shape::vector) {
     if (token.kind != Kind::array) {
       return problem(wrong_kind(token), columnar::to_string(type), token);
     }
-    if (type.shape == Shape::list) return read_list(cursor, type, out);
+    if (type.shape == Shape::list) return read_list(cursor, type, context, out);
     return read_vector(cursor, type, token, out);
   }
-  if (auto refused = read_scalar(cursor, token, type.kind, out)) {
+  if (auto refused = read_scalar_in(context, cursor, token, type.kind, out)) {
     return problem(*std::move(refused), columnar::to_string(type), token);
   }
   if (type.shape == Shape::enumeration) {
@@ -384,12 +399,13 @@ std::optional<ValueProblem> read_present(JsonCursor& cursor, const PropertyType&
 
 }  // namespace
 
-std::optional<ValueProblem> read_value(JsonCursor& cursor, const PropertyType& type, Value& out) {
+std::optional<ValueProblem> read_value(JsonCursor& cursor, const PropertyType& type, Value& out,
+                                       const ValueContext* context) {
   JsonToken token;
   const bool is_read =
       type.kind == ScalarKind::json ? cursor.value(token) : cursor.value_or_non_finite(token);
   if (!is_read) return syntax_problem(cursor);
-  if (token.kind != Kind::null) return read_present(cursor, type, token, out);
+  if (token.kind != Kind::null) return read_present(cursor, type, token, context, out);
   if (!type.nullable) {
     return problem({.message = "found null, and the property is required"},
                    columnar::to_string(type), token);

@@ -27,6 +27,8 @@
 
 namespace braid::load {
 
+struct ValueContext;
+
 /// Why a JSON value is not taken.
 struct ValueProblem {
   ErrorCode code = ErrorCode::type_error;
@@ -43,7 +45,8 @@ struct ValueProblem {
 
 /// Reads the value at the cursor. A problem's code is parse_error (its token begins and ends at the
 /// fault), type_error, unsupported (a Blob elsewhere) or resource_limit (over 64 MiB).
+/// With a context (value_context.h), dates and times are read as time_reader.h says.
 std::optional<ValueProblem> read_value(JsonCursor& cursor, const columnar::PropertyType& type,
-                                       Value& out);
+                                       Value& out, const ValueContext* context = nullptr);
 
 }  // namespace braid::load
