@@ -8,6 +8,7 @@
 #include "braid/ids.h"
 #include "braid/input.h"
 #include "braid/kv.h"
+#include "braid/projections.h"
 #include "braid/result.h"
 #include "braid/schemaless.h"
 #include "braid/temporal.h"

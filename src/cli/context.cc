@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "braid/projections.h"
 #include "cli/changes.h"
 #include "cli/options.h"
 #include "cli/reports.h"
@@ -61,6 +62,17 @@ Status print_rows_and_receipt(Context& context, const QueryResult& rows, Value::
   return Unit{};
 }
 
+/// Commands that write in bulk catch up. The others do only work that is due and brief.
+void advance_before_closing(const Context& context, Graph& graph) {
+  const std::string_view command = context.arguments().command().name;
+  const bool is_bulk = command == "load" || command == "init" || command == "schema apply";
+  const Status advanced =
+      advance_projections(graph, {}, is_bulk ? ProjectionEffort::kAll : ProjectionEffort::kBrief);
+  if (advanced || advanced.error().detail("projection") == nullptr) return;
+  context.note("the command succeeded, but a projection was not advanced: " +
+               to_string(advanced.error()));
+}
+
 }  // namespace
 
 bool is_state_damage(const Error& error) {
@@ -89,6 +101,7 @@ void Context::rebuild_state() {
 OpenOptions Context::open_options() const {
   OpenOptions open;
   open.lock_wait_ms = milliseconds_of(arguments_, kWait).value_or(open.lock_wait_ms);
+  open.background_projections = false;  // close() advances them
   open.accept_clock = arguments_.has(kAcceptClock);
   open.process_name = fmt::format("braid {} {}", arguments_.command().name, graph_of(arguments_));
   return open;
@@ -129,6 +142,7 @@ Result<int> Context::write_graph(const std::function<Status(Graph&)>& body) cons
 }
 
 Status Context::close(Graph& graph) const {
+  advance_before_closing(*this, graph);
   const Status closed = graph.close();
   if (closed) return Unit{};
   if (closed.error().detail("not_restored") != nullptr) {

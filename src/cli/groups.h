@@ -16,6 +16,7 @@
   X(diff)                       \
   X(verify)                     \
   X(maintenance)                \
+  X(projection)                 \
   X(export)                     \
   X(branch)                     \
   X(merge)                      \

@@ -7,6 +7,7 @@
 #include "index/index_store.h"
 #include "log/file_log.h"
 #include "log/memory_log.h"
+#include "projection/runner.h"
 #include "recovery/recovery.h"
 #include "schema/difference.h"
 #include "state/memory_state.h"
@@ -143,6 +144,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   BRAID_ASSIGN(auto root, std::move(recovered));
   const std::shared_ptr<const table::Layers> layers = root->layers;
   roots_.publish(std::move(root));
+  open_projections();
   if (read_only) return Unit{};  // without applier and sequencer nothing is changed (G1, G2)
   intents_ = std::make_unique<write::IntentRecovery>(*store_, failpoints_);
   // Files that cannot be removed now cost space and nothing else; the next open tries again. Who
@@ -151,7 +153,10 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
     static_cast<void>(fragments_->sweep([&] { return std::vector{layers}; }).ok());
   applier_ = std::make_unique<commit::StateApplier>(
       *state_, roots_, env_.workers, failpoints_,
-      [this](const std::vector<state::StateWrite>& writes) { maintenance_->note_applied(writes); },
+      [this](const std::vector<state::StateWrite>& writes) {
+        maintenance_->note_applied(writes);
+        projections_->wake();
+      },
       options_.apply_turn_writes_min);
   commit::SequencerOptions options;
   options.queue_batches_max = options_.open.queue_batches_max;
@@ -173,6 +178,8 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
       options_.maintenance);
   fragments_->indexes().set_writable(true);
   intents_->start(*sequencer_);
+  if (options_.open.background_projections && options_.maintenance.in_background)
+    projections_->start_background();
   return Unit{};
 }
 
@@ -464,6 +471,7 @@ Status GraphCore::finish() {
   // It was not opened to the end: the system had no more threads, say.
   if (maintenance_ == nullptr) return log_ == nullptr ? Status(Unit{}) : log_->close();
   fragments_->indexes().set_writable(false);
+  projections_->stop();
   maintenance_->stop();
   intents_->stop();
   sequencer_->close();

@@ -45,6 +45,10 @@
 #include "write/write_operation.h"
 #include "write/writer.h"
 
+namespace braid::projection {
+class Runner;
+}  // namespace braid::projection
+
 namespace braid::engine {
 
 class SnapshotCore;
@@ -149,6 +153,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   const log::CommitLog& log() const { return *log_; }
   const history::Store& store() const { return *store_; }
   fragments::FragmentStore& fragments() const { return *fragments_; }
+  projection::Runner& projections() const { return *projections_; }
   exec::Views& views() { return views_; }
   QueryCache& queries() { return queries_; }
   IdleCursors& idle_cursors() { return idle_cursors_; }
@@ -200,6 +205,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   /// Lets go of the state, so that whoever opens the graph next finds it free; snapshots that are
   /// still alive keep theirs.
   void release_state();
+  void open_projections();
   /// Makes root, applier and sequencer over log_ and state.
   Status start(std::shared_ptr<state::State> state);
 
@@ -228,6 +234,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   runtime::Counters counters_ BRAID_GUARDED_BY(counters_mutex_);
   manifest::RootHolder roots_;
   std::optional<history::Store> store_;
+  std::unique_ptr<projection::Runner> projections_;
   std::unique_ptr<commit::StateApplier> applier_;
   std::unique_ptr<commit::Sequencer> sequencer_;
   std::unique_ptr<write::IntentRecovery> intents_;

@@ -8,6 +8,7 @@
 #include "history/history.h"
 #include "maintenance/merge_bases.h"
 #include "manifest/hidden_branch.h"
+#include "projection/runner.h"
 #include "verify/proof.h"
 #include "verify/verify.h"
 #include "write/branch_operation.h"
@@ -33,7 +34,9 @@ Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view
 
 Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
   BRAID_TRY(enter(write::Method::optimize, for_whole_graph(options.actor)));
-  return maintenance_->optimize(options);
+  BRAID_ASSIGN(const OptimizeReport report, maintenance_->optimize(options));
+  BRAID_TRY(projections_->advance({}, ProjectionEffort::kAll));
+  return report;
 }
 
 Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options) {
@@ -50,6 +53,7 @@ Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options) {
     const env::Lock lock(revision_mutex_);
     BRAID_ASSIGN(merge_bases, maintenance::release_merge_references(gateway, who));
   }
+  const projection::Runner::Pause pause(*projections_);
   return maintenance_->cleanup(options, merge_bases);
 }
 

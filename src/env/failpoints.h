@@ -25,6 +25,8 @@
   X(commit_after_publish)      /* readers see it; the caller has no answer */      \
   X(commit_recovery_failed)    /* what is in the log is not known yet */           \
   X(log_after_segment_created) /* file and name durable; no record points there */ \
+  X(projection_before_file)    /* the data is computed; the cursor is unmoved */   \
+  X(projection_after_file)     /* the file is durable; replaced ones remain */     \
   X(recovery_before_look)      /* the log is recovered; no staged write moved */   \
   X(recovery_after_takeover)   /* a confirmed write has a new owner; no commit */  \
   X(rollback_after_begin)      /* not to be published any more; files are there */ \

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Projections: data that is derived from the commits and can be rebuilt (docs/user/projections.md).
+// Reads are exact however far a projection lags. They fail with `corrupt` or `format_mismatch`
+// {projection, file, remedy} if its files cannot be trusted. An unknown name is `not_found`.
+// Layer: engine.
+// Threads: any.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "braid/graph.h"
+#include "braid/projection_types.h"
+
+namespace braid {
+
+Result<std::vector<ProjectionInfo>> list_projections(const Graph& graph);
+/// Validates the files of one projection, or of all if `name` is empty.
+Result<std::vector<ProjectionStatus>> projection_status(const Graph& graph,
+                                                        std::string_view name = {});
+
+// These need a handle that writes, but add nothing to the commit log. If one projection fails, the
+// others are still processed and the first error is returned.
+
+/// Naming an optional projection enables it permanently.
+Status advance_projections(Graph& graph, const ProjectionOptions& options = {},
+                           ProjectionEffort effort = ProjectionEffort::kAll);
+/// Deletes the stored data, then advances. Reads and commits continue meanwhile.
+Status rebuild_projections(Graph& graph, const ProjectionOptions& options = {});
+/// Stops storing an optional projection and deletes its files. `bad_request` for any other.
+Status disable_projection(Graph& graph, const ProjectionOptions& options);
+
+}  // namespace braid

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "braid/projections.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "engine/graph_core.h"
+#include "engine/guarded.h"
+#include "engine/handles.h"
+#include "projection/runner.h"
+
+namespace braid {
+namespace engine {
+namespace {
+
+/// Every handle constructs these when it opens, so their constructors do no I/O.
+std::vector<std::unique_ptr<projection::Projection>> all_projections(
+    [[maybe_unused]] const projection::Host& host) {
+  std::vector<std::unique_ptr<projection::Projection>> all;
+  return all;
+}
+
+template <class Read>
+auto read_projections(const Graph& graph, const Read& read) {
+  GraphCore& core = *Handles::core(graph);
+  return guarded([&]() -> decltype(read(core.projections(), projection::RootPointer())) {
+    BRAID_ASSIGN(const projection::RootPointer root, core.root());
+    return read(core.projections(), root);
+  });
+}
+
+Status change_projections(Graph& graph, const ProjectionOptions& options,
+                          const std::function<Status(projection::Runner&)>& change) {
+  return guarded([&]() -> Status {
+    GraphCore& core = *Handles::core(graph);
+    WriteOptions who;
+    who.branch.clear();
+    who.actor = options.actor;
+    BRAID_TRY(core.enter(write::Method::optimize, who));
+    return change(core.projections());
+  });
+}
+
+}  // namespace
+
+void GraphCore::open_projections() {
+  const auto log_end = [this]() -> Result<Position> {
+    if (!options_.open.read_only) return log_->tail().last;
+    const env::Lock lock(follow_mutex_);
+    BRAID_ASSIGN(const log::LogTail tail, log_->refresh());
+    return std::max(tail.last, log_->withheld().value_or(Position{}));
+  };
+  const bool is_in_memory = path_.empty();
+  const projection::Host host{*store_, is_in_memory ? *memory_files_ : env_.files,
+                              is_in_memory ? "projections" : env::join(path_, "projections"),
+                              failpoints_, log_end};
+  projections_ = std::make_unique<projection::Runner>(host, all_projections(host));
+}
+
+}  // namespace engine
+
+Result<std::vector<ProjectionInfo>> list_projections(const Graph& graph) {
+  return engine::read_projections(
+      graph, [](const projection::Runner& runner, const auto& root) { return runner.list(*root); });
+}
+
+Result<std::vector<ProjectionStatus>> projection_status(const Graph& graph, std::string_view name) {
+  return engine::read_projections(graph, [&](const projection::Runner& runner, const auto& root) {
+    return runner.status(root, name);
+  });
+}
+
+Status advance_projections(Graph& graph, const ProjectionOptions& options,
+                           ProjectionEffort effort) {
+  return engine::change_projections(graph, options, [&](projection::Runner& runner) {
+    return runner.advance(options.name, effort);
+  });
+}
+
+Status rebuild_projections(Graph& graph, const ProjectionOptions& options) {
+  return engine::change_projections(
+      graph, options, [&](projection::Runner& runner) { return runner.rebuild(options.name); });
+}
+
+Status disable_projection(Graph& graph, const ProjectionOptions& options) {
+  return engine::change_projections(
+      graph, options, [&](projection::Runner& runner) { return runner.disable(options.name); });
+}
+
+}  // namespace braid
