@@ -11,6 +11,8 @@ pkg_check_modules(braid_simdjson REQUIRED IMPORTED_TARGET simdjson)
 pkg_check_modules(braid_lz4 REQUIRED IMPORTED_TARGET liblz4)
 pkg_check_modules(braid_zstd REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(braid_zlib REQUIRED IMPORTED_TARGET zlib)
+pkg_check_modules(braid_lzma REQUIRED IMPORTED_TARGET liblzma)
+find_library(braid_BZ2_LIBRARY bz2 REQUIRED)
 pkg_check_modules(braid_utf8proc REQUIRED IMPORTED_TARGET libutf8proc)
 
 get_filename_component(braid_prefix "${CMAKE_CURRENT_LIST_DIR}" DIRECTORY)  # lib/cmake
@@ -30,5 +32,5 @@ if(NOT TARGET braid::braid)
     INTERFACE_INCLUDE_DIRECTORIES ${braid_INCLUDE_DIR}
     INTERFACE_COMPILE_FEATURES cxx_std_20
     INTERFACE_LINK_LIBRARIES
-      "fmt::fmt;OpenSSL::Crypto;PkgConfig::braid_xxhash;PkgConfig::braid_re2;PkgConfig::braid_simdjson;PkgConfig::braid_lz4;PkgConfig::braid_zstd;PkgConfig::braid_zlib;PkgConfig::braid_utf8proc;${braid_CCTZ_LIBRARY};${braid_ROARING_LIBRARY};${braid_ISAL_LIBRARY};${braid_ROCKSDB_LIBRARY};Threads::Threads")
+      "fmt::fmt;OpenSSL::Crypto;PkgConfig::braid_xxhash;PkgConfig::braid_re2;PkgConfig::braid_simdjson;PkgConfig::braid_lz4;PkgConfig::braid_zstd;PkgConfig::braid_zlib;PkgConfig::braid_lzma;${braid_BZ2_LIBRARY};PkgConfig::braid_utf8proc;${braid_CCTZ_LIBRARY};${braid_ROARING_LIBRARY};${braid_ISAL_LIBRARY};${braid_ROCKSDB_LIBRARY};Threads::Threads")
 endif()

@@ -7,6 +7,8 @@
 #include <utility>
 
 #define ZLIB_CONST  // the input is not written to
+#include <bzlib.h>
+#include <lzma.h>
 #include <zlib.h>
 #include <zstd.h>
 #include <zstd_errors.h>
@@ -17,6 +19,7 @@ namespace braid::load {
 namespace {
 
 constexpr std::size_t kInputBytes = std::size_t{64} << 10;
+constexpr std::uint64_t kWindowBytesMax = std::uint64_t{1} << 27;
 
 /// What a step of decoding did.
 struct Step {
@@ -94,6 +97,70 @@ class ZstdDecoder final : public Decoder {
   std::unique_ptr<ZSTD_DStream, decltype(&ZSTD_freeDStream)> stream_;
 };
 
+class Bzip2Decoder final : public Decoder {
+ public:
+  Bzip2Decoder() = default;
+  ~Bzip2Decoder() override { BZ2_bzDecompressEnd(&stream_); }
+  Bzip2Decoder(const Bzip2Decoder&) = delete;
+  Bzip2Decoder& operator=(const Bzip2Decoder&) = delete;
+
+  std::string_view name() const override { return "bzip2"; }
+  Step step(std::string_view in, char* out, std::size_t size) override {
+    if (stream_.state == nullptr && BZ2_bzDecompressInit(&stream_, 0, 0) != BZ_OK)
+      return {.outcome = Step::Outcome::too_large};
+    const std::size_t out_size = std::min<std::size_t>(size, std::numeric_limits<unsigned>::max());
+    stream_.next_in = const_cast<char*>(in.data());  // it is not written to
+    stream_.avail_in = static_cast<unsigned>(in.size());
+    stream_.next_out = out;
+    stream_.avail_out = static_cast<unsigned>(out_size);
+    const int result = BZ2_bzDecompress(&stream_);
+    Step done{in.size() - stream_.avail_in, out_size - stream_.avail_out, Step::Outcome::more};
+    if (result == BZ_STREAM_END) {
+      done.outcome = Step::Outcome::complete;
+      BZ2_bzDecompressEnd(&stream_);
+    } else if (result != BZ_OK) {
+      done.outcome = Step::Outcome::damaged;
+    }
+    return done;
+  }
+
+ private:
+  bz_stream stream_{};
+};
+
+class XzDecoder final : public Decoder {
+ public:
+  XzDecoder()
+      : begun_(lzma_stream_decoder(&stream_, kWindowBytesMax, LZMA_CONCATENATED) == LZMA_OK) {}
+  ~XzDecoder() override { lzma_end(&stream_); }
+  XzDecoder(const XzDecoder&) = delete;
+  XzDecoder& operator=(const XzDecoder&) = delete;
+
+  std::string_view name() const override { return "xz"; }
+  Step step(std::string_view in, char* out, std::size_t size) override {
+    if (!begun_) return {.outcome = Step::Outcome::too_large};
+    stream_.next_in = reinterpret_cast<const std::uint8_t*>(in.data());
+    stream_.avail_in = in.size();
+    stream_.next_out = reinterpret_cast<std::uint8_t*>(out);
+    stream_.avail_out = size;
+    // The input is empty only at the end of the file.
+    const lzma_ret result = lzma_code(&stream_, in.empty() ? LZMA_FINISH : LZMA_RUN);
+    Step done{in.size() - stream_.avail_in, size - stream_.avail_out, Step::Outcome::more};
+    if (result == LZMA_STREAM_END) {
+      done.outcome = Step::Outcome::complete;
+    } else if (result == LZMA_MEMLIMIT_ERROR || result == LZMA_MEM_ERROR) {
+      done.outcome = Step::Outcome::too_large;
+    } else if (result != LZMA_OK && result != LZMA_BUF_ERROR) {
+      done.outcome = Step::Outcome::damaged;
+    }
+    return done;
+  }
+
+ private:
+  lzma_stream stream_{};
+  bool begun_;
+};
+
 class Decompression {
  public:
   Decompression(std::unique_ptr<Decoder> decoder, std::string file, ByteSource source)
@@ -116,8 +183,8 @@ class Decompression {
       if (step.outcome == Step::Outcome::too_large) {
         return Error(ErrorCode::resource_limit, "it takes too much memory to decompress this")
             .with("file", file_)
-            .with("resource", "zstd_window_bytes")
-            .with("limit", std::uint64_t{1} << 27);
+            .with("resource", decoder_->name() == "xz" ? "xz_window_bytes" : "zstd_window_bytes")
+            .with("limit", kWindowBytesMax);
       }
       if (step.outcome == Step::Outcome::damaged) return damaged("is damaged");
       between_ = step.outcome == Step::Outcome::complete;
@@ -172,10 +239,27 @@ std::optional<Compression> compression_of(std::string_view file) {
   return std::nullopt;
 }
 
+std::optional<Compression> compression_by_magic(std::string_view head) {
+  if (head.starts_with("\x1F\x8B")) return Compression::gzip;
+  // pzstd begins with a skippable frame.
+  if (head.starts_with("\x28\xB5\x2F\xFD") || head.starts_with("\x50\x2A\x4D\x18"))
+    return Compression::zstd;
+  if (head.starts_with("\xFD\x37\x7A\x58\x5A")) return Compression::xz;
+  // Text can begin with "BZh", so the mark of the first block or of the end must follow.
+  if (head.size() >= 10 && head.starts_with("BZh") &&
+      (head.substr(4, 6) == "1AY&SY" || head[4] == '\x17'))
+    return Compression::bzip2;
+  return std::nullopt;
+}
+
 ByteSource decompressed(Compression compression, std::string file, ByteSource source) {
   std::unique_ptr<Decoder> decoder;
   if (compression == Compression::gzip) {
     decoder = std::make_unique<GzipDecoder>();
+  } else if (compression == Compression::bzip2) {
+    decoder = std::make_unique<Bzip2Decoder>();
+  } else if (compression == Compression::xz) {
+    decoder = std::make_unique<XzDecoder>();
   } else {
     decoder = std::make_unique<ZstdDecoder>();
   }

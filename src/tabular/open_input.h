@@ -13,6 +13,7 @@
 #include "env/env.h"
 #include "load/jsonl_reader.h"
 #include "load/warnings.h"
+#include "tabular/csv/series.h"
 #include "tabular/table_source.h"
 
 namespace braid::tabular {
@@ -50,6 +51,7 @@ class InputOpener {
 
  private:
   env::Env& env_;
+  std::vector<csv::Series> series_;
 };
 
 }  // namespace braid::tabular

@@ -42,6 +42,8 @@ struct Column {
   std::optional<columnar::PropertyType> type = {};
   /// The input's options, with the decimal mark and date order that were detected.
   ValueOptions values = {};
+  /// No decimal mark was detected, and in this file 1.234 may mean 1234.
+  bool may_group_with_point = false;
 };
 using Columns = std::vector<Column>;
 

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Numbers as people write them (docs/languages/csv.md).
+// Layer: tabular.
+// Threads: pure functions.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace braid::tabular {
+
+/// The number in JSON's syntax; nothing if `text` is not a number with this decimal mark.
+std::optional<std::string> plain_number(std::string_view text, char decimal_mark);
+
+/// Whether programs write `text` for a missing value, such as NA or NULL.
+bool is_missing_word(std::string_view text);
+
+}  // namespace braid::tabular
