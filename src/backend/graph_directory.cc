@@ -188,6 +188,10 @@ Result<std::unique_ptr<env::FileLock>> GraphDirectory::lock(const LockRequest& r
       .with("holder", holder == nullptr ? "" : *holder);
 }
 
+bool GraphDirectory::has_waiting_writer() const {
+  return !env_->files.try_share(log_path(), env::Sharing::kShared).ok();
+}
+
 Result<std::unique_ptr<env::FileLock>> GraphDirectory::share(const LockRequest& request) const {
   auto lock = try_for(env_->clock, request.wait_ms,
                       [&] { return env_->files.try_share(format_path(), env::Sharing::kShared); });

@@ -71,6 +71,8 @@ class GraphDirectory {
   Status refuse_linked_folders() const;
   /// Waits up to wait_ms, in line with others who do; then `locked` {holder}.
   Result<std::unique_ptr<env::FileLock>> lock(const LockRequest& request) const;
+  /// Whether a call of lock() is waiting, in any process.
+  bool has_waiting_writer() const;
   /// Among those who only read; waits, as above, for a cleanup.
   Result<std::unique_ptr<env::FileLock>> share(const LockRequest& request) const;
 

@@ -14,9 +14,14 @@
 #include <string_view>
 #include <vector>
 
+#include "braid/graph_types.h"
 #include "braid/query_types.h"
 #include "braid/result.h"
 #include "cli/error_text.h"
+
+namespace braid::engine {
+class Session;
+}  // namespace braid::engine
 
 namespace braid::cli {
 
@@ -93,6 +98,10 @@ class Arguments {
   std::optional<Source> statement;
   /// Set by the shell: cancels the statement when the user presses Ctrl-C.
   std::optional<Cancellation> cancellation;
+  /// Set by the shell: the parameters to use if no option gives any.
+  Parameters parameters;
+  /// Set by the shell: provides the graph, and closes it later.
+  engine::Session* session = nullptr;
 
  private:
   const Command* command_;

@@ -8,6 +8,7 @@
 #include "cli/options.h"
 #include "cli/reports.h"
 #include "cli/rows.h"
+#include "engine/session.h"
 
 namespace braid::cli {
 namespace {
@@ -90,6 +91,7 @@ Result<int> Context::run() {
 
 void Context::rebuild_state() {
   note("the state store is damaged and is being rebuilt from the log; no data is lost");
+  if (arguments_.session != nullptr) arguments_.session->reset();
   OpenOptions open = open_options();
   open.process_name = fmt::format("braid, rebuilding the state store of {}", graph_of(arguments_));
   open.renew_state = true;
@@ -118,12 +120,15 @@ void Context::catch_up(const Graph& graph) const {
 Result<Graph> Context::open_for_reading(OpenOptions open) const {
   open.read_only = true;
   open.renew_state = ignores_state_;
-  BRAID_ASSIGN(Graph graph, Graph::open(graph_of(arguments_), open));
+  BRAID_ASSIGN(Graph graph, arguments_.session != nullptr
+                                ? arguments_.session->reader(open)
+                                : Graph::open(graph_of(arguments_), open));
   catch_up(graph);
   return graph;
 }
 
 Result<Graph> Context::open_for_writing() const {
+  if (arguments_.session != nullptr) return arguments_.session->writer(open_options());
   Result<Graph> graph = Graph::open(graph_of(arguments_), open_options());
   if (graph || graph.error().code() != ErrorCode::locked || !arguments_.has(kKey)) return graph;
   const auto use = find_key_without_lock(arguments_);
@@ -137,7 +142,7 @@ Result<Graph> Context::open_for_writing() const {
 Result<int> Context::write_graph(const std::function<Status(Graph&)>& body) const {
   BRAID_ASSIGN(Graph graph, open_for_writing());
   BRAID_TRY(body(graph));
-  BRAID_TRY(close(graph));
+  if (arguments_.session == nullptr) BRAID_TRY(close(graph));
   return 0;
 }
 

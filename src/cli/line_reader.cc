@@ -3,6 +3,7 @@
 // whole process; of a file or pipe as they come.
 #include "cli/line_reader.h"
 
+#include <clocale>
 #include <cstdlib>
 #include <cstring>
 #include <utility>
@@ -15,28 +16,32 @@
 namespace braid::cli {
 namespace {
 
-/// What complete_to() was told last: the library's callbacks take no context.
-std::vector<std::string>& known_words() {
-  static std::vector<std::string> words;
-  return words;
+/// The library's callbacks take no context.
+LineHooks& terminal_hooks() {
+  static LineHooks hooks;
+  return hooks;
 }
 
-char* next_match(const char* beginning, int state) {
-  static std::size_t at = 0;
-  if (state == 0) at = 0;
-  const std::vector<std::string>& words = known_words();
-  while (at < words.size()) {
-    const std::string& word = words[at++];
-    if (word.starts_with(beginning)) return strdup(word.c_str());  // the library frees it
-  }
-  return nullptr;
+char* next_match(const char* word, int state) {
+  static std::vector<std::string> matches;
+  if (state == 0) matches = terminal_hooks().complete(word);
+  const auto at = static_cast<std::size_t>(state);
+  return at < matches.size() ? strdup(matches[at].c_str()) : nullptr;  // the library frees it
 }
 
 class PersonReader final : public LineReader {
  public:
-  PersonReader() {
+  explicit PersonReader(LineHooks hooks) {
+    static char word_breaks[] = " \t\n\"'`@$><=;|&{}()[],+*/";
+    terminal_hooks() = std::move(hooks);
+    rl_basic_word_break_characters = word_breaks;
+    // In the default locale, libedit drops every character that is not ASCII.
+    static_cast<void>(std::setlocale(LC_CTYPE, "C.UTF-8"));
     rl_initialize();
-    rl_completion_entry_function = next_match;
+    rl_attempted_completion_function = [](const char* word, int /*begin*/, int /*end*/) {
+      rl_attempted_completion_over = 1;  // no file names
+      return rl_completion_matches(word, next_match);
+    };
     if (const auto home = env::environment_variable("HOME")) {
       history_ = *home + "/.braid_history";
       read_history(history_.c_str());
@@ -50,6 +55,7 @@ class PersonReader final : public LineReader {
   }
 
   Result<std::optional<std::string>> next(const std::string& prompt) override {
+    BRAID_TRY(terminal_hooks().before_waiting());
     char* const line = readline(prompt.c_str());
     if (line == nullptr) return std::optional<std::string>();
     std::string out(line);
@@ -61,7 +67,6 @@ class PersonReader final : public LineReader {
     constexpr int kBetweenPiecesMs = 10;  // of what is pasted from afar
     return !env::is_input_waiting(kBetweenPiecesMs);
   }
-  void complete_to(std::vector<std::string> words) override { known_words() = std::move(words); }
 
  private:
   std::string history_;
@@ -69,7 +74,7 @@ class PersonReader final : public LineReader {
 
 class InputReader final : public LineReader {
  public:
-  explicit InputReader(Console& console) : console_(console) {}
+  InputReader(Console& console, LineHooks hooks) : console_(console), hooks_(std::move(hooks)) {}
 
   Result<std::optional<std::string>> next(const std::string&) override {
     constexpr std::size_t kLineBytesMax = std::size_t{64} << 20U;
@@ -89,6 +94,8 @@ class InputReader final : public LineReader {
         return std::optional(std::move(line));
       }
       searched = buffer_.size();
+      constexpr int kNextLineMs = 2;
+      if (!env::is_input_waiting(kNextLineMs)) BRAID_TRY(hooks_.before_waiting());
       char part[4096];
       BRAID_ASSIGN(const std::size_t got, console_.read(part, sizeof(part)));
       if (got > 0) {
@@ -101,10 +108,10 @@ class InputReader final : public LineReader {
     }
   }
   bool is_pause() override { return false; }
-  void complete_to(std::vector<std::string>) override {}
 
  private:
   Console& console_;
+  LineHooks hooks_;
   std::string buffer_;
   /// The last line ended in a CR. The LF of a CRLF may arrive with a later read.
   bool follows_cr_ = false;
@@ -112,9 +119,9 @@ class InputReader final : public LineReader {
 
 }  // namespace
 
-std::unique_ptr<LineReader> make_line_reader(Console& console) {
-  if (console.can_ask()) return std::make_unique<PersonReader>();
-  return std::make_unique<InputReader>(console);
+std::unique_ptr<LineReader> make_line_reader(Console& console, LineHooks hooks) {
+  if (console.can_ask()) return std::make_unique<PersonReader>(std::move(hooks));
+  return std::make_unique<InputReader>(console, std::move(hooks));
 }
 
 }  // namespace braid::cli

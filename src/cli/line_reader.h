@@ -4,9 +4,11 @@
 // Threads: one thread.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "braid/result.h"
@@ -18,15 +20,20 @@ namespace braid::cli {
 class LineReader {
  public:
   virtual ~LineReader() = default;
-  /// The next line without its end; nothing behind the last.
+  /// The next line without its end; nothing behind the last, or after Ctrl-C.
   virtual Result<std::optional<std::string>> next(const std::string& prompt) = 0;
   /// True if nothing is to come until the last line is answered: a person has typed it. False of
   /// what is pasted, but for its end, and of files and pipes.
   virtual bool is_pause() = 0;
-  /// What the beginnings of words are completed to.
-  virtual void complete_to(std::vector<std::string> words) = 0;
+};
+
+struct LineHooks {
+  /// The completions of a word.
+  std::function<std::vector<std::string>(std::string_view word)> complete;
+  /// Called before the reader waits for input.
+  std::function<Status()> before_waiting;
 };
 /// Of a person, with history and completion; else the standard input.
-std::unique_ptr<LineReader> make_line_reader(Console& console);
+std::unique_ptr<LineReader> make_line_reader(Console& console, LineHooks hooks);
 
 }  // namespace braid::cli

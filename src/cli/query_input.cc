@@ -25,6 +25,8 @@ Result<Parameters> read_parameters(Context& context) {
     context.set_source({"--params", text});
   } else if (arguments.has(kParametersFile)) {
     BRAID_ASSIGN(text, context.read_source(arguments.text(kParametersFile), kParametersBytesMax));
+  } else {
+    return arguments.parameters;
   }
   return parse_parameters(text);
 }
@@ -88,6 +90,7 @@ Error with_parameter_hint(const Error& error, const Arguments& arguments) {
   if (parameter == nullptr || arguments.has(kParameters) || arguments.has(kParametersFile)) {
     return error;
   }
+  if (arguments.parameters.contains(*parameter)) return error;
   const std::string json = fmt::format("{{\"{}\": …}}", *parameter);
   return error.with("remedy", arguments.statement ? fmt::format("first enter .params {}", json)
                                                   : fmt::format("add --params '{}'", json));

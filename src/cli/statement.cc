@@ -12,8 +12,6 @@
 namespace braid::cli {
 namespace {
 
-/// Whole lines before and behind, so that places in the statement keep their columns.
-constexpr std::string_view kHead = "query shell() {\n";
 constexpr std::string_view kTail = "}";
 
 /// Whether the parser would have liked to read on behind `end`.
@@ -23,9 +21,33 @@ bool wants_more(std::string_view query, std::size_t end) {
   return parsed.error().span() && parsed.error().span()->byte >= end;
 }
 
+std::string_view word_at(std::string_view text, std::size_t at) {
+  constexpr std::string_view kLetters =
+      "abcdefghijklmnopqrstuvwxyz_ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+  text.remove_prefix(at);
+  return text.substr(0, text.find_first_not_of(kLetters));
+}
+
+std::string gq_type_of(const Value& value) {
+  if (value.is_null()) return "String?";
+  if (value.is<std::string>()) return "String";
+  if (value.is<bool>()) return "Bool";
+  if (value.is<std::int64_t>()) return "I64";
+  if (value.is<std::uint64_t>()) return "U64";
+  if (value.is<double>()) return "F64";
+  const auto* const list = value.as<Value::List>();
+  if (list == nullptr) return "Json";
+  std::string element = "String";
+  for (const Value& each : *list) {
+    if (each.is_null() || each.is<Value::List>() || each.is<Value::Object>()) return "Json";
+    if (element != "F64") element = gq_type_of(each);
+  }
+  return "[" + element + "]";
+}
+
 }  // namespace
 
-void Statement::add(std::string_view line) {
+std::size_t Statement::scan(std::string_view line, bool stops_at_semicolon) {
   const std::size_t begin = text_.size();
   text_.append(line).append("\n");
   if (language_ == Language::kCypher) script_.scan(text_);
@@ -46,13 +68,20 @@ void Statement::add(std::string_view line) {
     } else if (c == '/' && at(i + 1) == '*') {
       inside_ = Inside::comment;
       ++i;
+    } else if (c == ';' && stops_at_semicolon && !is_cypher()) {
+      text_.resize(i);
+      text_ += '\n';
+      has_semicolon_ = true;
+      return i - begin + 1;
     } else if (std::string_view(" \t\r\n").find(c) == std::string_view::npos) {
       if (!first_token_) first_token_ = i;
       if (c == '"') inside_ = Inside::text;
+      if (c == '$') variables_.push_back(i);
       if (std::string_view("{[(").find(c) != std::string_view::npos) ++depth_;
       if (std::string_view("}])").find(c) != std::string_view::npos) --depth_;
     }
   }
+  return line.size();
 }
 
 void Statement::add_all(std::string_view text) {
@@ -64,11 +93,21 @@ void Statement::add_all(std::string_view text) {
 }
 
 std::string_view Statement::first_word() const {
-  constexpr std::string_view kLetters =
-      "abcdefghijklmnopqrstuvwxyz_ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
-  if (!first_token_) return {};
-  const std::string_view rest = std::string_view(text_).substr(*first_token_);
-  return rest.substr(0, rest.find_first_not_of(kLetters));
+  return first_token_ ? word_at(text_, *first_token_) : std::string_view();
+}
+
+Parameters Statement::bind(const Parameters& available) {
+  if (is_cypher()) return available;
+  Parameters used;
+  std::string declarations;
+  for (const std::size_t at : variables_) {
+    const auto found = available.find(word_at(text_, at + 1));
+    if (found == available.end() || !used.insert(*found).second) continue;
+    if (!declarations.empty()) declarations += ", ";
+    declarations += "$" + found->first + ": " + gq_type_of(found->second);
+  }
+  head_ = "query shell(" + declarations + ") {\n";
+  return used;
 }
 
 bool Statement::begins_anew() const {
@@ -81,13 +120,13 @@ bool Statement::begins_anew() const {
 // line adds `and b = 2`.
 bool Statement::ends_before(std::string_view line) const {
   if (is_empty()) return false;
-  if (is_cypher()) return line.starts_with('.') && !script_.is_nested();
+  const bool is_command = line.starts_with('.') || line.starts_with('\\');
+  if (is_cypher()) return is_command && !script_.is_nested();
   Statement next(1);
   next.add(line);
   const bool is_blank = line.find_first_not_of(" \t") == std::string_view::npos;
   const bool begins_cypher = language_ == Language::kCypher && is_cypher_keyword(next.first_word());
-  return (is_blank || line.starts_with('.') || next.begins_anew() || begins_cypher) &&
-         is_complete();
+  return (is_blank || is_command || next.begins_anew() || begins_cypher) && is_complete();
 }
 
 bool Statement::writes() const {
@@ -113,12 +152,12 @@ bool Statement::is_complete() const {
   if (text_.size() > gq::kTextBytesMax) return true;  // the parser says so
   if (depth_ > 0 || inside_ != Inside::nothing) return false;
   if (is_query()) return !wants_more(text_, text_.size());
-  return !wants_more(std::string(kHead).append(text_).append(kTail), kHead.size() + text_.size());
+  return !wants_more(std::string(head_).append(text_).append(kTail), head_.size() + text_.size());
 }
 
 std::string Statement::query() const {
   if (is_query() || is_cypher()) return text_;
-  std::string query = std::string(kHead).append(text_);
+  std::string query = std::string(head_).append(text_);
   // Of one that lacks its end, the parser is to miss that and not to find a bracket of ours.
   return is_complete() ? query.append(kTail) : query;
 }
@@ -127,7 +166,7 @@ Source Statement::source(std::string name) const {
   Source source{std::move(name), text_};
   source.first_line = first_line_;
   if (!is_query() && !is_cypher()) {
-    source.bytes_before = kHead.size();
+    source.bytes_before = head_.size();
     source.lines_before = 1;
   }
   return source;

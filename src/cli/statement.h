@@ -9,8 +9,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
-#include "braid/query_types.h"
+#include "braid/graph_types.h"
 #include "cli/cypher_script.h"
 #include "cli/error_text.h"
 
@@ -23,7 +24,12 @@ class Statement {
       : first_line_(line), language_(language) {}
 
   /// Adds a line without its end.
-  void add(std::string_view line);
+  void add(std::string_view line) { scan(line, false); }
+  /// As add(), but a semicolon ends a .gq statement. Returns the number of bytes that were used.
+  std::size_t add_until_semicolon(std::string_view line) { return scan(line, true); }
+  /// Returns the parameters that the statement mentions. query() then declares them, with the types
+  /// of their values, unless the statement has its own declarations.
+  Parameters bind(const Parameters& available);
   /// All lines of a text.
   void add_all(std::string_view text);
   /// Nothing but blanks and whole comments so far.
@@ -38,8 +44,8 @@ class Statement {
   bool is_query() const { return first_word() == "query" || first_word() == "branch"; }
   /// Text that can only be .gq is .gq, whatever language was chosen.
   bool is_cypher() const { return language_ == Language::kCypher && !is_query(); }
-  /// Cypher that ends in a semicolon.
-  bool is_terminated() const { return is_cypher() && script_.is_terminated(); }
+  /// It ends in a semicolon.
+  bool is_terminated() const { return is_cypher() ? script_.is_terminated() : has_semicolon_; }
   /// Whether `line` is no part of it, in input that does not pause after each statement.
   bool ends_before(std::string_view line) const;
   /// False if it has a syntax error.
@@ -53,10 +59,16 @@ class Statement {
  private:
   enum class Inside : std::uint8_t { nothing, text, comment };
 
+  std::size_t scan(std::string_view line, bool stops_at_semicolon);
   /// Empty if it does not begin with one.
   std::string_view first_word() const;
 
   std::string text_;
+  /// A whole line, so that positions in the statement keep their columns.
+  std::string head_ = "query shell() {\n";
+  /// The positions of "$" outside the strings and comments of .gq.
+  std::vector<std::size_t> variables_;
+  bool has_semicolon_ = false;
   std::uint32_t first_line_;
   Language language_;
   ScriptScanner script_;

@@ -178,6 +178,15 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   /// one after so long.
   Result<std::unique_ptr<env::FileLock>> lock_readers_out(std::uint32_t wait_ms);
 
+  // For Session (session.h), which must be the core's only user.
+  /// Whether the path still leads to the directory that was opened.
+  bool is_at(std::string_view path);
+  bool has_waiting_writer();
+  /// Releases the shared lock of a read-only core.
+  void suspend_reading() { reading_.reset(); }
+  /// Takes the lock again. The core may be read only if the result is true.
+  Result<bool> resume_reading();
+
  private:
   /// The request for a mutation. The arguments outlive it.
   write::WriteRequest mutation_request(const QueryText& query, const Parameters& parameters,

@@ -9,7 +9,7 @@ InterruptGuard::InterruptGuard(Handler handler) {
   struct sigaction action = {};
   struct sigaction before = {};
   action.sa_handler = handler;
-  action.sa_flags = static_cast<int>(SA_RESTART | SA_RESETHAND);
+  action.sa_flags = SA_RESTART;
   sigemptyset(&action.sa_mask);
   sigaction(SIGINT, &action, &before);
   previous_ = before.sa_handler;

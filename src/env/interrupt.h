@@ -5,8 +5,7 @@
 
 namespace braid::env {
 
-/// While it exists, the first SIGINT calls `handler`, which must be async-signal-safe. A second one
-/// ends the process.
+/// While it exists, SIGINT calls `handler`, which must be async-signal-safe.
 class InterruptGuard {
  public:
   using Handler = void (*)(int);

@@ -14,7 +14,8 @@ if(TARGET braid)
   add_test(NAME cli.kv COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/kv_test.py)
   set_tests_properties(cli.terminal cli.kv PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
-  foreach(name IN ITEMS branch_statement cypher_commands cypher_functions merge schema_change history
+  foreach(name IN ITEMS shell_session
+      branch_statement cypher_commands cypher_functions merge schema_change history
       schemaless json_property edge_pairs input)
     add_test(NAME cli.${name}
       COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)

@@ -62,12 +62,20 @@ QueryOptions query_options(const Arguments& arguments, Language language) {
   return query;
 }
 
+/// Only the interactive shell prints it.
+Status print_row_count(Context& context, std::size_t rows) {
+  if (!context.arguments().statement || !context.console().can_ask()) return Unit{};
+  BRAID_TRY(context.console().flush());
+  context.console().message(fmt::format("({} {})\n", rows, rows == 1 ? "row" : "rows"));
+  return Unit{};
+}
+
 Status stream_rows(Context& context, QueryCursor& cursor) {
   QueryResult batch{cursor.columns(), {}};
-  for (bool continues = false;; continues = true) {
+  for (std::size_t rows = 0;; rows += batch.rows.size()) {
     BRAID_ASSIGN(batch.rows, cursor.next());
-    BRAID_TRY(context.print_rows(batch, continues));
-    if (batch.rows.empty()) return Unit{};
+    BRAID_TRY(context.print_rows(batch, rows > 0));
+    if (batch.rows.empty()) return print_row_count(context, rows);
     BRAID_TRY(context.console().flush());
   }
 }
@@ -85,7 +93,8 @@ Status read_statement(Context& context, const Snapshot& snapshot, const QueryInp
     return stream_rows(context, cursor);
   }
   BRAID_ASSIGN(const QueryResult rows, snapshot.query(text, input.parameters, query));
-  return context.print_rows(rows);
+  BRAID_TRY(context.print_rows(rows));
+  return print_row_count(context, rows.rows.size());
 }
 
 Status separate_results(Context& context, std::size_t i) {

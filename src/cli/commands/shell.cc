@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid shell: runs statements and commands line by line, each as the command line would run it. A
 // query reads the newest snapshot and a mutation is a commit of its own. The shell holds no lock
-// between them, so other processes can write.
+// while it waits for input, so other processes can write.
 #include <algorithm>
 #include <utility>
 #include <variant>
@@ -16,13 +16,13 @@
 #include "cli/line_reader.h"
 #include "cli/options.h"
 #include "cli/query_input.h"
+#include "cli/shell/names.h"
+#include "cli/shell/runner.h"
 #include "cli/statement.h"
 #include "cli/text.h"
 #include "cli/transactions.h"
 #include "cli/words.h"
 #include "env/allocator_tuning.h"
-#include "env/interrupt.h"
-#include "schema/catalog.h"
 
 namespace braid::cli::shell_group {
 namespace {
@@ -31,43 +31,69 @@ constexpr std::string_view kHelp =
     "Statements in .gq:\n"
     "  match { $p: Person } return { $p.name } limit 5\n"
     "  insert Person { slug: \"ann\" }   update …   delete …   query name() { … }\n"
-    "A complete statement runs at the end of its line. An incomplete one continues on the next\n"
-    "line; an empty line submits it as it is.\n"
+    "A statement runs at a semicolon, or at the end of a line if it is complete.\n"
     "Statements in Cypher:\n"
     "  MATCH (p:Person) RETURN p.name LIMIT 5;\n"
     "A statement runs at a semicolon or an empty line. One line that ends in RETURN … needs "
     "neither.\n"
-    "Ctrl-C cancels a running statement.\n"
+    "Ctrl-C cancels the current statement. Tab completes names.\n"
     "Commands:\n"
-    "  .help [COMMAND]   Show this help, or the help of a braid command\n"
-    "  .schema           Show the schema\n"
-    "  .log              List the last 10 commits\n"
-    "  .branch NAME      Switch to another branch\n"
-    "  .format FORMAT    Set the output format: table, kv, csv, csv-excel, jsonl or json\n"
-    "  .lang LANGUAGE    Set the language of later statements: gq or cypher\n"
-    "  .params JSON      Set the parameters of later statements\n"
-    "  .quit             Exit the shell (or press Ctrl-D)\n"
-    "  .COMMAND …        Run a braid command on this graph, such as .verify or .branch list\n";
+    "  .help [COMMAND]   \\?       Show this help, or the help of a braid command\n"
+    "  .describe [TYPE]  \\d       List the types, or the properties of one\n"
+    "  .schema           \\d+      Show the schema\n"
+    "  .log                       List the last 10 commits\n"
+    "  .branch NAME      \\c       Switch to another branch\n"
+    "  .format FORMAT             Print table, kv, csv, csv-excel, jsonl or json\n"
+    "  .expanded         \\x       Switch between the formats table and kv\n"
+    "  .lang LANGUAGE             Set the language: gq or cypher\n"
+    "  .set [NAME JSON]  \\set     Set one parameter, or list them\n"
+    "  .unset NAME       \\unset   Remove a parameter\n"
+    "  .params JSON               Replace all parameters\n"
+    "  .timer [on|off]   \\timing  Show how long each statement takes\n"
+    "  .pager [on|off]            Show long output through $PAGER\n"
+    "  .quit             \\q       Exit the shell (or press Ctrl-D)\n"
+    "  .COMMAND …                 Run a braid command on this graph, such as .verify\n";
 
 constexpr std::string_view kFencedBranch =
     "a shell started with --fence cannot switch branches; start another shell";
 
-constexpr std::string_view kWords[] = {
-    ".branch",  ".format", ".help",   ".lang",       ".log",     ".params", ".quit",  ".schema",
-    "and",      "as",      "asc",     "avg",         "contains", "count",   "delete", "desc",
-    "distinct", "exists",  "explain", "insert",      "is",       "limit",   "match",  "max",
-    "min",      "not",     "null",    "offset",      "optional", "or",      "order",  "profile",
-    "query",    "return",  "set",     "starts_with", "sum",      "update",  "where"};
+constexpr std::string_view kOwnCommands[] = {".describe", ".expanded", ".format", ".lang",
+                                             ".pager",    ".params",   ".quit",   ".set",
+                                             ".timer",    ".unset"};
 
-constexpr std::string_view kCypherWords[] = {
-    "CALL",    "CONTAINS", "CREATE", "DELETE", "DETACH",   "DISTINCT", "EXISTS",  "EXPLAIN",
-    "FOREACH", "LIMIT",    "MATCH",  "MERGE",  "OPTIONAL", "ORDER",    "PROFILE", "REMOVE",
-    "RETURN",  "SET",      "SKIP",   "UNION",  "UNWIND",   "WHERE",    "WITH"};
+constexpr std::pair<std::string_view, std::string_view> kAliases[] = {
+    {"\\?", ".help"},        {"\\h", ".help"},           {"\\c", ".branch"},
+    {"\\d", ".describe"},    {"\\dt", ".describe"},      {"\\d+", ".schema"},
+    {"\\l", ".branch list"}, {"\\pset pager", ".pager"}, {"\\q", ".quit"},
+    {"\\quit", ".quit"},     {"\\set", ".set"},          {"\\timing", ".timer"},
+    {"\\unset", ".unset"},   {"\\x", ".expanded"},       {".exit", ".quit"}};
 
-/// Of the running statement. A signal handler takes no context.
-Cancellation& interruption() {
-  static Cancellation cancellation;
-  return cancellation;
+/// Replaces an alias, and removes a final semicolon unless it may be part of an argument.
+std::string standard_command(std::string_view line) {
+  const std::string_view bare = line.substr(0, line.find_last_not_of("; \t") + 1);
+  const std::string_view name = bare.substr(0, bare.find(' '));
+  for (const auto& [alias, meaning] : kAliases) {
+    if (bare.starts_with(alias) && (bare == alias || bare[alias.size()] == ' '))
+      return std::string(meaning).append(bare.substr(alias.size()));
+  }
+  return std::string(name == bare || std::ranges::count(kOwnCommands, name) > 0 ? bare : line);
+}
+
+std::vector<std::string> complete_command(std::string_view word) {
+  std::vector<std::string> names(std::begin(kOwnCommands), std::end(kOwnCommands));
+  for (const auto& alias : kAliases) names.emplace_back(alias.first);
+  for (const Command& command : all_commands()) {
+    if (command.parent_name().empty()) names.push_back(fmt::format(".{}", command.name));
+  }
+  std::erase_if(names, [word](const std::string& name) { return !name.starts_with(word); });
+  return names;
+}
+
+/// The first word, and what follows the space after it.
+std::pair<std::string, std::string> split_first_word(std::string_view text) {
+  const std::size_t space = std::min(text.find(' '), text.size());
+  return {std::string(text.substr(0, space)),
+          std::string(text.substr(std::min(space + 1, text.size())))};
 }
 
 bool is_blank(std::string_view line) {
@@ -104,76 +130,100 @@ bool reads_standard_input(const Arguments& arguments) {
 
 class Shell {
  public:
-  Shell(Context& context, LineReader& lines)
+  explicit Shell(Context& context)
       : context_(context),
         console_(context.console()),
-        lines_(lines),
+        runner_(context),
+        lines_(make_line_reader(console_, {[this](std::string_view word) { return complete(word); },
+                                           [this] { return runner_.unlock(); }})),
         is_person_(console_.can_ask()),
         branch_(context.arguments().text(kBranch)),
         format_(format_of(context.arguments())) {}
 
   Result<int> run() {
-    BRAID_TRY(read_schema());
+    BRAID_TRY(choose_language());
     if (is_person_) console_.message("Enter a statement, or .help for help.\n");
-    // A person counts the lines of a statement, a file all of its own.
-    std::uint32_t line_number = 0;
-    Statement statement(1);
-    for (;;) {
-      BRAID_ASSIGN(const auto read, lines_.next(statement.is_empty() ? "braid> " : "  ...> "));
-      if (!read) break;
-      std::string_view line = *read;
-      if (++line_number == 1) line = without_mark(line);
-      if (statement.ends_before(line)) {
-        if (const int status = execute(statement); ends(status)) return status;
-        statement = Statement(1);
+    while (!exit_status_) {
+      ShellRunner::take_interrupt();
+      BRAID_ASSIGN(const auto line, lines_->next(statement_.is_empty() ? "braid> " : "  ...> "));
+      if (ShellRunner::take_interrupt() && !line) {
+        statement_ = Statement(1);
+        console_.message("\n");
+      } else if (line) {
+        take_line(++line_number_ == 1 ? without_mark(*line) : std::string_view(*line));
+      } else {
+        execute();
+        break;
       }
-      if (statement.is_empty()) {
-        if (line == ".quit") return 0;
-        if (line.starts_with('.') || is_meant_as_command(line)) {
-          if (const int status = command(line); ends(status)) return status;
-          continue;
-        }
-        // A semicolon may follow a statement that has already run.
-        if (line == ";" && language_ == Language::kCypher) continue;
-        statement = Statement(is_person_ ? 1 : line_number, language_);
-      }
-      statement.add(line);
-      if (statement.is_empty()) continue;
-      const bool is_ready = statement.is_terminated() ||
-                            (lines_.is_pause() && (is_blank(line) || statement.is_complete()));
-      if (!is_ready) continue;
-      if (const int status = execute(statement); ends(status)) return status;
-      statement = Statement(1);
     }
-    const int status = statement.is_empty() ? 0 : execute(statement);
-    return is_person_ ? 0 : status;
+    BRAID_TRY(runner_.unlock());
+    return exit_status_.value_or(0);
   }
 
  private:
-  bool ends(int status) const { return status != 0 && !is_person_; }
+  /// Returns whether the status is success. A failure ends a script.
+  bool check(int status) {
+    if (status != 0 && !is_person_) exit_status_ = status;
+    return status == 0;
+  }
 
-  /// Chooses the language and the words to complete. Fails if the graph cannot be read.
-  Status read_schema() {
-    std::vector<std::string> words(std::begin(kWords), std::end(kWords));
-    words.insert(words.end(), std::begin(kCypherWords), std::end(kCypherWords));
-    for (const Command& command : all_commands()) {
-      if (command.parent_name().empty()) words.push_back(fmt::format(".{}", command.name));
+  void take_line(std::string_view line) {
+    if (is_person_ && line == "\\q") statement_ = Statement(1);
+    if (statement_.ends_before(line)) execute();
+    if (exit_status_) return;
+    if (statement_.is_empty() &&
+        (line.starts_with('.') || line.starts_with('\\') || is_meant_as_command(line))) {
+      const bool adds_dot = is_person_ && is_meant_as_command(line);
+      check(command(standard_command(fmt::format("{}{}", adds_dot ? "." : "", line))));
+      return;
     }
-    BRAID_ASSIGN(const Graph graph, context_.open_for_reading());
-    BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch_));
+    // A semicolon may follow a statement that has already run.
+    if (statement_.is_empty() && line == ";") return;
+    if (!add_statements(line) || statement_.is_empty()) return;
+    if (lines_->is_pause() && (is_blank(line) || statement_.is_complete())) execute();
+  }
+
+  /// Runs the statements that end in this line. Returns false if one of them fails.
+  bool add_statements(std::string_view line) {
+    constexpr std::size_t kIndentMax = 4096;
+    std::string rest(line);
+    for (;;) {
+      // A person counts the lines of a statement, a file all of its own.
+      if (statement_.is_empty()) statement_ = Statement(is_person_ ? 1 : line_number_, language_);
+      const std::size_t used = statement_.add_until_semicolon(rest);
+      if (statement_.is_terminated() && !execute()) return false;
+      if (used == rest.size()) return true;
+      // Spaces replace the finished statement, so that errors name the right column.
+      const std::size_t width = display_width(std::string_view(rest).substr(0, used));
+      rest.replace(0, used, std::min(width, kIndentMax), ' ');
+    }
+  }
+
+  Status choose_language() {
+    BRAID_ASSIGN(const Snapshot snapshot, runner_.read(branch_, is_json()));
     language_ = stated_language(context_.arguments()).value_or(default_language(snapshot));
-    BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(snapshot.schema()));
-    const auto add = [&words](const schema::RecordType& type) {
-      if (type.is_schemaless) return;
-      words.push_back(type.name);
-      for (const schema::Property& property : type.properties) words.push_back(property.name);
-    };
-    for (const schema::NodeType& type : catalog.schema().node_types()) add(type);
-    for (const schema::EdgeType& type : catalog.schema().edge_types()) add(type);
-    std::sort(words.begin(), words.end());
-    words.erase(std::unique(words.begin(), words.end()), words.end());
-    lines_.complete_to(std::move(words));
     return Unit{};
+  }
+
+  Result<GraphNames> read_names() {
+    BRAID_ASSIGN(const Snapshot snapshot, runner_.read(branch_, is_json()));
+    return completion_names(snapshot);
+  }
+
+  std::vector<std::string> complete(std::string_view word) {
+    if (word.starts_with('.') || word.starts_with('\\')) return complete_command(word);
+    const Result<GraphNames> names = read_names();
+    if (!runner_.unlock() || !names) return {};  // the next statement reports the error
+    return complete_word(word, *names, language_);
+  }
+
+  int fail(const Error& error) { return report(error, std::nullopt, is_json(), console_); }
+
+  int print(const Result<QueryResult>& rows) {
+    if (!rows) return fail(rows.error());
+    Status printed = write_rows(console_, *rows, {.format = format_});
+    if (printed) printed = console_.flush();
+    return printed ? 0 : fail(printed.error());
   }
 
   bool is_json() const { return format_ == Format::json || format_ == Format::jsonl; }
@@ -203,7 +253,7 @@ class Shell {
       if (arguments.text(kBranch) != branch_) return refuse(kFencedBranch);
       supply(kFence, own.texts(kFence));
     }
-    if (!parameters_.empty() && !arguments.has(kParametersFile)) supply(kParameters, {parameters_});
+    if (!arguments.statement) arguments.parameters = parameters_;
     if (language_ == Language::kCypher && arguments.has(kQueryText)) supply(kLanguage, {"cypher"});
     const Option* const format = target.find(kFormat.name);
     if (format != nullptr && format->is_row_format) {
@@ -211,23 +261,26 @@ class Shell {
     } else if (is_json() && target.has_json) {
       arguments.set(kJson);
     }
-    std::optional<env::InterruptGuard> guard;
-    if (is_person_ && (target.name == "query" || target.name == "mutate")) {
-      arguments.cancellation = interruption() = Cancellation();
-      guard.emplace([](int /*signal*/) { interruption().cancel(); });
+    const int status = runner_.run(std::move(arguments), is_person_ && uses_pager_);
+    if (shows_time_) {
+      const double elapsed_ms = static_cast<double>(runner_.elapsed_ns()) / 1e6;
+      console_.message(fmt::format("Time: {:.3f} ms\n", elapsed_ms));
     }
-    return cli::run(arguments, console_);
+    return status;
   }
 
-  int execute(const Statement& statement) {
-    const std::string text = statement.query();
+  /// Runs the pending statement, if there is one. Returns false if it fails.
+  bool execute() {
+    Statement statement = std::exchange(statement_, Statement(1));
+    if (statement.is_empty()) return true;
     Arguments arguments(command_named(statement.writes() ? "mutate" : "query"));
-    arguments.set(kQueryText, {text});
+    arguments.parameters = statement.bind(parameters_);
+    arguments.set(kQueryText, {statement.query()});
     arguments.set(kLanguage, {statement.is_cypher() ? "cypher" : "gq"});
     arguments.statement = statement.source(is_person_ ? "statement" : "standard input");
     // The shell's --yes covers statements only, not commands such as .cleanup.
     if (context_.arguments().has(kYes)) arguments.set(kYes);
-    return run_with_settings(std::move(arguments));
+    return check(run_with_settings(std::move(arguments)));
   }
 
   /// Runs the words of a command line that has no GRAPH. They must name `target`.
@@ -247,9 +300,15 @@ class Shell {
   }
 
   int command(std::string_view line) {
-    const std::size_t space = std::min(line.find(' '), line.size());
-    const std::string_view name = line.substr(0, space);
-    const std::string rest(line.substr(std::min(space + 1, line.size())));
+    const auto [name, rest] = split_first_word(line);
+    if (line == ".quit") return exit_status_.emplace(0);
+    if (name == ".describe") return print(describe(rest));
+    if (name == ".timer") return set_switch("The timer", shows_time_, rest);
+    if (name == ".pager") return set_switch("The pager", uses_pager_, rest);
+    if (name == ".expanded") return set_expanded(rest);
+    if (name == ".set") return rest.empty() ? list_parameters() : set_parameter(rest);
+    if (name == ".unset")
+      return parameters_.erase(rest) > 0 ? 0 : refuse("no such parameter; enter .set to list them");
     if (name == ".params") return set_parameters(rest);
     if (name == ".lang") return set_language(rest);
     if (name == ".format") return set_format(rest);
@@ -274,10 +333,13 @@ class Shell {
         fmt::format("not a command: {}; enter .help for a list or .quit to exit", printable(line)));
   }
 
-  Status find_branch(const std::string& name) const {
-    const Arguments current = settings();
-    BRAID_ASSIGN(const Graph graph, Context(current, console_).open_for_reading());
-    BRAID_TRY(graph.read(name));
+  Result<QueryResult> describe(const std::string& type) {
+    BRAID_ASSIGN(const Snapshot snapshot, runner_.read(branch_, is_json()));
+    return describe_types(snapshot, type);
+  }
+
+  Status find_branch(const std::string& name) {
+    BRAID_TRY(runner_.read(name, is_json()));
     return Unit{};
   }
 
@@ -291,18 +353,41 @@ class Shell {
     return 0;
   }
 
-  /// The shell's own arguments with the current output format, so that notes follow .format.
-  Arguments settings() const {
-    Arguments current(context_.arguments().command());
-    current.set(kGraphArgument, {graph_of(context_.arguments())});
-    if (is_json()) current.set(kJson);
-    return current;
+  /// Without a value, the setting is toggled.
+  int set_switch(std::string_view title, bool& setting, std::string_view value) {
+    if (!value.empty() && value != "on" && value != "off") return refuse("specify on or off");
+    setting = value.empty() ? !setting : value == "on";
+    if (is_person_) console_.message(fmt::format("{} is {}.\n", title, setting ? "on" : "off"));
+    return 0;
+  }
+
+  int set_expanded(std::string_view value) {
+    bool is_expanded = format_ == Format::kv;
+    const int status = set_switch("Expanded display", is_expanded, value);
+    if (status == 0) format_ = is_expanded ? Format::kv : Format::table;
+    return status;
+  }
+
+  int list_parameters() {
+    QueryResult list{{"name", "value"}, {}};
+    for (const auto& [name, value] : parameters_) list.rows.push_back({name, value});
+    return print(list);
+  }
+
+  int set_parameter(std::string_view text) {
+    if (text.starts_with('$')) text.remove_prefix(1);
+    const auto [name, json] = split_first_word(text);
+    const auto parsed = parse_parameters(fmt::format("{{\"value\":{}}}", json));
+    if (name.empty() || !parsed || parsed->size() != 1)
+      return refuse("specify a name and a JSON value, for example .set city \"Paris\"");
+    parameters_[name] = parsed->begin()->second;
+    return 0;
   }
 
   int set_parameters(const std::string& json) {
     const auto parsed = parse_parameters(json);
     if (!parsed) return report(parsed.error(), Source{".params", json}, is_json(), console_);
-    parameters_ = json;
+    parameters_ = *parsed;
     return 0;
   }
 
@@ -324,20 +409,24 @@ class Shell {
 
   Context& context_;
   Console& console_;
-  LineReader& lines_;
+  ShellRunner runner_;
+  const std::unique_ptr<LineReader> lines_;
   const bool is_person_;
   std::string branch_;
   Format format_;
   Language language_ = Language::kGq;
-  /// The JSON text of the last .params command.
-  std::string parameters_;
+  Parameters parameters_;
+  bool shows_time_ = false;
+  bool uses_pager_ = true;
+  Statement statement_{1};
+  std::uint32_t line_number_ = 0;
+  std::optional<int> exit_status_;
 };
 
 /// At a terminal the exit status is 0. Otherwise the first failure ends the shell with its status.
 Result<int> run_shell(Context& context) {
   env::tune_allocator_for_long_run();  // it may stay open for days
-  const std::unique_ptr<LineReader> lines = make_line_reader(context.console());
-  return Shell(context, *lines).run();
+  return Shell(context).run();
 }
 
 }  // namespace
