@@ -37,6 +37,7 @@ option(BRAID_COVERAGE "Instrument for source-based coverage (clang only)" OFF)
 
 include(BraidOptions)
 include(BraidDependencies)
+include(BraidDuckDb)
 include(BraidUnity)
 include(BraidLayer)
 include(BraidTest)

@@ -8,9 +8,11 @@
 
 #include "load/ascii.h"
 #include "load/decompress.h"
+#include "tabular/arrow/arrow_source.h"
 #include "tabular/csv/csv_source.h"
 #include "tabular/encoding.h"
 #include "tabular/lookahead.h"
+#include "tabular/parquet/parquet_source.h"
 
 namespace braid::tabular {
 namespace {
@@ -164,10 +166,10 @@ Result<OpenedInput> InputOpener::open(Input input, load::Warnings& warnings) {
   OpenedInput opened;
   if (format == InputFormat::kCsv) {
     BRAID_ASSIGN(opened.table, csv::open_csv(std::move(input), series_, warnings));
+  } else if (format == InputFormat::kParquet) {
+    BRAID_ASSIGN(opened.table, open_parquet(env_, input));
   } else {
-    static_cast<void>(env_);
-    return Error(ErrorCode::unsupported, "Parquet and Arrow cannot be loaded")
-        .with("file", input.name);
+    BRAID_ASSIGN(opened.table, open_arrow(env_, input));
   }
   return opened;
 }

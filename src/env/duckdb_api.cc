@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "env/duckdb_api.h"
+#ifdef BRAID_DUCKDB
+
+#include <cstdlib>
+#include <dlfcn.h>
+#include <filesystem>
+#include <string>
+
+namespace braid::env::duckdb {
+namespace {
+
+std::string library_path() {
+  const char* const chosen = ::secure_getenv("BRAID_DUCKDB_LIBRARY");
+  if (chosen != nullptr && *chosen != '\0') return chosen;
+  std::error_code ignored;
+  const auto directory = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
+  std::filesystem::path path;
+  for (const char* candidate : {BRAID_DUCKDB_PATHS}) {
+    path = directory / candidate;
+    if (path.is_absolute() && std::filesystem::exists(path, ignored)) break;
+  }
+  return path;
+}
+
+Error cannot_load(const std::string& cause) {
+  return {ErrorCode::unsupported, "cannot load DuckDB (" + cause +
+                                      "); run tools/setup --run, or set BRAID_DUCKDB_LIBRARY to "
+                                      "the path of libduckdb.so 1.4.4"};
+}
+
+Result<Api> load_library() {
+  const std::string path = library_path();
+  void* const library = ::dlopen(path.c_str(), RTLD_LAZY | RTLD_LOCAL);
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): the message is thread-local
+  if (library == nullptr) return cannot_load(::dlerror());
+  const char* missing = nullptr;
+  const auto find = [&](const char* name) {
+    void* const symbol = ::dlsym(library, name);
+    if (symbol == nullptr) missing = name;
+    return symbol;
+  };
+  Api functions;
+#define BRAID_DUCKDB_FIND(name) \
+  functions.name = reinterpret_cast<decltype(functions.name)>(find("duckdb_" #name));
+  BRAID_DUCKDB_FUNCTIONS(BRAID_DUCKDB_FIND)
+#undef BRAID_DUCKDB_FIND
+  functions.release = reinterpret_cast<decltype(functions.release)>(find("duckdb_free"));
+  if (missing != nullptr) return cannot_load(path + " has no function " + missing);
+  return functions;
+}
+
+const Result<Api>& loaded_library() {
+  static const Result<Api> kLibrary = load_library();
+  return kLibrary;
+}
+
+}  // namespace
+
+Status load() {
+  if (!loaded_library()) return loaded_library().error();
+  return Unit{};
+}
+
+const Api& api() { return *loaded_library(); }
+
+}  // namespace braid::env::duckdb
+#endif

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Any bytes as an Arrow input give an error, or rows with one cell for each column.
+#include "tabular/arrow/arrow_source.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+#include "base/assert.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string_view bytes(reinterpret_cast<const char*>(data), size);
+  const braid::tabular::Input input = {.name = "fuzz",
+                                       .bytes = {},
+                                       .options = {.skip = {"skipped"}},
+                                       .record_bytes_max = 1U << 14U,
+                                       .memory_bytes = 1U << 20U};
+  const auto source = braid::tabular::open_arrow_buffer({bytes, nullptr}, input);
+  if (!source) return 0;
+  braid::tabular::Row row;
+  // A small file can declare billions of null rows.
+  for (int chunks = 0; chunks < 16; ++chunks) {
+    const auto chunk = (*source)->next();
+    if (!chunk || !*chunk) break;
+    for (int rows = 0; rows < 64; ++rows) {
+      const auto has_row = (*chunk)->next(row);
+      if (!has_row || !*has_row) break;
+      BRAID_ASSERT(row.cells.size() == (*chunk)->columns().size());
+      BRAID_ASSERT((*chunk)->text_of(row).find('\n') == std::string_view::npos);
+    }
+  }
+  return 0;
+}
