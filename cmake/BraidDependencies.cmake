@@ -15,6 +15,9 @@ find_library(BZ2_LIBRARY bz2 REQUIRED)
 pkg_check_modules(utf8proc REQUIRED IMPORTED_TARGET libutf8proc)
 pkg_check_modules(libedit REQUIRED IMPORTED_TARGET libedit)
 find_program(FLATC flatc REQUIRED)  # flatbuffers-compiler; libflatbuffers-dev has headers only
+pkg_check_modules(icu REQUIRED IMPORTED_TARGET icu-uc)
+find_path(HNSWLIB_HEADERS hnswlib/hnswlib.h REQUIRED)
+find_library(STEMMER_LIBRARY stemmer REQUIRED)
 find_library(CCTZ_LIBRARY cctz REQUIRED)
 find_library(ISAL_LIBRARY isal REQUIRED)
 find_library(ROARING_LIBRARY roaring REQUIRED)  # its CMake package asks for an archive that Debian leaves out

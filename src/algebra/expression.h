@@ -57,6 +57,11 @@ struct Expression {
     source,      ///< the node where an edge starts
     target,
 
+    // These search the property `names[0]` of the first operand. Null selects a default option.
+    text_match,       ///< element, text, mode, edits; false if either text is null
+    text_score,       ///< the same operands; BM25, and 0 without a match
+    vector_distance,  ///< element, vector or text, metric
+
     // The first operand is a list. The others see each of its elements in `slot`.
     comprehension,  ///< list, condition, value
     for_all,        ///< list, condition; three-valued, like the next three

@@ -29,12 +29,13 @@ std::string word_for(Enum value, const std::array<const char*, kSize>& words) {
 }
 
 constexpr std::array kExpressionWords = {
-    "literal",       "parameter",  "slot",  "call",     "and",        "or",         "coalesce",
-    "case",          "let",        "not",   "is_null",  "compare",    "in",         "starts with",
-    "list",          "map",        "path",  "property", "subscript",  "has_labels", "labels",
-    "type",          "properties", "keys",  "id",       "element_id", "source",     "target",
-    "comprehension", "all",        "any",   "none",     "single",     "reduce",     "exists",
-    "count",         "collect",    "scalar"};
+    "literal",   "parameter",     "slot",   "call",    "and",        "or",
+    "coalesce",  "case",          "let",    "not",     "is_null",    "compare",
+    "in",        "starts with",   "list",   "map",     "path",       "property",
+    "subscript", "has_labels",    "labels", "type",    "properties", "keys",
+    "id",        "element_id",    "source", "target",  "search",     "bm25",
+    "distance",  "comprehension", "all",    "any",     "none",       "single",
+    "reduce",    "exists",        "count",  "collect", "scalar"};
 static_assert(kExpressionWords.size() == static_cast<std::size_t>(Expression::Kind::scalar) + 1);
 
 constexpr std::array kOperatorWords = {"match",     "scan",     "find",   "expand", "filter",
@@ -114,6 +115,10 @@ class PlanPrinter {
       case Kind::parameter: return "$" + statement_.parameters[expression.slot];
       case Kind::slot: return text(expression.slot);
       case Kind::property: return operands[0] + "." + expression.names[0];
+      case Kind::text_match:
+      case Kind::text_score:
+      case Kind::vector_distance:
+        return fmt::format("{}({}.{}, {})", word, operands[0], expression.names[0], operands[1]);
       case Kind::has_labels:
         return operands[0] +
                (expression.names.empty() ? " is not null" : ":" + joined(expression.names, ":"));
@@ -130,10 +135,12 @@ class PlanPrinter {
   }
 
   std::string lookup_text(const IndexLookup& lookup) const {
-    std::string out =
-        fmt::format("{}: {} by {}", text(lookup.slot), text(lookup.table),
-                    word_for(lookup.by, std::array{"id", "element id", "key", "index", "label"}));
+    std::string out = fmt::format("{}: {} by {}", text(lookup.slot), text(lookup.table),
+                                  word_for(lookup.by, std::array{"id", "element id", "key", "index",
+                                                                 "label", "text", "distance"}));
     if (!lookup.properties.empty()) out += " (" + joined(lookup.properties) + ")";
+    if (lookup.by >= IndexLookup::By::text)
+      return out + " for " + text(lookup.equal[0]) + (lookup.is_ordered ? ", best first" : "");
     if (!lookup.equal.empty()) out += " = " + joined(texts(lookup.equal));
     if (lookup.one_of) out += " in " + text(*lookup.one_of);
     if (lookup.low) out += " from " + text(*lookup.low);

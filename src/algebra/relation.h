@@ -89,7 +89,9 @@ struct Scan {
 /// Rows of one table by key or secondary index. It may return too many, so its conditions follow
 /// it as a filter.
 struct IndexLookup {
-  enum class By : std::uint8_t { id, element_id, key, properties, label };
+  /// For `text` and `vector`, `equal` holds the operands of the search after the first. A vector
+  /// lookup returns all rows, and its order is approximate.
+  enum class By : std::uint8_t { id, element_id, key, properties, label, text, vector };
   Slot slot = 0;
   TableId table;
   By by = By::key;

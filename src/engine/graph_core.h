@@ -45,6 +45,9 @@
 #include "write/write_operation.h"
 #include "write/writer.h"
 
+namespace braid::search {
+class SegmentCache;
+}  // namespace braid::search
 namespace braid::projection {
 class Runner;
 }  // namespace braid::projection
@@ -154,6 +157,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   const history::Store& store() const { return *store_; }
   fragments::FragmentStore& fragments() const { return *fragments_; }
   projection::Runner& projections() const { return *projections_; }
+  search::SegmentCache& segments() const { return *segments_; }
   exec::Views& views() { return views_; }
   QueryCache& queries() { return queries_; }
   IdleCursors& idle_cursors() { return idle_cursors_; }
@@ -236,6 +240,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<commit::LogChangeSource> changes_;
   std::unique_ptr<env::FileSystem> memory_files_;  // of a graph without a directory
   std::unique_ptr<fragments::FragmentStore> fragments_;
+  std::shared_ptr<search::SegmentCache> segments_;
   exec::Views views_;
   QueryCache queries_{options_.open.procedures};
   IdleCursors idle_cursors_{env_};

@@ -9,15 +9,18 @@
 #include "engine/guarded.h"
 #include "engine/handles.h"
 #include "projection/runner.h"
+#include "projection/search_projection.h"
+#include "search/segment_cache.h"
 
 namespace braid {
 namespace engine {
 namespace {
 
 /// Every handle constructs these when it opens, so their constructors do no I/O.
-std::vector<std::unique_ptr<projection::Projection>> all_projections(
-    [[maybe_unused]] const projection::Host& host) {
+std::vector<std::unique_ptr<projection::Projection>> all_projections(const projection::Host& host) {
   std::vector<std::unique_ptr<projection::Projection>> all;
+  all.push_back(projection::make_search_projection(host, search::Kind::text));
+  all.push_back(projection::make_search_projection(host, search::Kind::vector));
   return all;
 }
 
@@ -55,6 +58,8 @@ void GraphCore::open_projections() {
   const projection::Host host{*store_, is_in_memory ? *memory_files_ : env_.files,
                               is_in_memory ? "projections" : env::join(path_, "projections"),
                               failpoints_, log_end};
+  segments_ =
+      std::make_shared<search::SegmentCache>(search::SegmentFiles(host.files, host.directory));
   projections_ = std::make_unique<projection::Runner>(host, all_projections(host));
 }
 

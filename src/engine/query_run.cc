@@ -49,6 +49,7 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   }
   BRAID_ASSIGN(request.parameters, compiled.bind(parameters));
   if (compiled.is_volatile()) request.random_seed = core.env().random.u64();
+  request.is_search_exact = options.exact_search;
   request.wants_profile = mode == Mode::profile;
   run->result_.columns = compiled.columns();
   run->execution_.emplace(*run->plan_, std::move(source), std::move(request));

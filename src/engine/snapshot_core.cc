@@ -32,7 +32,7 @@ SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
       views_(core_->views().of_image(key_of(*root_, branch_))) {}
 
 runtime::Source SnapshotCore::source() const {
-  return {image_, *views_, core_->fragments().indexes(), root_};
+  return {image_, *views_, core_->fragments().indexes(), root_, &core_->segments()};
 }
 
 Result<QueryResult> SnapshotCore::run(const QueryText& text, const Parameters& parameters,

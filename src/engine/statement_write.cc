@@ -25,7 +25,8 @@ struct StatementBuild {
 
   Result<table::BuiltChanges> run(const table::Image& image) const {
     exec::ImageViews views(core.views());
-    const runtime::Source source{image, views, core.fragments().indexes()};
+    const runtime::Source source{image, views, core.fragments().indexes(), nullptr,
+                                 &core.segments()};
     BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request.options,
                                                  datum::Budget(request.clock, request.limits)));
     runtime::Execution execution(*plan, source, request);

@@ -86,6 +86,10 @@ Status check_depth(std::size_t depth);
   X(add_days, "add-days")                                                          \
   X(add_ms, "add-ms")         /* of a DateTime only */                             \
   X(difference, "difference") /* of Dates in days, of DateTimes in milliseconds */ \
+  X(text_match, "search")     /* a property, text, perhaps a mode and edits */     \
+  X(text_score, "bm25")       /* the same */                                       \
+  X(nearest, "nearest")       /* a property, a vector or text, perhaps a metric */ \
+  X(rrf, "rrf")               /* two rankings, perhaps k */                        \
   X(list, "list")
 
 enum class Operator : std::uint8_t {

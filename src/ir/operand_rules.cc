@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "ir/precision.h"
+#include "ir/search_rules.h"
 #include "ir/type_predicates.h"
 #include "ir/typing.h"
 
@@ -33,6 +34,10 @@ Arity arity_of(Operator op) {
     case Operator::any_of:
     case Operator::coalesce: return {1, kAny};
     case Operator::list: return {0, kAny};
+    case Operator::text_match:
+    case Operator::text_score: return {2, 4};
+    case Operator::nearest:
+    case Operator::rrf:
     case Operator::substring: return {2, 3};
     case Operator::negation:
     case Operator::is_null:
@@ -382,8 +387,8 @@ Result<ExpressionType> fit_operands(Operator op, Operands& operands) {
     case Operator::list: return list_of(operands);
     default: break;
   }
-  BRAID_ASSERT(false);  // a leaf
-  return ExpressionType{};
+  BRAID_ASSERT(is_search(op));  // not a leaf
+  return fit_search(op, operands);
 }
 
 std::string_view text_remedy(ScalarKind kind) {

@@ -3,6 +3,8 @@
 
 #include <cmath>
 
+#include "algebra/ranking.h"
+
 namespace braid::optimizer {
 namespace {
 
@@ -67,6 +69,7 @@ class AccessChooser {
                       [&](const auto& members) { return names_of(members, *type) == index; });
       consider_index(index, is_unique);
     }
+    consider_searches(*type);
     return best_;
   }
 
@@ -100,6 +103,7 @@ class AccessChooser {
   void note(const Expression& condition, std::size_t position) {
     using datum::Comparison;
     const Kind kind = condition.kind;
+    if (kind == Kind::text_match) text_matches_.push_back({&condition, position});
     if (kind == Kind::negation && condition.operands[0].kind == Kind::is_null) {
       Restriction* const restriction = restriction_of(condition.operands[0].operands[0]);
       if (restriction != nullptr) restriction->is_not_null = true;
@@ -164,7 +168,7 @@ class AccessChooser {
         (lookup.prefix ? 0.05 : 1) * (lookup.low ? 0.25 : 1) * (lookup.high ? 0.25 : 1);
     // An automatic index has no entry for a row without the property.
     const bool has_all_rows = next.is_not_null || !context_.schema.is_schemaless();
-    if (order_ != nullptr && order_->property == property && has_all_rows) {
+    if (order_ != nullptr && !order_->ranking && order_->property == property && has_all_rows) {
       lookup.is_ordered = true;
       lookup.descending = order_->descending;
       lookup.nulls_first = order_->nulls_first;
@@ -185,6 +189,41 @@ class AccessChooser {
     }
     const bool is_selective = candidate.rows <= table_rows_ * kIndexedFractionMax;
     if (is_selective || lookup.is_ordered || fixed > 0) offer(std::move(candidate));
+  }
+
+  /// Nothing unless it searches this variable, with arguments that are already known.
+  std::optional<Candidate> by_search(IndexLookup::By by, const Expression& search) const {
+    const Expression& element = search.operands[0];
+    if (element.kind != Kind::slot || element.slot != slot_ || algebra::is_volatile(search))
+      return std::nullopt;
+    Candidate out{{.slot = slot_, .table = table_, .by = by, .properties = search.names}};
+    out.lookup.equal.assign(search.operands.begin() + 1, search.operands.end());
+    for (const Expression& argument : out.lookup.equal) {
+      for (const Slot slot : algebra::slots_of(argument)) {
+        if (!scope_.has(slot)) return std::nullopt;
+        out.is_correlated = true;
+      }
+    }
+    return out;
+  }
+
+  void consider_searches(const schema::RecordType& type) {
+    const Expression* const ranking = order_ == nullptr ? nullptr : order_->ranking;
+    for (const Bound& match : text_matches_) {
+      std::optional<Candidate> found = by_search(IndexLookup::By::text, *match.value);
+      if (!found) continue;
+      found->conditions = {match.condition};
+      found->rows = table_rows_ * selectivity(*match.value);
+      found->lookup.is_ordered =
+          ranking != nullptr && algebra::is_same_search(*ranking, *match.value);
+      offer(*std::move(found));
+    }
+    if (ranking == nullptr || ranking->kind != Kind::vector_distance) return;
+    std::optional<Candidate> found = by_search(IndexLookup::By::vector, *ranking);
+    if (!found || type.property(ranking->names[0]) == nullptr) return;
+    found->rows = table_rows_;
+    found->lookup.is_ordered = true;
+    offer(*std::move(found));
   }
 
   /// The runtime knows the values, and so chooses which of these indexes to read.
@@ -231,6 +270,7 @@ class AccessChooser {
   const WantedOrder* const order_;
   const Context& context_;
   std::map<std::string, Restriction> restrictions_;
+  std::vector<Bound> text_matches_;
   TableId table_;
   double table_rows_ = 0;
   std::optional<Candidate> best_;

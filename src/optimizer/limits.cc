@@ -65,9 +65,14 @@ std::optional<TopRows> find_top_rows(const Relation& relation) {
     while (value->kind == Expression::Kind::slot && definitions.contains(value->slot)) {
       value = definitions.at(value->slot);
     }
-    if (value->kind != Expression::Kind::property) break;
+    const bool is_ranking =
+        key.descending ? value->kind == Expression::Kind::text_score
+                       : value->kind == Expression::Kind::vector_distance && !key.nulls_first;
+    if (value->kind != Expression::Kind::property && !is_ranking) break;
     if (value->operands[0].kind != Expression::Kind::slot) break;
-    return TopRows{{value->operands[0].slot, value->names[0], key.descending, key.nulls_first}, at};
+    return TopRows{{value->operands[0].slot, value->names[0], key.descending, key.nulls_first,
+                    is_ranking ? value : nullptr},
+                   at};
   }
   return std::nullopt;
 }

@@ -193,7 +193,8 @@ void PartialPlan::start(AccessPath path) {
   const std::vector<std::size_t> counted = path.conditions;
   const bool is_scan = path.lookups.empty();
   const bool is_exact = demand_.is_read_only && path.lookups.size() == 1 &&
-                        path.lookups.front().by <= algebra::IndexLookup::By::key;
+                        (path.lookups.front().by <= algebra::IndexLookup::By::key ||
+                         path.lookups.front().by == algebra::IndexLookup::By::text);
   for (const std::size_t position : counted) is_condition_placed_[position] = is_exact;
   emit(to_operator(std::move(path), context_), rows);
   if (const auto node = pattern_.nodes.find(slot); node != pattern_.nodes.end()) {
@@ -459,7 +460,9 @@ Status PartialPlan::complete() {
 }
 
 Result<PartialPlan> PartialPlan::cheapest(const WantedOrder* order) && {
-  if (!frontier_.empty() || open_nodes_.empty() || scope_.has_many_rows() ||
+  // A ranked search is worth repeating for each row of an outer relation.
+  const bool is_ranked = order != nullptr && order->ranking != nullptr;
+  if (!frontier_.empty() || open_nodes_.empty() || (scope_.has_many_rows() && !is_ranked) ||
       open_nodes_.size() > kNodesForAllStartsMax) {
     BRAID_TRY(complete());
     return std::move(*this);

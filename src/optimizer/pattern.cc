@@ -217,6 +217,7 @@ Expression has_labels(Slot slot, std::vector<std::string> labels) {
 }
 
 double selectivity(const Expression& condition) {
+  if (condition.kind == Kind::text_match) return 0.01;
   if (condition.kind == Kind::compare) {
     if (condition.comparison == datum::Comparison::equal) return 0.05;
     if (condition.comparison == datum::Comparison::not_equal) return 0.95;

@@ -70,6 +70,8 @@ struct WantedOrder {
   std::string property;
   bool descending = false;
   bool nulls_first = false;
+  /// If set, the order is by this score or distance of the property.
+  const Expression* ranking = nullptr;
 };
 
 /// What the rest of the statement asks of a pattern.

@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(projection DEPS base env columnar log state schema table index fragments manifest commit history
+braid_layer(projection DEPS base env columnar log state schema table index search fragments manifest commit history
   LIBS fmt::fmt)

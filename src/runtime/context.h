@@ -4,7 +4,9 @@
 // Layer: runtime. Threads: one.
 #pragma once
 
+#include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -12,6 +14,8 @@
 #include "runtime/graph/graph_writer.h"
 
 namespace braid::runtime {
+
+class Searcher;
 
 struct Request {
   const env::Clock& clock;
@@ -26,6 +30,11 @@ struct Request {
   /// Set if and only if the statement writes: the id of the first row that it creates.
   std::optional<Ulid> first_id = {};
   bool wants_profile = false;
+  bool is_search_exact = false;
+  /// Turns the text of a vector search into a vector. An empty model means the default one.
+  std::function<Result<std::vector<float>>(std::string_view text, std::string_view model,
+                                           std::size_t dimensions)>
+      embed = {};
 };
 
 /// What one operator has returned.
@@ -57,6 +66,7 @@ struct Context {
   datum::CallContext calls;
   GraphView graph;
   std::optional<GraphWriter> writer;
+  std::shared_ptr<Searcher> searcher;
   Evaluator evaluator;
   /// algebra::Statement::may_skip_errors.
   bool may_skip_errors = false;

@@ -9,6 +9,10 @@
 #include "index/secondary.h"
 #include "table/image.h"
 
+namespace braid::search {
+class SegmentCache;
+}  // namespace braid::search
+
 namespace braid::runtime {
 
 struct Source {
@@ -19,6 +23,8 @@ struct Source {
   /// Keeps the image readable while its views are built in the background. If null, the statement
   /// builds the views that it needs.
   std::shared_ptr<const void> keeps_image = nullptr;
+  /// Null for a statement that cannot search.
+  search::SegmentCache* segments = nullptr;
 };
 
 }  // namespace braid::runtime

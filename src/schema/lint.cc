@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "schema/annotation_rules.h"
+#include "schema/search_annotations.h"
 
 namespace braid::schema {
 namespace {
@@ -20,7 +21,10 @@ class Linter {
     of_properties(declaration.name.text, declaration.properties);
   }
   void operator()(const EdgeDeclaration& declaration) {
-    of_type(declaration.name.text, declaration.annotations);
+    std::vector<Annotation> annotations = declaration.annotations;
+    std::erase_if(annotations,
+                  [](const Annotation& each) { return each.name.text == "transitive"; });
+    of_type(declaration.name.text, annotations);
     of_properties(declaration.name.text, declaration.properties);
   }
 
@@ -37,7 +41,13 @@ class Linter {
     for (const PropertyDeclaration& property : properties) {
       for (const Annotation& annotation : property.annotations) {
         if (is_known_on_property(annotation.name.text)) continue;
-        unknown(annotation, type, property.name.text);
+        if (annotation.name.text != "fulltext" && annotation.name.text != "distance") {
+          unknown(annotation, type, property.name.text);
+        } else if (const Status valid = check_search_annotation(annotation, property.type);
+                   !valid) {
+          findings_.push_back({Severity::warning, "L203", valid.error().message(),
+                               annotation.name.place.span, type, property.name.text});
+        }
       }
     }
   }

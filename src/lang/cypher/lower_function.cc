@@ -71,6 +71,8 @@ Typed Lowerer::lower_call(const Term& term, const Scope& scope) {
 }
 
 Typed Lowerer::lower_intrinsic(const Term& term, const Scope& scope) {
+  if (std::ranges::count(kSearchFunctions, term.name) > 0)
+    return lower_search_function(term, scope);
   const auto* intrinsic = std::ranges::find(kIntrinsics, term.name, &Intrinsic::name);
   if (intrinsic == std::end(kIntrinsics)) {
     check(unknown_function(term));

@@ -44,7 +44,7 @@ ResultColumns Lowerer::lower_procedure(const Clause& clause, bool is_standalone,
   const auto registered = std::ranges::find(procedures_, clause.name, &Procedure::name);
   const ResultColumns results =
       registered == procedures_.end()
-          ? call_built_in(clause, target)
+          ? call_built_in(clause, scope, target)
           : call_registered(clause, *registered, is_standalone, scope, target);
   if (clause.has_star && !is_standalone) {
     check(syntax_error("UnexpectedSyntax",
@@ -101,10 +101,12 @@ ResultColumns Lowerer::call_registered(const Clause& clause,
   return results;
 }
 
-ResultColumns Lowerer::call_built_in(const Clause& clause, Relation& out) {
+ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, Relation& out) {
+  if (std::ranges::count(kSearchProcedures, clause.name) > 0)
+    return call_search(clause, scope, out);
   const auto* found = std::ranges::find(kBuiltInProcedures, clause.name, &BuiltInProcedure::name);
   if (found == std::end(kBuiltInProcedures)) {
-    NameSet known;
+    NameSet known(std::begin(kSearchProcedures), std::end(kSearchProcedures));
     for (const BuiltInProcedure& procedure : kBuiltInProcedures) known.insert(procedure.name);
     for (const auto& procedure : procedures_) known.insert(procedure->name);
     const Error error = datum::fault("ProcedureError", "ProcedureNotFound",

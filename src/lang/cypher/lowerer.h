@@ -110,8 +110,19 @@ class Lowerer {
   ResultColumns call_registered(const Clause& clause,
                                 const std::shared_ptr<const Procedure>& procedure,
                                 bool is_standalone, const Scope& scope, Relation& out);
-  ResultColumns call_built_in(const Clause& clause, Relation& out);
+  ResultColumns call_built_in(const Clause& clause, const Scope& scope, Relation& out);
   algebra::Union::Branch scan_names(TypeSet owner, Expression::Kind accessor);
+
+  // lower_search.cc
+  static constexpr std::string_view kSearchFunctions[] = {"search.matches", "search.bm25",
+                                                          "search.distance"};
+  static constexpr std::string_view kSearchProcedures[] = {"search.text", "search.vector",
+                                                           "search.hybrid"};
+  Typed lower_search_function(const Term& term, const Scope& scope);
+  ResultColumns call_search(const Clause& clause, const Scope& scope, Relation& out);
+  /// Adds the candidates to `rows` and returns their ranking. Argument `first` is the property.
+  Expression lower_search_arm(const Clause& clause, std::size_t first, Expression::Kind kind,
+                              const Term* options, const Scope& scope, Relation& rows);
 
   // lower_projection.cc
   ResultColumns lower_projection(const Clause& clause, Scope& scope, Relation& out);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "algebra/names.h"
+#include "algebra/ranking.h"
 #include "base/assert.h"
 #include "ir/type_predicates.h"
 #include "ir/variables.h"
@@ -309,6 +310,11 @@ algebra::Expression AlgebraBuilder::subquery(const ir::Expression& expression) {
   return out;
 }
 
+algebra::Expression AlgebraBuilder::search(AlgebraKind kind, const ir::Expression& expression) {
+  std::vector<algebra::Expression> operands = with_operands(kind, expression).operands;
+  return algebra::search_of(kind, operands[0], {operands.begin() + 1, operands.end()});
+}
+
 algebra::Expression AlgebraBuilder::translate(const ir::Expression& expression) {
   switch (expression.op) {
     case Operator::literal:
@@ -320,6 +326,10 @@ algebra::Expression AlgebraBuilder::translate(const ir::Expression& expression) 
     case Operator::source_id:
     case Operator::target_id:
     case Operator::type_name: return member(expression);
+    case Operator::text_match: return search(AlgebraKind::text_match, expression);
+    case Operator::text_score: return search(AlgebraKind::text_score, expression);
+    case Operator::nearest: return search(AlgebraKind::vector_distance, expression);
+    case Operator::rrf:
     case Operator::group_key:
     case Operator::aggregate:
     case Operator::output: return resolve_(expression);

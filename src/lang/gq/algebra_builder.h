@@ -26,8 +26,8 @@ algebra::Expression endpoint_id(algebra::Expression::Kind end, algebra::Expressi
 
 class AlgebraBuilder {
  public:
-  /// Translates group keys, aggregates and outputs, and the leaves that use a variable which no
-  /// pattern has bound.
+  /// Translates group keys, aggregates, outputs and rrf, and the leaves that use a variable which
+  /// no pattern has bound.
   using Resolver = std::function<algebra::Expression(const ir::Expression& leaf)>;
 
   /// Slots are added to `statement`. The referenced arguments must outlive the builder.
@@ -65,6 +65,7 @@ class AlgebraBuilder {
   algebra::Expression with_operands(algebra::Expression::Kind kind,
                                     const ir::Expression& expression);
   algebra::Expression member(const ir::Expression& leaf);
+  algebra::Expression search(algebra::Expression::Kind kind, const ir::Expression& expression);
   algebra::Expression membership(const ir::Expression& expression);
   algebra::Expression subquery(const ir::Expression& expression);
   algebra::Expression call(FunctionPointer function, std::vector<algebra::Expression> arguments);

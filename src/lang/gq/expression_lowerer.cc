@@ -12,6 +12,7 @@
 #include "ir/typing.h"
 #include "ir/variables.h"
 #include "lang/gq/date_arithmetic.h"
+#include "lang/gq/search_calls.h"
 
 namespace braid::gq {
 namespace {
@@ -33,8 +34,6 @@ constexpr Function kFunctions[] = {
     {"ceil", Operator::ceil},     {"coalesce", Operator::coalesce},
     {"date", Operator::to_date},  {"datetime", Operator::to_date_time},
 };
-constexpr std::string_view kSearchCalls[] = {"nearest",    "search", "fuzzy",
-                                             "match_text", "bm25",   "rrf"};
 
 /// Of what has one. `contains` and the rest are decided by their operands.
 Operator operator_of(Kind kind) {
@@ -245,12 +244,14 @@ Result<ir::Expression> ExpressionLowerer::lower_operator(const syntax::Expressio
 Result<ir::Expression> ExpressionLowerer::lower_call(const syntax::Expression& written) {
   const std::string& name = written.name.text;
   if (const auto function = ir::aggregate_named(name)) return lower_aggregate(written, *function);
-  if (std::find(std::begin(kSearchCalls), std::end(kSearchCalls), name) != std::end(kSearchCalls)) {
-    return unsupported(name + "()", written.name.span);
-  }
   if (written.distinct) {
     return type_fault("T8", written.span,
                       fmt::format("{} does not aggregate: leave \"distinct\" out", name));
+  }
+  if (is_search_call(name)) {
+    BRAID_TRY(check_search_place(written));
+    BRAID_ASSIGN(std::vector<ir::Expression> operands, lower_operands(written));
+    return make_search(written, std::move(operands));
   }
   if (interval_unit_of(written) != nullptr) {
     return type_fault("T7", written.span,

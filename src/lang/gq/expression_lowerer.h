@@ -80,6 +80,10 @@ class ExpressionLowerer {
                                                  ir::AggregateFunction function) = 0;
   /// `exists { … }` or an aggregate block.
   virtual Result<ir::Expression> lower_subquery(const syntax::Expression& written) = 0;
+  virtual Status check_search_place(const syntax::Expression& call) const {
+    return unsupported(call.name.text + "() in a mutation", call.name.span)
+        .with("remedy", "find the rows with a query first, or use Cypher");
+  }
   /// Whether `value` is a sum of integers, or an integer computed from one.
   virtual bool is_integer_sum(const ir::Expression& /*value*/) const { return false; }
 

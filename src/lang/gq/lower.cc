@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "algebra/ranking.h"
+#include "ir/search_rules.h"
 #include "ir/type_predicates.h"
 #include "lang/gq/algebra_builder.h"
 #include "lang/gq/result_values.h"
@@ -48,6 +50,8 @@ class ReadBuilder {
   /// For `value` of this expression: a sort key by which null elements of a list come first.
   algebra::Expression nulls_first(algebra::Expression value, const ir::Expression& expression);
   void skip_matches_if_zero(const ir::Expression& limit);
+  void add_matches();
+  void add_fused_matches(const ir::Expression& call);
   void add_groups();
   void add_columns();
   algebra::Sort sort();
@@ -63,12 +67,14 @@ class ReadBuilder {
   const schema::Schema& schema_;
   algebra::Statement out_;
   AlgebraBuilder builder_;
+  algebra::Slot fused_score_ = 0;
   algebra::Slots keys_;
   algebra::Slots aggregates_;
   std::vector<ResultColumn> columns_;
 };
 
 algebra::Expression ReadBuilder::resolve(const ir::Expression& leaf) {
+  if (leaf.op == Operator::rrf) return algebra::slot_value(fused_score_);
   if (leaf.op == Operator::output) return sort_value(leaf.index);
   return algebra::slot_value((leaf.op == Operator::group_key ? keys_ : aggregates_)[leaf.index]);
 }
@@ -114,6 +120,29 @@ void ReadBuilder::skip_matches_if_zero(const ir::Expression& limit) {
     out_.relation.insert(out_.relation.begin(),
                          algebra::Operator{algebra::Filter{{std::move(is_wanted)}}});
   }
+}
+
+void ReadBuilder::add_matches() {
+  const ir::Expression* const ranking = ir::ranking_of(query_);
+  if (ranking != nullptr && ranking->op == Operator::rrf) return add_fused_matches(*ranking);
+  out_.relation = builder_.relation(query_.match);
+  if (ranking != nullptr) algebra::keep_ranked(builder_.value(*ranking), out_.relation);
+}
+
+// Each arm matches the pattern on its own. It is matched once more for the fused nodes.
+void ReadBuilder::add_fused_matches(const ir::Expression& call) {
+  fused_score_ = out_.add_slot();
+  algebra::Fusion fusion{.score = fused_score_, .span = call.span};
+  for (std::size_t i = 0; i < 2; ++i)
+    fusion.arms.push_back({builder_.relation(query_.match), builder_.value(call.operands[i])});
+  if (call.operands.size() > 2) fusion.k = builder_.value(call.operands[2]);
+  if (query_.limit) fusion.limit = builder_.value(*query_.limit);
+  if (query_.offset) fusion.offset = builder_.value(*query_.offset);
+  fusion.is_truncated = !query_.distinct && query_.order.front().descending;
+  algebra::Relation matches = builder_.relation(query_.match);
+  fusion.element = builder_.variable(call.operands[0].operands[0].index).slot;
+  out_.relation = algebra::fuse(std::move(fusion), out_);
+  for (algebra::Operator& op : matches) out_.relation.push_back(std::move(op));
 }
 
 void ReadBuilder::add_groups() {
@@ -162,6 +191,7 @@ algebra::Sort ReadBuilder::sort() {
   for (const ir::Order& order : query_.order) {
     out.keys.push_back({builder_.value(order.value), order.descending, !order.descending});
   }
+  if (ir::ranking_of(query_) != nullptr) out.keys.front().nulls_first = false;  // there are none
   if (!query_.grouped && !query_.distinct) {
     std::vector<std::size_t> bound;
     append_bound(query_.match, bound);
@@ -223,7 +253,7 @@ algebra::Statement ReadBuilder::build() && {
   out_.f32_as = datum::F32As::exact;
   for (const ir::Parameter& parameter : query_.parameters)
     out_.parameters.push_back(parameter.name);
-  out_.relation = builder_.relation(query_.match);
+  add_matches();
   if (query_.grouped) add_groups();
   add_columns();
   algebra::Sort order = query_.order.empty() ? algebra::Sort() : sort();

@@ -285,6 +285,12 @@ Result<syntax::Projection> QueryReader::projection() {
     return out;
   }
   out.name = {out.value.name.text, written};
+  const bool is_score = out.name.text == "bm25";
+  if (out.value.kind == Kind::call && (is_score || out.name.text == "nearest") &&
+      !out.value.operands.empty()) {
+    out.name.text = out.value.operands[0].name.text + (is_score ? "._score" : "._distance");
+    return out;
+  }
   switch (out.value.kind) {
     case Kind::variable: break;
     case Kind::property: out.name.text += "." + out.value.member.text; break;
@@ -300,7 +306,7 @@ Status QueryReader::order(std::vector<syntax::Order>& out) {
     syntax::Order each;
     BRAID_ASSIGN(each.value, expression(1));
     each.descending = cursor_.take_word_if("desc");
-    if (!each.descending) cursor_.take_word_if("asc");
+    each.ascending = !each.descending && cursor_.take_word_if("asc");
     out.push_back(std::move(each));
   } while (cursor_.take_if(TokenKind::comma));
   if (cursor_.take_if(TokenKind::right_brace)) return Unit{};

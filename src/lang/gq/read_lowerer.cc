@@ -8,6 +8,7 @@
 
 #include "ir/type_predicates.h"
 #include "ir/typing.h"
+#include "lang/gq/search_calls.h"
 
 namespace braid::gq {
 namespace {
@@ -54,6 +55,7 @@ Result<ir::ReadQuery> ReadLowerer::run(const syntax::Read& written) {
   BRAID_TRY(add_count(written.limit, out_.limit));
   out_.keys = keys_.values();
   out_.variables = take_variables();
+  BRAID_TRY(finish_ranking(written, out_));
   return std::move(out_);
 }
 
@@ -153,6 +155,11 @@ Result<ir::Expression> ReadLowerer::lower_word(const syntax::Expression& written
   const auto found = columns_.find(written.name.text);
   if (place_ != Place::order || found == columns_.end()) return PatternLowerer::lower_word(written);
   return ir::result(Operator::output, found->second, out_.columns[found->second].value.type);
+}
+
+Status ReadLowerer::check_search_place(const syntax::Expression& call) const {
+  if (call.name.text == "rrf" && place_ < Place::results) return misplaced_fusion(call.span);
+  return Unit{};
 }
 
 bool ReadLowerer::is_integer_sum(const ir::Expression& value) const {

@@ -33,6 +33,7 @@ class ReadLowerer : public PatternLowerer {
   Result<ir::Expression> lower_aggregate(const syntax::Expression& written,
                                          ir::AggregateFunction function) override;
   Result<ir::Expression> lower_subquery(const syntax::Expression& written) override;
+  Status check_search_place(const syntax::Expression& call) const override;
   bool is_integer_sum(const ir::Expression& value) const override;
 
  private:

@@ -130,6 +130,8 @@ struct Projection {
 struct Order {
   Expression value;
   bool descending = false;
+  /// Whether `asc` is written.
+  bool ascending = false;
 };
 
 struct Read {

@@ -5,6 +5,7 @@
 
 #include "runtime/eval/list_index.h"
 #include "runtime/eval/primitives.h"
+#include "runtime/search/searcher.h"
 #include "runtime/subplan.h"
 
 namespace braid::runtime {
@@ -88,6 +89,8 @@ Result<ColumnPointer> Evaluator::strict(const Expression& expression, const Batc
   BRAID_TRY(context_.budget.step(1 + rows / 16));
   const auto apply = [&]() -> Result<Column> {
     if (expression.function) return expression.function->apply(operands, rows, context_.calls);
+    if (expression.kind >= Kind::text_match && expression.kind <= Kind::vector_distance)
+      return Searcher::of(context_).evaluate(expression, operands, rows);
     if (expression.kind != Kind::in_list)
       return primitive(expression, operands, rows, context_.graph);
     auto& index = list_indexes_[&expression];

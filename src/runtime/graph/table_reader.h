@@ -55,6 +55,8 @@ class TableReader {
 
   /// Switches to numbered rows.
   Result<const table::NumberedRows*> numbered();
+  /// Requires: numbered().
+  const std::shared_ptr<const table::NumberedRows>& shared_rows() const { return rows_; }
   /// Whether element_of() is ever more than `first() + row`.
   bool has_aliases() const { return !aliases_.empty(); }
   // These two require numbered(), and a committed row.

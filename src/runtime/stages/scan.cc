@@ -184,6 +184,8 @@ class LookupStage final : public RowExpander {
 
 StagePointer make_scan_or_lookup(Context& context, const Operator& op) {
   if (algebra::is<algebra::Scan>(op)) return std::make_unique<ScanStage>(context, op);
+  if (algebra::as<algebra::IndexLookup>(op)->by >= algebra::IndexLookup::By::text)
+    return make_search(context, op);
   return std::make_unique<LookupStage>(context, op);
 }
 

@@ -64,7 +64,12 @@ class SortStage final : public Stage {
     const bool is_due = sort_.is_presorted && !bound_
                             ? rows_.size() >= wanted_
                             : rows_.size() / 2 >= std::max<std::uint64_t>(wanted_, 64);
-    return is_due ? prune() : Unit{};
+    if (!is_due) return Unit{};
+    BRAID_TRY(prune());
+    if (sort_.is_presorted &&
+        order_by(sort_.keys[0], *keys.column(0), keys.size - 1, *bound_, 0) > 0)
+      is_satisfied_ = true;
+    return Unit{};
   }
 
   std::size_t bytes_per_row() const override {

@@ -88,6 +88,7 @@ using StagePointer = std::unique_ptr<Stage>;
 
 // Each makes the stage for the operators that it names.
 StagePointer make_scan_or_lookup(Context& context, const Operator& op);
+StagePointer make_search(Context& context, const Operator& op);
 StagePointer make_expand(Context& context, const Operator& op);
 StagePointer make_path_search(Context& context, const Operator& op);
 /// Filter, Project, Unwind, Limit, ProcedureCall.
