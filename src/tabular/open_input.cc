@@ -11,6 +11,7 @@
 #include "tabular/arrow/arrow_source.h"
 #include "tabular/csv/csv_source.h"
 #include "tabular/encoding.h"
+#include "tabular/json/json_source.h"
 #include "tabular/lookahead.h"
 #include "tabular/parquet/parquet_source.h"
 
@@ -162,7 +163,7 @@ Result<Input> input_of(LoadSource source) {
 
 Result<OpenedInput> InputOpener::open(Input input, load::Warnings& warnings) {
   BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, warnings));
-  if (format == InputFormat::kJson) return OpenedInput{.records = std::move(input.bytes)};
+  if (format == InputFormat::kJson) return open_json(std::move(input));
   OpenedInput opened;
   if (format == InputFormat::kCsv) {
     BRAID_ASSIGN(opened.table, csv::open_csv(std::move(input), series_, warnings));

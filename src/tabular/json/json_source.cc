@@ -1,0 +1,294 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tabular/json/json_source.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/line_ends.h"
+#include "load/json_text.h"
+#include "tabular/encoding.h"
+#include "tabular/json/json_chunk.h"
+#include "tabular/lookahead.h"
+#include "tabular/mapping/cells.h"
+#include "tabular/mapping/names.h"
+
+namespace braid::tabular {
+namespace {
+
+constexpr std::string_view kJsonSpace = " \t\r\n";
+
+/// Finds where each object begins and ends. The chunks parse them.
+class JsonSource final : public TableSource {
+ public:
+  /// `is_wrapped`: the rows are two levels deep, as in {"nodes": [...], "rels": [...]}.
+  JsonSource(Input input, JsonShape shape, bool is_wrapped)
+      : input_(std::move(input)), shape_(shape), is_wrapped_(is_wrapped) {}
+
+  Result<std::unique_ptr<Chunk>> next() override {
+    JsonObjects objects;
+    while (objects.text.size() < kChunkBytes && !failure_) {
+      const Result<bool> found = read_object(objects);
+      if (!found) failure_ = found.error();
+      if (!found || !*found) break;
+    }
+    if (!objects.places.empty())
+      return make_json_chunk(std::move(objects), shape_, input_.name, input_.options.values);
+    if (failure_) return *failure_;
+    return std::unique_ptr<Chunk>();
+  }
+
+ private:
+  static constexpr std::size_t kChunkBytes = std::size_t{256} << 10U;
+  static constexpr std::size_t kKeyBytesMax = 4'096;
+
+  std::string_view window() const { return std::string_view(buffer_).substr(begin_); }
+
+  /// Makes the window at least this long, unless the input ends.
+  Status fill(std::size_t size) {
+    if (window().size() >= size || is_ended_) return Unit{};
+    buffer_.erase(0, std::exchange(begin_, 0));
+    std::size_t end = buffer_.size();
+    buffer_.resize(size + kChunkBytes);
+    while (end < buffer_.size() && !is_ended_) {
+      BRAID_ASSIGN(const std::size_t count, input_.bytes(&buffer_[end], buffer_.size() - end));
+      end += count;
+      is_ended_ = count == 0;
+    }
+    buffer_.resize(end);
+    return Unit{};
+  }
+
+  void consume(std::size_t size) {
+    if (size == 0) return;
+    const std::string_view text = window().substr(0, size);
+    line_ += base::count_line_ends(text.substr(follows_cr_ && text.front() == '\n' ? 1 : 0));
+    follows_cr_ = text.back() == '\r';
+    byte_ += size;
+    begin_ += size;
+  }
+
+  /// Leaves the window empty only at the end of the input.
+  Status skip_space() {
+    for (;;) {
+      consume(std::min(window().find_first_not_of(kJsonSpace), window().size()));
+      if (!window().empty() || is_ended_) return Unit{};
+      BRAID_TRY(fill(1));
+    }
+  }
+
+  Error error_here(std::string message, ErrorCode code = ErrorCode::parse_error) const {
+    return Error(code, std::move(message))
+        .with("file", input_.name)
+        .with("line", line_)
+        .with("byte", byte_);
+  }
+
+  Error too_large() const {
+    return error_here("the row is too large", ErrorCode::resource_limit)
+        .with("expected", std::to_string(input_.record_bytes_max) + " bytes at most");
+  }
+
+  /// Reads the comma and the member name before a value. Returns false for a closing bracket.
+  Result<bool> read_separator() {
+    const char close = closers_.back();
+    if (window().empty())
+      return error_here(std::string("the text ends before its '") + close + "'");
+    const bool is_first = std::exchange(is_first_, false);
+    if (window().front() == close) {
+      consume(1);
+      closers_.pop_back();
+      return false;
+    }
+    BRAID_TRY(fill(kKeyBytesMax));
+    load::JsonCursor cursor(window());
+    load::JsonToken name;
+    const auto step = close == ']' ? cursor.element(is_first) : cursor.member(is_first, name);
+    if (step == load::JsonCursor::Step::fault) return error_here(cursor.fault().what);
+    consume(cursor.position());
+    BRAID_TRY(skip_space());
+    return true;
+  }
+
+  Result<bool> skip_to_object() {
+    BRAID_TRY(fill(kUtf8Bom.size()));
+    if (byte_ == 0 && window().starts_with(kUtf8Bom)) consume(kUtf8Bom.size());
+    for (;;) {
+      BRAID_TRY(skip_space());
+      if (closers_.empty() && window().empty()) return false;
+      if (!closers_.empty()) {
+        BRAID_ASSIGN(const bool has_value, read_separator());
+        if (!has_value) continue;
+      }
+      const bool is_array = window().starts_with('[');
+      const bool opens = is_wrapped_
+                             ? closers_.size() < 2 && (is_array || window().starts_with('{'))
+                             : closers_.empty() && is_array;
+      if (!opens) return true;
+      closers_ += is_array ? ']' : '}';
+      is_first_ = true;
+      consume(1);
+    }
+  }
+
+  /// The size of a malformed row of JSON Lines: up to the next line that begins with '{'.
+  Result<std::size_t> size_of_malformed() {
+    std::size_t at = 1;
+    for (;; ++at) {
+      if (at > input_.record_bytes_max) return too_large();
+      BRAID_TRY(fill(at + 1));
+      if (at == window().size() || (window()[at] == '{' && base::is_line_end(window()[at - 1])))
+        break;
+    }
+    return window().find_last_not_of(kJsonSpace, at - 1) + 1;
+  }
+
+  Result<std::size_t> size_of_object() {
+    using Outcome = load::JsonFrame::Outcome;
+    if (!window().starts_with('{'))
+      return closers_.empty() ? size_of_malformed() : error_here("a row begins with '{'");
+    load::JsonFrame frame;
+    for (;;) {
+      const std::size_t scanned = frame.position();
+      const Outcome outcome = frame.scan(window());
+      if (frame.position() > input_.record_bytes_max) return too_large();
+      if (outcome == Outcome::complete) return frame.position();
+      if (outcome != Outcome::unfinished || is_ended_) break;
+      // A row that is not closed would otherwise take in the rest of the file.
+      if (closers_.empty() && (window().find("}\n{", scanned) != std::string_view::npos ||
+                               window().find("}\r\n{", scanned) != std::string_view::npos))
+        break;
+      BRAID_TRY(fill(window().size() + 1));
+    }
+    if (closers_.empty()) return size_of_malformed();
+    // The next element of an array cannot be found. The chunk reports the exact place.
+    failure_ = error_here("the rest of the array cannot be read after this malformed row");
+    return std::min(frame.position() + 1, window().size());
+  }
+
+  Result<bool> read_object(JsonObjects& objects) {
+    BRAID_ASSIGN(const bool found, skip_to_object());
+    if (!found) return false;
+    BRAID_ASSIGN(const std::size_t size, size_of_object());
+    objects.places.push_back({objects.text.size(), size, line_, byte_});
+    objects.text += window().substr(0, size);
+    consume(size);
+    return true;
+  }
+
+  Input input_;
+  JsonShape shape_;
+  bool is_wrapped_;
+  std::string buffer_;
+  std::size_t begin_ = 0;
+  bool is_ended_ = false;
+  std::uint64_t line_ = 1;
+  std::uint64_t byte_ = 0;
+  bool follows_cr_ = false;
+  /// The closing brackets of the arrays and objects around the rows.
+  std::string closers_;
+  bool is_first_ = false;
+  /// Reported after the rows before it.
+  std::optional<Error> failure_;
+};
+
+/// The members of the first object of a text, as far as they can be read.
+class FirstObject {
+ public:
+  explicit FirstObject(std::string_view text) {
+    if (text.starts_with(kUtf8Bom)) text.remove_prefix(kUtf8Bom.size());
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n["), text.size()));
+    is_cut_ = text.empty();
+    load::JsonCursor cursor(text);
+    load::JsonToken token;
+    if (!text.starts_with('{') || !cursor.value(token)) return;
+    is_cut_ = load::JsonFrame().scan(text) == load::JsonFrame::Outcome::unfinished;
+    while (cursor.member(members_.empty(), token) == load::JsonCursor::Step::more) {
+      std::string_view& value = members_[cursor.string(token)];
+      if (!cursor.value_or_non_finite(token)) return;
+      value = cursor.raw(token);
+      if (value != "{" && value != "[") continue;
+      load::JsonFrame frame;
+      const auto outcome = frame.scan(text.substr(token.begin));
+      value = text.substr(token.begin, frame.position());
+      if (outcome != load::JsonFrame::Outcome::complete) return;
+      cursor.seek(token.begin + frame.position());
+    }
+  }
+
+  bool is_cut() const { return is_cut_; }
+
+  bool is_apoc_wrapper() const {
+    if (!has_only({"nodes", "rels"})) return false;
+    const std::string_view nodes = value_of("nodes");
+    return (nodes.starts_with('[') || nodes.starts_with('{')) &&
+           (has("rels") || nodes.find("\"node\"") != std::string_view::npos);
+  }
+
+  bool is_apoc() const {
+    if (value_of("type") == "\"relationship\"") return value_of("start").starts_with('{');
+    return value_of("type") == "\"node\"" && has_only({"type", "id", "labels", "properties"}) &&
+           (value_of("properties").starts_with('{') || (has("id") && has("labels")));
+  }
+
+  bool is_record(const Input& input) const {
+    if (members_.empty()) return true;
+    const bool has_type = !input.options.type.empty();
+    const bool has_data = value_of("data").starts_with('{');
+    const bool is_edge = has("edge") && has("from") && has("to");
+    const bool is_named = has("type") || has("edge") || value_of("labels").starts_with('[');
+    const bool is_known = has_type || !input.known_columns.empty();
+    if (!has_only({"type", "edge", "from", "to", "from_type", "to_type", "id", "labels", "data"}))
+      return !is_known && (is_edge || (has_data && is_named));
+    if (has_data) return is_named || !is_known;
+    if (is_edge) return true;
+    if (has_type || (has("from") && has("to"))) return false;
+    if (!is_known) return true;
+    // A typed graph has no record without a type, or with a number as its id.
+    return has("edge") || (has("type") && (!has("id") || value_of("id").starts_with('"')));
+  }
+
+ private:
+  bool has(const std::string& name) const { return members_.contains(name); }
+  std::string_view value_of(const std::string& name) const {
+    return has(name) ? members_.at(name) : std::string_view();
+  }
+  bool has_only(std::initializer_list<std::string_view> names) const {
+    return std::all_of(members_.begin(), members_.end(),
+                       [&](const auto& member) { return is_one_of(member.first, names); });
+  }
+
+  std::map<std::string, std::string_view> members_;
+  bool is_cut_ = false;
+};
+
+}  // namespace
+
+Result<OpenedInput> open_json(Input input) {
+  constexpr std::size_t kExaminedBytesMax = std::size_t{1} << 20U;
+  Lookahead head(std::move(input.bytes));
+  std::size_t size = 16;
+  for (;; size *= 4) {
+    BRAID_TRY(head.fill(size));
+    if (size == kExaminedBytesMax || head.text().size() < size ||
+        !FirstObject(head.text().substr(0, size)).is_cut())
+      break;
+  }
+  const FirstObject first(head.text().substr(0, size));
+  const bool is_wrapped = first.is_apoc_wrapper();
+  const bool is_apoc = is_wrapped || first.is_apoc();
+  const bool is_record = !is_apoc && first.is_record(input);
+  input.bytes = std::move(head).into_source();
+  if (is_record) return OpenedInput{.records = std::move(input.bytes)};
+  const JsonShape shape = is_apoc ? JsonShape::kApoc : JsonShape::kFlat;
+  return OpenedInput{.table = std::make_unique<JsonSource>(std::move(input), shape, is_wrapped)};
+}
+
+std::unique_ptr<TableSource> records_as_table(Input input) {
+  return std::make_unique<JsonSource>(std::move(input), JsonShape::kRecords, false);
+}
+
+}  // namespace braid::tabular

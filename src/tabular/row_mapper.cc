@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tabular/row_mapper.h"
+
+#include <string>
+
+#include "tabular/mapping/cells.h"
+#include "tabular/mapping/input_mapper.h"
+
+namespace braid::tabular {
+
+struct RowMapper::State {
+  std::unique_ptr<InputMapper> mapper;
+  std::string file;
+};
+
+RowMapper::RowMapper(const schema::Schema& schema) : state_(std::make_unique<State>()) {
+  state_->mapper =
+      schema.is_schemaless() ? make_schemaless_mapper(schema) : make_typed_mapper(schema);
+}
+
+RowMapper::~RowMapper() = default;
+
+Status RowMapper::begin(Input& input) {
+  state_->file = input.name;
+  const Status begun = state_->mapper->begin(input);
+  return begun ? begun : naming_file(begun.error(), state_->file);
+}
+
+Result<bool> RowMapper::prepare(Chunk& first, load::Warnings& warnings) {
+  const Result<bool> is_parallel = state_->mapper->prepare(first, warnings);
+  return is_parallel ? is_parallel : naming_file(is_parallel.error(), state_->file);
+}
+
+Status RowMapper::map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings) {
+  const Status mapped = state_->mapper->map(chunk, out, warnings);
+  return mapped ? mapped : naming_file(mapped.error(), state_->file);
+}
+
+}  // namespace braid::tabular
