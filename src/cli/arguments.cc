@@ -12,9 +12,11 @@
 #include <fmt/ranges.h>
 
 #include "base/assert.h"
+#include "cli/file_lists.h"
 #include "cli/misspelling.h"
 #include "cli/options.h"
 #include "cli/text.h"
+#include "env/env.h"
 
 namespace braid::cli {
 namespace {
@@ -101,7 +103,8 @@ void bind_option(CLI::App& app, ParsedOption& slot) {
     slot.parsed = app.add_flag(name, slot.flag, description);
     return;
   }
-  const bool is_list = (option.repeats || option.value_count > 1) && !option.is_positional();
+  const bool is_list =
+      (option.repeats || option.is_file_list || option.value_count > 1) && !option.is_positional();
   slot.parsed = is_list ? app.add_option(name, slot.values, description)->allow_extra_args(false)
                         : app.add_option(name, slot.value, description);
   if (option.value_count > 1) slot.parsed->expected(option.value_count);
@@ -244,6 +247,18 @@ std::string assign_positionals(WordList words, const WordList& trailing,
   return {};
 }
 
+void set_file_groups(std::vector<FileGroup> groups, Arguments& arguments) {
+  const Option* const list = file_list_of(arguments.command());
+  if (list == nullptr) return;
+  if (groups.empty())
+    groups = {{}, {arguments.texts(*list), {}}};  // an option precedes the command
+  WordList files;
+  for (const FileGroup& group : groups)
+    files.insert(files.end(), group.files.begin(), group.files.end());
+  if (!files.empty()) arguments.set(*list, std::move(files));
+  arguments.file_groups = std::move(groups);
+}
+
 std::string check_combination(const Arguments& arguments) {
   const Command& command = arguments.command();
   std::ptrdiff_t readers = 0;
@@ -314,6 +329,9 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
   WordList leading = words;
   const WordList trailing = take_trailing_words(commands, leading);
   rename_bare_graph_option(commands, leading);
+  std::vector<FileGroup> file_groups;
+  if (const Command* const command = find_command(commands, leading))
+    file_groups = take_file_groups(*command, env::real_env().files, leading);
   try {
     WordList reversed(leading.size());
     std::ranges::transform(leading, reversed.rbegin(), escaped);
@@ -334,6 +352,7 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
   if (!arguments.has(kActor)) arguments.set(kActor, {surroundings.user});
   std::string problem =
       assign_positionals(std::move(positionals), trailing, surroundings, arguments);
+  set_file_groups(std::move(file_groups), arguments);
   if (problem.empty()) problem = check_combination(arguments);
   if (!problem.empty()) return usage_error(program, problem);
   return arguments;

@@ -62,6 +62,8 @@ struct Option {
   bool is_input = false;
   /// The value selects the Format of printed rows.
   bool is_row_format = false;
+  /// It takes all the file names that follow it, such as those of a shell pattern (file_lists.h).
+  bool is_file_list = false;
 
   constexpr bool is_positional() const { return !name.starts_with('-'); }
   constexpr bool is_flag() const { return !is_positional() && value.empty(); }
@@ -73,6 +75,16 @@ struct Option {
   }
   /// The help text followed by the default value.
   std::string description() const;
+};
+
+/// Consecutive file names, and the options between them and the next file.
+struct FileGroup {
+  struct Setting {
+    std::string_view name;
+    std::string value;
+  };
+  std::vector<std::string> files;
+  std::vector<Setting> settings;
 };
 
 /// A command and the validated values of its options.
@@ -93,6 +105,10 @@ class Arguments {
 
   /// Replaces the values of an option. A flag has none.
   void set(const Option& option, std::vector<std::string> values = {});
+
+  /// Set if the command has a file list. The first group has no files, only the options before
+  /// them.
+  std::vector<FileGroup> file_groups;
 
   /// Set by the shell: the statement as the user typed it, for error positions.
   std::optional<Source> statement;

@@ -8,6 +8,7 @@
 
 #include "cli/context.h"
 #include "cli/groups.h"
+#include "cli/load_report.h"
 #include "cli/options.h"
 
 namespace braid::cli {
@@ -55,6 +56,11 @@ int run(const Arguments& arguments, Console& console) {
   const Result<int> done = context.run();
   const Status flushed = console.flush();
   const bool json = prints_json(arguments);
+  if (!done && !context.bad_rows().empty()) {
+    console.message(failed_load_text(done.error(), context.bad_rows(), json,
+                                     {.colours = console.colours_messages()}));
+    return exit_status_of(done.error().code());
+  }
   if (!done) return report(with_command_hint(done.error()), context.source(), json, console);
   if (!flushed) return report(flushed.error(), {}, json, console);  // (K3)
   return *done;

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "braid/graph.h"
 #include "cli/command.h"
@@ -60,6 +61,9 @@ class Context {
   /// The text that error positions refer to.
   const std::optional<Source>& source() const { return source_; }
   void set_source(Source source) { source_ = std::move(source); }
+  /// The bad rows of a failed load, which are printed with the command's error.
+  const std::vector<Error>& bad_rows() const { return bad_rows_; }
+  void set_bad_rows(std::vector<Error> rows) { bad_rows_ = std::move(rows); }
 
   /// Prints `name: value` lines, or one line of JSON.
   Status print_object(const Value::Object& object);
@@ -95,6 +99,7 @@ class Context {
   const Arguments& arguments_;
   Console& console_;
   std::optional<Source> source_;
+  std::vector<Error> bad_rows_;
   /// Standard input has been read or output written, so the command cannot be run again.
   bool has_begun_ = false;
   bool has_output_ = false;

@@ -12,6 +12,9 @@ std::string LoadMeter::line(const LoadProgress& progress, std::int64_t now_ns) c
   if (bytes_total_ && progress.bytes_read >= *bytes_total_) {
     return fmt::format("{} rows parsed, writing", progress.rows_parsed);
   }
+  // Parquet is not read as a stream of bytes.
+  if (!bytes_total_ && progress.bytes_read == 0 && progress.rows_parsed > 0)
+    return fmt::format("{} rows", progress.rows_parsed);
   const double seconds = std::max(static_cast<double>(now_ns - begin_ns_) / 1e9, 1e-3);
   const double rate = static_cast<double>(progress.bytes_read) / seconds;
   std::string out = fmt::format("{} MiB, {:.0f} MiB/s, {} rows", progress.bytes_read >> 20U,

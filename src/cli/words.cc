@@ -47,6 +47,7 @@ std::optional<std::int64_t> duration_of(std::string_view word) {
 
 std::optional<std::uint64_t> memory_of(std::string_view word) {
   constexpr std::pair<char, unsigned> kUnits[] = {{'M', 20}, {'G', 30}};
+  if (word.ends_with('B')) word.remove_suffix(word.ends_with("iB") ? 2 : 1);
   for (const auto& [letter, shift] : kUnits) {
     if (word.empty() || word.back() != letter) continue;
     const auto count = count_of(word.substr(0, word.size() - 1));
@@ -73,13 +74,6 @@ bool read_at(std::string_view word, ReadAt& at) {
   if (word.empty() || word.find_first_of(": ") != std::string_view::npos) return false;
   at.revision = word;
   return true;
-}
-
-bool is_other_format(std::string_view path) {
-  for (const std::string_view packed : {".gz", ".zst"}) {
-    if (path.ends_with(packed)) path.remove_suffix(packed.size());
-  }
-  return path.ends_with(".csv") || path.ends_with(".parquet") || path.ends_with(".arrow");
 }
 
 std::optional<std::vector<std::string>> split_words(std::string_view line) {

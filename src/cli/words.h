@@ -27,8 +27,6 @@ std::optional<std::int64_t> duration_of(std::string_view word);
 std::optional<std::uint64_t> memory_of(std::string_view word);
 /// A commit's id, or a time as values are written: 2026-12-17, 2026-12-17T06:00:00Z.
 bool read_at(std::string_view word, ReadAt& at);
-/// Whether rows in a file of this name, compressed or not, are of a format that no load reads.
-bool is_other_format(std::string_view path);
 /// Splits a line at spaces and tabs. Single or double quotes group words; within double quotes a
 /// backslash escapes a double quote or a backslash. Nothing if a quote is not closed.
 std::optional<std::vector<std::string>> split_words(std::string_view line);

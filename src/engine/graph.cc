@@ -35,6 +35,8 @@ LoadSource LoadSource::from_file(std::string path) {
     std::uint64_t offset = 0;
   };
   const auto state = std::make_shared<Open>();
+  const auto info = env::real_env().files.stat(path);
+  std::string seekable = info && info->is_special ? "" : path;  // a pipe can be read only once
   std::string name = path;
   return {std::move(name),
           [state, path = std::move(path)](char* out, std::size_t size) -> Result<std::size_t> {
@@ -44,7 +46,8 @@ LoadSource LoadSource::from_file(std::string path) {
             BRAID_ASSIGN(const std::size_t read, state->file->read_at(state->offset, out, size));
             state->offset += read;
             return read;
-          }};
+          },
+          nullptr, std::move(seekable)};
 }
 
 namespace {

@@ -17,6 +17,7 @@ namespace {
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 constexpr std::string_view kSpace = " \t\r\n";
 constexpr std::size_t kShownMax = 80;
+constexpr std::size_t kUnclosedLineBytesMax = std::size_t{64} << 10U;
 
 bool continues(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
 
@@ -76,6 +77,17 @@ bool is_wide_encoding(std::string_view text) {
   return std::ranges::any_of(kStarts, [text](auto start) { return text.starts_with(start); });
 }
 
+/// Where the next record begins, if the first line of `text` is a record that lacks its end.
+std::optional<std::size_t> after_unclosed_line(std::string_view text) {
+  const std::size_t end = base::find_line_end(text);
+  const std::size_t next = text.find_first_not_of(kSpace, end);
+  if (next == std::string_view::npos || text[next] != '{') return std::nullopt;
+  const char last = text[text.find_last_not_of(kSpace, end)];
+  if (last == '[' || last == ',' || last == ':') return std::nullopt;
+  if (JsonFrame().scan(text.substr(0, next)) != JsonFrame::Outcome::unfinished) return std::nullopt;
+  return next;
+}
+
 }  // namespace
 
 ByteSource source_of(std::string_view text) {
@@ -88,7 +100,7 @@ ByteSource source_of(std::string_view text) {
 }
 
 JsonlReader::JsonlReader(const schema::Schema& schema, ByteSource source, JsonlOptions options)
-    : parser_(schema, options.names_keyed),
+    : parser_(schema, options.names_keyed, options.values),
       source_(std::move(source)),
       options_(std::move(options)) {
   BRAID_ASSERT(options_.buffer_bytes > 0);
@@ -110,9 +122,45 @@ Result<bool> JsonlReader::next(LoadRow& row) {
   return found;
 }
 
+std::optional<std::string> JsonlReader::skip_bad_record() {
+  if (!failed_ || has_source_failed_ || failed_->code() == ErrorCode::resource_limit)
+    return std::nullopt;
+  // The brackets of two malformed lines can match each other.
+  const bool spans_records = array_ == InArray::none && failed_->code() == ErrorCode::parse_error &&
+                             record_.find("\n{") != std::string_view::npos;
+  const std::optional<std::size_t> size =
+      record_.empty() || spans_records ? malformed_size() : record_.size();
+  if (!size) return std::nullopt;
+  std::string skipped(window().substr(0, *size));
+  consume(*size);
+  failed_.reset();
+  has_skipped_ = true;
+  return skipped;
+}
+
+std::optional<std::size_t> JsonlReader::malformed_size() {
+  if (array_ != InArray::none || window().empty()) return std::nullopt;
+  for (std::size_t from = 0;;) {
+    const std::string_view rest = window();
+    const std::size_t end = std::min(base::find_line_end(rest, from), rest.size());
+    const std::size_t next = rest.find_first_not_of(kSpace, end);
+    if (next == std::string_view::npos) {
+      if (ended_) return end;
+      if (rest.size() > options_.record_bytes_max || !fill()) return std::nullopt;
+      from = end;
+      continue;
+    }
+    const bool is_indented = next - rest.find_last_of("\r\n", next) > place_.column;
+    if (!is_indented && rest[next] != '}' && rest[next] != ']') return end;
+    from = next;
+  }
+}
+
 Result<bool> JsonlReader::read(LoadRow& row) {
+  record_ = {};
   BRAID_ASSIGN(const bool found, skip_to_record());
   if (!found) return false;
+  row.line = place_.line;
   // An array may be one long line, whose end must not be searched for each record.
   if (array_ != InArray::none) {
     array_ = InArray::record;
@@ -120,6 +168,7 @@ Result<bool> JsonlReader::read(LoadRow& row) {
     return true;
   }
   BRAID_ASSIGN(const std::string_view text, frame_record(row));
+  record_ = text;
   if (!simdjson::validate_utf8(text.data(), text.size())) {
     const std::size_t at = utf8_end(text);
     const auto fault = parser_.parse(text.substr(0, at), row);
@@ -129,7 +178,6 @@ Result<bool> JsonlReader::read(LoadRow& row) {
         text, {ErrorCode::parse_error, "the text is not UTF-8", at, 1, fault->field, "UTF-8"});
   }
   if (const auto fault = parser_.parse(text, row)) return fault_error(text, *fault);
-  row.line = place_.line;
   row.byte = place_.byte;
   consume(text.size());
   return true;
@@ -145,7 +193,7 @@ bool JsonlReader::read_line(LoadRow& row) {
   if (line.size() > options_.record_bytes_max) return false;
   if (!options_.is_utf8 && !simdjson::validate_utf8(line.data(), line.size())) return false;
   if (parser_.parse(line, row)) return false;
-  row.line = place_.line;
+  record_ = line.substr(0, parser_.end());
   row.byte = place_.byte;
   const std::string_view rest = line.substr(parser_.end());
   if (is_last && rest.empty()) {  // nobody asks for the column of what does not come
@@ -180,7 +228,10 @@ Result<bool> JsonlReader::fill() {
     const std::size_t grown = std::min(buffer_.size() * 2, options_.record_bytes_max);
     buffer_.resize(std::max(grown, end_ + options_.buffer_bytes));
   }
-  BRAID_ASSIGN(const std::size_t size, source_(buffer_.data() + end_, options_.buffer_bytes));
+  const Result<std::size_t> got = source_(buffer_.data() + end_, options_.buffer_bytes);
+  has_source_failed_ = !got;
+  if (!got) return got.error();
+  const std::size_t size = *got;
   BRAID_ASSERT(size <= options_.buffer_bytes);
   end_ += size;
   ended_ = size == 0;
@@ -244,6 +295,11 @@ bool JsonlReader::take_array_punctuation() {
 }
 
 Result<std::string_view> JsonlReader::frame_record(LoadRow& row) {
+  // Otherwise each unclosed record would be scanned to the end of the file.
+  if (has_skipped_ && array_ == InArray::none) {
+    if (const auto next = after_unclosed_line(window().substr(0, kUnclosedLineBytesMax)))
+      return unframed(JsonFrame::Outcome::malformed, *next, row);
+  }
   JsonFrame frame;
   for (;;) {
     const JsonFrame::Outcome outcome = frame.scan(window());

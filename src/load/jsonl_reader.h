@@ -51,6 +51,7 @@ struct JsonlOptions {
   /// Whether rows of keyed types get the text of their key as identity: whoever builds rows makes
   /// it again.
   bool names_keyed = true;
+  ValueOptions values = {};
 };
 
 class JsonlReader {
@@ -68,6 +69,12 @@ class JsonlReader {
   Result<bool> next(LoadRow& row);
   /// After the last row: how many lines the text has, and the first.
   std::uint32_t line() const { return place_.line; }
+  /// The text of the row that next() has just returned.
+  std::string_view text() const { return record_; }
+  /// After an error, moves past the faulty record and returns its text. Returns nothing if the
+  /// error concerns more than one record.
+  std::optional<std::string> skip_bad_record();
+  const Warnings& warnings() const { return parser_.warnings(); }
 
  private:
   /// A place in the whole text.
@@ -93,6 +100,8 @@ class JsonlReader {
   bool take_array_punctuation();
   /// The text of the record at the front of the window, all of it.
   Result<std::string_view> frame_record(LoadRow& row);
+  /// The size of a malformed record: its first line, and the lines that evidently continue it.
+  std::optional<std::size_t> malformed_size();
   Error unframed(JsonFrame::Outcome outcome, std::size_t at, LoadRow& row);
   Error fault_error(std::string_view text, const RecordFault& fault) const;
   std::string_view window() const;
@@ -113,6 +122,10 @@ class JsonlReader {
   Place place_;
   InArray array_ = InArray::none;
   std::optional<Error> failed_;
+  /// The current record; empty if its end was not found.
+  std::string_view record_;
+  bool has_source_failed_ = false;
+  bool has_skipped_ = false;
 };
 
 }  // namespace braid::load

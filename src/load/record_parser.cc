@@ -120,7 +120,7 @@ bool RecordParser::read_part(const Form::Part& part) {
     Assigned& assigned = assigned_[part.property];
     assigned = {record_, {.begin = cursor_.position()}, row_->assigned.size()};
     Value value;
-    if (read_value(cursor_, type_->properties[part.property].type, value)) return false;
+    if (read_value_of(part.property, value)) return false;
     assigned.at.end = cursor_.position();
     row_->assigned.emplace_back(part.property, std::move(value));
     return true;
@@ -412,7 +412,7 @@ bool RecordParser::read_property(const JsonToken& name, std::size_t index) {
   if (assigned.record == record_) return repeated(name);
   Value value;
   const std::size_t begin = cursor_.position();
-  if (auto problem = read_value(cursor_, type_->properties[index].type, value)) {
+  if (auto problem = read_value_of(index, value)) {
     return value_fault(*std::move(problem), type_->name + "." + field_);
   }
   assigned = {record_, {}, row_->assigned.size()};
@@ -420,6 +420,11 @@ bool RecordParser::read_property(const JsonToken& name, std::size_t index) {
   assigned.at.end = cursor_.position();
   row_->assigned.emplace_back(index, std::move(value));
   return true;
+}
+
+std::optional<ValueProblem> RecordParser::read_value_of(std::size_t property, Value& out) {
+  const ValueContext context{values_, warnings_, type_->properties[property].name, row_->line};
+  return read_value(cursor_, type_->properties[property].type, out, &context);
 }
 
 bool RecordParser::identify() {

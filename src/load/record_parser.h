@@ -19,11 +19,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "braid/error.h"
 #include "load/json_text.h"
 #include "load/load_row.h"
+#include "load/value_context.h"
 #include "load/value_reader.h"
 #include "schema/schema.h"
 
@@ -46,14 +48,17 @@ class RecordParser {
  public:
   /// `schema` outlives the parser and its rows; its identities are assigned. Without `names_keyed`,
   /// a keyed row whose text gives no identity has none.
-  explicit RecordParser(const schema::Schema& schema, bool names_keyed = true)
-      : schema_(schema), names_keyed_(names_keyed) {}
+  explicit RecordParser(const schema::Schema& schema, bool names_keyed = true,
+                        ValueOptions values = {})
+      : schema_(schema), names_keyed_(names_keyed), values_(std::move(values)) {}
 
   /// Fills `row`, but for its line and byte, from the record at the front of the text. Requires:
   /// UTF-8.
   std::optional<RecordFault> parse(std::string_view text, LoadRow& row);
   /// Where the last record that was parsed without a fault ends.
   std::size_t end() const { return end_; }
+  /// Each has the line that the row had when it was passed to parse().
+  const Warnings& warnings() const { return warnings_; }
 
  private:
   using Kind = JsonToken::Kind;
@@ -104,6 +109,7 @@ class RecordParser {
   /// Of the name in `field_`.
   std::optional<std::size_t> find_property();
   bool read_property(const JsonToken& name, std::size_t index);
+  std::optional<ValueProblem> read_value_of(std::size_t property, Value& out);
   bool identify();
   /// Whether anybody looks at the text of the row's key, or compares it.
   bool wants_key() const { return names_keyed_ || row_->id.has_value(); }
@@ -119,6 +125,8 @@ class RecordParser {
 
   const schema::Schema& schema_;
   const bool names_keyed_;
+  const ValueOptions values_;
+  Warnings warnings_;
   /// The last type that was found: the next record has it, too, mostly.
   const schema::NodeType* last_node_type_ = nullptr;
   const schema::EdgeType* last_edge_type_ = nullptr;

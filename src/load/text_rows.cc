@@ -52,76 +52,35 @@ class SegmentBytes {
   std::size_t used_ = 0;
 };
 
-JsonlOptions options_for(const std::string& file, RowPlace first, std::size_t buffer_bytes,
-                         std::size_t record_bytes_max) {
+JsonlOptions options_for(const Text& text, RowPlace first, std::size_t buffer_bytes) {
   JsonlOptions options;
-  options.file = file;
-  options.record_bytes_max = record_bytes_max;
+  options.file = text.file;
+  options.record_bytes_max = text.record_bytes_max;
+  options.values = text.values;
   options.first_byte = first.byte;
   options.first_line = static_cast<std::uint32_t>(first.line);
   options.buffer_bytes = std::clamp<std::size_t>(buffer_bytes, 256, std::size_t{1} << 20);
   return options;
 }
 
-class Blocks {
- public:
-  explicit Blocks(RowPlace first) { start(first); }
-
-  void add(const LoadRow& row) {
-    RowBlock* block = &blocks_.back();
-    const bool is_far = row.byte - block->first.byte > std::numeric_limits<std::uint32_t>::max();
-    if (block->rows.size_bytes() >= kBlockBytesMax || is_far) {
-      block->rows.shrink();
-      block->places.shrink_to_fit();
-      block = &start({row.line, row.byte});
-    }
-    const std::size_t before = block->rows.size_bytes();
-    block->rows.add(row.type(), row.is_edge, row.id, row.from, row.to, row.assigned,
-                    row.unknown_endpoints);
-    block->places.push_back({static_cast<std::uint32_t>(row.line - block->first.line),
-                             static_cast<std::uint32_t>(row.byte - block->first.byte)});
-    size_bytes_ += block->rows.size_bytes() - before;
-  }
-  std::size_t size_bytes() const { return size_bytes_; }
-  std::vector<RowBlock> take() && {
-    blocks_.back().rows.shrink();
-    blocks_.back().places.shrink_to_fit();
-    return std::move(blocks_);
-  }
-
- private:
-  RowBlock& start(RowPlace first) {
-    blocks_.emplace_back().first = first;
-    return blocks_.back();
-  }
-
-  std::vector<RowBlock> blocks_;
-  std::size_t size_bytes_ = 0;
-};
-
-Error too_many_rows(const std::string& file, const LoadRow& row, const RowLimit& limit) {
-  return Error(ErrorCode::resource_limit, "the load has more rows than one commit may here")
-      .with("file", file)
-      .with("line", row.line)
-      .with("resource", "load_rows")
-      .with("limit", limit.max)
-      .with("actual", limit.max + 1);
-}
-
-/// Rows from `first` on, up to the end, the first fault, or so many bytes of packed rows.
-Result<std::vector<RowBlock>> read_blocks(JsonlReader& reader, const std::string& file,
-                                          RowPlace first, RowLimit limit, std::size_t bytes_max) {
-  Blocks blocks(first);
+/// Reads up to the end, a fault that is not skipped, or `bytes_max` of packed rows.
+Result<std::vector<RowBlock>> read_blocks(JsonlReader& reader, const Text& text, RowLimit limit,
+                                          std::size_t bytes_max, bool skips_faults) {
+  BlockBuilder blocks;
   constexpr std::size_t kUsualValues = 8;
   LoadRow row;
   row.assigned.reserve(kUsualValues);
-  for (std::uint64_t count = limit.before; blocks.size_bytes() < bytes_max; ++count) {
-    BRAID_ASSIGN(const bool more, reader.next(row));
-    if (!more) break;
-    if (count == limit.max) return too_many_rows(file, row, limit);
-    // A key names its row: its text need not be kept.
-    if (row.type().is_keyed()) row.id.reset();
-    blocks.add(row);
+  for (std::uint64_t count = limit.before; blocks.size_bytes() < bytes_max;) {
+    const Result<bool> more = reader.next(row);
+    if (!more) {
+      std::optional<std::string> skipped = skips_faults ? reader.skip_bad_record() : std::nullopt;
+      if (!skipped) return more.error();
+      BRAID_TRY(text.bad_record(more.error(), *std::move(skipped)));
+      continue;
+    }
+    if (!*more) break;
+    if (count++ == limit.max) return too_many_rows(text.file, row.line, limit);
+    blocks.add(row, text.keeps_text ? std::optional(reader.text()) : std::nullopt);
   }
   return std::move(blocks).take();
 }
@@ -134,12 +93,51 @@ std::uint64_t row_count(const std::vector<RowBlock>& blocks) {
 
 }  // namespace
 
+Error too_many_rows(const std::string& file, std::uint64_t line, const RowLimit& limit) {
+  return Error(ErrorCode::resource_limit, "the load has more rows than one commit may here")
+      .with("file", file)
+      .with("line", line)
+      .with("resource", "load_rows")
+      .with("limit", limit.max)
+      .with("actual", limit.max + 1);
+}
+
+void BlockBuilder::add(LoadRow& row, std::optional<std::string_view> text) {
+  if (blocks_.empty() || blocks_.back().rows.size_bytes() >= kBlockBytesMax ||
+      row.byte - blocks_.back().first.byte > std::numeric_limits<std::uint32_t>::max()) {
+    shrink_last();
+    blocks_.emplace_back().first = {row.line, row.byte};
+  }
+  RowBlock& block = blocks_.back();
+  const std::size_t before = block.rows.size_bytes();
+  if (row.type().is_keyed()) row.id.reset();  // the key determines it
+  block.rows.add(row.type(), row.is_edge, row.id, row.from, row.to, row.assigned,
+                 row.unknown_endpoints);
+  block.places.push_back({static_cast<std::uint32_t>(row.line - block.first.line),
+                          static_cast<std::uint32_t>(row.byte - block.first.byte)});
+  size_bytes_ += block.rows.size_bytes() - before;
+  if (!text) return;
+  base::ByteWriter writer(std::move(block.texts));
+  writer.bytes(*text);
+  block.texts = std::move(writer).take();
+  size_bytes_ += text->size();
+}
+
+std::vector<RowBlock> BlockBuilder::take() && {
+  shrink_last();
+  return std::move(blocks_);
+}
+
+void BlockBuilder::shrink_last() {
+  if (blocks_.empty()) return;
+  blocks_.back().rows.shrink();
+  blocks_.back().places.shrink_to_fit();
+}
+
 TextReader::TextReader(const schema::Schema& schema, Text text, RowLimit limit,
                        const env::Crew& crew, std::size_t thread_segments)
     : schema_(schema),
-      file_(std::move(text.file)),
-      source_(std::move(text.segments)),
-      record_bytes_max_(text.record_bytes_max),
+      text_(std::move(text)),
       limit_(limit),
       crew_(crew),
       thread_segments_(thread_segments),
@@ -150,7 +148,7 @@ TextReader::TextReader(const schema::Schema& schema, Text text, RowLimit limit,
 Status TextReader::fill(std::vector<std::string>& window) {
   window.clear();
   while (window.size() < window_segments_) {
-    BRAID_ASSIGN(auto segment, source_());
+    BRAID_ASSIGN(auto segment, text_.segments());
     if (!segment) {
       ended_ = true;
       break;
@@ -180,6 +178,7 @@ Result<std::vector<RowBlock>> TextReader::next() {
 Result<std::vector<RowBlock>> TextReader::next_of_window() {
   struct Read {
     std::uint64_t lines = 0;
+    Warnings warnings;
     Result<std::vector<RowBlock>> blocks = std::vector<RowBlock>();
   };
   std::vector<Read> read(window_.size());
@@ -198,11 +197,12 @@ Result<std::vector<RowBlock>> TextReader::next_of_window() {
     const std::size_t at = reads_ahead ? task - 1 : task;
     const std::string& segment = window_[at];
     const RowPlace first{1, bytes[at]};
-    JsonlOptions options = options_for(file_, first, segment.size() + 1, record_bytes_max_);
+    JsonlOptions options = options_for(text_, first, segment.size() + 1);
     options.is_utf8 = simdjson::validate_utf8(segment.data(), segment.size());
     options.names_keyed = false;
     JsonlReader reader(schema_, std::string_view(segment), options);
-    read[at].blocks = read_blocks(reader, file_, first, limit_, SIZE_MAX);
+    read[at].blocks = read_blocks(reader, text_, limit_, SIZE_MAX, false);
+    read[at].warnings = reader.warnings();
     read[at].lines = reader.line() - 1;
   });
   std::vector<RowBlock> out;
@@ -221,6 +221,10 @@ Result<std::vector<RowBlock>> TextReader::next_of_window() {
       block.first.line += place_.line - 1;
       out.push_back(std::move(block));
     }
+    for (LoadWarning warning : read[i].warnings.all()) {
+      warning.line += place_.line - 1;
+      warnings_.add(std::move(warning));
+    }
     place_ = {place_.line + read[i].lines, bytes[i + 1]};
   }
   return out;
@@ -237,24 +241,22 @@ void TextReader::begin_rest(std::size_t segment, RowPlace first) {
   }
   window_.clear();
   SegmentSource more = [status = std::exchange(ahead_status_, Unit{}),
-                        source = std::move(source_)]() -> Result<std::optional<std::string>> {
+                        source =
+                            std::move(text_.segments)]() -> Result<std::optional<std::string>> {
     BRAID_TRY(status);
     return source();
   };
   const auto bytes = std::make_shared<SegmentBytes>(std::move(segments), std::move(more));
   rest_.emplace(
-      Rest{JsonlReader(
-               schema_, [bytes](char* out, std::size_t room) { return bytes->read(out, room); },
-               options_for(file_, first, size + 1, record_bytes_max_)),
-           first});
+      schema_, [bytes](char* out, std::size_t room) { return bytes->read(out, room); },
+      options_for(text_, first, size + 1));
 }
 
 Result<std::vector<RowBlock>> TextReader::next_of_rest() {
-  BRAID_ASSIGN(auto blocks, read_blocks(rest_->reader, file_, rest_->first, limit_, kRestBytes));
+  BRAID_ASSIGN(auto blocks,
+               read_blocks(*rest_, text_, limit_, kRestBytes, text_.bad_record != nullptr));
   limit_.before += row_count(blocks);
-  if (row_count(blocks) == 0) return std::vector<RowBlock>();
-  const RowBlock& last = blocks.back();
-  rest_->first = last.place_of(last.rows.size() - 1);
+  for (const LoadWarning& warning : rest_->warnings().all()) warnings_.add(warning);
   return blocks;
 }
 

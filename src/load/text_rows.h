@@ -19,6 +19,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "braid/result.h"
@@ -54,6 +55,23 @@ struct RowBlock {
   };
   RowPlace first;
   std::vector<Offset> places;
+  /// If the text of the rows is kept, each one after its length (base::ByteWriter::bytes).
+  std::string texts;
+};
+
+/// Packs rows into blocks of about 1 MiB.
+class BlockBuilder {
+ public:
+  /// Requires: lines ascend; all rows have a text, or none has.
+  void add(LoadRow& row, std::optional<std::string_view> text);
+  std::size_t size_bytes() const { return size_bytes_; }
+  std::vector<RowBlock> take() &&;
+
+ private:
+  void shrink_last();
+
+  std::vector<RowBlock> blocks_;
+  std::size_t size_bytes_ = 0;
 };
 
 /// How many rows a load may have, and how many of them there have been.
@@ -62,11 +80,20 @@ struct RowLimit {
   std::uint64_t before = 0;
 };
 
+/// `resource_limit` for the row that exceeds the limit.
+Error too_many_rows(const std::string& file, std::uint64_t line, const RowLimit& limit);
+
 struct Text {
   /// For errors.
   std::string file;
   SegmentSource segments;
   std::size_t record_bytes_max = kRecordBytesMax;
+  ValueOptions values = {};
+  /// Fills RowBlock::texts.
+  bool keeps_text = false;
+  /// Receives each faulty record, in order, on the reader's thread. Reading continues unless it
+  /// returns an error. Without it, the first fault ends the text.
+  std::function<Status(Error error, std::string text)> bad_record = {};
 };
 
 class TextReader {
@@ -81,23 +108,18 @@ class TextReader {
   /// Errors, the last thing that a reader gives: those of JsonlReader and of the source;
   /// `resource_limit` {file, line} for too many rows.
   Result<std::vector<RowBlock>> next();
+  /// Those of the rows so far, without the file.
+  const Warnings& warnings() const { return warnings_; }
 
  private:
-  /// As one reader sees the text from where no segment could be believed.
-  struct Rest {
-    JsonlReader reader;
-    RowPlace first;
-  };
-
   Status fill(std::vector<std::string>& window);
   Result<std::vector<RowBlock>> next_of_window();
   Result<std::vector<RowBlock>> next_of_rest();
   void begin_rest(std::size_t segment, RowPlace first);
 
   const schema::Schema& schema_;
-  const std::string file_;
-  SegmentSource source_;
-  const std::size_t record_bytes_max_;
+  Text text_;
+  Warnings warnings_;
   RowLimit limit_;
   const env::Crew crew_;
   const std::size_t thread_segments_;
@@ -112,7 +134,8 @@ class TextReader {
   bool ended_ = false;
   /// Of the window's first byte.
   RowPlace place_;
-  std::optional<Rest> rest_;
+  /// Reads in order, from the first segment that could not be read on its own.
+  std::optional<JsonlReader> rest_;
 };
 
 }  // namespace braid::load

@@ -69,33 +69,6 @@ Status set_id(RowWrite& write, RowImage& row) {
   return Unit{};
 }
 
-// Lays the write over the row that is there; false if nothing changes.
-Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& stored,
-                      RowChange& change) {
-  if (stored.row.src != change.row.src || stored.row.dst != change.row.dst) {
-    return other_ends(write, stored.row);
-  }
-  change.kind = ChangeKind::update;
-  change.previous = stored.stamp;
-  if (write.type->is_schemaless) {
-    if (write.is_edge && labels_or_type(change.row) != labels_or_type(stored.row)) {
-      return row_error(ErrorCode::key_conflict,
-                       fmt::format("the edge \"{}\" already has the type {}", stored.row.id,
-                                   shown_type_name(*write.type, stored.row)),
-                       *write.type, write.ordinal, stored.row.id)
-          .with("remedy", "give the new edge another id");
-    }
-    complete_schemaless_row(change.row, mode == WriteMode::merge ? &stored.row : nullptr);
-  } else if (mode == WriteMode::merge) {
-    RowImage merged = stored.row;
-    for (const auto& [index, value] : write.assigned) {
-      merged.values[index] = change.row.values[index];
-    }
-    change.row = std::move(merged);
-  }
-  return !same_values(change.row, stored.row);
-}
-
 void append(std::vector<std::string> more, std::vector<std::string>& keys) {
   if (keys.empty()) {
     keys = std::move(more);
@@ -157,6 +130,7 @@ class alignas(kCacheLineBytes) Part {
     append(std::exchange(keys_[0], {}), out.footprint.keys);
     append(std::exchange(keys_[1], {}), edge_keys);
     out.named.insert(out.named.end(), named_.begin(), named_.end());
+    std::move(moved_.begin(), moved_.end(), std::back_inserter(out.moved));
     hash.add(std::move(hash_));
     out.counts.nodes_inserted += counts_.nodes_inserted;
     out.counts.nodes_updated += counts_.nodes_updated;
@@ -195,10 +169,17 @@ class alignas(kCacheLineBytes) Part {
     BRAID_TRY(validate_row({*write.type, change, write.ordinal}));
     if (changes) {
       count(write, &stored.row, change);
+      note_move(table, stored.row, change.row);
     } else {
       change.row.values = {};
     }
     return changes;
+  }
+
+  void note_move(TableId table, const RowImage& before, const RowImage& after) {
+    if (before.src == after.src && before.dst == after.dst) return;
+    moved_.push_back({table, before.id, before.src == after.src ? "" : before.src,
+                      before.dst == after.dst ? "" : before.dst});
   }
 
   // Rows of one type come together, mostly.
@@ -227,6 +208,7 @@ class alignas(kCacheLineBytes) Part {
   std::size_t end_;
   const RowSet* named_by_;
   std::vector<base::Hash128> named_;
+  std::vector<EdgeMove> moved_;
   std::map<const schema::RecordType*, Share> shares_;
   const schema::RecordType* last_type_ = nullptr;
   Share* last_share_ = nullptr;
@@ -326,7 +308,67 @@ std::function<bool(const RowImage&)> overwritten_rows(const RowSource& rows,
   };
 }
 
+/// Removes the edges that a replace has inserted into another table of their type.
+Status remove_from_old_tables(const Image& image, Tables& tables, RowHash& hash,
+                              BuiltChanges& out) {
+  std::map<TableId, std::set<std::string>> leaving;
+  for (auto& [id, table] : tables) {
+    const schema::EdgeType* const edge = image.schema().edge_type(id);
+    if (edge == nullptr || !can_change_table(*edge)) continue;
+    for (const RowChange& change : table.rows().changes) {
+      if (change.kind != ChangeKind::insert) continue;
+      for (const schema::EdgeType& other : image.schema().tables_of(*edge)) {
+        if (other.id == id) continue;
+        out.footprint.keys.push_back(
+            state::row_version_prefix(other.id, image.branch(), change.row.id));
+        BRAID_ASSIGN(const auto stored, image.find(other.id, change.row.id));
+        if (stored) leaving[other.id].insert(change.row.id);
+      }
+    }
+  }
+  for (const auto& entry : leaving) {
+    const schema::EdgeType& type = *image.schema().edge_type(entry.first);
+    BuiltTable& table = tables.try_emplace(type.id, type, true).first->second;
+    const auto leaves = [&](const RowImage& row) { return entry.second.contains(row.id); };
+    BRAID_TRY(table.remove_others(image, hash, out.counts, leaves));
+  }
+  return Unit{};
+}
+
 }  // namespace
+
+Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& stored,
+                      RowChange& change) {
+  if (mode != WriteMode::replace &&
+      (stored.row.src != change.row.src || stored.row.dst != change.row.dst)) {
+    return other_ends(write, stored.row);
+  }
+  change.kind = ChangeKind::update;
+  change.previous = stored.stamp;
+  if (write.type->is_schemaless) {
+    if (write.is_edge && labels_or_type(change.row) != labels_or_type(stored.row)) {
+      return row_error(ErrorCode::key_conflict,
+                       fmt::format("the edge \"{}\" already has the type {}", stored.row.id,
+                                   shown_type_name(*write.type, stored.row)),
+                       *write.type, write.ordinal, stored.row.id)
+          .with("remedy", "give the new edge another id");
+    }
+    complete_schemaless_row(change.row, mode == WriteMode::merge ? &stored.row : nullptr);
+  } else if (mode == WriteMode::merge) {
+    RowImage merged = stored.row;
+    for (const auto& [index, value] : write.assigned) {
+      merged.values[index] = change.row.values[index];
+    }
+    change.row = std::move(merged);
+  }
+  return change.row != stored.row;
+}
+
+bool can_change_table(const schema::EdgeType& type) {
+  return type.table_count > 1 && std::ranges::all_of(type.key, [](const schema::Member& member) {
+           return member.kind == schema::Member::Kind::property;
+         });
+}
 
 Status make_row(RowWrite& write, RowImage& row) {
   BRAID_TRY(make_fresh(write, row));
@@ -358,7 +400,7 @@ Error other_ends(const RowWrite& write, const RowImage& stored) {
                    fmt::format("{} \"{}\" already joins \"{}\" to \"{}\"", write.type->name,
                                stored.id, stored.src, stored.dst),
                    *write.type, write.ordinal, stored.id)
-      .with("remedy", "give the edge an id of its own, or the ends that it has");
+      .with("remedy", "give the edge an id of its own, or move it by loading with --mode replace");
 }
 
 Error exists_already(const RowWrite& write, std::string_view id) {
@@ -427,6 +469,11 @@ Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& op
   std::vector<std::string> edge_keys;
   for (Part& part : parts) part.take(out, hash, edge_keys);
   append(std::move(edge_keys), out.footprint.keys);
+  if (options.mode == WriteMode::replace)
+    BRAID_TRY(remove_from_old_tables(image, tables, hash, out));
+  for (const EdgeMove& move : out.moved) {
+    if (!move.old_src.empty()) pending.note_old_source(move.table, move.id, move.old_src);
+  }
   if (options.mode == WriteMode::overwrite) add_other_tables_of_edge_types(image.schema(), tables);
   for (auto& [id, table] : tables) {
     if (options.mode == WriteMode::overwrite) {

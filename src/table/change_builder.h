@@ -43,6 +43,15 @@ struct RowCounts {
   friend bool operator==(const RowCounts&, const RowCounts&) = default;
 };
 
+/// An edge that a change gives other endpoints.
+struct EdgeMove {
+  TableId table;
+  std::string id;
+  /// Empty if that endpoint stays.
+  std::string old_src;
+  std::string old_dst;
+};
+
 struct BuiltChanges {
   /// Empty when every row is already as the client wants it.
   ChangeSet changes;
@@ -50,6 +59,8 @@ struct BuiltChanges {
   RowCounts counts;
   /// The rows whose ids the client chose, as BuildOptions::named asks for them.
   std::vector<base::Hash128> named;
+  /// Only with WriteMode::replace. The commit must record them (commit::MovedEdge).
+  std::vector<EdgeMove> moved = {};
 };
 
 struct BuildOptions {
@@ -80,6 +91,12 @@ inline Result<BuiltChanges> build_changes(const std::vector<RowWrite>& writes,
 /// The row that a write makes of nothing, with its id; takes the write's ends and values. Errors:
 /// as of build_changes(), but for constraints.
 Status make_row(RowWrite& write, RowImage& row);
+/// Turns `change`, which has the row from make_row(), into an update of `stored`. Returns false if
+/// nothing changes. `key_conflict` if the mode does not allow the update.
+Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& stored,
+                      RowChange& change);
+/// Whether WriteMode::replace can move an edge of this type to another of the type's tables.
+bool can_change_table(const schema::EdgeType& type);
 /// `type_error` unless the value is null or one of the property's type.
 Status check_assigned(const schema::RecordType& type, std::size_t property, const Value& value);
 /// Whether two rows of a type have the same values.

@@ -105,13 +105,7 @@ Status validate_unique(const PendingRows& rows, const PendingRows::Table& table,
       holder = table.changes[holders[first]].row.id;
     }
     if (!holder || *holder == change.row.id) continue;
-    const std::string names = names_of(type, type.uniques[ordinal]);
-    return violation("unique",
-                     fmt::format("{} \"{}\" has the same ({}) as \"{}\", which must be unique",
-                                 type.name, change.row.id, names, *holder),
-                     row_at(table, at))
-        .with("field", names)
-        .with("holder", *holder);
+    return not_unique(row_at(table, at), ordinal, *holder);
   }
   return Unit{};
 }
@@ -128,21 +122,7 @@ Status validate_endpoint(const PendingRows& rows, const RowRef& edge,
     exists = stored.has_value();
   }
   if (exists) return Unit{};
-  const Error error =
-      violation("endpoint",
-                fmt::format("there is no {} \"{}\" for the edge {} to {}", node_type.name, id,
-                            shown_type_name(edge.type, edge.change.row),
-                            which == "from" ? "leave" : "reach"),
-                edge)
-          .with("field", std::string(which))
-          .with("value", std::string(id));
-  const bool has_date_key = std::ranges::any_of(node_type.key, [&](const schema::Member& member) {
-    return node_type.properties[member.property].type.kind == columnar::ScalarKind::date;
-  });
-  if (!has_date_key) return error;
-  return error.with(
-      "remedy",
-      "in an identity, a Date is written as days since 1970-01-01: \"19787\" for 2024-03-05");
+  return missing_endpoint(edge, node_type, id, which);
 }
 
 constexpr std::size_t kPartRows = 16'384;
@@ -218,7 +198,8 @@ class CardinalityCheck {
         from_(rows.image().schema().from_type(type)),
         tables_(tables_with_same_source(rows.image().schema(), type)),
         nodes_(type.cardinality.min > 0 ? rows.table(from_.id) : nullptr),
-        index_(changed_edges() + (nodes_ ? nodes_->changes.size() : 0)) {}
+        index_(changed_edges() + rows.old_sources().size() +
+               (nodes_ ? nodes_->changes.size() : 0)) {}
 
   Status run(Footprint& footprint) {
     if (tables_.front() != &type_) return Unit{};  // the check of the first table covers all
@@ -288,6 +269,11 @@ class CardinalityCheck {
       if (edge.kind == ChangeKind::remove) source.change -= 1;
       source.table = &edges;
       source.at = at;
+      const auto moved = rows_.old_sources().find({edges.type->id, edge.row.id});
+      if (moved == rows_.old_sources().end()) continue;
+      source.change += 1;
+      Touched& old = touch(moved->second);
+      old = {old.id, old.change - 1, &edges, at};
     }
   }
 
@@ -302,14 +288,7 @@ class CardinalityCheck {
   }
 
   Error refuse(const Touched& source, std::uint64_t degree) const {
-    const std::string upper =
-        type_.cardinality.max ? std::to_string(*type_.cardinality.max) : std::string();
-    return violation("cardinality",
-                     fmt::format("{} \"{}\" would have {} {} edges; allowed are {}..{}", from_.name,
-                                 source.id, degree, type_.name, type_.cardinality.min, upper),
-                     row_at(*source.table, source.at))
-        .with("source", std::string(source.id))
-        .with("actual", degree);
+    return wrong_cardinality(row_at(*source.table, source.at), type_, from_, source.id, degree);
   }
 
   const PendingRows& rows_;
@@ -513,6 +492,49 @@ Error row_error(ErrorCode code, std::string message, const schema::RecordType& t
   Error error(code, std::move(message));
   if (ordinal != kNoOrdinal) error = error.with("row", ordinal);
   return error.with("type", type.name).with("id", beginning_of(id));
+}
+
+Error not_unique(const RowRef& row, std::uint32_t unique, const std::string& holder) {
+  const schema::RecordType& type = row.type;
+  const std::string names = names_of(type, type.uniques[unique]);
+  return violation("unique",
+                   fmt::format("{} \"{}\" has the same ({}) as \"{}\", which must be unique",
+                               type.name, row.change.row.id, names, holder),
+                   row)
+      .with("field", names)
+      .with("holder", holder);
+}
+
+Error missing_endpoint(const RowRef& edge, const schema::NodeType& node_type, std::string_view id,
+                       std::string_view which) {
+  const Error error =
+      violation("endpoint",
+                fmt::format("there is no {} \"{}\" for the edge {} to {}", node_type.name, id,
+                            shown_type_name(edge.type, edge.change.row),
+                            which == "from" ? "leave" : "reach"),
+                edge)
+          .with("field", std::string(which))
+          .with("value", std::string(id));
+  const bool has_date_key = std::ranges::any_of(node_type.key, [&](const schema::Member& member) {
+    return node_type.properties[member.property].type.kind == columnar::ScalarKind::date;
+  });
+  if (!has_date_key) return error;
+  return error.with(
+      "remedy",
+      "in an identity, a Date is written as days since 1970-01-01: \"19787\" for 2024-03-05");
+}
+
+Error wrong_cardinality(const RowRef& row, const schema::EdgeType& type,
+                        const schema::NodeType& from, std::string_view source,
+                        std::uint64_t degree) {
+  const std::string upper =
+      type.cardinality.max ? std::to_string(*type.cardinality.max) : std::string();
+  return violation("cardinality",
+                   fmt::format("{} \"{}\" would have {} {} edges; allowed are {}..{}", from.name,
+                               source, degree, type.name, type.cardinality.min, upper),
+                   row)
+      .with("source", std::string(source))
+      .with("actual", degree);
 }
 
 Status validate_row(const RowRef& row) {

@@ -13,6 +13,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "braid/result.h"
@@ -53,6 +54,13 @@ class PendingRows {
   bool add(Row row);
   /// Takes all rows of one table. Requires: it has none yet; ids ascend.
   void add_table(TableId id, Table table);
+  /// Records that an update moves an edge away from `src`. Both texts outlive this object.
+  void note_old_source(TableId table, std::string_view id, std::string_view src) {
+    old_sources_[{table, id}] = src;
+  }
+  const std::map<std::pair<TableId, std::string_view>, std::string_view>& old_sources() const {
+    return old_sources_;
+  }
   /// Makes find() fast where it will be asked often.
   void index(const env::Crew& crew = {});
   const RowChange* find(TableId table, std::string_view id) const;
@@ -87,6 +95,7 @@ class PendingRows {
   const RowSet* others_;
   std::map<TableId, Table> tables_;
   std::set<TableId> unwritten_;
+  std::map<std::pair<TableId, std::string_view>, std::string_view> old_sources_;
 };
 
 /// The ordinal of a row that the client did not name.
@@ -110,6 +119,15 @@ enum class EdgesOfRemoved : std::uint8_t {
 /// the footprint.
 Status validate_image(const PendingRows& rows, Footprint& footprint, const env::Crew& crew = {},
                       EdgesOfRemoved edges = EdgesOfRemoved::kLookedFor);
+
+/// The errors of validate_image(). `unique` is an index into the type's uniques, and `which` is
+/// "from" or "to".
+Error not_unique(const RowRef& row, std::uint32_t unique, const std::string& holder);
+Error missing_endpoint(const RowRef& edge, const schema::NodeType& node_type, std::string_view id,
+                       std::string_view which);
+Error wrong_cardinality(const RowRef& row, const schema::EdgeType& type,
+                        const schema::NodeType& from, std::string_view source,
+                        std::uint64_t degree);
 
 /// An error about a row, with the details that every caller needs.
 Error row_error(ErrorCode code, std::string message, const schema::RecordType& type,

@@ -61,9 +61,8 @@ Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
     return stored.has_value();
   };
   const auto choose = [&](const table::RowWrite& edge, table::UnknownEndpoints unknown) {
-    return table::choose_edge_table(
-        image.schema(), edge, unknown, exists,
-        R"(name the node type in the record with "from_type" or "to_type")");
+    return table::choose_edge_table(image.schema(), edge, unknown, exists,
+                                    kAmbiguousEndpointRemedy);
   };
   return rows.assign_edge_tables(choose, options.crew);
 }

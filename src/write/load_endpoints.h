@@ -5,11 +5,16 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "table/change_builder.h"
 #include "write/load_rows.h"
 
 namespace braid::write {
+
+inline constexpr std::string_view kAmbiguousEndpointRemedy =
+    R"(name the node type in the record with "from_type" or "to_type", )"
+    "or for a table with --from-type or --to-type";
 
 /// Assigns each edge to the table whose node types hold its endpoints, in `image` or in the load
 /// itself. `seed` is random. Errors: those of table::choose_edge_table() and of the spill file.

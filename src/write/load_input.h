@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <vector>
 
 #include "base/hash.h"
 #include "braid/graph_types.h"
@@ -14,6 +15,7 @@
 #include "env/crew.h"
 #include "env/mutex.h"
 #include "schema/schema.h"
+#include "write/load_bad_rows.h"
 #include "write/load_rows.h"
 
 namespace braid::write {
@@ -40,11 +42,22 @@ inline constexpr std::uint64_t kLoadRowsMax = std::uint64_t{1} << 32;
 /// Reads the text of the source to its end; what it is known by.
 Result<base::Digest> digest_of(LoadSource source, ProgressTeller& progress);
 
-/// Reads the source to its end, with no more than a few MiB of its text in memory, and adds its
-/// rows. What its text is known by. Errors: those of the source, of load::TextReader, and of
-/// LoadRows::add().
-Result<base::Digest> read_rows(LoadSource source, const schema::Schema& schema,
-                               const env::Crew& crew, ProgressTeller& progress, LoadRows& rows,
-                               std::size_t record_bytes_max = load::kRecordBytesMax);
+/// Where the sources of a load are read to.
+struct LoadTarget {
+  env::Env& env;
+  const schema::Schema& schema;
+  const LoadOptions& options;
+  env::Crew crew;
+  ProgressTeller& progress;
+  LoadRows& rows;
+  BadRows& bad_rows;
+  /// Fails once the graph is closed. Called from any thread.
+  std::function<Status()> check_open;
+};
+
+/// Reads the sources to their ends, with only a few MiB of their text in memory, and adds their
+/// rows. Returns the request digest. Errors: those of the sources and their readers, of
+/// LoadRows::add() and of BadRows::add().
+Result<base::Digest> read_sources(std::vector<LoadSource> sources, const LoadTarget& target);
 
 }  // namespace braid::write

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -14,22 +15,13 @@
 #include "write/load_endpoints.h"
 #include "write/load_input.h"
 #include "write/load_pieces.h"
+#include "write/load_request.h"
 #include "write/staged_write.h"
 #include "write/write_operation.h"
 #include "write/writer.h"
 
 namespace braid::write {
 namespace {
-
-// What the client sent: mode, bytes and where a new branch begins, not the names of files.
-base::Digest request_digest_of(const std::vector<base::Digest>& texts, const LoadOptions& options) {
-  base::ByteWriter header;
-  header.u8(static_cast<std::uint8_t>(options.mode));
-  if (!options.from.empty()) header.bytes(options.from);
-  std::string parts;
-  for (const base::Digest& text : texts) parts.append(base::as_view(text));
-  return base::sha256({options.from.empty() ? "load\n" : "load from\n", header.view(), parts});
-}
 
 table::WriteMode write_mode_of(LoadMode mode) {
   switch (mode) {
@@ -52,9 +44,6 @@ constexpr std::uint64_t kIdsShare = 4;
 constexpr std::uint64_t kKeysShare = 1;
 static_assert(kRowsShare + kPiecesShare + kIdsShare + kKeysShare < kShares);
 
-// While a record is read there are its text, that of its largest value, and the row, at once.
-constexpr std::uint64_t kRecordParts = 4;
-
 std::uint64_t share_of(const LoadOptions& options, std::uint64_t shares) {
   return (options.memory_bytes - kBaseBytes) / kShares * shares;
 }
@@ -65,6 +54,21 @@ constexpr std::uint64_t kKeyBytes = 112;
 constexpr std::size_t kPieceRowsMin = 16'384;
 // Rows that are all built at once, in a load that cannot be built in pieces.
 constexpr std::uint64_t kWholeRowsMax = std::uint64_t{4} << 20;
+
+/// Sorted, so that the record does not depend on the number of threads.
+std::vector<commit::MovedEdge> moved_edges_of(std::vector<table::EdgeMove> moves) {
+  std::sort(moves.begin(), moves.end(), [](const auto& left, const auto& right) {
+    return std::tie(left.table, left.id) < std::tie(right.table, right.id);
+  });
+  std::vector<commit::MovedEdge> edges;
+  for (const table::EdgeMove& move : moves) {
+    if (!move.old_src.empty())
+      edges.push_back({move.table, move.id, move.old_src, state::Direction::kOut});
+    if (!move.old_dst.empty())
+      edges.push_back({move.table, move.id, move.old_dst, state::Direction::kIn});
+  }
+  return edges;
+}
 
 /// A load that has been read and parsed: prepared and committed as often as it takes.
 class LoadAttempts {
@@ -83,8 +87,7 @@ class LoadAttempts {
                               std::shared_ptr<const manifest::Root> root) {
     const auto commit = [this](commit::PreparedChange& change,
                                const table::Image& image) -> Result<commit::Outcome> {
-      if (rows_.has_unknown_endpoints())
-        BRAID_TRY(resolve_endpoint_types(rows_, image, build_, writer_.env().random.u64()));
+      BRAID_TRY(resolve_endpoints(image));
       change.reliance = reliance(image.schema());
       return is_one_piece(image.schema()) ? commit_whole(change, image)
                                           : commit_pieces(change, image);
@@ -93,7 +96,72 @@ class LoadAttempts {
                            {when_touched(), commit, catalog_.get()});
   }
 
+  /// Builds the rows as run() does, and writes nothing.
+  Result<commit::Outcome> dry_run(const table::Image& image, const manifest::Branch& branch) {
+    BRAID_TRY(resolve_endpoints(image));
+    BRAID_TRY(check_size(image.schema()));
+    commit::Outcome outcome;
+    outcome.receipt.version = branch.version;
+    if (is_one_piece(image.schema())) {
+      BRAID_ASSIGN(const table::PackedRows all, rows_.all());
+      BRAID_ASSIGN(const table::BuiltChanges built, table::build_changes(all, build_, image));
+      outcome.receipt.counts = built.counts;
+    } else {
+      BRAID_ASSIGN(const StagedPieces staged,
+                   stage_pieces(rows_, piece_options(), image, writer_.fragments(), {}));
+      outcome.receipt.counts = staged.built.counts;
+    }
+    return outcome;
+  }
+
+  Status screen(const table::Image& image, BadRows& bad_rows) {
+    BRAID_TRY(check_size(image.schema()));
+    return bad_rows.screen(rows_, image, build_.mode, writer_.env().random.u64());
+  }
+
+  /// Reports the bad rows of a load that has failed with `error`, and returns the error.
+  Error fail(Error error, const table::Image& image, BadRows& bad_rows) {
+    if (!options_.bad_row || options_.skip_bad_rows) return error;
+    static_cast<void>(screen(image, bad_rows).ok());  // an error only ends the search
+    bad_rows.report();
+    return error;
+  }
+
  private:
+  Status resolve_endpoints(const table::Image& image) {
+    if (!rows_.has_unknown_endpoints()) return Unit{};
+    return resolve_endpoint_types(rows_, image, build_, writer_.env().random.u64());
+  }
+
+  std::size_t ids_max() const {
+    return share_of(options_, kIdsShare) / table::RowSet::kBytesPerRow;
+  }
+
+  Status check_size(const schema::Schema& schema) const {
+    if (!is_one_piece(schema)) return check_id_count(rows_, ids_max());
+    const bool fits = rows_.is_in_memory() || rows_.bytes() <= options_.memory_bytes;
+    if (!fits || rows_.size() > kWholeRowsMax) {
+      return Error(ErrorCode::resource_limit,
+                   "a load that overwrites, or with unique constraints or limits of cardinality, "
+                   "must fit into memory: load fewer rows at a time")
+          .with("resource", "load_rows")
+          .with("limit", kWholeRowsMax)
+          .with("actual", rows_.size());
+    }
+    return Unit{};
+  }
+
+  PieceOptions piece_options() const {
+    const std::size_t keys_max = writer_.options().load.keys_max;
+    return {build_,
+            piece_size(),
+            ids_max(),
+            keys_max != 0 ? keys_max : share_of(options_, kKeysShare) / kKeyBytes,
+            writer_.env().random.u64(),
+            [this] { return writer_.check_open(); },
+            options_.dry_run};
+  }
+
   /// Who overwrites means the rows that were there, and not those that came meanwhile.
   WhenTouched when_touched() const {
     return build_.mode == table::WriteMode::overwrite ? WhenTouched::kRefused
@@ -121,18 +189,19 @@ class LoadAttempts {
   }
 
   Result<commit::Outcome> commit_whole(commit::PreparedChange& change, const table::Image& image) {
-    const bool fits = rows_.is_in_memory() || rows_.bytes() <= options_.memory_bytes;
-    if (!fits || rows_.size() > kWholeRowsMax) {
-      return Error(ErrorCode::resource_limit,
-                   "a load that overwrites, or with unique constraints or limits of cardinality, "
-                   "must fit into memory: load fewer rows at a time")
-          .with("resource", "load_rows")
-          .with("limit", kWholeRowsMax)
-          .with("actual", rows_.size());
-    }
+    BRAID_TRY(check_size(image.schema()));
     if (all_ == nullptr) {
       BRAID_ASSIGN(table::PackedRows all, rows_.all());
       all_ = std::make_shared<const table::PackedRows>(std::move(all));
+    }
+    if (build_.mode == table::WriteMode::replace && rows_.named(true) > 0) {
+      // The sequencer cannot rebuild the list of moved edges, so commit_attempts() retries instead.
+      BRAID_ASSIGN(table::BuiltChanges built, table::build_changes(*all_, build_, image));
+      change.revision.moved_edges = moved_edges_of(std::move(built.moved));
+      change.build = [&built](const table::Image&) -> Result<table::BuiltChanges> {
+        return std::move(built);
+      };
+      return commit_built(gateway_, change, image, WhenTouched::kRefused, build_.crew);
     }
     change.build = [rows = all_, build = build_, kept_alive = catalog_](const table::Image& of) {
       return table::build_changes(*rows, build, of);
@@ -144,17 +213,10 @@ class LoadAttempts {
     StagedWrite write(gateway_);
     BRAID_ASSIGN(auto answered, write.arm(change.batch));
     if (answered) return *std::move(answered);
-    const std::size_t keys_max = writer_.options().load.keys_max;
-    const PieceOptions options{
-        build_,
-        piece_size(),
-        share_of(options_, kIdsShare) / table::RowSet::kBytesPerRow,
-        keys_max != 0 ? keys_max : share_of(options_, kKeysShare) / kKeyBytes,
-        writer_.env().random.u64(),
-        [this] { return writer_.check_open(); }};
     BRAID_ASSIGN(StagedPieces staged,
-                 stage_pieces(rows_, options, image, writer_.fragments(), write.id()));
+                 stage_pieces(rows_, piece_options(), image, writer_.fragments(), write.id()));
     change.built = std::move(staged.built);
+    change.revision.moved_edges = moved_edges_of(std::move(change.built.moved));
     std::uint64_t written = 0;
     for (const table::Pin& pin : staged.pins) written += pin.summary.rows;
     if (written == rows_.size()) change.reliance = commit::Reliance::kOwnRows;
@@ -184,7 +246,29 @@ bool may_begin_again(const Result<commit::Outcome>& outcome, const LoadOptions& 
   return gone != nullptr && *gone == options.branch;
 }
 
-Status check_memory(const LoadOptions& options) {
+/// `forking` is set if the load may create its branch.
+Result<commit::Outcome> commit_rows(LoadAttempts& load, const std::optional<Gateway>& forking,
+                                    commit::MutationBatch& batch, const LoadOptions& options,
+                                    const std::shared_ptr<const manifest::Root>& root) {
+  const auto commit = [&](std::shared_ptr<const manifest::Root> on) {
+    return load.run(batch, std::move(on));
+  };
+  const bool is_new = batch.scope.branch == BranchIncarnation{};
+  auto outcome = is_new ? commit_on_new_branch(*forking, batch, options, commit) : commit(root);
+  for (int attempt = 1; attempt < kAttemptsMax && may_begin_again(outcome, options); ++attempt) {
+    batch.scope.branch = {};
+    outcome = commit_on_new_branch(*forking, batch, options, commit);
+  }
+  return outcome;
+}
+
+Status check_load_options(const LoadOptions& options) {
+  if (options.skip_bad_rows && options.mode == LoadMode::kOverwrite && !options.dry_run) {
+    return Error(ErrorCode::bad_request,
+                 "an overwrite cannot skip bad rows: it would delete their stored versions")
+        .with("field", "skip_bad_rows")
+        .with("remedy", "add --dry-run to collect the bad rows, or use --mode replace");
+  }
   if (options.memory_bytes >= kLoadMemoryBytesMin) return Unit{};
   return Error(ErrorCode::bad_request, "a load needs more memory than that")
       .with("field", "memory_bytes")
@@ -199,16 +283,22 @@ Result<std::optional<Receipt>> answered(const Gateway& gateway, const commit::Mu
   BRAID_ASSIGN(const auto root, gateway.root_for_key(batch));
   BRAID_ASSIGN(const auto used, root->view().get(commit::idempotency_state_key(batch.batch_id)));
   if (!used) return std::optional<Receipt>();
-  std::vector<base::Digest> digests;
+  LoadRequest request(sources, options);
   for (LoadSource& source : sources) {
-    BRAID_ASSIGN(const base::Digest digest, digest_of(std::move(source), progress));
-    digests.push_back(digest);
+    BRAID_ASSIGN(const base::Digest content, digest_of(std::move(source), progress));
+    request.add_content(content);
   }
-  commit::MutationBatch retry = batch;
-  retry.request_digest = request_digest_of(digests, options);
-  // On the same root: the graph may have been closed while the texts were read.
-  BRAID_ASSIGN(const auto outcome,
-               commit::find_outcome(*root, gateway.writer().store().log, retry));
+  const auto find = [&](bool with_file_names) {
+    commit::MutationBatch retry = batch;
+    retry.request_digest = request.digest(with_file_names);
+    // On the same root: the graph may have been closed while the texts were read.
+    return commit::find_outcome(*root, gateway.writer().store().log, retry);
+  };
+  // Only parsing shows whether the file names count, so both digests are tried.
+  auto found = find(false);
+  const std::string* const differs = found ? nullptr : found.error().detail("differs");
+  if (differs != nullptr && *differs == "request") found = find(true);
+  BRAID_ASSIGN(const auto outcome, std::move(found));
   BRAID_ASSERT(outcome.has_value());  // the key is in there
   return std::optional(to_receipt(*outcome, batch.idempotency_key));
 }
@@ -222,7 +312,7 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   if (!options.from.empty()) {  // whether the branch is there or not (G14)
     BRAID_ASSIGN(forking, writer.enter(Method::create_branch, options));
   }
-  BRAID_TRY(check_memory(options));
+  BRAID_TRY(check_load_options(options));
   ProgressTeller progress(options.progress);
   BRAID_ASSIGN(const auto root, writer.root());
   manifest::Branch branch = history::branch_or_name(*root, options.branch);
@@ -236,7 +326,8 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   BRAID_ASSIGN(branch, target_of(writer, *root, options));
   batch.scope.branch = branch.incarnation;
   BRAID_TRY(commit::check_conditions(batch, options.if_commit, branch));
-  BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
+  if (!options.dry_run)
+    BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
 
   const std::shared_ptr<const schema::Catalog> catalog =
       root->catalogs->at(branch.catalog)->catalog;
@@ -245,33 +336,28 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
                                        ? writer.options().load.rows_bytes
                                        : share_of(options, kRowsShare);
   LoadRows rows(writer.env(), writer.fragments(), rows_bytes);
-  const std::size_t record_bytes_max =
-      std::min<std::uint64_t>(load::kRecordBytesMax, options.memory_bytes / kRecordParts);
-  std::vector<base::Digest> digests;
-  for (LoadSource& source : sources) {
-    // Whoever opens the graph next waits for this call, and its input may be long.
-    source.read = [&writer, read = std::move(source.read)](
-                      char* out, std::size_t size) -> Result<std::size_t> {
-      BRAID_TRY(writer.check_open());
-      return read(out, size);
-    };
-    BRAID_ASSIGN(const base::Digest digest, read_rows(std::move(source), catalog->schema(), crew,
-                                                      progress, rows, record_bytes_max));
-    digests.push_back(digest);
+  BadRows bad_rows(options);
+  const Result<base::Digest> request =
+      read_sources(std::move(sources), {writer.env(), catalog->schema(), options, crew, progress,
+                                        rows, bad_rows, [&writer] { return writer.check_open(); }});
+  if (!request) {
+    bad_rows.report();
+    return bad_rows.failure() != nullptr ? *bad_rows.failure() : request.error();
   }
-  batch.request_digest = request_digest_of(digests, options);
-  const table::BuildOptions build{write_mode_of(options.mode), writer.hash_salt(), crew};
-  const auto commit = [&](std::shared_ptr<const manifest::Root> on) {
-    return LoadAttempts(gateway, options, rows, catalog, build).run(batch, std::move(on));
-  };
-  const bool is_new = branch.incarnation == BranchIncarnation{};
-  auto outcome = is_new ? commit_on_new_branch(*forking, batch, options, commit) : commit(root);
-  for (int attempt = 1; attempt < kAttemptsMax && may_begin_again(outcome, options); ++attempt) {
-    batch.scope.branch = {};
-    outcome = commit_on_new_branch(*forking, batch, options, commit);
+  batch.request_digest = *request;
+  LoadAttempts load(gateway, options, rows, catalog,
+                    {write_mode_of(options.mode), writer.hash_salt(), crew});
+  const auto image = [&] { return history::image_of(writer.store(), root, branch); };
+  if (bad_rows.failure() != nullptr) return load.fail(*bad_rows.failure(), image(), bad_rows);
+  if (options.skip_bad_rows) {
+    BRAID_TRY(load.screen(image(), bad_rows));
+    BRAID_TRY(progress.parsed_rows(0));  // lets the caller sync the skipped rows before the commit
   }
-  if (!outcome) return rows.locate(outcome.error());
-  return to_receipt(*outcome, batch.idempotency_key);
+  const auto outcome = options.dry_run ? load.dry_run(image(), branch)
+                                       : commit_rows(load, forking, batch, options, root);
+  if (outcome) return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
+  if (outcome.error().detail("row") == nullptr) return outcome.error();
+  return load.fail(rows.locate(outcome.error()), image(), bad_rows);
 }
 
 }  // namespace braid::write

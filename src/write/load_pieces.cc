@@ -61,7 +61,7 @@ class Stager {
         edges_(options.seed) {}
 
   Result<StagedPieces> run() {
-    BRAID_TRY(check_room());
+    BRAID_TRY(check_id_count(rows_, options_.ids_max));
     for (const bool of_edges : {false, true}) BRAID_TRY(pass(of_edges));
     return std::move(*this).outcome();
   }
@@ -92,17 +92,6 @@ class Stager {
     return has_twice_ ? find_second(of_edges) : Status(Unit{});
   }
 
-  // Before anything is built.
-  Status check_room() const {
-    const std::size_t count = rows_.named(false) + rows_.named(true);
-    if (count <= options_.ids_max) return Unit{};
-    return Error(ErrorCode::resource_limit,
-                 "the load has more ids of its own than it may remember: give it more memory")
-        .with("resource", "load_ids")
-        .with("limit", options_.ids_max)
-        .with("actual", count);
-  }
-
   void make_room(bool of_edges) BRAID_EXCLUDES(mutex_) {
     const env::Lock lock(mutex_);
     (of_edges ? edges_ : nodes_).reserve(rows_.named(of_edges));
@@ -111,7 +100,8 @@ class Stager {
   Status build(const LoadRows::Piece& piece, bool of_edges, std::size_t number,
                std::vector<table::Pin>& pins) {
     if (options_.go_on) BRAID_TRY(options_.go_on());
-    if (piece.named == 0 && rows_.types(piece).size() <= kStreamedTypesMax) {
+    if (!options_.is_dry_run && piece.named == 0 &&
+        rows_.types(piece).size() <= kStreamedTypesMax) {
       return stream(piece, of_edges, number, pins);
     }
     table::BuiltChanges built;
@@ -124,8 +114,10 @@ class Stager {
     const auto let_go = [&](std::size_t i) {
       std::vector<table::RowChange>().swap(tables[i].rows);
     };
-    BRAID_ASSIGN(pins, store_.stage(operation_, tables, image_.schema(),
-                                    {{}, number * types_max(), let_go}));
+    if (!options_.is_dry_run) {
+      BRAID_ASSIGN(pins, store_.stage(operation_, tables, image_.schema(),
+                                      {{}, number * types_max(), let_go}));
+    }
     take(std::move(built), counts, of_edges);
     return Unit{};
   }
@@ -195,6 +187,7 @@ class Stager {
     for (const table::HashPart& part : built.changes.hash_parts) {
       hash_[{part.table, part.property}] += part.delta;
     }
+    std::move(built.moved.begin(), built.moved.end(), std::back_inserter(moved_));
     take_keys(std::move(built.footprint.keys));
     // A row that occurs twice in one piece was found there.
     table::RowSet& ids = of_edges ? edges_ : nodes_;
@@ -239,6 +232,7 @@ class Stager {
     out.pins = std::move(pins_);
     for (const auto& [table, counts] : tables_) out.tables.push_back(counts);
     out.built.counts = counts_;
+    out.built.moved = std::move(moved_);
     for (const auto& [part, delta] : hash_) {
       if (!delta.is_zero()) {
         out.built.changes.hash_parts.push_back({part.first, part.second, delta});
@@ -293,6 +287,7 @@ class Stager {
   std::map<std::pair<TableId, PropertyId>, base::Hash128> hash_ BRAID_GUARDED_BY(mutex_);
   table::RowCounts counts_ BRAID_GUARDED_BY(mutex_);
   std::vector<std::string> keys_ BRAID_GUARDED_BY(mutex_);
+  std::vector<table::EdgeMove> moved_ BRAID_GUARDED_BY(mutex_);
   bool has_too_many_keys_ BRAID_GUARDED_BY(mutex_) = false;
   /// An id occurs in two pieces.
   bool has_twice_ BRAID_GUARDED_BY(mutex_) = false;
@@ -300,10 +295,23 @@ class Stager {
 
 }  // namespace
 
+Status check_id_count(const LoadRows& rows, std::size_t ids_max) {
+  const std::size_t count = rows.named(false) + rows.named(true);
+  if (count <= ids_max) return Unit{};
+  return Error(ErrorCode::resource_limit,
+               "the load has more ids of its own than it may remember: give it more memory")
+      .with("resource", "load_ids")
+      .with("limit", ids_max)
+      .with("actual", count);
+}
+
 bool can_be_pieces(const LoadRows& rows, table::WriteMode mode, const schema::Schema& schema) {
   if (mode == table::WriteMode::overwrite) return false;
   for (const schema::RecordType* type : rows.types()) {
     if (!type->uniques.empty()) return false;
+    if (mode != table::WriteMode::replace || rows.named(true) == 0) continue;
+    const schema::EdgeType* const edge = schema.edge_type(type->id);
+    if (edge != nullptr && table::can_change_table(*edge)) return false;
   }
   return std::none_of(
       schema.edge_types().begin(), schema.edge_types().end(), [&](const auto& edge) {

@@ -38,6 +38,8 @@ struct PieceOptions {
   std::uint64_t seed = 0;
   /// Asked before each piece, on any thread, if given: its error ends the work.
   std::function<Status()> go_on = nullptr;
+  /// Builds and checks the rows, but writes no files.
+  bool is_dry_run = false;
 };
 
 /// What the pieces come to.
@@ -53,6 +55,9 @@ struct StagedPieces {
 /// Whether the rows may be built in pieces. Not in an overwrite, and not where rows depend on each
 /// other otherwise than by their ids: uniques, limits of cardinality.
 bool can_be_pieces(const LoadRows& rows, table::WriteMode mode, const schema::Schema& schema);
+
+/// `resource_limit` {load_ids} if more than `ids_max` rows have a key or a given id.
+Status check_id_count(const LoadRows& rows, std::size_t ids_max);
 
 /// Errors: those of table::build_changes(), of the files, and `resource_limit` {load_ids} for more
 /// ids than may be remembered. After an error, discard() what the operation wrote.

@@ -90,8 +90,9 @@ Status LoadRows::add(std::vector<load::RowBlock> blocks, const env::Crew& crew) 
   for (std::size_t i = 0; i < blocks.size(); ++i) {
     load::RowBlock& from = blocks[i];
     if (from.rows.size() == 0) continue;
+    BRAID_TRY(texts_.add(size_, std::move(from.texts)));
     Block block;
-    block.file = files_.size() - 1;
+    block.file = file_;
     block.first_row = size_;
     block.first = from.first;
     block.rows = from.rows.size();
@@ -266,15 +267,78 @@ Result<table::PackedRows> LoadRows::rows_of(const Piece& piece, bool of_edges) c
   return rows;
 }
 
+const LoadRows::Block& LoadRows::block_of(std::size_t row) const {
+  const auto after =
+      std::upper_bound(blocks_.begin(), blocks_.end(), row,
+                       [](std::size_t left, const Block& right) { return left < right.first_row; });
+  return *std::prev(after);
+}
+
+Result<std::vector<load::RowBlock::Offset>> LoadRows::places(const Block& block) const {
+  if (block.packed != nullptr) return block.places;
+  BRAID_ASSIGN(const std::string bytes,
+               run_->read(block.at + block.packed_bytes, block.rows * kPlaceBytes));
+  base::ByteReader reader(bytes);
+  std::vector<load::RowBlock::Offset> offsets(block.rows);
+  for (load::RowBlock::Offset& offset : offsets) offset = {reader.u32(), reader.u32()};
+  return offsets;
+}
+
+Status LoadRows::for_each(bool of_edges, const RowVisitor& visit) const {
+  table::RowWrite row;
+  for (const Block& block : blocks_) {
+    if ((of_edges ? block.edges : block.rows - block.edges) == 0) continue;
+    BRAID_ASSIGN(const auto rows, packed(block));
+    for (std::size_t i = 0; i < block.rows; ++i) {
+      if (rows->is_edge(i) != of_edges) continue;
+      rows->read(i, row);
+      row.ordinal = block.first_row + i;
+      BRAID_TRY(visit(row, rows->unknown_endpoints(i)));
+    }
+  }
+  return Unit{};
+}
+
+Status LoadRows::remove(const std::vector<bool>& is_removed) {
+  std::vector<Block> old_blocks = std::exchange(blocks_, {});
+  types_.clear();
+  size_ = named_[0] = named_[1] = 0;
+  bytes_ = bytes_in_memory_ = 0;
+  table::RowWrite row;
+  for (Block& old : old_blocks) {
+    const Block block = std::move(old);  // G9: frees each block after it is copied
+    BRAID_ASSIGN(const auto rows, packed(block));
+    BRAID_ASSIGN(const auto offsets, places(block));
+    std::vector<load::RowBlock> blocks(1);
+    load::RowBlock& kept = blocks.front();
+    kept.first = block.first;
+    kept.places.reserve(block.rows);
+    for (std::size_t i = 0; i < block.rows; ++i) {
+      if (is_removed[block.first_row + i]) continue;
+      rows->read(i, row);
+      kept.rows.add(*row.type, row.is_edge, row.id, row.src, row.dst, row.assigned,
+                    rows->unknown_endpoints(i));
+      kept.places.push_back(offsets[i]);
+    }
+    kept.rows.shrink();
+    file_ = block.file;
+    BRAID_TRY(add(std::move(blocks), env::Crew()));
+  }
+  return Unit{};
+}
+
+Result<BadRow> LoadRows::bad_row(std::size_t row, const Error& error) {
+  BRAID_ASSIGN(std::string text, texts_.text_of(row));
+  return BadRow{locate(error.detail("row") != nullptr ? error : error.with("row", row)),
+                block_of(row).file, std::move(text)};
+}
+
 Error LoadRows::locate(const Error& error) const {
   const std::string* ordinal = error.detail("row");
   if (ordinal == nullptr) return error;
   const std::size_t row = std::stoull(*ordinal);
   if (row >= size_) return error;
-  const auto after =
-      std::upper_bound(blocks_.begin(), blocks_.end(), row,
-                       [](std::size_t left, const Block& right) { return left < right.first_row; });
-  const Block& block = *std::prev(after);
+  const Block& block = block_of(row);
   const auto place = this->place(block, row - block.first_row);
   if (!place) return error;
   const std::uint64_t line = block.first.line + place->line;

@@ -6,7 +6,7 @@
 //   G9  Of the rows, no more bytes stand in memory than they may, but for the blocks that are being
 //       added or built.
 // Layer: write.
-// Threads: add() and assign_edge_tables() by one thread, before all others; the rest from any.
+// Threads: the const methods from any, while no other method runs.
 #pragma once
 
 #include <cstddef>
@@ -24,6 +24,7 @@
 #include "fragments/fragment_store.h"
 #include "load/text_rows.h"
 #include "table/row_source.h"
+#include "write/load_texts.h"
 
 namespace braid::write {
 
@@ -31,10 +32,13 @@ class LoadRows {
  public:
   /// `memory_bytes`: how much of the rows may stand in memory.
   LoadRows(env::Env& env, fragments::FragmentStore& store, std::uint64_t memory_bytes)
-      : env_(env), store_(store), memory_bytes_max_(memory_bytes) {}
+      : env_(env), store_(store), memory_bytes_max_(memory_bytes), texts_(env, store) {}
 
   /// The rows that are added from here on come from this file.
-  void begin_file(std::string name) { files_.push_back(std::move(name)); }
+  void begin_file(std::string name) {
+    file_ = files_.size();
+    files_.push_back(std::move(name));
+  }
   /// Draws the ids that rows need. Errors: those of the private file.
   Status add(std::vector<load::RowBlock> blocks, const env::Crew& crew);
 
@@ -81,6 +85,15 @@ class LoadRows {
 
   /// Says where the row of a validation error stands: it has a detail "row".
   Error locate(const Error& error) const;
+  /// The row with this ordinal as a BadRow, without the header.
+  Result<BadRow> bad_row(std::size_t row, const Error& error);
+
+  using RowVisitor = std::function<Status(table::RowWrite&, table::UnknownEndpoints)>;
+  /// Visits all nodes, or all edges, in order.
+  Status for_each(bool of_edges, const RowVisitor& visit) const;
+  /// Removes the rows whose ordinals are marked. The others get new ordinals, after which bad_row()
+  /// must not be called.
+  Status remove(const std::vector<bool>& is_removed);
 
  private:
   struct Block {
@@ -107,6 +120,8 @@ class LoadRows {
     }
   };
 
+  const Block& block_of(std::size_t row) const;
+  Result<std::vector<load::RowBlock::Offset>> places(const Block& block) const;
   Status spill(Block& block);
   Result<table::PackedBlock> with_edge_tables(const Block& block, const ChooseTable& choose) const;
   Status replace_rows(Block& block, table::PackedBlock rows);
@@ -116,7 +131,10 @@ class LoadRows {
   env::Env& env_;
   fragments::FragmentStore& store_;
   const std::uint64_t memory_bytes_max_;
+  RowTexts texts_;
   std::vector<std::string> files_;
+  /// The file whose rows are being added.
+  std::size_t file_ = 0;
   std::vector<Block> blocks_;
   std::set<const schema::RecordType*> types_;
   std::size_t size_ = 0;

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid load
-#include <utility>
+#include <memory>
+#include <string>
+#include <vector>
 
-#include <fmt/format.h>
-
+#include "cli/changes.h"
 #include "cli/context.h"
 #include "cli/groups.h"
-#include "cli/load_meter.h"
+#include "cli/input_options.h"
+#include "cli/load_report.h"
 #include "cli/options.h"
+#include "cli/reject_files.h"
+#include "cli/reports.h"
 #include "cli/words.h"
 
 namespace braid::cli::load_group {
@@ -20,15 +24,20 @@ std::string check_load_memory(std::string_view value) {
 constexpr Option kData{
     .name = "--data",
     .value = "FILE",
-    .help = "A JSON Lines file, optionally .gz or .zst; - for standard input; repeatable",
+    .help =
+        "CSV, JSON, Parquet or Arrow files, a directory, a pattern, or - for standard input; "
+        "repeatable. The options from --type to --list-delimiter apply to the --data before them, "
+        "or to all files if they come first",
     .is_required = true,
     .repeats = true,
-    .is_input = true};
-constexpr std::string_view kModes[] = {"append", "merge", "overwrite"};
+    .is_input = true,
+    .is_file_list = true};
+constexpr std::string_view kModes[] = {"append", "merge", "replace", "overwrite"};
 constexpr Option kMode{.name = "--mode",
                        .value = "MODE",
                        .help =
                            "append: reject existing ids; merge: update existing ids; "
+                           "replace: replace the whole row of existing ids; "
                            "overwrite: replace all rows of the types in the files",
                        .default_value = "append",
                        .choices = kModes};
@@ -41,53 +50,75 @@ constexpr Option kMemory{.name = "--memory",
                          .help = "Approximate memory limit; further rows spill to files",
                          .default_value = "1G",
                          .check = check_load_memory};
+constexpr Option kDryRun{.name = "--dry-run", .help = "Check the rows and commit nothing"};
+constexpr Option kRejects{
+    .name = "--rejects",
+    .value = "FILE",
+    .help = "Load the good rows; save the others in FILE and the reasons in FILE.errors"};
 
-std::string check_file_formats(const Arguments& arguments) {
-  for (const std::string& path : arguments.texts(kData)) {
-    if (is_other_format(path)) return fmt::format("{}: only JSON Lines can be loaded", path);
+std::string check_load(const Arguments& arguments) {
+  if (arguments.has(kRejects) && arguments.text(kMode) == "overwrite" && !arguments.has(kDryRun)) {
+    return "--mode overwrite with --rejects would delete the stored versions of the bad rows; add "
+           "--dry-run to collect them, or use --mode replace";
   }
-  return {};
+  return check_input_options(arguments, kData);
 }
 
-/// The total size of the input, if it is known before reading.
-std::optional<std::uint64_t> input_bytes(const std::vector<std::string>& paths,
-                                         env::FileSystem& files) {
-  std::uint64_t bytes = 0;
-  for (const std::string& path : paths) {
-    if (path == kStandardInput || path.ends_with(".gz") || path.ends_with(".zst")) return {};
-    const auto info = files.stat(path);
-    if (!info) return {};
-    bytes += info->size_bytes;
+LoadOptions load_options_of(const Arguments& arguments) {
+  LoadOptions load{write_options_of(arguments)};
+  if (arguments.text(kMode) == "merge") load.mode = LoadMode::kMerge;
+  if (arguments.text(kMode) == "replace") load.mode = LoadMode::kReplace;
+  if (arguments.text(kMode) == "overwrite") load.mode = LoadMode::kOverwrite;
+  load.from = arguments.text(kFrom);
+  load.memory_bytes = memory_of(arguments.text(kMemory)).value_or(load.memory_bytes);
+  load.skip_bad_rows = arguments.has(kRejects);
+  load.dry_run = arguments.has(kDryRun);
+  return load;
+}
+
+/// `rejects` is null without --rejects.
+Status print_outcome(Context& context, const Receipt& receipt, RejectFiles* rejects) {
+  const Arguments& arguments = context.arguments();
+  if (rejects == nullptr && !arguments.has(kDryRun))
+    return context.print_receipt(receipt, "the input has no rows, or all already had these values");
+  Value::Object object = receipt_object(receipt);
+  if (arguments.has(kDryRun)) append_field(object, "dry_run", true);
+  if (receipt.replayed) {
+    context.note("this load was committed earlier; its rows were not checked or saved again");
+  } else if (rejects != nullptr) {
+    if (const Status saved = rejects->finish(); !saved)
+      context.note("the files of --rejects may be incomplete: " + to_string(saved.error()));
+    append_field(object, "rows_rejected", rejects->row_count());
+    if (prints_json(arguments)) {
+      const std::vector<std::string> paths = rejects->paths();
+      append_field(object, "reject_files", Value::List(paths.begin(), paths.end()));
+    } else {
+      context.console().message(rejects->summary());
+    }
   }
-  return bytes;
+  return receipt.commit ? context.print_committed(object) : context.print_object(object);
 }
 
 Result<int> run_load(Context& context) {
-  const Arguments& arguments = context.arguments();
-  Console& console = context.console();
-  LoadOptions load{write_options_of(arguments)};
-  if (arguments.text(kMode) == "merge") load.mode = LoadMode::kMerge;
-  if (arguments.text(kMode) == "overwrite") {
-    load.mode = LoadMode::kOverwrite;
+  LoadOptions load = load_options_of(context.arguments());
+  if (load.mode == LoadMode::kOverwrite && !load.dry_run) {
     BRAID_TRY(
         context.confirm("rows of the loaded types that are not in the files will be deleted"));
   }
-  load.from = arguments.text(kFrom);
-  load.memory_bytes = memory_of(arguments.text(kMemory)).value_or(load.memory_bytes);
-  const std::vector<std::string> paths = arguments.texts(kData);
+  BRAID_ASSIGN(const std::vector<InputFile> files, input_files(context, kData));
+  std::unique_ptr<RejectFiles> rejects;
+  if (load.skip_bad_rows) {
+    rejects = std::make_unique<RejectFiles>(context.console().files(),
+                                            context.arguments().text(kRejects), files);
+    BRAID_TRY(rejects->check());
+    load.bad_row = [&](const BadRow& row) { return rejects->add(row); };
+    // The load reports progress once more between the last bad row and the commit.
+    load.progress = [&](const LoadProgress&) { rejects->sync(); };
+  }
   return context.write_graph([&](Graph& graph) -> Status {
-    std::vector<LoadSource> sources;
-    sources.reserve(paths.size());
-    for (const std::string& path : paths) sources.push_back(context.stream_input(path));
-    const LoadMeter meter(input_bytes(paths, console.files()), console.steady_ns());
-    load.progress = [&console, &meter](const LoadProgress& progress) {
-      console.show_progress(meter.line(progress, console.steady_ns()));
-    };
-    const Result<Receipt> receipt = graph.load(std::move(sources), load);
-    console.show_progress("");
-    if (!receipt) return receipt.error();
-    return context.print_receipt(*receipt,
-                                 "the input has no rows, or all already had these values");
+    BRAID_ASSIGN(const Receipt receipt,
+                 load_and_report(context, graph, sources_of(context, files), load));
+    return print_outcome(context, receipt, rejects.get());
   });
 }
 
@@ -97,11 +128,14 @@ void declare(Commands& commands) {
   commands.push_back(
       {.name = "load",
        .summary = "Load nodes and edges in one commit",
-       .examples = {"braid load shop.braid --data people.jsonl --data orders.jsonl --key import-7"},
-       .options = options(kGraph, kData, kMode, kFrom, kMemory,
+       .examples =
+           {"braid load shop.braid --data people.jsonl --data orders.jsonl --key import-7",
+            "braid load shop.braid --data people.csv --type Person --rejects bad.csv",
+            "braid load shop.braid --data knows.csv --type Knows --from-column a --to-column b"},
+       .options = options(kGraph, kData, input_options(), kMode, kDryRun, kRejects, kFrom, kMemory,
                           kYes.with_help("Allow --mode overwrite to delete rows"),
                           kBranchWriteOptions, kWriteOptions),
-       .check = check_file_formats,
+       .check = check_load,
        .run = run_load});
 }
 

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/reject_files.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/line_ends.h"
+#include "cli/load_report.h"
+#include "cli/text.h"
+
+namespace braid::cli {
+namespace {
+
+Error unusable_rejects_path(const std::string& path, std::string_view reason) {
+  return Error(ErrorCode::bad_request,
+               fmt::format("bad rows cannot be saved in {}: {}", path, reason))
+      .with("file", path)
+      .with("remedy", "give --rejects another file name");
+}
+
+}  // namespace
+
+RejectFiles::RejectFiles(env::FileSystem& files, std::string path,
+                         const std::vector<InputFile>& inputs)
+    : files_(files), path_(std::move(path)), reasons_{path_ + ".errors"} {
+  for (const InputFile& input : inputs) {
+    const auto info = files_.stat(input.path == kStandardInput ? "/dev/stdin" : input.path);
+    if (info) inputs_.emplace_back(info->device, info->inode);
+  }
+}
+
+Status RejectFiles::check() const {
+  if (discards_rows()) return Unit{};
+  if (path_ == kStandardInput)
+    return unusable_rejects_path(path_, "standard output has the receipt");
+  for (const std::string_view suffix : {".gz", ".zst", ".parquet", ".arrow"}) {
+    if (path_.ends_with(suffix))
+      return unusable_rejects_path(path_, "they are written as plain CSV or JSON Lines");
+  }
+  BRAID_TRY(files_.stat(env::parent_of(path_)));
+  BRAID_TRY(check_path(path_));
+  return check_path(reasons_.path);
+}
+
+Status RejectFiles::check_path(const std::string& path) const {
+  const auto info = files_.stat(path);
+  if (!info) return Unit{};
+  if (info->is_directory || info->is_special)
+    return unusable_rejects_path(path, "it is not a regular file");
+  if (std::ranges::count(inputs_, std::pair(info->device, info->inode)) == 0) return Unit{};
+  return unusable_rejects_path(path, "it is an input of this load");
+}
+
+std::string RejectFiles::next_path(bool is_csv) const {
+  if (outputs_.size() == 1) return path_;
+  const std::size_t dot = path_.find_last_of("./");
+  const bool has_suffix = dot != std::string::npos && path_[dot] == '.';
+  return fmt::format("{}.{}.{}", has_suffix ? path_.substr(0, dot) : path_, outputs_.size(),
+                     is_csv ? "csv" : "jsonl");
+}
+
+Status RejectFiles::open(Output& output) {
+  BRAID_TRY(check_path(output.path));
+  const auto mode =
+      files_.stat(output.path) ? env::OpenMode::kReadWrite : env::OpenMode::kCreateNew;
+  BRAID_ASSIGN(output.file, files_.open(output.path, mode));
+  BRAID_TRY(output.file->truncate(output.size_bytes));
+  return files_.sync_directory(env::parent_of(output.path));
+}
+
+Status RejectFiles::append_line(Output& output, std::string_view text) {
+  if (output.file == nullptr) BRAID_TRY(open(output));
+  const std::string line = std::string(text) + '\n';
+  BRAID_TRY(output.file->write_at(output.size_bytes, line));
+  output.size_bytes += line.size();
+  output.lines += base::count_line_ends(line);
+  return Unit{};
+}
+
+Status RejectFiles::add(const BadRow& row) {
+  const std::string reason = bad_row_text(row.error);
+  if (row_count_++ < kBadRowsReported) first_reasons_ += fmt::format("  {}\n", reason);
+  if (discards_rows()) return Unit{};
+  Output& output = outputs_[row.source];
+  if (current_ != nullptr && current_ != &output) {
+    sync();
+    current_->file.reset();
+  }
+  BRAID_TRY(status_);
+  current_ = &output;
+  if (output.path.empty()) {
+    output.path = next_path(!row.header.empty() || !row.text.starts_with('{'));
+    if (!row.header.empty()) BRAID_TRY(append_line(output, row.header));
+  }
+  const std::uint64_t line = output.lines + 1;
+  BRAID_TRY(append_line(output, row.text));
+  BRAID_TRY(
+      append_line(reasons_, fmt::format("{}:{}: from {}", printable(output.path), line, reason)));
+  is_synced_ = false;
+  return Unit{};
+}
+
+void RejectFiles::sync() {
+  if (std::exchange(is_synced_, true)) return;
+  if (status_) status_ = current_->file->sync();
+  if (status_) status_ = reasons_.file->sync();
+}
+
+Status RejectFiles::finish() {
+  sync();
+  if (row_count_ > 0 || !files_.stat(reasons_.path)) return status_;
+  Output earlier{path_};
+  BRAID_TRY(open(earlier));
+  return open(reasons_);
+}
+
+std::vector<std::string> RejectFiles::paths() const {
+  std::vector<std::string> all;
+  all.reserve(outputs_.size());
+  for (const auto& [source, output] : outputs_) all.push_back(well_formed(output.path));
+  return all;
+}
+
+std::string RejectFiles::summary() const {
+  if (row_count_ == 0) return {};
+  std::string text = fmt::format("warning: {} {} rejected:\n{}", row_count_,
+                                 row_count_ == 1 ? "row was" : "rows were", first_reasons_);
+  if (row_count_ > kBadRowsReported)
+    text += fmt::format("  and {} more\n", row_count_ - kBadRowsReported);
+  if (discards_rows()) return text;
+  return text +
+         printable(fmt::format("note: the rows are in {}; the reasons are in {}",
+                               fmt::join(paths(), ", "), reasons_.path)) +
+         '\n';
+}
+
+}  // namespace braid::cli

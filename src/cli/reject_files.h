@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// The files of `braid load --rejects`: the bad rows of each input, and one file with the reasons.
+// Layer: cli.
+// Threads: one at a time.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "cli/input_options.h"
+
+namespace braid::cli {
+
+/// A file is replaced only when there is a row to save in it.
+class RejectFiles {
+ public:
+  RejectFiles(env::FileSystem& files, std::string path, const std::vector<InputFile>& inputs);
+
+  /// Fails if the path is an input or cannot be a file.
+  Status check() const;
+  /// Writes the row at once, so that a full disk ends the load before its commit.
+  Status add(const BadRow& row);
+  /// Makes the rows so far durable. An error is returned by the next add() or finish().
+  void sync();
+  /// Call it after a load that read its input. Empties the files of an earlier load if there were
+  /// no bad rows.
+  Status finish();
+
+  std::uint64_t row_count() const { return row_count_; }
+  /// The files that have rows, in the order of the inputs.
+  std::vector<std::string> paths() const;
+  /// The first reasons, and where the rows are. Empty if there are none.
+  std::string summary() const;
+
+ private:
+  struct Output {
+    std::string path = {};
+    std::uint64_t size_bytes = 0;
+    std::uint64_t lines = 0;
+    std::unique_ptr<env::File> file = {};
+  };
+
+  bool discards_rows() const { return path_ == "/dev/null"; }
+  Status check_path(const std::string& path) const;
+  std::string next_path(bool is_csv) const;
+  Status open(Output& output);
+  Status append_line(Output& output, std::string_view text);
+
+  env::FileSystem& files_;
+  const std::string path_;
+  /// The device and inode of each input.
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> inputs_;
+  /// By the index of the input. Only `current_` is open.
+  std::map<std::size_t, Output> outputs_;
+  Output* current_ = nullptr;
+  Output reasons_;
+  std::string first_reasons_;
+  std::uint64_t row_count_ = 0;
+  bool is_synced_ = true;
+  Status status_ = Unit{};
+};
+
+}  // namespace braid::cli

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Collects the bad rows of a load and passes them to LoadOptions::bad_row.
+// Layer: write.
+// Threads: the caller of the load.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "braid/graph_types.h"
+#include "table/change_builder.h"
+#include "write/load_rows.h"
+
+namespace braid::write {
+
+class BadRows {
+ public:
+  explicit BadRows(const LoadOptions& options) : options_(options) {}
+
+  /// Whether the load looks for more bad rows after the first.
+  bool are_wanted() const { return options_.skip_bad_rows || options_.bad_row != nullptr; }
+  void set_header(std::size_t source, std::string header) { headers_[source] = std::move(header); }
+  /// Returns an error if the search must stop, because the report is full or the callback failed.
+  Status add(BadRow row);
+  /// Adds the rows that violate a constraint, and removes them if the load skips bad rows. `seed`
+  /// is random. Errors: those of add(), of the image and of the spill files.
+  Status screen(LoadRows& rows, const table::Image& image, table::WriteMode mode,
+                std::uint64_t seed);
+
+  /// The error of the first row that was added and not skipped, or null.
+  const Error* failure() const { return report_.empty() ? nullptr : &report_.front().error; }
+  /// Reports the rows that were not skipped, in the order of the input.
+  void report() const;
+
+ private:
+  Status deliver(const BadRow& row) const;
+
+  const LoadOptions& options_;
+  std::map<std::size_t, std::string> headers_;
+  std::vector<BadRow> report_;
+};
+
+}  // namespace braid::write
