@@ -261,6 +261,11 @@ class CellConverter {
     const char delimiter = column_.values.list_delimiter;
     if (delimiter == ';' && text.find(';') == std::string_view::npos &&
         text.find_first_of(",|") != std::string_view::npos) {
+      if (columnar::is_numeric(type.kind)) {
+        return Refusal{
+            .message = "the elements are not separated by ';'",
+            .remedy = "give their separator with --list-delimiter, or write a JSON array"};
+      }
       context_.warn("list_delimiter", [] {
         return "a value with ',' or '|' was read as a list of one element; to split it, pass "
                "--list-delimiter";

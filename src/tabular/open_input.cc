@@ -161,11 +161,43 @@ Result<Input> input_of(LoadSource source) {
   return input;
 }
 
+void InputOpener::announce(std::span<const LoadSource> sources) {
+  for (const LoadSource& source : sources) {
+    if (!source.path.empty()) files_.push_back({source.name, {}, source.options, source.path});
+  }
+}
+
+Status InputOpener::read_later_header(const Input& input) {
+  if (csv::find_series(series_, input.name, input.options.type) != nullptr) return Unit{};
+  const auto self = std::find_if(files_.begin(), files_.end(),
+                                 [&](const LoadSource& file) { return file.name == input.name; });
+  const auto later = std::find_if(self, files_.end(), [&](const LoadSource& file) {
+    return csv::may_have_header_of(file.name, input.name);
+  });
+  if (later == files_.end()) return Unit{};
+  BRAID_ASSIGN(const auto handle, env_.files.open(later->path, env::OpenMode::kRead));
+  LoadSource source = *later;
+  std::uint64_t offset = 0;
+  source.read = [&](char* out, std::size_t size) {
+    Result<std::size_t> got = handle->read_at(offset, out, size);
+    if (got) offset += *got;
+    return got;
+  };
+  BRAID_ASSIGN(Input header, input_of(std::move(source)));
+  header.known_columns = input.known_columns;
+  header.record_bytes_max = input.record_bytes_max;
+  load::Warnings ignored;  // they recur when the file is loaded
+  BRAID_ASSIGN(const InputFormat format, detect_and_decode(header, ignored));
+  if (format == InputFormat::kCsv) BRAID_TRY(csv::open_csv(std::move(header), series_, ignored));
+  return Unit{};
+}
+
 Result<OpenedInput> InputOpener::open(Input input, load::Warnings& warnings) {
   BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, warnings));
   if (format == InputFormat::kJson) return open_json(std::move(input));
   OpenedInput opened;
   if (format == InputFormat::kCsv) {
+    BRAID_TRY(read_later_header(input));
     BRAID_ASSIGN(opened.table, csv::open_csv(std::move(input), series_, warnings));
   } else if (format == InputFormat::kParquet) {
     BRAID_ASSIGN(opened.table, open_parquet(env_, input));

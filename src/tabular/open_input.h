@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -46,11 +47,18 @@ struct OpenedInput {
 class InputOpener {
  public:
   explicit InputOpener(env::Env& env) : env_(env) {}
+  /// Optional. With all sources announced, a CSV file can also take the header of a later file: a
+  /// shell may sort `a_1.csv` before `a.csv` or `a_header.csv`.
+  void announce(std::span<const LoadSource> sources);
   /// `warnings` outlives the result, and may grow while it is read.
   Result<OpenedInput> open(Input input, load::Warnings& warnings);
 
  private:
+  Status read_later_header(const Input& input);
+
   env::Env& env_;
+  /// The announced sources that have a path, without their `read`.
+  std::vector<LoadSource> files_;
   std::vector<csv::Series> series_;
 };
 

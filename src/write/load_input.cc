@@ -167,6 +167,7 @@ class SourceReader {
     return bytes.finish();
   }
 
+  void announce(const std::vector<LoadSource>& sources) { opener_.announce(sources); }
   bool has_untyped_table() const { return has_untyped_table_; }
 
  private:
@@ -284,6 +285,7 @@ Result<base::Digest> digest_of(LoadSource source, ProgressTeller& progress) {
 Result<base::Digest> read_sources(std::vector<LoadSource> sources, const LoadTarget& target) {
   LoadRequest request(sources, target.options);
   SourceReader reader(target);
+  reader.announce(sources);
   for (std::size_t i = 0; i < sources.size(); ++i) {
     BRAID_ASSIGN(const base::Digest content, reader.read(i, std::move(sources[i])));
     request.add_content(content);

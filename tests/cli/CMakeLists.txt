@@ -16,7 +16,7 @@ if(TARGET braid)
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   foreach(name IN ITEMS shell_session
       branch_statement cypher_commands cypher_functions merge schema_change history
-      schemaless json_property edge_pairs input)
+      schemaless json_property csv_input edge_pairs input)
     add_test(NAME cli.${name}
       COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900

@@ -115,6 +115,22 @@ class CsvChunk final : public Chunk {
   bool is_utf8_ = false;
 };
 
+/// base::count_line_ends() in a form that is vectorised, which is faster for short rows.
+std::uint64_t count_chunk_lines(std::string_view text) {
+  constexpr std::size_t kBlockBytes = 128;
+  std::uint64_t lines = 0;
+  for (; text.size() > kBlockBytes; text.remove_prefix(kBlockBytes)) {
+    const char* const block = text.data();
+    std::uint8_t count = 0;
+    for (std::size_t i = 0; i < kBlockBytes; ++i) {
+      const int is_lone_cr = int{block[i] == '\r'} & int{block[i + 1] != '\n'};
+      count = static_cast<std::uint8_t>(count + (int{block[i] == '\n'} | is_lone_cr));
+    }
+    lines += count;
+  }
+  return lines + base::count_line_ends(text);
+}
+
 bool has_line_with_hash(std::string_view text) {
   for (std::size_t at = text.find('#'); at != std::string_view::npos; at = text.find('#', at + 1)) {
     if (at == 0 || base::is_line_end(text[at - 1])) return true;
@@ -138,13 +154,8 @@ class CsvSource final : public TableSource {
     BRAID_TRY(skip_preamble());
     BRAID_ASSIGN(const Sample sample, read_sample());
     const InputOptions& options = input_.options;
-    const auto series =
-        std::find_if(all_series.rbegin(), all_series.rend(), [&](const Series& one) {
-          return one.type == options.type && continues_series(one.file, input_.name);
-        });
-    BRAID_ASSIGN(
-        file_.layout,
-        detect_layout(sample, input_, series == all_series.rend() ? nullptr : &*series, warnings_));
+    Series* const series = find_series(all_series, input_.name, options.type);
+    BRAID_ASSIGN(file_.layout, detect_layout(sample, input_, series, warnings_));
     const Layout& layout = file_.layout;
     file_.name = input_.name;
     file_.null_values = options.values.null_values;
@@ -175,7 +186,7 @@ class CsvSource final : public TableSource {
     is_first_ = false;
     std::string text = in_.take(size);
     warn_of_skipped_rows(text);
-    const std::uint64_t line = std::exchange(line_, line_ + base::count_line_ends(text));
+    const std::uint64_t line = std::exchange(line_, line_ + count_chunk_lines(text));
     return std::unique_ptr<Chunk>(std::make_unique<CsvChunk>(file_, std::move(text), line,
                                                              std::exchange(byte_, byte_ + size)));
   }

@@ -241,6 +241,18 @@ class LayoutDetector {
     return count < trial_.rows.size() ? count : 0;
   }
 
+  /// Whether the row with the most expected names is the header, although row `first` above it has
+  /// the shape of the table. Data can contain such names too.
+  bool is_better_header(std::size_t first) const {
+    constexpr std::size_t kWideTitlesMax = 10;
+    const SampledRow& above = trial_.rows[first];
+    if (trial_.best > first + kWideTitlesMax) return false;
+    const bool has_only_names = trial_.matches >= 2 && above.matches == 0;
+    if (input_.known_columns.empty()) return has_only_names && trial_.rows.back().values > 0;
+    return has_only_names ||
+           (trial_.matches == trial_.rows[trial_.best].fields && above.matches * 2 <= above.filled);
+  }
+
   /// The index of the first row that is neither a title nor a comment.
   std::size_t find_table() const {
     if (options_.skip_lines) return 0;
@@ -260,11 +272,7 @@ class LayoutDetector {
       return rows[first].matches == trial_.matches && rows[trial_.best].is_comment() ? first
                                                                                      : trial_.best;
     }
-    const bool names_all =
-        trial_.matches == rows[trial_.best].fields && !input_.known_columns.empty();
-    if ((trial_.matches >= 2 && rows[first].matches == 0) ||
-        (names_all && rows[first].matches * 2 <= rows[first].filled))
-      return trial_.best;
+    if (trial_.matches > 0 && is_better_header(first)) return trial_.best;
     // A title can have as many fields as the table; an empty row then sets it apart.
     if (first + 2 < rows.size() && rows[first].matches == 0 &&
         rows[first + 1].offset > rows[first].end && rows[first + 1].values == 0 &&

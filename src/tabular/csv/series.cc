@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tabular/csv/series.h"
 
-#include <cstddef>
+#include <algorithm>
 
 #include "load/ascii.h"
 
@@ -26,8 +26,6 @@ std::string series_stem(std::string_view file) {
   return stem;
 }
 
-}  // namespace
-
 bool continues_series(std::string_view previous, std::string_view file) {
   std::string before = series_stem(previous);
   const std::string stem = series_stem(file);
@@ -40,6 +38,26 @@ bool continues_series(std::string_view previous, std::string_view file) {
     ++before.back();
   }
   return before == stem;
+}
+
+}  // namespace
+
+Series* find_series(std::vector<Series>& all, std::string_view file, std::string_view type) {
+  const auto found = std::find_if(all.rbegin(), all.rend(), [&](const Series& series) {
+    return series.type == type && continues_series(series.file, file);
+  });
+  return found == all.rend() ? nullptr : &*found;
+}
+
+bool may_have_header_of(std::string_view file, std::string_view part) {
+  const auto is_header = [](std::string_view name) {
+    return name.find("header", name.rfind('/') + 1) != std::string_view::npos;
+  };
+  const bool has_number =
+      file.substr(0, file.rfind('.')).find_first_of("0123456789", file.rfind('/') + 1) !=
+      std::string_view::npos;
+  return !is_header(part) && (is_header(file) || (!has_number && file.size() < part.size())) &&
+         series_stem(file) == series_stem(part);
 }
 
 }  // namespace braid::tabular::csv

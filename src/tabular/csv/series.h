@@ -22,8 +22,11 @@ struct Series {
   bool has_header_file = false;
 };
 
-/// Whether the names differ only in a number or in the words "header" and "part", or follow each
-/// other as the files of split(1) do.
-bool continues_series(std::string_view previous, std::string_view file);
+/// The latest series that `file` may continue, or null. Their names differ only in numbers and in
+/// words such as "header" and "part", or follow each other as the files of split(1) do.
+Series* find_series(std::vector<Series>& all, std::string_view file, std::string_view type);
+
+/// Whether `file` is named like the first file of the series that `part` belongs to.
+bool may_have_header_of(std::string_view file, std::string_view part);
 
 }  // namespace braid::tabular::csv
