@@ -31,6 +31,13 @@ enum class TimeUnit : std::uint8_t {
   kDigits,  ///< YYYYMMDD, optionally followed by hhmmss and milliseconds
 };
 
+/// How JSON Lines records write the ids of keyed rows (docs/user/omnigraph.md).
+enum class IdStyle : std::uint8_t {
+  kDefault,  ///< kBraid, with a warning if an endpoint could name another node in OmniGraph
+  kBraid,
+  kOmniGraph,
+};
+
 /// How values are spelled.
 struct ValueOptions {
   /// '.' or ','; 0: detect.
@@ -43,6 +50,7 @@ struct ValueOptions {
   std::vector<std::string> null_values = {};
   /// Separates the elements of a list that is not written as a JSON array.
   char list_delimiter = ';';
+  IdStyle ids = IdStyle::kDefault;
 };
 
 /// The layout of a CSV file. What is not set is detected.
