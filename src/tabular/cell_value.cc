@@ -212,9 +212,10 @@ class CellConverter {
     if (!with_point && !with_comma) {
       return Refusal{
           .message = "found text that is not a number",
-          .remedy = text.find_first_of("0123456789") == std::string_view::npos
-                        ? "if it means a missing value, name it with --null"
-                        : "write the number without a unit, currency, percent sign or parentheses"};
+          .remedy =
+              text.starts_with('#') || text.find_first_of("0123456789") == std::string_view::npos
+                  ? "use the digits 0 to 9, or name the text with --null if it means null"
+                  : "write it like -1234.5, without a unit, currency or percent sign"};
     }
     if (const char mark = column_.values.decimal_mark; mark != 0) {
       number = (mark == ',' ? with_comma : with_point).value_or("");

@@ -28,13 +28,15 @@ def table(rows, **dialect):
 
 
 class CsvCase(GraphCase):
-    def load_files(self, files, options="", status=0):
+    def load_files(self, files, options="", status=0, kind="--type Person"):
         """Replaces the people, and returns the messages."""
         for name, data in files.items():
             (self.folder / name).write_bytes(data if isinstance(data, bytes) else data.encode())
         paths = " ".join(f"--data {name}" for name in files)
-        done = self.start(f"load --mode overwrite --yes --type Person {options} {paths}")
+        done = self.start(f"load --mode overwrite --yes {kind} {options} {paths}")
         self.assertEqual(done.returncode, status, done.stderr)
+        if status == 0:  # a load without rows would leave the people of the previous one
+            self.assertRegex(done.stdout, rb"nodes_(inserted|updated): [1-9]")
         return done.stderr.decode()
 
     def load_csv(self, data, options="", status=0):
@@ -52,7 +54,6 @@ class Layout(CsvCase):
 
     def check(self, files, options="", warning=""):
         with self.subTest(files=files, options=options):
-            self.load_csv("name\nstale\n")
             self.assert_warns_once(self.load_files(files, options), warning)
             self.assertEqual(self.people(), PEOPLE)
 
@@ -105,7 +106,8 @@ class Layout(CsvCase):
         text = "".join(json.dumps({"type": "Person", "data": {"name": name, **row}}) + "\n"
                        for name, row in PEOPLE.items())
         for encoding in ("utf-8", "utf-8-sig", "utf-16"):
-            self.check({"rows.csv": text.encode(encoding)})
+            self.load_files({"rows.csv": text.encode(encoding)}, kind="")
+            self.assertEqual(self.people(), PEOPLE)
 
     def test_unusual_data_is_kept(self):
         self.load_csv('name,city\n# 1,NA\nfrom,to\n5" disk,""\n"Al" Li,NULL\n')
@@ -113,6 +115,10 @@ class Layout(CsvCase):
                          {"# 1": "NA", "from": "to", '5" disk': "", '"Al" Li': "NULL"})
         self.load_csv("name\na;b\nc;d\nname\n#e\n")
         self.assertEqual(set(self.people()), {"a;b", "c;d", "name", "#e"})
+
+    def test_a_total_is_loaded_with_a_warning(self):
+        self.assert_warns_once(self.load_csv(CLEAN + "Total,30,\n,,\n"), "if it is a total")
+        self.assertEqual(self.values("age"), {"Ann": 30, "Total": 30})
 
     def test_faults_name_their_cause(self):
         for data, cause in [
@@ -203,7 +209,7 @@ class Values(CsvCase):
             ("31.01.2026 12:00:00.123456", "", "--truncate-times", "2026-01-31T12:00:00.123Z"),
         ]:
             row = json.dumps({"type": "Person", "data": {"name": "a", "time": value}})
-            self.assert_warns_once(self.load_files({"rows.jsonl": row}, options), warning)
+            self.assert_warns_once(self.load_files({"rows.jsonl": row}, options, kind=""), warning)
             self.assertEqual(self.values("time"), {"a": stored})
 
     def test_other_types(self):

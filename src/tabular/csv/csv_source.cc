@@ -186,6 +186,7 @@ class CsvSource final : public TableSource {
     is_first_ = false;
     std::string text = in_.take(size);
     warn_of_skipped_rows(text);
+    if (in_.ended() && in_.text().empty()) warn_of_totals(text);
     const std::uint64_t line = std::exchange(line_, line_ + count_chunk_lines(text));
     return std::unique_ptr<Chunk>(std::make_unique<CsvChunk>(file_, std::move(text), line,
                                                              std::exchange(byte_, byte_ + size)));
@@ -273,6 +274,21 @@ class CsvSource final : public TableSource {
       if (size > 0) return size;
       BRAID_TRY(read_more());
     }
+  }
+
+  /// The last row of a spreadsheet is often a sum. It is loaded, because it may be data.
+  void warn_of_totals(std::string_view text) {
+    const std::size_t begin = text.find_last_of("\r\n", text.find_last_not_of("\r\n \t,;|")) + 1;
+    Splitter splitter(text.substr(begin), file_.layout.delimiter);
+    SplitRow row;
+    std::vector<Cell> cells;
+    if (!splitter.next(row, cells) || row.filled < 2) return;
+    if (!load::ascii::is_one_of(cells[0].text, {"total", "total:", "totals", "grand total", "sum"}))
+      return;
+    warnings_.add({"total_row",
+                   "the last row, '" + row_excerpt(row.text) +
+                       "', was read as data; remove it if it is a total",
+                   file_.name, line_ + count_chunk_lines(text.substr(0, begin))});
   }
 
   /// Chunks run in parallel and cannot warn, so the source splits those that may skip a row.
