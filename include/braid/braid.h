@@ -6,6 +6,7 @@
 #include "braid/error.h"
 #include "braid/graph.h"
 #include "braid/ids.h"
+#include "braid/infer.h"
 #include "braid/input.h"
 #include "braid/kv.h"
 #include "braid/projections.h"

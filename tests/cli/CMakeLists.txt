@@ -15,6 +15,7 @@ if(TARGET braid)
   set_tests_properties(cli.terminal cli.kv PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   foreach(name IN ITEMS shell_session
+      mapping
       branch_statement cypher_commands cypher_functions merge schema_change history
       schemaless json_property csv_input edge_pairs input)
     add_test(NAME cli.${name}

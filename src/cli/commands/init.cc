@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid init
 #include <algorithm>
+#include <array>
 #include <variant>
 
 #include "braid/schemaless.h"
 #include "cli/context.h"
 #include "cli/groups.h"
+#include "cli/inferred_graph.h"
+#include "cli/input_options.h"
 #include "cli/options.h"
 #include "cli/reports.h"
 #include "schema/parser.h"
@@ -19,12 +22,25 @@ constexpr Option kSchema{.name = "--schema",
                          .is_input = true};
 constexpr Option kWithoutSchema{.name = "--schemaless",
                                 .help = "Allow any labels, edge types and properties"};
+constexpr Option kInfer{
+    .name = "--infer",
+    .value = "FILE",
+    .help =
+        "Infer the schema from these data files and load them; - for standard input; repeatable",
+    .repeats = true,
+    .is_input = true,
+    .is_file_list = true};
 constexpr Option kIfNotExists{.name = "--if-not-exists",
                               .help = "Succeed if the graph already exists with this schema"};
 
 std::string check_init(const Arguments& arguments) {
-  if (arguments.has(kSchema) != arguments.has(kWithoutSchema)) return {};
-  return "specify one of --schema FILE and --schemaless";
+  const bool infers = arguments.has(kInfer);
+  const std::array given = {arguments.has(kSchema), arguments.has(kWithoutSchema), infers};
+  if (std::ranges::count(given, true) != 1)
+    return "specify one of --schema FILE, --schemaless and --infer FILE";
+  if (infers && arguments.has(kIfNotExists)) return "--infer cannot be used with --if-not-exists";
+  if (!infers && arguments.has(kInferMemory)) return "--memory requires --infer";
+  return check_input_options(arguments, kInfer);
 }
 
 bool lacks_node_types(const std::string& text) {
@@ -37,6 +53,7 @@ bool lacks_node_types(const std::string& text) {
 
 Result<int> run_init(Context& context) {
   const Arguments& arguments = context.arguments();
+  if (arguments.has(kInfer)) return create_inferred_graph(context, kInfer);
   std::string schema(kSchemaless);
   if (arguments.has(kSchema)) {
     BRAID_ASSIGN(schema, context.read_source(arguments.text(kSchema), kSchemaBytesMax));
@@ -73,9 +90,10 @@ void declare(Commands& commands) {
   commands.push_back(
       {.name = "init",
        .summary = "Create a new graph",
-       .examples = {"braid init shop.braid --schema shop.pg",
-                    "braid init notes.braid --schemaless"},
-       .options = options(kGraph, kSchema, kWithoutSchema, kIfNotExists, kActor, kLockOptions),
+       .examples = {"braid init shop.braid --schema shop.pg", "braid init notes.braid --schemaless",
+                    "braid init social.braid --infer people.csv knows.csv"},
+       .options = options(kGraph, kSchema, kWithoutSchema, kInfer, input_options(), kInferMemory,
+                          kIfNotExists, kActor, kLockOptions),
        .check = check_init,
        .run = run_init});
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// braid schema show, plan, apply; braid lint
+// braid schema show, infer, plan, apply; braid lint
 #include <fmt/format.h>
 
 #include "cli/changes.h"
 #include "cli/context.h"
 #include "cli/groups.h"
+#include "cli/inferred_graph.h"
+#include "cli/input_options.h"
 #include "cli/options.h"
 #include "cli/query_input.h"
 #include "cli/reports.h"
@@ -24,6 +26,27 @@ constexpr Option kQueries{.name = "--file",
                           .value = "FILE",
                           .help = "Queries to check against the schema; - for standard input",
                           .is_input = true};
+
+constexpr Option kDataFiles{
+    .name = "FILE",
+    .help = "The data files, a directory, a pattern, or - for standard input",
+    .is_required = true,
+    .is_input = true,
+    .is_file_list = true};
+
+std::string check_infer(const Arguments& arguments) {
+  return check_input_options(arguments, kDataFiles);
+}
+
+Result<int> run_infer(Context& context) {
+  BRAID_ASSIGN(const std::vector<InputFile> files, input_files(context, kDataFiles));
+  BRAID_ASSIGN(const SchemaProposal proposal,
+               infer_schema(sources_of(context, files), infer_options_of(context.arguments())));
+  for (const LoadWarning& warning : proposal.input_warnings) print_warning(context, warning);
+  for (const LoadWarning& warning : proposal.warnings) print_warning(context, warning);
+  BRAID_TRY(context.print_either({{"schema"}, {proposal.schema}}, proposal.schema));
+  return 0;
+}
 
 Result<int> run_show(Context& context) {
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
@@ -144,6 +167,12 @@ void declare(Commands& commands) {
                       .examples = {"braid schema show shop.braid > shop.pg"},
                       .options = options(kGraph, kReadOptions),
                       .run = run_show});
+  commands.push_back({.name = "schema infer",
+                      .summary = "Propose a schema for data files",
+                      .examples = {"braid schema infer people.csv knows.csv > social.pg"},
+                      .options = options(kDataFiles, input_options(), kInferMemory),
+                      .check = check_infer,
+                      .run = run_infer});
   commands.push_back(
       {.name = "schema plan",
        .summary = "Show what a new schema would change, and the rows that prevent it",

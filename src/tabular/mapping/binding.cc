@@ -118,7 +118,7 @@ Error ColumnBinding::unknown_column(const HeaderField& field) const {
     return column_error(
         ErrorCode::type_error,
         fmt::format("two columns match {}.{}", type->name, type->properties[*property].name), name,
-        "use --skip or --rename with the name or number of one of them");
+        "use --skip-column or --rename with the name or number of one of them");
   }
   std::vector<std::string> unfilled;
   for (std::size_t i = 0; i < type->properties.size(); ++i) {
@@ -131,9 +131,10 @@ Error ColumnBinding::unknown_column(const HeaderField& field) const {
   return column_error(
              ErrorCode::type_error,
              fmt::format("column \"{}\" matches no property of {}", name, type->name), name,
-             fmt::format("{0}load it with --rename '{1}={2}', or leave it out with --skip '{1}'",
-                         similar ? fmt::format("did you mean {}? ", *similar) : "", name,
-                         similar.value_or("PROPERTY")))
+             fmt::format(
+                 "{0}load it with --rename '{1}={2}', or leave it out with --skip-column '{1}'",
+                 similar ? fmt::format("did you mean {}? ", *similar) : "", name,
+                 similar.value_or("PROPERTY")))
       .with("expected", expected);
 }
 

@@ -172,6 +172,9 @@ bool looks_like_number(std::string_view text) {
       text.find_first_of(".,+-", text[0] == '+' ? 1 : 0) == std::string_view::npos ||
       (text[0] == '0' && load::ascii::is_digit(text[1])))
     return false;
+  const bool is_ip_address =
+      std::count(text.begin(), text.end(), '.') == 3 && text.find(',') == std::string_view::npos;
+  if (is_ip_address) return false;
   std::string_view digits = text.substr(0, text.find_first_of("eE"));
   digits = digits.substr(0, digits.find_last_not_of("0.,") + 1);
   digits.remove_prefix(std::min(digits.find_first_not_of("0.,"), digits.size()));
@@ -202,7 +205,7 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
     return;
   }
   ++values_;
-  if (is_integer && candidate::is_date_number(cell.text)) ++date_numbers_;
+  if (is_integer && candidate::is_date_number(cell.text)) add_date_number(cell, column);
   if (candidates_ == candidate::kString && !field.declared.empty()) return;
   const Candidates before = candidates_;
   const Candidates shown = field.declared.empty() ? candidate::of_cell(cell) : candidates_;
@@ -238,8 +241,22 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   }
 }
 
+void ColumnProfile::add_date_number(const Cell& cell, const Column& column) {
+  ++date_numbers_;
+  if (column.values.time_unit != TimeUnit::kDigits) return;
+  load::Warnings unused;
+  Value value;
+  if (!read_cell(cell, column, candidate::type_at(candidate::first_of(candidate::kDateTime)), 0,
+                 unused, value))
+    ++digit_dates_;
+  has_digit_times_ = has_digit_times_ || cell.text.size() > 8;
+}
+
 columnar::PropertyType ColumnProfile::type() const {
   if (declared_) return *declared_;
+  if (values_ > 0 && digit_dates_ == values_ && (candidates_ & candidate::kSigned) != 0)
+    return candidate::type_at(
+        candidate::first_of(has_digit_times_ ? candidate::kDateTime : candidate::kDate));
   if (candidates_ == 0 || candidates_ == ~Candidates{0}) return {};
   const Candidates any_list = candidate::lists_of(candidate::kBool | candidate::kString);
   const bool has_only_empty_lists = (candidates_ & any_list) == any_list;

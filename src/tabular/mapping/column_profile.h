@@ -41,6 +41,8 @@ class ColumnProfile {
   /// A set of indexes into the candidate types.
   using Candidates = std::uint32_t;
 
+  void add_date_number(const Cell& cell, const Column& column);
+
   Candidates candidates_ = ~Candidates{0};
   std::optional<columnar::PropertyType> declared_;
   bool is_declared_ = false;
@@ -48,6 +50,9 @@ class ColumnProfile {
   /// Cells such as "" and NA, which are values only in a text column.
   std::uint64_t blanks_ = 0;
   std::uint64_t date_numbers_ = 0;
+  /// With TimeUnit::kDigits: how many of those are valid, and whether any has a time.
+  std::uint64_t digit_dates_ = 0;
+  bool has_digit_times_ = false;
   /// Values that look like numbers or dates, and the first value that made the column text.
   std::uint64_t typed_values_ = 0;
   LoadWarning outlier_;

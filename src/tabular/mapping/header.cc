@@ -30,6 +30,20 @@ constexpr NamedRole kApocRoles[] = {{"_id", ColumnRole::kId},
                                     {"_end", ColumnRole::kTo},
                                     {"_type", ColumnRole::kEdgeType}};
 
+constexpr std::pair<std::string_view, std::string_view> kEndpointNames[] = {
+    {"src", "dst"},
+    {"from", "to"},
+    {"source", "target"},
+    {"src", "dest"},
+    {"source", "destination"},
+    {"srcid", "dstid"},
+    {"fromid", "toid"},
+    {"sourceid", "targetid"},
+    {"startid", "endid"},
+    {"fromnode", "tonode"},
+    {"fromnodeid", "tonodeid"},
+    {"startnode", "endnode"}};
+
 /// The column that an option names: exactly, by its match key, or by its number.
 std::size_t column_for_option(const std::vector<HeaderField>& fields, const std::string& name) {
   if (name.empty()) return kNoColumn;
@@ -95,7 +109,7 @@ void apply_column_options(TableHeader& header, const InputOptions& options,
     if (renamed.name != target || !keeps_suffix) field = std::move(renamed);
   }
   for (const std::string& name : options.skip) {
-    const std::size_t at = locate(name, "--skip");
+    const std::size_t at = locate(name, "--skip-column");
     if (at != kNoColumn) header.fields[at].role = ColumnRole::kIgnored;
   }
   const auto choose = [&](const std::string& name, ColumnRole role) {
@@ -118,7 +132,7 @@ void skip_index_columns(TableHeader& header, load::Warnings& warnings) {
     field.role = ColumnRole::kIgnored;
     warnings.add({.kind = "index_column",
                   .message = "skipped an unnamed column that looks like a data frame's index; load "
-                             "it with --rename, or confirm with --skip",
+                             "it with --rename, or confirm with --skip-column",
                   .column = field.column});
   }
 }
@@ -154,6 +168,11 @@ bool append_json_labels(std::string_view text, std::vector<std::string>& out) {
 }
 
 }  // namespace
+
+bool is_endpoint_name(std::string_view key) {
+  return std::any_of(std::begin(kEndpointNames), std::end(kEndpointNames),
+                     [key](const auto& pair) { return key == pair.first || key == pair.second; });
+}
 
 HeaderField parse_header_field(std::string_view text) {
   HeaderField plain{.column = std::string(text), .name = std::string(text)};
@@ -219,7 +238,7 @@ Result<TableHeader> TableHeader::of(Chunk& chunk, const InputOptions& options,
       return column_error(
           ErrorCode::bad_request,
           "the column has the same role as " + excerpt_of(header.fields[*slot].column),
-          field.column, "use --skip or --rename for one of the two");
+          field.column, "use --skip-column or --rename for one of the two");
     }
     header.assign(i, field.role);
   }
@@ -245,19 +264,7 @@ void TableHeader::assign(std::size_t column, ColumnRole role) {
 }
 
 bool TableHeader::find_endpoints() {
-  constexpr std::pair<std::string_view, std::string_view> kPairs[] = {{"src", "dst"},
-                                                                      {"from", "to"},
-                                                                      {"source", "target"},
-                                                                      {"src", "dest"},
-                                                                      {"source", "destination"},
-                                                                      {"srcid", "dstid"},
-                                                                      {"fromid", "toid"},
-                                                                      {"sourceid", "targetid"},
-                                                                      {"startid", "endid"},
-                                                                      {"fromnode", "tonode"},
-                                                                      {"fromnodeid", "tonodeid"},
-                                                                      {"startnode", "endnode"}};
-  for (const auto& [source, target] : kPairs) {
+  for (const auto& [source, target] : kEndpointNames) {
     const std::size_t first = from == kNoColumn ? find(source) : from;
     const std::size_t second = to == kNoColumn ? find(target) : to;
     if (first == kNoColumn || second == kNoColumn) continue;

@@ -59,6 +59,8 @@ struct HeaderField {
 
 /// Parses `name`, `name:int[]`, `name:ID(Space)` and the like. Any other text is a plain name.
 HeaderField parse_header_field(std::string_view text);
+/// Whether TableHeader::find_endpoints() knows this match key.
+bool is_endpoint_name(std::string_view key);
 
 struct TableHeader {
   /// Errors: bad_request if two columns have the same role.

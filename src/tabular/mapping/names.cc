@@ -157,8 +157,8 @@ std::vector<std::string> file_words(std::string_view path) {
 }
 
 bool is_generic_file_name(std::string_view path) {
-  const std::string name = join_words(file_words(path));
-  return naming::is_filler(name) || is_one_of(match_key(name), {"data", "rows", "graph", "input"});
+  return is_one_of(match_key(join_words(file_words(path))),
+                   {"", "nodes", "edges", "rels", "relationships"});
 }
 
 std::string property_name_of(std::string_view text) {

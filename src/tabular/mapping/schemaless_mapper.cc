@@ -268,7 +268,9 @@ class SchemalessMapper final : public InputMapper {
     table.id = header.identity != kNoColumn ? header.identity : header.id;
     if (table.id == kNoColumn) table.id = header.find("id");
     if (!options_.type.empty() || header.has_row_types() || header.fields.empty()) return Unit{};
-    if (is_generic_file_name(file_) && header.find_type_columns()) return Unit{};
+    if (is_generic_file_name(file_) && header.find("type") != kNoColumn &&
+        header.find_type_columns())
+      return Unit{};
     table.default_name = default_name(header);
     if (table.default_name.empty()) return missing_type_error();
     return Unit{};
@@ -305,7 +307,7 @@ class SchemalessMapper final : public InputMapper {
       for (const bool is_edge : {false, true}) {
         if (!field.holds_property(is_edge) || seen.emplace(field.name, is_edge).second) continue;
         return column_error(ErrorCode::type_error, "two columns have the same name", field.column,
-                            "use --skip or --rename with the number of one of them");
+                            "use --skip-column or --rename with the number of one of them");
       }
       table.properties.push_back(i);
       if (field.declared.empty()) continue;

@@ -252,7 +252,7 @@ class TypedRows {
         return fault_at(binding.identity,
                         cell_problem("the id of a keyed row is the text of its key", excerpt_of(id),
                                      "if edges refer to this column, name it with --id-column; "
-                                     "otherwise use --skip or --rename"));
+                                     "otherwise use --skip-column or --rename"));
       }
     } else if (!id.empty()) {
       out_.id = id;
