@@ -23,6 +23,16 @@ if(TARGET braid)
     set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900
       ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   endforeach()
+  foreach(format IN ITEMS Arrow Parquet)
+    string(TOLOWER cli.${format} name)
+    add_test(NAME ${name}
+      COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/columnar_input_test.py ${format})
+    set_tests_properties(${name} PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77
+      ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
+  endforeach()
+  if(NOT BRAID_DUCKDB_FOUND)
+    set_tests_properties(cli.parquet PROPERTIES DISABLED ON)
+  endif()
   if(NOT BRAID_SANITIZE)  # half a million records: minutes under a sanitizer
     add_test(NAME cli.merge_debian
       COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/merge_debian_test.py)

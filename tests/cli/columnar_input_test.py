@@ -118,8 +118,8 @@ class BothFormats:
                          [{"k": 1, "age": 30, "born": "1969-07-20"}, {"k": 2}])
 
     def test_names_that_differ_in_case_stay_apart(self):
-        self.write(pa.table({"k": [1], "a": [2], "A": [3]}), self.path)
-        self.assertEqual(self.loaded("a: I32", "A: I32"), [{"k": 1, "a": 2, "A": 3}])
+        self.write(pa.table({"k": [1], "ab": [2], "aB": [3]}), self.path)
+        self.assertEqual(self.loaded("ab: I32", "aB: I32"), [{"k": 1, "ab": 2, "aB": 3}])
 
     def test_pandas_row_numbers_are_dropped_and_a_named_index_is_loaded(self):
         frame = pd.DataFrame({"k": [1, 2, 3], "v": pd.Categorical(["a", None, "b"])}, [7, 2, 4])
@@ -127,6 +127,14 @@ class BothFormats:
             self.write_frame(variant, self.path)
             self.assertEqual(self.loaded("v: String?"),
                              [{"k": 1, "v": "a"}, {"k": 2}, {"k": 3, "v": "b"}])
+
+    def test_a_named_range_index_is_loaded_unless_rows_were_removed(self):
+        table = pa.table(pd.DataFrame({"v": ["a", "b"]}, pd.RangeIndex(9, 5, -3, name="k")))
+        self.write(table, self.path)
+        self.assertEqual(self.loaded("v: String"), [{"k": 6, "v": "b"}, {"k": 9, "v": "a"}])
+        self.write(table.slice(1), self.path)
+        self.define("v: String")
+        self.assertIn("reset_index", self.refused("parse_error", self.command)["message"])
 
     def test_a_lost_nanosecond_gives_a_warning(self):
         self.write(pa.table({"k": [1], "v": pa.array([1], pa.timestamp("ns", "UTC"))}), self.path)

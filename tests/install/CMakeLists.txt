@@ -9,5 +9,5 @@ if(BRAID_SANITIZE OR BRAID_COVERAGE)
 endif()
 add_test(NAME install.consumer
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/build_consumer.sh ${PROJECT_BINARY_DIR}
-          ${CMAKE_CURRENT_BINARY_DIR}/scratch ${CMAKE_CXX_COMPILER})
+          ${CMAKE_CURRENT_BINARY_DIR}/scratch ${CMAKE_CXX_COMPILER} ${BRAID_DUCKDB_FOUND})
 set_tests_properties(install.consumer PROPERTIES LABELS install TIMEOUT 300)

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# build_consumer.sh BUILD_DIR SCRATCH_DIR COMPILER
+# build_consumer.sh BUILD_DIR SCRATCH_DIR COMPILER HAS_DUCKDB
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-build=$1 scratch=$2 compiler=$3
+build=$1 scratch=$2 compiler=$3 has_duckdb=$4
 
 rm -rf "$scratch"
 # What README.md says to build is enough for an installation.
@@ -21,6 +21,13 @@ cmake -S "$here/../../examples" -B "$scratch/examples" -G Ninja \
   -DCMAKE_CXX_COMPILER="$compiler" -DCMAKE_PREFIX_PATH="$scratch/prefix" >/dev/null
 cmake --build "$scratch/examples"
 "$scratch/examples/quickstart" "$scratch/quickstart.braid"
+
+if [[ $has_duckdb == ON ]]; then  # the installed program uses the installed copy
+  LD_DEBUG=files "$scratch/prefix/bin/braid" query "$scratch/quickstart.braid" -e 'RETURN 1 AS n' \
+    --format parquet >"$scratch/one.parquet" 2>"$scratch/loader.log"
+  grep -q '/prefix/.*/braid/libduckdb.so' "$scratch/loader.log"
+  [[ $(tail -c 4 "$scratch/one.parquet") == PAR1 ]]
+fi
 
 cmake -S "$here/consumer" -B "$scratch/build" -G Ninja -DCMAKE_CXX_COMPILER="$compiler" \
   -DCMAKE_PREFIX_PATH="$scratch/prefix" >/dev/null

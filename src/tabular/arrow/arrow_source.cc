@@ -32,17 +32,15 @@ class IpcReader final : public BatchReader {
       auto footer = columnar::arrow::read_footer(bytes_);
       if (!footer) return invalid_file("Arrow", "it is truncated, or its footer is damaged");
       footer_ = *std::move(footer);
-      BRAID_ASSIGN(fields_, read_schema(footer_.footer->schema()));
-      return Unit{};
+      return use_schema(footer_.footer->schema());
     }
     BRAID_ASSIGN(const MessageView view, message_at(0));
     position_ = view.end;
-    BRAID_ASSIGN(fields_,
-                 read_schema(view.message != nullptr ? view.message->header_as_Schema() : nullptr));
-    return Unit{};
+    return use_schema(view.message != nullptr ? view.message->header_as_Schema() : nullptr);
   }
 
   const std::vector<Field>& fields() const override { return fields_; }
+  const std::string& pandas_metadata() const override { return pandas_metadata_; }
 
   Status start(const std::vector<bool>& is_needed) override {
     is_needed_ = is_needed;
@@ -67,6 +65,17 @@ class IpcReader final : public BatchReader {
   }
 
  private:
+  Status use_schema(const wire::Schema* schema) {
+    BRAID_ASSIGN(fields_, read_schema(schema));
+    if (schema->custom_metadata() == nullptr) return Unit{};
+    for (const wire::KeyValue* pair : *schema->custom_metadata()) {
+      if (flatbuffers::GetStringView(pair->key()) != "pandas") continue;
+      pandas_metadata_ = flatbuffers::GetString(pair->value());
+      break;
+    }
+    return Unit{};
+  }
+
   Result<MessageView> message_at(std::uint64_t offset) const {
     auto view = columnar::arrow::read_message(bytes_, offset);
     if (view || view.error().code() == ErrorCode::unsupported) return view;
@@ -142,6 +151,7 @@ class IpcReader final : public BatchReader {
   /// The number of the next batch of a file, or the offset of the next message of a stream.
   std::uint64_t position_ = 0;
   std::vector<Field> fields_;
+  std::string pandas_metadata_;
   std::vector<bool> is_needed_;
   std::map<std::int64_t, const Field*> value_fields_;
   Dictionaries dictionaries_;

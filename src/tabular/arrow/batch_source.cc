@@ -10,6 +10,7 @@
 #include "columnar/value_text.h"
 #include "load/ascii.h"
 #include "tabular/arrow/cell_decoder.h"
+#include "tabular/arrow/pandas_index.h"
 
 namespace braid::tabular::arrow {
 namespace {
@@ -104,7 +105,30 @@ struct Selection {
   std::size_t row_bytes_max = 0;
   Columns columns = {};
   std::vector<Origin> origins = {};
+  /// If it is set, it gives the last column.
+  std::optional<RangeIndex> range = {};
 };
+
+void add_range_index(const BatchReader& reader, const InputOptions& options, Selection& selection) {
+  auto range = named_range_index(reader.pandas_metadata());
+  if (!range || std::ranges::count(reader.fields(), range->name, &Field::name) > 0) return;
+  selection.columns.push_back({.name = range->name,
+                               .type = property_type_of({.kind = Kind::kSigned, .width = 8}),
+                               .values = options.values});
+  selection.origins.emplace_back();
+  if (is_requested(range->name, options) || !is_skipped(range->name, reader.fields(), options))
+    selection.range = std::move(range);
+}
+
+/// Other programs keep pandas' metadata when they add or remove rows.
+Status check_range_index(const Selection& selection, std::uint64_t row_count) {
+  if (!selection.range || selection.range->count == row_count) return Unit{};
+  return Error(ErrorCode::parse_error,
+               fmt::format("the pandas index `{0}` has {1} values, but the file has {2} rows; save "
+                           "it with reset_index(), or leave it out with --skip-column {0}",
+                           selection.range->name, selection.range->count, row_count))
+      .with("file", selection.file);
+}
 
 Error fault_error(Fault fault, std::size_t row_bytes_max) {
   switch (fault) {
@@ -156,6 +180,8 @@ class BatchChunk final : public Chunk {
       if (fault == Fault::kDamaged) return error;
       if (!row.fault) row.fault = std::move(error);
     }
+    if (selection_.range)
+      row.cells.back() = {.kind = Cell::Kind::kValue, .value = selection_.range->at(row.line - 1)};
     ++index_;
     return true;
   }
@@ -227,6 +253,7 @@ class BatchSource final : public TableSource {
       if (!batch) return in_file(batch.error(), selection_.file);
       batch_ = *std::move(batch);
       is_at_end_ = !batch_;
+      if (is_at_end_) BRAID_TRY(check_range_index(selection_, line_ - 1));
       if (is_at_end_ && line_ == 1) return take(0);
     }
     const std::uint64_t row_bytes = 1 + (batch_->size_bytes / batch_->row_count);
@@ -281,6 +308,7 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
     selection.origins.push_back(
         {.field = &field, .array = i, .is_json = type && type->kind == ScalarKind::json});
   }
+  add_range_index(*reader, input.options, selection);
   if (const Status started = reader->start(is_needed); !started)
     return in_file(started.error(), input.name);
   return std::make_unique<BatchSource>(std::move(reader), std::move(selection));

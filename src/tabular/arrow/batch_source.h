@@ -5,6 +5,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -22,6 +23,8 @@ class BatchReader {
   virtual ~BatchReader() = default;
 
   virtual const std::vector<Field>& fields() const = 0;
+  /// The value of the metadata key `pandas`, or the empty string.
+  virtual const std::string& pandas_metadata() const = 0;
   /// Call it once, before next(), with one flag for each field.
   virtual Status start(const std::vector<bool>& is_needed) = 0;
   /// Returns null at the end. A batch has an array for each field; it may be empty if the field is

@@ -107,6 +107,7 @@ Result<FileSchema> read_file_schema(const Database& database, const env::FileHan
   BRAID_ASSIGN(const auto metadata,
                database.query_text("SELECT key, value FROM parquet_kv_metadata(" + path + ")"));
   for (const std::vector<std::string>& pair : metadata) {
+    if (pair[0] == "pandas") schema.pandas_metadata = pair[1];
     if (pair[0] != "ARROW:schema") continue;
     const auto originals = arrow::read_schema_message(columnar::parse_base64(pair[1]).value_or(""));
     if (originals) apply_arrow_types(*originals, schema.fields);

@@ -23,6 +23,7 @@ inline constexpr std::string_view kJsonKeyPrefix = "braid.json.";
 
 struct FileSchema {
   std::vector<arrow::Field> fields = {};
+  std::string pandas_metadata = {};
   /// The number of times and UTC timestamps in nanoseconds, which DuckDB cuts to microseconds.
   std::size_t truncated_count = 0;
 };

@@ -61,6 +61,7 @@ class ScanReader final : public arrow::BatchReader {
   }
 
   const std::vector<arrow::Field>& fields() const override { return schema_.fields; }
+  const std::string& pandas_metadata() const override { return schema_.pandas_metadata; }
 
   Status start(const std::vector<bool>& is_needed) override {
     std::string columns;
