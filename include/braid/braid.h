@@ -3,6 +3,7 @@
 #pragma once
 
 #include "braid/elements.h"
+#include "braid/embedding.h"
 #include "braid/error.h"
 #include "braid/graph.h"
 #include "braid/ids.h"

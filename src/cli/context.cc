@@ -5,6 +5,7 @@
 
 #include "braid/projections.h"
 #include "cli/changes.h"
+#include "cli/embedding_environment.h"
 #include "cli/options.h"
 #include "cli/reports.h"
 #include "cli/rows.h"
@@ -83,6 +84,7 @@ bool is_state_damage(const Error& error) {
 }
 
 Result<int> Context::run() {
+  if (!graph_of(arguments_).empty()) BRAID_TRY(embedding_from_environment());
   Result<int> status = arguments_.command().run(*this);
   if (status || has_begun_ || !is_state_damage(status.error())) return status;
   rebuild_state();
@@ -105,6 +107,7 @@ OpenOptions Context::open_options() const {
   open.lock_wait_ms = milliseconds_of(arguments_, kWait).value_or(open.lock_wait_ms);
   open.background_projections = false;  // close() advances them
   open.accept_clock = arguments_.has(kAcceptClock);
+  if (auto configured = embedding_from_environment()) open.embedding = *std::move(configured);
   open.process_name = fmt::format("braid {} {}", arguments_.command().name, graph_of(arguments_));
   return open;
 }
@@ -120,6 +123,7 @@ void Context::catch_up(const Graph& graph) const {
 Result<Graph> Context::open_for_reading(OpenOptions open) const {
   open.read_only = true;
   open.renew_state = ignores_state_;
+  BRAID_ASSIGN(open.embedding, embedding_from_environment());
   BRAID_ASSIGN(Graph graph, arguments_.session != nullptr
                                 ? arguments_.session->reader(open)
                                 : Graph::open(graph_of(arguments_), open));

@@ -12,6 +12,7 @@
   X(init)                       \
   X(load)                       \
   X(query)                      \
+  X(embed)                      \
   X(history)                    \
   X(diff)                       \
   X(verify)                     \

@@ -206,6 +206,8 @@ std::string manual_page(const CommandText& program, std::string_view version) {
       ".TP\n6\nDamaged data or another fault that requires an operator.\n"
       ".SH ENVIRONMENT\n.TP\n.B BRAID_GRAPH\nThe graph to use when a command does not specify "
       "one.\n"
+      ".TP\n.B BRAID_EMBED_URL, BRAID_EMBED_MODEL, BRAID_EMBED_API_KEY\nThe OpenAI-compatible "
+      "endpoint that computes @embed vectors. There is no default.\n"
       ".TP\n.B NO_COLOR\nIf set, messages are not coloured.\n";
   return out;
 }

@@ -3,6 +3,7 @@
 
 #include "backend/lock_wait.h"
 #include "commit/record.h"
+#include "embedding/client.h"
 #include "env/memory_file_system.h"
 #include "index/index_store.h"
 #include "log/file_log.h"
@@ -61,6 +62,7 @@ Status check_options(const OpenOptions& options) {
   if (options.state_lag_records_max < 1'024 || options.state_lag_records_max > 1'048'576) {
     return out_of_bounds("state_lag_records_max", 1'024, 1'048'576);
   }
+  if (options.embedding != nullptr) BRAID_TRY(embedding::validate(*options.embedding));
   return Unit{};
 }
 
@@ -118,6 +120,8 @@ GraphCore::GraphCore(Token, env::Env& env, std::shared_ptr<env::FileSystem> file
       graph_(graph),
       views_(&env_.workers) {
   options_.log.failpoints = &failpoints_;
+  if (options_.open.embedding != nullptr)
+    embedder_ = std::make_shared<embedding::Client>(env_, *options_.open.embedding);
 }
 
 GraphCore::~GraphCore() {
@@ -169,7 +173,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   writer_ = std::make_unique<write::Writer>(
       write::Writer::Parts{*store_, *sequencer_, *intents_, failpoints_, closed_},
       write::WriterOptions{options_.open, options_.log.accept_clock, options_.inline_budget,
-                           options_.load, options_.confirm_bytes_min});
+                           options_.load, options_.confirm_bytes_min, embedder_});
   maintenance_ = std::make_unique<maintenance::Maintenance>(
       maintenance::Maintenance::Parts{
           *writer_, roots_, *sequencer_, *applier_, *state_, *log_,

@@ -160,6 +160,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   search::SegmentCache& segments() const { return *segments_; }
   exec::Views& views() { return views_; }
   QueryCache& queries() { return queries_; }
+  /// Null if no embedding endpoint is configured.
+  embedding::Client* embedder() const { return embedder_.get(); }
   IdleCursors& idle_cursors() { return idle_cursors_; }
   /// Adds what one query did to queried().
   void count(const runtime::Counters& counters) BRAID_EXCLUDES(counters_mutex_);
@@ -244,6 +246,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   exec::Views views_;
   QueryCache queries_{options_.open.procedures};
   IdleCursors idle_cursors_{env_};
+  std::shared_ptr<embedding::Client> embedder_;
   mutable env::Mutex counters_mutex_;
   runtime::Counters counters_ BRAID_GUARDED_BY(counters_mutex_);
   manifest::RootHolder roots_;

@@ -10,6 +10,7 @@
 
 #include "columnar/document.h"
 #include "engine/graph_core.h"
+#include "engine/request_vectors.h"
 #include "write/content_difference.h"
 #include "write/operation_list.h"
 
@@ -97,11 +98,12 @@ Error located(const Error& error, const RowEdits& edits) {
   return edits.locate(out, std::stoull(*row));
 }
 
-Result<Receipt> commit_edits(const write::Writer& writer, const RowEdits& edits,
+Result<Receipt> commit_edits(GraphCore& core, const write::Writer& writer, const RowEdits& edits,
                              const WriteOptions& options) {
   std::vector<Ulid> fresh_ids;
+  const auto vectors = make_vector_table(core, {default_query_memory_bytes()});
   const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
-    table::MutationBuilder builder(image, {writer.hash_salt()});
+    table::MutationBuilder builder(image, {writer.hash_salt(), vectors.get()});
     const Status applied = edits.apply(fresh_ids, image, builder);
     if (!applied) return located(applied.error(), edits);
     auto built = std::move(builder).finish();
@@ -111,6 +113,7 @@ Result<Receipt> commit_edits(const write::Writer& writer, const RowEdits& edits,
   write::WriteRequest request;
   request.method = edits.method;
   request.digest = edits.digest;
+  request.vectors = vectors;
   request.plan =
       [&](const std::shared_ptr<const schema::Catalog>&) -> Result<write::WriteRequest::Plan> {
     while (fresh_ids.size() < edits.count)
@@ -132,7 +135,7 @@ Result<Receipt> GraphCore::apply(const std::vector<GraphOperation>& operations,
       write::Method::apply, digest.finish(), operations.size(),
       std::bind_front(write::apply_in_order, std::span(operations)),
       [](const Error& error, std::size_t row) { return error.with("operation", row); }};
-  return commit_edits(*side, edits, options);
+  return commit_edits(*this, *side, edits, options);
 }
 
 Result<Receipt> GraphCore::replace(const GraphContent& content, Version expected,
@@ -153,7 +156,7 @@ Result<Receipt> GraphCore::replace(const GraphContent& content, Version expected
   };
   const RowEdits edits{write::Method::replace, digest.finish(), nodes + content.edges.size(),
                        std::bind_front(write::apply_difference, std::cref(content)), locate};
-  return commit_edits(*side, edits, conditional);
+  return commit_edits(*this, *side, edits, conditional);
 }
 
 }  // namespace braid::engine

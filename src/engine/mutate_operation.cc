@@ -7,6 +7,7 @@
 #include "columnar/value_text.h"
 #include "engine/branch_statement.h"
 #include "engine/graph_core.h"
+#include "engine/request_vectors.h"
 #include "engine/statement_write.h"
 #include "lang/gq/compile.h"
 #include "runtime/table_writes.h"
@@ -104,7 +105,10 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
   write::WriteRequest request;
   request.method = write::Method::mutate;
   request.digest = digest_of(query, parameters);
-  request.plan = [&, query, returned](const std::shared_ptr<const schema::Catalog>& catalog)
+  if (embedder_ != nullptr)
+    request.vectors = make_vector_table(*this, request_for_write(*this, options).limits);
+  request.plan = [&, query, returned,
+                  vectors = request.vectors](const std::shared_ptr<const schema::Catalog>& catalog)
       -> Result<write::WriteRequest::Plan> {
     BRAID_ASSIGN(const auto compiled, queries_.compile(query, catalog));
     if (compiled->is_query()) {
@@ -112,7 +116,8 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
           .with("method", "query");
     }
     const ir::Mutation* const found = compiled->gq_mutation();
-    if (found == nullptr) return plan_statement(*this, compiled, parameters, options, returned);
+    if (found == nullptr)
+      return plan_statement(*this, compiled, parameters, options, returned, vectors);
     BRAID_TRY(check_confirmed(*found, options.all));
     BRAID_ASSIGN(std::vector<Value> values, gq::bind(found->parameters, parameters));
     std::vector<std::string> fresh_ids;
@@ -122,10 +127,10 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
     write::WriteRequest::Plan plan;
     plan.when_touched = when_touched(*found);
     // Whoever asks again gets the same time and ids (T6).
-    plan.build = [this, compiled, found, values = std::move(values),
+    plan.build = [this, compiled, found, vectors, values = std::move(values),
                   fresh_ids = std::move(fresh_ids), how = request_for_write(*this, options)](
                      const table::Image& image) -> Result<table::BuiltChanges> {
-      table::MutationBuilder builder(image, {writer_->hash_salt()});
+      table::MutationBuilder builder(image, {writer_->hash_salt(), vectors.get()});
       const auto applied = runtime::apply_writes({compiled, &compiled->table_writes()},
                                                  {values, fresh_ids, views_, fragments_->indexes()},
                                                  how, image, builder);

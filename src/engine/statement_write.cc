@@ -4,6 +4,7 @@
 #include "engine/branch_statement.h"
 #include "engine/graph_core.h"
 #include "engine/query_run.h"
+#include "engine/request_vectors.h"
 
 namespace braid::engine {
 namespace {
@@ -16,6 +17,7 @@ struct StatementBuild {
   std::uint64_t hash_salt = 0;
   runtime::Request request;
   std::shared_ptr<QueryResult> returned;
+  std::shared_ptr<embedding::VectorTable> vectors;
 
   Result<table::BuiltChanges> operator()(const table::Image& image) const {
     auto built = run(image);
@@ -36,7 +38,7 @@ struct StatementBuild {
       *returned = request.wants_profile ? plan_result(execution.profile())
                                         : QueryResult{compiled->columns(), std::move(rows)};
     }
-    return execution.changes(table::MutationBuilder(image, {hash_salt}));
+    return execution.changes(table::MutationBuilder(image, {hash_salt, vectors.get()}));
   }
 };
 
@@ -58,7 +60,8 @@ Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
                                                  std::shared_ptr<const CompiledQuery> compiled,
                                                  const Parameters& parameters,
                                                  const MutateOptions& options,
-                                                 std::shared_ptr<QueryResult> returned) {
+                                                 std::shared_ptr<QueryResult> returned,
+                                                 std::shared_ptr<embedding::VectorTable> vectors) {
   const env::Env& env = core.env();
   runtime::Request request = request_for_write(core, options);
   BRAID_ASSIGN(request.parameters, compiled->bind(parameters));
@@ -76,7 +79,8 @@ Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
                               root->layers,
                               writer->hash_salt(),
                               std::move(request),
-                              std::move(returned)};
+                              std::move(returned),
+                              std::move(vectors)};
   return plan;
 }
 

@@ -21,6 +21,7 @@ Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
                                                  std::shared_ptr<const CompiledQuery> compiled,
                                                  const Parameters& parameters,
                                                  const MutateOptions& options,
-                                                 std::shared_ptr<QueryResult> returned);
+                                                 std::shared_ptr<QueryResult> returned,
+                                                 std::shared_ptr<embedding::VectorTable> vectors);
 
 }  // namespace braid::engine

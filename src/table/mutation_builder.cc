@@ -10,6 +10,7 @@
 #include "columnar/value_codec.h"
 #include "state/keys.h"
 #include "table/edge_tables.h"
+#include "table/embedded_vectors.h"
 
 namespace braid::table {
 namespace {
@@ -37,7 +38,7 @@ bool is_key_member(const schema::RecordType& type, std::size_t property) {
 }  // namespace
 
 MutationBuilder::MutationBuilder(const Image& image, const Options& options)
-    : image_(image), hash_(options.hash_salt) {}
+    : image_(image), vectors_(options.vectors), hash_(options.hash_salt) {}
 
 MutationBuilder::Table& MutationBuilder::table_of(TableId table) {
   Table& found = tables_[table];
@@ -92,6 +93,12 @@ Result<MutationBuilder::Row> MutationBuilder::row_of(Table& table, std::string_v
   return row;
 }
 
+const schema::NodeType* MutationBuilder::embedding_type(TableId table) const {
+  const schema::NodeType* const type =
+      vectors_ == nullptr ? nullptr : image_.schema().node_type(table);
+  return type == nullptr || type->embeds.empty() ? nullptr : type;
+}
+
 Status MutationBuilder::insert(const RowWrite& row) {
   RowWrite write = row;
   RowImage made;
@@ -107,6 +114,12 @@ Status MutationBuilder::insert(const RowWrite& row) {
     return other_ends(row, *other);
   }
   found.before.ordinal = row.ordinal;
+  if (const schema::NodeType* const node = embedding_type(row.type->id)) {
+    write = row;
+    BRAID_TRY(assign_embedded_vectors(*node, found.now ? &*found.now : nullptr, *vectors_,
+                                      write.assigned));
+    BRAID_TRY(make_row(write, made));
+  }
   if (found.now) {
     for (const auto& [index, value] : write.assigned) {
       found.now->values[index] = std::move(made.values[index]);
@@ -159,7 +172,12 @@ Status MutationBuilder::update(TableId table_id, std::string_view id,
     return row_error(ErrorCode::not_found, fmt::format("there is no {} \"{}\"", type.name, id),
                      type, kNoOrdinal, id);
   }
-  for (const auto& [index, value] : assigned) {
+  std::vector<std::pair<std::size_t, Value>> with_vectors;
+  if (const schema::NodeType* const node = embedding_type(table_id)) {
+    with_vectors = assigned;
+    BRAID_TRY(assign_embedded_vectors(*node, &*row.now, *vectors_, with_vectors));
+  }
+  for (const auto& [index, value] : with_vectors.empty() ? assigned : with_vectors) {
     BRAID_ASSERT(index < type.properties.size());
     BRAID_TRY(check_assigned(type, index, value));
     Value& now = row.now->values[index];

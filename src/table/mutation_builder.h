@@ -30,11 +30,15 @@
 
 namespace braid::table {
 
+class VectorSource;
+
 class MutationBuilder {
  public:
   struct Options {
     /// content_hash_salt() of the graph.
     std::uint64_t hash_salt = 0;
+    /// Computes the `@embed` vectors of inserts and updates. Null: none is computed.
+    VectorSource* vectors = nullptr;
   };
   /// The image outlives the builder.
   MutationBuilder(const Image& image, const Options& options);
@@ -72,6 +76,9 @@ class MutationBuilder {
   void read_key(TableId table, std::string_view id);
   /// The caller looked for all edges of the table that leave the node (kOut) or reach it (kIn).
   void read_edges(TableId table, std::string_view node, state::Direction direction);
+
+  /// The table's type if this builder computes `@embed` vectors for it, otherwise null.
+  const schema::NodeType* embedding_type(TableId table) const;
 
   /// Checks every constraint on the final image (T7). No changes if every row ends as it was.
   Result<BuiltChanges> finish() &&;
@@ -134,6 +141,7 @@ class MutationBuilder {
                 PendingRows::Table& out);
 
   const Image& image_;
+  VectorSource* vectors_;
   std::map<TableId, Table> tables_;
   std::set<TableId> tables_read_;
   Footprint footprint_;

@@ -42,14 +42,16 @@ class WantedRows {
 
   Status write_difference(const table::Image& image, table::MutationBuilder& builder) {
     std::vector<std::string> unwanted;
+    const schema::NodeType* const embedding = builder.embedding_type(type_.id);
     BRAID_TRY(image.scan(type_.id, [&](const table::StoredRow& stored) -> Status {
       if (const auto same_id = by_id_.find(stored.row.id); same_id != by_id_.end()) {
         Status updated = update(stored.row, same_id->second, builder);
         by_id_.erase(same_id);
         return updated;
       }
-      if (by_content_.empty() || !by_content_.extract(content_of(stored.row)))
-        unwanted.push_back(stored.row.id);
+      const Rows::node_type same = take_same_content(stored.row, embedding);
+      if (same && embedding != nullptr) return update(stored.row, same.mapped(), builder);
+      if (!same) unwanted.push_back(stored.row.id);
       return Unit{};
     }));
     BRAID_TRY(builder.remove_all(type_.id, unwanted));
@@ -74,6 +76,18 @@ class WantedRows {
     return std::move(writer).take();
   }
 
+  /// A wanted row that omits its computed vectors also matches a stored row that has them.
+  Rows::node_type take_same_content(const table::RowImage& stored,
+                                    const schema::NodeType* embedding) {
+    if (by_content_.empty()) return {};
+    Rows::node_type same = by_content_.extract(content_of(stored));
+    if (same || embedding == nullptr) return same;
+    table::RowImage without_vectors = stored;
+    for (const schema::Embed& embed : embedding->embeds)
+      without_vectors.values[embed.property] = Value();
+    return by_content_.extract(content_of(without_vectors));
+  }
+
   table::RowWrite write_of(const Row& wanted) const {
     const table::RowImage& row = wanted.row;
     table::RowWrite write{&type_, is_edge_, row.id, {}, row.src, row.dst, {}, wanted.ordinal};
@@ -84,7 +98,7 @@ class WantedRows {
 
   Status update(const table::RowImage& stored, const Row& wanted,
                 table::MutationBuilder& builder) const {
-    if (stored == wanted.row) return Unit{};
+    if (stored == wanted.row && builder.embedding_type(type_.id) == nullptr) return Unit{};
     const table::RowWrite write = write_of(wanted);
     if (write.src != stored.src || write.dst != stored.dst) return table::other_ends(write, stored);
     // An insert of a keyed row is an upsert, and lets a later error name the row's position.

@@ -6,6 +6,7 @@
 #include "commit/conditions.h"
 #include "history/branches.h"
 #include "table/effects.h"
+#include "write/embedded_write.h"
 #include "write/staged_write.h"
 #include "write/writer.h"
 
@@ -149,7 +150,9 @@ Result<commit::Outcome> commit_planned(const Gateway& gateway, const WriteReques
   BRAID_ASSIGN(const manifest::Branch* branch, history::find_branch(*root, options.branch));
   BRAID_TRY(commit::check_conditions(batch, options.if_commit, *branch));
   const auto catalog = root->catalogs->at(branch->catalog)->catalog;
-  BRAID_ASSIGN(const WriteRequest::Plan plan, request.plan(catalog));
+  BRAID_ASSIGN(WriteRequest::Plan plan, request.plan(catalog));
+  if (request.vectors != nullptr)
+    plan.build = rejecting_placeholders(std::move(plan.build), request.vectors);
   BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
   const auto commit = [&](commit::PreparedChange& change, const table::Image& image) {
     change.build = plan.build;
@@ -157,9 +160,16 @@ Result<commit::Outcome> commit_planned(const Gateway& gateway, const WriteReques
     return commit_built(gateway, change, image, plan.when_touched,
                         env::Crew(writer.env().workers, 0));
   };
-  // A copy of the function would be allocated.
-  return commit_attempts(gateway, batch, options, std::move(root),
-                         {plan.when_touched, std::cref(commit), catalog.get()});
+  const auto commit_on = [&](std::shared_ptr<const manifest::Root> on) {
+    // A copy of the function would be allocated.
+    return commit_attempts(gateway, batch, options, std::move(on),
+                           {plan.when_touched, std::cref(commit), catalog.get()});
+  };
+  auto outcome = request.vectors == nullptr ? commit_on(std::move(root))
+                                            : commit_with_vectors(gateway, batch, *request.vectors,
+                                                                  std::move(root), commit_on);
+  if (!outcome) return with_embedding_remedy(outcome.error(), catalog->schema(), writer);
+  return outcome;
 }
 
 }  // namespace

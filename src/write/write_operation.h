@@ -15,6 +15,10 @@
 #include "manifest/root.h"
 #include "write/gateway.h"
 
+namespace braid::embedding {
+class VectorTable;
+}  // namespace braid::embedding
+
 namespace braid::write {
 
 /// How often a change whose rows others keep changing is prepared before it says so.
@@ -68,6 +72,8 @@ struct WriteRequest {
   std::function<Result<Plan>(const std::shared_ptr<const schema::Catalog>& catalog)> plan;
   /// Domain operations that commit with the rows.
   std::span<const DomainRequest> operations = {};
+  /// Where the plan's build looks up `@embed` vectors. Null if no endpoint is configured.
+  std::shared_ptr<embedding::VectorTable> vectors = {};
 };
 
 /// Commits what the request's plan builds. Errors: those of Graph::mutate().

@@ -20,6 +20,10 @@
 #include "write/gateway.h"
 #include "write/intent_recovery.h"
 
+namespace braid::embedding {
+class Client;
+}  // namespace braid::embedding
+
 namespace braid::write {
 
 /// Overrides the sizes that a load derives from LoadOptions::memory_bytes; 0 keeps the derived
@@ -38,6 +42,8 @@ struct WriterOptions {
   LoadSizes load;
   /// A bulk write with at least this many bytes of files is confirmed before it is published.
   std::uint64_t confirm_bytes_min = 0;
+  /// Null if no embedding endpoint is configured.
+  std::shared_ptr<embedding::Client> embedder = {};
 };
 
 class Writer {

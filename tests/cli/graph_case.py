@@ -57,7 +57,8 @@ class GraphCase(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
         self.environment = {name: value for name, value in os.environ.items()
-                            if name != "BRAID_GRAPH"} | {"HOME": folder.name, "NO_COLOR": "1"}
+                            if name != "BRAID_GRAPH" and not name.startswith("BRAID_EMBED_")}
+        self.environment |= {"HOME": folder.name, "NO_COLOR": "1"}
         self.graph_count = 0
 
     def create(self, schema=SCHEMA, rows=ROWS, branches=()):

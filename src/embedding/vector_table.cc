@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "embedding/vector_table.h"
+
+#include <vector>
+
+namespace braid::embedding {
+namespace {
+
+std::uint64_t entry_bytes(std::string_view text, std::size_t dimensions) {
+  constexpr std::uint64_t kOverheadBytes = 128;
+  return kOverheadBytes + text.size() + dimensions * sizeof(float);
+}
+
+}  // namespace
+
+void VectorTable::begin_pass() {
+  misses_.clear();
+  pass_bytes_ = 0;
+  has_search_miss_ = false;
+}
+
+Result<Value::Vector> VectorTable::look_up(std::string_view text, const Model& model,
+                                           bool is_search) {
+  pass_bytes_ += 2 * entry_bytes(text, model.second);  // in this table and in the row
+  if (pass_bytes_ > memory_bytes_max_) {
+    return Error(ErrorCode::resource_limit, "the computed vectors exceed the memory limit")
+        .with("resource", "memory")
+        .with("limit", memory_bytes_max_)
+        .with("remedy", "change fewer rows at a time, or raise the memory limit");
+  }
+  const auto& known = vectors_[model];
+  if (const auto found = known.find(text); found != known.end()) return found->second;
+  if (is_search || !has_search_miss_) misses_[model].emplace(text);
+  has_search_miss_ = has_search_miss_ || is_search;
+  return Value::Vector(model.second, 1.0F);  // not zero, which has no cosine
+}
+
+Result<Value::Vector> VectorTable::vector_of(std::string_view text, std::string_view model,
+                                             std::size_t dimensions) {
+  return look_up(text, Model(model, dimensions), false);
+}
+
+Result<Value::Vector> VectorTable::search_vector_of(std::string_view text, std::string_view model,
+                                                    std::size_t dimensions) {
+  if (text.empty())
+    return Error(ErrorCode::bad_request, "the text of a vector search must not be empty");
+  return look_up(text, Model(model, dimensions), true);
+}
+
+Status VectorTable::fetch() {
+  for (const auto& [model, missing] : misses_) {
+    const std::vector<std::string_view> texts(missing.begin(), missing.end());
+    BRAID_ASSIGN(Vectors fetched, client_.embed(texts, model.first, model.second, poll_));
+    auto& known = vectors_[model];
+    for (std::size_t i = 0; i < texts.size(); ++i) {
+      known.emplace(texts[i], std::move(fetched[i]));
+      stored_bytes_ += entry_bytes(texts[i], model.second);
+    }
+  }
+  begin_pass();
+  return Unit{};
+}
+
+void VectorTable::trim(std::uint64_t bytes_max) {
+  if (stored_bytes_ <= bytes_max) return;
+  vectors_.clear();
+  stored_bytes_ = 0;
+}
+
+}  // namespace braid::embedding

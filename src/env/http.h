@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// An HTTP and HTTPS client. libcurl is loaded by the first request, because linking it and its
+// dependencies would add several milliseconds to the start of every process.
+// Threads: any.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/result.h"
+#include "env/mutex.h"
+
+namespace braid::env {
+
+using HttpHeaders = std::map<std::string, std::string, std::less<>>;
+
+struct HttpRequest {
+  std::string method = "GET";
+  std::string url = {};
+  HttpHeaders headers = {};
+  std::string_view body = {};
+  /// For the whole exchange.
+  std::uint32_t timeout_ms = 60'000;
+  std::size_t response_bytes_max = std::size_t{64} << 20;
+  /// Called many times a second. An error aborts the request and is returned.
+  std::function<Status()> poll = {};
+};
+
+struct HttpResponse {
+  int status = 0;
+  /// The names are in lower case.
+  HttpHeaders headers;
+  std::string body;
+  /// From Retry-After, which is a number or a date; 0 if it is absent.
+  std::int64_t retry_after_seconds = 0;
+};
+
+/// Keeps connections open between requests, verifies certificates and follows no redirect.
+class HttpClient {
+ public:
+  /// Any HTTP status is a result. Errors contain neither the URL nor a header: `unavailable` for a
+  /// network failure, `deadline_exceeded`, `resource_limit`, `bad_request` for a malformed request
+  /// or an untrusted certificate, and `unsupported` if libcurl is not installed.
+  Result<HttpResponse> send(const HttpRequest& request) BRAID_EXCLUDES(mutex_);
+
+ private:
+  /// A libcurl multi handle, which owns its connections. One request uses it at a time.
+  using Session = std::shared_ptr<void>;
+  Session take_idle_session() BRAID_EXCLUDES(mutex_);
+
+  Mutex mutex_;
+  std::vector<Session> idle_ BRAID_GUARDED_BY(mutex_);
+};
+
+}  // namespace braid::env
