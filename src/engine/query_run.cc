@@ -3,6 +3,7 @@
 
 #include "engine/branch_statement.h"
 #include "engine/graph_core.h"
+#include "engine/request_vectors.h"
 
 namespace braid::engine {
 
@@ -50,6 +51,7 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   BRAID_ASSIGN(request.parameters, compiled.bind(parameters));
   if (compiled.is_volatile()) request.random_seed = core.env().random.u64();
   request.is_search_exact = options.exact_search;
+  embed_search_text(core, request);
   request.wants_profile = mode == Mode::profile;
   run->result_.columns = compiled.columns();
   run->execution_.emplace(*run->plan_, std::move(source), std::move(request));

@@ -16,4 +16,10 @@ class GraphCore;
 std::shared_ptr<embedding::VectorTable> make_vector_table(GraphCore& core,
                                                           const datum::Budget::Limits& limits);
 
+/// Lets a read query embed the text of a vector search, if an endpoint is configured.
+void embed_search_text(GraphCore& core, runtime::Request& request);
+/// The same for a statement that writes, which only consults `vectors`. That may be null.
+void embed_search_text(const std::shared_ptr<embedding::VectorTable>& vectors,
+                       runtime::Request& request);
+
 }  // namespace braid::engine

@@ -67,6 +67,7 @@ Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
   BRAID_ASSIGN(request.parameters, compiled->bind(parameters));
   if (compiled->is_volatile()) request.random_seed = env.random.u64();
   request.first_id = env::make_ulid(env.clock, env.random);
+  embed_search_text(vectors, request);
   request.wants_profile = compiled->statement().mode == algebra::Statement::Mode::profile;
   BRAID_ASSIGN(const write::Writer* const writer, core.writer());
   BRAID_ASSIGN(const auto root, core.root());

@@ -6,6 +6,7 @@
 #include "table/row_screen.h"
 #include "write/callers_function.h"
 #include "write/load_endpoints.h"
+#include "write/load_vectors.h"
 
 namespace braid::write {
 namespace {
@@ -35,7 +36,7 @@ Status BadRows::add(BadRow row) {
 }
 
 Status BadRows::screen(LoadRows& rows, const table::Image& image, table::WriteMode mode,
-                       std::uint64_t seed) {
+                       std::uint64_t seed, LoadVectors* vectors) {
   std::vector<bool> is_rejected;
   table::ScreenOptions options{.mode = mode,
                                .named_rows = rows.named(false) + rows.named(true),
@@ -51,7 +52,8 @@ Status BadRows::screen(LoadRows& rows, const table::Image& image, table::WriteMo
   };
   table::RowScreen checks(image, std::move(options));
   BRAID_TRY(checks.begin());
-  const auto check = [&](table::RowWrite& row, table::UnknownEndpoints unknown) {
+  const auto check = [&](table::RowWrite& row, table::UnknownEndpoints unknown) -> Status {
+    if (vectors != nullptr) BRAID_TRY(vectors->add_placeholders(row));
     return checks.add(row, unknown);
   };
   for (const bool of_edges : {false, true}) {

@@ -17,6 +17,8 @@
 
 namespace braid::write {
 
+class LoadVectors;
+
 class BadRows {
  public:
   explicit BadRows(const LoadOptions& options) : options_(options) {}
@@ -27,9 +29,10 @@ class BadRows {
   /// Returns an error if the search must stop, because the report is full or the callback failed.
   Status add(BadRow row);
   /// Adds the rows that violate a constraint, and removes them if the load skips bad rows. `seed`
-  /// is random. Errors: those of add(), of the image and of the spill files.
+  /// is random. `vectors` is null unless the load computes some. Errors: those of add(), of the
+  /// image and of the spill files.
   Status screen(LoadRows& rows, const table::Image& image, table::WriteMode mode,
-                std::uint64_t seed);
+                std::uint64_t seed, LoadVectors* vectors);
 
   /// The error of the first row that was added and not skipped, or null.
   const Error* failure() const { return report_.empty() ? nullptr : &report_.front().error; }

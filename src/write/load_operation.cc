@@ -12,10 +12,12 @@
 #include "commit/conditions.h"
 #include "history/branches.h"
 #include "write/branch_operation.h"
+#include "write/embedded_write.h"
 #include "write/load_endpoints.h"
 #include "write/load_input.h"
 #include "write/load_pieces.h"
 #include "write/load_request.h"
+#include "write/load_vectors.h"
 #include "write/staged_write.h"
 #include "write/write_operation.h"
 #include "write/writer.h"
@@ -116,11 +118,31 @@ class LoadAttempts {
 
   Status screen(const table::Image& image, BadRows& bad_rows) {
     BRAID_TRY(check_size(image.schema()));
-    return bad_rows.screen(rows_, image, build_.mode, writer_.env().random.u64());
+    if (needs_vectors()) vectors_.emplace(writer_, options_, image);
+    return bad_rows.screen(rows_, image, build_.mode, writer_.env().random.u64(),
+                           vectors_ ? &*vectors_ : nullptr);
+  }
+
+  bool needs_vectors() const { return LoadVectors::are_needed(writer_, rows_, catalog_->schema()); }
+
+  /// Checks the rows first, so that an invalid load sends no text to the endpoint.
+  Status add_vectors(const table::Image& image, BadRows& bad_rows) {
+    Status screened = options_.skip_bad_rows ? Status(Unit{}) : screen(image, bad_rows);
+    if (const Error* const failure = bad_rows.failure()) {
+      bad_rows.report();
+      return with_embedding_remedy(*failure, image.schema(), writer_);
+    }
+    if (!screened || !vectors_) return screened;
+    if (!can_be_pieces(rows_, build_.mode, image.schema()))
+      BRAID_TRY(check_size(image.schema(), vectors_->added_bytes()));
+    Status filled = vectors_->fill(rows_);
+    vectors_.reset();
+    return filled;
   }
 
   /// Reports the bad rows of a load that has failed with `error`, and returns the error.
   Error fail(Error error, const table::Image& image, BadRows& bad_rows) {
+    error = with_embedding_remedy(error, image.schema(), writer_);
     if (!options_.bad_row || options_.skip_bad_rows) return error;
     static_cast<void>(screen(image, bad_rows).ok());  // an error only ends the search
     bad_rows.report();
@@ -137,9 +159,10 @@ class LoadAttempts {
     return share_of(options_, kIdsShare) / table::RowSet::kBytesPerRow;
   }
 
-  Status check_size(const schema::Schema& schema) const {
+  Status check_size(const schema::Schema& schema, std::uint64_t added_bytes = 0) const {
     if (!is_one_piece(schema)) return check_id_count(rows_, ids_max());
-    const bool fits = rows_.is_in_memory() || rows_.bytes() <= options_.memory_bytes;
+    const bool fits = (rows_.is_in_memory() && added_bytes == 0) ||
+                      rows_.bytes() + added_bytes <= options_.memory_bytes;
     if (!fits || rows_.size() > kWholeRowsMax) {
       return Error(ErrorCode::resource_limit,
                    "a load that overwrites, or with unique constraints or limits of cardinality, "
@@ -235,6 +258,7 @@ class LoadAttempts {
   const table::BuildOptions build_;
   /// Once they are wanted in one piece; whoever builds again may outlive this.
   std::shared_ptr<const table::PackedRows> all_;
+  std::optional<LoadVectors> vectors_;
 };
 
 /// The branch went meanwhile, and the load says where it is to begin.
@@ -353,6 +377,7 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
     BRAID_TRY(load.screen(image(), bad_rows));
     BRAID_TRY(progress.parsed_rows(0));  // lets the caller sync the skipped rows before the commit
   }
+  if (load.needs_vectors()) BRAID_TRY(load.add_vectors(image(), bad_rows));
   const auto outcome = options.dry_run ? load.dry_run(image(), branch)
                                        : commit_rows(load, forking, batch, options, root);
   if (outcome) return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);

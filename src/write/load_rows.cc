@@ -299,13 +299,43 @@ Status LoadRows::for_each(bool of_edges, const RowVisitor& visit) const {
   return Unit{};
 }
 
-Status LoadRows::remove(const std::vector<bool>& is_removed) {
-  std::vector<Block> old_blocks = std::exchange(blocks_, {});
+std::vector<LoadRows::Block> LoadRows::take_blocks() {
   types_.clear();
   size_ = named_[0] = named_[1] = 0;
   bytes_ = bytes_in_memory_ = 0;
+  return std::exchange(blocks_, {});
+}
+
+Status LoadRows::rewrite(std::size_t group_rows, const GroupEditor& edit) {
+  std::vector<table::RowWrite> group;
+  for (Block& old : take_blocks()) {
+    const Block block = std::move(old);  // G9: frees each block after it is copied
+    BRAID_ASSIGN(const auto rows, packed(block));
+    BRAID_ASSIGN(const auto offsets, places(block));
+    file_ = block.file;
+    for (std::size_t begin = 0; begin < block.rows; begin += group.size()) {
+      group.resize(std::min(group_rows, block.rows - begin));
+      for (std::size_t i = 0; i < group.size(); ++i) rows->read(begin + i, group[i]);
+      BRAID_TRY(edit(group));
+      std::vector<load::RowBlock> blocks(1);
+      load::RowBlock& edited = blocks.front();
+      edited.first = block.first;
+      for (std::size_t i = 0; i < group.size(); ++i) {
+        const table::RowWrite& row = group[i];
+        edited.rows.add(*row.type, row.is_edge, row.id, row.src, row.dst, row.assigned,
+                        rows->unknown_endpoints(begin + i));
+        edited.places.push_back(offsets[begin + i]);
+      }
+      edited.rows.shrink();
+      BRAID_TRY(add(std::move(blocks), env::Crew()));
+    }
+  }
+  return Unit{};
+}
+
+Status LoadRows::remove(const std::vector<bool>& is_removed) {
   table::RowWrite row;
-  for (Block& old : old_blocks) {
+  for (Block& old : take_blocks()) {
     const Block block = std::move(old);  // G9: frees each block after it is copied
     BRAID_ASSIGN(const auto rows, packed(block));
     BRAID_ASSIGN(const auto offsets, places(block));

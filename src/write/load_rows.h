@@ -15,6 +15,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -94,6 +95,10 @@ class LoadRows {
   /// Removes the rows whose ordinals are marked. The others get new ordinals, after which bad_row()
   /// must not be called.
   Status remove(const std::vector<bool>& is_removed);
+  using GroupEditor = std::function<Status(std::span<table::RowWrite>)>;
+  /// Lets `edit` change the values of all rows, in groups of at most `group_rows`. The rows keep
+  /// their ordinals. After an error this object must not be used.
+  Status rewrite(std::size_t group_rows, const GroupEditor& edit);
 
  private:
   struct Block {
@@ -120,6 +125,8 @@ class LoadRows {
     }
   };
 
+  /// Empties this object, so that its rows can be added again.
+  std::vector<Block> take_blocks();
   const Block& block_of(std::size_t row) const;
   Result<std::vector<load::RowBlock::Offset>> places(const Block& block) const;
   Status spill(Block& block);

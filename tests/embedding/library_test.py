@@ -7,7 +7,7 @@ import subprocess
 import threading
 import unittest
 
-from endpoint_case import EndpointCase, doc, vector_of
+from endpoint_case import EndpointCase, doc, jsonl, vector_of
 
 DRIVER = pathlib.Path(os.environ["BRAID_BINARY"]).with_name("embedding_driver")
 CREATE = "CREATE (:Doc {name: 'b', text: 'y'})"
@@ -67,6 +67,12 @@ class Library(EndpointCase):
         self.call("apply z")
         self.finish(pause)
         self.assert_embedded(a="z!")
+
+    def test_another_writer_commits_while_a_load_fetches(self):
+        pause = self.begin("load " + jsonl(doc("b", "y")).strip())
+        self.call("apply z")
+        self.finish(pause)
+        self.assert_embedded(a="z", b="y")
 
     def test_backfill_does_not_store_the_vector_of_an_older_text(self):
         pause = self.begin("backfill ada")

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Adds `@embed` vectors to the parsed rows of a load. From then on they are ordinary values, which
+// are spilled, built and retried like those of the input.
+// Layer: write.
+// Threads: the caller of the load.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+
+#include "embedding/vector_table.h"
+#include "table/image.h"
+#include "write/load_rows.h"
+#include "write/writer.h"
+
+namespace braid::write {
+
+class LoadVectors {
+ public:
+  /// Whether an endpoint is configured and some row has a type with `@embed`.
+  static bool are_needed(const Writer& writer, const LoadRows& rows, const schema::Schema& schema);
+
+  /// Requires: are_needed(). A row whose text is the same in `image` reuses its vector.
+  LoadVectors(const Writer& writer, const LoadOptions& options, table::Image image);
+
+  /// Lets the row be validated before its text is sent.
+  Status add_placeholders(table::RowWrite& row);
+  /// The size of all vectors that add_placeholders() has added.
+  std::uint64_t added_bytes() const { return added_bytes_; }
+  /// Fetches and adds the vectors of all rows. A dry run adds placeholders instead.
+  Status fill(LoadRows& rows);
+
+ private:
+  Status assign(table::RowWrite& row);
+  Status fill_group(std::span<table::RowWrite> group);
+
+  const LoadOptions& options_;
+  table::Image image_;
+  embedding::VectorTable vectors_;
+  std::uint64_t added_bytes_ = 0;
+};
+
+}  // namespace braid::write
