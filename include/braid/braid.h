@@ -10,6 +10,7 @@
 #include "braid/infer.h"
 #include "braid/input.h"
 #include "braid/kv.h"
+#include "braid/outbox.h"
 #include "braid/projections.h"
 #include "braid/result.h"
 #include "braid/schemaless.h"

@@ -9,7 +9,7 @@
 //       directory itself, should somebody remove LOCK.
 //   D3  No writer opens a graph whose log, objects, names or state lie behind a link in it.
 //   D4  FORMAT names format 2, durably, before the log holds a record that names a domain, and
-//       format 3 before it holds a schema that needs it.
+//       a later format before it holds a schema, domain or fragment that needs it.
 // Threads: values; LOCK belongs to its holder.
 #pragma once
 
@@ -28,7 +28,8 @@ namespace braid::backend {
 inline constexpr std::uint32_t kFirstFormat = 1;
 /// The newest format that this version reads and writes. 2 adds the record type `transaction`.
 /// 3 adds Json, schemaless graphs and edge types with several pairs of endpoints.
-inline constexpr std::uint32_t kFormat = 3;
+/// 4 adds outbox consumers and fragments that store nullable vectors as variable-size lists.
+inline constexpr std::uint32_t kFormat = 4;
 
 struct FormatStamp {
   std::uint32_t format = kFirstFormat;

@@ -23,6 +23,7 @@
   X(merge)                      \
   X(tag)                        \
   X(kv)                         \
+  X(outbox)                     \
   X(recovery)                   \
   X(schema)                     \
   X(shell)                      \

@@ -13,7 +13,6 @@
 #include "columnar/fields.h"
 
 namespace braid::cli {
-namespace {
 
 Value::Object readable_fields(Value::Object fields) {
   for (Value& value : fields.values) {
@@ -22,7 +21,6 @@ Value::Object readable_fields(Value::Object fields) {
   return fields;
 }
 
-/// The receipt, then the result. Without a mutation, the members about graph rows are left out.
 Value::Object transaction_receipt(const Receipt& receipt, bool is_with_mutation) {
   const Value::Object all = receipt_object(receipt);
   Value::Object out;
@@ -40,8 +38,6 @@ Value::Object transaction_receipt(const Receipt& receipt, bool is_with_mutation)
   }
   return out;
 }
-
-}  // namespace
 
 bool has_mutation(const Arguments& arguments) {
   return arguments.has(kQueryText) || arguments.has(kQueryFile);

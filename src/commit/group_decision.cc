@@ -97,6 +97,10 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(PreparedChan
   return std::optional(std::move(verdict));
 }
 
+void GroupDecision::require_format(std::uint32_t format) {
+  format_needed_ = std::max(format_needed_, format);
+}
+
 PendingState GroupDecision::domain_state() const {
   return domain_state_.value_or(PendingState(root_->overlay, root_->state));
 }
@@ -176,7 +180,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(BranchReques
   if (!fits(draft)) return std::optional<Verdict>();
   const std::size_t writes_before = writes_.size();
   BRAID_TRY(advance_branches(heads_, request, position, writes_));
-  needs_format_2_ = needs_format_2_ || manifest::is_hidden(branch.name);
+  if (manifest::is_hidden(branch.name)) require_format(2);
   recent_.add(position, std::span(writes_).subspan(writes_before), {});  // the key: C8
   return std::optional(add_bare(std::move(draft), &request.batch));
 }
@@ -193,7 +197,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Intent
   BRAID_TRY(advance_intent(heads_, request.step, batch_id, last().next(), writes_));
   // The intent of a large transaction stores its batch, which lists the domain operations last.
   if (request.batch != nullptr && !check_domain(request.batch->operations.back().domain)) {
-    needs_format_2_ = true;
+    require_format(2);
   }
   return std::optional(add_bare(request.draft, nullptr));  // reserving a key is no answer to it
 }
@@ -319,9 +323,12 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   is_last_noted_ = false;
   member.batch = &member.change->batch;
   const schema::Catalog* const catalog = member.change->catalog.get();
-  if (catalog != nullptr && catalog->schema().needs_format_3()) needs_format_3_ = true;
+  if (catalog != nullptr && catalog->schema().needs_format_3()) require_format(3);
+  for (const DomainRequest& request : member.change->operations) {
+    require_format((*parts_.domains.requested(request.domain))->format());
+  }
   if (!member.transaction_writes.empty()) {
-    needs_format_2_ = true;
+    require_format(2);
     domain_state_ = domain_state();
     domain_state_->add(member.transaction_writes);
   }

@@ -53,10 +53,7 @@ class GroupDecision {
 
   bool empty() const { return drafts_.empty(); }
   /// The lowest format that allows all records of the group.
-  std::uint32_t format_needed() const {
-    if (needs_format_3_) return 3;
-    return needs_format_2_ ? 2 : 1;
-  }
+  std::uint32_t format_needed() const { return format_needed_; }
   /// Whether a verdict may rest on something that is not durable yet.
   bool rests_on_undurable() const { return !empty() || previous_ != nullptr; }
   Position first() const { return root_->position.next(); }
@@ -133,6 +130,7 @@ class GroupDecision {
   Result<BoundDomains> bind_domains(const PreparedChange& change) const;
   /// The state with the domain writes of the group.
   PendingState domain_state() const;
+  void require_format(std::uint32_t format);
   /// `domains`: nullptr unless the change is a transaction.
   std::optional<Verdict> bind_commit(PreparedChange& change, std::uint32_t attempts,
                                      BoundDomains* domains);
@@ -164,8 +162,7 @@ class GroupDecision {
   std::vector<state::StateWrite> writes_;
   /// Set once the group has a transaction.
   std::optional<PendingState> domain_state_;
-  bool needs_format_2_ = false;
-  bool needs_format_3_ = false;
+  std::uint32_t format_needed_ = 1;
   std::vector<BranchIncarnation> moved_;  // branches
   std::shared_ptr<manifest::Root> next_root_;
   std::shared_ptr<const manifest::Root> pending_root_;

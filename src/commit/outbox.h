@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Outbox events: what projections and other consumers will be told about a commit, stored with it
 // in one record (docs/formats/records.md). One dense sequence a graph, in commit order; an event
-// names its branch's previous event. Claims and acknowledgements are not there yet. Threads:
-// values.
+// names its branch's previous event. Consumers are in src/domain/outbox.
+// Threads: values.
 #pragma once
 
 #include <cstdint>

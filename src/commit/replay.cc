@@ -12,6 +12,7 @@
 #include "commit/branch_change.h"
 #include "commit/checkpoint.h"
 #include "commit/conditions.h"
+#include "commit/event_index.h"
 #include "commit/intent_change.h"
 #include "state/keys.h"
 #include "state/registry.h"
@@ -175,6 +176,7 @@ void append_commit_effects(const EffectSource& commit, Position position,
   writes.push_back({idempotency_state_key(commit.batch_id), state::position_value(position)});
   if (commit.meta == nullptr) return;
   writes.push_back({state::commit_key(commit.meta->id), state::position_value(position)});
+  index_graph_events(*commit.meta, position, writes);
   for (std::uint32_t ordinal = 0; ordinal < commit.pins.size(); ++ordinal) {
     const table::Pin& pin = commit.pins[ordinal];
     writes.push_back({state::pin_key({pin.table, commit.meta->branch, position, ordinal}),

@@ -7,6 +7,7 @@
 #include "base/coding.h"
 #include "columnar/fields.h"
 #include "commit/conditions.h"
+#include "commit/event_index.h"
 #include "state/keys.h"
 
 namespace braid::commit {
@@ -146,6 +147,7 @@ Status append_domain_effects(const DomainSet& domains, const TransactionPart& pa
     const DomainHead head{section.has_effect() ? position : section.previous, section.sequence};
     writes.push_back({state::domain_head_key(section.domain), head_value(head)});
   }
+  index_domain_events(part, position, writes);
   return Unit{};
 }
 

@@ -30,6 +30,10 @@ Status check_argument(const Parameter& parameter, const Value& value) {
     if (value.is<std::uint64_t>()) return Unit{};
     return bad_argument(parameter, "must be an unsigned 64-bit integer");
   }
+  if (parameter.type == Parameter::Type::kFlag) {
+    if (value.is<bool>()) return Unit{};
+    return bad_argument(parameter, "must be true or false");
+  }
   if (parameter.type == Parameter::Type::kBytes) {
     const Blob* const blob = value.as<Blob>();
     if (blob == nullptr) return bad_argument(parameter, "must be a Blob");

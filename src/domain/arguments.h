@@ -18,6 +18,7 @@ struct Parameter {
     kText,   ///< std::string, valid UTF-8
     kBytes,  ///< Blob
     kCount,  ///< std::uint64_t
+    kFlag,   ///< bool
   };
   std::string_view name;
   Type type = Type::kText;

@@ -5,6 +5,7 @@
 
 #include "domain/kv/kv_domain.h"
 #include "domain/merge/merge_domain.h"
+#include "domain/outbox/outbox_domain.h"
 
 namespace braid::domain {
 
@@ -12,6 +13,7 @@ commit::DomainSet registered() {
   static const std::array handlers = {
       kv_handler(),
       merge_handler(),
+      outbox_handler(),
   };
   return commit::DomainSet(handlers);
 }

@@ -279,8 +279,9 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
   auto core = std::make_shared<GraphCore>(Token{}, env, *std::move(files), options, stamp.graph);
   const backend::GraphDirectory directory(core->env_, place);
   core->names_ = std::make_unique<history::Names>(core->env_.files, directory.names_path());
-  core->fragments_ =
-      std::make_unique<fragments::FragmentStore>(core->env_.files, directory.objects_path());
+  core->fragments_ = std::make_unique<fragments::FragmentStore>(
+      core->env_.files, directory.objects_path(),
+      [owner = core.get()](std::uint32_t format) { return owner->upgrade_format(format); });
   core->state_directory_ = directory.state_path();
   core->path_ = directory.path();
   BRAID_ASSIGN(auto state, options.open.read_only ? core->open_to_read(directory)
@@ -361,6 +362,8 @@ runtime::Counters GraphCore::queried() const {
 
 Status GraphCore::upgrade_format(std::uint32_t format) {
   if (durable_format_ >= format || path_.empty()) return Unit{};
+  const env::Lock lock(format_mutex_);
+  if (durable_format_ >= format) return Unit{};
   BRAID_TRY(backend::GraphDirectory(env_, path_).upgrade_format(format));
   durable_format_ = format;
   return Unit{};

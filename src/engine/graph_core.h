@@ -263,8 +263,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::uint64_t reopen_at_bytes_ BRAID_GUARDED_BY(follow_mutex_) = 0;
   env::Mutex closing_mutex_;  // held while closing
   std::optional<Status> close_status_ BRAID_GUARDED_BY(closing_mutex_);
-  /// Used only by the leader of a commit group.
-  std::uint32_t durable_format_ = 0;
+  env::Mutex format_mutex_;  // held while FORMAT is rewritten
+  std::atomic<std::uint32_t> durable_format_{0};
   std::atomic<bool> closed_{false};
 };
 

@@ -10,6 +10,7 @@
 namespace braid::engine {
 
 struct Handles {
+  static Graph graph(const std::shared_ptr<GraphCore>& core) { return Graph(core); }
   static const std::shared_ptr<GraphCore>& core(const Graph& graph) { return graph.core_; }
   static const std::shared_ptr<const SnapshotCore>& core(const Snapshot& snapshot) {
     return snapshot.core_;

@@ -53,8 +53,10 @@ Status FragmentFile::open(const table::FragmentOptions& options) {
   BRAID_TRY(store_.make_folders(store_.fragments_, path_));
   BRAID_ASSIGN(auto file, store_.files_.open(unfinished_, env::OpenMode::kCreateNew));
   parts_ = std::make_unique<Parts>(std::move(file));
+  table::FragmentOptions stored = options;
+  stored.with_compact_vectors = true;
   BRAID_ASSIGN(parts_->writer,
-               table::FragmentWriter::begin(parts_->sink, *type_, is_edge_, options));
+               table::FragmentWriter::begin(parts_->sink, *type_, is_edge_, stored));
   return Unit{};
 }
 
@@ -70,6 +72,9 @@ Result<table::Pin> FragmentFile::finish() {
   pin.object = object_;
   pin.size_bytes = parts_->sink.size_bytes();
   pin.digest = parts_->sink.digest();
+  if (store_.upgrade_format_ && table::has_nullable_vector(*type_)) {
+    BRAID_TRY(store_.upgrade_format_(table::kCompactVectorsFormat));
+  }
   BRAID_TRY(store_.files_.rename(unfinished_, path_));
   parts_.reset();
   BRAID_TRY(store_.files_.sync_directory(env::parent_of(path_)));        // G3

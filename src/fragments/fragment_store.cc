@@ -60,8 +60,10 @@ Status check_digest(std::string_view bytes, const base::Digest& expected, std::s
 
 }  // namespace
 
-FragmentStore::FragmentStore(env::FileSystem& files, std::string directory)
+FragmentStore::FragmentStore(env::FileSystem& files, std::string directory,
+                             UpgradeFormat upgrade_format)
     : files_(files),
+      upgrade_format_(std::move(upgrade_format)),
       directory_(std::move(directory)),
       fragments_(env::join(directory_, "fragments")),
       indexes_(env::join(directory_, "index")),

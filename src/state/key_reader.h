@@ -94,6 +94,7 @@ class KeyReader {
       case KeyFamily::branch:
       case KeyFamily::commit:
       case KeyFamily::idempotency:
+      case KeyFamily::event:
       case KeyFamily::fold:
       case KeyFamily::intent:
       case KeyFamily::pin:

@@ -474,6 +474,29 @@ std::string scope_head_key(std::string_view domain, std::string_view scope) {
   return key;
 }
 
+std::string event_prefix(const EventStream& stream) {
+  std::string key = begin_key(KeyFamily::event, 32);
+  put_id(key, stream.domain);
+  base::put_big_endian(key, stream.branch.value);
+  return key;
+}
+
+std::string event_key(const EventStream& stream, Sequence sequence) {
+  std::string key = event_prefix(stream);
+  base::put_big_endian(key, sequence.value);
+  return key;
+}
+
+Result<Sequence> decode_event_key(std::string_view key) {
+  KeyReader reader(key);
+  reader.family(KeyFamily::event);
+  reader.skip_id();
+  reader.u64();  // the branch
+  const Sequence sequence{reader.u64()};
+  BRAID_TRY(reader.finish("an event key"));
+  return sequence;
+}
+
 std::string version_suffix(Position at) {
   std::string suffix;
   base::put_big_endian(suffix, ~at.value);
@@ -533,6 +556,7 @@ Status check_key(std::string_view key) {
     case KeyFamily::domain_entry: return status_of(decode_domain_entry_key(key));
     case KeyFamily::domain_head: return status_of(decode_domain_head_key(key));
     case KeyFamily::scope_head: return check_scope_head_key(key);
+    case KeyFamily::event: return status_of(decode_event_key(key));
     case KeyFamily::fold: return status_of(decode_fold_key(key));
     case KeyFamily::intent: return status_of(decode_intent_key(key));
     case KeyFamily::pin: return status_of(decode_pin_key(key));

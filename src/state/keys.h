@@ -235,6 +235,18 @@ std::string domain_head_key(std::string_view domain);
 Result<std::string> decode_domain_head_key(std::string_view key);
 std::string scope_head_key(std::string_view domain, std::string_view scope);
 
+// ---- event: value is a position -----------------------------------------------------------------
+
+/// The outbox events of one domain, of one branch, or (if both are empty) of all branches.
+struct EventStream {
+  std::string domain = {};
+  BranchIncarnation branch = {};
+  friend bool operator==(const EventStream&, const EventStream&) = default;
+};
+std::string event_prefix(const EventStream& stream);
+std::string event_key(const EventStream& stream, Sequence sequence);
+Result<Sequence> decode_event_key(std::string_view key);
+
 // ---- all ----------------------------------------------------------------------------------------
 
 /// Size of the inverted position at the end of a versioned key.

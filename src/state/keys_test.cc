@@ -90,6 +90,12 @@ TEST(StateKeysGolden, IndexEntriesHoldValuesThenRowId) {
   EXPECT_EQ(index_key(*decode_index_key(key)), key);
 }
 
+TEST(StateKeysGolden, EventKeyNamesItsStreamThenItsSequence) {
+  EXPECT_EQ(base::hex(event_key({"", kBranch}, Sequence{5})),
+            "65" "0001" "1112131415161718" "0000000000000005");
+  EXPECT_EQ(base::hex(event_prefix({"kv"})), "65" "6b76" "0001" "0000000000000000");
+}
+
 TEST(StateKeysGolden, MetaEntriesHoldStampAndAppliedPosition) {
   EXPECT_EQ(kStampKey, "m/format");
   EXPECT_EQ(kAppliedKey, "m/applied");
@@ -185,9 +191,9 @@ TEST(StateKeys, MalformedValueIsRefusedAsCorrupt) {
   for (const std::string& value : {std::string(), std::string(7, 'x'), std::string(9, 'x')}) {
     EXPECT_EQ(decode_position_value(value).error().code(), ErrorCode::corrupt);
   }
-  EXPECT_EQ(decode_stamp_value(std::string("\7\0\0\0", 4) + std::string(15, 'x')).error().code(),
+  EXPECT_EQ(decode_stamp_value(std::string("\x08\0\0\0", 4) + std::string(15, 'x')).error().code(),
             ErrorCode::corrupt);
-  EXPECT_EQ(decode_stamp_value(std::string("\7\0\0\0", 4) + std::string(17, 'x')).error().code(),
+  EXPECT_EQ(decode_stamp_value(std::string("\x08\0\0\0", 4) + std::string(17, 'x')).error().code(),
             ErrorCode::corrupt);
   EXPECT_EQ(decode_stamp_value("\1").error().code(), ErrorCode::corrupt);
   EXPECT_EQ(decode_applied_value(std::string(39, 'x')).error().code(), ErrorCode::corrupt);

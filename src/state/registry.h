@@ -18,8 +18,8 @@ namespace braid::state {
 /// The format of state keys and values; part of the stamp that a state directory carries.
 /// 2: edges of delta rows of all types, by both ends. 3: folds. 4: idempotency keys of branches,
 /// and never without rows of files that were gone when it was made. 5: intents. 6: the sum of
-/// positions. 7: secondary index entries.
-inline constexpr std::uint32_t kStateFormat = 7;
+/// positions. 7: secondary index entries. 8: the index of outbox events.
+inline constexpr std::uint32_t kStateFormat = 8;
 
 // X(number, name, since format version, what it is).
 #define BRAID_RECORD_TYPES(X)                                                                  \
@@ -60,6 +60,7 @@ inline constexpr std::uint32_t kStateFormat = 7;
   X('b', branch, 1, "branch incarnation to its record")                        \
   X('c', commit, 1, "commit id to log position")                               \
   X('d', domain_entry, 6, "entries of domains, every version")                 \
+  X('e', event, 8, "a sparse index from outbox sequence to log position")      \
   X('f', fold, 3, "folds by table, branch and position")                       \
   X('g', domain_head, 6, "the last commit and outbox sequence of each domain") \
   X('h', scope_head, 6, "the version and fence of each scope of a domain")     \

@@ -57,6 +57,18 @@ std::optional<columnar::PropertyType> narrower_type(const arrow::DataType& colum
   return std::nullopt;
 }
 
+bool is_compact_vector(const arrow::DataType& column, const columnar::PropertyType& type) {
+  return type.shape == columnar::Shape::vector && column == compact_vector_type();
+}
+
+// A variable-size list does not guarantee the dimension, which readers rely on.
+bool has_dimension(const arrow::Array& vectors, std::size_t dimension) {
+  for (std::size_t row = 0; row < vectors.length(); ++row) {
+    if (!vectors.is_null(row) && vectors.list(row).size != dimension) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 Fragment::Fragment(Token, std::shared_ptr<const arrow::FileReader> file,
@@ -173,7 +185,8 @@ Status Fragment::resolve_columns() {
     }
     const auto index = type_->property_index(*property);
     if (!index) continue;  // dropped since
-    if (plain(field.type) != arrow::data_type_of(type_->properties[*index].type)) {
+    if (plain(field.type) != arrow::data_type_of(type_->properties[*index].type) &&
+        !is_compact_vector(field.type, type_->properties[*index].type)) {
       const auto narrower = narrower_type(field.type, type_->properties[*index].type);
       if (!narrower)
         return not_a_fragment("another type of property " + type_->properties[*index].name);
@@ -259,6 +272,13 @@ Status Fragment::check_column(std::size_t index, std::size_t column,
   if (file_->schema().fields[column].type.id() != arrow::TypeId::dictionary) {
     const Status good = check_sum(index, column, array);  // T14
     if (!good) return note_damage(good.error());
+  }
+  for (std::size_t i = 0; i < columns_.properties.size(); ++i) {
+    const schema::Property& property = type_->properties[i];
+    if (columns_.properties[i] == column && is_compact_vector(array.type(), property.type) &&
+        !has_dimension(array, property.type.vector_size)) {
+      return note_damage(not_a_fragment("vectors of the dimension of property " + property.name));
+    }
   }
   is_checked.store(true, std::memory_order_relaxed);
   return Unit{};

@@ -69,7 +69,13 @@ struct FragmentOptions {
   bool with_stamps = false;
   /// Whether rows may be removed.
   bool with_removed = false;
+  /// Stores nullable vectors as variable-size lists, in which a null has no elements.
+  bool with_compact_vectors = false;
 };
+
+/// The disk format that FragmentOptions::with_compact_vectors needs if has_nullable_vector().
+inline constexpr std::uint32_t kCompactVectorsFormat = 4;
+bool has_nullable_vector(const schema::RecordType& type);
 
 /// An edge of a fragment without its properties. The text stays as long as the fragment.
 struct FragmentEdge {

@@ -29,6 +29,9 @@ inline constexpr std::string_view kRemovingFragmentFormat = "2";
 inline constexpr std::string_view kFragmentRowsKey = "braid.rows";
 inline constexpr std::string_view kFragmentSumsKey = "braid.sums";
 
+/// The type of a vector column under FragmentOptions::with_compact_vectors.
+columnar::arrow::DataType compact_vector_type();
+
 columnar::arrow::Schema fragment_schema(const schema::RecordType& type, bool is_edge,
                                         const FragmentOptions& options);
 

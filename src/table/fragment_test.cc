@@ -430,6 +430,22 @@ TEST(BadFragment, WhosePositionsAreNotPlainNumbersIsCorrupt) {
   }
 }
 
+TEST(BadFragment, ACompactVectorOfAnotherDimensionIsCorrupt) {
+  schema::RecordType type = person_type();
+  columnar::PropertyType& vector = type.properties[kAgeAt].type;
+  vector.shape = columnar::Shape::vector;
+  vector.kind = columnar::ScalarKind::f32;
+  vector.nullable = true;
+  vector.vector_size = 2;
+  std::vector<FragmentRow> rows = persons({"a", "b"});
+  rows[0].row.values[kAgeAt] = Value();
+  rows[1].row.values[kAgeAt] = Value::Vector{1, 2};
+  const std::string bytes = write(rows, type, false, {.with_compact_vectors = true}).bytes;
+  EXPECT_EQ(scanned(*open(bytes, type)), rows);
+  vector.vector_size = 3;
+  EXPECT_EQ(code((*open(bytes, type))->check_values(0, kAgeAt)), "corrupt");
+}
+
 TEST(BadFragment, FooterMustSayWhatItIs) {
   const schema::RecordType& doc = *test_schema()->node_type("Doc");
   EXPECT_EQ(code(open(raw_file({"a"}, footer("1", "1")), doc)), "ok");

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <span>
 #include <utility>
 
 #include "base/assert.h"
@@ -26,7 +28,31 @@ void append_number(arrow::ArrayBuilder& builder, std::uint64_t number) {
   static_cast<arrow::FixedBuilder<std::uint64_t>&>(builder).append(number);
 }
 
+bool is_nullable_vector(const schema::Property& property) {
+  return property.type.shape == columnar::Shape::vector && property.type.nullable;
+}
+
+Status append_property(arrow::ArrayBuilder& builder, const columnar::PropertyType& type,
+                       const Value& value) {
+  const auto* const vector = value.as<Value::Vector>();
+  if (vector == nullptr || builder.type().id() != arrow::TypeId::list) {
+    return arrow::append_value(builder, type, value);
+  }
+  BRAID_ASSERT(vector->size() == type.vector_size);
+  auto& list = static_cast<arrow::ListBuilder&>(builder);
+  static_cast<arrow::FixedBuilder<float>&>(list.element()).append(std::span(*vector));
+  return list.close();
+}
+
 }  // namespace
+
+bool has_nullable_vector(const schema::RecordType& type) {
+  return std::ranges::any_of(type.properties, is_nullable_vector);
+}
+
+arrow::DataType compact_vector_type() {
+  return arrow::DataType::list({.name = "item", .type = arrow::TypeId::f32, .nullable = false});
+}
 
 arrow::Schema fragment_schema(const schema::RecordType& type, bool is_edge,
                               const FragmentOptions& options) {
@@ -38,6 +64,9 @@ arrow::Schema fragment_schema(const schema::RecordType& type, bool is_edge,
   }
   for (const schema::Property& property : type.properties) {
     schema.fields.push_back(arrow::field_of(property.name, property.id, property.type));
+    if (options.with_compact_vectors && is_nullable_vector(property)) {
+      schema.fields.back().type = compact_vector_type();
+    }
     // A row that goes has no values.
     if (options.with_removed) schema.fields.back().nullable = true;
   }
@@ -101,8 +130,7 @@ Status FragmentWriter::append_values(const FragmentRow& row) {
     BRAID_TRY(append_text(*builders_[column++], row.row.dst));
   }
   for (std::size_t i = 0; i < type_.properties.size(); ++i) {
-    BRAID_TRY(
-        arrow::append_value(*builders_[column++], type_.properties[i].type, row.row.values[i]));
+    BRAID_TRY(append_property(*builders_[column++], type_.properties[i].type, row.row.values[i]));
   }
   if (options_.with_previous) append_number(*builders_[column++], row.previous.value);
   if (options_.with_stamps) append_number(*builders_[column++], row.stamp->value);

@@ -205,28 +205,66 @@ Result<Receipt> commit_operations(const Writer& writer, std::span<const DomainRe
   return commit_operations(gateway, operations, options);
 }
 
-Result<Receipt> commit_operations(const Gateway& gateway, std::span<const DomainRequest> operations,
-                                  const WriteOptions& options) {
-  const Writer& writer = gateway.writer();
+namespace {
+
+/// Fills in the batch of a transaction without a mutation. Returns the receipt of a known key.
+Result<std::optional<Receipt>> begin_operations(const Gateway& gateway,
+                                                std::span<const DomainRequest> operations,
+                                                const WriteOptions& options,
+                                                commit::PreparedChange& change) {
   BRAID_TRY(check_without_branch(operations, options));
   manifest::Branch scope;
   scope.name = operations.front().domain;
-  commit::PreparedChange change;
   BRAID_ASSIGN(change.batch, gateway.make_batch(Method::commit, scope, options));
   BRAID_TRY(gateway.add_operations(change.batch, operations));
-  BRAID_ASSIGN(const auto root, writer.root());
+  BRAID_ASSIGN(const auto root, gateway.writer().root());
   change.key_unused_at = root->position;
   change.key_is_callers = !options.key.empty();
   if (change.key_is_callers) {
     BRAID_ASSIGN(const auto answered, gateway.find_answer(change.batch));
-    if (answered) return to_receipt(*answered, options.key);
+    if (answered) return std::optional(to_receipt(*answered, options.key));
   }
+  return std::optional<Receipt>();
+}
+
+Result<Receipt> finish_operations(const Gateway& gateway, std::span<const DomainRequest> operations,
+                                  const WriteOptions& options, commit::PreparedChange& change) {
+  const Writer& writer = gateway.writer();
   BRAID_TRY(writer.store().names.remember(change.batch.context.principal, options.actor));
   change.commit_id = CommitId{env::make_ulid(writer.env().clock, writer.env().random)};
   change.operations = operations;
   const std::string key = change.batch.idempotency_key;
   BRAID_ASSIGN(const commit::Outcome outcome, gateway->commit(std::move(change)));
   return to_receipt(outcome, key);
+}
+
+}  // namespace
+
+Result<Receipt> commit_operations(const Gateway& gateway, std::span<const DomainRequest> operations,
+                                  const WriteOptions& options) {
+  commit::PreparedChange change;
+  BRAID_ASSIGN(auto stored, begin_operations(gateway, operations, options, change));
+  if (stored) return *std::move(stored);
+  return finish_operations(gateway, operations, options, change);
+}
+
+Result<std::optional<Receipt>> commit_resolved(const Writer& writer, const DomainRequest& request,
+                                               const WriteOptions& options,
+                                               const ResolveOperation& resolve) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::commit, options, {&request, 1}));
+  commit::PreparedChange change;
+  BRAID_ASSIGN(auto stored, begin_operations(gateway, {&request, 1}, options, change));
+  if (stored) return stored;
+  const Result<std::optional<DomainRequest>> resolved = resolve();
+  if (resolved && *resolved) {
+    BRAID_ASSIGN(Receipt receipt, finish_operations(gateway, {&**resolved, 1}, options, change));
+    return std::optional(std::move(receipt));
+  }
+  // `resolve` may have seen the effect of a concurrent call with the same key.
+  BRAID_ASSIGN(const auto answered, gateway.stored_answer(change.batch));
+  if (answered) return std::optional(to_receipt(*answered, options.key));
+  if (!resolved) return resolved.error();
+  return std::optional<Receipt>();
 }
 
 }  // namespace braid::write

@@ -88,4 +88,14 @@ Result<Receipt> commit_operations(const Writer& writer, std::span<const DomainRe
 Result<Receipt> commit_operations(const Gateway& gateway, std::span<const DomainRequest> operations,
                                   const WriteOptions& options);
 
+/// Returns the operation to decide, with arguments that were read from the graph; or nullopt if
+/// there is nothing to do.
+using ResolveOperation = std::function<Result<std::optional<DomainRequest>>()>;
+/// Commits a domain operation that needs reads which are too slow for the sequencer's lock.
+/// `request` is authorised and identifies a retry. Unless the key is known, `resolve` then runs on
+/// the caller's thread. If it returns nullopt, so does this function, and the key stays unused.
+Result<std::optional<Receipt>> commit_resolved(const Writer& writer, const DomainRequest& request,
+                                               const WriteOptions& options,
+                                               const ResolveOperation& resolve);
+
 }  // namespace braid::write

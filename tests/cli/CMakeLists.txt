@@ -12,7 +12,8 @@ if(TARGET braid)
   add_test(NAME cli.terminal
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/terminal_test.py)
   add_test(NAME cli.kv COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/kv_test.py)
-  set_tests_properties(cli.terminal cli.kv PROPERTIES LABELS process
+  add_test(NAME cli.outbox COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/outbox_test.py)
+  set_tests_properties(cli.terminal cli.kv cli.outbox PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   foreach(name IN ITEMS shell_session
       mapping

@@ -7,6 +7,9 @@ if(TARGET braid)
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/merge_test.py)
   add_test(NAME compat.format3
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/format3_test.py)
-  set_tests_properties(compat.kv compat.merge compat.format3 PROPERTIES LABELS process
+  add_test(NAME compat.format4
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/format4_test.py)
+  set_tests_properties(compat.kv compat.merge compat.format3 compat.format4
+    PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
 endif()

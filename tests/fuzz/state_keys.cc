@@ -86,6 +86,7 @@ bool is_key_of(KeyFamily family, std::string_view key) {
     case KeyFamily::domain_entry: return is_domain_entry_key(key);
     case KeyFamily::domain_head:
       return encodes_again(key, decode_domain_head_key(key), domain_head_key);
+    case KeyFamily::event: return decode_event_key(key).ok();
     case KeyFamily::scope_head:  // has no decoder: these keys are only looked up
       return !key.empty() && key_family_of(key.front()) == family && check_key(key).ok();
   }

@@ -176,11 +176,11 @@ TEST_F(RocksStateTest, StateOfAnotherGraphIsRefusedWithBothIds) {
 
 // S10
 TEST(RocksStamp, OtherFormatIsToldApartFromDamage) {
-  const auto newer = decode_stamp_value(std::string("\x08\0\0\0and more than we know", 25));
+  const auto newer = decode_stamp_value(std::string("\x09\0\0\0and more than we know", 25));
   ASSERT_FALSE(newer);
   EXPECT_EQ(newer.error().code(), ErrorCode::format_mismatch);
-  EXPECT_EQ(*newer.error().detail("found"), "8");
-  EXPECT_EQ(*newer.error().detail("supported"), "7");
+  EXPECT_EQ(*newer.error().detail("found"), "9");
+  EXPECT_EQ(*newer.error().detail("supported"), "8");
 }
 
 TEST_F(RocksStateTest, SecondWriterIsLockedOut) {

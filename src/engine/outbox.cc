@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+// The functions of braid/outbox.h: they join the events in the log with the consumers in the
+// outbox domain.
+#include "braid/outbox.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/assert.h"
+#include "domain/outbox/outbox_domain.h"
+#include "engine/graph_core.h"
+#include "engine/guarded.h"
+#include "engine/handles.h"
+#include "engine/outbox_events.h"
+#include "history/branches.h"
+
+namespace braid::outbox {
+namespace {
+
+using domain::Consumer;
+using engine::EventPage;
+using engine::GraphCore;
+using engine::Handles;
+using Proposal = Result<std::optional<DomainRequest>>;
+
+commit::DomainView consumers_at(const manifest::Root& root) {
+  return {root.view(), kDomain, root.position};
+}
+
+state::EventStream stream_of(const Consumer& consumer) {
+  return {consumer.stream.domain, consumer.incarnation};
+}
+
+std::string stream_text(const Stream& stream) {
+  if (!stream.domain.empty()) return "domain " + stream.domain;
+  return stream.branch.empty() ? "all branches" : "branch " + stream.branch;
+}
+
+Error branch_deleted(const Consumer& consumer) {
+  return Error(ErrorCode::not_found, "the consumer's branch was deleted and has no further events")
+      .with("branch", consumer.stream.branch)
+      .with("remedy", "to read a new branch of the same name, use another consumer name");
+}
+
+/// The stored consumer, or a new one at the beginning of the stream.
+Result<Consumer> consumer_for(const history::Store& store, const manifest::Root& root,
+                              std::string_view name, const Stream& stream) {
+  BRAID_ASSIGN(auto stored, domain::find_consumer(consumers_at(root), name));
+  if (stored && stored->stream == stream) return *std::move(stored);
+  if (stored) {
+    return Error(ErrorCode::bad_request, "the consumer reads a different stream")
+        .with("consumer", std::string(name))
+        .with("expected", stream_text(stored->stream))
+        .with("actual", stream_text(stream))
+        .with("remedy", "give the consumer's branch or domain, or use another consumer name");
+  }
+  Consumer consumer;
+  consumer.stream = stream;
+  if (!stream.domain.empty()) BRAID_TRY(store.domains.requested(stream.domain));
+  if (!stream.branch.empty()) {
+    BRAID_ASSIGN(const manifest::Branch* const branch, history::find_branch(root, stream.branch));
+    consumer.incarnation = branch->incarnation;
+  }
+  return consumer;
+}
+
+/// Reads the events to lease into `page`.
+Proposal prepare_claim(GraphCore& core, const DomainRequest& request, const ClaimOptions& options,
+                       EventPage& page) {
+  BRAID_ASSIGN(const auto root, core.root());
+  BRAID_ASSIGN(const Consumer consumer,
+               consumer_for(core.store(), *root, request.scope, options.stream));
+  BRAID_TRY(domain::check_claimable(consumer, request.scope, core.log().clock_ms()));
+  engine::EventRange range{.stream = stream_of(consumer), .after = consumer.cursor, .limit = 1};
+  std::optional<Sequence> dead_letter;
+  if (options.attempts_max != 0 && consumer.attempts >= options.attempts_max) {
+    BRAID_ASSIGN(const EventPage failed, engine::read_events(core.store(), *root, range));
+    if (!failed.events.empty()) dead_letter = range.after = failed.events.front().sequence;
+  }
+  // The last attempt delivers the event alone, in case a later one made the batch fail.
+  const std::uint64_t attempt = dead_letter ? 1 : consumer.attempts + 1;
+  range.limit = attempt == options.attempts_max ? 1 : options.limit;
+  range.with_changes = options.with_changes;
+  BRAID_ASSIGN(page, engine::read_events(core.store(), *root, range));
+  if (page.events.empty() && !dead_letter) {
+    if (!consumer.stream.branch.empty() && root->branch(consumer.incarnation) == nullptr) {
+      return branch_deleted(consumer);
+    }
+    return std::optional<DomainRequest>();
+  }
+  domain::Lease lease{{}, page.digest};
+  for (const Event& event : page.events) lease.append(event.sequence);
+  return std::optional(domain::propose_claim(request, consumer, dead_letter, lease));
+}
+
+Result<Batch> claim_events(GraphCore& core, std::string_view name, const ClaimOptions& options,
+                           const WriteOptions& how) {
+  BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+  const DomainRequest request = domain::claim_request(name, options);
+  EventPage page;
+  const auto prepare = [&] { return prepare_claim(core, request, options, page); };
+  BRAID_ASSIGN(const auto receipt, write::commit_resolved(*writer, request, how, prepare));
+  if (!receipt) return Batch{};
+  BRAID_ASSIGN(domain::ClaimResult result,
+               domain::claim_result_of(receipt->results.front().values));
+  if (receipt->replayed) {
+    BRAID_ASSIGN(const auto root, core.root());
+    BRAID_ASSIGN(const Consumer consumer, domain::get_consumer(consumers_at(*root), name));
+    const engine::EventRange range{stream_of(consumer), result.cursor, result.through,
+                                   options.limit, options.with_changes};
+    BRAID_ASSIGN(page, engine::read_events(core.store(), *root, range));
+  }
+  result.batch.events = std::move(page.events);
+  result.batch.digest = std::move(page.digest);
+  result.batch.replayed = receipt->replayed;
+  return std::move(result.batch);
+}
+
+/// The stream's last event at or before `to`; without `to`, its latest.
+Result<Sequence> cursor_at(const history::Store& store, const manifest::Root& root,
+                           const Consumer& consumer, std::optional<Sequence> to) {
+  BRAID_ASSIGN(const auto latest, engine::latest_event(root, stream_of(consumer)));
+  // Branches share the graph's sequence.
+  const bool is_branch = !consumer.stream.branch.empty();
+  const Sequence end = is_branch ? root.counters.sequence : latest.value_or(Sequence{});
+  const Sequence target = to.value_or(end);
+  if (target > end) {
+    return Error(ErrorCode::outbox_order_gap, "no event has this sequence yet")
+        .with("sequence", target.value)
+        .with("latest", end.value);
+  }
+  if (!is_branch) return target;
+  if (latest && target >= *latest) return *latest;
+  const engine::EventRange range{
+      .stream = stream_of(consumer), .after = target, .limit = 1, .is_after_cursor = false};
+  BRAID_ASSIGN(const EventPage next, engine::read_events(store, root, range));
+  if (next.events.empty()) return branch_deleted(consumer);
+  return next.events.front().previous;
+}
+
+Proposal prepare_rewind(GraphCore& core, const DomainRequest& request, const Rewind& options) {
+  BRAID_ASSIGN(const auto root, core.root());
+  const Result<Consumer> stored = domain::get_consumer(consumers_at(*root), request.scope);
+  if (!stored && !options.skip) return stored.error();
+  const Stream& stream = stored && options.stream == Stream{} ? stored->stream : options.stream;
+  BRAID_ASSIGN(const Consumer consumer, consumer_for(core.store(), *root, request.scope, stream));
+  BRAID_ASSIGN(const Sequence cursor, cursor_at(core.store(), *root, consumer, options.to));
+  return std::optional(domain::propose_rewind(request, consumer, cursor));
+}
+
+Result<ConsumerStatus> status_at(const GraphCore& core, const manifest::Root& root,
+                                 std::string_view name) {
+  BRAID_ASSIGN(const Consumer consumer, domain::get_consumer(consumers_at(root), name));
+  ConsumerStatus out;
+  out.consumer = name;
+  out.stream = consumer.stream;
+  out.cursor = consumer.cursor;
+  BRAID_ASSIGN(out.latest, engine::latest_event(root, stream_of(consumer)));
+  out.epoch = consumer.epoch;
+  if (consumer.is_leased(core.log().clock_ms())) out.lease_until_ms = consumer.lease_until_ms;
+  out.attempts = consumer.attempts;
+  out.reason = consumer.reason;
+  out.dead_letters = consumer.dead_letters;
+  return out;
+}
+
+}  // namespace
+
+Result<Batch> claim(Graph& graph, std::string_view consumer, const ClaimOptions& options,
+                    const WriteOptions& write) {
+  return engine::guarded(
+      [&] { return claim_events(*Handles::core(graph), consumer, options, write); });
+}
+
+Result<Receipt> ack(Graph& graph, std::string_view consumer, const Ack& options,
+                    const WriteOptions& write) {
+  return graph.commit({.operations = {ack_request(consumer, options, IfRepeated::kSucceed)}},
+                      MutateOptions{write});
+}
+
+Result<Receipt> release(Graph& graph, std::string_view consumer, const Release& options,
+                        const WriteOptions& write) {
+  return graph.commit({.operations = {release_request(consumer, options)}}, MutateOptions{write});
+}
+
+Result<Receipt> rewind(Graph& graph, std::string_view consumer, const Rewind& options,
+                       const WriteOptions& write) {
+  return engine::guarded([&]() -> Result<Receipt> {
+    GraphCore& core = *Handles::core(graph);
+    BRAID_ASSIGN(const auto* const writer, core.writer());
+    const DomainRequest request = domain::rewind_request(consumer, options);
+    const auto prepare = [&] { return prepare_rewind(core, request, options); };
+    BRAID_ASSIGN(auto receipt, write::commit_resolved(*writer, request, write, prepare));
+    BRAID_ASSERT(receipt.has_value());
+    return *std::move(receipt);
+  });
+}
+
+Result<std::vector<ConsumerStatus>> status(const Graph& graph) {
+  return engine::guarded([&]() -> Result<std::vector<ConsumerStatus>> {
+    GraphCore& core = *Handles::core(graph);
+    BRAID_ASSIGN(const auto root, core.root());
+    BRAID_ASSIGN(const auto names, consumers_at(*root).scopes());
+    std::vector<ConsumerStatus> all;
+    for (const std::string& name : names) {
+      BRAID_ASSIGN(all.emplace_back(), status_at(core, *root, name));
+    }
+    return all;
+  });
+}
+
+Result<ConsumerStatus> status(const Graph& graph, std::string_view consumer) {
+  return engine::guarded([&]() -> Result<ConsumerStatus> {
+    GraphCore& core = *Handles::core(graph);
+    BRAID_ASSIGN(const auto root, core.root());
+    return status_at(core, *root, consumer);
+  });
+}
+
+Result<std::vector<DeadLetter>> dead_letters(const Graph& graph, std::string_view consumer,
+                                             Sequence after, std::uint64_t limit) {
+  return engine::guarded([&]() -> Result<std::vector<DeadLetter>> {
+    GraphCore& core = *Handles::core(graph);
+    BRAID_ASSIGN(const auto root, core.root());
+    const commit::DomainView view = consumers_at(*root);
+    BRAID_ASSIGN(const Consumer stored, domain::get_consumer(view, consumer));
+    BRAID_ASSIGN(auto letters, domain::list_dead_letters(view, consumer, after, limit));
+    for (DeadLetter& letter : letters) {
+      const engine::EventRange range{.stream = stream_of(stored),
+                                     .after = {letter.event.sequence.value - 1},
+                                     .through = letter.event.sequence,
+                                     .limit = 1,
+                                     .is_after_cursor = false};
+      BRAID_ASSIGN(EventPage page, engine::read_events(core.store(), *root, range));
+      letter.event = std::move(page.events.front());
+    }
+    return letters;
+  });
+}
+
+}  // namespace braid::outbox
