@@ -35,8 +35,6 @@ class CsvCase(GraphCase):
         paths = " ".join(f"--data {name}" for name in files)
         done = self.start(f"load --mode overwrite --yes {kind} {options} {paths}")
         self.assertEqual(done.returncode, status, done.stderr)
-        if status == 0:  # a load without rows would leave the people of the previous one
-            self.assertRegex(done.stdout, rb"nodes_(inserted|updated): [1-9]")
         return done.stderr.decode()
 
     def load_csv(self, data, options="", status=0):
@@ -54,6 +52,7 @@ class Layout(CsvCase):
 
     def check(self, files, options="", warning=""):
         with self.subTest(files=files, options=options):
+            self.load_csv("name\nstale\n")
             self.assert_warns_once(self.load_files(files, options), warning)
             self.assertEqual(self.people(), PEOPLE)
 
@@ -79,6 +78,7 @@ class Layout(CsvCase):
             (CLEAN.replace("Bob", "# new\nBob"), "# new"),
             (CLEAN.replace("Bob", "\ufeffname,age,city\nBob"), "repeat the header"),
             (CLEAN.encode("cp1252"), "--encoding"),
+            ("Ann,30,Köln,\nBob,,Oslo,\n", "--no-header"),
         ]:
             self.check({"rows.csv": data}, warning=warning)
 
@@ -106,6 +106,7 @@ class Layout(CsvCase):
         text = "".join(json.dumps({"type": "Person", "data": {"name": name, **row}}) + "\n"
                        for name, row in PEOPLE.items())
         for encoding in ("utf-8", "utf-8-sig", "utf-16"):
+            self.load_csv("name\nstale\n")
             self.load_files({"rows.csv": text.encode(encoding)}, kind="")
             self.assertEqual(self.people(), PEOPLE)
 
@@ -115,6 +116,13 @@ class Layout(CsvCase):
                          {"# 1": "NA", "from": "to", '5" disk': "", '"Al" Li': "NULL"})
         self.load_csv("name\na;b\nc;d\nname\n#e\n")
         self.assertEqual(set(self.people()), {"a;b", "c;d", "name", "#e"})
+
+    def test_the_first_of_a_list_of_edges_is_not_lost_silently(self):
+        self.load_csv(CLEAN)
+        files = {"rows.csv": "Ann,Bob\nBob,Ann\n"}
+        self.assertIn("--no-header", self.load_files(files, kind="--type Knows"))
+        self.load_files(files, "--no-header --columns from,to", kind="--type Knows")
+        self.assertEqual(self.edges(), [("Ann", "Bob"), ("Bob", "Ann")])
 
     def test_a_total_is_loaded_with_a_warning(self):
         self.assert_warns_once(self.load_csv(CLEAN + "Total,30,\n,,\n"), "if it is a total")
@@ -221,6 +229,17 @@ class Values(CsvCase):
         self.check("counts", {"1|2": [1, 2], "{1,234}": [1, 234]}, "--list-delimiter |")
         self.check("point", dict.fromkeys(["[1,0.5]", "[1.  0.5]", "1;0.5"], [1, 0.5]))
         self.check("doc", {'{"a":[1]}': {"a": [1]}, '"1"': "1", "1 a": "1 a"})
+
+    def test_an_export_is_read_back_exactly(self):
+        texts = ["", " a ", "\ta", "NULL", "1,5", '"', "# a", "a\r\nb", "\0", "[1]", "null"]
+        self.load([{"type": "Person", "data": {
+            "name": f"# {i}", "text": text, "words": [text], "doc": text, "real": 1.234,
+            "whole": -2**63, "counts": [1, 234], "day": "+012345-01-02", "raw": "base64:",
+            "time": "0001-01-01T00:00:00.001Z"}} for i, text in enumerate(texts)])
+        before, data = self.people(), self.output("export --type Person --format csv")
+        self.create(TYPED, rows=())
+        self.assert_warns_once(self.load_csv(data), "")
+        self.assertEqual(self.people(), before)
 
     def test_unclear_values_are_refused(self):
         for column, texts, cause in [

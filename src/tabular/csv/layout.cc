@@ -287,14 +287,26 @@ class LayoutDetector {
     return may_be_header && above.values == 0 ? first - 1 : first;
   }
 
+  /// Unknown column names are usually an error, but the endpoints of edges may have any names.
+  bool may_be_first_edge(const SampledRow& row) const {
+    if (row.fields != 2 || trial_.rows.back().values > 0) return false;
+    const std::string first = comparable_name(row.text.substr(0, row.text.find(trial_.delimiter)));
+    return !load::ascii::is_one_of(first, {"name", "key", "source", "start"});
+  }
+
   std::optional<std::size_t> find_header() {
     if (options_.has_header == false) return std::nullopt;
     const std::size_t index = find_table();
     const SampledRow& row = trial_.rows[index];
     if (options_.has_header == true) return index;
     if (options_.columns.empty()) {
-      if (row.matches > 0 || row.values == 0) return index;
-      return std::nullopt;
+      if (row.matches > 0) return index;
+      if (row.values > 0) {
+        warn_of_first_row(row, "data");
+        return std::nullopt;
+      }
+      if (may_be_first_edge(row)) warn_of_first_row(row, "a header");
+      return index;
     }
     if (row.matches * 2 > row.filled) return index;
     if (row.values > 0) return std::nullopt;
