@@ -23,7 +23,7 @@ cmake --build "$scratch/examples"
 "$scratch/examples/quickstart" "$scratch/quickstart.braid"
 
 if [[ $has_duckdb == ON ]]; then  # the installed program uses the installed copy
-  LD_DEBUG=files "$scratch/prefix/bin/braid" query "$scratch/quickstart.braid" -e 'RETURN 1 AS n' \
+  LD_DEBUG=files "$scratch/prefix/bin/braid" export "$scratch/quickstart.braid" --type Person \
     --format parquet >"$scratch/one.parquet" 2>"$scratch/loader.log"
   grep -q '/prefix/.*/braid/libduckdb.so' "$scratch/loader.log"
   [[ $(tail -c 4 "$scratch/one.parquet") == PAR1 ]]
