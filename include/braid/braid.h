@@ -5,6 +5,7 @@
 #include "braid/elements.h"
 #include "braid/embedding.h"
 #include "braid/error.h"
+#include "braid/export.h"
 #include "braid/graph.h"
 #include "braid/ids.h"
 #include "braid/infer.h"

@@ -83,13 +83,14 @@ class GraphDirectory {
   /// Creates the directory if it is absent. `already_exists` if it holds a finished graph or
   /// anything that is none of ours, `bad_request` if it would be inside another graph.
   Status prepare_for_init() const;
+  /// `bad_request` {inside} if the path lies in the directory of a graph.
+  Status refuse_inside_graph() const;
   /// Removes what an unfinished init left (D1). Requires: the lock is held.
   Status discard_unfinished_init() const;
 
  private:
   /// `corrupt` for what is too large for a stamp, or a directory.
   Result<std::string> read_stamp() const;
-  Status refuse_inside_graph() const;
   Result<std::unique_ptr<env::FileLock>> try_lock(std::string_view holder) const;
 
   env::Env* env_;

@@ -221,10 +221,11 @@ Status Context::print_either(const Value::Object& object, std::string_view text)
   return prints_json(arguments_) ? print_object(object) : print_bytes(text);
 }
 
-Status Context::check_arrow_output() const {
+Status Context::check_binary_output(std::string_view format) const {
   if (!console_.prints_to_terminal()) return Unit{};
-  return Error(ErrorCode::bad_request, "an Arrow file is binary and is not written to a terminal")
-      .with("remedy", "redirect the output, for example with > rows.arrow");
+  return Error(ErrorCode::bad_request,
+               fmt::format("the format {} is binary and is not written to a terminal", format))
+      .with("remedy", fmt::format("redirect the output, for example with > rows.{}", format));
 }
 
 ExportSink Context::output_sink() {

@@ -73,8 +73,8 @@ class Context {
   Status print_either(const Value::Object& object, std::string_view text);
   /// Prints bytes unchanged.
   Status print_bytes(std::string_view bytes);
-  /// `bad_request` if the output is a terminal, which an Arrow file would garble.
-  Status check_arrow_output() const;
+  /// `bad_request` if the output is a terminal, which a file of this format would garble.
+  Status check_binary_output(std::string_view format) const;
   /// print_bytes() as a sink. The result must not outlive this object.
   ExportSink output_sink();
   /// Prints and flushes the receipt of a durable write. If that fails, the error says that the

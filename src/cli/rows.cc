@@ -14,19 +14,10 @@
 #include "cli/error_text.h"
 #include "cli/text.h"
 #include "columnar/value_text.h"
+#include "engine/export/field_text.h"
 
 namespace braid::cli {
 namespace {
-
-/// Without quotes around a text, with control characters as they are.
-std::string bare_text(const Value& value) {
-  std::string out;
-  if (const auto* text = value.as<std::string>()) return *text;
-  columnar::append_json(out, value);
-  // Dates, blobs and floats that are not finite are strings in JSON.
-  if (out.size() >= 2 && out.front() == '"') return out.substr(1, out.size() - 2);
-  return out;
-}
 
 bool is_number(const Value& value) {
   return std::visit(
@@ -113,38 +104,16 @@ Status write_kv(Console& console, const QueryResult& result) {
   return Unit{};
 }
 
-bool looks_like_formula(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
-  return first != std::string_view::npos &&
-         std::string_view("=+-@").find(text[first]) != std::string_view::npos;
-}
-
-void append_csv_field(std::string& out, std::string_view text, bool for_excel) {
-  // Spreadsheets may also split at semicolons and tabs.
-  const std::string_view special = for_excel ? ",\"\r\n;\t" : ",\"\r\n";
-  const bool plain = !text.empty() && text.front() != ' ' && text.back() != ' ' &&
-                     text.find_first_of(special) == std::string_view::npos;
-  if (plain) {
-    out += text;
-    return;
-  }
-  out += '"';
-  for (const char c : text) {
-    if (c == '"') out += '"';
-    out += c;
-  }
-  out += '"';
-}
-
 Status write_csv(Console& console, const QueryResult& result, const RowOptions& options) {
   const bool for_excel = options.format == Format::csv_excel;
   const bool is_terminal = console.prints_to_terminal();
   std::string line;
   const auto append = [&](const Value& value) {
-    std::string text = bare_text(value);
-    if (for_excel && !is_number(value) && looks_like_formula(text)) text.insert(0, 1, '\'');
+    std::string text = engine::field_text(value);
+    if (for_excel && !is_number(value) && engine::looks_like_formula(text)) text.insert(0, 1, '\'');
     if (is_terminal) text = printable(text);
-    append_csv_field(line, text, for_excel);
+    // Spreadsheets may also split at semicolons and tabs.
+    engine::append_csv_field(line, text, for_excel ? ",\"\r\n;\t" : ",\"\r\n");
   };
   for (std::size_t i = 0; i < result.columns.size(); ++i) {
     if (i > 0) line += ',';
@@ -193,7 +162,8 @@ std::optional<Format> format_named(std::string_view name) {
 }
 
 std::string cell_text(const Value& value) {
-  if (!value.is<Value::List>() && !value.is<Value::Object>()) return printable(bare_text(value));
+  if (!value.is<Value::List>() && !value.is<Value::Object>())
+    return printable(engine::field_text(value));
   std::string text;
   append_readable(text, value);
   return printable(text);
@@ -210,7 +180,7 @@ std::string object_lines(const Value::Object& object) {
 bool has_formula_text(const QueryResult& result) {
   const auto is_formula = [](const Value& value) {
     const auto* const text = value.as<std::string>();
-    return text != nullptr && looks_like_formula(*text);
+    return text != nullptr && engine::looks_like_formula(*text);
   };
   return std::ranges::any_of(result.rows,
                              [&](const auto& row) { return std::ranges::any_of(row, is_formula); });

@@ -1,50 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 // Snapshot::export_jsonl, export_arrow, query_arrow: rows of a snapshot, a piece at a time.
 #include <algorithm>
-#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "base/similar_name.h"
 #include "columnar/arrow/ipc_writer.h"
 #include "columnar/arrow/property_column.h"
 #include "columnar/value_text.h"
-#include "engine/export_arrow.h"
+#include "engine/export/buffered_sink.h"
+#include "engine/export/writers.h"
 #include "engine/query_run.h"
 #include "engine/result_types.h"
 #include "engine/snapshot_core.h"
 #include "load/row_writer.h"
-#include "table/fragment.h"
-#include "table/fragment_columns.h"
 #include "table/schemaless_row.h"
 
 namespace braid::engine {
 namespace {
 
-constexpr std::size_t kPieceBytes = std::size_t{64} << 10;
-
 bool is_wanted(const ExportOptions& options, std::string_view type) {
   return options.types.empty() ||
          std::find(options.types.begin(), options.types.end(), type) != options.types.end();
-}
-
-Error no_type(const schema::Schema& schema, std::string_view name) {
-  std::vector<std::string_view> names;
-  for (const schema::NodeType& type : schema.node_types()) names.push_back(type.name);
-  for (const schema::EdgeType& type : schema.edge_types()) names.push_back(type.name);
-  const Error error =
-      Error(ErrorCode::bad_request, "the schema has no such type").with("type", std::string(name));
-  return base::suggesting(error, name, names, std::identity());
-}
-
-Status check_types(const ExportOptions& options, const schema::Schema& schema) {
-  if (schema.is_schemaless()) return Unit{};
-  for (const std::string& type : options.types) {
-    if (schema.node_type(type) != nullptr || schema.edge_type(type) != nullptr) continue;
-    return no_type(schema, type);
-  }
-  return Unit{};
 }
 
 std::string_view export_order(const schema::NodeType& type) { return type.name; }
@@ -99,7 +76,7 @@ class Exporter {
     return image_.uncached().scan(table, [&](const table::StoredRow& stored) -> Status {
       if (is_filtered && !table::has_label_or_type(stored.row, options_.types)) return Unit{};
       append(stored.row);
-      return piece_.size() < kPieceBytes ? Status(Unit{}) : flush();
+      return piece_.size() < BufferedSink::kPieceBytes ? Status(Unit{}) : flush();
     });
   }
 
@@ -108,53 +85,6 @@ class Exporter {
   const ExportSink& sink_;
   std::string piece_;
 };
-
-// Gathers the many small writes of a file.
-class ArrowPieces final : public columnar::arrow::Sink {
- public:
-  explicit ArrowPieces(const ExportSink& sink) : sink_(sink) {}
-
-  Status append(std::string_view bytes) override {
-    piece_.append(bytes);
-    return piece_.size() < kPieceBytes ? Status(Unit{}) : flush();
-  }
-  Status flush() {
-    if (piece_.empty()) return Unit{};
-    BRAID_TRY(sink_(piece_));
-    piece_.clear();
-    return Unit{};
-  }
-
- private:
-  const ExportSink& sink_;
-  std::string piece_;
-};
-
-struct ExportedType {
-  const schema::RecordType* type = nullptr;
-  bool is_edge = false;
-};
-
-Result<ExportedType> type_named(const schema::Schema& schema, std::string_view name) {
-  const schema::RecordType* node = schema.node_type(name);
-  const schema::RecordType* edge = schema.edge_type(name);
-  if (node != nullptr && edge != nullptr) {
-    return Error(ErrorCode::bad_request, "a node type and an edge type have this name")
-        .with("type", std::string(name));
-  }
-  if (node == nullptr && edge == nullptr) {
-    return no_type(schema, name);
-  }
-  return ExportedType{node != nullptr ? node : edge, edge != nullptr};
-}
-
-// A file of no batches: a fragment has rows, an export may have none.
-Status write_empty(columnar::arrow::Sink& sink, const ExportedType& exported) {
-  auto schema = std::make_shared<const columnar::arrow::Schema>(
-      table::fragment_schema(*exported.type, exported.is_edge, {}));
-  BRAID_ASSIGN(auto writer, columnar::arrow::IpcWriter::begin(sink, std::move(schema)));
-  return writer->finish();
-}
 
 /// The rows of an answer as batches of a file.
 class AnswerFile {
@@ -260,7 +190,7 @@ Status SnapshotCore::query_arrow(std::string_view text, const Parameters& parame
   BRAID_ASSIGN(const auto started,
                QueryRun::start(*this, {text, options.name, options.language}, parameters, options));
   BRAID_ASSIGN(const QueryResult answer, started->collect());
-  ArrowPieces pieces(sink);
+  BufferedSink pieces(sink);
   BRAID_ASSIGN(AnswerFile file, AnswerFile::begin(pieces, answer, started->typed_query()));
   for (const std::vector<Value>& row : answer.rows) BRAID_TRY(file.append(row));
   BRAID_TRY(file.finish());
@@ -268,36 +198,13 @@ Status SnapshotCore::query_arrow(std::string_view text, const Parameters& parame
 }
 
 Status SnapshotCore::export_arrow(std::string_view type, const ExportSink& sink) const {
-  ArrowPieces pieces(sink);
-  if (image_.schema().is_schemaless()) {
-    BRAID_TRY(export_schemaless(image_, type, pieces));
-    return pieces.flush();
-  }
-  BRAID_ASSIGN(const ExportedType exported, type_named(image_.schema(), type));
-  if (needs_converted_export(image_.schema(), *exported.type)) {
-    BRAID_TRY(export_converted(image_, *exported.type, pieces));
-    return pieces.flush();
-  }
-  std::unique_ptr<table::FragmentWriter> writer;
-  BRAID_TRY(
-      image_.uncached().scan(exported.type->id, [&](const table::StoredRow& stored) -> Status {
-        if (writer == nullptr) {
-          BRAID_ASSIGN(writer,
-                       table::FragmentWriter::begin(pieces, *exported.type, exported.is_edge));
-        }
-        return writer->append({.row = stored.row, .previous = {}, .stamp = {}, .removed = false});
-      }));
-  if (writer != nullptr) {
-    BRAID_TRY(writer->finish());
-  } else {
-    BRAID_TRY(write_empty(pieces, exported));
-  }
-  return pieces.flush();
+  BRAID_ASSIGN(const ExportTable rows, ExportTable::named(image_, std::string(type)));
+  return write_arrow(rows, sink);
 }
 
 Status SnapshotCore::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
   const schema::Schema& schema = image_.schema();
-  BRAID_TRY(check_types(options, schema));
+  BRAID_TRY(check_export_types(options, schema));
   Exporter exporter(image_, options, sink);
   for (const auto* type : sorted(schema.node_types(), options)) BRAID_TRY(exporter.nodes(*type));
   for (const auto* type : sorted(schema.edge_types(), options)) BRAID_TRY(exporter.edges(*type));

@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid export
+#include "braid/export.h"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
+#include "cli/text.h"
+#include "schema/schema.h"
 
 namespace braid::cli::export_group {
 namespace {
@@ -11,30 +19,94 @@ constexpr Option kType{.name = "--type",
                        .value = "NAME",
                        .help = "Export only this node or edge type; repeatable (default: all)",
                        .repeats = true};
-constexpr std::string_view kFileFormats[] = {"jsonl", "arrow"};
+/// By ExportFormat.
+constexpr std::string_view kFileFormats[] = {"jsonl", "csv",     "csv-excel",
+                                             "arrow", "parquet", "graphml"};
 constexpr Option kFileFormat{.name = "--format",
                              .value = "FORMAT",
-                             .help = "jsonl, or arrow for an Arrow IPC file of one --type",
-                             .default_value = "jsonl",
+                             .help =
+                                 "jsonl, csv, csv-excel, arrow, parquet or graphml (default: the "
+                                 "extension of --output, or jsonl)",
                              .choices = kFileFormats};
+constexpr Option kOutput{
+    .name = "--output",
+    .value = "PATH",
+    .help = "The file to write, or a directory for one file per type (default: standard output)"};
 
-bool is_arrow(const Arguments& arguments) { return arguments.text(kFileFormat) == "arrow"; }
+std::optional<ExportFormat> file_format_named(std::string_view name) {
+  const auto* const found = std::ranges::find(kFileFormats, name);
+  if (found == std::end(kFileFormats)) return std::nullopt;
+  return static_cast<ExportFormat>(found - std::begin(kFileFormats));
+}
 
-std::string check_types(const Arguments& arguments) {
-  if (!is_arrow(arguments) || arguments.texts(kType).size() == 1) return {};
-  return "--format arrow requires exactly one --type";
+std::optional<ExportFormat> format_of_extension(const Arguments& arguments) {
+  const std::string path = schema::folded_name(arguments.text(kOutput));
+  const std::size_t dot = path.rfind('.');
+  return dot == std::string::npos ? std::nullopt : file_format_named(path.substr(dot + 1));
+}
+
+ExportFormat file_format_of(const Arguments& arguments) {
+  return file_format_named(arguments.text(kFileFormat))
+      .value_or(format_of_extension(arguments).value_or(ExportFormat::kJsonl));
+}
+
+bool has_path(const Arguments& arguments) {
+  return arguments.has(kOutput) && arguments.text(kOutput) != "-";
+}
+
+bool needs_directory(const Arguments& arguments) {
+  return is_table_format(file_format_of(arguments)) && arguments.texts(kType).size() != 1;
+}
+
+std::string check_output(const Arguments& arguments) {
+  for (const std::string_view extension : {".gz", ".zst", ".zip", ".tsv", ".xlsx"}) {
+    if (arguments.text(kOutput).ends_with(extension))
+      return fmt::format("export does not write {} files; see --format", extension);
+  }
+  if (!needs_directory(arguments) || (has_path(arguments) && !format_of_extension(arguments)))
+    return {};
+  return fmt::format("--format {} requires exactly one --type, or --output with a directory",
+                     kFileFormats[static_cast<std::size_t>(file_format_of(arguments))]);
+}
+
+/// Escapes control characters, which a terminal would act on. `lines` are whole rows.
+Status print_csv_lines(Context& context, std::string_view lines) {
+  while (!lines.empty()) {
+    const std::string_view line = lines.substr(0, lines.find("\r\n"));
+    BRAID_TRY(context.print_bytes(printable(line) + "\n"));
+    lines.remove_prefix(std::min(line.size() + 2, lines.size()));
+  }
+  return Unit{};
+}
+
+Result<ExportReport> write_export(Context& context, const Snapshot& snapshot) {
+  const Arguments& arguments = context.arguments();
+  const ExportFormat format = file_format_of(arguments);
+  const ExportOptions selected{arguments.texts(kType)};
+  if (has_path(arguments)) {
+    const std::string path = arguments.text(kOutput);
+    const auto found = context.console().files().stat(path);
+    if (needs_directory(arguments) || path.ends_with('/') || (found && found->is_directory))
+      return export_directory(snapshot, format, selected, path);
+    return export_file(snapshot, format, selected, path);
+  }
+  ExportSink sink = context.output_sink();
+  if (format == ExportFormat::kArrow || format == ExportFormat::kParquet) {
+    BRAID_TRY(context.check_binary_output(arguments.text(kFileFormat)));
+  } else if (is_table_format(format) && context.console().prints_to_terminal()) {
+    sink = [&context](std::string_view lines) { return print_csv_lines(context, lines); };
+  }
+  return export_stream(snapshot, format, selected, sink);
 }
 
 Result<int> run_export(Context& context) {
-  const Arguments& arguments = context.arguments();
-  if (is_arrow(arguments)) BRAID_TRY(context.check_arrow_output());
   OpenOptions open;
-  open.up_to = up_to_of(arguments);
+  open.up_to = up_to_of(context.arguments());
   BRAID_ASSIGN(const Graph graph, context.open_for_reading(open));
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
-  BRAID_TRY(is_arrow(arguments)
-                ? snapshot.export_arrow(arguments.text(kType), context.output_sink())
-                : snapshot.export_jsonl({arguments.texts(kType)}, context.output_sink()));
+  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, context.arguments()));
+  BRAID_ASSIGN(const ExportReport written, write_export(context, snapshot));
+  BRAID_TRY(context.console().flush());
+  for (const std::string& warning : written.warnings) context.note(printable(warning));
   return 0;
 }
 
@@ -43,11 +115,12 @@ Result<int> run_export(Context& context) {
 void declare(Commands& commands) {
   commands.push_back(
       {.name = "export",
-       .summary = "Export rows as JSON Lines or Arrow",
+       .summary = "Export rows as JSON Lines, CSV, Arrow, Parquet or GraphML",
        .examples = {"braid export shop.braid > shop.jsonl",
-                    "braid export shop.braid --type Person --format arrow > person.arrow"},
-       .options = options(kGraph, kType, kFileFormat, kReadOptions, kUpTo),
-       .check = check_types,
+                    "braid export shop.braid --type Person --format arrow > person.arrow",
+                    "braid export shop.braid --format csv --output tables"},
+       .options = options(kGraph, kType, kFileFormat, kOutput, kReadOptions, kUpTo),
+       .check = check_output,
        .run = run_export});
 }
 

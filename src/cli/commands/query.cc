@@ -4,6 +4,7 @@
 
 #include <fmt/core.h>
 
+#include "braid/export.h"
 #include "braid/statement.h"
 #include "cli/context.h"
 #include "cli/cypher_script.h"
@@ -16,11 +17,11 @@
 namespace braid::cli::query_group {
 namespace {
 
-constexpr std::string_view kQueryFormats[] = {"table", "kv",   "csv",  "csv-excel",
-                                              "jsonl", "json", "arrow"};
+constexpr std::string_view kQueryFormats[] = {"table", "kv",   "csv",   "csv-excel",
+                                              "jsonl", "json", "arrow", "parquet"};
 constexpr Option kQueryFormat = [] {
   Option option =
-      kFormat.with_help("Output format: table, kv, csv, csv-excel, jsonl, json or arrow");
+      kFormat.with_help("Output format: table, kv, csv, csv-excel, jsonl, json, arrow or parquet");
   option.choices = kQueryFormats;
   return option;
 }();
@@ -87,6 +88,8 @@ Status read_statement(Context& context, const Snapshot& snapshot, const QueryInp
   const std::string_view text = input.statement(i);
   if (arguments.text(kQueryFormat) == "arrow")
     return snapshot.query_arrow(text, input.parameters, query, context.output_sink());
+  if (arguments.text(kQueryFormat) == "parquet")
+    return query_parquet(snapshot, text, input.parameters, query, context.output_sink());
   // A result beyond --limit-rows prints nothing.
   if (is_streamable(format_of(arguments)) && query.rows_max == 0) {
     BRAID_ASSIGN(QueryCursor cursor, snapshot.stream(text, input.parameters, query));
@@ -104,14 +107,16 @@ Status separate_results(Context& context, std::size_t i) {
 
 Result<int> run_query(Context& context) {
   const Arguments& arguments = context.arguments();
-  if (arguments.text(kQueryFormat) == "arrow") BRAID_TRY(context.check_arrow_output());
+  const std::string format = arguments.text(kQueryFormat);
+  const bool is_binary = format == "arrow" || format == "parquet";
+  if (is_binary) BRAID_TRY(context.check_binary_output(format));
   BRAID_ASSIGN(QueryInput input, read_query(context));
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
   BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
   BRAID_TRY(split_query(context, graph, input));
-  if (input.statements.size() > 1 && arguments.text(kQueryFormat) == "arrow") {
+  if (input.statements.size() > 1 && is_binary) {
     return Error(ErrorCode::bad_request,
-                 "an Arrow file holds one result; run each statement separately");
+                 "an Arrow or Parquet file holds one result; run each statement separately");
   }
   for (std::size_t i = 0; i < input.statements.size(); ++i) {
     BRAID_TRY(separate_results(context, i));

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+// The functions of braid/export.h.
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "braid/export.h"
+#include "engine/export/output_files.h"
+#include "engine/export/writers.h"
+#include "engine/guarded.h"
+#include "engine/handles.h"
+#include "engine/query_run.h"
+#include "engine/result_types.h"
+#include "engine/snapshot_core.h"
+#include "tabular/parquet/parquet_writer.h"
+#include "write/callers_function.h"
+
+namespace braid::engine {
+namespace {
+
+/// By ExportFormat.
+constexpr std::string_view kExportExtensions[] = {".jsonl", ".csv",     ".csv",
+                                                  ".arrow", ".parquet", ".graphml"};
+
+class ExportRun {
+ public:
+  ExportRun(const Snapshot& snapshot, ExportFormat format, const ExportOptions& options)
+      : snapshot_(*Handles::core(snapshot)), format_(format), options_(options) {}
+
+  Result<ExportReport> to_sink(const ExportSink& sink) {
+    BRAID_TRY(write_single_file(sink));
+    return report_;
+  }
+
+  Result<ExportReport> to_file(const std::string& path) {
+    BRAID_TRY(
+        files_.write(path, [this](const ExportSink& sink) { return write_single_file(sink); }));
+    BRAID_TRY(files_.publish());
+    report_.files.push_back(path);
+    return report_;
+  }
+
+  Result<ExportReport> to_directory(std::string directory) {
+    while (directory.size() > 1 && directory.ends_with('/')) directory.pop_back();
+    const std::string extension(kExportExtensions[static_cast<std::size_t>(format_)]);
+    BRAID_TRY(files_.create_directory(directory));
+    if (!is_table_format(format_)) return to_file(env::join(directory, "graph" + extension));
+    BRAID_ASSIGN(const auto tables, ExportTable::select(snapshot_.image(), options_));
+    for (const ExportTable& rows : tables) {
+      report_.files.push_back(env::join(directory, rows.file_stem() + extension));
+      BRAID_TRY(files_.write(report_.files.back(),
+                             [&](const ExportSink& sink) { return write_table(rows, sink); }));
+    }
+    if (options_.types.empty()) BRAID_TRY(warn_of_other_files(directory));
+    BRAID_TRY(files_.publish());
+    return report_;
+  }
+
+ private:
+  Status write_single_file(const ExportSink& sink) {
+    if (format_ == ExportFormat::kJsonl) return snapshot_.export_jsonl(options_, sink);
+    if (format_ == ExportFormat::kGraphml)
+      return write_graphml(snapshot_.image(), options_, sink, report_.warnings);
+    if (options_.types.size() != 1) {
+      return Error(ErrorCode::bad_request, "a file of this format holds exactly one type")
+          .with("remedy", "name one type, or export to a directory");
+    }
+    BRAID_ASSIGN(const auto rows, ExportTable::named(snapshot_.image(), options_.types.front()));
+    return write_table(rows, sink);
+  }
+
+  Status write_table(const ExportTable& rows, const ExportSink& sink) {
+    if (format_ == ExportFormat::kArrow) return write_arrow(rows, sink);
+    if (format_ == ExportFormat::kParquet) return write_parquet(rows, sink);
+    return write_csv(rows, format_ == ExportFormat::kCsvExcel, sink, report_.warnings);
+  }
+
+  Status warn_of_other_files(const std::string& directory) {
+    BRAID_ASSIGN(const auto names, env::real_env().files.list(directory));
+    for (const std::string& name : names) {
+      const bool is_data = std::ranges::any_of(
+          kExportExtensions, [&](std::string_view extension) { return name.ends_with(extension); });
+      if (!is_data || std::ranges::count(report_.files, env::join(directory, name)) > 0) continue;
+      report_.warnings.push_back(
+          fmt::format("{} has data files that are not part of this export, such as {}; remove them "
+                      "before loading the directory",
+                      directory, name));
+      break;
+    }
+    return Unit{};
+  }
+
+  const SnapshotCore& snapshot_;
+  const ExportFormat format_;
+  const ExportOptions& options_;
+  OutputFiles files_{env::real_env()};
+  ExportReport report_;
+};
+
+ExportSink catching(const ExportSink& sink) {
+  return [&sink](std::string_view piece) {
+    return write::call_out("sink", [&] { return sink(piece); });
+  };
+}
+
+Status write_parquet_result(QueryRun& run, const ExportSink& sink) {
+  BRAID_ASSIGN(const QueryResult result, run.collect());
+  const ir::ReadQuery* const query = run.typed_query();
+  const auto inferred = infer_column_types(result);
+  std::vector<tabular::ParquetColumn> columns;
+  for (std::size_t i = 0; i < result.columns.size(); ++i) {
+    const ir::ExpressionType& type = query != nullptr ? query->columns[i].value.type : inferred[i];
+    // Nodes and edges go into String columns, as JSON text.
+    const bool is_value = type.kind == ir::ExpressionType::Kind::value;
+    columns.push_back({result.columns[i], is_value ? type.value : columnar::PropertyType()});
+  }
+  BRAID_ASSIGN(const auto writer, tabular::ParquetWriter::open(std::move(columns), sink));
+  for (const std::vector<Value>& row : result.rows) BRAID_TRY(writer->add(row));
+  return writer->finish();
+}
+
+}  // namespace
+}  // namespace braid::engine
+
+namespace braid {
+
+Result<ExportReport> export_stream(const Snapshot& snapshot, ExportFormat format,
+                                   const ExportOptions& options, const ExportSink& sink) {
+  return engine::guarded(
+      [&] { return engine::ExportRun(snapshot, format, options).to_sink(engine::catching(sink)); });
+}
+
+Result<ExportReport> export_file(const Snapshot& snapshot, ExportFormat format,
+                                 const ExportOptions& options, std::string_view path) {
+  return engine::guarded(
+      [&] { return engine::ExportRun(snapshot, format, options).to_file(std::string(path)); });
+}
+
+Result<ExportReport> export_directory(const Snapshot& snapshot, ExportFormat format,
+                                      const ExportOptions& options, std::string_view directory) {
+  return engine::guarded([&] {
+    return engine::ExportRun(snapshot, format, options).to_directory(std::string(directory));
+  });
+}
+
+Status query_parquet(const Snapshot& snapshot, std::string_view text, const Parameters& parameters,
+                     const QueryOptions& options, const ExportSink& sink) {
+  return engine::guarded([&]() -> Status {
+    BRAID_ASSIGN(const auto run, engine::QueryRun::start(*engine::Handles::core(snapshot),
+                                                         {text, options.name, options.language},
+                                                         parameters, options));
+    return engine::write_parquet_result(*run, engine::catching(sink));
+  });
+}
+
+}  // namespace braid

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "columnar/arrow/property_column.h"
+#include "engine/export/buffered_sink.h"
+#include "engine/export/field_text.h"
+#include "engine/export/writers.h"
+#include "table/fragment.h"
+#include "table/fragment_columns.h"
+#include "tabular/parquet/parquet_writer.h"
+
+namespace braid::engine {
+namespace {
+
+bool is_json_column(const ExportTable::Column& column) {
+  return column.type.kind == columnar::ScalarKind::json;
+}
+
+class ArrowExport {
+ public:
+  explicit ArrowExport(const ExportTable& rows) : rows_(rows), columns_(rows.columns()) {
+    auto fields = table::fragment_schema(rows.type(), rows.is_edge(), {});
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      if (i == fields.fields.size())
+        fields.fields.push_back(
+            {.name = {}, .type = columnar::arrow::TypeId::utf8, .nullable = false});
+      auto& field = fields.fields[i];
+      if (field.name != columns_[i].name || is_json_column(columns_[i])) is_stored_form_ = false;
+      field.name = columns_[i].name;
+      if (is_json_column(columns_[i])) field.type = columnar::arrow::TypeId::utf8;
+      builders_.push_back(columnar::arrow::make_builder(field.type));
+    }
+    schema_ = std::make_shared<const columnar::arrow::Schema>(std::move(fields));
+  }
+
+  Status write(columnar::arrow::Sink& sink) && {
+    if (is_stored_form_) {
+      BRAID_ASSIGN(const bool is_written, write_fragment(sink));
+      if (is_written) return Unit{};
+    }
+    BRAID_ASSIGN(writer_, columnar::arrow::IpcWriter::begin(sink, schema_));
+    BRAID_TRY(rows_.scan([this](std::span<const Value> row) { return append(row); }));
+    if (batch_rows_ > 0) BRAID_TRY(end_batch());
+    return writer_->finish();
+  }
+
+ private:
+  /// A fragment also has checksums. Returns false if there are no rows, which it requires.
+  Result<bool> write_fragment(columnar::arrow::Sink& sink) const {
+    std::unique_ptr<table::FragmentWriter> writer;
+    BRAID_TRY(rows_.scan_stored([&](const table::RowImage& row, const schema::EdgeType*) -> Status {
+      if (writer == nullptr) {
+        BRAID_ASSIGN(writer, table::FragmentWriter::begin(sink, rows_.type(), rows_.is_edge()));
+      }
+      return writer->append({.row = row, .previous = {}, .stamp = {}, .removed = false});
+    }));
+    if (writer == nullptr) return false;
+    BRAID_TRY(writer->finish());
+    return true;
+  }
+
+  Status append(std::span<const Value> row) {
+    constexpr std::size_t kBatchRowsMax = 65'536;
+    constexpr std::size_t kBatchBytesMax = std::size_t{64} << 20U;
+    std::size_t bytes = 0;
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      if (is_json_column(columns_[i]) && !row[i].is_null()) {
+        BRAID_TRY(columnar::arrow::append_value(*builders_[i], {}, rows_.json_text(row[i])));
+      } else {
+        BRAID_TRY(columnar::arrow::append_value(*builders_[i], columns_[i].type, row[i]));
+      }
+      bytes += builders_[i]->memory_bytes();
+    }
+    ++batch_rows_;
+    return batch_rows_ < kBatchRowsMax && bytes < kBatchBytesMax ? Status(Unit{}) : end_batch();
+  }
+
+  Status end_batch() {
+    std::vector<columnar::arrow::ArrayPointer> arrays;
+    arrays.reserve(builders_.size());
+    for (const auto& builder : builders_) arrays.push_back(builder->finish());
+    BRAID_ASSIGN(const auto batch, columnar::arrow::RecordBatch::make(
+                                       schema_, std::exchange(batch_rows_, 0), std::move(arrays)));
+    return writer_->append(batch);
+  }
+
+  const ExportTable& rows_;
+  const std::vector<ExportTable::Column> columns_;
+  bool is_stored_form_ = true;
+  columnar::arrow::SchemaPointer schema_;
+  std::vector<std::unique_ptr<columnar::arrow::ArrayBuilder>> builders_;
+  std::unique_ptr<columnar::arrow::IpcWriter> writer_;
+  std::size_t batch_rows_ = 0;
+};
+
+}  // namespace
+
+Status write_arrow(const ExportTable& rows, const ExportSink& sink) {
+  BufferedSink out(sink);
+  BRAID_TRY(ArrowExport(rows).write(out));
+  return out.flush();
+}
+
+Status write_parquet(const ExportTable& rows, const ExportSink& sink) {
+  std::vector<tabular::ParquetColumn> columns;
+  for (const ExportTable::Column& column : rows.columns())
+    columns.push_back({column.name, column.type, rows.type().is_schemaless});
+  BRAID_ASSIGN(const auto writer, tabular::ParquetWriter::open(std::move(columns), sink));
+  BRAID_TRY(rows.scan([&](std::span<const Value> row) { return writer->add(row); }));
+  return writer->finish();
+}
+
+Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink,
+                 std::vector<std::string>& warnings) {
+  // Includes what a reader that detects the dialect could take for a delimiter or a comment.
+  constexpr std::string_view kSpecial = ",\"\r\n;\t|#";
+  const std::vector<ExportTable::Column> columns = rows.columns();
+  BufferedSink out(sink);
+  std::string line = for_excel ? "\xEF\xBB\xBF" : "";  // Excel needs it to read UTF-8
+  for (const ExportTable::Column& column : columns) {
+    if (&column != columns.data()) line += ',';
+    if (for_excel && looks_like_formula(column.name)) line += '\'';
+    line += column.name;
+  }
+  BRAID_TRY(out.append(line += "\r\n"));
+  bool has_formulas = false;
+  BRAID_TRY(rows.scan([&](std::span<const Value> row) {
+    line.clear();
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      if (i > 0) line += ',';
+      if (row[i].is_null()) continue;
+      std::string text = is_json_column(columns[i]) ? rows.json_text(row[i])
+                                                    : field_text(row[i], {.blob_prefix = true});
+      if (!columnar::is_numeric(columns[i].type.kind) && looks_like_formula(text)) {
+        has_formulas = true;
+        if (for_excel) text.insert(0, 1, '\'');
+      }
+      append_csv_field(line, text, kSpecial);
+    }
+    return out.append(line += "\r\n");
+  }));
+  if (has_formulas && !for_excel) {
+    warnings.push_back(
+        fmt::format("some text in {} begins with =, +, - or @, which a spreadsheet runs as a "
+                    "formula; use the format csv-excel for spreadsheets",
+                    rows.file_stem()));
+  }
+  return out.flush();
+}
+
+}  // namespace braid::engine
