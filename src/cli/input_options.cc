@@ -23,6 +23,7 @@ constexpr std::string_view kInputFormatNames[] = {"csv",   "tsv",     "json",
 constexpr InputFormat kInputFormats[] = {InputFormat::kCsv,     InputFormat::kCsv,
                                          InputFormat::kJson,    InputFormat::kJson,
                                          InputFormat::kParquet, InputFormat::kArrow};
+constexpr std::string_view kIdStyleNames[] = {"braid", "omnigraph"};
 constexpr std::string_view kDateOrderNames[] = {"dmy", "mdy"};
 constexpr std::string_view kTimeUnitNames[] = {"days", "s", "ms", "us", "ns", "digits"};
 constexpr TimeUnit kTimeUnits[] = {TimeUnit::kDays,         TimeUnit::kSeconds,
@@ -100,6 +101,13 @@ constexpr InputSetting kInputSettings[] = {
      [](InputOptions& in, const std::string& text) { in.to_type = text; }},
     {{.name = "--id-column", .value = "COLUMN", .help = "The column that identifies a row"},
      [](InputOptions& in, const std::string& text) { in.id_column = text; }},
+    {{.name = "--ids",
+      .value = "STYLE",
+      .help = "How JSON Lines records write keys as ids (default: detected)",
+      .choices = kIdStyleNames},
+     [](InputOptions& in, const std::string& text) {
+       in.values.ids = text == "braid" ? IdStyle::kBraid : IdStyle::kOmniGraph;
+     }},
     {{.name = "--rename",
       .value = "OLD=NEW",
       .help = "Load column OLD into property NEW; repeatable",

@@ -12,6 +12,7 @@
 #include "base/similar_name.h"
 #include "columnar/value_text.h"
 #include "load/endpoint_id.h"
+#include "load/omnigraph_id.h"
 #include "load/schemaless_record.h"
 #include "schema/endpoint_keys.h"
 
@@ -291,6 +292,56 @@ bool RecordParser::normalize_endpoint(bool is_from) {
   return true;
 }
 
+bool RecordParser::apply_id_style(bool is_from) {
+  std::string& id = is_from ? row_->from : row_->to;
+  const bool converts = values_.ids == IdStyle::kOmniGraph;
+  if (!converts && (!id.starts_with('[') || values_.ids == IdStyle::kBraid)) return true;
+  const schema::EdgeType& edge = *row_->edge_type;
+  const schema::NodeType& node = is_from ? schema_.from_type(edge) : schema_.to_type(edge);
+  if (!converts && (edge.table_count > 1 || is_key_sorted_by_name(node))) return true;
+  const JsonToken& token = is_from ? *from_at_ : *to_at_;
+  field_ = is_from ? "from" : "to";
+  if (is_from ? row_->unknown_endpoints.source : row_->unknown_endpoints.target)
+    return type_fault(token, "an OmniGraph id needs the type of its node", field_ + "_type");
+  auto converted = canonical_id(schema_, node, id, IdStyle::kOmniGraph);
+  if (converts) {
+    if (!converted)
+      return type_fault(token, "this is not an OmniGraph id of " + node.name,
+                        "the members of the key, sorted by name");
+    id = *std::move(converted);
+    return true;
+  }
+  if (!converted || *converted == id) return true;
+  if (!canonical_id(schema_, node, id, IdStyle::kBraid)) {
+    type_fault(token, "the members of the key are not in the order of the schema", *converted);
+    fault_.remedy = kOmniGraphIdRemedy;
+    return false;
+  }
+  if (warnings_.has("ids", "")) return true;
+  warnings_.add({.kind = "ids",
+                 .message = fmt::format(
+                     "the key of {} in an endpoint was read in the order of the schema, but "
+                     "OmniGraph sorts it by name; specify --ids braid or --ids omnigraph",
+                     node.name),
+                 .line = row_->line});
+  return true;
+}
+
+bool RecordParser::check_id(const std::string& key) {
+  const bool converts = values_.ids == IdStyle::kOmniGraph;
+  if (!converts && *row_->id == key) return true;
+  const bool is_omnigraph =
+      canonical_id(schema_, *type_, *row_->id, IdStyle::kOmniGraph, values_.ids) == key;
+  if (converts && is_omnigraph) return true;
+  field_ = type_->property_index("id") ? kIdentity : "id";
+  if (converts)
+    return type_fault(*id_at_, "this is not the OmniGraph id of the record",
+                      "the members of the key, sorted by name");
+  type_fault(*id_at_, "the identity of a keyed record is the text of its key: " + key, key);
+  if (is_omnigraph) fault_.remedy = kOmniGraphIdRemedy;
+  return false;
+}
+
 bool RecordParser::read_identity(const JsonToken& name) {
   if (!id_at_) return read_string_member(name, id_at_, row_->id.emplace());
   repeated(name);
@@ -429,6 +480,7 @@ std::optional<ValueProblem> RecordParser::read_value_of(std::size_t property, Va
 
 bool RecordParser::identify() {
   if (row_->is_edge && (!normalize_endpoint(true) || !normalize_endpoint(false))) return false;
+  if (row_->is_edge && (!apply_id_style(true) || !apply_id_style(false))) return false;
   if (!type_->is_keyed()) {
     if (!row_->id || !row_->id->empty()) return true;
     field_ = type_->property_index("id") ? kIdentity : "id";
@@ -437,11 +489,7 @@ bool RecordParser::identify() {
   std::string key;
   if (!key_of_row(key)) return false;
   if (!wants_key()) return true;
-  if (row_->id && *row_->id != key) {
-    field_ = type_->property_index("id") ? kIdentity : "id";
-    return type_fault(*id_at_, "the identity of a keyed record is the text of its key: " + key,
-                      key);
-  }
+  if (row_->id && !check_id(key)) return false;
   row_->id = std::move(key);
   return true;
 }

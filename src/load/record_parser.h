@@ -99,6 +99,10 @@ class RecordParser {
   bool read_endpoint(std::optional<JsonToken>& at, std::string& out);
   /// Converts an integer or a composite key to the node's id, once the edge's table is known.
   bool normalize_endpoint(bool is_from);
+  /// Converts an OmniGraph endpoint, or reports one that seems to be.
+  bool apply_id_style(bool is_from);
+  /// Whether the id that the record gives is its key.
+  bool check_id(const std::string& key);
   bool read_identity(const JsonToken& name);
   bool skip_data(const JsonToken& name);
   bool check_members();

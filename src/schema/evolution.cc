@@ -152,8 +152,10 @@ class TypeComparison {
   }
 
   std::string member_name(TypeRef type, const Member& member, bool is_earlier) const {
-    if (member.kind != Member::Kind::property)
-      return member.kind == Member::Kind::source ? "src" : "dst";
+    if (member.kind != Member::Kind::property) {
+      const std::string name = member.kind == Member::Kind::source ? "src" : "dst";
+      return earlier_->property_index(name) || later_->property_index(name) ? "@" + name : name;
+    }
     const bool is_kept = is_earlier && !later_names_[member.property].empty();
     return is_kept ? later_names_[member.property] : type->properties[member.property].name;
   }

@@ -27,7 +27,7 @@ constexpr std::array<std::string_view, 7> kReserved = {"_rowid",
                                                        "_row_last_updated_at_version",
                                                        "_distance",
                                                        "_score"};
-constexpr std::array<std::string_view, 5> kReservedOnEdges = {"id", "src", "dst", "from", "to"};
+constexpr std::array<std::string_view, 2> kReservedOnEdges = {"from", "to"};
 
 constexpr std::uint64_t kVectorSizeMax = (std::uint64_t{1} << 31) - 1;
 
@@ -232,7 +232,7 @@ Status RecordBuilder::apply_constraint(const Constraint& constraint) {
 Result<RecordBuilder::PlacedMember> RecordBuilder::member_of(
     const Constraint::Member& member) const {
   const Name& name = member.name;
-  if (kind_ == Kind::edge) {
+  if (kind_ == Kind::edge && (member.with_at || !by_name_.contains(name.text))) {
     if (name.text == "src") return PlacedMember{{Member::Kind::source, 0}, name.place};
     if (name.text == "dst") return PlacedMember{{Member::Kind::target, 0}, name.place};
   }

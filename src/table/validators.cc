@@ -529,12 +529,18 @@ Error wrong_cardinality(const RowRef& row, const schema::EdgeType& type,
                         std::uint64_t degree) {
   const std::string upper =
       type.cardinality.max ? std::to_string(*type.cardinality.max) : std::string();
-  return violation("cardinality",
-                   fmt::format("{} \"{}\" would have {} {} edges; allowed are {}..{}", from.name,
-                               source, degree, type.name, type.cardinality.min, upper),
-                   row)
-      .with("source", std::string(source))
-      .with("actual", degree);
+  Error error =
+      violation("cardinality",
+                fmt::format("{} \"{}\" would have {} {} edges; allowed are {}..{}", from.name,
+                            source, degree, type.name, type.cardinality.min, upper),
+                row)
+          .with("source", std::string(source))
+          .with("actual", degree);
+  if (degree >= type.cardinality.min) return error;
+  return error.with(
+      "remedy",
+      fmt::format("write the missing edges in the same commit, or declare {} with @card(0..{})",
+                  type.name, upper));
 }
 
 Status validate_row(const RowRef& row) {

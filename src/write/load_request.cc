@@ -32,7 +32,7 @@ std::string encode_input_options(const InputOptions& input) {
   bytes(input.format, input.csv.delimiter, input.csv.has_header.has_value(),
         input.csv.has_header.value_or(false), input.csv.skip_lines.has_value(),
         input.values.decimal_mark, input.values.date_order, input.values.time_unit,
-        input.values.truncate_times, input.values.list_delimiter);
+        input.values.truncate_times, input.values.list_delimiter, input.values.ids);
   out.u32(input.csv.skip_lines.value_or(0));
   return std::move(out).take();
 }

@@ -15,7 +15,7 @@ if(TARGET braid)
   add_test(NAME cli.outbox COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/outbox_test.py)
   set_tests_properties(cli.terminal cli.kv cli.outbox PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
-  foreach(name IN ITEMS shell_session export
+  foreach(name IN ITEMS shell_session omnigraph export
       mapping
       branch_statement cypher_commands cypher_functions merge schema_change history
       schemaless json_property csv_input edge_pairs input)

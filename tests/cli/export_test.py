@@ -12,9 +12,9 @@ from xml.etree import ElementTree
 import data_tools
 from graph_case import GraphCase, edge, node
 
-TEXTS = ["", " ", "a", ",", ";", "|", "\t", '"', "'", "\n", "\r", "\r\n", "\\", "\\N", "NULL", "NaN",
-         "null", "007", "1,5", "true", "=1+1", "#", "[1]", "{}", "base64:", "2026-01-31", "é", "李",
-         "😀", "\ufeff", "\u00a0", "\u2028", "\x01", "\0", "\uffff", "<&>", "]]>", "%01"]
+TEXTS = ["", " ", "a", ",", ";", "|", "\t", '"', "'", "\n", "\r", "\r\n", "\\", "\\N", "NULL",
+         "NaN", "null", "007", "1,5", "true", "=1+1", "#", "[1]", "{}", "base64:", "2026-01-31",
+         "é", "李", "😀", "\ufeff", "\u00a0", "\u2028", "\x01", "\0", "\uffff", "<&>", "]]>", "%01"]
 
 
 def text(rng):
@@ -33,7 +33,7 @@ def real(code):
 
 
 def document(rng):
-    return rng.choice((text(rng), 1, 1.0, True, [], {}, [None, text(rng)], {text(rng): {"a": -2.5}}))
+    return rng.choice((text(rng), 1, 1.0, True, [], {}, [None, text(rng)], {text(rng): {"a": 2.5}}))
 
 
 SCALARS = {
@@ -87,7 +87,7 @@ def schemaless_rows(rng):
     for name in sorted({text(rng) or "1" for _ in range(40)}):
         data = {"id": document(rng), "@type": text(rng), "on": {"$date": "2024-03-05"}}
         rows += [{"labels": rng.sample(["A", "B", "c; d"], rng.randrange(3)), "id": name,
-                  "data": data}, edge(name, name, rng.choice("AE"), **data)]
+                  "data": data}, edge(name, name, rng.choice("AE"), **data) | {"id": name}]
     return rows
 
 
@@ -125,7 +125,7 @@ class RoundTrip(GraphCase):
 
 class Files(GraphCase):
     def test_csv_is_exact_and_csv_excel_has_no_formulas(self):
-        self.create("node T { name: String @key, s: String?, n: F64?, l: [I32]?, b: Blob?, j: Json?}",
+        self.create("node T { name: String @key s: String? n: F64? l: [I32]? b: Blob? j: Json? }",
                     [node("a", "T", s="", n=-0.1, l=[1, 2], b="base64:aGk=", j="x"),
                      node("b", "T", s=' "\n'), node("c", "T", s="=1")])
         rows = ('id,name,s,n,l,b,j\r\na,a,"",-0.1,"[1,2]",base64:aGk=,"""x"""\r\n'
@@ -144,7 +144,7 @@ class Files(GraphCase):
         for folder in ("out", "new"):
             done = self.run_program(["prlimit", "--fsize=1000",
                                      *self.command_line(f"export --format csv --output {folder}")])
-            self.assertIn(b"io_error", done.stderr)
+            self.assertIn(b"no_space", done.stderr)
         self.assertEqual({f: f.read_bytes() for f in (self.folder / "out").iterdir()}, before)
         self.assertFalse((self.folder / "new").exists())
 
@@ -172,7 +172,8 @@ class Files(GraphCase):
             rows = make(random.Random(41))
             self.create(schema, rows)
             for options in ("", f"--type {name}"):
-                graph = ElementTree.fromstring(self.output(f"export --format graphml {options}"))[-1]
+                xml = self.output(f"export --format graphml {options}")
+                graph = ElementTree.fromstring(xml)[-1]
                 nodes = {each.get("id") for each in graph.findall("{*}node")}
                 edges = graph.findall("{*}edge")
                 count = len(nodes) + len({each.get("id") for each in edges})
@@ -191,7 +192,8 @@ class Files(GraphCase):
             self.braid(f"export --type Person --output {name}")
         self.braid("export --output g.graphml")
         for name, query in (
-                ("gq", "match {$p: Person} return {$p.age as age, $p.city as city, $p} order {age}"),
+                ("gq", "match {$p: Person} "
+                       "return {$p.age as age, $p.city as city, $p} order {age}"),
                 ("cypher", "MATCH (p) RETURN p.age AS age, p.city AS city, p ORDER BY age")):
             (self.folder / f"{name}.parquet").write_bytes(
                 self.output(f"query --format parquet --lang {name} -e", query))

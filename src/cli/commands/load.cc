@@ -13,6 +13,7 @@
 #include "cli/reject_files.h"
 #include "cli/reports.h"
 #include "cli/words.h"
+#include "load/omnigraph_id.h"
 
 namespace braid::cli::load_group {
 namespace {
@@ -99,6 +100,28 @@ Status print_outcome(Context& context, const Receipt& receipt, RejectFiles* reje
   return receipt.commit ? context.print_committed(object) : context.print_object(object);
 }
 
+/// Loads the files again if they turn out to have OmniGraph's ids. Edges can precede the row that
+/// shows this, so the style cannot change during a load.
+Result<Receipt> load_files(Context& context, Graph& graph, std::vector<InputFile> files,
+                           const LoadOptions& options) {
+  Result<Receipt> receipt = load_and_report(context, graph, sources_of(context, files), options);
+  if (receipt || options.skip_bad_rows) return receipt;
+  const std::string* const remedy = receipt.error().detail("remedy");
+  // An earlier run of this command may have used its key for the second attempt.
+  const bool may_be_replay = receipt.error().code() == ErrorCode::idempotency_conflict;
+  if (!may_be_replay && (remedy == nullptr || *remedy != load::kOmniGraphIdRemedy)) return receipt;
+  for (InputFile& file : files) {
+    const auto found = context.console().files().stat(file.path);
+    const bool can_reread = file.path != kStandardInput && found && !found->is_special;
+    if (!can_reread || file.options.values.ids != IdStyle::kDefault) return receipt;
+    file.options.values.ids = IdStyle::kOmniGraph;
+  }
+  Result<Receipt> second = load_and_report(context, graph, sources_of(context, files), options);
+  if (!second) return may_be_replay ? receipt : second;
+  context.note("the input has OmniGraph's ids, so all of it was read again with --ids omnigraph");
+  return second;
+}
+
 Result<int> run_load(Context& context) {
   LoadOptions load = load_options_of(context.arguments());
   if (load.mode == LoadMode::kOverwrite && !load.dry_run) {
@@ -116,8 +139,7 @@ Result<int> run_load(Context& context) {
     load.progress = [&](const LoadProgress&) { rejects->sync(); };
   }
   return context.write_graph([&](Graph& graph) -> Status {
-    BRAID_ASSIGN(const Receipt receipt,
-                 load_and_report(context, graph, sources_of(context, files), load));
+    BRAID_ASSIGN(const Receipt receipt, load_files(context, graph, files, load));
     return print_outcome(context, receipt, rejects.get());
   });
 }

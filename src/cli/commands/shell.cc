@@ -244,7 +244,9 @@ class Shell {
     };
     supply(kGraphArgument, {graph_of(own)});
     // A domain operation without a mutation has no branch.
-    if (target.find(kQueryText.name) == nullptr || has_mutation(arguments))
+    const bool has_branch = target.find(kQueryText.name) == nullptr || has_mutation(arguments);
+    // In these two commands, --branch selects a stream.
+    if (has_branch && target.name != "outbox claim" && target.name != "outbox rewind")
       supply(kBranch, {branch_});
     for (const Option& option : {kActor, kWait, kAcceptClock}) {
       if (own.has(option)) supply(option, own.texts(option));
