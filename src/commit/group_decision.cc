@@ -14,6 +14,7 @@
 #include "commit/own_rows.h"
 #include "commit/predicate_check.h"
 #include "manifest/hidden_branch.h"
+#include "schema/required_format.h"
 #include "state/keys.h"
 
 namespace braid::commit {
@@ -323,7 +324,7 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   is_last_noted_ = false;
   member.batch = &member.change->batch;
   const schema::Catalog* const catalog = member.change->catalog.get();
-  if (catalog != nullptr && catalog->schema().needs_format_3()) require_format(3);
+  if (catalog != nullptr) require_format(schema::required_format(catalog->schema()));
   for (const DomainRequest& request : member.change->operations) {
     require_format((*parts_.domains.requested(request.domain))->format());
   }

@@ -11,6 +11,7 @@
 #include "projection/runner.h"
 #include "recovery/recovery.h"
 #include "schema/difference.h"
+#include "schema/required_format.h"
 #include "state/memory_state.h"
 
 namespace braid::engine {
@@ -234,7 +235,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
       BRAID_TRY(refuse_commits(env, directory));
       BRAID_TRY(directory.discard_unfinished_init());
       backend::FormatStamp stamp;
-      if (checked_schema.schema().needs_format_3()) stamp.format = 3;
+      stamp.format = schema::required_format(checked_schema.schema());
       stamp.graph = GraphId{env::make_ulid(env.clock, env.random)};
       BRAID_TRY(directory.write_format(stamp));
       BRAID_TRY(env::ensure_directory(env.files, directory.log_path()));
