@@ -4,3 +4,12 @@ add_executable(braid_bench ${sources})
 target_include_directories(braid_bench PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/bench)
 target_link_libraries(braid_bench PRIVATE braid_engine braid_index fmt::fmt)
 braid_program(braid_bench)
+
+# Built on request, because it compiles hnswlib for this processor and links SQLite.
+find_package(SQLite3 QUIET)
+if(SQLite3_FOUND)
+  add_executable(search_bench EXCLUDE_FROM_ALL search/main.cc search/text.cc search/vectors.cc)
+  set_source_files_properties(search/vectors.cc PROPERTIES COMPILE_OPTIONS -march=native)
+  target_link_libraries(search_bench PRIVATE braid_engine SQLite::SQLite3 fmt::fmt)
+  braid_program(search_bench)
+endif()

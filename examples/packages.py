@@ -16,7 +16,7 @@ node Package {
   version: String
   section: String
   installed_kib: I64
-  summary: String
+  summary: String @fulltext
 }
 edge Depends: Package -> Package
 edge Recommends: Package -> Package

@@ -47,8 +47,7 @@ TEST_F(CliErrors, AWrongRequestIsOne) {
 
   fails(query("query q() { match { $p: Person } }"), 1, "parse_error");
   fails(query("query q() { match { $p: Person { slug: 1 } } return { $p } }"), 1, "type_error");
-  fails(query("query q() { match { $p: Person } return { bm25($p.name, \"a\") } }"), 1,
-        "unsupported");
+  fails(query("query q() { delete Person where search(name, \"a\") }"), 1, "unsupported");
   fails(query("query q($s: String) { match { $p: Person { slug: $s } } return { $p } }"), 1,
         "bad_request");
   fails({"query", graph, "-e", kGood, "--params", "{"}, 1, "parse_error");

@@ -257,7 +257,7 @@ TEST(GqCompile, PicksTheQueryByName) {
   constexpr std::string_view kText =
       "query a() { match {} return { 1 as x } }\n"
       "query b() { profile match {} return { 2 as x } }\n"
-      "query later() { match { $a: Person search($a.slug, \"x\") } return { $a } }";
+      "query later() { delete Person where search(slug, \"x\") }";
   const auto named = compile(kText, "b", test_schema());
   ASSERT_TRUE(named) << to_string(named.error());
   EXPECT_EQ(named->mode, Compiled::Mode::profile);
@@ -265,7 +265,8 @@ TEST(GqCompile, PicksTheQueryByName) {
   EXPECT_EQ(compile(kText, "", test_schema()).error().code(), ErrorCode::bad_request);
   EXPECT_EQ(compile(kText, "c", test_schema()).error().code(), ErrorCode::not_found);
   EXPECT_EQ(compile("", "", test_schema()).error().code(), ErrorCode::bad_request);
-  EXPECT_EQ(*compile(kText, "later", test_schema()).error().detail("construct"), "search()");
+  EXPECT_EQ(*compile(kText, "later", test_schema()).error().detail("construct"),
+            "search() in a mutation");
   EXPECT_EQ(compile("query a() { explain match {} return { 1 as x } }", "", test_schema())->mode,
             Compiled::Mode::explain);
 }
@@ -549,11 +550,10 @@ TEST(GqFaults, ConditionsBehindTheBracesOfAMatchAreToldWhereTheyStand) {
   }
 }
 
-TEST(GqFaults, WhatIsNotThereYet) {
-  EXPECT_EQ(refused_clause("~search~($p.slug, \"x\")"), "unsupported");
-  EXPECT_EQ(refused_result("{ $p } order { ~bm25~($p.slug, \"x\") }"), "unsupported");
+TEST(GqFaults, OfSearchCalls) {
+  EXPECT_EQ(refused_clause("search($p.slug, ~1~)"), "T19");
+  EXPECT_EQ(refused_result("{ $p } order { bm25(~$p~, \"x\") }"), "T20");
 }
-
 /// What any text may do to the reader: a typed error with a place, or nothing wrong, quickly.
 std::optional<ErrorCode> outcome_of(const std::string& text) {
   const auto compiled = compile(text, "", test_schema());

@@ -60,7 +60,7 @@ TEST(GqLint, WarnsOfWhatNoQuerySets) {
 TEST(GqLint, ErrorsDoNotHideEachOther) {
   const LintResult result = linted(
       "query a() { match { $p: Persn } return { $p } }\n"
-      "query b() { match { $p: Person } return { bm25($p.slug, \"x\") } }\n"
+      "query b() { delete Person where search(slug, \"x\") }\n"
       "query c() { match { $p: Person } return { $p } }");
 
   EXPECT_THAT(codes(result), ElementsAre("T1", "unsupported"));

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the input as a text segment and as a vector segment, and indexes it as a text, which must
+// then be found by itself.
+#include <array>
+#include <cstdint>
+#include <cstdlib>
+
+#include "search/text_search.h"
+#include "search/vector_segment.h"
+
+namespace braid::search {
+namespace {
+
+/// Returns in how many of the five modes the only row is found.
+std::size_t search_body(std::string body, const std::string& query) {
+  const auto segment = TextSegment::open(SegmentBytes::of(std::move(body)), 1);
+  if (!segment) return 0;
+  const TextView view{
+      "english", {{0, std::make_shared<TextSegment>(*segment)}}, {0}, table::RowBits(1), 1, 1};
+  std::size_t found = 0;
+  using enum TextQuery::Mode;
+  for (const auto mode : {any, all, phrase, prefix, fuzzy}) {
+    if (const auto hits = find_text(view, {query, mode}, table::go_on)) found += hits->size();
+  }
+  return found;
+}
+
+void check_text(std::string_view bytes) {
+  search_body(std::string(bytes), "a graph runs");
+  const std::string text = std::string(bytes.substr(0, 400)) + " graph";
+  TextSegmentBuilder builder(*Analyzer::make("english"));
+  if (!builder.add(text)) std::abort();
+  std::string body = std::move(builder).finish();
+  if (search_body(body, text) != 5) std::abort();
+  if (bytes.size() < 2) return;
+  body[static_cast<std::uint8_t>(bytes[0]) % body.size()] = bytes[1];
+  search_body(body, text);
+}
+
+// Each byte becomes one number, so that links are often in range.
+void check_vectors(std::string_view bytes) {
+  constexpr std::size_t kNodes = 24;
+  std::array<float, kNodes> values{};
+  FragmentVectors vectors{Distance(Metric::l2, 1)};
+  for (std::uint32_t i = 0; i < kNodes; ++i) {
+    values[i] = static_cast<float>(i);
+    vectors.values.push_back(&values[i]);
+    vectors.rows.push_back(i);
+  }
+  base::ByteWriter body;
+  for (const char byte : bytes) body.u32(static_cast<std::uint8_t>(byte) - 1U);
+  const auto segment = VectorSegment::open(SegmentBytes::of(body.view()), vectors);
+  const auto hits = segment ? segment->search({values.data(), 2}) : std::nullopt;
+  if (hits && (hits->size() != 2 || hits->front().row == hits->back().row)) std::abort();
+}
+
+}  // namespace
+}  // namespace braid::search
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string_view bytes(reinterpret_cast<const char*>(data), size);
+  braid::search::check_text(bytes);
+  braid::search::check_vectors(bytes);
+  return 0;
+}
