@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The ten nearest vectors, beside hnswlib at recall 0.99. The vectors are also written to
-// vectors.f32, queries last, for bench/peers/lancedb_search.py.
+// vectors.f32, queries last, for bench/peers/lancedb_search.mjs.
 #include <fstream>
 #include <random>
 #include <set>

@@ -25,8 +25,8 @@ RELATIONS = {"Depends": "depends", "Pre-Depends": "preDepends", "Recommends": "r
              "Suggests": "suggests", "Enhances": "enhances", "Conflicts": "conflicts",
              "Breaks": "breaks", "Replaces": "replaces"}
 WITHOUT_CLAUSES = ("conflicts", "breaks", "replaces")
-FIELD = re.compile(rf"^(Package|Section|Installed-Size|Provides|{'|'.join(RELATIONS)}): (.*)$",
-                   re.MULTILINE)
+FIELD = re.compile(rf"^(Package|Section|Description|Installed-Size|Provides|"
+                   rf"{'|'.join(RELATIONS)}): (.*)$", re.MULTILINE)
 
 Relation = collections.namedtuple("Relation", "src dst constraint clause alternative")
 
@@ -57,6 +57,7 @@ class Packages:
             if found:
                 fields.setdefault(found["Package"], found)
         self.section = {name: f.get("Section", "unknown") for name, f in fields.items()}
+        self.summary = {name: f.get("Description", "") for name, f in fields.items()}
         self.size = {name: int(f["Installed-Size"]) if "Installed-Size" in f else None
                      for name, f in fields.items()}
         self.relations = {
@@ -127,6 +128,16 @@ class DebianPackages(unittest.TestCase):
         for kind, relations in self.packages.relations.items():
             if found := [(r.dst, r.src, *r[2:]) for r in relations if r.dst in NAMES]:
                 self.ask_relations(f"$other $e: {kind} $p", kind, found)
+
+    def test_the_search_of_the_readme(self):
+        readme = (pathlib.Path(__file__).resolve().parents[2] / "README.md").read_text("utf-8")
+        rows = query(self.path, re.search(r"-e '([^']*libssl3[^']*)'", readme).group(1))
+        words = re.compile(r"(?<![a-z0-9])(clients?|secur(e|e[sd]|ely|ing|ity))(?![a-z0-9])")
+        expected = [name for name in self.packages.behind["libssl3"]
+                    if words.search(self.packages.summary[name].lower())]
+        self.assertIn("openssh-client", expected)
+        self.assertCountEqual([row[0] for row in rows], expected)
+        self.assertEqual(rows, sorted(rows, key=lambda row: -row[2]))
 
     def test_how_large_are_sections(self):
         counts, sizes = collections.Counter(self.packages.section.values()), collections.Counter()

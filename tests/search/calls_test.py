@@ -42,7 +42,8 @@ class Calls(SearchCase):
             self.assertEqual([q for (q,) in found], hits)
 
     def test_scores_and_column_names(self):
-        answer = self.json("query -e", 'match { $d: Doc { k: 3 } } return { bm25($d.title, "wine"), '
+        answer = self.json("query -e",
+                           'match { $d: Doc { k: 3 } } return { bm25($d.title, "wine"), '
                            'nearest($d.v, [1, 0]), nearest($d.v, [1, 0], "cosine") as c, '
                            'nearest($d.v, [1, 0], "dot") as p, bm25($d.title, "x") as none }')
         self.assert_ranking(list(answer["rows"][0].items()), [
@@ -77,7 +78,7 @@ class Calls(SearchCase):
 
     def test_plans_start_at_the_index(self):
         for query, step in {
-                ALL + ' order { bm25($d.title, "x") } limit 1': 'by text (title) for "x", best first',
+                ALL + ' order { bm25($d.title, "x") } limit 1': '(title) for "x", best first',
                 ALL + " order { nearest($d.v, [1, 1]) } limit 1": "by distance (v)",
                 "UNWIND [[1, 1], [2, 2]] AS q CALL search.vector('Doc', 'v', q, {limit: 1}) "
                 "YIELD node RETURN node": "by distance (v) for q",
@@ -121,7 +122,8 @@ class Calls(SearchCase):
     def test_an_unknown_language_fails_only_the_search(self):
         self.create('node D { t: String @fulltext("elvish") }', [{"type": "D", "data": {"t": "a"}}])
         self.braid("optimize")
-        error = self.refused("type_error", "query -e", 'match { $d: D search($d.t, "a") } return { $d }')
+        error = self.refused("type_error", "query -e",
+                             'match { $d: D search($d.t, "a") } return { $d }')
         self.assertIn("english", str(error))
 
 

@@ -23,13 +23,15 @@ class Examples(ref.SearchCase):
         for i, key in enumerate(texts):
             rows += [{"type": "Chunk", "id": key, "data": {
                 "text": texts[key], "chunk_index": i, "embedding": vectors[key],
-                "createdAt": "2026-01-01T00:00:00"}}, {"edge": edge, "from": key, "to": owners[i % 2]}]
+                "createdAt": "2026-01-01T00:00:00"}},
+                {"edge": edge, "from": key, "to": owners[i % 2]}]
         self.create((DATA / name / "schema.pg").read_text("utf-8"), rows)
         own, target = list(texts)[::2], chance.choices(range(9), k=3072)
 
         def ask(condition, rest):
             return self.ask(f'query q($v: Vector(3072)) {{ match {{ $c: Chunk $c {edge[0].lower()}'
-                            f'{edge[1:]} $a $a.slug = "{owners[0]}" {condition} }} {rest} }}', v=target)
+                            f'{edge[1:]} $a $a.slug = "{owners[0]}" {condition} }} {rest} }}',
+                            v=target)
 
         def scores(*query):
             return {key: score for key, score in ref.bm25(texts, *query).items() if key in own}

@@ -12,8 +12,8 @@ import reference as ref
 SCHEMA = "node Doc { k: I64 @key  body: String @fulltext  v: Vector(4) @index }"
 QUERIES = {"text": "CALL search.text('Doc', 'body', 'cat', {limit: 5}) YIELD node, score "
                    "RETURN id(node), score",
-           "vector": "CALL search.vector('Doc', 'v', [1, 2, 3, 4], {limit: 5}) YIELD node, distance "
-                     "RETURN id(node), distance"}
+           "vector": "CALL search.vector('Doc', 'v', [1, 2, 3, 4], {limit: 5}) "
+                     "YIELD node, distance RETURN id(node), distance"}
 
 
 class IndexFiles(ref.SearchCase):
@@ -58,6 +58,8 @@ class IndexFiles(ref.SearchCase):
                 path.write_bytes(bad)
                 error = self.refused(code, "query --lang cypher -e", QUERIES[name])
                 self.assertIn("projection rebuild", str(error))
+            if name == "vector":  # an exact search does not read the file
+                self.check("--exact")
             self.mutate("main", 'insert Doc { k: -1, body: "cat", v: [1, 2, 3, 4] }')
             self.mutate("main", "delete Doc where k = -1")
             self.projection("rebuild", name)

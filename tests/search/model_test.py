@@ -83,18 +83,19 @@ class Histories(ref.SearchCase):
                 v, limit = ref.some_vector(self.random, 6), self.random.choice([1, 5, 100])
                 scores = ref.bm25({key: row["body"] for key, row in rows.items()}, q, mode, 1)
                 text = ref.highest({key: s for key, s in scores.items() if keeps(rows[key])})
-                near = ref.nearest({k: row["v"] for k, row in rows.items() if keeps(row)}, v)[:limit]
+                near = ref.nearest({k: row["v"] for k, row in rows.items() if keeps(row)}, v)
                 matched += bool(text)
                 by_text, by_vector = f'bm25($d.body, "{q}", "{mode}", 1)', f"nearest($d.v, {v})"
                 options = f"{{among: ds, mode: '{mode}', edits: 1, limit: {limit}}}"
                 for ranking, call, expected in (
                         (by_text, f"text('Doc', 'body', '{q}'", text),
                         (f"rrf({by_text}, {by_vector})", f"hybrid('Doc', 'body', '{q}', 'v', {v}",
-                         ref.fused(text, near))):
-                    for query in (f"match {{ $d: Doc {pattern} }} return {{ $d.k, {ranking} as s }} "
-                                  f"order {{ s }} limit {limit}",
-                                  f"MATCH (d:Doc) {cypher} WITH collect(d) AS ds CALL search.{call}, "
-                                  f"{options}) YIELD node, score RETURN node.k, score"):
+                         ref.fused(text, near[:limit]))):
+                    for query in (f"match {{ $d: Doc {pattern} }} return {{ $d.k, {ranking} as s "
+                                  f"}} order {{ s }} limit {limit}",
+                                  f"MATCH (d:Doc) {cypher} WITH collect(d) AS ds CALL "
+                                  f"search.{call}, {options}) YIELD node, score "
+                                  "RETURN node.k, score"):
                         self.assert_ranking(self.ask(query, at), expected[:limit], (seed, query))
         self.assertGreater(matched, 5 * SEEDS)
 

@@ -12,6 +12,7 @@ from linting.sources import Language
 
 LINTERS: dict[str, Callable[[Path, list[str]], bool]] = {
     "shellcheck": scripts.shellcheck,
+    "eslint": scripts.eslint,
     "ruff": scripts.ruff,
     "mypy": scripts.mypy,
     "clang-tidy": tidy.clang_tidy,
@@ -24,6 +25,8 @@ def linters_of(root: Path, name: str) -> list[str]:
             return ["clang-tidy"]
         case Language.PYTHON:
             return ["ruff"] if sources.is_test(name) else ["ruff", "mypy"]
+        case Language.JAVASCRIPT:
+            return ["eslint"]
         case Language.SHELL:
             return ["shellcheck"]
     return []

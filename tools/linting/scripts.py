@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs ruff, mypy and shellcheck. Each function returns whether the files are clean."""
+"""Runs ruff, mypy, eslint and shellcheck. Each function returns whether the files are clean."""
 
 import os
 import shutil
@@ -36,6 +36,11 @@ def mypy(root: Path, names: list[str]) -> bool:
         mypy_command = ["env", f"MYPYPATH={search}", "mypy", "--cache-dir=build/mypy"]
         results.append(passes(root, *mypy_command, *options, *together))
     return all(results)
+
+
+def eslint(root: Path, names: list[str]) -> bool:
+    program = "tools/eslint/node_modules/eslint/bin/eslint.js"
+    return passes(root, "node", program, "--config", "tools/eslint/config.mjs", *names)
 
 
 def shellcheck(root: Path, names: list[str]) -> bool:

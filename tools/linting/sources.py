@@ -12,6 +12,7 @@ SKIPPED_TOP_FOLDERS = {".cache", ".git", "build"}
 
 class Language(enum.Enum):
     CXX = enum.auto()
+    JAVASCRIPT = enum.auto()
     PYTHON = enum.auto()
     SHELL = enum.auto()
 
@@ -22,6 +23,8 @@ SUFFIXES = {
     ".cpp": Language.CXX,
     ".h": Language.CXX,
     ".hpp": Language.CXX,
+    ".js": Language.JAVASCRIPT,
+    ".mjs": Language.JAVASCRIPT,
     ".py": Language.PYTHON,
     ".pyi": Language.PYTHON,
     ".bash": Language.SHELL,
