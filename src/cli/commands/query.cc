@@ -38,6 +38,8 @@ constexpr Option kMemory{.name = "--memory",
                          .help = "Memory limit (default: half of the system's memory)",
                          .check = check_memory_size};
 constexpr Option kExplain{.name = "--explain", .help = "Print the plan without running the query"};
+constexpr Option kExact{.name = "--exact",
+                        .help = "Compare all vectors instead of using an approximate index"};
 constexpr Option kProfile{.name = "--profile",
                           .help = "Run the query, then print the plan with each operator's output",
                           .excludes = "--explain"};
@@ -60,6 +62,7 @@ QueryOptions query_options(const Arguments& arguments, Language language) {
   }
   if (arguments.has(kExplain)) query.mode = QueryOptions::Mode::kExplain;
   if (arguments.has(kProfile)) query.mode = QueryOptions::Mode::kProfile;
+  query.exact_search = arguments.has(kExact);
   return query;
 }
 
@@ -216,8 +219,9 @@ void declare(Commands& commands) {
                     "braid query shop.braid -e 'query q() { match { $p: Person { slug: \"ann\" } } "
                     "return { $p } }'",
                     "braid query shop.braid --lang cypher -e 'MATCH (p:Person) RETURN p.slug'"},
-       .options = options(kGraph, kQueryName, kQueryInputOptions, kReadOptions, kQueryFormat,
-                          kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kExplain, kProfile),
+       .options =
+           options(kGraph, kQueryName, kQueryInputOptions, kReadOptions, kQueryFormat,
+                   kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kExplain, kProfile, kExact),
        .check = require_query,
        .run = run_query});
   commands.push_back(
