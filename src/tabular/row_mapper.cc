@@ -28,7 +28,12 @@ Status RowMapper::begin(Input& input) {
 
 Result<bool> RowMapper::prepare(Chunk& first, load::Warnings& warnings) {
   const Result<bool> is_parallel = state_->mapper->prepare(first, warnings);
-  return is_parallel ? is_parallel : naming_file(is_parallel.error(), state_->file);
+  if (is_parallel) return *is_parallel;
+  Error error = naming_file(is_parallel.error(), state_->file);
+  // JSON has no header, so the first row is at fault.
+  Row row;
+  if (!first.is_json() || !first.next(row)) return error;
+  return row.fault ? *row.fault : error.with("line", row.line).with("byte", row.byte);
 }
 
 Status RowMapper::map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings) {

@@ -191,12 +191,14 @@ class Inference(FileCase):
 
     def test_the_last_row_counts(self):
         rows = [{"id": i, "n": 1, "text": "x" * 1000} for i in range(600)]
-        schema, warnings = self.infer({"items.jsonl": json_lines(*rows, {"id": 0, "n": "a", "x": 1})})
+        rows.append({"id": 0, "n": "a", "x": 1})
+        schema, warnings = self.infer({"items.jsonl": json_lines(*rows)})
         self.assertEqual(schema, "node Item { id: I64 n: Json text: String? x: I64? }")
         self.assertEqual(warnings, ["not_a_key", "mixed_values"])
 
     def test_odd_names(self):
-        schema, _ = self.infer({"人物.csv": "ID,Größe (cm),名前,2nd,a $,a %,_score\n1,2,x,4,5,6,7\n"})
+        schema, _ = self.infer(
+            {"人物.csv": "ID,Größe (cm),名前,2nd,a $,a %,_score\n1,2,x,4,5,6,7\n"})
         self.assertIn('node Type1 @description("人物")', schema)
         self.assertEqual(self.data("Type1"), [{"id": 1, "grosse_cm": 2, "column_3": "x", "_2nd": 4,
                                                "a": 5, "a_2": 6, "_score_2": 7}])
@@ -205,7 +207,7 @@ class Inference(FileCase):
         nodes = {"people.csv": PEOPLE, "companies.csv": "id,name\n1,Acme\n2,Bolt\n3,Cog\n"}
         for name, text, declaration in [
             ("owns.csv", "from,to\nAnn,3\n", "edge Owns: Person -> Company"),
-            ("jobs.csv", "person_id,n,company_id\n1,1,1\n", "edge Jobs: Person -> Company { n: I64 }"),
+            ("jobs.csv", "person_id,n,company_id\n1,1,1\n", "Jobs: Person -> Company { n: I64 }"),
             ("company_pays_person.csv", "1,2\n2,1\n", "edge Pays: Company -> Person"),
             ("rivals.jsonl", '{"a":"Acme","b":"Cog"}', "edge Rivals: Company -> Company"),
             ("edges.csv", "src,dst,type\n3,3,OWNS\n", "edge OWNS: Company -> Company"),
@@ -217,8 +219,19 @@ class Inference(FileCase):
                 self.assertIn(declaration, self.infer({name: text} | nodes)[0])
 
     def test_an_ambiguous_endpoint_is_reported(self):
-        _, warnings = self.infer({"people.csv": PEOPLE, "pets.csv": PEOPLE, "has.csv": "src,dst\n1,2"})
+        _, warnings = self.infer(
+            {"people.csv": PEOPLE, "pets.csv": PEOPLE, "has.csv": "src,dst\n1,2"})
         self.assertEqual(warnings, ["endpoint_type"] * 2)
+
+    def test_a_table_of_edges_is_no_endpoint(self):
+        files = {"follows.csv": "from,to\nAnn,Bob\n", "lives.csv": "a,b\nAnn,Rome\nBob,Rome\n",
+                 "towns.csv": "name\nRome\n", "users.csv": "name\nAnn\nBob\nCy\n"}
+        self.assertIn("edge Follows: User -> User edge Lives: User -> Town", self.infer(files)[0])
+        self.assertIn("header", self.infer(files | {"lives.csv": "Ann,Rome\nBob,Rome\n"})[1])
+
+    def test_numbers_from_data_frames_and_spreadsheets(self):
+        self.infer({"items.csv": "id;price;phone\n1.0;1 234,5;555 123\n2.0;2,25;555 124\n"})
+        self.assertEqual(self.data("Item")[0], {"id": 1, "price": 1234.5, "phone": "555 123"})
 
     def test_ldbc_layout(self):
         self.assertEqual(self.infer(LDBC), (

@@ -27,11 +27,13 @@ class TypeConnector {
     for (TypeSurvey& type : types_) {
       if (type.is_undecided) try_named_endpoints(type);
     }
-    for (TypeSurvey& type : types_) BRAID_TRY(connect(type));
+    for (const TypeSurvey& type : types_) keep_endpoints_as_nodes(type);
     for (TypeSurvey& type : types_) {
+      if (type.is_undecided) check_header(type);
       if (type.is_undecided && !type.is_key_fixed && try_matching_values(type))
-        BRAID_TRY(connect(type));
+        keep_endpoints_as_nodes(type);
     }
+    for (TypeSurvey& type : types_) BRAID_TRY(connect(type));
     for (TypeSurvey& type : types_) check_ids(type);
     return Unit{};
   }
@@ -173,6 +175,33 @@ class TypeConnector {
       return;
     }
     make_edge(type, type.columns[header.from], type.columns[header.to]);
+  }
+
+  /// A table must hold nodes if no other fits an endpoint as well.
+  void keep_endpoints_as_nodes(const TypeSurvey& edge) {
+    for (const auto& [name, link] : edge.links) {
+      for (const EndpointSurvey& end : link) {
+        const std::vector<Match> found = matches(edge, end, end.values, &end == link.data());
+        if (found.size() == 1 || (found.size() > 1 && found[1].missing > found[0].missing))
+          types_[found[0].type].is_undecided = false;
+      }
+    }
+  }
+
+  /// The CSV reader takes a first row of nothing but text to be the header.
+  void check_header(const TypeSurvey& type) {
+    if (type.columns.empty()) return;
+    const ColumnSurvey& column = type.columns.front();
+    ValueSet name;
+    name.add(column.field.column);
+    for (const TypeSurvey& other : types_) {
+      if (other.key == nullptr || name.count_shared(other.key->values) == 0) continue;
+      warn("header",
+           "the name of the column is a key of " + excerpt_of(other.source_name) +
+               "; if the first row is data, pass --no-header",
+           column.file, column.field.column);
+      return;
+    }
   }
 
   bool try_matching_values(TypeSurvey& type) {

@@ -148,6 +148,8 @@ class JsonSource final : public TableSource {
 
   Result<std::size_t> size_of_object() {
     using Outcome = load::JsonFrame::Outcome;
+    if (!closers_.empty() && window().starts_with(']'))
+      return error_here("JSON allows no comma before ']'");
     if (!window().starts_with('{'))
       return closers_.empty() ? size_of_malformed() : error_here("a row begins with '{'");
     load::JsonFrame frame;

@@ -168,7 +168,11 @@ bool looks_like_number(std::string_view text) {
   if (is_plain_integer(text)) return true;
   if (text.starts_with('-')) text.remove_prefix(1);
   if (is_one_of(text, {"0", "inf", "Inf", "Infinity"})) return true;
-  if (text.size() < 2 || text.find_first_not_of("0123456789.,eE+-") != std::string_view::npos ||
+  // Without a decimal comma, groups that spaces separate are more likely a telephone number.
+  const std::string_view allowed = text.find(',') == std::string_view::npos
+                                       ? "0123456789.eE+-"
+                                       : "0123456789.eE+-, \u00A0\u202F";
+  if (text.size() < 2 || text.find_first_not_of(allowed) != std::string_view::npos ||
       text.find_first_of(".,+-", text[0] == '+' ? 1 : 0) == std::string_view::npos ||
       (text[0] == '0' && load::ascii::is_digit(text[1])))
     return false;
@@ -208,7 +212,11 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   if (is_integer && candidate::is_date_number(cell.text)) add_date_number(cell, column);
   if (candidates_ == candidate::kString && !field.declared.empty()) return;
   const Candidates before = candidates_;
-  const Candidates shown = field.declared.empty() ? candidate::of_cell(cell) : candidates_;
+  Candidates shown = field.declared.empty() ? candidate::of_cell(cell) : candidates_;
+  // pandas writes 1.0 for the integers of a column that has had a missing value.
+  if ((shown & candidate::kFloat) != 0 && cell.text.ends_with(".0") &&
+      (field.key == "id" || field.name.ends_with("_id") || field.role == ColumnRole::kId))
+    shown |= candidate::kSigned;
   if ((shown & candidate::kScalars) != 0) ++typed_values_;
   candidates_ &= shown;
   Candidates unproven = candidates_ & ~candidate::kString;
