@@ -19,6 +19,20 @@ Result<std::vector<ProjectionInfo>> list_projections(const Graph& graph);
 Result<std::vector<ProjectionStatus>> projection_status(const Graph& graph,
                                                         std::string_view name = {});
 
+/// Visits the commits of all branches with their rows, oldest first. `feed_gap` at a bulk write
+/// whose files are gone, and if `filter.after` is beyond the last commit.
+Status read_changes(const Graph& graph, const ChangeFilter& filter,
+                    const ProjectionVisitor<CommitDetail>& visit);
+/// Visits the selected writes, oldest first.
+Status read_audit(const Graph& graph, const AuditFilter& filter,
+                  const ProjectionVisitor<AuditEntry>& visit);
+/// The commits that wrote a row, also on the branches that it was merged from. `bad_request` for an
+/// unknown type.
+Result<Lineage> read_lineage(const Snapshot& snapshot, const RowName& row);
+/// `bad_request` unless the edge type is marked @transitive.
+Status read_closure(const Snapshot& snapshot, const ClosureFilter& filter,
+                    const ProjectionVisitor<ClosurePair>& visit);
+
 // These need a handle that writes, but add nothing to the commit log. If one projection fails, the
 // others are still processed and the first error is returned.
 

@@ -123,6 +123,8 @@ struct Expand {
   bool repeats_only_loops = false;
   /// Returns each row once, with the number of its matches in this slot.
   std::optional<Slot> count_into = {};
+  /// The result does not depend on how often it returns equal rows.
+  bool may_drop_duplicates = false;
 };
 
 /// Keeps the rows for which all conditions are true, evaluating them in order.

@@ -18,6 +18,7 @@
   X(verify)                     \
   X(maintenance)                \
   X(projection)                 \
+  X(projection_reads)           \
   X(export)                     \
   X(branch)                     \
   X(merge)                      \

@@ -8,6 +8,11 @@
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
 #include "engine/handles.h"
+#include "engine/snapshot_core.h"
+#include "projection/audit.h"
+#include "projection/changes.h"
+#include "projection/lineage.h"
+#include "projection/reasoning.h"
 #include "projection/runner.h"
 #include "projection/search_projection.h"
 #include "search/segment_cache.h"
@@ -21,6 +26,10 @@ std::vector<std::unique_ptr<projection::Projection>> all_projections(const proje
   std::vector<std::unique_ptr<projection::Projection>> all;
   all.push_back(projection::make_search_projection(host, search::Kind::text));
   all.push_back(projection::make_search_projection(host, search::Kind::vector));
+  all.push_back(std::make_unique<projection::ChangesProjection>(host));
+  all.push_back(std::make_unique<projection::AuditProjection>(host));
+  all.push_back(std::make_unique<projection::LineageProjection>(host));
+  all.push_back(std::make_unique<projection::ReasoningProjection>(host));
   return all;
 }
 
@@ -73,6 +82,35 @@ Result<std::vector<ProjectionInfo>> list_projections(const Graph& graph) {
 Result<std::vector<ProjectionStatus>> projection_status(const Graph& graph, std::string_view name) {
   return engine::read_projections(graph, [&](const projection::Runner& runner, const auto& root) {
     return runner.status(root, name);
+  });
+}
+
+Status read_changes(const Graph& graph, const ChangeFilter& filter,
+                    const ProjectionVisitor<CommitDetail>& visit) {
+  return engine::read_projections(graph, [&](const projection::Runner& runner, const auto& root) {
+    return runner.get<projection::ChangesProjection>().read(*root, filter, visit);
+  });
+}
+
+Status read_audit(const Graph& graph, const AuditFilter& filter,
+                  const ProjectionVisitor<AuditEntry>& visit) {
+  return engine::read_projections(graph, [&](const projection::Runner& runner, const auto& root) {
+    return runner.get<projection::AuditProjection>().read(*root, filter, visit);
+  });
+}
+
+Result<Lineage> read_lineage(const Snapshot& snapshot, const RowName& row) {
+  const engine::SnapshotCore& core = *engine::Handles::core(snapshot);
+  const auto& lineage = core.core()->projections().get<projection::LineageProjection>();
+  return engine::guarded([&] { return lineage.read(core.root(), core.branch(), row); });
+}
+
+Status read_closure(const Snapshot& snapshot, const ClosureFilter& filter,
+                    const ProjectionVisitor<ClosurePair>& visit) {
+  const engine::SnapshotCore& core = *engine::Handles::core(snapshot);
+  const auto& reasoning = core.core()->projections().get<projection::ReasoningProjection>();
+  return engine::guarded([&] {
+    return projection::list_closure(reasoning, core.branch(), core.image(), filter, visit);
   });
 }
 

@@ -4,6 +4,8 @@
 #include "base/assert.h"
 #include "engine/graph_core.h"
 #include "engine/query_run.h"
+#include "projection/reasoning.h"
+#include "projection/runner.h"
 
 namespace braid::engine {
 
@@ -32,7 +34,12 @@ SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
       views_(core_->views().of_image(key_of(*root_, branch_))) {}
 
 runtime::Source SnapshotCore::source() const {
-  return {image_, *views_, core_->fragments().indexes(), root_, &core_->segments()};
+  runtime::Source made{image_, *views_, core_->fragments().indexes(), root_, &core_->segments()};
+  made.closure_of = [this](const schema::EdgeType& edge) {
+    const auto& reasoning = core_->projections().get<projection::ReasoningProjection>();
+    return reasoning.stored(branch_, image_.schema(), edge);
+  };
+  return made;
 }
 
 Result<QueryResult> SnapshotCore::run(const QueryText& text, const Parameters& parameters,

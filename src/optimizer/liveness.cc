@@ -57,6 +57,7 @@ class Liveness {
 
  private:
   void collapse(algebra::Expand& expand, Duplicates duplicates, SlotSet& live) {
+    expand.may_drop_duplicates = duplicates.may_collapse && duplicates.counter == nullptr;
     if (!duplicates.may_collapse || expand.is_closing || live.contains(expand.pattern.to) ||
         live.contains(expand.pattern.slot)) {
       return;

@@ -3,6 +3,7 @@
 // Layer: runtime. Threads: any.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "exec/views.h"
@@ -12,6 +13,9 @@
 namespace braid::search {
 class SegmentCache;
 }  // namespace braid::search
+namespace braid::index {
+class Closure;
+}  // namespace braid::index
 
 namespace braid::runtime {
 
@@ -25,6 +29,10 @@ struct Source {
   std::shared_ptr<const void> keeps_image = nullptr;
   /// Null for a statement that cannot search.
   search::SegmentCache* segments = nullptr;
+  /// The stored closure of a transitive edge type in this image, or null. Empty for a statement
+  /// that writes, which must record the edges that it reads.
+  std::function<Result<std::shared_ptr<const index::Closure>>(const schema::EdgeType&)> closure_of =
+      {};
 };
 
 }  // namespace braid::runtime

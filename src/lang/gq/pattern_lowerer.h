@@ -87,7 +87,7 @@ class PatternLowerer : public ExpressionLowerer {
   /// A step with its ends, direction and tables.
   Result<ir::Step> orient(const Walk& walk) const;
   Status add_step(Walk& walk, ir::Pattern& pattern);
-  static Status set_hops(const syntax::Traversal& written, ir::Step& step);
+  Status set_hops(const syntax::Traversal& written, ir::Step& step) const;
   Status add_filters(const Found::Bound& binding, ir::Pattern& pattern);
   Status add_blocks(const std::vector<syntax::Clause>& clauses, ir::Pattern& pattern);
   /// A pattern whose names are forgotten afterwards.

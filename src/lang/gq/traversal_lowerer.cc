@@ -10,6 +10,7 @@
 #include "ir/typing.h"
 #include "lang/gq/pattern_lowerer.h"
 #include "lang/gq/token_cursor.h"
+#include "schema/transitive.h"
 
 namespace braid::gq {
 namespace {
@@ -219,12 +220,13 @@ Status PatternLowerer::add_step(Walk& walk, ir::Pattern& pattern) {
   return Unit{};
 }
 
-Status PatternLowerer::set_hops(const syntax::Traversal& written, ir::Step& step) {
+Status PatternLowerer::set_hops(const syntax::Traversal& written, ir::Step& step) const {
   if (!written.hops && !written.is_shortest) return Unit{};
   const syntax::Hops hops = written.hops.value_or(syntax::Hops());
   const std::uint64_t max = hops.max.value_or(kHopsMax);
   std::string fault;
-  if (!hops.max && !written.is_shortest) {
+  if (!hops.max && !written.is_shortest &&
+      schema::transitive_type(schema_, ir::tables_of(step)) == nullptr) {
     fault = "say how many edges to follow at most: {1,5}";
   } else if (hops.min < 1) {
     fault = "a traversal follows one edge or more";

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "runtime/stages/element_map.h"
+#include "runtime/stages/reachability.h"
 #include "runtime/stages/stage.h"
 
 namespace braid::runtime {
@@ -281,6 +282,7 @@ class BreadthFirstSearch final : public PathSearch {
 }  // namespace
 
 StagePointer make_path_search(Context& context, const Operator& op) {
+  if (StagePointer stage = make_reachability(context, op)) return stage;
   if (algebra::as<algebra::Expand>(op)->pattern.traversal == algebra::Traversal::trails) {
     return std::make_unique<TrailSearch>(context, op);
   }

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// The change-data projection: finds the commits of all branches by outbox sequence, branch and
+// type. Threads: as Projection.
+#pragma once
+
+#include <string_view>
+
+#include "projection/log_index.h"
+
+namespace braid::projection {
+
+class ChangesProjection final : public LogIndex {
+ public:
+  static constexpr std::string_view kName = "changes";
+  explicit ChangesProjection(const Host& host) : LogIndex(host, kName) {}
+
+  std::string_view description() const override {
+    return "Row changes of all branches, in commit order";
+  }
+  Status read(const manifest::Root& root, const ChangeFilter& filter,
+              const ProjectionVisitor<CommitDetail>& visit) const;
+
+ private:
+  Result<Keys> keys_of(const manifest::Root& root, const LoggedWrite& write) const override;
+};
+
+}  // namespace braid::projection
