@@ -24,7 +24,8 @@ struct ProjectionInfo {
 };
 
 struct ProjectionProgress {
-  /// The last outbox event that the stored data covers.
+  /// The last outbox event that the stored data covers. 0 for the text and vector projections,
+  /// which track data files instead.
   Sequence cursor = {};
   /// Work that a read has to do itself. A projection counts in one of the two units.
   std::uint64_t commits_pending = 0;
@@ -52,6 +53,11 @@ struct ProjectionOptions {
   std::string name = {};
   /// For OpenOptions::authorise, which is asked for Permission::kOptimize. It is not recorded.
   std::string actor = "unknown";
+  /// Makes advance_projections() stop with `busy` if another writer is waiting to open the graph.
+  bool yields_to_writers = false;
+  /// While advance_projections() runs, receives the name of the current projection a few times a
+  /// second. It is called by one thread at a time, and may not use the graph.
+  std::function<void(const std::string&)> progress = {};
 };
 
 /// Selects commits of the change-data projection. Empty strings match everything.

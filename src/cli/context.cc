@@ -65,11 +65,20 @@ Status print_rows_and_receipt(Context& context, const QueryResult& rows, Value::
 }
 
 /// Commands that write in bulk catch up. The others do only work that is due and brief.
-void advance_before_closing(const Context& context, Graph& graph) {
+void advance_after_command(const Context& context, Graph& graph) {
   const std::string_view command = context.arguments().command().name;
   const bool is_bulk = command == "load" || command == "init" || command == "schema apply";
+  if (!is_bulk && context.arguments().session != nullptr) return;  // left to the background
+  bool has_shown_progress = false;
+  ProjectionOptions how{.yields_to_writers = true};
+  how.progress = [&](const std::string& name) {
+    has_shown_progress = true;
+    context.console().show_progress(
+        fmt::format("committed; building the {} projection (safe to interrupt)", name));
+  };
   const Status advanced =
-      advance_projections(graph, {}, is_bulk ? ProjectionEffort::kAll : ProjectionEffort::kBrief);
+      advance_projections(graph, how, is_bulk ? ProjectionEffort::kAll : ProjectionEffort::kBrief);
+  if (has_shown_progress) context.console().show_progress("");
   if (advanced || advanced.error().detail("projection") == nullptr) return;
   context.note("the command succeeded, but a projection was not advanced: " +
                to_string(advanced.error()));
@@ -105,7 +114,7 @@ void Context::rebuild_state() {
 OpenOptions Context::open_options() const {
   OpenOptions open;
   open.lock_wait_ms = milliseconds_of(arguments_, kWait).value_or(open.lock_wait_ms);
-  open.background_projections = false;  // close() advances them
+  open.background_projections = arguments_.session != nullptr;  // otherwise close() advances them
   open.accept_clock = arguments_.has(kAcceptClock);
   if (auto configured = embedding_from_environment()) open.embedding = *std::move(configured);
   open.process_name = fmt::format("braid {} {}", arguments_.command().name, graph_of(arguments_));
@@ -146,12 +155,16 @@ Result<Graph> Context::open_for_writing() const {
 Result<int> Context::write_graph(const std::function<Status(Graph&)>& body) const {
   BRAID_ASSIGN(Graph graph, open_for_writing());
   BRAID_TRY(body(graph));
-  if (arguments_.session == nullptr) BRAID_TRY(close(graph));
+  if (arguments_.session == nullptr) {
+    BRAID_TRY(close(graph));
+  } else {
+    advance_after_command(*this, graph);
+  }
   return 0;
 }
 
 Status Context::close(Graph& graph) const {
-  advance_before_closing(*this, graph);
+  advance_after_command(*this, graph);
   const Status closed = graph.close();
   if (closed) return Unit{};
   if (closed.error().detail("not_restored") != nullptr) {

@@ -116,8 +116,16 @@ Status read_closure(const Snapshot& snapshot, const ClosureFilter& filter,
 
 Status advance_projections(Graph& graph, const ProjectionOptions& options,
                            ProjectionEffort effort) {
+  engine::GraphCore& core = *engine::Handles::core(graph);
+  const auto poll = [&](std::string_view name) -> Status {
+    if (options.progress) options.progress(std::string(name));
+    if (!options.yields_to_writers || !core.has_waiting_writer()) return Unit{};
+    return Error(ErrorCode::busy, "another writer is waiting for the graph")
+        .with("projection", std::string(name))
+        .with("remedy", "run \"braid projection advance\" later");
+  };
   return engine::change_projections(graph, options, [&](projection::Runner& runner) {
-    return runner.advance(options.name, effort);
+    return runner.advance(options.name, effort, poll);
   });
 }
 

@@ -13,7 +13,7 @@ bool GraphCore::is_at(std::string_view path) {
 }
 
 bool GraphCore::has_waiting_writer() {
-  return backend::GraphDirectory(env_, path_).has_waiting_writer();
+  return !path_.empty() && backend::GraphDirectory(env_, path_).has_waiting_writer();
 }
 
 Result<bool> GraphCore::resume_reading() {

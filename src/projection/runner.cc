@@ -15,6 +15,7 @@ namespace {
 constexpr std::int64_t kRestFactor = 9;
 constexpr std::int64_t kRestNsMin = 200'000'000;
 constexpr std::int64_t kRestNsMax = 30'000'000'000;
+constexpr std::int64_t kPollNs = 250'000'000;
 
 bool is_enabled_in(const std::vector<std::string>& names, const Projection& projection) {
   return std::ranges::binary_search(names, std::string(projection.name()).append(kEnabledSuffix));
@@ -129,8 +130,8 @@ void Runner::read_schemas() {
   newest_schema_ = root->catalogs->newest();
 }
 
-Status Runner::advance(std::string_view name, ProjectionEffort effort) {
-  return run_all(name, Action::kAdvance, effort);
+Status Runner::advance(std::string_view name, ProjectionEffort effort, const Poll& poll) {
+  return run_all(name, Action::kAdvance, effort, poll);
 }
 
 Status Runner::rebuild(std::string_view name) {
@@ -147,7 +148,8 @@ Status Runner::disable(std::string_view name) {
   return run_all(name, Action::kDisable, ProjectionEffort::kAll);
 }
 
-Status Runner::run_all(std::string_view name, Action action, ProjectionEffort effort) {
+Status Runner::run_all(std::string_view name, Action action, ProjectionEffort effort,
+                       const Poll& poll) {
   BRAID_TRY(check_name(name));
   BRAID_TRY(read_directory());
   {
@@ -165,7 +167,7 @@ Status Runner::run_all(std::string_view name, Action action, ProjectionEffort ef
         slot.has_work = action != Action::kDisable;
       }
       if (std::exchange(must_drop, false)) BRAID_TRY(projection.drop());
-      return advance_slot(slot, effort);
+      return advance_slot(slot, effort, poll);
     });
     if (first_failure) first_failure = done;
   }
@@ -191,18 +193,26 @@ Status Runner::run_claimed(Slot& slot, const std::function<Status()>& work) {
   slot.is_running = false;
   changed_.notify_all();
   if (done) slot.error.reset();
-  if (done || was_interrupted(done)) return done;
+  if (done || was_interrupted(done) || done.error().code() == ErrorCode::busy) return done;
   slot.error = done.error().detail("projection") != nullptr
                    ? done.error()
                    : done.error().with("projection", std::string(slot.projection->name()));
   return *slot.error;
 }
 
-Status Runner::advance_slot(Slot& slot, ProjectionEffort effort) {
+Status Runner::advance_slot(Slot& slot, ProjectionEffort effort, const Poll& poll) {
   if (!slot.has_work) return Unit{};
-  return slot.projection->advance(host_.store.roots.get(), effort, [this]() -> Status {
-    if (!stopped_ && pauses_ == 0) return Unit{};
-    return Error(ErrorCode::cancelled, "the projection was interrupted");
+  const env::Clock& clock = host_.store.env.clock;
+  std::atomic<std::int64_t> poll_at_ns{clock.steady_ns() + kPollNs};
+  env::Mutex polling;
+  return slot.projection->advance(host_.store.roots.get(), effort, [&]() -> Status {
+    if (stopped_ || pauses_ > 0)
+      return Error(ErrorCode::cancelled, "the projection was interrupted");
+    if (!poll || clock.steady_ns() < poll_at_ns) return Unit{};
+    const env::Lock lock(polling);
+    BRAID_TRY(poll(slot.projection->name()));
+    poll_at_ns = clock.steady_ns() + kPollNs;
+    return Unit{};
   });
 }
 

@@ -19,6 +19,9 @@ namespace braid::projection {
 
 class Runner {
  public:
+  /// Called now and then during long work, by one thread at a time. An error ends that work.
+  using Poll = std::function<Status(std::string_view projection)>;
+
   Runner(Host host, std::vector<std::unique_ptr<Projection>> projections);
   ~Runner();
 
@@ -34,7 +37,7 @@ class Runner {
                                                std::string_view name) const;
 
   // The rest is for handles that write. An empty name selects all active projections.
-  Status advance(std::string_view name, ProjectionEffort effort);
+  Status advance(std::string_view name, ProjectionEffort effort, const Poll& poll = {});
   Status rebuild(std::string_view name);
   Status disable(std::string_view name);
 
@@ -77,12 +80,13 @@ class Runner {
   Status read_directory();
   /// Sets `has_work` from the schemas, if there is a new one.
   void read_schemas() BRAID_REQUIRES(mutex_);
-  Status run_all(std::string_view name, Action action, ProjectionEffort effort);
+  Status run_all(std::string_view name, Action action, ProjectionEffort effort,
+                 const Poll& poll = {});
   /// Waits for the slot, and repeats work that a Pause interrupts.
   Status run(Slot& slot, const std::function<Status()>& work) BRAID_EXCLUDES(mutex_);
   /// Requires: the caller has set `is_running`, which this clears.
   Status run_claimed(Slot& slot, const std::function<Status()>& work) BRAID_EXCLUDES(mutex_);
-  Status advance_slot(Slot& slot, ProjectionEffort effort);
+  Status advance_slot(Slot& slot, ProjectionEffort effort, const Poll& poll = {});
   env::NextStep step(Slot& slot) BRAID_EXCLUDES(mutex_);
   void wait_until_idle() BRAID_REQUIRES(mutex_);
 

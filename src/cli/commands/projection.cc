@@ -25,9 +25,10 @@ Status print_status(Context& context, const Graph& graph) {
                    {}};
   Status outcome = Unit{};
   for (const ProjectionStatus& status : statuses) {
-    rows.rows.push_back({status.info.name, state_name(status), status.progress.cursor.value,
-                         status.progress.commits_pending, status.progress.rows_pending,
-                         status.bytes});
+    const std::uint64_t cursor = status.progress.cursor.value;
+    rows.rows.push_back({status.info.name, state_name(status),
+                         cursor == 0 ? Value() : Value(cursor), status.progress.commits_pending,
+                         status.progress.rows_pending, status.bytes});
     if (outcome && status.error) outcome = *status.error;
   }
   BRAID_TRY(context.print_rows(rows));
