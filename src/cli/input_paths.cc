@@ -29,7 +29,8 @@ bool has_data_suffix(std::string_view name) {
   const std::size_t dot = name.rfind('.');
   if (dot == std::string_view::npos) return false;
   const std::string_view suffix = name.substr(dot + 1);
-  if (load::ascii::is_one_of(suffix, {"gz", "zst"})) return has_data_suffix(name.substr(0, dot));
+  if (load::ascii::is_one_of(suffix, {"gz", "zst", "bz2", "xz"}))
+    return has_data_suffix(name.substr(0, dot));
   return load::ascii::is_one_of(suffix, {"csv", "tsv", "psv", "json", "jsonl", "ndjson", "parquet",
                                          "arrow", "arrows", "feather"});
 }

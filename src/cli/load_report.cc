@@ -22,9 +22,10 @@ std::optional<std::uint64_t> total_input_bytes(const std::vector<LoadSource>& so
   std::uint64_t bytes = 0;
   for (const LoadSource& source : sources) {
     const std::string& path = source.path;
-    if (path.empty() || path.ends_with(".gz") || path.ends_with(".zst") ||
-        path.ends_with(".parquet"))
-      return {};
+    if (path.empty()) return {};
+    for (const std::string_view suffix : {".gz", ".zst", ".bz2", ".xz", ".parquet"}) {
+      if (path.ends_with(suffix)) return {};
+    }
     const auto info = files.stat(path);
     if (!info) return {};
     bytes += info->size_bytes;

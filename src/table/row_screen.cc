@@ -142,7 +142,9 @@ Status RowScreen::count_edge(Provisional& row) {
   if (source == old_source) return Unit{};
   if (!is_replace && source->edges >= *type.cardinality.max) {
     return wrong_cardinality({type, row.change, row.ordinal}, type, image_.schema().from_type(type),
-                             row.change.row.src, source->edges + 1);
+                             row.change.row.src, source->edges + 1)
+        .with("field", "from")
+        .with("value", row.change.row.src);
   }
   source->edges += 1;
   if (old_source != nullptr) old_source->edges -= 1;
@@ -211,7 +213,9 @@ Error RowScreen::error_of(const Provisional& row, const Claim* claim) const {
   if (claim != nullptr) return duplicate_value(checked, std::get<1>(claim->tuple), claim->holder);
   const schema::EdgeType& type = *image_.schema().edge_type(row.type->id);
   return wrong_cardinality(checked, type, image_.schema().from_type(type), row.change.row.src,
-                           row.joins->edges);
+                           row.joins->edges)
+      .with("field", "from")
+      .with("value", row.change.row.src);
 }
 
 Result<std::optional<StoredRow>> RowScreen::stored_row(TableId table, std::string_view id) const {

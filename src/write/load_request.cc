@@ -8,6 +8,7 @@
 
 #include "base/coding.h"
 #include "braid/input.h"
+#include "tabular/mapping/names.h"
 
 namespace braid::write {
 namespace {
@@ -39,7 +40,7 @@ std::string encode_input_options(const InputOptions& input) {
 
 /// The name without its directory and its compression suffix.
 std::string_view plain_file_name(std::string_view path) {
-  for (const std::string_view suffix : {".gz", ".zst"}) {
+  for (const std::string_view suffix : {".gz", ".zst", ".bz2", ".xz"}) {
     if (path.ends_with(suffix)) path.remove_suffix(suffix.size());
   }
   return path.substr(path.rfind('/') + 1);
@@ -53,7 +54,11 @@ LoadRequest::LoadRequest(const std::vector<LoadSource>& sources, const LoadOptio
   base::ByteWriter names;
   for (std::size_t i = 0; i < sources.size(); ++i) {
     const InputOptions* const input = sources[i].options.get();
-    if (input == nullptr || input->type.empty()) names.bytes(plain_file_name(sources[i].name));
+    if (input == nullptr || input->type.empty()) {
+      names.bytes(plain_file_name(sources[i].name));
+      // The type of Person/part-0.csv comes from its directory.
+      for (const std::string& word : tabular::file_words(sources[i].name)) names.bytes(word);
+    }
     if (input == nullptr) continue;
     const std::string encoded = encode_input_options(*input);
     if (encoded == encode_input_options({})) continue;

@@ -409,4 +409,8 @@ FAMILIES = [
     Family("cypher", ["mutate", "graph", "--lang", "cypher", "-e", CYPHER], cypher_writes),
     ADD_INDEX,
     load("load_indexed", LONG_PEOPLE, long_people, route="staged", setup=(ADD_INDEX,)),
+    Family("load_csv", ["load", "graph", "--data", "long.csv", "--type", "Person",
+                        "--rejects", "/dev/null"], long_people, route="staged",
+           files={"long.csv": "slug,name,note\np1,exists already,x\n"
+                              + "".join(f"long{i},L,{i} {LONG}\n" for i in range(30))}),
 ]

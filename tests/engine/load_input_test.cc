@@ -116,20 +116,28 @@ constexpr std::string_view kGzip =
 constexpr std::string_view kZstd =
     "KLUv/SAzmQEAeyJ0eXBlIjoiSXRlbSIsImRhdGEiOnsic2x1ZyI6InBhY2tlZCIsImNvdW50Ijo3fX0K";
 
-TEST_F(LoadInput, CompressedSourcesAreKnownByTheirNames) {
+TEST_F(LoadInput, CompressedSourcesAreTheSameRequestUnderAnyName) {
   const std::string gzip = *columnar::parse_base64(kGzip);
   const std::string zstd = *columnar::parse_base64(kZstd);
   ASSERT_GOOD(core_->load(source_of("rows.jsonl.gz", gzip), keyed("k")));
   EXPECT_EQ(count_of(*core_, "packed"), 7);
   // The same rows, however they are packed, are the same request.
-  for (const auto& [name, bytes] : {std::pair("rows.zst", zstd), std::pair("rows.gz", gzip),
-                                    std::pair("rows", item("packed", 7))}) {
+  for (const auto& [name, bytes] :
+       {std::pair("rows.zst", zstd), std::pair("rows.gz", gzip), std::pair("rows.jsonl", gzip),
+        std::pair("rows", item("packed", 7))}) {
     const auto again = core_->load(source_of(name, bytes), keyed("k"));
     ASSERT_GOOD(again);
     EXPECT_TRUE(again->replayed) << name;
   }
-  EXPECT_EQ(code_of(core_->load(source_of("rows.jsonl", gzip), keyed("other"))),
-            ErrorCode::parse_error);
+}
+
+TEST_F(LoadInput, FailureToSaveASkippedRowEndsTheLoad) {
+  LoadOptions options;
+  options.skip_bad_rows = true;
+  options.bad_row = [](const BadRow&) -> Status { return Error(ErrorCode::no_space, "full"); };
+  EXPECT_EQ(code_of(core_->load(rows_of(item("new", 1) + item("first", 1)), options)),
+            ErrorCode::no_space);
+  EXPECT_EQ(core_->log().tail().last, before_);
 }
 
 TEST_F(LoadInput, DamagedCompressedSourceIsRefusedWithItsName) {

@@ -70,6 +70,30 @@ TEST(LoadThreads, OneOrSeveralLeaveTheSameRecord) {
   EXPECT_EQ(alone.record_hash, together.record_hash);
 }
 
+TEST(LoadThreads, BadRowsOfATableAreTheSame) {
+  SimMachine machine;
+  CrewThreads workers(machine.workers);
+  env::Env env{machine.files, machine.clock, machine.random, workers};
+  const auto core = *engine::GraphCore::in_memory(env, kSchema, small_options());
+  std::string table = "slug,count,note\n";
+  for (int line = 2; line <= 3'000; ++line) {
+    table += fmt::format("s{},{},{:n<2000}\n", line == 1'500 ? 2 : line,
+                         line % 1'000 == 0 ? "x" : "1", "");
+  }
+  for (const std::uint32_t threads : {1U, 2U, 7U}) {
+    std::string lines;
+    LoadOptions options;
+    options.threads = threads;
+    options.bad_row = [&](const BadRow& row) -> Status {
+      lines += *row.error.detail("line") + " ";
+      return Unit{};
+    };
+    EXPECT_EQ(code_of(core->load({LoadSource::from_text("Item.csv", table)}, options)),
+              ErrorCode::type_error);
+    EXPECT_EQ(lines, "1000 1500 2000 3000 ") << threads;
+  }
+}
+
 TEST(LoadThreads, FirstErrorIsTheSame) {
   const std::string good = large_text(kItems);
   const std::size_t late = good.rfind("{\"type\"");

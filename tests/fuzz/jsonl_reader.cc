@@ -187,6 +187,23 @@ void require_json(std::string_view text) {
   require(error == simdjson::SUCCESS || error == simdjson::NUMBER_ERROR);
 }
 
+/// Skipping bad records ends, and returns parts of the text in order.
+void require_skipping_advances(std::string_view text, std::size_t buffer_bytes) {
+  braid::load::JsonlReader reader(
+      schema(), braid::load::source_of(text),
+      {.file = "f", .buffer_bytes = buffer_bytes, .record_bytes_max = 4096});
+  LoadRow row;
+  for (std::size_t at = 0;;) {
+    const auto found = reader.next(row);
+    if (found && !*found) return;
+    const auto record = found ? std::string(reader.text()) : reader.skip_bad_record();
+    if (!record) return;
+    at = text.find(*record, at);
+    require(!record->empty() && at != std::string_view::npos);
+    at += record->size();
+  }
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -197,6 +214,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const Outcome whole = read(text, std::size_t{1} << 16);
 
   require_cut_freely(text, buffer_bytes, whole);
+  require_skipping_advances(text, buffer_bytes);
   // Segments know no smaller limit of a record.
   if (text.size() <= 4096) require_segmented_freely(text, buffer_bytes, whole);
   for (std::size_t i = 0; i < whole.rows.size(); ++i) {
