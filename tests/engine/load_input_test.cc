@@ -131,6 +131,30 @@ TEST_F(LoadInput, CompressedSourcesAreTheSameRequestUnderAnyName) {
   }
 }
 
+TEST_F(LoadInput, EdgeThatMovesDuringAReplaceEndsAtOneSource) {
+  const auto edge_from = [](const std::string& source) {
+    return R"({"edge":"Link","id":"e","to":"first","from":")" + source + "\"}\n";
+  };
+  ASSERT_EQ(loaded(item("a", 1) + item("b", 1) + item("c", 1) + edge_from("a"), "k"), "3 1");
+  LoadOptions options;
+  options.mode = LoadMode::kReplace;
+  // The other load commits after this one has taken its snapshot.
+  LoadSource source = LoadSource::from_text("f.jsonl", edge_from("c"));
+  source.read = [&, read = source.read](char* out, std::size_t size) {
+    EXPECT_GOOD(core_->load(rows_of(edge_from("b")), options));
+    return read(out, size);
+  };
+
+  ASSERT_GOOD(core_->load({source}, options));
+
+  for (const std::string slug : {"a", "b", "c"}) {
+    const auto deleted =
+        core_->mutate("query q() { delete Item where slug = \"" + slug + "\" }", {}, {});
+    ASSERT_GOOD(deleted);
+    EXPECT_EQ(deleted->edges_deleted, slug == "c" ? 1U : 0U) << slug;
+  }
+}
+
 TEST_F(LoadInput, FailureToSaveASkippedRowEndsTheLoad) {
   LoadOptions options;
   options.skip_bad_rows = true;
