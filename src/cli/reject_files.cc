@@ -123,8 +123,14 @@ std::vector<std::string> RejectFiles::paths() const {
   return all;
 }
 
-std::string RejectFiles::summary() const {
+std::string RejectFiles::summary(bool json) const {
   if (row_count_ == 0) return {};
+  if (json) {
+    const std::vector<std::string> all = paths();
+    return json_line(Value::Object{{"warning", "kind", "rows_rejected", "reject_files"},
+                                   {"some rows were rejected", "rejected_rows", row_count_,
+                                    Value::List(all.begin(), all.end())}});
+  }
   std::string text = fmt::format("warning: {} {} rejected:\n{}", row_count_,
                                  row_count_ == 1 ? "row was" : "rows were", first_reasons_);
   if (row_count_ > kBadRowsReported)

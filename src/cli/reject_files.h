@@ -32,11 +32,8 @@ class RejectFiles {
   /// no bad rows.
   Status finish();
 
-  std::uint64_t row_count() const { return row_count_; }
-  /// The files that have rows, in the order of the inputs.
-  std::vector<std::string> paths() const;
-  /// The first reasons, and where the rows are. Empty if there are none.
-  std::string summary() const;
+  /// The number of rows and their files, and as text the first reasons. Empty if there are none.
+  std::string summary(bool json) const;
 
  private:
   struct Output {
@@ -47,6 +44,7 @@ class RejectFiles {
   };
 
   bool discards_rows() const { return path_ == "/dev/null"; }
+  std::vector<std::string> paths() const;
   Status check_path(const std::string& path) const;
   std::string next_path(bool is_csv) const;
   Status open(Output& output);

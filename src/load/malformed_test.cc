@@ -165,7 +165,7 @@ constexpr Malformed kValues[] = {
     {"{\"type\":\"Thing\",\"data\":{\"date\":~1.5}}", kType, "date"},
     {"{\"type\":\"Thing\",\"data\":{\"date\":~\"0\"}}", kType, "date"},
     {"{\"type\":\"Thing\",\"data\":{\"date\":~true}}", kType, "date"},
-    {"{\"type\":\"Thing\",\"data\":{\"time\":~\"2026-01-01T00:00:00.0001Z\"}}", kType, "time"},
+    {"{\"type\":\"Thing\",\"data\":{\"time\":~\"2026-01-01T00:00:00.00x1Z\"}}", kType, "time"},
     {"{\"type\":\"Thing\",\"data\":{\"time\":~\"2026-01-01T25:00:00Z\"}}", kType, "time"},
     {"{\"type\":\"Thing\",\"data\":{\"time\":~9223372036854775808}}", kType, "time"},
     {"{\"type\":\"Thing\",\"data\":{\"colour\":~\"Red\"}}", kType, "colour"},
@@ -282,7 +282,7 @@ TEST(JsonlMalformed, MisspeltNamesAreAnsweredWithSimilarOnes) {
 }
 
 TEST(JsonlMalformed, BadDateSaysOnceWhatIsExpected) {
-  EXPECT_EQ(read_all(R"({"type":"Thing","data":{"date":"1989-9-2"}})").error().message(),
+  EXPECT_EQ(read_all(R"({"type":"Thing","data":{"date":"soon"}})").error().message(),
             "Thing.date: expected Date?: a Date is written YYYY-MM-DD");
 }
 

@@ -4,6 +4,7 @@
 #include "columnar/value_text.h"
 #include "table/edge_tables.h"
 #include "table/effects.h"
+#include "table/row_errors.h"
 #include "table/schemaless_row.h"
 
 namespace braid::table {

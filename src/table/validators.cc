@@ -15,6 +15,7 @@
 #include "state/keys.h"
 #include "table/edge_tables.h"
 #include "table/effects.h"
+#include "table/row_errors.h"
 #include "table/schemaless_row.h"
 
 namespace braid::table {
@@ -50,25 +51,6 @@ std::string range_text(const schema::Range& range) {
     return std::visit([](auto number) { return number_text(Value(number)); }, *end);
   };
   return fmt::format("{}..{}", limit(range.low), limit(range.high));
-}
-
-Error violation(std::string constraint, std::string message, const RowRef& row) {
-  return row_error(ErrorCode::constraint_violation, std::move(message), row.type, row.ordinal,
-                   row.change.row.id)
-      .with("constraint", std::move(constraint));
-}
-
-std::string names_of(const schema::RecordType& type, const std::vector<schema::Member>& members) {
-  std::string names;
-  for (const schema::Member& member : members) {
-    if (!names.empty()) names += ", ";
-    switch (member.kind) {
-      case schema::Member::Kind::source: names += "src"; break;
-      case schema::Member::Kind::target: names += "dst"; break;
-      case schema::Member::Kind::property: names += type.properties[member.property].name; break;
-    }
-  }
-  return names;
 }
 
 RowRef row_at(const PendingRows::Table& table, std::size_t at) {
@@ -494,64 +476,15 @@ Error row_error(ErrorCode code, std::string message, const schema::RecordType& t
   return error.with("type", type.name).with("id", beginning_of(id));
 }
 
-Error not_unique(const RowRef& row, std::uint32_t unique, const std::string& holder) {
-  const schema::RecordType& type = row.type;
-  const std::string names = names_of(type, type.uniques[unique]);
-  return violation("unique",
-                   fmt::format("{} \"{}\" has the same ({}) as \"{}\", which must be unique",
-                               type.name, row.change.row.id, names, holder),
-                   row)
-      .with("field", names)
-      .with("holder", holder);
-}
-
-Error missing_endpoint(const RowRef& edge, const schema::NodeType& node_type, std::string_view id,
-                       std::string_view which) {
-  const Error error =
-      violation("endpoint",
-                fmt::format("there is no {} \"{}\" for the edge {} to {}", node_type.name, id,
-                            shown_type_name(edge.type, edge.change.row),
-                            which == "from" ? "leave" : "reach"),
-                edge)
-          .with("field", std::string(which))
-          .with("value", std::string(id));
-  const bool has_date_key = std::ranges::any_of(node_type.key, [&](const schema::Member& member) {
-    return node_type.properties[member.property].type.kind == columnar::ScalarKind::date;
-  });
-  if (!has_date_key) return error;
-  return error.with(
-      "remedy",
-      "in an identity, a Date is written as days since 1970-01-01: \"19787\" for 2024-03-05");
-}
-
-Error wrong_cardinality(const RowRef& row, const schema::EdgeType& type,
-                        const schema::NodeType& from, std::string_view source,
-                        std::uint64_t degree) {
-  const std::string upper =
-      type.cardinality.max ? std::to_string(*type.cardinality.max) : std::string();
-  Error error =
-      violation("cardinality",
-                fmt::format("{} \"{}\" would have {} {} edges; allowed are {}..{}", from.name,
-                            source, degree, type.name, type.cardinality.min, upper),
-                row)
-          .with("source", std::string(source))
-          .with("actual", degree);
-  if (degree >= type.cardinality.min) return error;
-  return error.with(
-      "remedy",
-      fmt::format("write the missing edges in the same commit, or declare {} with @card(0..{})",
-                  type.name, upper));
-}
-
 Status validate_row(const RowRef& row) {
   const schema::RecordType& type = row.type;
   const std::vector<Value>& values = row.change.row.values;
   BRAID_ASSERT(values.size() == type.properties.size());
   for (std::size_t i = 0; i < values.size(); ++i) {
     if (!values[i].is_null() || type.properties[i].type.nullable) continue;
-    return violation("required",
-                     fmt::format("{} needs a value for {}", type.name, type.properties[i].name),
-                     row)
+    return row_violation("required",
+                         fmt::format("{} needs a value for {}", type.name, type.properties[i].name),
+                         row)
         .with("field", type.properties[i].name)
         .with("expected", columnar::to_string(type.properties[i].type));
   }
@@ -563,7 +496,8 @@ Status validate_row(const RowRef& row) {
     const Value& value = values[range.property];
     if (value.is_null() || in_range(range, value)) continue;
     const std::string& name = type.properties[range.property].name;
-    return violation("range", fmt::format("{} of {} is outside its @range", name, type.name), row)
+    return row_violation("range", fmt::format("{} of {} is outside its @range", name, type.name),
+                         row)
         .with("field", name)
         .with("value", number_text(value))
         .with("expected", range_text(range));
@@ -572,8 +506,8 @@ Status validate_row(const RowRef& row) {
     const auto* text = values[check.property].as<std::string>();
     if (text == nullptr || check.pattern.matches(*text)) continue;
     const std::string& name = type.properties[check.property].name;
-    return violation("check", fmt::format("{} of {} does not match its @check", name, type.name),
-                     row)
+    return row_violation("check",
+                         fmt::format("{} of {} does not match its @check", name, type.name), row)
         .with("field", name)
         .with("value", beginning_of(*text))
         .with("expected", std::string(check.pattern.text()));

@@ -120,15 +120,6 @@ enum class EdgesOfRemoved : std::uint8_t {
 Status validate_image(const PendingRows& rows, Footprint& footprint, const env::Crew& crew = {},
                       EdgesOfRemoved edges = EdgesOfRemoved::kLookedFor);
 
-/// The errors of validate_image(). `unique` is an index into the type's uniques, and `which` is
-/// "from" or "to".
-Error not_unique(const RowRef& row, std::uint32_t unique, const std::string& holder);
-Error missing_endpoint(const RowRef& edge, const schema::NodeType& node_type, std::string_view id,
-                       std::string_view which);
-Error wrong_cardinality(const RowRef& row, const schema::EdgeType& type,
-                        const schema::NodeType& from, std::string_view source,
-                        std::uint64_t degree);
-
 /// An error about a row, with the details that every caller needs.
 Error row_error(ErrorCode code, std::string message, const schema::RecordType& type,
                 std::size_t ordinal, std::string_view id);

@@ -412,5 +412,5 @@ FAMILIES = [
     Family("load_csv", ["load", "graph", "--data", "long.csv", "--type", "Person",
                         "--rejects", "/dev/null"], long_people, route="staged",
            files={"long.csv": "slug,name,note\np1,exists already,x\n"
-                              + "".join(f"long{i},L,{i} {LONG}\n" for i in range(30))}),
+                              + "".join(f'long{i},L,"{i} {LONG}"\n' for i in range(30))}),
 ]

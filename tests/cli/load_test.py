@@ -167,8 +167,8 @@ class BadRows(LoadCase):
 class Rejects(LoadCase):
     def test_saved_rows_survive_a_retry_and_load_after_a_fix(self):
         self.create_strict()
-        receipt = self.json(f"{BOTH} --rejects bad.csv --key k")
-        self.assertEqual((receipt["rows_rejected"], receipt["reject_files"]),
+        warning = json.loads(self.start(f"{BOTH} --rejects bad.csv --key k --json").stderr)
+        self.assertEqual((warning["rows_rejected"], warning["reject_files"]),
                          (11, ["bad.csv", "bad.2.csv"]))
         self.assertEqual(self.values("age"), {"ann": 30, "hal": 8, "zed": 9})
         self.assertEqual(self.edges(), [("ann", "hal"), ("hal", "zed")])

@@ -89,13 +89,8 @@ Status print_outcome(Context& context, const Receipt& receipt, RejectFiles* reje
   } else if (rejects != nullptr) {
     if (const Status saved = rejects->finish(); !saved)
       context.note("the files of --rejects may be incomplete: " + to_string(saved.error()));
-    append_field(object, "rows_rejected", rejects->row_count());
-    if (prints_json(arguments)) {
-      const std::vector<std::string> paths = rejects->paths();
-      append_field(object, "reject_files", Value::List(paths.begin(), paths.end()));
-    } else {
-      context.console().message(rejects->summary());
-    }
+    // Not part of the receipt, which a retry must repeat exactly.
+    context.console().message(rejects->summary(prints_json(arguments)));
   }
   return receipt.commit ? context.print_committed(object) : context.print_object(object);
 }
