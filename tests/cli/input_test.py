@@ -118,7 +118,7 @@ class InputTest(GraphCase):
         text, file = json.dumps(node("a")), self.folder / "rows.gz"
         for encoding in ("utf-16", "utf-16-le", "utf-16-be"):
             file.write_bytes(gzip.compress(text.encode(encoding)))
-            self.assertIn("UTF-16", self.refused("parse_error", "load --data rows.gz")["message"])
+            self.assertEqual(self.json("load --data rows.gz --dry-run")["nodes_inserted"], 1)
         padded = gzip.compress(text.encode()) + bytes(70_000)
         file.write_bytes(padded + b"x")
         self.refused("parse_error", "load --data rows.gz")
