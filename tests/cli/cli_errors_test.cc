@@ -85,10 +85,12 @@ TEST_F(CliErrors, ALoadErrorNamesFileAndLine) {
   EXPECT_EQ(member(text, "  line"), "2");
 }
 
-TEST_F(CliErrors, ADirectoryIsNoData) {
+TEST_F(CliErrors, AnEmptyDirectoryIsNoData) {
   const std::string graph = make_graph();
   const std::string before = done({"log", graph});
-  EXPECT_THAT(fails({"load", graph, "--data", folder()}, 1, "bad_request"), HasSubstr(folder()));
+  const std::string empty = folder() + "/empty";
+  std::filesystem::create_directory(empty);
+  EXPECT_THAT(fails({"load", graph, "--data", empty}, 3, "not_found"), HasSubstr(empty));
   EXPECT_EQ(done({"log", graph}), before);
 }
 
