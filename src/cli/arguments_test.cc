@@ -286,7 +286,7 @@ TEST(CliArguments, WrongCommandLinesAreUsageErrors) {
       {"log", "g", "--graph", "h"},
       {"export", "g", "--format", "arrow"},
       {"export", "g", "--format", "arrow", "--type", "A", "--type", "B"},
-      {"export", "g", "--format", "parquet", "--type", "A"},
+      {"export", "g", "--format", "xlsx", "--type", "A"},
       {"show", "g"},
       {"show", "--graph", "g"},
       {"show", "g", "c", "--up-to", "7"},
