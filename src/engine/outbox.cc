@@ -89,7 +89,7 @@ Proposal prepare_claim(GraphCore& core, const DomainRequest& request, const Clai
     }
     return std::optional<DomainRequest>();
   }
-  domain::Lease lease{{}, page.digest};
+  domain::LeasedEvents lease{{}, page.digest};
   for (const Event& event : page.events) lease.append(event.sequence);
   return std::optional(domain::propose_claim(request, consumer, dead_letter, lease));
 }
@@ -157,8 +157,8 @@ Result<ConsumerStatus> status_at(const GraphCore& core, const manifest::Root& ro
   out.stream = consumer.stream;
   out.cursor = consumer.cursor;
   BRAID_ASSIGN(out.latest, engine::latest_event(root, stream_of(consumer)));
-  out.epoch = consumer.epoch;
-  if (consumer.is_leased(core.log().clock_ms())) out.lease_until_ms = consumer.lease_until_ms;
+  out.epoch = consumer.lease.epoch;
+  if (consumer.lease.is_live(core.log().clock_ms())) out.lease_until_ms = consumer.lease.until_ms;
   out.attempts = consumer.attempts;
   out.reason = consumer.reason;
   out.dead_letters = consumer.dead_letters;

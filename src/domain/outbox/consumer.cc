@@ -73,7 +73,7 @@ void Consumer::move_cursor(Sequence to) {
   acked_all = false;
 }
 
-void Lease::append(Sequence sequence) {
+void LeasedEvents::append(Sequence sequence) {
   if (!bounds.empty() && bounds.back().next() == sequence) {
     bounds.back() = sequence;
   } else {
@@ -81,7 +81,7 @@ void Lease::append(Sequence sequence) {
   }
 }
 
-std::optional<Sequence> Lease::lower_bound(Sequence from) const {
+std::optional<Sequence> LeasedEvents::lower_bound(Sequence from) const {
   const auto bound = std::ranges::lower_bound(bounds, from);
   if (bound == bounds.end()) return std::nullopt;
   const bool is_inside_run = (bound - bounds.begin()) % 2 == 1;
@@ -93,8 +93,8 @@ Value::Object to_fields(const Consumer& consumer) {
                                 {"domain", consumer.stream.domain},
                                 {"incarnation", consumer.incarnation.value},
                                 {"cursor", consumer.cursor.value},
-                                {"epoch", consumer.epoch},
-                                {"lease_until_ms", consumer.lease_until_ms},
+                                {"epoch", consumer.lease.epoch},
+                                {"lease_until_ms", consumer.lease.until_ms},
                                 {"attempts", consumer.attempts},
                                 {"reason", consumer.reason},
                                 {"acked_epoch", consumer.acked_epoch},
@@ -109,8 +109,8 @@ Result<Consumer> consumer_of(const Value::Object& fields) {
   reader.read("domain", consumer.stream.domain);
   reader.read("incarnation", consumer.incarnation.value);
   reader.read("cursor", consumer.cursor.value);
-  reader.read("epoch", consumer.epoch);
-  reader.read("lease_until_ms", consumer.lease_until_ms);
+  reader.read("epoch", consumer.lease.epoch);
+  reader.read("lease_until_ms", consumer.lease.until_ms);
   reader.read("attempts", consumer.attempts);
   reader.read("reason", consumer.reason);
   reader.read("acked_epoch", consumer.acked_epoch);
@@ -120,7 +120,7 @@ Result<Consumer> consumer_of(const Value::Object& fields) {
   return consumer;
 }
 
-Value::Object to_fields(const Lease& lease) {
+Value::Object to_fields(const LeasedEvents& lease) {
   Value::List bounds;
   for (const Sequence bound : lease.bounds) bounds.emplace_back(bound.value);
   return columnar::make_fields({{"bounds", std::move(bounds)}, {"digest", lease.digest}});
@@ -152,10 +152,10 @@ Result<Consumer> get_consumer(const commit::DomainView& view, std::string_view n
       .with("remedy", "check the name; a consumer is created by its first claim that finds events");
 }
 
-Result<Lease> get_lease(const commit::DomainView& view, std::string_view name) {
+Result<LeasedEvents> get_lease(const commit::DomainView& view, std::string_view name) {
   BRAID_ASSIGN(const auto stored, view.get(name, kLeaseEntry));
   BRAID_ASSIGN(const Value::Object fields, decode_entry(stored.value_or("")));
-  Lease lease;
+  LeasedEvents lease;
   Value::List bounds;
   FieldReader reader(fields);
   reader.read("bounds", bounds);

@@ -11,6 +11,7 @@
 
 #include "braid/outbox_types.h"
 #include "commit/domain_entries.h"
+#include "domain/lease.h"
 
 namespace braid::domain {
 
@@ -22,10 +23,8 @@ struct Consumer {
   /// Of `stream.branch`; otherwise 0.
   BranchIncarnation incarnation;
   Sequence cursor;
-  /// Raised by each claim and rewind.
-  std::uint64_t epoch = 0;
-  /// 0 once the lease is acknowledged or released.
-  std::int64_t lease_until_ms = 0;
+  /// Each claim and rewind raises its epoch.
+  Lease lease;
   /// Of the event after the cursor.
   std::uint64_t attempts = 0;
   std::string reason;
@@ -34,12 +33,11 @@ struct Consumer {
   bool acked_all = false;
   std::uint64_t dead_letters = 0;
 
-  bool is_leased(std::int64_t now_ms) const { return now_ms < lease_until_ms; }
   void move_cursor(Sequence to);
 };
 
 /// The events of a consumer's latest claim.
-struct Lease {
+struct LeasedEvents {
   /// The first and last sequence of each run of consecutive events, ascending.
   std::vector<Sequence> bounds;
   std::string digest;
@@ -50,7 +48,7 @@ struct Lease {
 };
 
 Value::Object to_fields(const Consumer& consumer);
-Value::Object to_fields(const Lease& lease);
+Value::Object to_fields(const LeasedEvents& lease);
 /// For the event after the consumer's cursor.
 Value::Object dead_letter_fields(const Consumer& consumer, std::int64_t time_ms);
 std::string dead_letter_entry(Sequence sequence);
@@ -61,7 +59,7 @@ Result<std::optional<Consumer>> find_consumer(const commit::DomainView& view,
                                               std::string_view name);
 /// `not_found` if there is no such consumer.
 Result<Consumer> get_consumer(const commit::DomainView& view, std::string_view name);
-Result<Lease> get_lease(const commit::DomainView& view, std::string_view name);
+Result<LeasedEvents> get_lease(const commit::DomainView& view, std::string_view name);
 /// Only `sequence` is set in each event. A limit of 0 lists all.
 Result<std::vector<outbox::DeadLetter>> list_dead_letters(const commit::DomainView& view,
                                                           std::string_view name, Sequence after,

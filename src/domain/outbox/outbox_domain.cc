@@ -52,17 +52,15 @@ class ConsumerDecider {
   Result<commit::Decision> claim() {
     BRAID_ASSIGN(const Consumer seen, load_proposed());
     BRAID_TRY(check_claimable(consumer_, request_.scope, context_.time_ms));  // C27
-    if (consumer_.epoch != seen.epoch || consumer_.cursor != seen.cursor) return changed();
+    if (consumer_.lease.epoch != seen.lease.epoch || consumer_.cursor != seen.cursor)
+      return changed();
     const auto dead_letter = sequence_in(request_.arguments, "dead_letter");
     if (dead_letter) add_dead_letter(*dead_letter);
     const auto through = sequence_in(request_.arguments, "through");
-    consumer_.lease_until_ms = 0;
+    consumer_.lease.release();
     if (through) {
-      ++consumer_.epoch;
       ++consumer_.attempts;
-      consumer_.lease_until_ms =
-          context_.time_ms +
-          static_cast<std::int64_t>(argument<std::uint64_t>(request_, "lease_ms"));
+      consumer_.lease.grant(context_.time_ms, argument<std::uint64_t>(request_, "lease_ms"));
       set(kLeaseEntry, argument<Value::Object>(request_, "lease"));
     }
     commit::Decision decision = finish();
@@ -81,7 +79,7 @@ class ConsumerDecider {
       if (argument<bool>(request_, "may_repeat")) return commit::Decision{{}, result(), false};
       return stale("these events are already acknowledged");
     }
-    BRAID_ASSIGN(const Lease lease, valid_lease());
+    BRAID_ASSIGN(const LeasedEvents lease, valid_lease());
     const std::string& digest = argument<std::string>(request_, "digest");
     if (!digest.empty() && digest != lease.digest) {
       return stale("the digest does not match the leased events");
@@ -96,14 +94,14 @@ class ConsumerDecider {
     consumer_.move_cursor(last);
     consumer_.acked_epoch = epoch();
     consumer_.acked_all = last == lease.bounds.back();
-    if (consumer_.acked_all) consumer_.lease_until_ms = 0;
+    if (consumer_.acked_all) consumer_.lease.release();
     return finish();
   }
 
   Result<commit::Decision> release() {
     BRAID_ASSIGN(consumer_, get_consumer(context_.view, request_.scope));
-    BRAID_ASSIGN(const Lease lease, valid_lease());
-    consumer_.lease_until_ms = 0;
+    BRAID_ASSIGN(const LeasedEvents lease, valid_lease());
+    consumer_.lease.release();
     consumer_.reason = argument<std::string>(request_, "reason");
     const auto first = lease.lower_bound(consumer_.cursor.next());
     if (first && argument<bool>(request_, "dead_letter")) add_dead_letter(*first);
@@ -121,8 +119,7 @@ class ConsumerDecider {
     for (const auto& letter : letters) set(dead_letter_entry(letter.event.sequence), Value());
     consumer_.dead_letters -= letters.size();
     consumer_.move_cursor(cursor);
-    consumer_.lease_until_ms = 0;
-    ++consumer_.epoch;
+    consumer_.lease.revoke();
     return finish();
   }
 
@@ -145,10 +142,10 @@ class ConsumerDecider {
     return seen;
   }
 
-  Result<Lease> valid_lease() const {  // C27
-    if (epoch() != consumer_.epoch) return stale("this is not the consumer's current epoch");
-    if (consumer_.lease_until_ms == 0) return stale("the lease has already ended");
-    if (!consumer_.is_leased(context_.time_ms)) return stale("the lease has expired");
+  Result<LeasedEvents> valid_lease() const {  // C27
+    if (const auto refusal = consumer_.lease.refusal(epoch(), context_.time_ms)) {
+      return stale(std::string(*refusal));
+    }
     return get_lease(context_.view, request_.scope);
   }
 
@@ -178,7 +175,7 @@ class ConsumerDecider {
     return Error(ErrorCode::stale_outbox_lease, std::move(message))
         .with("consumer", request_.scope)
         .with("epoch", epoch())
-        .with("current_epoch", consumer_.epoch)
+        .with("current_epoch", consumer_.lease.epoch)
         .with("remedy", "discard the batch and claim again");
   }
   Error gap(std::string message, Sequence sequence,
@@ -271,11 +268,11 @@ const commit::DomainHandler* outbox_handler() {
 }
 
 Status check_claimable(const Consumer& consumer, std::string_view name, std::int64_t now_ms) {
-  if (!consumer.is_leased(now_ms)) return Unit{};
+  if (!consumer.lease.is_live(now_ms)) return Unit{};
   return Error(ErrorCode::busy, "the consumer already has a lease")
       .with("consumer", std::string(name))
-      .with("epoch", consumer.epoch)
-      .with("expires_in_ms", static_cast<std::uint64_t>(consumer.lease_until_ms - now_ms))
+      .with("epoch", consumer.lease.epoch)
+      .with("expires_in_ms", static_cast<std::uint64_t>(consumer.lease.until_ms - now_ms))
       .with("remedy", "acknowledge or release the lease, or wait until it expires");
 }
 
@@ -289,8 +286,8 @@ Result<ClaimResult> claim_result_of(const Value::Object& result) {
   ClaimResult claim{{}, consumer.cursor, *through};
   claim.batch.dead_letter = sequence_in(result, "dead_letter");
   if (claim.through == claim.cursor) return claim;
-  claim.batch.epoch = consumer.epoch;
-  claim.batch.lease_until_ms = consumer.lease_until_ms;
+  claim.batch.epoch = consumer.lease.epoch;
+  claim.batch.lease_until_ms = consumer.lease.until_ms;
   claim.batch.attempt = consumer.attempts;
   return claim;
 }

@@ -26,7 +26,7 @@ DomainRequest rewind_request(std::string_view consumer, const outbox::Rewind& op
 
 /// `seen`: the consumer from whose cursor the events were read. `lease` may be empty.
 DomainRequest propose_claim(DomainRequest request, const Consumer& seen,
-                            std::optional<Sequence> dead_letter, const Lease& lease);
+                            std::optional<Sequence> dead_letter, const LeasedEvents& lease);
 DomainRequest propose_rewind(DomainRequest request, const Consumer& seen, Sequence cursor);
 
 /// `busy` if the consumer has a valid lease.

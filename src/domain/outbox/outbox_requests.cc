@@ -61,7 +61,8 @@ DomainRequest domain::rewind_request(std::string_view consumer, const outbox::Re
 }
 
 DomainRequest domain::propose_claim(DomainRequest request, const Consumer& seen,
-                                    std::optional<Sequence> dead_letter, const Lease& lease) {
+                                    std::optional<Sequence> dead_letter,
+                                    const LeasedEvents& lease) {
   add_argument(request, "seen", to_fields(seen));
   add_argument(request, "dead_letter", sequence_or_null(dead_letter));
   if (!lease.bounds.empty()) {
