@@ -194,7 +194,8 @@ class PlanPrinter {
       return (limit->count ? text(*limit->count) : "all") +
              (limit->offset ? " offset " + text(*limit->offset) : "");
     }
-    if (const auto* procedure = as<ProcedureCall>(op)) return procedure->procedure->name;
+    if (const auto* procedure = as<ProcedureCall>(op))
+      return procedure->built_in ? procedure->built_in->name : procedure->procedure->name;
     if (const auto* create = as<Create>(op)) return joined(texts(create->elements));
     if (const auto* update = as<Update>(op)) return joined(texts(update->items));
     if (const auto* removal = as<Delete>(op)) return joined(texts(removal->targets));

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "algebra/expression.h"
+#include "algebra/procedure_signature.h"
 #include "braid/ids.h"
 #include "braid/query_types.h"
 
@@ -222,11 +223,13 @@ struct Limit {
 
 /// One row for each that a procedure returns. A procedure without results keeps the input row.
 struct ProcedureCall {
-  std::shared_ptr<const Procedure> procedure;
+  /// Null if `built_in` is set.
+  std::shared_ptr<const Procedure> procedure = {};
   std::vector<Expression> arguments = {};
   /// One for each result.
   Slots slots = {};
   SourceSpan span = {};
+  const ProcedureSignature* built_in = nullptr;
 };
 
 // A write reads all of its input before it changes anything, and makes all of its changes before

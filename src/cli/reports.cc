@@ -14,6 +14,7 @@
 #include "cli/rows.h"
 #include "cli/text.h"
 #include "columnar/value_text.h"
+#include "engine/built_in_procedures.h"
 #include "lang/cypher/compile.h"
 #include "schema/parser.h"
 #include "schema/schema.h"
@@ -418,7 +419,8 @@ LintReport lint_cypher(std::string_view text, const schema::Schema& schema) {
   if (!statements) return {{finding_of(statements.error())}};
   LintReport report;
   for (const SourceSpan& span : *statements) {
-    const auto compiled = cypher::compile(text.substr(span.byte, span.length), schema);
+    const auto compiled = cypher::compile(text.substr(span.byte, span.length), schema, {},
+                                          engine::built_in_procedures());
     if (!compiled) report.findings.push_back(finding_of(placed_in_script(compiled.error(), span)));
   }
   return report;

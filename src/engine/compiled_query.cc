@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "algebra/analysis.h"
+#include "engine/built_in_procedures.h"
 #include "lang/cypher/compile.h"
 #include "lang/gq/lower.h"
 
@@ -21,7 +22,7 @@ Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
       return Error(ErrorCode::bad_request, "a Cypher statement has no name; leave the name out")
           .with("query", std::string(query.name));
     }
-    BRAID_ASSIGN(statement, cypher::compile(query.text, schema, procedures));
+    BRAID_ASSIGN(statement, cypher::compile(query.text, schema, procedures, built_in_procedures()));
     statement.may_skip_errors = true;
   } else {
     BRAID_ASSIGN(out->gq_, gq::compile(query.text, query.name, schema));

@@ -1,10 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/procedures.h"
 
+#include <utility>
+#include <vector>
+
 #include <fmt/format.h>
+
+#include "runtime/context.h"
 
 namespace braid::runtime {
 namespace {
+
+Result<Datum> as_field_type(Datum value, Type expected, std::string_view field,
+                            std::string_view procedure) {
+  if (value.is_null() || value.is(expected)) return value;
+  if (expected == Type::real && value.is_number()) return Datum::real(value.as_real());
+  return datum::wrong_type(fmt::format("`{}` of {}()", field, procedure),
+                           fmt::format("the type {}", name_of(expected)), value);
+}
 
 Result<Datum> as_field(Datum value, const Procedure::Field& field, const Procedure& procedure) {
   Type expected = value.type();
@@ -18,13 +31,8 @@ Result<Datum> as_field(Datum value, const Procedure::Field& field, const Procedu
     case Procedure::Type::kList: expected = Type::list; break;
     case Procedure::Type::kMap: expected = Type::map; break;
   }
-  if (value.is_null() || value.is(expected)) return value;
-  if (expected == Type::real && value.is_number()) return Datum::real(value.as_real());
-  return datum::wrong_type(fmt::format("`{}` of {}()", field.name, procedure.name),
-                           fmt::format("the type {}", name_of(expected)), value);
+  return as_field_type(std::move(value), expected, field.name, procedure.name);
 }
-
-}  // namespace
 
 Result<std::vector<Datum::List>> call_procedure(const Procedure& procedure,
                                                 const Datum::List& arguments, GraphView& graph) {
@@ -51,6 +59,48 @@ Result<std::vector<Datum::List>> call_procedure(const Procedure& procedure,
     }
   }
   return out;
+}
+
+class RegisteredCursor final : public ProcedureCursor {
+ public:
+  RegisteredCursor(const Procedure& procedure, GraphView& graph)
+      : procedure_(procedure), graph_(graph) {}
+
+  Status start(const Datum::List& arguments) override {
+    BRAID_ASSIGN(rows_, call_procedure(procedure_, arguments, graph_));
+    taken_ = 0;
+    return Unit{};
+  }
+  Result<bool> next(Datum::List& row) override {
+    if (taken_ == rows_.size()) return false;
+    row = std::move(rows_[taken_++]);
+    return true;
+  }
+
+ private:
+  const Procedure& procedure_;
+  GraphView& graph_;
+  std::vector<Datum::List> rows_;
+  std::size_t taken_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<ProcedureCursor> open_procedure(const algebra::ProcedureCall& call,
+                                                Context& context) {
+  if (call.built_in != nullptr)
+    return static_cast<const BuiltInProcedure*>(call.built_in)->open(context);
+  return std::make_unique<RegisteredCursor>(*call.procedure, context.graph);
+}
+
+Status complete_arguments(const algebra::ProcedureSignature& signature, Datum::List& arguments) {
+  arguments.resize(signature.arguments.size());
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const auto& field = signature.arguments[i];
+    if (field.type == Type::null) continue;
+    BRAID_ASSIGN(arguments[i], as_field_type(arguments[i], field.type, field.name, signature.name));
+  }
+  return Unit{};
 }
 
 }  // namespace braid::runtime

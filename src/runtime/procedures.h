@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-// Calls a procedure of the embedding program, and checks what it takes and returns.
+// Runs the procedure of a CALL clause, and checks what it takes and returns.
 // Layer: runtime. Threads: one.
 #pragma once
 
-#include <vector>
+#include <memory>
 
-#include "runtime/graph/graph_view.h"
+#include "algebra/relation.h"
+#include "runtime/built_in_procedure.h"
 
 namespace braid::runtime {
 
-/// A procedure without results gives one empty row.
-Result<std::vector<Datum::List>> call_procedure(const Procedure& procedure,
-                                                const Datum::List& arguments, GraphView& graph);
+/// A registered procedure without results gives one empty row.
+std::unique_ptr<ProcedureCursor> open_procedure(const algebra::ProcedureCall& call,
+                                                Context& context);
+
+/// Checks and converts the arguments of a built-in procedure, and adds the omitted ones.
+Status complete_arguments(const algebra::ProcedureSignature& signature,
+                          datum::Datum::List& arguments);
 
 }  // namespace braid::runtime

@@ -10,11 +10,12 @@
 namespace braid::cypher {
 
 Result<algebra::Statement> compile(std::string_view text, const schema::Schema& schema,
-                                   std::span<const std::shared_ptr<const Procedure>> procedures) {
+                                   std::span<const std::shared_ptr<const Procedure>> procedures,
+                                   algebra::ProcedureSignatures built_ins) {
   BRAID_ASSIGN(std::vector<Token> tokens, tokenize(text));
   SyntaxTree tree;
   BRAID_TRY(Parser(text, std::move(tokens), tree).parse_statement());
-  return Lowerer(schema, procedures).lower_statement(tree);
+  return Lowerer(schema, procedures, built_ins).lower_statement(tree);
 }
 
 }  // namespace braid::cypher

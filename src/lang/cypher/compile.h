@@ -16,6 +16,7 @@ namespace braid::cypher {
 /// {construct}, `resource_limit`.
 Result<algebra::Statement> compile(
     std::string_view text, const schema::Schema& schema,
-    std::span<const std::shared_ptr<const Procedure>> procedures = {});
+    std::span<const std::shared_ptr<const Procedure>> procedures = {},
+    algebra::ProcedureSignatures built_ins = {});
 
 }  // namespace braid::cypher

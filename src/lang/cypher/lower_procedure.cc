@@ -35,6 +35,10 @@ TypeSet accepted_types(Procedure::Type type) {
   return kAnyType;
 }
 
+TypeSet field_types(const algebra::ProcedureSignature::Field& field) {
+  return field.type == datum::Type::null ? kAnyType : type_set(field.type);
+}
+
 }  // namespace
 
 ResultColumns Lowerer::lower_procedure(const Clause& clause, bool is_standalone, Scope& scope,
@@ -101,7 +105,33 @@ ResultColumns Lowerer::call_registered(const Clause& clause,
   return results;
 }
 
+ResultColumns Lowerer::call_by_signature(const Clause& clause,
+                                         const algebra::ProcedureSignature& signature,
+                                         const Scope& scope, Relation& out) {
+  if (!check_arity(clause.name, clause.terms.size(), signature.required_arguments,
+                   signature.arguments.size(), clause.span)) {
+    return {};
+  }
+  algebra::ProcedureCall call{.span = clause.span, .built_in = &signature};
+  for (std::size_t index = 0; index < clause.terms.size(); ++index) {
+    const auto& field = signature.arguments[index];
+    const TypeSet wanted = field.type == datum::Type::real ? kInteger | kFloat : field_types(field);
+    call.arguments.push_back(
+        lower_as(*clause.terms[index], wanted, "the argument " + cited(field.name), scope).value);
+  }
+  ResultColumns results;
+  for (const auto& field : signature.results) {
+    call.slots.push_back(statement_.add_slot(field.name));
+    results.push_back({field.name, {call.slots.back(), {field_types(field)}}});
+  }
+  emit(out, std::move(call));
+  return results;
+}
+
 ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, Relation& out) {
+  for (const algebra::ProcedureSignature* signature : built_ins_) {
+    if (signature->name == clause.name) return call_by_signature(clause, *signature, scope, out);
+  }
   if (std::ranges::count(kSearchProcedures, clause.name) > 0)
     return call_search(clause, scope, out);
   const auto* found = std::ranges::find(kBuiltInProcedures, clause.name, &BuiltInProcedure::name);
@@ -109,6 +139,7 @@ ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, R
     NameSet known(std::begin(kSearchProcedures), std::end(kSearchProcedures));
     for (const BuiltInProcedure& procedure : kBuiltInProcedures) known.insert(procedure.name);
     for (const auto& procedure : procedures_) known.insert(procedure->name);
+    for (const auto* signature : built_ins_) known.insert(signature->name);
     const Error error = datum::fault("ProcedureError", "ProcedureNotFound",
                                      "there is no procedure " + cited(clause.name));
     check(base::suggesting(error.at(clause.span), clause.name, known, std::identity{}));

@@ -70,8 +70,9 @@ void emit_apply(bool is_optional, Relation inner, Relation& out);
 class Lowerer {
  public:
   Lowerer(const schema::Schema& schema,
-          std::span<const std::shared_ptr<const Procedure>> procedures)
-      : schema_(schema), procedures_(procedures) {}
+          std::span<const std::shared_ptr<const Procedure>> procedures,
+          algebra::ProcedureSignatures built_ins)
+      : schema_(schema), procedures_(procedures), built_ins_(built_ins) {}
 
   Result<algebra::Statement> lower_statement(const SyntaxTree& tree);
 
@@ -111,6 +112,9 @@ class Lowerer {
                                 const std::shared_ptr<const Procedure>& procedure,
                                 bool is_standalone, const Scope& scope, Relation& out);
   ResultColumns call_built_in(const Clause& clause, const Scope& scope, Relation& out);
+  ResultColumns call_by_signature(const Clause& clause,
+                                  const algebra::ProcedureSignature& signature, const Scope& scope,
+                                  Relation& out);
   algebra::Union::Branch scan_names(TypeSet owner, Expression::Kind accessor);
 
   // lower_search.cc
@@ -197,6 +201,7 @@ class Lowerer {
 
   const schema::Schema& schema_;
   std::span<const std::shared_ptr<const Procedure>> procedures_;
+  algebra::ProcedureSignatures built_ins_;
   algebra::Statement statement_;
   std::optional<Error> error_;
   std::map<std::string, std::size_t> parameters_;

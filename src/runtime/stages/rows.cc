@@ -128,7 +128,11 @@ class LimitStage final : public Stage {
 class ProcedureStage final : public RowExpander {
  public:
   ProcedureStage(Context& context, const Operator& op)
-      : RowExpander(context, op), call_(details<algebra::ProcedureCall>()) {}
+      : RowExpander(context, op),
+        call_(details<algebra::ProcedureCall>()),
+        cursor_(open_procedure(call_, context)) {
+    starts_small_ = call_.built_in != nullptr;
+  }
 
  private:
   Status prepare() override {
@@ -137,20 +141,25 @@ class ProcedureStage final : public RowExpander {
     return Unit{};
   }
   Status start(std::size_t row) override {
-    Datum::List arguments;
-    for (const ColumnPointer& argument : arguments_) arguments.push_back((*argument)[row]);
-    BRAID_ASSIGN(results_,
-                 located(call_procedure(*call_.procedure, arguments, context_.graph), call_.span));
-    taken_ = 0;
+    values_.clear();
+    for (const ColumnPointer& argument : arguments_) values_.push_back((*argument)[row]);
+    if (call_.built_in != nullptr)
+      BRAID_TRY(located(complete_arguments(*call_.built_in, values_), call_.span));
+    BRAID_TRY(located(cursor_->start(values_), call_.span));
     return context_.budget.poll();
   }
   Result<std::size_t> produce(std::size_t room) override {
-    const std::size_t made = std::min(room, results_.size() - taken_);
-    for (const Datum::List& row : std::span(results_).subspan(taken_, made)) {
-      for (std::size_t i = 0; i < columns_.size(); ++i) columns_[i].push_back(row[i]);
+    Datum::List row(columns_.size());
+    for (std::size_t made = 0; made < room; ++made) {
+      BRAID_ASSIGN(const bool has_row, located(cursor_->next(row), call_.span));
+      if (!has_row) return made;
+      for (std::size_t i = 0; i < columns_.size(); ++i) {
+        BRAID_TRY(row[i].charge(context_.budget));
+        columns_[i].push_back(std::exchange(row[i], {}));
+      }
+      BRAID_TRY(context_.budget.step());
     }
-    taken_ += made;
-    return made;
+    return room;
   }
   void attach(Batch& out) override {
     for (std::size_t i = 0; i < columns_.size(); ++i) {
@@ -160,8 +169,8 @@ class ProcedureStage final : public RowExpander {
 
   const algebra::ProcedureCall& call_;
   std::vector<ColumnPointer> arguments_;
-  std::vector<Datum::List> results_;
-  std::size_t taken_ = 0;
+  Datum::List values_;
+  std::unique_ptr<ProcedureCursor> cursor_;
   std::vector<Column> columns_;
 };
 

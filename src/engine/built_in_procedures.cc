@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/built_in_procedures.h"
+
+#include <vector>
+
+#include "runtime/built_in_procedure.h"
+
+namespace braid::engine {
+
+algebra::ProcedureSignatures built_in_procedures() {
+  static const std::vector<std::vector<runtime::BuiltInProcedure>> kFamilies = {
+      // One line for each family of procedures.
+  };
+  static const auto kSignatures = [] {
+    std::vector<const algebra::ProcedureSignature*> signatures;
+    for (const auto& family : kFamilies) {
+      for (const runtime::BuiltInProcedure& procedure : family) signatures.push_back(&procedure);
+    }
+    return signatures;
+  }();
+  return kSignatures;
+}
+
+}  // namespace braid::engine
