@@ -163,6 +163,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   /// Null if no embedding endpoint is configured.
   embedding::Client* embedder() const { return embedder_.get(); }
   IdleCursors& idle_cursors() { return idle_cursors_; }
+  /// Held by cleanup, and while a job pins a commit.
+  env::Mutex& pin_mutex() { return pin_mutex_; }
   /// Adds what one query did to queried().
   void count(const runtime::Counters& counters) BRAID_EXCLUDES(counters_mutex_);
   /// What all queries did since the graph was opened.
@@ -257,6 +259,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<write::IntentRecovery> intents_;
   std::unique_ptr<write::Writer> writer_;
   std::unique_ptr<maintenance::Maintenance> maintenance_;
+  env::Mutex pin_mutex_;       // taken before revision_mutex_
   env::Mutex revision_mutex_;  // one merge or schema change at a time
   env::Mutex follow_mutex_;    // one follower at a time, read-only cores only
   /// Bytes in memory at which to look at the writer's state.

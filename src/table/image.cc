@@ -173,14 +173,16 @@ Result<std::optional<std::string>> Image::unique_holder(TableId table, std::uint
 // Of a row that is written often, one version counts and thousands may lie around it: past a few of
 // them the scan begins anew where they end.
 Status Image::collect_delta_versions(TableId table, const LineageStep& step, Position folded_up_to,
-                                     DeltaVersions& newest_by_id) const {
+                                     std::string_view first_id, DeltaVersions& newest_by_id) const {
   // About what beginning anew costs, which without a cache is a block of each of the state's files.
   const int steps_max = view_.is_cached() ? 16 : 256;
   const std::string prefix = state::row_prefix(table, step.branch);
   std::string row;
   bool is_settled = false;
   int steps = 0;
-  for (std::optional<std::string> from = prefix; from;) {
+  std::optional<std::string> from =
+      first_id.empty() ? prefix : state::row_version_prefix(table, step.branch, first_id);
+  while (from) {
     const std::string begin = *std::exchange(from, std::nullopt);
     Status status = Unit{};
     BRAID_TRY(view_.scan(begin, prefix, [&](std::string_view key, std::string_view value) {
@@ -214,11 +216,11 @@ Status Image::collect_delta_versions(TableId table, const LineageStep& step, Pos
   return Unit{};
 }
 
-Result<Image::DeltaVersions> Image::delta_versions(TableId table) const {
+Result<Image::DeltaVersions> Image::delta_versions(TableId table, std::string_view first_id) const {
   DeltaVersions newest_by_id;
   BRAID_TRY(for_each_step(
       table, [&](const LineageStep& step, std::size_t, const LayersAt& layers) -> Status {
-        return collect_delta_versions(table, step, layers.folded_up_to, newest_by_id);
+        return collect_delta_versions(table, step, layers.folded_up_to, first_id, newest_by_id);
       }));
   return newest_by_id;
 }
@@ -269,10 +271,10 @@ class FragmentMerge {
   };
 
   Status add(Position pinned, std::shared_ptr<const Fragment> fragment,
-             std::shared_ptr<const DeletionVector> deletes) {
+             std::shared_ptr<const DeletionVector> deletes, std::string_view first_id) {
     auto entry = std::make_unique<Entry>(
         Entry{pinned, fragment, std::move(deletes), FragmentCursor(fragment)});
-    BRAID_TRY(entry->cursor.seek(""));
+    BRAID_TRY(entry->cursor.seek(first_id));
     BRAID_TRY(entry->skip_deleted());
     if (!entry->cursor.valid()) return Unit{};
     heap_.push_back(std::move(entry));
@@ -302,14 +304,15 @@ class FragmentMerge {
 
 }  // namespace
 
-Status Image::scan(TableId table, const std::function<Status(const StoredRow&)>& visit) const {
-  BRAID_ASSIGN(const DeltaVersions deltas, delta_versions(table));
+Status Image::scan(TableId table, const std::function<Status(const StoredRow&)>& visit,
+                   std::string_view first_id) const {
+  BRAID_ASSIGN(const DeltaVersions deltas, delta_versions(table, first_id));
   FragmentMerge fragments;
   const auto add = [&](std::span<const PinnedFragment> layer) -> Status {
     for (const PinnedFragment& pinned : layer) {
       BRAID_ASSIGN(auto fragment, open(pinned));
       BRAID_ASSIGN(auto deletes, deletes_of(pinned));
-      BRAID_TRY(fragments.add(pinned.position, std::move(fragment), std::move(deletes)));
+      BRAID_TRY(fragments.add(pinned.position, std::move(fragment), std::move(deletes), first_id));
     }
     return Unit{};
   };

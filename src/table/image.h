@@ -140,8 +140,10 @@ class Image {
   /// Edges of the table that leave the node.
   Result<std::uint64_t> out_degree(TableId edge_table, std::string_view src) const;
   /// Every row of the table, by id; an error ends the scan and is passed on. Holds the places of
-  /// the table's delta rows in memory, and one row of each fragment.
-  Status scan(TableId table, const std::function<Status(const StoredRow&)>& visit) const;
+  /// the table's delta rows in memory, and one row of each fragment. Seeks past the ids below
+  /// `first_id`.
+  Status scan(TableId table, const std::function<Status(const StoredRow&)>& visit,
+              std::string_view first_id = {}) const;
 
   // For NumberedRows and what is built on it, which lay all rows of a table together themselves.
   /// Every fragment that may have rows of the table that count, no younger one of them missing.
@@ -187,10 +189,10 @@ class Image {
                                                std::string_view id, Position after) const;
   /// The row in this fragment.
   Result<std::optional<Version>> find_in(const PinnedFragment& pinned, std::string_view id) const;
-  Result<DeltaVersions> delta_versions(TableId table) const;
+  Result<DeltaVersions> delta_versions(TableId table, std::string_view first_id = {}) const;
   /// Of one step, those after `folded_up_to`.
   Status collect_delta_versions(TableId table, const LineageStep& step, Position folded_up_to,
-                                DeltaVersions& newest_by_id) const;
+                                std::string_view first_id, DeltaVersions& newest_by_id) const;
 
   class NodeEdges;
   Status collect_delta_edges(TableId table, const LineageStep& step, Position after,
