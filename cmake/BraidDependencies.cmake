@@ -2,6 +2,7 @@
 # The system's libraries (tools/setup installs them on Debian). Each is linked by the layer that needs it.
 find_package(Threads REQUIRED)
 find_package(fmt REQUIRED)
+find_package(Boost 1.74 CONFIG REQUIRED)  # headers only
 find_package(OpenSSL REQUIRED COMPONENTS Crypto)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(curl REQUIRED libcurl>=7.85)  # headers only: it is loaded at run time

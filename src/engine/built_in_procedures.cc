@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "algorithms/procedures.h"
 #include "runtime/built_in_procedure.h"
 
 namespace braid::engine {
@@ -10,6 +11,7 @@ namespace braid::engine {
 algebra::ProcedureSignatures built_in_procedures() {
   static const std::vector<std::vector<runtime::BuiltInProcedure>> kFamilies = {
       // One line for each family of procedures.
+      algorithms::procedures(),
   };
   static const auto kSignatures = [] {
     std::vector<const algebra::ProcedureSignature*> signatures;

@@ -20,6 +20,9 @@ constexpr const char* kCreditPayee =
     "MATCH (:Account {k: 1})-[:Pays {amount: 5}]->(a) SET a.balance = a.balance + 1";
 constexpr const char* kCountPayments =
     "MATCH (a:Account {k: 1})-[:Pays]->() WITH a, count(*) AS n SET a.balance = n";
+constexpr const char* kStoreComponent =
+    "CALL algo.wcc() YIELD component WITH max(component) AS last MATCH (a:Account {k: 2}) "
+    "SET a.balance = last";
 constexpr const char* kNewPayment =
     "MATCH (a:Account {k: 1}), (b:Account {k: 3}) CREATE (a)-[:Pays {amount: 5}]->(b)";
 
@@ -34,6 +37,8 @@ TEST(CypherConflicts, OnlyACommitThatChangesWhatWasReadConflicts) {
       {kCreditPayee, kNewPayment, kRefused},
       {kCreditPayee, "MATCH ()-[p:Pays]->() SET p.amount = 6", kRefused},
       {kCreditPayee, "MATCH (a:Account {k: 3}) CREATE (a)-[:Pays]->(a)", "[21]"},
+      {kStoreComponent, kNewPayment, kRefused},
+      {kStoreComponent, "CREATE (:Account {k: 4})", kRefused},
       {kCountPayments, "MATCH ()-[p:Pays]->() DELETE p", kRefused},
       {kCountPayments, "MATCH (a:Account {k: 2}) DETACH DELETE a", kRefused},
       {"MATCH (a:Account {k: 1}), (b:Account {k: 2}) SET a.balance = b.balance",

@@ -89,6 +89,16 @@ TEST(Cancelling, EndsARunningStatementWithoutACommit) {
   EXPECT_EQ(graph.read()->version(), Version{0});
 }
 
+TEST(Procedures, ARegisteredOneReplacesTheBuiltInOfItsName) {
+  OpenOptions open;
+  open.procedures.push_back({"algo.wcc", {}, {{"mine"}}, [](const std::vector<Value>&) {
+                               return Procedure::Rows(1, std::vector<Value>(1, std::int64_t{7}));
+                             }});
+  Graph graph = *Graph::in_memory("schemaless", open);
+
+  EXPECT_EQ(run(graph, "UNWIND [1, 2] AS i CALL algo.wcc() YIELD mine RETURN sum(mine)"), "[14]");
+}
+
 TEST(CypherLimits, EveryOperatorThatKeepsRowsMeetsTheMemoryLimit) {
   Graph graph = *Graph::in_memory("schemaless");
   auto options = in_cypher<MutateOptions>();

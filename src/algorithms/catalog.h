@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// The names, options and results of the graph algorithms (docs/user/algorithms.md).
+// Layer: algorithms. Threads: constants and pure functions.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace braid::algorithms {
+
+enum class Kind : std::uint8_t {
+  page_rank,
+  weak_components,
+  strong_components,
+  louvain,
+  triangle_count,
+  core_number,
+  betweenness,
+  distances,
+  shortest_path,
+};
+
+/// An algorithm that computes one number for each node:
+/// `CALL <procedure>([source,] options) YIELD node, <result>`.
+struct Algorithm {
+  Kind kind;
+  std::string_view procedure;
+  std::string_view result;
+  /// Otherwise the result is an integer.
+  bool is_float = false;
+  /// Whether the first argument is a node. Only the nodes that it reaches get a row.
+  bool takes_source = false;
+  /// The options besides `labels` and `types`; `weight` implies `defaultWeight`. Unused entries are
+  /// empty.
+  std::array<std::string_view, 5> options = {};
+};
+
+// clang-format off
+inline constexpr Algorithm kAlgorithms[] = {
+    {Kind::page_rank, "algo.pageRank", "score", true, false,
+     {"direction", "weight", "damping", "tolerance", "maxIterations"}},
+    {Kind::weak_components, "algo.wcc", "component"},
+    {Kind::strong_components, "algo.scc", "component"},
+    {Kind::louvain, "algo.louvain", "community", false, false, {"weight", "resolution", "seed"}},
+    {Kind::triangle_count, "algo.triangleCount", "triangles"},
+    {Kind::core_number, "algo.kCore", "core"},
+    {Kind::betweenness, "algo.betweenness", "score", true, false,
+     {"direction", "weight", "normalized", "samples", "seed"}},
+    {Kind::distances, "algo.distances", "distance", true, true, {"direction", "weight"}},
+};
+// clang-format on
+
+inline constexpr std::string_view kProcedurePrefix = "algo.";
+
+/// Accepts the name with or without kProcedurePrefix. Returns nullptr for an unknown name.
+constexpr const Algorithm* find_algorithm(std::string_view name) {
+  for (const Algorithm& algorithm : kAlgorithms) {
+    if (name == algorithm.procedure || name == algorithm.procedure.substr(kProcedurePrefix.size()))
+      return &algorithm;
+  }
+  return nullptr;
+}
+
+}  // namespace braid::algorithms
