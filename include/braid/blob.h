@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The blob store of a graph: files of any size, named by their SHA-256 (docs/user/blob.md).
+// The blob store of a graph: large files, named by their SHA-256 (docs/user/blob.md).
 //
 //   auto stored = braid::blob::put(graph, braid::LoadSource::from_file("scan.tiff"));
 //   auto header = braid::blob::get(*graph.read(), stored->digest, {.length = 512});
@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "braid/history.h"
 
 namespace braid::blob {
 
@@ -113,5 +114,15 @@ struct ListOptions {
 /// The blobs in order of their digests.
 Result<std::vector<Info>> list(const Snapshot& snapshot, const ListOptions& options = {},
                                std::string_view name_space = kDefaultNamespace);
+
+// Blob properties of rows. They belong to a branch and its history, and have no reference count.
+// Errors: `type_error` unless the type has this Blob property; `not_found` for the row.
+
+/// Of a value that is stored as chunks, reads only those in the range. `not_found` if it is null.
+Status read_property(const Snapshot& snapshot, const RowName& row, std::string_view property,
+                     const ExportSink& sink, const Range& range = {});
+/// Sets the property of an existing row. Also returns the errors of Graph::apply().
+Result<Receipt> put_property(Graph& graph, const RowName& row, std::string_view property,
+                             std::string_view bytes, const WriteOptions& options = {});
 
 }  // namespace braid::blob

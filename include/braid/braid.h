@@ -2,6 +2,7 @@
 // Everything a user of the library includes. Layer: engine.
 #pragma once
 
+#include "braid/blob.h"
 #include "braid/elements.h"
 #include "braid/embedding.h"
 #include "braid/error.h"

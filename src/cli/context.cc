@@ -192,7 +192,15 @@ Result<std::string> Context::read_source(const std::string& path, std::size_t si
 }
 
 LoadSource Context::stream_input(const std::string& path) {
-  if (path != kStandardInput) return LoadSource::from_file(path);
+  if (path != kStandardInput) {
+    LoadSource file = LoadSource::from_file(path);
+    if (!file.path.empty()) return file;
+    file.read = [this, read_pipe = file.read](char* out, std::size_t size) {
+      has_begun_ = true;  // a second run would find the pipe empty
+      return read_pipe(out, size);
+    };
+    return file;
+  }
   LoadSource input;
   input.name = kStandardInputName;
   input.read = [this](char* out, std::size_t size) {
@@ -245,8 +253,8 @@ ExportSink Context::output_sink() {
   return [this](std::string_view piece) { return print_bytes(piece); };
 }
 
-Status Context::print_committed(const Value::Object& receipt) {
-  Status printed = print_object(receipt);
+Status Context::print_committed(const Value::Object& receipt, std::string_view text) {
+  Status printed = text.empty() ? print_object(receipt) : print_either(receipt, text);
   if (printed) printed = console_.flush();
   if (printed) return printed;
   return unprinted_commit(receipt, printed.error());

@@ -78,8 +78,9 @@ class Context {
   /// print_bytes() as a sink. The result must not outlive this object.
   ExportSink output_sink();
   /// Prints and flushes the receipt of a durable write. If that fails, the error says that the
-  /// write is committed, and carries the receipt's `commit` and `key`.
-  Status print_committed(const Value::Object& receipt);
+  /// write is committed, and carries the receipt's `commit` and `key`. If there is `text`, it
+  /// replaces the receipt unless JSON is requested.
+  Status print_committed(const Value::Object& receipt, std::string_view text = {});
   /// print_committed() for a write to the graph. If there is no commit, also explains that with
   /// `unchanged_reason`.
   Status print_receipt(const Receipt& receipt, std::string_view unchanged_reason);

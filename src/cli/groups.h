@@ -24,6 +24,7 @@
   X(merge)                      \
   X(tag)                        \
   X(kv)                         \
+  X(blob)                       \
   X(outbox)                     \
   X(recovery)                   \
   X(schema)                     \

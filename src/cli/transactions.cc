@@ -54,9 +54,17 @@ std::string check_transaction_options(const Arguments& arguments) {
 }
 
 Result<int> commit_operation(Context& context, DomainRequest operation) {
+  return commit_transaction(context, [&](Graph&, Transaction& transaction) -> Status {
+    transaction.operations.push_back(std::move(operation));
+    return Unit{};
+  });
+}
+
+Result<int> commit_transaction(Context& context,
+                               const std::function<Status(Graph&, Transaction&)>& complete,
+                               std::string_view plain_field) {
   const Arguments& arguments = context.arguments();
   Transaction transaction;
-  transaction.operations.push_back(std::move(operation));
   QueryInput input;
   if (has_mutation(arguments)) {
     BRAID_ASSIGN(input, read_query(context));
@@ -74,6 +82,7 @@ Result<int> commit_operation(Context& context, DomainRequest operation) {
       transaction.parameters = std::move(input.parameters);
       write.language = input.language;
     }
+    BRAID_TRY(complete(graph, transaction));
     Result<Receipt> receipt = graph.commit(transaction, write);
     if (!receipt && receipt.error().code() == ErrorCode::confirmation_required) {
       BRAID_TRY(context.confirm(receipt.error().message()));
@@ -83,6 +92,9 @@ Result<int> commit_operation(Context& context, DomainRequest operation) {
     if (!receipt && !has_mutation(arguments)) return receipt.error();
     if (!receipt) return statement_error(receipt.error(), context, input, 0);
     const Value::Object printed = transaction_receipt(*receipt, has_mutation(arguments));
+    if (const auto* const plain = columnar::find_field_as<std::string>(printed, plain_field)) {
+      return context.print_committed(printed, *plain + '\n');
+    }
     return receipt->commit ? context.print_committed(printed) : context.print_object(printed);
   });
 }

@@ -5,7 +5,9 @@
 // Threads: one thread.
 #pragma once
 
+#include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "braid/graph.h"
@@ -40,6 +42,11 @@ std::string check_transaction_options(const Arguments& arguments);
 
 /// Commits the operation and the mutation that the options give, and prints the receipt.
 Result<int> commit_operation(Context& context, DomainRequest operation);
+/// The same for an operation that needs the open graph: `complete` adds it to the transaction.
+/// If `plain_field` names a string of the result, only that is printed unless JSON is requested.
+Result<int> commit_transaction(Context& context,
+                               const std::function<Status(Graph&, Transaction&)>& complete,
+                               std::string_view plain_field = {});
 
 /// Bytes as a string if they are UTF-8, otherwise as an object {"base64": ...}.
 Value text_or_base64(const std::string& bytes);

@@ -18,6 +18,10 @@
 #include "commit/domain_entries.h"
 #include "env/random.h"
 
+namespace braid::table {
+class BlobSource;
+}  // namespace braid::table
+
 namespace braid::commit {
 
 struct DecideContext {
@@ -26,6 +30,8 @@ struct DecideContext {
   /// The commit time by the log's clock.
   std::int64_t time_ms;
   env::Random& random;
+  /// Tells which blobs are staged. Null without a chunk store.
+  const table::BlobSource* blobs = nullptr;
 };
 
 struct Decision {

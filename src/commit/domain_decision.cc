@@ -48,7 +48,7 @@ class DomainDecider {
     BRAID_ASSIGN(const DomainHandler* const handler, domains_.requested(request.domain));
     const DomainView view(point_.state.view(), request.domain, point_.position);
     BRAID_ASSIGN(Decision decision,
-                 handler->decide(request, {view, point_.time_ms, point_.random}));
+                 handler->decide(request, {view, point_.time_ms, point_.random, point_.blobs}));
     BRAID_ASSIGN(DomainSection* const section, section_for(request.domain));
     BRAID_TRY(columnar::check_fields(decision.result));
     if (decision.effect) {

@@ -39,6 +39,7 @@ struct DecisionPoint {
   Position position;
   std::int64_t time_ms;
   env::Random& random;
+  const table::BlobSource* blobs = nullptr;
 };
 
 struct DomainDecision {

@@ -111,9 +111,9 @@ Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
   const Position position = last().next();
   const std::int64_t time_ms = commit_time(change);
   BoundDomains bound;
-  BRAID_ASSIGN(bound.decision,
-               decide_domains(parts_.domains, change.batch, change.operations,
-                              {domain_state(), position, time_ms, parts_.env.random}));
+  BRAID_ASSIGN(bound.decision, decide_domains(parts_.domains, change.batch, change.operations,
+                                              {domain_state(), position, time_ms, parts_.env.random,
+                                               parts_.fragments.blobs()}));
   TransactionPart& part = bound.decision.part;
   part.header.committed_ms = time_ms;
   part.revision = change.revision;

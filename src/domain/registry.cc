@@ -3,6 +3,7 @@
 
 #include <array>
 
+#include "domain/blob/blob_domain.h"
 #include "domain/kv/kv_domain.h"
 #include "domain/merge/merge_domain.h"
 #include "domain/outbox/outbox_domain.h"
@@ -11,6 +12,7 @@ namespace braid::domain {
 
 commit::DomainSet registered() {
   static const std::array handlers = {
+      blob_handler(),
       kv_handler(),
       merge_handler(),
       outbox_handler(),

@@ -8,6 +8,7 @@
 #include "index/index_store.h"
 #include "log/file_log.h"
 #include "log/memory_log.h"
+#include "maintenance/chunk_sweep.h"
 #include "projection/runner.h"
 #include "recovery/recovery.h"
 #include "schema/difference.h"
@@ -154,8 +155,10 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   intents_ = std::make_unique<write::IntentRecovery>(*store_, failpoints_);
   // Files that cannot be removed now cost space and nothing else; the next open tries again. Who
   // only reads may still be where they were needed.
-  if (const auto alone = lock_readers_out(0))
+  if (const auto alone = lock_readers_out(0)) {
     static_cast<void>(fragments_->sweep([&] { return std::vector{layers}; }).ok());
+    static_cast<void>(maintenance::sweep_chunks(*fragments_, [&] { return roots_.held(); }).ok());
+  }
   applier_ = std::make_unique<commit::StateApplier>(
       *state_, roots_, env_.workers, failpoints_,
       [this](const std::vector<state::StateWrite>& writes) {

@@ -2,8 +2,10 @@
 // The operations of GraphCore. Each passes the parts that it needs to the layer that implements it.
 #include <utility>
 
+#include "domain/blob/blob_domain.h"
 #include "engine/graph_core.h"
 #include "engine/snapshot_core.h"
+#include "fragments/chunk_store.h"
 #include "history/branches.h"
 #include "history/history.h"
 #include "maintenance/merge_bases.h"
@@ -179,6 +181,13 @@ Result<VerifyReport> GraphCore::verify_still() {
     const Status own = backend::GraphDirectory(env_, path_).refuse_linked_folders();
     if (!own) note(own.error());
   }
+  const Status listed = domain::for_each_blob(*present, [&](const table::BlobManifest& stored) {
+    const Status whole = fragments_->chunks().verify(stored);
+    // A record after `up_to` may have removed the last reference.
+    const bool is_past = options_.open.up_to != Position{};
+    if (!whole && !(is_past && fragments::is_missing_chunk(whole.error()))) note(whole.error());
+  });
+  if (!listed && readable) note(listed.error());
   names_->verify(graph_, note);
   if (checkpoints_ != nullptr) checkpoints_->verify(note);
   return report;

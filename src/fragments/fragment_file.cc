@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fragments that are written row by row.
 #include "base/assert.h"
+#include "fragments/chunk_store.h"
 #include "fragments/fragment_store.h"
 
 namespace braid::fragments {
@@ -31,6 +32,9 @@ struct FragmentFile::Parts {
   explicit Parts(std::unique_ptr<env::File> opened) : file(std::move(opened)), sink(*file) {}
   std::unique_ptr<env::File> file;
   DigestSink sink;
+  /// Protects the chunks until the fragment has its name, under which a sweep finds it.
+  std::optional<StagedChunks> chunks;
+  std::uint64_t chunked_bytes = 0;
   std::unique_ptr<table::FragmentWriter> writer;
 };
 
@@ -55,6 +59,12 @@ Status FragmentFile::open(const table::FragmentOptions& options) {
   parts_ = std::make_unique<Parts>(std::move(file));
   table::FragmentOptions stored = options;
   stored.with_compact_vectors = true;
+  stored.store_blob = [this](std::string_view bytes) -> Result<table::BlobManifest> {
+    if (!parts_->chunks) parts_->chunks.emplace(store_.chunks());
+    BRAID_TRY(parts_->chunks->append(bytes));
+    parts_->chunked_bytes += bytes.size();
+    return parts_->chunks->end_blob();
+  };
   BRAID_ASSIGN(parts_->writer,
                table::FragmentWriter::begin(parts_->sink, *type_, is_edge_, stored));
   return Unit{};
@@ -74,6 +84,12 @@ Result<table::Pin> FragmentFile::finish() {
   pin.digest = parts_->sink.digest();
   if (store_.upgrade_format_ && table::has_nullable_vector(*type_)) {
     BRAID_TRY(store_.upgrade_format_(table::kCompactVectorsFormat));
+  }
+  if (parts_->chunks) {
+    BRAID_TRY(parts_->chunks->finish());
+    if (store_.upgrade_format_) BRAID_TRY(store_.upgrade_format_(table::kBlobChunksFormat));
+    const env::Lock lock(store_.mutex_);
+    store_.chunked_bytes_[object_.substr(0, object_.find('-'))] += parts_->chunked_bytes;
   }
   BRAID_TRY(store_.files_.rename(unfinished_, path_));
   parts_.reset();

@@ -69,7 +69,8 @@ FragmentStore::FragmentStore(env::FileSystem& files, std::string directory,
       indexes_(env::join(directory_, "index")),
       deletes_(env::join(directory_, "deletes")),
       runs_(env::join(directory_, "runs")),
-      secondary_(open_secondary()) {}
+      secondary_(open_secondary()),
+      chunks_(open_chunks()) {}
 
 std::string FragmentStore::path_of(std::string_view object) const {
   return env::join(env::join(fragments_, shard_of(object)), object);
@@ -116,7 +117,7 @@ Result<std::shared_ptr<const table::Fragment>> FragmentStore::fragment(
   }
   BRAID_ASSIGN(const auto mapped, map(pin));
   auto fragment =
-      table::Fragment::open(mapped->bytes(), mapped, type, is_edge, path_of(pin.object));
+      table::Fragment::open(mapped->bytes(), mapped, type, is_edge, path_of(pin.object), blobs());
   if (!fragment) return in_file(fragment.error(), path_of(pin.object));
   if ((*fragment)->rows() != pin.summary.rows) {
     return wrong_file(path_of(pin.object), "of another number of rows than its pin says");
@@ -379,6 +380,7 @@ FragmentStore::Operation::~Operation() {
   if (kept_) return;
   const env::Lock lock(store_.mutex_);
   store_.under_way_.erase(id_.to_string());
+  store_.chunked_bytes_.erase(id_.to_string());
 }
 
 std::size_t FragmentStore::open_count() const {
@@ -441,7 +443,8 @@ Result<std::vector<FragmentStore::FoundFile>> FragmentStore::find_files() {
   return out;
 }
 
-Status FragmentStore::find_files_in(const std::string& root, std::vector<FoundFile>& out) {
+Status FragmentStore::find_files_in(const std::string& root, std::vector<FoundFile>& out,
+                                    bool follows_links) {
   const auto shards = files_.list(root);
   if (!shards) {
     if (shards.error().code() == ErrorCode::not_found) return Unit{};
@@ -451,7 +454,7 @@ Status FragmentStore::find_files_in(const std::string& root, std::vector<FoundFi
     const std::string directory = env::join(root, shard);
     // What a link leads to is not ours to delete.
     BRAID_ASSIGN(const bool is_link, files_.is_link(directory));
-    if (is_link) continue;
+    if (is_link && !follows_links) continue;
     BRAID_ASSIGN(const auto info, files_.stat(directory));
     if (!info.is_directory) continue;
     BRAID_ASSIGN(const auto names, files_.list(directory));
@@ -524,6 +527,7 @@ Status FragmentStore::check_whole(const table::Pin& pin) const {
   }
   BRAID_ASSIGN(const auto mapped, map(pin));
   Status whole = check_digest(mapped->bytes(), pin.digest, path_of(pin.object));
+  if (whole) whole = check_chunks(mapped);
   const env::Lock lock(mutex_);
   if (whole) {
     whole_.insert(pin.object);
@@ -546,7 +550,7 @@ Status FragmentStore::verify(const table::Pin& pin,
   }
   BRAID_ASSIGN(const auto opened, fragment(pin, type, is_edge));
   const Status checked = opened->check();
-  return checked ? checked : Status(in_file(checked.error(), path));
+  return checked ? check_chunks(mapped) : Status(in_file(checked.error(), path));
 }
 
 Status FragmentStore::verify_deletes(const table::PinnedFragment& pinned) const {

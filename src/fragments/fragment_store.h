@@ -43,6 +43,7 @@ class IndexStore;
 
 namespace braid::fragments {
 
+class ChunkStore;
 class FragmentFile;
 
 /// Bytes that an operation cannot keep in memory. No record ever names the file: it goes with this
@@ -106,6 +107,16 @@ class FragmentStore : public table::FragmentSource {
   /// The secondary indexes, whose files lie beside the adjacency files.
   index::IndexStore& indexes() const { return *secondary_; }
 
+  /// The chunks of blobs and of the large Blob values of fragments.
+  ChunkStore& chunks() const { return *chunks_; }
+  const table::BlobSource* blobs() const override;
+  /// The bytes that the finished fragments of a running operation store as chunks.
+  std::uint64_t chunked_bytes(const Ulid& operation) const BRAID_EXCLUDES(mutex_);
+  /// Erases from `names` the chunks that any fragment file names. Fails if a file cannot be read,
+  /// or if a fragment of `live` is missing.
+  Status erase_named_chunks(std::set<std::string, std::less<>>& names,
+                            const std::vector<std::shared_ptr<const table::Layers>>& live);
+
   struct StageOptions {
     env::Crew crew = {};
     /// The files of one operation have ordinals of their own.
@@ -166,6 +177,8 @@ class FragmentStore : public table::FragmentSource {
   friend class FragmentFile;
   class SecondaryFiles;
   std::shared_ptr<index::IndexStore> open_secondary();
+  std::shared_ptr<ChunkStore> open_chunks();
+  Status check_chunks(const std::shared_ptr<const env::MappedFile>& file) const;
   Status write_secondary(const table::Pin& pin,
                          const std::shared_ptr<const schema::RecordType>& type, bool is_edge);
   /// Writes and syncs a file below `objects/index`, then gives it its name (G5).
@@ -198,7 +211,8 @@ class FragmentStore : public table::FragmentSource {
   };
   /// Every file below the directory that is ours.
   Result<std::vector<FoundFile>> find_files();
-  Status find_files_in(const std::string& root, std::vector<FoundFile>& out);
+  Status find_files_in(const std::string& root, std::vector<FoundFile>& out,
+                       bool follows_links = false);
   /// Removes those of which `is_dead(file)`.
   template <class IsDead>
   Result<Swept> remove_files(const std::vector<FoundFile>& files, const IsDead& is_dead);
@@ -214,6 +228,7 @@ class FragmentStore : public table::FragmentSource {
   const std::string deletes_;
   const std::string runs_;
   const std::shared_ptr<index::IndexStore> secondary_;
+  const std::shared_ptr<ChunkStore> chunks_;
   mutable env::Mutex mutex_;
   /// A file is open once for each layout of its type that readers use.
   mutable std::multimap<std::string, std::shared_ptr<const table::Fragment>, std::less<>> open_
@@ -227,6 +242,7 @@ class FragmentStore : public table::FragmentSource {
   std::set<std::string, std::less<>> durable_directories_ BRAID_GUARDED_BY(mutex_);
   /// Operations under way, by the text of their ids.
   std::set<std::string, std::less<>> under_way_ BRAID_GUARDED_BY(mutex_);
+  std::map<std::string, std::uint64_t> chunked_bytes_ BRAID_GUARDED_BY(mutex_);
 };
 
 /// One fragment being written. Threads: one.

@@ -75,7 +75,8 @@ Status FragmentStore::write_secondary(const table::Pin& pin,
   for (const table::IndexDefinition& definition : table::indexes_of(*type)) {
     if (!definition.has_files()) continue;
     BRAID_ASSIGN(const auto mapped, map(pin));
-    BRAID_ASSIGN(const auto rows, table::Fragment::open(mapped->bytes(), mapped, type, is_edge));
+    BRAID_ASSIGN(const auto rows,
+                 table::Fragment::open(mapped->bytes(), mapped, type, is_edge, {}, blobs()));
     BRAID_TRY(secondary_->create({pin, *rows, *type, definition}));
   }
   return Unit{};

@@ -67,6 +67,10 @@ Result<KeyGroups> collect_keys(const FragmentIndex& target, const KeyRange& rang
         continue;
       for (const std::size_t property : target.definition.properties) {
         if (columns.properties[property] == nullptr) continue;
+        if (target.type.properties[property].type.kind == columnar::ScalarKind::blob) {
+          BRAID_ASSIGN(values[property], target.rows.value({batch, row}, property));
+          continue;
+        }
         values[property] = columnar::arrow::value_at(*columns.properties[property],
                                                      target.type.properties[property].type, row);
       }

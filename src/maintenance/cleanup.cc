@@ -6,6 +6,7 @@
 
 #include "commit/intent_change.h"
 #include "history/history.h"
+#include "maintenance/chunk_sweep.h"
 #include "maintenance/maintenance.h"
 #include "manifest/hidden_branch.h"
 #include "state/keys.h"
@@ -230,6 +231,16 @@ Status Maintenance::sweep(CleanupReport& report) {
   BRAID_ASSIGN(const fragments::FragmentStore::Swept swept, parts_.writer.fragments().sweep(live));
   report.files_removed += swept.files;
   report.bytes_removed += swept.bytes;
+  const auto readable = [this]() -> Result<Roots> {
+    // Waits for the commits that are already decided, and settles any whose outcome is unknown.
+    BRAID_TRY(parts_.sequencer.recover_log());
+    Roots held = parts_.roots.held();
+    BRAID_TRY(show_what_went());
+    return held;
+  };
+  BRAID_ASSIGN(const auto chunks, sweep_chunks(parts_.writer.fragments(), readable));
+  report.files_removed += chunks.files;
+  report.bytes_removed += chunks.bytes;
   return Unit{};
 }
 

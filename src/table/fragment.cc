@@ -83,12 +83,14 @@ Fragment::Fragment(Token, std::shared_ptr<const arrow::FileReader> file,
 
 Result<std::shared_ptr<const Fragment>> Fragment::open(
     std::string_view bytes, std::shared_ptr<const void> owner,
-    std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file_name) {
+    std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file_name,
+    const BlobSource* blobs) {
   // The digest of the file is verify's business; a reader must not touch every row.
   BRAID_ASSIGN(auto file, arrow::FileReader::open(bytes, std::move(owner), {.check_rows = false}));
   BRAID_TRY(file->check_schema());  // T14: a damaged id would pass for a dropped property
   const auto fragment = std::make_shared<Fragment>(Token{}, std::move(file), std::move(type),
                                                    is_edge, std::move(file_name));
+  fragment->blobs_ = blobs;
   BRAID_TRY(fragment->read_footer());
   BRAID_TRY(fragment->resolve_columns());
   return std::shared_ptr<const Fragment>(fragment);
@@ -97,12 +99,15 @@ Result<std::shared_ptr<const Fragment>> Fragment::open(
 Status Fragment::read_footer() {
   const std::string* format = arrow::find(file_->metadata(), kFragmentFormatKey);
   if (format == nullptr) return not_a_fragment(kFragmentFormatKey);
-  if (*format != kFragmentFormat && *format != kRemovingFragmentFormat) {
+  std::string_view version = *format;
+  if (version.ends_with(kChunkedFormatSuffix)) version.remove_suffix(kChunkedFormatSuffix.size());
+  if (version != kFragmentFormat && version != kRemovingFragmentFormat) {
     return Error(ErrorCode::format_mismatch, "a fragment of a format that this version cannot read")
         .with("found", *format)
         .with("supported", std::string(kRemovingFragmentFormat));
   }
-  is_removing_ = *format == kRemovingFragmentFormat;
+  is_removing_ = version == kRemovingFragmentFormat;
+  BRAID_ASSIGN(chunked_, chunked_cells_of(file_->metadata()));
   const auto rows = rows_of(file_->metadata());
   if (!rows || *rows == 0) return not_a_fragment(kFragmentRowsKey);
   rows_ = *rows;
@@ -356,7 +361,12 @@ Result<FragmentRow> Fragment::read(FragmentPlace place) const {
   for (const auto& column : columns_.properties) {
     if (column) BRAID_TRY(check_column(place.batch, *column, batch->column(*column)));
   }
-  return row_of(*batch, place.row);
+  Result<FragmentRow> out = row_of(*batch, place.row);
+  for (std::size_t i = 0; !chunked_.empty() && out && i < columns_.properties.size(); ++i) {
+    if (chunks_of(place, i) == nullptr) continue;
+    BRAID_ASSIGN(out->row.values[i], value(place, i));
+  }
+  return out;
 }
 
 Result<std::optional<Position>> Fragment::stamp(FragmentPlace place) const {

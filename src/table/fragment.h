@@ -36,6 +36,7 @@
 #include "columnar/arrow/ipc_writer.h"
 #include "env/mutex.h"
 #include "schema/schema.h"
+#include "table/blob_manifest.h"
 #include "table/change_set.h"
 
 namespace braid::table {
@@ -71,6 +72,8 @@ struct FragmentOptions {
   bool with_removed = false;
   /// Stores nullable vectors as variable-size lists, in which a null has no elements.
   bool with_compact_vectors = false;
+  /// If set, stores a large Blob value as chunks, and the fragment holds only its manifest.
+  std::function<Result<BlobManifest>(std::string_view bytes)> store_blob = nullptr;
 };
 
 /// The disk format that FragmentOptions::with_compact_vectors needs if has_nullable_vector().
@@ -103,7 +106,8 @@ struct FragmentColumns {
   /// Of u64; nullptr: the rows have none.
   const columnar::arrow::Array* stamp = nullptr;
   const columnar::arrow::Array* removed = nullptr;
-  /// By property of the type; nullptr: the fragment has none, so all are null.
+  /// By property of the type; nullptr: the fragment has none, so all are null. A Blob that is
+  /// stored as chunks is empty here: read Blobs with Fragment::value().
   std::vector<const columnar::arrow::Array*> properties;
 };
 
@@ -150,6 +154,8 @@ class FragmentWriter {
   std::size_t batch_rows_ = 0;
   /// Of each batch, of each column.
   std::vector<std::uint32_t> sums_;
+  ChunkedCells chunked_;
+  std::size_t chunk_count_ = 0;
   FragmentSummary summary_;
 };
 
@@ -160,6 +166,9 @@ struct FragmentPlace {
   friend bool operator==(const FragmentPlace&, const FragmentPlace&) = default;
 };
 
+/// The values of a fragment file that are stored as chunks, under any schema. Reads the footer.
+Result<ChunkedCells> chunked_cells_in(std::string_view bytes, std::shared_ptr<const void> owner);
+
 class Fragment {
   struct Token {
     explicit Token() = default;
@@ -168,10 +177,11 @@ class Fragment {
  public:
   /// `bytes` is the whole file and stays as long as `owner` is kept; `file`: what errors of reading
   /// call it. `corrupt` unless it is a fragment of this type's table; `format_mismatch` for one of
-  /// a later format.
+  /// a later format. `blobs` outlives all reads; without it, chunked values cannot be read.
   static Result<std::shared_ptr<const Fragment>> open(
       std::string_view bytes, std::shared_ptr<const void> owner,
-      std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file = {});
+      std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file = {},
+      const BlobSource* blobs = nullptr);
 
   std::uint64_t rows() const { return rows_; }
   /// Of the type that it was opened with.
@@ -189,6 +199,10 @@ class Fragment {
   Result<std::string> id_at(FragmentPlace place) const;
   /// Requires: a place of this fragment.
   Result<FragmentRow> read(FragmentPlace place) const;
+  /// One property of a row. Requires: a place of this fragment.
+  Result<Value> value(FragmentPlace place, std::size_t property) const;
+  /// Null unless the value is stored as chunks.
+  const BlobManifest* chunks_of(FragmentPlace place, std::size_t property) const;
   /// To be asked before values of a property are read from columns(): compares them with their
   /// checksum, once a process. `corrupt` {file, batch, column}.
   Status check_values(std::size_t batch, std::size_t property) const BRAID_EXCLUDES(mutex_);
@@ -266,6 +280,8 @@ class Fragment {
   /// Of each batch, of each column; empty: the file has none.
   std::vector<std::uint32_t> sums_;
   std::uint64_t rows_ = 0;
+  ChunkedCells chunked_;
+  const BlobSource* blobs_ = nullptr;
   mutable env::Mutex mutex_;
   mutable std::vector<columnar::arrow::ArrayPointer> ids_ BRAID_GUARDED_BY(mutex_);
   mutable std::vector<std::shared_ptr<const columnar::arrow::RecordBatch>> batches_

@@ -26,8 +26,14 @@ inline constexpr std::string_view kFragmentFormatKey = "braid.fragment";
 inline constexpr std::string_view kFragmentFormat = "1";
 /// Of one that has rows that are removed: who does not know of them must not take them for rows.
 inline constexpr std::string_view kRemovingFragmentFormat = "2";
+/// Appended to either format if values are stored as chunks, which kFragmentBlobsKey then lists.
+inline constexpr std::string_view kChunkedFormatSuffix = "+blobs";
+inline constexpr std::string_view kFragmentBlobsKey = "braid.blobs";
 inline constexpr std::string_view kFragmentRowsKey = "braid.rows";
 inline constexpr std::string_view kFragmentSumsKey = "braid.sums";
+
+/// `corrupt` unless the format and the list agree on whether there are chunked values.
+Result<ChunkedCells> chunked_cells_of(const columnar::arrow::Metadata& footer);
 
 /// The type of a vector column under FragmentOptions::with_compact_vectors.
 columnar::arrow::DataType compact_vector_type();

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "columnar/arrow/property_column.h"
+#include "columnar/base64.h"
 #include "table/fragment.h"
 #include "table/fragment_columns.h"
 #include "table/fragment_sums.h"
@@ -13,6 +14,9 @@ namespace braid::table {
 namespace {
 
 namespace arrow = columnar::arrow;
+
+// Bounds the footer to about 15 MiB. Later values of the fragment are stored in their column.
+constexpr std::size_t kFragmentChunksMax = 131'072;
 
 arrow::Field required_field(std::string_view name, arrow::TypeId type) {
   return {.name = std::string(name), .type = type, .nullable = false};
@@ -130,6 +134,17 @@ Status FragmentWriter::append_values(const FragmentRow& row) {
     BRAID_TRY(append_text(*builders_[column++], row.row.dst));
   }
   for (std::size_t i = 0; i < type_.properties.size(); ++i) {
+    const Blob* const blob = row.row.values[i].as<Blob>();
+    if (blob != nullptr && blob->bytes.size() > kInlineBlobBytesMax && options_.store_blob &&
+        type_.properties[i].type.kind == columnar::ScalarKind::blob &&
+        chunk_count_ < kFragmentChunksMax) {
+      BRAID_ASSIGN(BlobManifest manifest, options_.store_blob(blob->bytes));
+      chunk_count_ += manifest.chunks.size();
+      const FragmentCell cell{sums_.size() / builders_.size(), batch_rows_, column};
+      chunked_.emplace(cell, std::move(manifest));
+      BRAID_TRY(append_property(*builders_[column++], type_.properties[i].type, Blob{}));
+      continue;
+    }
     BRAID_TRY(append_property(*builders_[column++], type_.properties[i].type, row.row.values[i]));
   }
   if (options_.with_previous) append_number(*builders_[column++], row.previous.value);
@@ -160,11 +175,18 @@ Status FragmentWriter::write_batch() {
 Result<FragmentSummary> FragmentWriter::finish() {
   BRAID_ASSERT(summary_.rows > 0);
   if (batch_rows_ > 0) BRAID_TRY(write_batch());
-  BRAID_TRY(writer_->finish(
-      {{std::string(kFragmentFormatKey),
-        std::string(options_.with_removed ? kRemovingFragmentFormat : kFragmentFormat)},
-       {std::string(kFragmentRowsKey), std::to_string(summary_.rows)},
-       {std::string(kFragmentSumsKey), encode_sums(sums_)}}));
+  arrow::Metadata footer = {
+      {std::string(kFragmentFormatKey),
+       std::string(options_.with_removed ? kRemovingFragmentFormat : kFragmentFormat)},
+      {std::string(kFragmentRowsKey), std::to_string(summary_.rows)},
+      {std::string(kFragmentSumsKey), encode_sums(sums_)}};
+  if (!chunked_.empty()) {
+    footer.front().second += kChunkedFormatSuffix;
+    std::string list;
+    columnar::append_base64(list, encode_chunked_cells(chunked_));
+    footer.emplace_back(kFragmentBlobsKey, std::move(list));
+  }
+  BRAID_TRY(writer_->finish(footer));
   return summary_;
 }
 

@@ -139,6 +139,8 @@ class FragmentSource {
   /// The fragment is, byte for byte, what its pin says: before its rows are written elsewhere, or
   /// what they were made from goes. Reads all of it, once a process; `corrupt` {file} if not.
   virtual Status check_whole(const Pin& pin) const = 0;
+  /// Null if the source stores no chunks.
+  virtual const BlobSource* blobs() const { return nullptr; }
   /// The rows of a fragment that do not count. Requires: it has such; errors as of fragment().
   virtual Result<std::shared_ptr<const DeletionVector>> deletes(
       const PinnedFragment& pinned) const = 0;

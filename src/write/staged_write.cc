@@ -47,7 +47,7 @@ Result<commit::Outcome> StagedWrite::commit(commit::PreparedChange& change) {
   BRAID_ASSERT(phase_ == IntentPhase::armed);
   BRAID_TRY(writer_.failpoints().hit(Failpoint::staging_after_files));
   change.intent = commit::IntentHolder{id()};
-  std::uint64_t bytes = 0;
+  std::uint64_t bytes = writer_.fragments().chunked_bytes(id());
   for (const table::Pin& pin : change.pins) bytes += pin.size_bytes;
   Status confirmed = Unit{};
   // Recovery would publish a confirmed write without its domain operations, second parent or

@@ -6,6 +6,10 @@ if(TARGET braid AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT BRAID_SANITIZE)
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/run --quick --binary $<TARGET_FILE:braid>
       --evidence ${CMAKE_CURRENT_BINARY_DIR}/evidence.json)
   set_tests_properties(certification.quick PROPERTIES LABELS process PROCESSORS 2 TIMEOUT 900)
+  add_test(NAME certification.blob
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/blob_test.py)
+  set_tests_properties(certification.blob PROPERTIES LABELS process
+    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   add_test(NAME certification.outbox
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/outbox_test.py)
   set_tests_properties(certification.outbox PROPERTIES LABELS process

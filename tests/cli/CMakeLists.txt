@@ -18,7 +18,7 @@ if(TARGET braid)
   foreach(name IN ITEMS shell_session omnigraph export
       mapping algorithms
       branch_statement cypher_commands cypher_functions merge schema_change history
-      schemaless json_property projection csv_input edge_pairs load input)
+      schemaless json_property projection blob csv_input edge_pairs load input)
     add_test(NAME cli.${name}
       COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900

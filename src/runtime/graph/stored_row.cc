@@ -68,6 +68,10 @@ Result<Datum> StoredRow::property_at(const schema::RecordType& type, std::size_t
   if (declared.shape != Shape::list) {
     if (declared.kind == ScalarKind::string) return Datum::view(array->bytes(offset));
     if (declared.kind == ScalarKind::json) return view_of_document(array->bytes(offset));
+    if (declared.kind == ScalarKind::blob) {
+      BRAID_ASSIGN(const Value blob, block->source->value({block->batch, offset}, position));
+      return datum::from_value(blob, f32_as);
+    }
   }
   return datum::from_value(arrow::value_at(*array, declared, offset), f32_as);
 }

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads and writes one Blob property of one row.
+#include <utility>
+#include <variant>
+
+#include <fmt/format.h>
+
+#include "braid/blob.h"
+#include "engine/blob_range.h"
+#include "engine/graph_core.h"
+#include "engine/guarded.h"
+#include "engine/handles.h"
+#include "engine/request_vectors.h"
+#include "engine/snapshot_core.h"
+#include "table/mutation_builder.h"
+#include "write/callers_function.h"
+#include "write/operation_rows.h"
+
+namespace braid::blob {
+namespace {
+
+struct Cell {
+  TableId table_id;
+  std::size_t property = 0;
+  table::RowPointer row;
+};
+
+Result<Cell> find_cell(const table::Image& image, const RowName& row, std::string_view property) {
+  const schema::Schema& types = image.schema();
+  if (types.is_schemaless()) {
+    return Error(ErrorCode::unsupported, "a schemaless graph declares no Blob properties")
+        .with("remedy", "store the bytes with `blob put`, and their digest in a property");
+  }
+  const std::string_view kind = row.is_edge ? "edge" : "node";
+  bool has_type = false;
+  // An edge type has one table for each pair of endpoint types.
+  for (const schema::RecordType* const type : write::all_tables(types)) {
+    const bool is_edge = types.edge_type(type->id) != nullptr;
+    if (type->name != row.type || is_edge != row.is_edge) continue;
+    has_type = true;
+    const auto index = type->property_index(property);
+    if (!index || type->properties[*index].type.kind != columnar::ScalarKind::blob) {
+      return Error(ErrorCode::type_error,
+                   fmt::format("{} has no Blob property \"{}\"", row.type, property))
+          .with("type", row.type)
+          .with("field", std::string(property));
+    }
+    BRAID_ASSIGN(auto pointer, image.find(type->id, row.id));
+    if (pointer) return Cell{type->id, *index, *std::move(pointer)};
+  }
+  if (!has_type) {
+    return Error(ErrorCode::type_error,
+                 fmt::format("the schema has no {} type \"{}\"", kind, row.type))
+        .with("type", row.type);
+  }
+  return Error(ErrorCode::not_found, fmt::format("the {} does not exist", kind))
+      .with("type", row.type)
+      .with("id", row.id);
+}
+
+Result<Value> value_of(const table::Image& image, const Cell& cell) {
+  if (const auto* const stored = std::get_if<table::FragmentPointer>(&cell.row.place)) {
+    return stored->fragment->value(stored->place, cell.property);
+  }
+  BRAID_ASSIGN(table::StoredRow logged, image.read(cell.table_id, cell.row));
+  return std::move(logged.row.values[cell.property]);
+}
+
+// Digests are stored, so this encoding must not change.
+base::Digest request_digest(const RowName& row, std::string_view property, std::string_view bytes) {
+  base::ByteWriter name;
+  name.u8(row.is_edge ? 1 : 0);
+  name.bytes(row.type);
+  name.bytes(row.id);
+  name.bytes(property);
+  return base::sha256({"blob property\n", name.view(), bytes});
+}
+
+}  // namespace
+
+Status read_property(const Snapshot& snapshot, const RowName& row, std::string_view property,
+                     const ExportSink& sink, const Range& range) {
+  return engine::guarded([&]() -> Status {
+    const engine::SnapshotCore& core = *engine::Handles::core(snapshot);
+    BRAID_ASSIGN(const Cell cell, find_cell(core.image(), row, property));
+    if (const auto* const stored = std::get_if<table::FragmentPointer>(&cell.row.place)) {
+      if (const auto* const chunks = stored->fragment->chunks_of(stored->place, cell.property)) {
+        return engine::read_blob_range(*core.core(), *chunks, range, sink);
+      }
+    }
+    BRAID_ASSIGN(const Value value, value_of(core.image(), cell));
+    if (value.is_null()) {
+      return Error(ErrorCode::not_found, "the property is null")
+          .with("type", row.type)
+          .with("id", row.id)
+          .with("field", std::string(property));
+    }
+    const std::string_view bytes = value.as<Blob>()->bytes;
+    BRAID_TRY(engine::check_blob_range(range, bytes.size()));
+    return write::call_out("sink", [&] { return sink(bytes.substr(range.offset, range.length)); });
+  });
+}
+
+Result<Receipt> put_property(Graph& graph, const RowName& row, std::string_view property,
+                             std::string_view bytes, const WriteOptions& options) {
+  return engine::guarded([&]() -> Result<Receipt> {
+    engine::GraphCore& core = *engine::Handles::core(graph);
+    BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+    write::WriteRequest request;
+    request.method = write::Method::apply;
+    request.digest = request_digest(row, property, bytes);
+    request.vectors = engine::make_vector_table(core, {default_query_memory_bytes()});
+    const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
+      BRAID_ASSIGN(const Cell cell, find_cell(image, row, property));
+      std::vector<std::pair<std::size_t, Value>> assigned;
+      assigned.emplace_back(cell.property, Blob{std::string(bytes)});
+      table::MutationBuilder builder(image, {writer->hash_salt(), request.vectors.get()});
+      builder.read_key(cell.table_id, row.id);
+      BRAID_TRY(builder.update(cell.table_id, row.id, assigned));
+      return std::move(builder).finish();
+    };
+    request.plan =
+        [&](const std::shared_ptr<const schema::Catalog>&) -> Result<write::WriteRequest::Plan> {
+      return write::WriteRequest::Plan{build, write::WhenTouched::kPreparedAgain};
+    };
+    return write::commit_request(*writer, request, options);
+  });
+}
+
+}  // namespace braid::blob
