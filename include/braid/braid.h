@@ -18,3 +18,4 @@
 #include "braid/schemaless.h"
 #include "braid/temporal.h"
 #include "braid/value.h"
+#include "braid/work.h"

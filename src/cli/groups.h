@@ -26,6 +26,7 @@
   X(kv)                         \
   X(blob)                       \
   X(outbox)                     \
+  X(work)                       \
   X(recovery)                   \
   X(schema)                     \
   X(shell)                      \

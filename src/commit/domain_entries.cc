@@ -34,9 +34,14 @@ bool is_domain_tombstone(std::string_view stored) {
 
 Result<std::optional<std::string>> DomainView::get(std::string_view scope,
                                                    std::string_view key) const {
-  BRAID_ASSIGN(
-      const auto found,
-      state::newest_at(state_, state::domain_version_prefix(domain_, scope, key), position_));
+  const std::string prefix = state::domain_version_prefix(domain_, scope, key);
+  // The overlay holds the latest commits, so the state store cannot have a later visible version.
+  const auto recent = state_.overlay().seek(prefix + state::version_suffix(position_), prefix);
+  if (recent && recent->value) {
+    BRAID_ASSIGN(const auto value, entry_value(*recent->value));
+    return std::optional<std::string>(value);
+  }
+  BRAID_ASSIGN(const auto found, state::newest_at(state_, prefix, position_));
   if (!found) return std::optional<std::string>();
   BRAID_ASSIGN(const auto value, entry_value(found->value));
   return std::optional<std::string>(value);

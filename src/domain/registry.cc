@@ -7,6 +7,7 @@
 #include "domain/kv/kv_domain.h"
 #include "domain/merge/merge_domain.h"
 #include "domain/outbox/outbox_domain.h"
+#include "domain/work/work_domain.h"
 
 namespace braid::domain {
 
@@ -16,6 +17,7 @@ commit::DomainSet registered() {
       kv_handler(),
       merge_handler(),
       outbox_handler(),
+      work_handler(),
   };
   return commit::DomainSet(handlers);
 }

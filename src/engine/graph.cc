@@ -190,7 +190,7 @@ Result<Receipt> Graph::replace(const GraphContent& content, Version expected,
 }
 
 Result<MergeResult> Graph::merge(std::string_view source, const MergeOptions& options) {
-  return change<Method::merge>(*core_, source, options);
+  return change<Method::merge>(*core_, source, options, std::span<const DomainRequest>());
 }
 
 Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResolution>& resolutions,

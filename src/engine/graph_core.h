@@ -115,7 +115,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
                           const WriteOptions& options);
   Result<BranchReceipt> create_branch(std::string_view name, const BranchOptions& options);
   Result<BranchReceipt> delete_branch(std::string_view name, const BranchOptions& options);
-  Result<MergeResult> merge(std::string_view source, const MergeOptions& options);
+  Result<MergeResult> merge(std::string_view source, const MergeOptions& options,
+                            std::span<const DomainRequest> operations = {});
   Result<PendingMerge> resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
                                          const WriteOptions& options);
   Status abort_merge(const WriteOptions& options);

@@ -22,10 +22,11 @@ void GraphCore::index_new_schema(std::string_view branch) {
   fragments_->indexes().backfill({history::image_of(*store_, *present, **found)});
 }
 
-Result<MergeResult> GraphCore::merge(std::string_view source, const MergeOptions& options) {
+Result<MergeResult> GraphCore::merge(std::string_view source, const MergeOptions& options,
+                                     std::span<const DomainRequest> operations) {
   BRAID_ASSIGN(const write::Writer* const side, writer());
   const env::Lock lock(revision_mutex_);
-  auto result = merge::merge_branch(*side, source, options);
+  auto result = merge::merge_branch(*side, source, options, operations);
   if (result) index_new_schema(options.branch);
   return result;
 }

@@ -164,13 +164,15 @@ base::Digest request_digest(write::Method method, std::string_view source,
 }
 
 /// Completes the result from the record, which also serves a retry that has planned nothing.
-Result<MergeResult> with_receipt(const history::Store& store, MergeResult result, Receipt receipt) {
+Result<MergeResult> with_receipt(const history::Store& store, MergeResult result, Receipt receipt,
+                                 std::size_t callers_operations = 0) {
   const bool is_replayed = receipt.replayed;
   const bool is_commit = receipt.sequence != Sequence{};
   const Position position = receipt.position;
   if (is_replayed) result = {};
-  if (!is_commit) receipt.commit.reset();  // at most a session was removed
-  receipt.results.clear();
+  if (!is_commit && callers_operations == 0)
+    receipt.commit.reset();  // at most a session was removed
+  receipt.results.resize(callers_operations);
   result.receipt = std::move(receipt);
   if (!is_commit) result.outcome = Outcome::kAlreadyUpToDate;
   // A concurrent commit turns a fast-forward into a merge.
@@ -228,8 +230,10 @@ Result<MergeResult> plan_merge(const history::Store& store, const CommitView& ta
 }
 
 Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view source,
-                                 const MergeOptions& options) {
-  BRAID_ASSIGN(const write::Gateway gateway, writer.enter(write::Method::merge, options));
+                                 const MergeOptions& options,
+                                 std::span<const DomainRequest> operations) {
+  BRAID_ASSIGN(const write::Gateway gateway,
+               writer.enter(write::Method::merge, options, operations));
   WriteOptions on_source = static_cast<const WriteOptions&>(options);
   on_source.branch = source;
   MergeResult result;
@@ -253,11 +257,11 @@ Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view s
   };
   BRAID_ASSIGN(std::optional<Receipt> receipt,
                commit_revision(gateway, request_digest(write::Method::merge, source, options),
-                               options, planner));
+                               options, planner, operations));
   if (!receipt) return result;
   if (merged_before && !receipt->replayed)
     BRAID_TRY(write::delete_if_unmoved(gateway, *merged_before, options));
-  return with_receipt(writer.store(), std::move(result), *std::move(receipt));
+  return with_receipt(writer.store(), std::move(result), *std::move(receipt), operations.size());
 }
 
 Result<MergeResult> replay_commit(const write::Writer& writer, write::Method method,

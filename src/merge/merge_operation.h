@@ -3,6 +3,7 @@
 // Threads: any; those that write as commit_revision().
 #pragma once
 
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -12,8 +13,10 @@
 
 namespace braid::merge {
 
+/// `operations` commit in the record of the merge, even if there is nothing to merge.
 Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view source,
-                                 const MergeOptions& options);
+                                 const MergeOptions& options,
+                                 std::span<const DomainRequest> operations);
 Result<MergeResult> plan_merge(const history::Store& store, const history::CommitView& target,
                                std::string_view source, const MergeOptions& options);
 /// `method`: Method::revert or Method::cherry_pick.

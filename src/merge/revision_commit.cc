@@ -11,14 +11,16 @@ namespace {
 
 /// Fills in what the change writes, and commits it.
 Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::PreparedChange& change,
-                                    PlannedCommit& planned, const history::CommitView& target) {
+                                    PlannedCommit& planned, const history::CommitView& target,
+                                    std::span<const DomainRequest> requested) {
   if (!planned.operations.empty()) {
     // They follow from the graph's state, and are not part of what the caller sent.
     const base::Digest request = change.batch.request_digest;
     BRAID_TRY(gateway.add_operations(change.batch, planned.operations));
     change.batch.request_digest = request;
-    change.operations = planned.operations;
   }
+  planned.operations.insert(planned.operations.begin(), requested.begin(), requested.end());
+  change.operations = planned.operations;
   change.catalog = planned.catalog;
   change.newest_catalog = target.root->catalogs->newest();
   if (planned.catalog != nullptr) change.revision.catalog = schema::encode(*planned.catalog);
@@ -44,13 +46,15 @@ Result<history::CommitView> head_view(const history::Store& store,
 
 Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
                                                const base::Digest& request,
-                                               const WriteOptions& options, const Planner& plan) {
+                                               const WriteOptions& options, const Planner& plan,
+                                               std::span<const DomainRequest> operations) {
   const write::Writer& writer = gateway.writer();
   BRAID_ASSIGN(auto root, writer.root());
   BRAID_ASSIGN(commit::MutationBatch batch,
                gateway.make_batch(gateway.method(), history::branch_or_name(*root, options.branch),
                                   options));
   batch.request_digest = request;
+  if (!operations.empty()) BRAID_TRY(gateway.add_operations(batch, operations));
   const CommitId id{env::make_ulid(writer.env().clock, writer.env().random)};
   std::unique_ptr<commit::Sequencer::Barrier> barrier;
   for (int attempt = 1;; ++attempt) {
@@ -67,7 +71,8 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
     BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
     commit::PreparedChange change = write::begin_change(commit::MutationBatch(batch), id, options,
                                                         *root, target.branch, attempt);
-    const Result<commit::Outcome> outcome = commit_plan(gateway, change, *planned, target);
+    const Result<commit::Outcome> outcome =
+        commit_plan(gateway, change, *planned, target, operations);
     if (outcome) return std::optional(write::to_receipt(*outcome, batch.idempotency_key));
     if (outcome.error().code() != ErrorCode::read_set_changed || attempt == write::kAttemptsMax)
       return outcome.error();

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "history/branches.h"
@@ -33,8 +34,10 @@ Result<history::CommitView> head_view(const history::Store& store,
                                       std::string_view branch);
 
 /// Returns the receipt, which may be a replayed one; nullopt if the planner wrote nothing.
+/// `operations` are part of the request, and are decided before those of the plan.
 Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
                                                const base::Digest& request,
-                                               const WriteOptions& options, const Planner& plan);
+                                               const WriteOptions& options, const Planner& plan,
+                                               std::span<const DomainRequest> operations = {});
 
 }  // namespace braid::merge

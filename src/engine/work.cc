@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "braid/work.h"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <numeric>
+
+#include <fmt/format.h>
+
+#include "base/coding.h"
+#include "base/hash.h"
+#include "columnar/fields.h"
+#include "domain/work/item_store.h"
+#include "domain/work/work_domain.h"
+#include "engine/graph_core.h"
+#include "engine/guarded.h"
+#include "engine/handles.h"
+
+namespace braid::work {
+namespace {
+
+/// Calls `read` with the latest entries and the time of the log.
+template <class T, class Read>
+Result<T> read_work(const Graph& graph, const Read& read) {
+  return engine::guarded([&]() -> Result<T> {
+    engine::GraphCore& core = *engine::Handles::core(graph);
+    // The time is read first, so that a concurrent renewal is not mistaken for an expiry.
+    const std::int64_t now_ms = core.log().clock_ms();
+    BRAID_ASSIGN(const auto root, core.root());
+    const commit::DomainView view(root->view(), kDomain, root->position);
+    return read(commit::DecideContext{view, now_ms, core.env().random});
+  });
+}
+
+/// A default value if the field is null.
+template <class T>
+T result_field(const Receipt& receipt, std::string_view name) {
+  const T* const value = columnar::find_field_as<T>(receipt.results.front().values, name);
+  return value == nullptr ? T{} : *value;
+}
+
+Claim claim_of(Receipt receipt) {
+  const auto& outcomes = domain::kWorkClaimOutcomes;
+  Claim claim;
+  claim.outcome = static_cast<Claim::Outcome>(
+      std::ranges::find(outcomes, result_field<std::string>(receipt, "outcome")) -
+      outcomes.begin());
+  claim.ticket = {result_field<std::string>(receipt, "id"),
+                  result_field<std::uint64_t>(receipt, "epoch")};
+  claim.queue = result_field<std::string>(receipt, "queue");
+  claim.payload = result_field<std::string>(receipt, "payload");
+  claim.attempt = result_field<std::uint64_t>(receipt, "attempt");
+  claim.lease_until_ms = result_field<DateTime>(receipt, "lease_until").ms;
+  claim.receipt = std::move(receipt);
+  return claim;
+}
+
+std::string attempt_branch(std::string_view tenant, std::uint64_t number, std::uint64_t epoch) {
+  // A tenant's name may have characters that a branch name cannot.
+  const bool is_plain = std::ranges::all_of(tenant, [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
+           c == '_';
+  });
+  const std::string label = is_plain ? std::string(tenant) : base::hex_of(base::sha256({tenant}));
+  return fmt::format("work-attempt/{}/{}-{}", label, number, epoch);
+}
+
+Result<bool> is_dead_attempt(std::string_view branch, std::string_view tenant,
+                             const commit::DecideContext& at) {
+  const auto number_after = [&](char separator) {
+    std::uint64_t value = 0;
+    std::from_chars(branch.data() + (branch.rfind(separator) + 1), branch.data() + branch.size(),
+                    value);
+    return value;
+  };
+  const std::uint64_t number = number_after('/');
+  const std::uint64_t epoch = number_after('-');
+  if (branch != attempt_branch(tenant, number, epoch)) return false;
+  const Result<StoredItem> item = ItemStore(at.view, tenant).get(number);
+  if (item) return item->lease().refusal(epoch, at.time_ms).has_value();
+  if (item.error().code() == ErrorCode::not_found) return false;
+  return item.error();
+}
+
+Result<std::vector<QueueStats>> all_queue_stats(const commit::DecideContext& at) {
+  std::vector<QueueStats> all;
+  BRAID_ASSIGN(const auto tenants, at.view.scopes());
+  for (const std::string& tenant : tenants) {
+    ItemStore store(at.view, tenant);
+    std::map<std::string, std::uint64_t> expired;
+    BRAID_ASSIGN(const auto numbers, store.due(Schedule::kLeases, at.time_ms, UINT64_MAX));
+    for (const std::uint64_t number : numbers) {
+      BRAID_ASSIGN(const StoredItem item, store.get(number));
+      ++expired[item.queue];
+    }
+    BRAID_ASSIGN(const auto queues, store.queues());
+    for (const std::string& queue : queues) {
+      BRAID_ASSIGN(const Counts counts, store.counts({queue}));
+      all.push_back({tenant, queue, counts, expired[queue]});
+    }
+  }
+  return all;
+}
+
+}  // namespace
+
+Result<std::vector<QueueStats>> stats(const Graph& graph) {
+  return read_work<std::vector<QueueStats>>(graph, all_queue_stats);
+}
+
+Result<Receipt> Queues::commit(DomainRequest request, const WriteOptions& write) {
+  Transaction transaction;
+  transaction.operations.push_back(std::move(request));
+  return graph_.commit(transaction, MutateOptions{write});
+}
+
+Result<std::string> Queues::submit(const NewItem& item, const WriteOptions& write) {
+  BRAID_ASSIGN(const Receipt receipt, commit(submit_request({&item, 1}, tenant_), write));
+  return result_field<std::string>(receipt, "id");
+}
+
+Result<Claim> Queues::claim(const ClaimOptions& options, const WriteOptions& write) {
+  for (;;) {
+    BRAID_ASSIGN(Receipt receipt, commit(claim_request(options, tenant_), write));
+    Claim answer = claim_of(std::move(receipt));
+    if (answer.outcome != Claim::Outcome::kCatchingUp || !write.key.empty() || write.if_version)
+      return answer;
+  }
+}
+
+Result<std::string> Queues::create_branch(const Ticket& ticket, const BranchOptions& options) {
+  BRAID_ASSIGN(const Item item, show(ticket.id));
+  std::string name = attempt_branch(tenant_, item.number, ticket.epoch);
+  BRAID_TRY(graph_.create_branch(name, options));
+  return name;
+}
+
+Result<Receipt> Queues::finish_with_merge(const Ticket& ticket, std::string_view source,
+                                          const Finish& how, const MergeOptions& options) {
+  if (options.strategy == MergeStrategy::kManual) {
+    return Error(ErrorCode::unsupported, "a manual merge cannot finish a work item");
+  }
+  const DomainRequest request = finish_request(ticket, how, tenant_);
+  BRAID_ASSIGN(MergeResult merged, engine::guarded([&] {
+                 return engine::Handles::core(graph_)->merge(source, options, {&request, 1});
+               }));
+  if (merged.receipt) return *std::move(merged.receipt);
+  return Error(ErrorCode::merge_conflicts, "the merge has conflicts, so the item is not finished")
+      .with("source", std::string(source))
+      .with("conflicts", merged.conflicts.size());
+}
+
+Status Queues::remove_dead_branches(std::string_view actor) {
+  BRAID_ASSIGN(const std::vector<BranchInfo> branches, graph_.branches());
+  return read_work<Unit>(graph_, [&](const commit::DecideContext& at) -> Status {
+    Status status = Unit{};
+    for (const BranchInfo& branch : branches) {
+      BRAID_ASSIGN(const bool is_dead, is_dead_attempt(branch.name, tenant_, at));
+      if (!is_dead) continue;
+      const auto deleted = graph_.delete_branch(branch.name, {.actor = std::string(actor)});
+      if (!deleted && deleted.error().code() != ErrorCode::not_found) status = deleted.error();
+    }
+    return status;
+  });
+}
+
+Result<Item> Queues::show(std::string_view id) const {
+  return read_work<Item>(graph_, [&](const commit::DecideContext& at) -> Result<Item> {
+    ItemStore store(at.view, tenant_);
+    BRAID_ASSIGN(StoredItem item, store.find(id));
+    BRAID_ASSIGN(item.depends_on, store.dependencies(item.number));
+    return static_cast<Item&&>(item);
+  });
+}
+
+Result<std::vector<Item>> Queues::list(const ListOptions& options) const {
+  Item last;
+  if (!options.after.empty()) {
+    BRAID_ASSIGN(last, show(options.after));
+  }
+  std::vector<Item> items;
+  const auto visit = [&](Item& item) {
+    if (!options.queue.empty() && item.queue != options.queue) return true;
+    if (options.state && item.state != *options.state) return true;
+    items.push_back(std::move(item));
+    return items.size() != options.limit;
+  };
+  BRAID_TRY(read_work<Unit>(graph_, [&](const commit::DecideContext& at) {
+    return ItemStore(at.view, tenant_).scan(last.number, visit);
+  }));
+  return items;
+}
+
+Result<Backlog> Queues::poll(const ClaimOptions& options) const {
+  if (options.queue.empty()) return Error(ErrorCode::bad_request, "queue is required");
+  return read_work<Backlog>(graph_, [&](const commit::DecideContext& at) -> Result<Backlog> {
+    const DomainRequest request = claim_request(options, tenant_);
+    BRAID_TRY(domain::work_handler()->validate(request));
+    BRAID_ASSIGN(const commit::Decision trial, domain::work_handler()->decide(request, at));
+    BRAID_ASSIGN(const Counts counts, ItemStore(at.view, tenant_).counts(options));
+    const auto* const first_final = counts.begin() + static_cast<int>(State::kSucceeded);
+    return Backlog{trial.effect.has_value(),
+                   std::accumulate(counts.begin(), first_final, std::uint64_t{0})};
+  });
+}
+
+}  // namespace braid::work
