@@ -8,6 +8,7 @@
 //                     [--facts N] [--only NAME] [--for-peers 1] [--answer-once 1]
 //   braid_bench merge [--directory D] [--repetitions N] [--rows N] [--scale N]
 //   braid_bench outbox [--directory D] [--repetitions N] [--rows N] [--scale N]
+//   braid_bench work [--directory D] [--repetitions N] [--rows N] [--scale N]
 //   braid_bench index [--directory D] [--repetitions N] [--rows N] [--scale N]
 //   braid_bench --smoke          a short run of everything, for CI: it must work, not be fast
 #include <cstdio>
@@ -26,6 +27,7 @@
 #include "merge.h"
 #include "outbox.h"
 #include "query.h"
+#include "work.h"
 
 namespace {
 
@@ -41,6 +43,7 @@ int usage() {
              "                         [--for-peers 1] [--answer-once 1]\n"
              "       braid_bench merge [--directory D] [--repetitions N] [--rows N] [--scale N]\n"
              "       braid_bench outbox [--directory D] [--repetitions N] [--rows N] [--scale N]\n"
+             "       braid_bench work [--directory D] [--repetitions N] [--rows N] [--scale N]\n"
              "       braid_bench index [--directory D] [--repetitions N] [--rows N] [--scale N]\n"
              "       braid_bench --smoke\n");
   return 2;
@@ -172,6 +175,10 @@ int run_outbox(const std::vector<std::string_view>& arguments) {
   return run_scaled(braid::bench::bench_outbox, arguments);
 }
 
+int run_work(const std::vector<std::string_view>& arguments) {
+  return run_scaled(braid::bench::bench_work, arguments);
+}
+
 int run_index(const std::vector<std::string_view>& arguments) {
   return run_scaled(braid::bench::bench_index, arguments);
 }
@@ -180,6 +187,7 @@ int run_index(const std::vector<std::string_view>& arguments) {
 int run_smoke() {
   if (run_merge({"merge", "--rows", "4000", "--scale", "2", "--repetitions", "1"}) != 0) return 1;
   if (run_outbox({"outbox", "--rows", "4000", "--scale", "1", "--repetitions", "1"}) != 0) return 1;
+  if (run_work({"work", "--rows", "4000", "--scale", "2", "--repetitions", "1"}) != 0) return 1;
   if (run_index({"index", "--rows", "4000", "--scale", "2", "--repetitions", "1"}) != 0) return 1;
   if (!braid::bench::bench_adjacency({.repetitions = 1, .edges = 10'000})) return 1;
   if (run_churn({"churn", "--duration-ms", "500", "--items", "500"}) != 0) return 1;
@@ -201,6 +209,7 @@ int main(int argc, char** argv) {
   if (arguments[0] == "index") return run_index(arguments);
   if (arguments[0] == "merge") return run_merge(arguments);
   if (arguments[0] == "outbox") return run_outbox(arguments);
+  if (arguments[0] == "work") return run_work(arguments);
   if (arguments[0] == "query") return run_query(arguments);
   braid::bench::CommitBenchOptions options;
   std::filesystem::path parent = std::filesystem::current_path();

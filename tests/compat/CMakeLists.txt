@@ -16,4 +16,8 @@ if(TARGET braid)
   set_tests_properties(compat.kv compat.merge compat.format3 compat.format4
     PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
+  add_test(NAME compat.work
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/work_test.py)
+  set_tests_properties(compat.work PROPERTIES LABELS process
+    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
 endif()
