@@ -174,6 +174,16 @@ class Properties(BlobCase):
         self.assert_reads("blob get-property node Person z photo", A)
         self.assert_reads("blob get-property node Person z scan", B)
 
+    def test_an_edge_is_found_in_any_table_of_its_type(self):
+        self.create("interface Named { name: String @key }\n"
+                    "node Person implements Named {}\nnode Team implements Named {}\n"
+                    "edge Knows: Person -> Named { proof: Blob? }",
+                    [node("ann"), node("red", "Team"), edge("ann", "ann", id="a"),
+                     edge("ann", "red", id="b")])
+        for name, data in (("a", A), ("b", B)):
+            self.braid(f"blob put-property edge Knows {name} proof {name}")
+            self.assert_reads(f"blob get-property edge Knows {name} proof", data)
+
     def test_branches_tags_and_history_keep_their_chunks(self):
         first = self.set_photo("a")
         self.braid("tag create v1")

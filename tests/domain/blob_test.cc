@@ -153,6 +153,29 @@ TEST_F(Blobs, AnOpenSnapshotKeepsADeletedBlob) {  // G31
   EXPECT_EQ(graph().cleanup()->bytes_removed, 3U);
 }
 
+TEST_F(Blobs, AnOutcomeThatBecomesUnknownDuringACleanupIsSettledBeforeChunksAreDeleted) {
+  int survivors = 0;
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    create(seed);
+    // Removing this file is the last step before the sweep of chunks.
+    const std::string stray = "/g/objects/runs/00/stray.run";
+    for (const char* const path : {"/g/objects", "/g/objects/runs", "/g/objects/runs/00"}) {
+      ASSERT_GOOD(env::ensure_directory(files(), path));
+    }
+    ASSERT_GOOD(env::replace_file(files(), stray, "x"));
+    files().set_hook([&](env::FileOperation operation, std::string_view path) {
+      if (operation != env::FileOperation::remove || path != stray) return;
+      files().fail({env::FileOperation::sync, "/log/", 0, UINT32_MAX});
+      EXPECT_EQ(code_of(put("abc")), ErrorCode::outcome_unknown);
+      files().clear_faults();
+    });
+    EXPECT_GOOD(graph().cleanup());
+    files().set_hook(nullptr);
+    survivors += holds(*graph().read(), "abc") ? 1 : 0;
+  }
+  EXPECT_GT(survivors, 0);
+}
+
 TEST_F(Blobs, ADamagedChunkIsNeverReturnedAndAPutRepairsIt) {  // G32
   const std::string digest = put(two_chunks())->digest;
   const std::string tail = digest_of("tail");
