@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "braid/graph_types.h"
+#include "braid/input.h"
 #include "braid/result.h"
 
 namespace braid {
@@ -30,9 +31,13 @@ struct SchemaProposal {
   std::vector<LoadWarning> warnings;
   /// How ambiguous files and values were read. A load of the same sources repeats these.
   std::vector<LoadWarning> input_warnings;
+  /// For each source, the options to load it with: its own, and those that inference has added.
+  std::vector<InputOptions> options = {};
+  /// A header turned out to be data. Infer again with `options` to take that row into account.
+  bool is_provisional = false;
 };
 
-/// Reads every source to its end, so a load needs new sources with the same names and options.
+/// Reads every source to its end, so a load needs new sources with the same names.
 /// Errors: those of reading the sources; `type_error` if a source has no type or its edges have no
 /// nodes; `bad_request` if there are neither columns nor rows.
 Result<SchemaProposal> infer_schema(std::vector<LoadSource> sources,

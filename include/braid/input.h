@@ -38,6 +38,13 @@ enum class IdStyle : std::uint8_t {
   kOmniGraph,
 };
 
+/// What happens to spaces and tabs around an unquoted CSV field.
+enum class OuterSpaces : std::uint8_t {
+  kDefault,  ///< kTrim, with a warning if that changes a String
+  kTrim,
+  kKeep,
+};
+
 /// How values are spelled.
 struct ValueOptions {
   /// '.' or ','; 0: detect.
@@ -51,6 +58,7 @@ struct ValueOptions {
   /// Separates the elements of a list that is not written as a JSON array.
   char list_delimiter = ';';
   IdStyle ids = IdStyle::kDefault;
+  OuterSpaces spaces = OuterSpaces::kDefault;
 };
 
 /// The layout of a CSV file. What is not set is detected.
@@ -83,6 +91,13 @@ struct InputOptions {
   InputFormat format = InputFormat::kDetect;
   CsvOptions csv = {};
   ValueOptions values = {};
+  /// The member of a JSON object that holds the array of rows, such as "data" or "result.items".
+  std::string json_rows = {};
+  /// Creates the endpoint nodes that are neither in the graph nor in the load.
+  bool create_nodes = false;
+  /// Reads only `from_column`, `to_column` and renamed columns, and skips rows with a null
+  /// endpoint.
+  bool foreign_key = false;
 };
 
 }  // namespace braid

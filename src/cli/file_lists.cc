@@ -20,6 +20,8 @@ struct CommandItem {
   /// A file name that directly follows another.
   bool is_extra_file = false;
   bool is_graph = false;
+  /// A --data among positional files. It begins a new group, as it does in a load.
+  bool is_separator = false;
 };
 
 std::vector<CommandItem> items_of(const Command& command, const Option& list,
@@ -35,6 +37,8 @@ std::vector<CommandItem> items_of(const Command& command, const Option& list,
       item.is_extra_file = !items.empty() && items.back().option == &list;
       item.is_graph = !item.is_extra_file && !list.is_positional();
       if (!item.is_graph) item.option = &list;
+    } else if (word == "--data" && list.is_positional()) {
+      item.is_separator = true;
     } else {
       has_options_ended = word == "--";
       const std::size_t equals = word.find('=');
@@ -76,6 +80,7 @@ std::vector<FileGroup> take_file_groups(const Command& command, env::FileSystem&
   std::vector<FileGroup> groups(1);
   std::vector<bool> is_taken(words.size());
   for (CommandItem& item : items) {
+    is_taken[item.word] = item.is_separator;
     if (item.option == list) {
       is_taken[item.word] = item.is_extra_file || (list->is_positional() && groups.size() > 1);
       if (!item.is_extra_file) groups.emplace_back();

@@ -20,9 +20,6 @@
 namespace braid::cli {
 namespace {
 
-/// The bytes of the inputs that can be read only once, by their index.
-using PipedInputs = std::map<std::size_t, std::string>;
-
 Result<PipedInputs> read_piped_inputs(Context& context, const std::vector<InputFile>& files,
                                       std::uint64_t bytes_max) {
   PipedInputs piped;
@@ -105,13 +102,33 @@ InferOptions infer_options_of(const Arguments& arguments) {
   return {memory_of(arguments.text(kInferMemory)).value_or(InferOptions().memory_bytes)};
 }
 
+Result<SchemaProposal> infer_from_files(Context& context, std::vector<InputFile>& files,
+                                        const PipedInputs& piped) {
+  std::vector<LoadWarning> corrections;
+  for (;;) {  // each further pass has settled the header of at least one more file
+    std::vector<LoadSource> sources = replayed_sources(context, files, piped);
+    const auto streams =
+        std::count_if(sources.begin(), sources.end(),
+                      [](const LoadSource& source) { return source.path.empty(); });
+    BRAID_ASSIGN(SchemaProposal proposal,
+                 infer_schema(std::move(sources), infer_options_of(context.arguments())));
+    for (std::size_t i = 0; i < files.size(); ++i) files[i].options = proposal.options[i];
+    if (!proposal.is_provisional || streams > std::ssize(piped)) {
+      proposal.warnings.insert(proposal.warnings.begin(), corrections.begin(), corrections.end());
+      return proposal;
+    }
+    for (const LoadWarning& warning : proposal.warnings) {
+      if (warning.kind == "no_header") corrections.push_back(warning);
+    }
+  }
+}
+
 Result<int> create_inferred_graph(Context& context, const Option& files) {
   const Arguments& arguments = context.arguments();
   const InferOptions infer = infer_options_of(arguments);
-  BRAID_ASSIGN(const std::vector<InputFile> inputs, input_files(context, files));
+  BRAID_ASSIGN(std::vector<InputFile> inputs, input_files(context, files));
   BRAID_ASSIGN(const PipedInputs piped, read_piped_inputs(context, inputs, infer.memory_bytes / 4));
-  BRAID_ASSIGN(const SchemaProposal proposal,
-               infer_schema(replayed_sources(context, inputs, piped), infer));
+  BRAID_ASSIGN(const SchemaProposal proposal, infer_from_files(context, inputs, piped));
   const auto print_warnings = [&] {
     for (const LoadWarning& warning : proposal.warnings) print_warning(context, warning);
   };

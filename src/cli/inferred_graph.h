@@ -4,11 +4,14 @@
 // Threads: one thread.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "braid/infer.h"
 #include "cli/context.h"
+#include "cli/input_options.h"
 
 namespace braid::cli {
 
@@ -21,6 +24,14 @@ inline constexpr Option kInferMemory{.name = "--memory",
                                      .check = check_infer_memory};
 
 InferOptions infer_options_of(const Arguments& arguments);
+
+/// The bytes of the inputs that can be read only once, by their index.
+using PipedInputs = std::map<std::size_t, std::string>;
+
+/// Updates the options of `files` for their load. Repeats a provisional inference if all files can
+/// be read again.
+Result<SchemaProposal> infer_from_files(Context& context, std::vector<InputFile>& files,
+                                        const PipedInputs& piped = {});
 
 /// `files` is the option that names the files. If the load fails, the graph is removed.
 Result<int> create_inferred_graph(Context& context, const Option& files);

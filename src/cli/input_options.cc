@@ -24,6 +24,7 @@ constexpr InputFormat kInputFormats[] = {InputFormat::kCsv,     InputFormat::kCs
                                          InputFormat::kJson,    InputFormat::kJson,
                                          InputFormat::kParquet, InputFormat::kArrow};
 constexpr std::string_view kIdStyleNames[] = {"braid", "omnigraph"};
+constexpr std::string_view kOuterSpacesNames[] = {"trim", "keep"};
 constexpr std::string_view kDateOrderNames[] = {"dmy", "mdy"};
 constexpr std::string_view kTimeUnitNames[] = {"days", "s", "ms", "us", "ns", "digits"};
 constexpr TimeUnit kTimeUnits[] = {TimeUnit::kDays,         TimeUnit::kSeconds,
@@ -99,6 +100,11 @@ constexpr InputSetting kInputSettings[] = {
       .value = "TYPE",
       .help = "The node type of the targets, if the edge type has several"},
      [](InputOptions& in, const std::string& text) { in.to_type = text; }},
+    {{.name = "--create-nodes", .help = "Create the endpoint nodes that do not exist"},
+     [](InputOptions& in, const std::string&) { in.create_nodes = true; }},
+    {{.name = "--foreign-key",
+      .help = "Load only --from-column and --to-column, and skip the rows where one is null"},
+     [](InputOptions& in, const std::string&) { in.foreign_key = true; }},
     {{.name = "--id-column", .value = "COLUMN", .help = "The column that identifies a row"},
      [](InputOptions& in, const std::string& text) { in.id_column = text; }},
     {{.name = "--ids",
@@ -131,6 +137,10 @@ constexpr InputSetting kInputSettings[] = {
        in.format = chosen(kInputFormatNames, kInputFormats, text);
        if (text == "tsv" && in.csv.delimiter == 0) in.csv.delimiter = '\t';
      }},
+    {{.name = "--json-rows",
+      .value = "MEMBER",
+      .help = "The array of rows in a JSON object, such as data or result.items"},
+     [](InputOptions& in, const std::string& text) { in.json_rows = text; }},
     {{.name = "--delimiter",
       .value = "CHAR",
       .help = "The CSV field delimiter, or \"tab\" (default: detected)",
@@ -153,6 +163,13 @@ constexpr InputSetting kInputSettings[] = {
      }},
     {{.name = "--columns", .value = "A,B,...", .help = "The names of the CSV columns"},
      [](InputOptions& in, const std::string& text) { in.csv.columns = column_names_of(text); }},
+    {{.name = "--spaces",
+      .value = "ACTION",
+      .help = "What to do with spaces around an unquoted CSV field (default: trim and warn)",
+      .choices = kOuterSpacesNames},
+     [](InputOptions& in, const std::string& text) {
+       in.values.spaces = text == "keep" ? OuterSpaces::kKeep : OuterSpaces::kTrim;
+     }},
     {{.name = "--decimal-mark",
       .value = "CHAR",
       .help = "The decimal mark, a point or a comma (default: detected)",

@@ -15,6 +15,7 @@
 #include "cli/options.h"
 #include "cli/text.h"
 #include "load/ascii.h"
+#include "tabular/partitions.h"
 
 namespace braid::cli {
 namespace {
@@ -35,7 +36,7 @@ bool has_data_suffix(std::string_view name) {
                                          "arrow", "arrows", "feather"});
 }
 
-/// Adds a file, or the data files in a directory.
+/// Adds a file, or the data files in a directory and its partitions.
 Status add_path(const Context& context, const std::string& path, Paths& out) {
   env::FileSystem& files = context.console().files();
   if (const auto info = files.stat(path); !info || !info->is_directory) {
@@ -46,8 +47,10 @@ Status add_path(const Context& context, const std::string& path, Paths& out) {
   Paths ignored;
   for (const std::string& name : names) {
     if (name.starts_with('.') || name.starts_with('_')) continue;
-    if (has_data_suffix(name)) {
-      BRAID_TRY(add_path(context, path.ends_with('/') ? path + name : env::join(path, name), out));
+    const std::string entry = path.ends_with('/') ? path + name : env::join(path, name);
+    const auto info = files.stat(entry);
+    if (has_data_suffix(name) || (tabular::is_partition_name(name) && info && info->is_directory)) {
+      BRAID_TRY(add_path(context, entry, out));
     } else {
       ignored.push_back(name);
     }

@@ -2,6 +2,7 @@
 #include "cli/reject_files.h"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -53,12 +54,43 @@ Status RejectFiles::check_path(const std::string& path) const {
   return unusable_rejects_path(path, "it is an input of this load");
 }
 
-std::string RejectFiles::next_path(bool is_csv) const {
-  if (outputs_.size() == 1) return path_;
+std::string RejectFiles::numbered_path(std::size_t number, bool is_csv) const {
+  if (number == 1) return path_;
   const std::size_t dot = path_.find_last_of("./");
   const bool has_suffix = dot != std::string::npos && path_[dot] == '.';
-  return fmt::format("{}.{}.{}", has_suffix ? path_.substr(0, dot) : path_, outputs_.size(),
+  return fmt::format("{}.{}.{}", has_suffix ? path_.substr(0, dot) : path_, number,
                      is_csv ? "csv" : "jsonl");
+}
+
+Status RejectFiles::remove_earlier_files() {
+  if (!files_.stat(reasons_.path)) return Unit{};
+  BRAID_ASSIGN(const auto reasons, files_.open(reasons_.path, env::OpenMode::kRead));
+  const auto name_of = [](std::string_view path) {
+    return std::string(path.substr(path.rfind('/') + 1));
+  };
+  std::set<std::string> names;
+  std::string buffer(std::size_t{64} << 10U, '\0');
+  std::string line;
+  for (std::uint64_t offset = 0;;) {
+    BRAID_ASSIGN(const std::size_t size, reasons->read_at(offset, buffer.data(), buffer.size()));
+    if (size == 0) break;
+    offset += size;
+    for (const char c : std::string_view(buffer).substr(0, size)) {
+      line += c;
+      if (c != '\n') continue;
+      line.resize(std::min(line.find(": from "), line.size()));
+      names.insert(name_of(line.substr(0, line.rfind(':'))));
+      line.clear();
+    }
+  }
+  for (std::size_t number = 2; number <= names.size(); ++number) {
+    for (const bool is_csv : {true, false}) {
+      const std::string path = numbered_path(number, is_csv);
+      if (names.contains(name_of(printable(path))) && files_.stat(path) && check_path(path))
+        BRAID_TRY(files_.remove(path));
+    }
+  }
+  return Unit{};
 }
 
 Status RejectFiles::open(Output& output) {
@@ -83,6 +115,7 @@ Status RejectFiles::add(const BadRow& row) {
   const std::string reason = bad_row_text(row.error);
   if (row_count_++ < kBadRowsReported) first_reasons_ += fmt::format("  {}\n", reason);
   if (discards_rows()) return Unit{};
+  if (outputs_.empty()) BRAID_TRY(remove_earlier_files());
   Output& output = outputs_[row.source];
   if (current_ != nullptr && current_ != &output) {
     sync();
@@ -91,7 +124,7 @@ Status RejectFiles::add(const BadRow& row) {
   BRAID_TRY(status_);
   current_ = &output;
   if (output.path.empty()) {
-    output.path = next_path(!row.header.empty() || !row.text.starts_with('{'));
+    output.path = numbered_path(outputs_.size(), !row.header.empty() || !row.text.starts_with('{'));
     if (!row.header.empty()) BRAID_TRY(append_line(output, row.header));
   }
   const std::uint64_t line = output.lines + 1;
@@ -111,6 +144,7 @@ void RejectFiles::sync() {
 Status RejectFiles::finish() {
   sync();
   if (row_count_ > 0 || !files_.stat(reasons_.path)) return status_;
+  BRAID_TRY(remove_earlier_files());
   Output earlier{path_};
   BRAID_TRY(open(earlier));
   return open(reasons_);

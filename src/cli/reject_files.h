@@ -46,7 +46,9 @@ class RejectFiles {
   bool discards_rows() const { return path_ == "/dev/null"; }
   std::vector<std::string> paths() const;
   Status check_path(const std::string& path) const;
-  std::string next_path(bool is_csv) const;
+  std::string numbered_path(std::size_t number, bool is_csv) const;
+  /// Removes the numbered files that the reasons of an earlier load refer to, except inputs.
+  Status remove_earlier_files();
   Status open(Output& output);
   Status append_line(Output& output, std::string_view text);
 

@@ -9,6 +9,7 @@
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
 #include "engine/snapshot_core.h"
+#include "env/file_handle.h"
 #include "env/real.h"
 #include "write/callers_function.h"
 
@@ -36,7 +37,18 @@ LoadSource LoadSource::from_file(std::string path) {
   };
   const auto state = std::make_shared<Open>();
   const auto info = env::real_env().files.stat(path);
-  std::string seekable = info && info->is_special ? "" : path;  // a pipe can be read only once
+  if (info && env::is_pipe(path)) {
+    return {path,
+            [path, pipe = std::make_shared<std::optional<env::FileHandle>>()](
+                char* out, std::size_t size) -> Result<std::size_t> {
+              std::optional<env::FileHandle>& handle = *pipe;
+              if (!handle) {
+                BRAID_ASSIGN(handle, env::FileHandle::open(path));
+              }
+              return handle->read(out, size);
+            }};
+  }
+  std::string seekable = info && info->is_special ? "" : path;
   std::string name = path;
   return {std::move(name),
           [state, path = std::move(path)](char* out, std::size_t size) -> Result<std::size_t> {

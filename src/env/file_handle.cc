@@ -19,6 +19,11 @@ Error temporary_file_error(std::string_view operation, std::string_view director
 
 }  // namespace
 
+bool is_pipe(const std::string& path) {
+  struct stat status = {};
+  return ::stat(path.c_str(), &status) == 0 && S_ISFIFO(status.st_mode);
+}
+
 Result<FileHandle> FileHandle::open(const std::string& path) {
   const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (descriptor < 0) return system_error(errno, "open", path);
@@ -69,6 +74,14 @@ Result<std::string> FileHandle::read_at(std::uint64_t offset, std::size_t size_b
   }
   bytes.resize(done);
   return bytes;
+}
+
+Result<std::size_t> FileHandle::read(char* out, std::size_t size_bytes) const {
+  for (;;) {
+    const ssize_t count = ::read(descriptor_, out, size_bytes);
+    if (count >= 0) return static_cast<std::size_t>(count);
+    if (errno != EINTR) return system_error(errno, "read", name_);
+  }
 }
 
 Status FileHandle::write_at(std::uint64_t offset, std::string_view bytes) const {

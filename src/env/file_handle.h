@@ -12,6 +12,8 @@
 
 namespace braid::env {
 
+bool is_pipe(const std::string& path);
+
 class FileHandle {
  public:
   /// Opens a file for reading.
@@ -30,6 +32,8 @@ class FileHandle {
   Result<std::uint64_t> size() const;
   /// Returns fewer bytes only at the end of the file.
   Result<std::string> read_at(std::uint64_t offset, std::size_t size_bytes) const;
+  /// Reads the next bytes, also of a pipe. Returns 0 at the end.
+  Result<std::size_t> read(char* out, std::size_t size_bytes) const;
   /// Requires: a temporary file.
   Status write_at(std::uint64_t offset, std::string_view bytes) const;
 

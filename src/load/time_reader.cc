@@ -38,7 +38,7 @@ Refused store_time(DateTime time, bool has_more, ScalarKind kind, const ValueCon
   if (kind == ScalarKind::date_time) {
     if (has_more && !context.options.truncate_times) {
       context.warn("time_precision", [&] {
-        return "a DateTime holds milliseconds, so further digits were dropped from " +
+        return "a DateTime holds milliseconds, so a more precise time was truncated to " +
                columnar::to_text(time) + "; pass --truncate-times to accept this";
       });
     }

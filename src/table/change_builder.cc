@@ -419,7 +419,11 @@ Error occurs_twice(const schema::RecordType& type, std::string_view id, std::siz
   return row_error(ErrorCode::key_conflict,
                    fmt::format("{} \"{}\" occurs twice in this load", type.name, id), type, ordinal,
                    id)
-      .with("remedy", "give each row once");
+      .with("remedy",
+            type.is_schemaless
+                ? "give each row once; all labels share one set of ids, so tables with overlapping "
+                  "ids each need an ID space, as in --rename 'id=id:ID(Product)'"
+                : "give each row once");
 }
 
 Result<std::optional<std::string>> key_id(const schema::RecordType& type, const RowImage& row) {

@@ -47,14 +47,19 @@ Status RowScreen::begin() {
 }
 
 Status RowScreen::add(RowWrite& write, UnknownEndpoints unknown) {
-  Status status = accept(write, unknown);
+  Provisional row{.ordinal = write.ordinal};
+  Status status = accept(write, unknown, row);
   if (status || !is_fault_of_row(status.error())) return status;
+  if (!write.is_edge) options_.rejected_nodes.emplace(write.type->id, row.change.row.id);
   return options_.reject(write.ordinal, status.error());
 }
 
-Status RowScreen::accept(RowWrite& write, UnknownEndpoints unknown) {
+Status RowScreen::accept(RowWrite& write, UnknownEndpoints unknown, Provisional& row) {
   if (unknown.any()) {
-    const auto exists = [this](TableId table, std::string_view id) {
+    const auto exists = [this](TableId table, std::string_view id) -> Result<bool> {
+      if (accepted_.contains(table, id) ||
+          options_.rejected_nodes.contains({table, std::string(id)}))
+        return true;
       return node_exists(table, id);
     };
     BRAID_ASSIGN(write.type, choose_edge_table(image_.schema(), write, unknown, exists,
@@ -62,7 +67,7 @@ Status RowScreen::accept(RowWrite& write, UnknownEndpoints unknown) {
   }
   const schema::RecordType& type = *write.type;
   const bool is_named = write.id || type.is_keyed();
-  Provisional row{.type = &type, .ordinal = write.ordinal};
+  row.type = &type;
   BRAID_TRY(make_row(write, row.change.row));
   const std::string& id = row.change.row.id;
   std::optional<StoredRow> stored;

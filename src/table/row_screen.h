@@ -34,6 +34,9 @@ struct ScreenOptions {
   std::string_view ambiguity_remedy = {};
   /// Receives each rejected row. An error ends the screening.
   std::function<Status(std::size_t ordinal, const Error& error)> reject = {};
+  /// The table and id of each node that was rejected earlier. An edge that may refer to a rejected
+  /// node is not attached to a node of another type.
+  std::set<std::pair<TableId, std::string>> rejected_nodes = {};
 };
 
 /// Call begin(), add() for each node, settle(), add() for each edge, and settle().
@@ -76,7 +79,7 @@ class RowScreen {
   /// A row to reject, by its index in provisional_, and its failed claim. Null: it exceeds a @card.
   using Withdrawal = std::pair<std::size_t, const Claim*>;
 
-  Status accept(RowWrite& write, UnknownEndpoints unknown);
+  Status accept(RowWrite& write, UnknownEndpoints unknown, Provisional& row);
   Status check_endpoints(const RowRef& edge) const;
   Status check_uniques(Provisional& row, std::vector<TupleKey>& tuples) const;
   Status count_edge(Provisional& row);
@@ -88,7 +91,7 @@ class RowScreen {
   Error error_of(const Provisional& row, const Claim* claim) const;
 
   const Image& image_;
-  const ScreenOptions options_;
+  ScreenOptions options_;
   PendingRows stored_;
   RowSet accepted_;
   /// The rows of accepted_ that settle() has rejected.

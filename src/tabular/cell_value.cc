@@ -17,6 +17,7 @@
 #include "columnar/value_text.h"
 #include "load/ascii.h"
 #include "load/time_reader.h"
+#include "tabular/mapping/cells.h"
 #include "tabular/written_list.h"
 #include "tabular/written_number.h"
 
@@ -39,6 +40,16 @@ class CellConverter {
 
   Refused read(const Cell& cell, const PropertyType& type, Value& out) {
     if (Refused refused = from_cell(cell, type, out)) return refused;
+    if (is_float(type.kind) && cell.kind != Cell::Kind::kValue) check_digits(cell.text, out);
+    if (cell.is_trimmed && type.kind == ScalarKind::string && type.shape == Shape::scalar &&
+        column_.values.spaces == OuterSpaces::kDefault) {
+      // Without a column, so that a padded file gets one warning.
+      load::ValueContext{column_.values, context_.warnings, {}, context_.line}.warn(
+          "outer_spaces", [] {
+            return "spaces around an unquoted value were removed; pass --spaces keep or --spaces "
+                   "trim";
+          });
+    }
     if (!out.is_null() || type.nullable) return std::nullopt;
     return Refusal{.message = "the value is missing, and the property is required",
                    .remedy = "fill in the value, or make the property optional with '?'"};
@@ -77,6 +88,20 @@ class CellConverter {
     std::string json;
     columnar::append_json(json, value, {.blob_prefix = true});
     return json;
+  }
+
+  void check_digits(std::string_view text, const Value& value) const {
+    const auto* const wide = value.as<double>();
+    const auto* const narrow = value.as<float>();
+    if (context_.warnings.has("float_precision", column_.name)) return;
+    if (wide != nullptr ? !loses_digits(text, *wide)
+                        : narrow == nullptr || !loses_digits(text, *narrow))
+      return;
+    context_.warn("float_precision", [&] {
+      return excerpt_of(text) + " was rounded to " + json_of(value) +
+             "; to keep all digits, store it as " + (wide != nullptr ? "an integer" : "F64") +
+             " or a String";
+    });
   }
 
   Refused from_cell(const Cell& cell, const PropertyType& type, Value& out) {

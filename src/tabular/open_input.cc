@@ -14,6 +14,7 @@
 #include "tabular/json/json_source.h"
 #include "tabular/lookahead.h"
 #include "tabular/parquet/parquet_source.h"
+#include "tabular/partitions.h"
 
 namespace braid::tabular {
 namespace {
@@ -89,7 +90,24 @@ Result<std::string> first_marks(Lookahead& head) {
   }
 }
 
-Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
+/// Whether the first row is an edge with a space between its endpoints, as NetworkX writes it.
+bool is_spaced_edge_list(std::string_view text, const Input& input) {
+  while (text.starts_with('#') && text.find('\n') != std::string_view::npos)
+    text.remove_prefix(text.find('\n') + 1);
+  const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
+  const std::size_t space = line.find(' ');
+  if (space == std::string_view::npos || text.find_first_of(",;\t|") != std::string_view::npos)
+    return false;
+  if (input.name.find(".edgelist") != std::string::npos || input.options.create_nodes ||
+      std::count(input.known_columns.begin(), input.known_columns.end(), "dst") > 0)
+    return true;
+  const std::string_view rest = line.substr(space + 1);
+  return input.known_columns.empty() && load::ascii::is_digits(line.substr(0, space)) &&
+         load::ascii::is_digits(rest.substr(0, rest.find(' ')));
+}
+
+/// Also sets the delimiter if it is a space.
+Result<InputFormat> format_of_text(Lookahead& head, Input& input) {
   constexpr std::size_t kExaminedBytes = 4'096;
   // JSON is recognised under any name.
   BRAID_ASSIGN(const std::string marks, first_marks(head));
@@ -109,12 +127,23 @@ Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
         .with("remedy",
               "extract an archive such as tar first; for text, pass --encoding or --delimiter");
   }
+  if (marks[0] != '{' && marks[0] != '[' && is_spaced_edge_list(text, input)) {
+    input.options.csv.delimiter = ' ';
+    return InputFormat::kCsv;
+  }
   if (named == InputFormat::kCsv || layout.has_header.has_value() || !layout.columns.empty())
     return InputFormat::kCsv;
   if (marks[0] == '{' || marks[0] == '[' || text.find("\n{\"") != std::string_view::npos)
     return InputFormat::kJson;
   const bool is_table = !input.options.type.empty() || !input.known_columns.empty() ||
                         text.find_first_of(",;\t|") != std::string_view::npos;
+  if (!is_table && input.name.ends_with(".txt")) {
+    return Error(ErrorCode::parse_error, "the file is not JSON, and no field delimiter was found")
+        .with("file", input.name)
+        .with("remedy",
+              "give the delimiter, as in --delimiter ' ', or pass --input-format csv for a single "
+              "column");
+  }
   return is_table ? InputFormat::kCsv : InputFormat::kJson;
 }
 
@@ -194,9 +223,12 @@ Status InputOpener::read_later_header(const Input& input) {
 
 Result<OpenedInput> InputOpener::open(Input input, load::Warnings& warnings) {
   BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, warnings));
-  if (format == InputFormat::kJson) return open_json(std::move(input));
+  const std::vector<Partition> partitions = partitions_of(input.name);
+  const ValueOptions values = input.options.values;
   OpenedInput opened;
-  if (format == InputFormat::kCsv) {
+  if (format == InputFormat::kJson) {
+    BRAID_ASSIGN(opened, open_json(std::move(input), &warnings));
+  } else if (format == InputFormat::kCsv) {
     BRAID_TRY(read_later_header(input));
     BRAID_ASSIGN(opened.table, csv::open_csv(std::move(input), series_, warnings));
   } else if (format == InputFormat::kParquet) {
@@ -204,6 +236,8 @@ Result<OpenedInput> InputOpener::open(Input input, load::Warnings& warnings) {
   } else {
     BRAID_ASSIGN(opened.table, open_arrow(env_, input));
   }
+  if (opened.table != nullptr && !partitions.empty())
+    opened.table = with_partitions(std::move(opened.table), partitions, values);
   return opened;
 }
 

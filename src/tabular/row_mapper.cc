@@ -41,4 +41,6 @@ Status RowMapper::map(Chunk& chunk, const MappedRows& out, load::Warnings& warni
   return mapped ? mapped : naming_file(mapped.error(), state_->file);
 }
 
+bool RowMapper::has_implied_label() const { return state_->mapper->has_implied_label(); }
+
 }  // namespace braid::tabular

@@ -9,6 +9,7 @@
 
 #include "load/load_row.h"
 #include "schema/schema.h"
+#include "tabular/bad_node.h"
 #include "tabular/open_input.h"
 
 namespace braid::tabular {
@@ -17,6 +18,8 @@ namespace braid::tabular {
 struct MappedRows {
   std::function<bool(const Row& source, load::LoadRow& row)> good;
   std::function<bool(const Row& source, Error error)> bad;
+  /// Optional. Precedes `bad` for a row that may be a node of a typed graph.
+  std::function<void(BadNode)> bad_node = {};
 };
 
 /// Maps the inputs of one load, in order.
@@ -33,6 +36,9 @@ class RowMapper {
   Result<bool> prepare(Chunk& first, load::Warnings& warnings);
   /// An error concerns the whole input, such as a column that matches no property.
   Status map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings);
+  /// After prepare(): whether the rows are schemaless nodes with ids, labelled by --type or the
+  /// file name.
+  bool has_implied_label() const;
 
  private:
   struct State;

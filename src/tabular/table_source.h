@@ -33,6 +33,8 @@ struct Cell {
   /// UTF-8. Valid until the chunk's next row is read.
   std::string_view text = {};
   Value value = {};
+  /// Spaces around an unquoted CSV field were removed.
+  bool is_trimmed = false;
 };
 
 struct Column {
@@ -44,6 +46,13 @@ struct Column {
   ValueOptions values = {};
   /// No decimal mark was detected, and in this file 1.234 may mean 1234.
   bool may_group_with_point = false;
+  /// Whether a detected decimal comma may instead separate the elements of a list, as in "3,10".
+  enum class Comma : std::uint8_t { kDecimal, kDoubtful, kUnlikely };
+  Comma comma = Comma::kDecimal;
+  /// Some of the first values are numbers with a comma.
+  bool has_commas = false;
+  /// The value comes from the name of a directory.
+  bool is_partition = false;
 };
 using Columns = std::vector<Column>;
 
@@ -88,6 +97,8 @@ class TableSource {
   virtual Result<std::unique_ptr<Chunk>> next() = 0;
   /// BadRow::header.
   virtual std::string header() const { return {}; }
+  /// 0 unless the rows are CSV.
+  virtual char delimiter() const { return 0; }
 };
 
 }  // namespace braid::tabular

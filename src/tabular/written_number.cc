@@ -2,7 +2,10 @@
 #include "tabular/written_number.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <cstddef>
+#include <limits>
 
 #include "load/ascii.h"
 
@@ -39,7 +42,37 @@ bool take_digit_groups(std::string_view& text, char decimal_mark, std::string& o
   return true;
 }
 
+std::string significant_digits(std::string_view text) {
+  std::string digits;
+  for (const char c : text) {
+    if (c == 'e' || c == 'E') break;
+    if (load::ascii::is_digit(c) && (c != '0' || !digits.empty())) digits += c;
+  }
+  digits.erase(digits.find_last_not_of('0') + 1);
+  return digits;
+}
+
+template <class Float>
+bool float_loses_digits(std::string_view text, Float number) {
+  constexpr std::size_t kExactDigits = std::numeric_limits<Float>::digits10;
+  if (text.size() <= kExactDigits) return false;
+  const std::string digits = significant_digits(text);
+  if (digits.size() <= kExactDigits) return false;
+  std::array<char, 128> buffer{};
+  const auto prints_them = [&](auto... precision) {
+    const auto printed = std::to_chars(buffer.data(), buffer.data() + buffer.size(), number,
+                                       std::chars_format::scientific, precision...);
+    return printed.ec == std::errc() && significant_digits({buffer.data(), printed.ptr}) == digits;
+  };
+  // Some programs print more digits than they need, as in 0.10000000000000001.
+  return !prints_them() &&
+         !prints_them(static_cast<int>(std::min(digits.size() - 1, buffer.size())));
+}
+
 }  // namespace
+
+bool loses_digits(std::string_view text, double number) { return float_loses_digits(text, number); }
+bool loses_digits(std::string_view text, float number) { return float_loses_digits(text, number); }
 
 std::optional<std::string> plain_number(std::string_view text, char decimal_mark) {
   std::string out;

@@ -13,6 +13,10 @@ namespace braid::tabular {
 /// The number in JSON's syntax; nothing if `text` is not a number with this decimal mark.
 std::optional<std::string> plain_number(std::string_view text, char decimal_mark);
 
+/// Whether `number`, which was read from `text`, fails to reproduce its significant digits.
+bool loses_digits(std::string_view text, double number);
+bool loses_digits(std::string_view text, float number);
+
 /// Whether programs write `text` for a missing value, such as NA or NULL.
 bool is_missing_word(std::string_view text);
 

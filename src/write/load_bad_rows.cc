@@ -35,13 +35,31 @@ Status BadRows::add(BadRow row) {
   return report_.front().error;
 }
 
+void BadRows::add_node(const tabular::BadNode& node) {
+  if (node.type == nullptr) {
+    has_unidentified_node_ = true;
+  } else {
+    nodes_.emplace(node.type->id, node.id);
+  }
+}
+
 Status BadRows::screen(LoadRows& rows, const table::Image& image, table::WriteMode mode,
                        std::uint64_t seed, LoadVectors* vectors) {
+  if (has_unidentified_node_ && rows.has_unknown_endpoints() && options_.warn) {
+    BRAID_TRY(call_out("warn", [&]() -> Status {
+      options_.warn({"unidentified_node",
+                     "a bad row has no readable id, so its edges may attach to a node of another "
+                     "type with that id; " +
+                         std::string(kAmbiguousEndpointRemedy)});
+      return Unit{};
+    }));
+  }
   std::vector<bool> is_rejected;
   table::ScreenOptions options{.mode = mode,
                                .named_rows = rows.named(false) + rows.named(true),
                                .seed = seed,
                                .ambiguity_remedy = kAmbiguousEndpointRemedy};
+  options.rejected_nodes = std::exchange(nodes_, {});
   if (mode == table::WriteMode::overwrite)
     options.overwritten = overwritten_tables(rows, image.schema());
   options.reject = [&](std::size_t ordinal, const Error& error) -> Status {

@@ -7,12 +7,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "braid/graph_types.h"
 #include "table/change_builder.h"
+#include "tabular/bad_node.h"
 #include "write/load_rows.h"
 
 namespace braid::write {
@@ -28,6 +30,9 @@ class BadRows {
   void set_header(std::size_t source, std::string header) { headers_[source] = std::move(header); }
   /// Returns an error if the search must stop, because the report is full or the callback failed.
   Status add(BadRow row);
+  /// Remembers the node of a row that could not be parsed.
+  void add_node(const tabular::BadNode& node);
+  bool has_node(TableId table, const std::string& id) const { return nodes_.contains({table, id}); }
   /// Adds the rows that violate a constraint, and removes them if the load skips bad rows. `seed`
   /// is random. `vectors` is null unless the load computes some. Errors: those of add(), of the
   /// image and of the spill files.
@@ -45,6 +50,8 @@ class BadRows {
   const LoadOptions& options_;
   std::map<std::size_t, std::string> headers_;
   std::vector<BadRow> report_;
+  std::set<std::pair<TableId, std::string>> nodes_;
+  bool has_unidentified_node_ = false;
 };
 
 }  // namespace braid::write

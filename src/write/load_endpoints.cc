@@ -23,6 +23,8 @@ std::set<const schema::RecordType*> candidate_node_types(const LoadRows& rows,
   return types;
 }
 
+}  // namespace
+
 Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::RecordType*>& types,
                             table::RowSet& out) {
   out.reserve(rows.named(false));
@@ -40,8 +42,6 @@ Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::R
   }
   return Unit{};
 }
-
-}  // namespace
 
 Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
                               const table::BuildOptions& options, std::uint64_t seed) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string_view>
 
 #include "table/change_builder.h"
@@ -15,6 +16,10 @@ namespace braid::write {
 inline constexpr std::string_view kAmbiguousEndpointRemedy =
     R"(name the node type in the record with "from_type" or "to_type", )"
     "or for a table with --from-type or --to-type";
+
+/// Adds the load's nodes of these types to an empty set.
+Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::RecordType*>& types,
+                            table::RowSet& out);
 
 /// Assigns each edge to the table whose node types hold its endpoints, in `image` or in the load
 /// itself. `seed` is random. Errors: those of table::choose_edge_table() and of the spill file.

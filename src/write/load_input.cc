@@ -7,8 +7,10 @@
 #include <utility>
 
 #include "tabular/open_input.h"
+#include "tabular/partitions.h"
 #include "tabular/row_mapper.h"
 #include "write/callers_function.h"
+#include "write/load_nodes.h"
 #include "write/load_request.h"
 #include "write/load_table.h"
 
@@ -149,6 +151,11 @@ class SourceReader {
     };
     BRAID_ASSIGN(tabular::Input input, guarded_input(std::move(source)));
     const InputOptions options = input.options;
+    if (options.create_nodes) {
+      if (target_.options.mode != LoadMode::kAppend && target_.options.mode != LoadMode::kMerge)
+        return Error(ErrorCode::bad_request, "--create-nodes requires --mode append or merge");
+      creating_nodes_[index] = options;
+    }
     HashedBytes bytes(std::move(input.bytes), target_.progress);
     input.bytes = [&bytes](char* out, std::size_t size) { return bytes.read(out, size); };
     input.record_bytes_max = record_bytes_max();
@@ -158,8 +165,10 @@ class SourceReader {
     BRAID_ASSIGN(tabular::OpenedInput opened, opener_.open(std::move(input), warnings));
     BRAID_TRY(warn(warnings));
     if (opened.table != nullptr) {
-      has_untyped_table_ = has_untyped_table_ || options.type.empty();
+      depends_on_paths_ =
+          depends_on_paths_ || options.type.empty() || !tabular::partitions_of(name_).empty();
       BRAID_TRY(read_table(*opened.table, bytes));
+      if (mapper_.has_implied_label()) with_implied_label_.insert(index);
     } else {
       BRAID_TRY(read_records(std::move(opened.records), options));
     }
@@ -167,8 +176,17 @@ class SourceReader {
     return bytes.finish();
   }
 
+  /// Call it after the last source.
+  Status finish() const {
+    const bool may_update = target_.options.mode != LoadMode::kAppend;
+    if (may_update && !with_implied_label_.empty())
+      BRAID_TRY(check_implied_labels(target_.rows, target_.image(), with_implied_label_));
+    if (creating_nodes_.empty()) return Unit{};
+    return create_missing_nodes(target_, target_.image(), creating_nodes_);
+  }
+
   void announce(const std::vector<LoadSource>& sources) { opener_.announce(sources); }
-  bool has_untyped_table() const { return has_untyped_table_; }
+  bool depends_on_paths() const { return depends_on_paths_; }
 
  private:
   std::size_t record_bytes_max() const {
@@ -186,7 +204,11 @@ class SourceReader {
     load::Text text{name_, [&segments] { return segments.next(); }, record_bytes_max(),
                     options.values, target_.options.skip_bad_rows};
     if (target_.bad_rows.are_wanted()) {
-      text.bad_record = [this](Error error, std::string record) {
+      text.bad_record = [&](Error error, std::string record) {
+        if (target_.options.skip_bad_rows && !target_.schema.is_schemaless()) {
+          if (const auto node = tabular::bad_node_of_record(target_.schema, record, options.values))
+            target_.bad_rows.add_node(*node);
+        }
         return target_.bad_rows.add({std::move(error), index_, std::move(record)});
       };
     }
@@ -204,6 +226,7 @@ class SourceReader {
     const auto take = [&](DecodedRows decoded) -> Status {
       BRAID_TRY(target_.check_open());
       target_.bad_rows.set_header(index_, table.header());
+      for (const tabular::BadNode& node : decoded.bad_nodes) target_.bad_rows.add_node(node);
       for (BadRow& row : decoded.bad) {
         row.source = index_;
         BRAID_TRY(target_.bad_rows.add(std::move(row)));
@@ -247,7 +270,10 @@ class SourceReader {
   tabular::InputOpener opener_;
   tabular::RowMapper mapper_;
   load::Warnings reported_;
-  bool has_untyped_table_ = false;
+  bool depends_on_paths_ = false;
+  /// By the index of the source.
+  std::map<std::size_t, InputOptions> creating_nodes_;
+  std::set<std::size_t> with_implied_label_;
   /// The current source.
   std::size_t index_ = 0;
   std::string name_;
@@ -290,7 +316,8 @@ Result<base::Digest> read_sources(std::vector<LoadSource> sources, const LoadTar
     BRAID_ASSIGN(const base::Digest content, reader.read(i, std::move(sources[i])));
     request.add_content(content);
   }
-  return request.digest(reader.has_untyped_table());
+  BRAID_TRY(reader.finish());
+  return request.digest(reader.depends_on_paths());
 }
 
 }  // namespace braid::write

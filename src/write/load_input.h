@@ -53,6 +53,8 @@ struct LoadTarget {
   BadRows& bad_rows;
   /// Fails once the graph is closed. Called from any thread.
   std::function<Status()> check_open;
+  /// The branch before the load.
+  std::function<table::Image()> image;
 };
 
 /// Reads the sources to their ends, with only a few MiB of their text in memory, and adds their

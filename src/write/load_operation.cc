@@ -361,9 +361,10 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
                                        : share_of(options, kRowsShare);
   LoadRows rows(writer.env(), writer.fragments(), rows_bytes);
   BadRows bad_rows(options);
-  const Result<base::Digest> request =
-      read_sources(std::move(sources), {writer.env(), catalog->schema(), options, crew, progress,
-                                        rows, bad_rows, [&writer] { return writer.check_open(); }});
+  const auto image = [&] { return history::image_of(writer.store(), root, branch); };
+  const Result<base::Digest> request = read_sources(
+      std::move(sources), {writer.env(), catalog->schema(), options, crew, progress, rows, bad_rows,
+                           [&writer] { return writer.check_open(); }, image});
   if (!request) {
     bad_rows.report();
     return bad_rows.failure() != nullptr ? *bad_rows.failure() : request.error();
@@ -371,7 +372,6 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   batch.request_digest = *request;
   LoadAttempts load(gateway, options, rows, catalog,
                     {write_mode_of(options.mode), writer.hash_salt(), crew});
-  const auto image = [&] { return history::image_of(writer.store(), root, branch); };
   if (bad_rows.failure() != nullptr) return load.fail(*bad_rows.failure(), image(), bad_rows);
   if (options.skip_bad_rows) {
     BRAID_TRY(load.screen(image(), bad_rows));

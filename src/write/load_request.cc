@@ -9,6 +9,7 @@
 #include "base/coding.h"
 #include "braid/input.h"
 #include "tabular/mapping/names.h"
+#include "tabular/partitions.h"
 
 namespace braid::write {
 namespace {
@@ -35,6 +36,11 @@ std::string encode_input_options(const InputOptions& input) {
         input.values.decimal_mark, input.values.date_order, input.values.time_unit,
         input.values.truncate_times, input.values.list_delimiter, input.values.ids);
   out.u32(input.csv.skip_lines.value_or(0));
+  if (input.create_nodes || input.foreign_key || !input.json_rows.empty() ||
+      input.values.spaces != OuterSpaces::kDefault) {
+    bytes(input.create_nodes, input.foreign_key, input.values.spaces);
+    out.bytes(input.json_rows);
+  }
   return std::move(out).take();
 }
 
@@ -58,6 +64,11 @@ LoadRequest::LoadRequest(const std::vector<LoadSource>& sources, const LoadOptio
       names.bytes(plain_file_name(sources[i].name));
       // The type of Person/part-0.csv comes from its directory.
       for (const std::string& word : tabular::file_words(sources[i].name)) names.bytes(word);
+    }
+    for (const tabular::Partition& partition : tabular::partitions_of(sources[i].name)) {
+      names.varint(i);
+      names.bytes(partition.column);
+      names.bytes(partition.value);
     }
     if (input == nullptr) continue;
     const std::string encoded = encode_input_options(*input);

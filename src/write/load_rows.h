@@ -40,6 +40,10 @@ class LoadRows {
     file_ = files_.size();
     files_.push_back(std::move(name));
   }
+  /// The same for a file that was begun earlier.
+  void resume_file(std::size_t file) { file_ = file; }
+  /// The index of the file that has the row with this ordinal.
+  std::size_t file_of(std::size_t row) const { return block_of(row).file; }
   /// Draws the ids that rows need. Errors: those of the private file.
   Status add(std::vector<load::RowBlock> blocks, const env::Crew& crew);
 

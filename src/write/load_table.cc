@@ -52,6 +52,8 @@ Status decode_chunk(tabular::Chunk& chunk, tabular::RowMapper& mapper, bool skip
         {.error = std::move(error), .text = skips_bad_rows ? chunk.text_of(source) : ""});
     return skips_bad_rows || out.bad.size() < kBadRowsReported;
   };
+  if (skips_bad_rows)
+    mapped.bad_node = [&](tabular::BadNode node) { out.bad_nodes.push_back(std::move(node)); };
   Status status = mapper.map(chunk, mapped, out.warnings);
   out.blocks = std::move(blocks).take();
   return status;
@@ -60,6 +62,7 @@ Status decode_chunk(tabular::Chunk& chunk, tabular::RowMapper& mapper, bool skip
 void append_decoded(DecodedRows more, DecodedRows& all) {
   std::move(more.blocks.begin(), more.blocks.end(), std::back_inserter(all.blocks));
   std::move(more.bad.begin(), more.bad.end(), std::back_inserter(all.bad));
+  std::move(more.bad_nodes.begin(), more.bad_nodes.end(), std::back_inserter(all.bad_nodes));
   for (const LoadWarning& warning : more.warnings.all()) all.warnings.add(warning);
 }
 

@@ -20,6 +20,7 @@ struct DecodedRows {
   std::vector<load::RowBlock> blocks;
   /// Without their source and header.
   std::vector<BadRow> bad;
+  std::vector<tabular::BadNode> bad_nodes;
   load::Warnings warnings;
 };
 

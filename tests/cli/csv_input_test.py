@@ -56,9 +56,12 @@ class Layout(CsvCase):
             self.assert_warns_once(self.load_files(files, options), warning)
             self.assertEqual(self.people(), PEOPLE)
 
+    def test_padded_fields_get_one_warning(self):
+        self.check({"rows": CLEAN.replace(",", " , ")}, warning="--spaces")
+
     def test_variations_give_the_same_rows(self):
         for data in [
-            *(CLEAN.replace(",", mark) for mark in (";", "\t", "|", " , ")),
+            *(CLEAN.replace(",", mark) for mark in (";", "\t", "|")),
             *(CLEAN.replace("\n", end) for end in ("\r\n", "\r", "\r\r\n", ",\n", "\n,,\n \n")),
             *(CLEAN.encode(name) for name in ("utf-8-sig", "utf-16", "utf-16-be", "utf-32")),
             *(tool.compress(CLEAN[:20].encode()) + tool.compress(CLEAN[20:].encode())
@@ -121,6 +124,7 @@ class Layout(CsvCase):
         self.load_csv(CLEAN)
         files = {"rows.csv": "Ann,Bob\nBob,Ann\n"}
         self.assertIn("--no-header", self.load_files(files, kind="--type Knows"))
+        self.assertEqual(self.edges(), [("Ann", "Bob"), ("Bob", "Ann")])
         self.load_files(files, "--no-header --columns from,to", kind="--type Knows")
         self.assertEqual(self.edges(), [("Ann", "Bob"), ("Bob", "Ann")])
 

@@ -12,12 +12,15 @@
 
 namespace {
 
-braid::Status describe(std::string_view text, std::size_t piece_bytes, std::string& out) {
+braid::Status describe(std::string_view text, std::size_t piece_bytes, const char* rows,
+                       std::string& out) {
   const auto pieces = [piece_bytes, all = braid::load::source_of(text)](char* to,
                                                                         std::size_t size) {
     return all(to, std::min(size, piece_bytes));
   };
-  BRAID_ASSIGN(auto opened, braid::tabular::open_json({.name = "a.json", .bytes = pieces}));
+  BRAID_ASSIGN(auto opened,
+               braid::tabular::open_json(
+                   {.name = "a.json", .bytes = pieces, .options = {.json_rows = rows}}));
   if (opened.table == nullptr) {
     for (char byte = 0; *opened.records(&byte, 1) == 1;) out += byte;
     if (out != text) std::abort();
@@ -35,9 +38,9 @@ braid::Status describe(std::string_view text, std::size_t piece_bytes, std::stri
   }
 }
 
-std::string outcome(std::string_view text, std::size_t piece_bytes) {
+std::string outcome(std::string_view text, std::size_t piece_bytes, const char* rows) {
   std::string out;
-  const braid::Status read = describe(text, piece_bytes, out);
+  const braid::Status read = describe(text, piece_bytes, rows, out);
   return read ? out : out + to_string(read.error());
 }
 
@@ -45,6 +48,8 @@ std::string outcome(std::string_view text, std::size_t piece_bytes) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  if (outcome(text, 3) != outcome(text, SIZE_MAX)) std::abort();
+  for (const char* rows : {"", "a.b"}) {
+    if (outcome(text, 3, rows) != outcome(text, SIZE_MAX, rows)) std::abort();
+  }
   return 0;
 }

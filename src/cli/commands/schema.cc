@@ -29,7 +29,9 @@ constexpr Option kQueries{.name = "--file",
 
 constexpr Option kDataFiles{
     .name = "FILE",
-    .help = "The data files, a directory, a pattern, or - for standard input",
+    .help =
+        "The data files, a directory, a pattern, or - for standard input. Input options apply to "
+        "the files before them, back to the previous option or --data",
     .is_required = true,
     .is_input = true,
     .is_file_list = true};
@@ -39,9 +41,8 @@ std::string check_infer(const Arguments& arguments) {
 }
 
 Result<int> run_infer(Context& context) {
-  BRAID_ASSIGN(const std::vector<InputFile> files, input_files(context, kDataFiles));
-  BRAID_ASSIGN(const SchemaProposal proposal,
-               infer_schema(sources_of(context, files), infer_options_of(context.arguments())));
+  BRAID_ASSIGN(std::vector<InputFile> files, input_files(context, kDataFiles));
+  BRAID_ASSIGN(const SchemaProposal proposal, infer_from_files(context, files));
   for (const LoadWarning& warning : proposal.input_warnings) print_warning(context, warning);
   for (const LoadWarning& warning : proposal.warnings) print_warning(context, warning);
   BRAID_TRY(context.print_either({{"schema"}, {proposal.schema}}, proposal.schema));

@@ -126,6 +126,9 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
     line += column.name;
   }
   BRAID_TRY(out.append(line += "\r\n"));
+  // A load skips a row that repeats the header, unless it is quoted differently.
+  std::string header;
+  for (const auto& column : columns) header.append(header.empty() ? "" : ",").append(column.name);
   bool has_formulas = false;
   BRAID_TRY(rows.scan([&](std::span<const Value> row) {
     line.clear();
@@ -140,6 +143,8 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
       }
       append_csv_field(line, text, kSpecial);
     }
+    if (const std::size_t comma = line.find(','); line == header && comma != std::string::npos)
+      line.insert(comma, 1, '"').insert(0, 1, '"');
     return out.append(line += "\r\n");
   }));
   if (has_formulas && !for_excel) {

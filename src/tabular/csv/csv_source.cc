@@ -16,6 +16,7 @@
 #include "tabular/csv/splitter.h"
 #include "tabular/encoding.h"
 #include "tabular/lookahead.h"
+#include "tabular/mapping/names.h"
 
 namespace braid::tabular::csv {
 namespace {
@@ -27,6 +28,7 @@ struct CsvFile {
   Columns columns;
   std::vector<std::string> null_values;
   bool skips_repeated_headers = false;
+  bool keeps_spaces = false;
 
   bool is_repeated_header(const SplitRow& row) const {
     return skips_repeated_headers &&
@@ -48,14 +50,14 @@ class CsvChunk final : public Chunk {
   CsvChunk(const CsvFile& file, std::string text, std::uint64_t line, std::uint64_t byte)
       : file_(file),
         text_(std::move(text)),
-        splitter_(text_, file.layout.delimiter),
+        splitter_(text_, file.layout.delimiter, file.keeps_spaces),
         line_(line),
         byte_(byte) {}
 
   const Columns& columns() override { return file_.columns; }
   std::string text_of(const Row& /*row*/) override { return valid_text(split_.text); }
   bool rewind() override {
-    splitter_ = Splitter(text_, file_.layout.delimiter);
+    splitter_ = Splitter(text_, file_.layout.delimiter, file_.keeps_spaces);
     return true;
   }
 
@@ -138,6 +140,18 @@ bool has_line_with_hash(std::string_view text) {
   return false;
 }
 
+bool is_total_label(std::string_view text) {
+  return text.size() < 32 &&
+         is_one_of(match_key(text),
+                   {"total",      "totals",       "grandtotal",  "subtotal",       "sum",
+                    "summe",      "gesamt",       "gesamtsumme", "gesamtergebnis", "insgesamt",
+                    "somme",      "totalgeneral", "totaux",      "totale",         "totales",
+                    "totalgeral", "totaal",       "eindtotaal",  "totalt",         "suma",
+                    "soma",       "somma",        "summa",       "razem",          "celkem",
+                    "toplam",     "yhteensa",     "итого",       "всего",          "合計",
+                    "合计",       "总计",         "総計"});
+}
+
 bool can_delimit(char c) {
   return c != '"' && !base::is_line_end(c) && static_cast<unsigned char>(c) < 0x80;
 }
@@ -159,11 +173,19 @@ class CsvSource final : public TableSource {
     const Layout& layout = file_.layout;
     file_.name = input_.name;
     file_.null_values = options.values.null_values;
+    file_.keeps_spaces = options.values.spaces == OuterSpaces::kKeep;
     file_.skips_repeated_headers =
         !layout.header.empty() && layout.names.size() > 1 && !options.csv.has_header.has_value();
     for (const std::string& name : layout.names)
       file_.columns.push_back({.name = name, .values = options.values});
     const std::string_view rows = sample.text.substr(layout.data_offset);
+    if (!rows.empty() && !apply_spelling_line(spelling_line_, file_.columns)) {
+      return Error(ErrorCode::parse_error,
+                   "the first line does not describe the columns of this file")
+          .with("file", input_.name)
+          .with("value", row_excerpt(spelling_line_))
+          .with("remedy", "remove the line, and pass --decimal-mark and --date-order");
+    }
     detect_spelling(rows, layout.delimiter, file_.columns);
     if (layout.is_continuation) {
       series->file = input_.name;
@@ -178,7 +200,12 @@ class CsvSource final : public TableSource {
         .with("remedy", "skip them with --skip-lines");
   }
 
-  std::string header() const override { return file_.layout.header; }
+  std::string header() const override {
+    std::string text = spelling_line(file_.columns);
+    if (!text.empty() && !file_.layout.header.empty()) text += '\n';
+    return text + file_.layout.header;
+  }
+  char delimiter() const override { return file_.layout.delimiter; }
 
   Result<std::unique_ptr<Chunk>> next() override {
     BRAID_ASSIGN(const std::size_t size, find_cut());
@@ -228,11 +255,17 @@ class CsvSource final : public TableSource {
     }
   }
 
-  /// Skips the byte order mark, Excel's `sep=` line and CsvOptions::skip_lines.
+  /// Skips the byte order mark, the spelling line, Excel's `sep=` line and CsvOptions::skip_lines.
   Status skip_preamble() {
     CsvOptions& options = input_.options.csv;
     BRAID_TRY(buffer_line());
     while (in_.text().starts_with(kUtf8Bom)) skip(kUtf8Bom.size());
+    const std::size_t quote = in_.text().starts_with('"') ? 1 : 0;
+    if (in_.text().substr(quote).starts_with(kSpellingLinePrefix)) {
+      BRAID_ASSIGN(const std::size_t size, buffer_line());
+      spelling_line_ = in_.text().substr(quote, size - quote);
+      if (options.skip_lines.value_or(0) == 0) skip(size);
+    }
     std::string_view first = in_.text().substr(0, base::find_line_end(in_.text()));
     if (first.size() == 7 && first.front() == '"' && first.back() == '"')
       first = first.substr(1, 5);
@@ -283,8 +316,9 @@ class CsvSource final : public TableSource {
     SplitRow row;
     std::vector<Cell> cells;
     if (!splitter.next(row, cells) || row.filled < 2) return;
-    if (!load::ascii::is_one_of(cells[0].text, {"total", "total:", "totals", "grand total", "sum"}))
-      return;
+    const auto label = std::find_if(cells.begin(), cells.end(),
+                                    [](const Cell& cell) { return !cell.text.empty(); });
+    if (label == cells.end() || !is_total_label(label->text)) return;
     warnings_.add({"total_row",
                    "the last row, '" + row_excerpt(row.text) +
                        "', was read as data; remove it if it is a total",
@@ -318,6 +352,7 @@ class CsvSource final : public TableSource {
   load::Warnings& warnings_;
   std::size_t chunk_bytes_;
   CsvFile file_;
+  std::string spelling_line_;
   std::uint64_t line_ = 1;
   std::uint64_t byte_ = 0;
   bool is_first_ = true;

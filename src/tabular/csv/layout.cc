@@ -37,6 +37,11 @@ bool is_neo4j_name(std::string_view name) {
                                 {"id", "start_id", "end_id", "label", "type"});
 }
 
+bool is_usual_column_name(std::string_view name) {
+  return load::ascii::is_one_of(name, {"name", "key", "source", "start", "type", "label", "value",
+                                       "title", "code", "text", "word", "user", "email"});
+}
+
 std::set<std::string> expected_names(const Input& input, const Series* series) {
   const InputOptions& options = input.options;
   std::set<std::string> names = {"id", "from", "to", "src", "dst"};
@@ -253,6 +258,43 @@ class LayoutDetector {
            (trial_.matches == trial_.rows[trial_.best].fields && above.matches * 2 <= above.filled);
   }
 
+  /// Whether a row such as `name,,` names only some of the columns, and is no title.
+  bool is_partial_header(const SampledRow& row, const SampledRow& next) const {
+    if (row.fields != trial_.fields || row.end != next.offset || next.matches > 0 ||
+        next.values < trial_.rows.back().values)
+      return false;
+    const auto first_field = [&](const SampledRow& of) {
+      return of.text.substr(0, of.text.find(trial_.delimiter));
+    };
+    return !is_usual_column_name(first_field(next)) &&
+           (is_usual_column_name(first_field(row)) ||
+            first_field(row).find_first_not_of("abcdefghijklmnopqrstuvwxyz_") ==
+                std::string_view::npos);
+  }
+
+  /// Whether at least half of the fields of a row are also values of the rows below it.
+  bool recurs_as_data(std::size_t index) const {
+    const SampledRow& first = trial_.rows[index];
+    if (trial_.rows.back().values > 0) return false;
+    Splitter splitter(sample_.text.substr(first.offset), trial_.delimiter);
+    SplitRow row;
+    std::vector<Cell> cells;
+    splitter.next(row, cells);
+    std::set<std::string, std::less<>> unseen;
+    for (const Cell& cell : cells) {
+      if (is_usual_column_name(cell.text)) return false;
+      if (!cell.text.empty()) unseen.emplace(cell.text);
+    }
+    const std::size_t count = unseen.size();
+    while (splitter.next(row, cells)) {
+      if (row.text.ends_with(first.text)) continue;  // a repeated header
+      for (const Cell& cell : cells) {
+        if (const auto found = unseen.find(cell.text); found != unseen.end()) unseen.erase(found);
+      }
+    }
+    return count > 1 && unseen.size() * 2 <= count;
+  }
+
   /// The index of the first row that is neither a title nor a comment.
   std::size_t find_table() const {
     if (options_.skip_lines) return 0;
@@ -279,6 +321,7 @@ class LayoutDetector {
         rows[first + 2].values > 0 && rows[first + 2].offset == rows[first + 1].end) {
       return first + 1;
     }
+    if (first > 0 && is_partial_header(rows[first - 1], rows[first])) return first - 1;
     if (first == 0 || rows[first].values == 0) return first;
     // Data follows directly, so the row above it may be a header that is short or a comment.
     const SampledRow& above = rows[first - 1];
@@ -301,7 +344,7 @@ class LayoutDetector {
     if (options_.has_header == true) return index;
     if (options_.columns.empty()) {
       if (row.matches > 0) return index;
-      if (row.values > 0) {
+      if (row.values > 0 || recurs_as_data(index)) {
         warn_of_first_row(row, "data");
         return std::nullopt;
       }

@@ -106,6 +106,7 @@ void Splitter::read_row(SplitRow& row, std::vector<Cell>& cells) {
   row = {.text = {}, .offset = at_, .lines = lines_};
   unescaped_.clear();
   for (;; ++at_) {
+    const std::size_t begin = at_;
     while (at_ < text_.size() && is_padding(text_[at_], delimiter_)) ++at_;
     ++row.fields;
     const bool has_quote = at_ < text_.size() && text_[at_] == '"';
@@ -122,6 +123,9 @@ void Splitter::read_row(SplitRow& row, std::vector<Cell>& cells) {
       Cell& cell = row.fields > cells.size() ? cells.emplace_back() : cells[row.fields - 1];
       cell.kind = kind;
       cell.text = field;
+      cell.is_trimmed = kind != Cell::Kind::kQuoted && field.size() != at_ - begin;
+      if (cell.is_trimmed && keeps_spaces_)
+        cell = {.kind = Cell::Kind::kText, .text = text_.substr(begin, at_ - begin)};
     }
     if (at_ == text_.size() || text_[at_] != delimiter_) break;
   }

@@ -42,7 +42,8 @@ struct SplitRow {
 
 class Splitter {
  public:
-  Splitter(std::string_view text, char delimiter) : text_(text), delimiter_(delimiter) {}
+  Splitter(std::string_view text, char delimiter, bool keeps_spaces = false)
+      : text_(text), delimiter_(delimiter), keeps_spaces_(keeps_spaces) {}
 
   /// Reads the next row that is not empty. `cells` gets up to kColumnsMax cells, which are valid
   /// until the next call.
@@ -57,6 +58,7 @@ class Splitter {
 
   std::string_view text_;
   char delimiter_;
+  bool keeps_spaces_;
   std::size_t at_ = 0;
   std::uint64_t lines_ = 0;
   std::string unescaped_;

@@ -24,6 +24,11 @@ class TypeConnector {
     for (TypeSurvey& type : types_) {
       if (!type.is_edge) choose_key(type);
     }
+    if (std::all_of(types_.begin(), types_.end(),
+                    [&](const TypeSurvey& type) { return is_edge_list(type); })) {
+      connect_edge_lists();
+      return Unit{};
+    }
     for (TypeSurvey& type : types_) {
       if (type.is_undecided) try_named_endpoints(type);
     }
@@ -35,6 +40,7 @@ class TypeConnector {
     }
     for (TypeSurvey& type : types_) BRAID_TRY(connect(type));
     for (TypeSurvey& type : types_) check_ids(type);
+    for (const TypeSurvey& type : types_) keep_header_warning(type);
     return Unit{};
   }
 
@@ -160,6 +166,103 @@ class TypeConnector {
     link[1].values = std::move(to.values);
   }
 
+  bool creates_nodes(const TypeSurvey& type) const {
+    return std::any_of(type.inputs.begin(), type.inputs.end(), [&](std::size_t input) {
+      return survey_.proposal.options[input].create_nodes;
+    });
+  }
+
+  /// The columns with the usual names of endpoints, or else the first two. Requires: two columns.
+  static std::pair<std::size_t, std::size_t> likely_endpoints(const TypeSurvey& type) {
+    TableHeader header;
+    for (const ColumnSurvey& column : type.columns) header.fields.push_back(column.field);
+    if (header.find_endpoints()) return {header.from, header.to};
+    if (direction_of(header.fields[0].name, header.fields[1].name) < 0) return {1, 0};
+    return {0, 1};
+  }
+
+  /// Whether a table holds edges even if no file has their nodes.
+  bool is_edge_list(const TypeSurvey& type) const {
+    if (type.is_edge) return !type.links.empty() && (!type.has_records || creates_nodes(type));
+    if (!type.is_undecided || type.columns.size() < 2) return false;
+    const auto ends = likely_endpoints(type);
+    const ColumnSurvey& from = type.columns[ends.first];
+    const ColumnSurvey& to = type.columns[ends.second];
+    const bool is_named = direction_of(from.field.name, to.field.name) > 0;
+    const bool is_usual = is_endpoint_name(from.field.key) && is_endpoint_name(to.field.key);
+    if (creates_nodes(type) && (is_usual || types_.size() == 1))
+      return is_usual || from.field.is_unnamed || type.columns.size() == 2 || is_named;
+    if (!is_complete(type, from) || !is_complete(type, to) ||
+        from.profile.type().kind == columnar::ScalarKind::date)
+      return false;
+    const bool overlaps = from.values.count_shared(to.values) > 0;
+    if (is_usual) return overlaps || type.key == nullptr || type.key == &from || type.key == &to;
+    if (!from.field.is_unnamed) return is_named && overlaps;
+    return type.columns.size() <= 3 && from.profile.type() == to.profile.type() &&
+           (overlaps || from.values.has_duplicates());
+  }
+
+  /// The node type for an endpoint of an edge list. It is added if it is new.
+  std::size_t created_type(const EndpointSurvey& end) {
+    std::string name = end.type.empty() ? end.space : end.type;
+    if (name.empty()) name = "Node";
+    std::size_t index = 0;
+    while (index < types_.size() &&
+           !(types_[index].has_created_nodes && types_[index].is_called(name)))
+      ++index;
+    const bool is_new = index == types_.size();
+    TypeSurvey& type = is_new ? types_.emplace_back() : types_[index];
+    if (is_new) {
+      type.source_name = name;
+      type.has_created_nodes = true;
+      type.key = &type.columns.emplace_back();
+    }
+    if (is_new || !end.values.has_only_integers()) {
+      ColumnSurvey& key = type.columns.front();
+      key.field = {.name = "id",
+                   .key = "id",
+                   .declared = end.values.has_only_integers() ? "long" : "string"};
+      key.profile.declare(key.field, {});
+    }
+    return index;
+  }
+
+  void connect_edge_lists() {
+    const std::size_t count = types_.size();
+    for (std::size_t i = 0; i < count; ++i) {
+      TypeSurvey& edge = types_[i];
+      if (!edge.is_edge) {
+        const auto [from, to] = likely_endpoints(edge);
+        make_edge(edge, edge.columns[from], edge.columns[to]);
+      }
+      for (const auto& [name, link] : edge.links) {
+        const std::size_t source = created_type(link[0]);
+        edge.pairs.emplace(source, created_type(link[1]));
+      }
+      check_ids(edge);
+      if (!creates_nodes(edge))
+        warn("created_nodes",
+             "the rows were read as edges, and no file has their nodes; the nodes come from the "
+             "endpoints, as with \"braid load --create-nodes\"",
+             edge.file, "");
+      for (const std::size_t input : edge.inputs)
+        survey_.proposal.options[input].create_nodes = true;
+    }
+  }
+
+  /// A load does not doubt a header whose names have become properties, so the proposal must.
+  void keep_header_warning(const TypeSurvey& type) {
+    if (type.is_edge || type.columns.empty() || type.columns.front().field.is_unnamed) return;
+    SchemaProposal& proposal = survey_.proposal;
+    const auto found = std::find_if(proposal.input_warnings.begin(), proposal.input_warnings.end(),
+                                    [&](const LoadWarning& warning) {
+                                      return warning.kind == "header" && warning.file == type.file;
+                                    });
+    if (found == proposal.input_warnings.end()) return;
+    proposal.warnings.push_back(*found);
+    proposal.input_warnings.erase(found);
+  }
+
   void try_named_endpoints(TypeSurvey& type) {
     TableHeader header;
     for (const ColumnSurvey& column : type.columns) header.fields.push_back(column.field);
@@ -188,6 +291,29 @@ class TypeConnector {
     }
   }
 
+  /// Reads the header as data from now on, if its first two names are keys of other types.
+  bool drop_header(const TypeSurvey& type) {
+    CsvOptions& csv = survey_.proposal.options[*type.inputs.begin()].csv;
+    if (type.columns.size() < 2 || csv.has_header.has_value() || !csv.columns.empty()) return false;
+    for (std::size_t i = 0; i < 2; ++i) {
+      ValueSet name;
+      name.add(type.columns[i].field.column);
+      if (std::none_of(types_.begin(), types_.end(), [&](const TypeSurvey& other) {
+            return &other != &type && other.key != nullptr &&
+                   name.count_shared(other.key->values) > 0 &&
+                   type.columns[i].values.without(other.key->values).size() == 0;
+          }))
+        return false;
+    }
+    csv.has_header = false;
+    survey_.proposal.is_provisional = true;
+    warn(
+        "no_header",
+        "the first row is data, because it holds keys of other files; pass --no-header or --header",
+        type.file, "");
+    return true;
+  }
+
   /// The CSV reader takes a first row of nothing but text to be the header.
   void check_header(const TypeSurvey& type) {
     if (type.columns.empty()) return;
@@ -196,6 +322,7 @@ class TypeConnector {
     name.add(column.field.column);
     for (const TypeSurvey& other : types_) {
       if (other.key == nullptr || name.count_shared(other.key->values) == 0) continue;
+      if (drop_header(type)) return;
       warn("header",
            "the name of the column is a key of " + excerpt_of(other.source_name) +
                "; if the first row is data, pass --no-header",
@@ -226,6 +353,8 @@ class TypeConnector {
     if (ends.size() < 2 ||
         (ends[0].second.type == ends[1].second.type && ends[0].second.key != ends[1].second.key))
       return false;
+    if (direction_of(ends[0].first->field.name, ends[1].first->field.name) < 0)
+      std::swap(ends[0], ends[1]);
     make_edge(type, *ends[0].first, *ends[1].first);
     return true;
   }
@@ -269,10 +398,12 @@ class TypeConnector {
                           end.column, "add the node files, and name their keys with --id-column")
           .with("file", end.file);
     }
-    if (end.values.size() > 0) {
+    if (end.values.size() > 0 && creates_nodes(edge)) {
+      types_[*chosen.begin()].has_created_nodes = true;
+    } else if (end.values.size() > 0) {
       warn("dangling_endpoints",
            fmt::format("no node was found for {} of the values; \"braid load --rejects\" loads the "
-                       "other edges",
+                       "other edges, and --create-nodes adds the nodes",
                        end.values.size()),
            end.file, end.column);
     }

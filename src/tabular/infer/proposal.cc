@@ -101,8 +101,8 @@ class ProposalWriter {
           annotations += description(column.field.name);
       }
       columnar::PropertyType held = column.profile.type();
-      held.nullable =
-          &column != type.key && (type.rows == 0 || column.profile.value_count() < type.rows);
+      held.nullable = &column != type.key && (type.rows == 0 || type.has_created_nodes ||
+                                              column.profile.value_count() < type.rows);
       body += fmt::format("  {}: {}{}\n", name, columnar::to_string(held), annotations);
       report(column);
     }
@@ -122,7 +122,9 @@ class ProposalWriter {
     for (LoadWarning& warning : column.profile.warnings()) {
       warning.file = column.file;
       warning.column = column.field.column;
-      (warning.kind == "mixed_values" ? proposal.warnings : proposal.input_warnings)
+      (warning.kind == "mixed_values" || warning.kind == "doubtful_number"
+           ? proposal.warnings
+           : proposal.input_warnings)
           .push_back(std::move(warning));
     }
     if (!column.profile.may_be_dates() || !columnar::is_integer(column.profile.type().kind) ||

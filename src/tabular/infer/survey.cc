@@ -41,6 +41,7 @@ class InputSurveyor {
       BRAID_ASSIGN(const bool has_row, chunk.next(row_));
       if (!has_row) break;
       if (row_.fault) return *row_.fault;
+      if (header_.skips(row_)) continue;
       if (const Status added = add_row(); !added) return added.error().with("line", row_.line);
     }
     return Unit{};
@@ -95,6 +96,8 @@ class InputSurveyor {
     const auto names = [&](std::size_t at, std::size_t side) {
       return header_.fields[ids[at]].key.starts_with(singular_of(match_key(stated_[side])));
     };
+    if (direction_of(header_.fields[ids[0]].name, header_.fields[ids[1]].name) < 0)
+      std::swap(ids[0], ids[1]);
     if (!names(0, 0) && names(0, 1) && names(1, 0)) std::swap(ids[0], ids[1]);
     header_.assign(ids[0], ColumnRole::kFrom);
     header_.assign(ids[1], ColumnRole::kTo);
@@ -163,6 +166,7 @@ class InputSurveyor {
     if (is_edge || header_.has_row_types() || header_.id != kNoColumn) type.is_undecided = false;
     type.has_records = type.has_records || has_records_;
     if (header_.id != kNoColumn) type.spaces.emplace(header_.space_of(header_.id));
+    type.inputs.insert(index_);
     target_->type = &type;
     return Unit{};
   }
@@ -369,6 +373,7 @@ Status survey_sources(std::vector<LoadSource> sources, const InferOptions& optio
   opener.announce(sources);
   std::set<std::string> names;
   for (const LoadSource& source : sources) {
+    survey.proposal.options.push_back(source.options ? *source.options : InputOptions());
     const bool has_type = source.options && !source.options->type.empty();
     names.insert(has_type ? source.options->type : join_words(file_words(source.name)));
   }

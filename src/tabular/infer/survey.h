@@ -53,6 +53,8 @@ struct TypeSurvey {
   /// Some rows are Braid's records, whose names must match exactly.
   bool has_records = false;
   std::uint64_t rows = 0;
+  /// The indexes of the sources that have its rows.
+  std::set<std::size_t> inputs;
   std::deque<ColumnSurvey> columns;
   /// The values of `:ID`, `_id` or `@id`, and their ID spaces.
   ValueSet ids;
@@ -67,6 +69,8 @@ struct TypeSurvey {
   const ColumnSurvey* key = nullptr;
   /// The header or an edge type depends on `key`.
   bool is_key_fixed = false;
+  /// The load creates nodes of this type that have only a key.
+  bool has_created_nodes = false;
   /// Indexes into Survey::types.
   std::set<std::pair<std::size_t, std::size_t>> pairs;
 

@@ -5,10 +5,13 @@
 #include <iterator>
 
 #include "base/hash.h"
+#include "tabular/mapping/cells.h"
 
 namespace braid::tabular {
 
 void ValueSet::add(std::string_view text) {
+  has_only_integers_ = has_only_integers_ && is_plain_integer(text) &&
+                       (text.size() < 19 || (text.size() == 19 && text <= "9223372036854775807"));
   constexpr std::size_t kUnsortedMin = 4'096;
   constexpr std::uint64_t kOddFactor = 0x9E3779B97F4A7C15;
   const std::uint64_t hash = base::xxh3_128(text).low;

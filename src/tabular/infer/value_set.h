@@ -22,6 +22,8 @@ class ValueSet {
   std::size_t memory_bytes() const { return hashes_.capacity() * sizeof(std::uint64_t); }
   /// How many values were added, with repetitions.
   std::uint64_t count() const { return count_; }
+  /// Whether every value is the text of an I64.
+  bool has_only_integers() const { return has_only_integers_; }
   bool is_sampled() const { return limit_ != UINT64_MAX; }
   /// Whether both received the same values in the same order.
   bool is_same_sequence(const ValueSet& other) const {
@@ -44,6 +46,7 @@ class ValueSet {
   std::uint64_t count_ = 0;
   std::uint64_t sequence_ = 0;
   bool has_duplicates_ = false;
+  bool has_only_integers_ = true;
 };
 
 }  // namespace braid::tabular

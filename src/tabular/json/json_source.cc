@@ -2,6 +2,7 @@
 #include "tabular/json/json_source.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -9,6 +10,7 @@
 #include <utility>
 
 #include "base/line_ends.h"
+#include "base/similar_name.h"
 #include "load/json_text.h"
 #include "tabular/encoding.h"
 #include "tabular/json/json_chunk.h"
@@ -108,9 +110,63 @@ class JsonSource final : public TableSource {
     load::JsonToken name;
     const auto step = close == ']' ? cursor.element(is_first) : cursor.member(is_first, name);
     if (step == load::JsonCursor::Step::fault) return error_here(cursor.fault().what);
+    if (close == '}') member_ = cursor.string(name);
     consume(cursor.position());
     BRAID_TRY(skip_space());
     return true;
+  }
+
+  Error no_rows_error() const {
+    return error_here("the file is not an object with an array \"" +
+                          excerpt_of(input_.options.json_rows) + '"',
+                      ErrorCode::bad_request)
+        .with("remedy",
+              "give --json-rows the member that holds the rows, such as data or result.items");
+  }
+
+  /// Skips a member's value of any size, up to the comma or bracket after it.
+  Status skip_value() {
+    std::size_t depth = 0;
+    bool is_in_string = false;
+    bool is_escaped = false;
+    while (!window().empty()) {
+      const std::string_view text = window();
+      for (std::size_t i = 0; i < text.size(); ++i) {
+        const char c = text[i];
+        if (is_in_string) {
+          is_in_string = is_escaped || c != '"';
+          is_escaped = !is_escaped && c == '\\';
+          continue;
+        }
+        if (depth == 0 && (c == ',' || c == '}' || c == ']')) {
+          consume(i);
+          return Unit{};
+        }
+        is_in_string = c == '"';
+        if (c == '{' || c == '[') ++depth;
+        if (c == '}' || c == ']') --depth;
+      }
+      consume(text.size());
+      BRAID_TRY(fill(1));
+    }
+    return Unit{};
+  }
+
+  /// Enters the next value if it is on the path of InputOptions::json_rows, and otherwise skips it.
+  Status approach_rows() {
+    const std::string& wanted = input_.options.json_rows;
+    prefixes_.resize(closers_.size());
+    const std::string path = closers_.empty() ? "" : prefixes_.back() + member_;
+    const std::string prefix = closers_.empty() ? "" : path + '.';
+    const bool is_rows = path == wanted;
+    if (!is_rows && !wanted.starts_with(prefix)) return skip_value();
+    if (!window().starts_with(is_rows ? '[' : '{')) return no_rows_error();
+    has_found_rows_ = has_found_rows_ || is_rows;
+    prefixes_.push_back(prefix);
+    closers_ += is_rows ? ']' : '}';
+    is_first_ = true;
+    consume(1);
+    return Unit{};
   }
 
   Result<bool> skip_to_object() {
@@ -118,10 +174,18 @@ class JsonSource final : public TableSource {
     if (byte_ == 0 && window().starts_with(kUtf8Bom)) consume(kUtf8Bom.size());
     for (;;) {
       BRAID_TRY(skip_space());
-      if (closers_.empty() && window().empty()) return false;
+      if (closers_.empty() && window().empty()) {
+        if (input_.options.json_rows.empty() || has_found_rows_) return false;
+        return no_rows_error();
+      }
       if (!closers_.empty()) {
         BRAID_ASSIGN(const bool has_value, read_separator());
         if (!has_value) continue;
+      }
+      if (!input_.options.json_rows.empty()) {
+        if (closers_.ends_with(']')) return true;
+        BRAID_TRY(approach_rows());
+        continue;
       }
       const bool is_array = window().starts_with('[');
       const bool opens = is_wrapped_
@@ -193,6 +257,10 @@ class JsonSource final : public TableSource {
   /// The closing brackets of the arrays and objects around the rows.
   std::string closers_;
   bool is_first_ = false;
+  /// The name of the latest member, and the path of each object in `closers_`.
+  std::string member_;
+  std::vector<std::string> prefixes_;
+  bool has_found_rows_ = false;
   /// Reported after the rows before it.
   std::optional<Error> failure_;
 };
@@ -236,6 +304,45 @@ class FirstObject {
            (value_of("properties").starts_with('{') || (has("id") && has("labels")));
   }
 
+  /// The paths of the members that are arrays of objects, at most `depth` objects further down.
+  std::vector<std::string> row_arrays(int depth) const {
+    std::vector<std::string> paths;
+    for (const auto& [name, value] : members_) {
+      const std::size_t first = value.find_first_not_of(kJsonSpace, 1);
+      if (first == std::string_view::npos) continue;
+      if (value[0] == '[' && value[first] == '{') paths.push_back(name);
+      if (value[0] != '{' || depth == 0) continue;
+      for (const std::string& path : FirstObject(value).row_arrays(depth - 1))
+        paths.emplace_back(name + '.').append(path);
+    }
+    return paths;
+  }
+
+  /// How to load this object if it is a whole table; empty if it looks like a row.
+  std::string unwrapping_remedy() const {
+    if (const auto paths = row_arrays(2); !paths.empty())
+      return "to load the elements of an array, pass --json-rows " +
+             excerpt_of(join_words(paths, " or --json-rows "));
+    const bool is_frame =
+        !members_.empty() && std::all_of(members_.begin(), members_.end(), [](const auto& member) {
+          return member.second.find_first_of("{[") == 0;
+        });
+    return is_frame ? "if it is a table, write one object for each row, in pandas with "
+                      "to_json(orient=\"records\")"
+                    : "";
+  }
+
+  bool has_misspelt_type() const {
+    constexpr std::array<std::string_view, 3> kNames = {"type", "edge", "labels"};
+    return members_.size() <= (has("from") && has("to") ? 4U : 2U) &&
+           std::any_of(members_.begin(), members_.end(), [&](const auto& member) {
+             return member.second.find_first_of("\"[") == 0 &&
+                    base::similar_name(member.first, kNames, [](std::string_view name) {
+                      return name;
+                    }).has_value();
+           });
+  }
+
   bool is_record(const Input& input) const {
     if (members_.empty()) return true;
     const bool has_type = !input.options.type.empty();
@@ -244,7 +351,8 @@ class FirstObject {
     const bool is_named = has("type") || has("edge") || value_of("labels").starts_with('[');
     const bool is_known = has_type || !input.known_columns.empty();
     if (!has_only({"type", "edge", "from", "to", "from_type", "to_type", "id", "labels", "data"}))
-      return !is_known && (is_edge || (has_data && is_named));
+      return !is_known && (is_edge || (has_data && (is_named || has_misspelt_type())));
+    if (!is_named && value_of("data").starts_with('[') && !row_arrays(0).empty()) return false;
     if (has_data) return is_named || !is_known;
     if (is_edge) return true;
     if (has_type || (has("from") && has("to"))) return false;
@@ -267,9 +375,22 @@ class FirstObject {
   bool is_cut_ = false;
 };
 
+/// Whether the text is one object, or the beginning of one.
+bool is_single_object(std::string_view text) {
+  if (text.starts_with(kUtf8Bom)) text.remove_prefix(kUtf8Bom.size());
+  text.remove_prefix(std::min(text.find_first_not_of(kJsonSpace), text.size()));
+  if (!text.starts_with('{')) return false;
+  load::JsonFrame frame;
+  return frame.scan(text) == load::JsonFrame::Outcome::unfinished ||
+         text.find_first_not_of(kJsonSpace, frame.position()) == std::string_view::npos;
+}
+
 }  // namespace
 
-Result<OpenedInput> open_json(Input input) {
+Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
+  if (!input.options.json_rows.empty())
+    return OpenedInput{.table =
+                           std::make_unique<JsonSource>(std::move(input), JsonShape::kFlat, false)};
   constexpr std::size_t kExaminedBytesMax = std::size_t{1} << 20U;
   Lookahead head(std::move(input.bytes));
   std::size_t size = 16;
@@ -283,6 +404,14 @@ Result<OpenedInput> open_json(Input input) {
   const bool is_wrapped = first.is_apoc_wrapper();
   const bool is_apoc = is_wrapped || first.is_apoc();
   const bool is_record = !is_apoc && first.is_record(input);
+  const std::string remedy = is_record || is_apoc ? "" : first.unwrapping_remedy();
+  if (warnings != nullptr && !remedy.empty()) {
+    BRAID_TRY(head.fill(size * 2));
+    if (is_single_object(head.text()))
+      warnings->add({"wrapped_json",
+                     "the file is one JSON object, which was read as one row; " + remedy,
+                     input.name});
+  }
   input.bytes = std::move(head).into_source();
   if (is_record) return OpenedInput{.records = std::move(input.bytes)};
   const JsonShape shape = is_apoc ? JsonShape::kApoc : JsonShape::kFlat;

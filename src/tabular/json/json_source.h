@@ -12,7 +12,7 @@ namespace braid::tabular {
 
 /// The first object decides. Braid's own records are returned unchanged. Requires: the bytes are
 /// not UTF-16 or UTF-32.
-Result<OpenedInput> open_json(Input input);
+Result<OpenedInput> open_json(Input input, load::Warnings* warnings = nullptr);
 
 /// Braid's own records as a table with APOC's columns, for schema inference.
 std::unique_ptr<TableSource> records_as_table(Input input);

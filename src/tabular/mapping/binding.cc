@@ -154,12 +154,14 @@ Status name_by_position(TableHeader& header, const schema::RecordType& type, boo
     }
   }
   if (unnamed.size() > names.size()) std::erase(unnamed, header.id);
+  if (is_edge && header.fields.size() == 2 && unnamed.size() == 2)
+    names.resize(2);  // only endpoints
   if (!unnamed.empty() && unnamed.size() != names.size()) {
     return Error(ErrorCode::type_error,
                  fmt::format("the file has no header, and has {} columns where {} needs {}",
                              unnamed.size(), type.name, names.size()))
         .with("expected", excerpt_of(join_words(names, ", ")))
-        .with("remedy", "name the columns with --columns, or add a header line");
+        .with("remedy", "name the columns with --columns, add a header line, or check --delimiter");
   }
   for (std::size_t i = 0; i < unnamed.size(); ++i) {
     HeaderField& field = header.fields[unnamed[i]];
@@ -189,7 +191,11 @@ Status bind_endpoints(TableHeader& header, const schema::Schema& schema,
     });
   };
   if (!fits(left[0], left[1]) && fits(left[1], left[0])) std::swap(left[0], left[1]);
-  if (!fits(left[0], left[1])) {
+  const int direction = fits(left[0], left[1]) ? 1
+                                               : direction_of(header.fields[left[0]].name,
+                                                              header.fields[left[1]].name);
+  if (direction < 0) std::swap(left[0], left[1]);
+  if (direction == 0) {
     warnings.add({.kind = "endpoint_columns",
                   .message = fmt::format("the edges were read as going from \"{}\" to \"{}\"; "
                                          "--from-column and --to-column set the direction",

@@ -73,6 +73,12 @@ Error column_error(ErrorCode code, std::string message, std::string_view column,
   return {code, std::move(message), {{"field", excerpt_of(column)}, {"remedy", std::move(remedy)}}};
 }
 
+load::ValueProblem null_endpoint_problem() {
+  return cell_problem(
+      "the edge lacks an endpoint", "a node's id",
+      "fill in the value; if the column is a foreign key, --foreign-key skips such rows");
+}
+
 Error missing_endpoints_error() {
   return Error(ErrorCode::bad_request, "cannot tell which columns hold the endpoints of the edges")
       .with("remedy", "name them with --from-column and --to-column");

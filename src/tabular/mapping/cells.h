@@ -35,6 +35,7 @@ Error cell_error(const std::string& file, const Row& row, std::string_view colum
                  const load::ValueProblem& problem);
 Error column_error(ErrorCode code, std::string message, std::string_view column,
                    std::string remedy);
+load::ValueProblem null_endpoint_problem();
 Error missing_endpoints_error();
 Error missing_type_error();
 /// Adds the detail `file` unless the error has it.

@@ -5,6 +5,8 @@
 #include <bit>
 #include <string_view>
 
+#include <fmt/format.h>
+
 #include "load/ascii.h"
 #include "load/json_text.h"
 #include "tabular/cell_value.h"
@@ -160,6 +162,35 @@ bool is_date_number(std::string_view digits) {
   return is_within(0, "19", "20") && is_within(4, "01", "12") && is_within(6, "01", "31");
 }
 
+std::string declaring_option(const HeaderField& field, std::string_view type) {
+  return fmt::format("--rename '{}={}:{}'", excerpt_of(field.column), excerpt_of(field.name), type);
+}
+
+/// Why a value rules out the types in `before`, and what to do about it.
+std::string outlier_cause(const Cell& cell, const HeaderField& field, const Column& column,
+                          Set before) {
+  const Set expected = before & of_cell(cell) & kScalars;
+  load::Warnings unused;
+  Value value;
+  if (expected != 0) {
+    const auto problem =
+        read_cell(cell, column, type_at(first_of((expected & kFloat) != 0 ? kFloat : expected)), 0,
+                  unused, value);
+    if (problem)
+      return fmt::format("cannot be read ({}); {}", problem->message,
+                         problem->remedy.empty() ? "correct the value" : problem->remedy);
+    if (column.comma == Column::Comma::kUnlikely)
+      return "has a comma, while other columns have decimal points; if it is a number, pass " +
+             declaring_option(field, "double");
+  }
+  const bool may_be_null = cell.kind == Cell::Kind::kText &&
+                           cell.text.find_first_of("123456789") == std::string_view::npos;
+  if (may_be_null)
+    return "is unlike its other values; if it means a missing value, name it with --null";
+  return "does not fit the type of its other values; correct it, or pass " +
+         declaring_option(field, "string");
+}
+
 }  // namespace
 }  // namespace candidate
 
@@ -218,6 +249,10 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
       (field.key == "id" || field.name.ends_with("_id") || field.role == ColumnRole::kId))
     shown |= candidate::kSigned;
   if ((shown & candidate::kScalars) != 0) ++typed_values_;
+  if (is_text && !is_integer && field.declared.empty() && (shown & candidate::kFloat) != 0) {
+    check_spelling(cell.text, field, column, line);
+    if (column.comma == Column::Comma::kUnlikely) shown = candidate::kString;
+  }
   candidates_ &= shown;
   Candidates unproven = candidates_ & ~candidate::kString;
   if (is_integer) unproven &= ~(candidate::kSigned | candidate::kUnsigned | candidate::kFloat);
@@ -244,9 +279,31 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
       (!cell.text.starts_with('0') ||
        cell.text.find_first_not_of("0123456789") != std::string::npos)) {
     std::string buffer;
-    outlier_ = {
-        .kind = "mixed_values", .message = excerpt_of(cell_text(cell, buffer)), .line = line};
+    outlier_ = {.kind = "mixed_values",
+                .message = fmt::format("\"{}\" {}", excerpt_of(cell_text(cell, buffer)),
+                                       candidate::outlier_cause(cell, field, column, before)),
+                .line = line};
   }
+}
+
+void ColumnProfile::check_spelling(std::string_view text, const HeaderField& field,
+                                   const Column& column, std::uint64_t line) {
+  const auto note = [&](LoadWarning& warning, std::string_view other, std::string_view more) {
+    if (!warning.kind.empty()) return;
+    warning = {.kind = "doubtful_number",
+               .message = fmt::format(
+                   "\"{}\" was read as a number; if it is {}, pass {}, and otherwise {}",
+                   excerpt_of(text), other, candidate::declaring_option(field, "string"), more),
+               .line = line};
+  };
+  if (column.comma == Column::Comma::kDoubtful) note(doubt_, "a list", "--decimal-mark ,");
+  const std::size_t point = text.find('.');
+  if (point == std::string_view::npos || column.values.decimal_mark == ',') return;
+  const std::string_view fraction = text.substr(point + 1);
+  has_short_fraction_ = has_short_fraction_ || fraction.size() == 1;
+  if (fraction.size() > 1 && fraction.front() != '0' && fraction.back() == '0' &&
+      load::ascii::is_digits(fraction))
+    note(padded_fraction_, "a version or code whose last zero matters", "the same with :double");
 }
 
 void ColumnProfile::add_date_number(const Cell& cell, const Column& column) {
@@ -283,11 +340,12 @@ std::vector<LoadWarning> ColumnProfile::warnings() const {
     out = warnings_[candidate::first_of(candidates_)].all();
   if (!outlier_.kind.empty() && typed_values_ * 2 >= values_) {
     out.push_back(outlier_);
-    out.back().message = "the column is " + columnar::to_string(type()) + " because \"" +
-                         outlier_.message +
-                         "\" is ambiguous or unlike its other values; correct the value, or use "
-                         "--null, --date-order or --decimal-mark";
+    out.back().message =
+        "the column is " + columnar::to_string(type()) + " because " + outlier_.message;
   }
+  if (type().kind != columnar::ScalarKind::f64) return out;
+  if (!doubt_.kind.empty()) out.push_back(doubt_);
+  if (!padded_fraction_.kind.empty() && has_short_fraction_) out.push_back(padded_fraction_);
   return out;
 }
 

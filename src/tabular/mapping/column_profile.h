@@ -42,6 +42,8 @@ class ColumnProfile {
   using Candidates = std::uint32_t;
 
   void add_date_number(const Cell& cell, const Column& column);
+  void check_spelling(std::string_view text, const HeaderField& field, const Column& column,
+                      std::uint64_t line);
 
   Candidates candidates_ = ~Candidates{0};
   std::optional<columnar::PropertyType> declared_;
@@ -56,6 +58,11 @@ class ColumnProfile {
   /// Values that look like numbers or dates, and the first value that made the column text.
   std::uint64_t typed_values_ = 0;
   LoadWarning outlier_;
+  /// A value that may not be meant as a number.
+  LoadWarning doubt_;
+  /// A value such as 1.10, and whether there is one such as 1.9.
+  LoadWarning padded_fraction_;
+  bool has_short_fraction_ = false;
   /// For each candidate.
   std::vector<load::Warnings> warnings_;
 };

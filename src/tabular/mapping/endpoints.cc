@@ -78,7 +78,7 @@ std::optional<Error> EndpointReader::read(const Row& row, load::LoadRow& out) {
 
 EndpointReader::Problem EndpointReader::read_side(Side& side, const Row& row, std::string& id) {
   const Cell& cell = row.cells[side.column];
-  if (table_.header.lacks(cell)) return cell_problem("the edge lacks an endpoint", "a node's id");
+  if (table_.header.lacks(cell)) return null_endpoint_problem();
   if (side.is_translated) return translate(side, row, id);
   if (side.keeps_integers && cell.kind != Cell::Kind::kValue && is_plain_integer(cell.text)) {
     id.assign(cell.text);

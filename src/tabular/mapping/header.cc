@@ -97,6 +97,9 @@ void apply_column_options(TableHeader& header, const InputOptions& options,
     }
     return at;
   };
+  for (HeaderField& field : header.fields) {
+    if (options.foreign_key) field.role = ColumnRole::kIgnored;
+  }
   for (const auto& [name, target] : options.rename) {
     const std::size_t at = locate(name, "--rename");
     if (at == kNoColumn) continue;
@@ -214,6 +217,9 @@ HeaderField parse_header_field(std::string_view text) {
 Result<TableHeader> TableHeader::of(Chunk& chunk, const InputOptions& options,
                                     load::Warnings& warnings) {
   TableHeader header;
+  if (options.foreign_key && (options.from_column.empty() || options.to_column.empty()))
+    return missing_endpoints_error();
+  header.is_foreign_key = options.foreign_key;
   header.is_json = chunk.is_json();
   header.is_headerless = !header.is_json;
   header.list_delimiter = options.values.list_delimiter;

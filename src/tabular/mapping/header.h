@@ -89,6 +89,14 @@ struct TableHeader {
     return cell.kind <= Cell::Kind::kNull ||
            (is_apoc && cell.kind == Cell::Kind::kQuoted && cell.text.empty());
   }
+  /// Whether the row stands for no edge, because its foreign key is null.
+  bool skips(const Row& row) const {
+    if (!is_foreign_key || row.fault) return false;
+    const auto is_null = [&](const Cell& cell) {
+      return lacks(cell) || (cell.kind == Cell::Kind::kQuoted && cell.text.empty());
+    };
+    return !has_endpoints() || is_null(row.cells[from]) || is_null(row.cells[to]);
+  }
   /// The labels of a node, or the type of an edge, that the row itself gives.
   void names_of(const Row& row, bool is_edge, std::vector<std::string>& out) const;
 
@@ -107,6 +115,7 @@ struct TableHeader {
   bool is_mixed = false;
   bool is_headerless = false;
   bool is_json = false;
+  bool is_foreign_key = false;
 };
 
 }  // namespace braid::tabular

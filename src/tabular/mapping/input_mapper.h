@@ -20,6 +20,7 @@ class InputMapper {
   virtual Status begin(Input& input) = 0;
   virtual Result<bool> prepare(Chunk& first, load::Warnings& warnings) = 0;
   virtual Status map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings) = 0;
+  virtual bool has_implied_label() const { return false; }
 };
 
 std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema);

@@ -8,6 +8,7 @@
 #include <utf8proc.h>
 
 #include "base/utf8.h"
+#include "tabular/partitions.h"
 
 namespace braid::tabular {
 namespace naming {
@@ -132,10 +133,11 @@ std::string file_stem(std::string_view path) {
     return {};
   path.remove_prefix(path.rfind('/') + 1);
   for (std::size_t dot = path.rfind('.'); dot != std::string_view::npos; dot = path.rfind('.')) {
-    if (!is_one_of(naming::lower_case(path.substr(dot + 1)),
-                   {"csv",   "tsv",    "tab",     "psv", "txt",   "dat",    "tbl",     "json",
-                    "jsonl", "ndjson", "parquet", "pq",  "arrow", "arrows", "feather", "ipc",
-                    "gz",    "zst",    "zstd",    "bz2", "xz",    "lz4",    "zip",     "snappy"}))
+    if (!is_one_of(
+            naming::lower_case(path.substr(dot + 1)),
+            {"csv",    "tsv",     "tab", "psv",   "txt",    "dat",     "tbl",     "json", "jsonl",
+             "ndjson", "parquet", "pq",  "arrow", "arrows", "feather", "ipc",     "gz",   "zst",
+             "zstd",   "bz2",     "xz",  "lz4",   "zip",    "snappy",  "edgelist"}))
       break;
     path = path.substr(0, dot);
   }
@@ -146,7 +148,10 @@ std::vector<std::string> file_words(std::string_view path) {
   std::vector<std::string> words = name_words(file_stem(path));
   const bool is_part = words.size() > 1 && is_one_of(words[0], {"part", "data"}) &&
                        naming::is_digit(words[1].front());
-  if (const std::size_t slash = path.rfind('/'); is_part && slash != std::string_view::npos) {
+  if (auto table = name_words(file_stem(partitioned_directory(path))); !table.empty()) {
+    words = std::move(table);
+  } else if (const std::size_t slash = path.rfind('/');
+             is_part && partitions_of(path).empty() && slash != std::string_view::npos) {
     std::vector<std::string> directory = name_words(file_stem(path.substr(0, slash)));
     if (!directory.empty()) words = std::move(directory);
   }
@@ -159,6 +164,27 @@ std::vector<std::string> file_words(std::string_view path) {
 bool is_generic_file_name(std::string_view path) {
   return is_one_of(match_key(join_words(file_words(path))),
                    {"", "nodes", "edges", "rels", "relationships"});
+}
+
+int direction_of(std::string_view first, std::string_view second) {
+  const auto has = [](std::string_view name, std::initializer_list<std::string_view> wanted) {
+    std::string spaced;
+    for (const char c : name) {
+      if (naming::is_upper(c) && !spaced.empty() && naming::is_lower(spaced.back())) spaced += ' ';
+      spaced += c;
+    }
+    const std::vector<std::string> words = name_words(naming::lower_case(spaced));
+    return std::any_of(words.begin(), words.end(),
+                       [&](const std::string& word) { return is_one_of(word, wanted); });
+  };
+  const auto leads = [&](std::string_view from, std::string_view to) {
+    return has(from, {"follower"}) || has(to, {"followee", "followed"}) ||
+           (has(from, {"from", "src", "source", "start", "origin", "sender", "caller", "payer",
+                       "citing"}) &&
+            has(to, {"to", "dst", "dest", "destination", "target", "end", "receiver", "recipient",
+                     "callee", "payee", "cited"}));
+  };
+  return int{leads(first, second)} - int{leads(second, first)};
 }
 
 std::string property_name_of(std::string_view text) {

@@ -28,10 +28,14 @@ std::string singular_of(std::string word);
 /// input.
 std::string file_stem(std::string_view path);
 /// The words of the stem that may name a type: "nodes_person_part2" gives "person". A file such as
-/// "part-0001" is named by its directory.
+/// "part-0001", or one in a partition, is named by its directory.
 std::vector<std::string> file_words(std::string_view path);
 /// Whether the name says nothing about a type, like "nodes.csv" or standard input.
 bool is_generic_file_name(std::string_view path);
+
+/// 1 if the names of two columns say that edges go from the first to the second, as "from_user" and
+/// "to_user" do; -1 for the opposite; 0 if they do not tell.
+int direction_of(std::string_view first, std::string_view second);
 
 /// Names that `.pg` accepts; a valid name is returned unchanged. Empty if the text has no letter or
 /// digit, or has a letter of another script.

@@ -53,6 +53,7 @@ class SchemalessRows {
     for (;;) {
       BRAID_ASSIGN(const bool has_row, chunk.next(row_));
       if (!has_row) return Unit{};
+      if (header_.skips(row_)) continue;
       const std::optional<Error> fault = row_.fault ? row_.fault : convert();
       if (!(fault ? out.bad(row_, *fault) : out.good(row_, out_))) return Unit{};
     }
@@ -97,8 +98,7 @@ class SchemalessRows {
     if (names_.empty() && !table_.default_name.empty()) names_.push_back(table_.default_name);
     if (out_.is_edge) {
       if (out_.from.empty() || out_.to.empty()) {
-        return fault_at(out_.from.empty() ? header_.from : header_.to,
-                        cell_problem("the edge lacks an endpoint", "a node's id"));
+        return fault_at(out_.from.empty() ? header_.from : header_.to, null_endpoint_problem());
       }
       if (names_.empty())
         return missing_type_error().with("file", table_.file).with("line", row_.line);
@@ -198,7 +198,8 @@ class SchemalessRows {
     const bool is_consistent =
         usual && (*usual == own || cell.text.starts_with('[') ||
                   (columnar::is_numeric(usual->kind) && columnar::is_numeric(own.kind)));
-    if (!is_consistent && (usual || own != columnar::PropertyType()) &&
+    if (!is_consistent && !columns_[column].is_partition &&
+        (usual || own != columnar::PropertyType()) &&
         !warnings_.has("mixed_values", field.column)) {
       warnings_.add({.kind = "mixed_values",
                      .message = fmt::format("\"{0}\" was stored as {1}, a type that the first rows "
@@ -251,6 +252,11 @@ class SchemalessMapper final : public InputMapper {
     return SchemalessRows(schema_, table, chunk.columns(), warnings).run(chunk, out);
   }
 
+  bool has_implied_label() const override {
+    return !table_.header.has_row_types() && !table_.header.has_endpoints() &&
+           table_.id != kNoColumn;
+  }
+
  private:
   Status find_roles(SchemalessTable& table) const {
     TableHeader& header = table.header;
@@ -263,6 +269,11 @@ class SchemalessMapper final : public InputMapper {
     const bool is_edge = !options_.from_column.empty() || !options_.to_column.empty() ||
                          header.from != kNoColumn || header.to != kNoColumn;
     BRAID_TRY(header.check_options(options_, is_edge));
+    if (options_.create_nodes && !is_edge && !header.find_endpoints() && header.is_headerless &&
+        header.fields.size() > 1) {
+      header.assign(0, ColumnRole::kFrom);
+      header.assign(1, ColumnRole::kTo);
+    }
     if ((is_edge || header.id == kNoColumn) && !header.find_endpoints() && is_edge)
       return missing_endpoints_error();
     table.id = header.identity != kNoColumn ? header.identity : header.id;

@@ -146,7 +146,10 @@ class TypedMapper final : public InputMapper {
       const HeaderField& field = header.fields[column];
       // These are reported at the first row that has a value for them.
       if (header.is_json || field.is_unnamed || field.key == "type") continue;
-      return binding.unknown_column(field);
+      const Error error = binding.unknown_column(field);
+      if (!is_edge || options_.from_column.empty() || options_.foreign_key) return error;
+      return column_error(error.code(), error.message(), field.column,
+                          *error.detail("remedy") + "; --foreign-key loads only the endpoints");
     }
     if (header.is_json || !binding.unknown.empty()) return table;
     for (const schema::Member& member : type->key) {

@@ -30,8 +30,10 @@ class TypedRows {
     for (;;) {
       BRAID_ASSIGN(const bool has_row, chunk.next(row_));
       if (!has_row) return Unit{};
+      if (header_.skips(row_)) continue;
       const Fault fault = row_.fault ? row_.fault : convert();
       if (fault && is_fatal_) return *fault;
+      if (fault && out.bad_node) report_bad_node(out);
       if (!(fault ? out.bad(row_, *fault) : out.good(row_, out_))) return Unit{};
     }
   }
@@ -56,6 +58,14 @@ class TypedRows {
   Error fatal(const Error& error) {
     is_fatal_ = true;
     return error.with("file", table_.file).with("line", row_.line);
+  }
+
+  void report_bad_node(const MappedRows& out) const {
+    if (row_.fault || target_ == nullptr) {
+      if (header_.is_mixed || !header_.has_endpoints()) out.bad_node({});
+    } else if (!out_.is_edge) {
+      out.bad_node(bad_node_of_row(target_->binding, columns_, row_));
+    }
   }
 
   Fault convert() {
