@@ -16,6 +16,7 @@ import sys
 import tempfile
 
 WORKERS = 32
+DEBIAN_POSTGRES = pathlib.Path("/usr/lib/postgresql")
 SETUP = """
 DROP TABLE IF EXISTS item;
 CREATE TABLE item (
@@ -71,7 +72,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bench", default="build/release/bin/braid_bench")
     parser.add_argument("--postgres", type=pathlib.Path, help="the directory of initdb and pgbench",
-                        default=max(pathlib.Path("/usr/lib/postgresql").glob("*/bin"), default=None))
+                        default=max(DEBIAN_POSTGRES.glob("*/bin"), default=None))
     parser.add_argument("--directory", default="/var/tmp", help="on the disk to measure")
     parser.add_argument("--items", type=int, default=20_000, help="at least 4000")
     parser.add_argument("--repetitions", type=int, default=5)
@@ -92,7 +93,8 @@ def main() -> None:
         finally:
             postgres.run("pg_ctl", "stop")
     for name, rates in (("Braid", ours), ("PostgreSQL", theirs)):
-        print(f"{name}: {statistics.median(rates):.0f} items/s ({min(rates):.0f} to {max(rates):.0f})")
+        print(f"{name}: {statistics.median(rates):.0f} items/s",
+              f"({min(rates):.0f} to {max(rates):.0f})")
     print(f"ratio: {statistics.median(ours) / statistics.median(theirs):.2f} (target: 3)")
 
 

@@ -27,7 +27,8 @@ def braid(command: str, text: str, **parameters: object) -> bytes:
 def main() -> None:
     name = os.environ["BRAID_WORK_PAYLOAD"]
     rows = json.loads(braid("query", DEPENDENCIES, name=name))["rows"]
-    braid("mutate", ADD, name=name, total=len(rows), kib=sum(row["d.installed_kib"] for row in rows))
+    kib = sum(row["d.installed_kib"] for row in rows)
+    braid("mutate", ADD, name=name, total=len(rows), kib=kib)
     braid("mutate", LINK, name=name)
 
 

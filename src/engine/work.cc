@@ -11,11 +11,13 @@
 #include "base/coding.h"
 #include "base/hash.h"
 #include "columnar/fields.h"
+#include "commit/transaction.h"
 #include "domain/work/item_store.h"
 #include "domain/work/work_domain.h"
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
 #include "engine/handles.h"
+#include "write/write_operation.h"
 
 namespace braid::work {
 namespace {
@@ -54,6 +56,29 @@ Claim claim_of(Receipt receipt) {
   claim.lease_until_ms = result_field<DateTime>(receipt, "lease_until").ms;
   claim.receipt = std::move(receipt);
   return claim;
+}
+
+/// Tries the claim on the latest entries first, so that one without an effect leaves its key
+/// unused.
+Result<Receipt> commit_keyed_claim(engine::GraphCore& core, const DomainRequest& request,
+                                   const WriteOptions& options) {
+  Receipt unchanged;
+  const auto resolve = [&]() -> Result<std::optional<DomainRequest>> {
+    BRAID_ASSIGN(const auto root, core.root());
+    const commit::DomainView view(root->view(), kDomain, root->position);
+    const commit::DecideContext at{view, core.log().clock_ms(), core.env().random};
+    BRAID_ASSIGN(commit::Decision trial, domain::work_handler()->decide(request, at));
+    if (trial.effect || options.fence || options.if_version) return std::optional(request);
+    BRAID_ASSIGN(const auto head, commit::scope_head(root->view(), kDomain, request.scope));
+    unchanged.position = root->position;
+    unchanged.key = options.key;
+    unchanged.results.push_back(
+        {request.domain, request.operation, request.scope, head.version, std::move(trial.result)});
+    return std::optional<DomainRequest>();
+  };
+  BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+  BRAID_ASSIGN(const auto receipt, write::commit_resolved(*writer, request, options, resolve));
+  return receipt.value_or(unchanged);
 }
 
 std::string attempt_branch(std::string_view tenant, std::uint64_t number, std::uint64_t epoch) {
@@ -121,11 +146,18 @@ Result<std::string> Queues::submit(const NewItem& item, const WriteOptions& writ
 }
 
 Result<Claim> Queues::claim(const ClaimOptions& options, const WriteOptions& write) {
+  if (!write.key.empty()) {
+    return engine::guarded([&]() -> Result<Claim> {
+      const DomainRequest request = claim_request(options, tenant_);
+      BRAID_ASSIGN(Receipt receipt,
+                   commit_keyed_claim(*engine::Handles::core(graph_), request, write));
+      return claim_of(std::move(receipt));
+    });
+  }
   for (;;) {
     BRAID_ASSIGN(Receipt receipt, commit(claim_request(options, tenant_), write));
     Claim answer = claim_of(std::move(receipt));
-    if (answer.outcome != Claim::Outcome::kCatchingUp || !write.key.empty() || write.if_version)
-      return answer;
+    if (answer.outcome != Claim::Outcome::kCatchingUp || write.if_version) return answer;
   }
 }
 

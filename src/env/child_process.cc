@@ -118,6 +118,6 @@ std::optional<int> ChildProcess::wait(std::int64_t timeout_ms) const {
   }
 }
 
-void ChildProcess::terminate() const { ::kill(-id_, SIGTERM); }
+void ChildProcess::ask_to_stop() const { ::kill(-id_, SIGTERM); }
 
 }  // namespace braid::env

@@ -52,7 +52,7 @@ class ChildProcess {
   /// The exit status, or 128 plus the number of the fatal signal; nullopt if it is still running.
   std::optional<int> wait(std::int64_t timeout_ms) const;
   /// Sends SIGTERM to the group.
-  void terminate() const;
+  void ask_to_stop() const;
 
  private:
   explicit ChildProcess(int id) : id_(id) {}

@@ -14,7 +14,7 @@ class Fleet(GraphCase):
     def test_each_package_gets_one_correct_footprint_even_if_the_fleet_runs_twice(self):
         self.environment["PATH"] = f"{pathlib.Path(BRAID).parent}:{self.environment['PATH']}"
         for _ in range(2):
-            done = self.run_program([sys.executable, FLEET, ".", "--packages", "6", "--workers", "3"])
+            done = self.run_program([sys.executable, FLEET, ".", "--packages=6", "--workers=3"])
             self.assertEqual(done.returncode, 0, done.stderr)
         rows = lines_of((self.folder / "data.jsonl").read_bytes())
         sizes = {row["data"]["name"]: row["data"]["installed_kib"] for row in rows if "type" in row}

@@ -64,7 +64,8 @@ class KilledWorkers(GraphCase):
         items = self.json("work list")["rows"]
         print(f"{ITEMS} items, {kills} kills, {sum(item['attempt'] for item in items)} attempts")
         self.assertEqual([item["state"] for item in items], ["succeeded"] * ITEMS)
-        effects = sorted(self.query("match { $e: Effect } return { $e.item, $e.attempt, $e.started }"))
+        effects = sorted(self.query(
+            "match { $e: Effect } return { $e.item, $e.attempt, $e.started }"))
         self.assertEqual([effect[:2] for effect in effects],
                          [(n, item["attempt"]) for n, item in enumerate(items)])
         for item, _, started in effects:

@@ -18,7 +18,7 @@ class WorkCase(GraphCase):
         self.create()
 
     def submit(self, name, options=""):
-        return self.json(f"work submit --queue q --id {name} --payload {name} --backoff 0s {options}")
+        self.json(f"work submit --queue q --id {name} --payload {name} --backoff 0s {options}")
 
     def items(self):
         return {row["id"]: (row["state"], row["attempt"], row["reason"])
@@ -43,10 +43,19 @@ class Commands(WorkCase):
         self.expire()
         self.assertEqual(self.items(), {
             "a": ("cancelled", 0, None), "b": ("succeeded", 1, None),
-            "c": ("cancelled", 0, "dependency_failed"), "d": ("dead_letter", 0, "deadline_exceeded")})
+            "c": ("cancelled", 0, "dependency_failed"),
+            "d": ("dead_letter", 0, "deadline_exceeded")})
         self.assertEqual(self.json("work show b")["result"], "out/b")
-        self.assertEqual([row["id"] for row in self.json("work list --state cancelled --after a")["rows"]], ["c"])
+        (row,) = self.json("work list --state cancelled --after a")["rows"]
+        self.assertEqual(row["id"], "c")
         self.verify()
+
+    def test_an_empty_claim_leaves_its_key_unused(self):
+        self.assertEqual(self.json(f"{CLAIM} --key k")["outcome"], "empty")
+        self.submit("a")
+        for replayed in (False, True):
+            claim = self.json(f"{CLAIM} --key k")
+            self.assertEqual((claim["id"], claim["replayed"]), ("a", replayed))
 
     def test_bad_requests(self):
         self.submit("a")
@@ -73,7 +82,8 @@ class Commands(WorkCase):
         self.assertEqual(self.edges(), [("Bob", "Alice"), ("Bob", "Carol")])
 
     def test_a_file_is_checked_first_and_can_be_resumed_with_its_key(self):
-        lines = [json.dumps({"payload": "p" * 4096 if n < 1000 else "p", "id": n}) for n in range(1001)]
+        lines = [json.dumps({"payload": "p" * 4096 if n < 1000 else "p", "id": n})
+                 for n in range(1001)]
         text = "\ufeff" + "\r\n".join(lines) + "\r\n\r\n"
         submit = "work submit --queue q --items - --key file"
         error = self.refused("bad_request", submit, data=text + '{"paylod": "p"}')
@@ -114,7 +124,8 @@ class Run(WorkCase):
         self.submit("3", "--max-attempts 2")
         self.submit("9")
         self.assertEqual(self.drain("--fatal-status 9", "exit $BRAID_WORK_PAYLOAD"), [
-            ("ready", "exit_status:3"), ("dead_letter", "exit_status:3"), ("failed", "exit_status:9")])
+            ("ready", "exit_status:3"), ("dead_letter", "exit_status:3"),
+            ("failed", "exit_status:9")])
         self.submit("slow", "--max-attempts 1")
         self.assertEqual(self.drain("--timeout 50ms", "sleep 100"), [("dead_letter", "timeout")])
 

@@ -9,7 +9,8 @@ import unittest
 
 from kv_test import HERE, StoredGraph
 
-ITEMS = [{"id": "done"}, {"id": "abandoned"}, {"id": "waiting", "depends_on": ["done", "abandoned"]},
+ITEMS = [{"id": "done"}, {"id": "abandoned"},
+         {"id": "waiting", "depends_on": ["done", "abandoned"]},
          {"id": "gpu", "resource_class": "gpu", "fairness_group": "g", "deadline": "9000-01-01",
           "priority": 1},
          *({"id": f"n{n}", "priority": 50 - n} for n in range(40))]
@@ -28,7 +29,8 @@ class StoredWork(StoredGraph):
         self.assert_format(4)
         self.assertEqual(self.column("state", "work", "list", "g"),
                          ["succeeded", "leased", "submitted"] + ["ready"] * 41)
-        self.assertEqual(json.loads(self.braid("work", "show", "g", "done", "--json"))["result"], "out")
+        done = json.loads(self.braid("work", "show", "g", "done", "--json"))
+        self.assertEqual(done["result"], "out")
         self.assertEqual(self.write(*CLAIM.split(), "--resource-class", "gpu")["id"], "gpu")
         self.assertEqual(self.write(*CLAIM.split())["id"], "abandoned")
         self.write("work", "finish", "g", "abandoned", "--epoch", "3")

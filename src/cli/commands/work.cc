@@ -69,25 +69,28 @@ constexpr Option kDependsOn{.name = "--depends-on",
                             .repeats = true};
 constexpr Option kRunAnyway{.name = "--run-anyway",
                             .help = "Run even if a dependency ends without success"};
+constexpr Option kPriority{.name = "--priority",
+                           .value = "N",
+                           .help = "Lower numbers are claimed first",
+                           .default_value = "0"};
+constexpr Option kDeadline{.name = "--deadline",
+                           .value = "DURATION|TIME",
+                           .help = "Make the item a dead letter instead of starting it after this"};
+constexpr Option kAttempts{.name = "--max-attempts",
+                           .value = "N",
+                           .help = "Make the item a dead letter after N failed attempts",
+                           .default_value = "5"};
 /// Each sets the field of the same name in set_item_field().
 constexpr Option kItemFields[] = {
     kQueue,
     kPayload,
     kId.with_help("An id that is unique within the tenant (default: generated)"),
-    {.name = "--priority",
-     .value = "N",
-     .help = "Lower numbers are claimed first",
-     .default_value = "0"},
-    {.name = "--deadline",
-     .value = "DURATION|TIME",
-     .help = "Make the item a dead letter instead of starting it after this"},
+    kPriority,
+    kDeadline,
     kDelay,
     kClass.with_help("The kind of worker that the item needs"),
     kGroup.with_help("A group that workers can be reserved for"),
-    {.name = "--max-attempts",
-     .value = "N",
-     .help = "Make the item a dead letter after N failed attempts",
-     .default_value = "5"},
+    kAttempts,
     interval("--backoff", "The longest delay before the first retry; it doubles each time", "1s"),
     interval("--max-backoff", "The longest delay before any retry", "5m")};
 constexpr Option kItems{
@@ -263,7 +266,8 @@ Result<int> run_claim(Context& context) {
       return Error(ErrorCode::tenant_quota, "the tenant has reached its limit of valid leases")
           .with("tenant", arguments.text(kTenant))
           .with("limit", how.max_tenant_in_flight)
-          .with("remedy", "claim again when a lease has ended");
+          .with("remedy", arguments.has(kKey) ? "claim with a new key when a lease has ended"
+                                              : "claim again when a lease has ended");
     }
     const Value::Object receipt = transaction_receipt(claim.receipt, false);
     return claim.receipt.commit ? context.print_committed(receipt) : context.print_object(receipt);

@@ -172,7 +172,7 @@ class QueueWorker {
     how.sends_output_to_stderr = prints_json(context_.arguments());
     BRAID_ASSIGN(const env::ChildProcess child, env::ChildProcess::start(std::move(how)));
     Status watched = watch(child, attempt);
-    child.terminate();
+    child.ask_to_stop();
     child.wait(kStopGraceMs);
     return watched;
   }

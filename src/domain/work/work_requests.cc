@@ -42,9 +42,9 @@ void each_item_argument(ItemType& item, Visit& visit) {
 
 template <class OperationType, class Visit>
 void each_argument(OperationType& operation, Visit& visit) {
-  using enum Operation::Kind;
-  if (operation.kind == kSubmit) return visit("items", operation.items);
-  if (operation.kind == kClaim) {
+  using Kind = Operation::Kind;
+  if (operation.kind == Kind::kSubmit) return visit("items", operation.items);
+  if (operation.kind == Kind::kClaim) {
     visit("queue", operation.claim.queue);
     visit("max_tenant_in_flight", operation.claim.max_tenant_in_flight);
     visit("lease_ms", operation.claim.lease_ms);
@@ -53,10 +53,10 @@ void each_argument(OperationType& operation, Visit& visit) {
     return visit("fairness_group", operation.claim.fairness_group);
   }
   visit("id", operation.ticket.id);
-  if (operation.kind != kCancel) visit("epoch", operation.ticket.epoch);
-  if (operation.kind == kRenew) return visit("lease_ms", operation.duration_ms);
-  if (operation.kind == kDefer) visit("delay_ms", operation.duration_ms);
-  if (operation.kind == kFinish) {
+  if (operation.kind != Kind::kCancel) visit("epoch", operation.ticket.epoch);
+  if (operation.kind == Kind::kRenew) return visit("lease_ms", operation.duration_ms);
+  if (operation.kind == Kind::kDefer) visit("delay_ms", operation.duration_ms);
+  if (operation.kind == Kind::kFinish) {
     visit("outcome", operation.finish.outcome);
     visit("result", operation.finish.result);
   }
