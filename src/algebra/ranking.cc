@@ -140,7 +140,11 @@ Relation fuse(Fusion fusion, Statement& statement) {
   Expression pairs =
       row_call("rrf", fuse_lists, {fusion.k, fusion.is_truncated ? window : Expression()});
   pairs.span = fusion.span;
-  for (FusionArm& arm : fusion.arms) pairs.operands.push_back(ranked_list(std::move(arm), window));
+  const Expression candidates =
+      binary(Expression::Kind::coalesce, fusion.candidates,
+             row_call("window", window_size, {fusion.limit, Expression()}));
+  for (FusionArm& arm : fusion.arms)
+    pairs.operands.push_back(ranked_list(std::move(arm), candidates));
   const Slot all = statement.add_slot();
   const Slot pair = statement.add_slot();
   const auto member = [pair](std::int64_t index) {

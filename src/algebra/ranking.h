@@ -29,7 +29,9 @@ struct Fusion {
   std::vector<FusionArm> arms = {};
   /// Null: 60.
   Expression k = {};
-  /// A vector arm contributes its best `limit + offset` elements. Null: all.
+  /// How many elements a vector arm contributes. Null: `limit`.
+  Expression candidates = {};
+  /// Null: all.
   Expression limit = {};
   Expression offset = {};
   /// Whether elements that score less than the best `limit + offset` may be left out.

@@ -34,10 +34,10 @@ Arity arity_of(Operator op) {
     case Operator::any_of:
     case Operator::coalesce: return {1, kAny};
     case Operator::list: return {0, kAny};
+    case Operator::rrf:
     case Operator::text_match:
     case Operator::text_score: return {2, 4};
     case Operator::nearest:
-    case Operator::rrf:
     case Operator::substring: return {2, 3};
     case Operator::negation:
     case Operator::is_null:

@@ -42,8 +42,11 @@ Result<ExpressionType> fit_fusion(const std::vector<Expression>& operands) {
       return wrong_argument(operands, i, "bm25() or nearest()");
   }
   BRAID_TRY(check_optional(operands, 2, is_number, "a number"));
-  if (operands.size() > 2 && operands[2].op > Operator::parameter)
-    return fault("kind", "k must be a literal or a parameter").with("operand", 2);
+  BRAID_TRY(check_optional(operands, 3, is_integer, "a number of candidates"));
+  for (std::size_t i = 2; i < operands.size(); ++i) {
+    if (operands[i].op > Operator::parameter)
+      return fault("kind", "expected a literal or a parameter").with("operand", i);
+  }
   return value_type(columnar::ScalarKind::f64);
 }
 

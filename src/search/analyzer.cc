@@ -177,6 +177,7 @@ Result<Word> Analyzer::analyze(std::string_view token) {
   BRAID_ASSIGN(word.stem, fold_accents(stem));
   word.is_stop_word =
       has_stop_words_ && std::ranges::binary_search(kEnglishStopWords, std::string_view(lower));
+  if (word.is_stop_word) word.stem = kStopMark + word.text;
   return word;
 }
 

@@ -19,6 +19,9 @@ namespace braid::search {
 /// Longer words are truncated.
 inline constexpr std::size_t kWordBytesMax = 255;
 
+/// The stem of a stop word is this byte and the word, so it equals no other stem.
+inline constexpr char kStopMark = '\x01';
+
 /// Both forms are in lower case, and their Latin letters have no accents.
 struct Word {
   std::string text;

@@ -22,6 +22,7 @@ NearestRows::NearestRows(const table::NumberedRows& rows, const Field& field,
                          std::vector<float> query, VectorSegments segments)
     : rows_(rows),
       vectors_(rows, field),
+      metric_(field.metric),
       distance_(field.metric, field.dimensions),
       query_(std::move(query)),
       segments_(std::move(segments)),
@@ -42,6 +43,8 @@ Status NearestRows::add(RowNumber row) {
 bool NearestRows::search_graph(std::size_t fragment) {
   const VectorSegment* const segment = segments_[fragment].get();
   if (segment == nullptr || segment->beam() == 0) return false;
+  // The dot product is not a metric, and its graph leads reliably only to the very best rows.
+  if (metric_ == Metric::dot && rounds_ > 0) return false;
   const RowNumber first = rows_.base()->first_of(fragment);
   VectorSegment::Probe probe{query_.data(), std::max(segment->beam() << rounds_, 2 * depth_)};
   if (!rows_.is_plain()) probe.counts = [&](RowNumber row) { return is_in_fragment(first + row); };

@@ -49,6 +49,7 @@ class NearestRows {
 
   const table::NumberedRows& rows_;
   VectorReader vectors_;
+  const Metric metric_;
   const Distance distance_;
   const std::vector<float> query_;
   VectorSegments segments_;

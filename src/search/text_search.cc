@@ -17,7 +17,6 @@ constexpr double kLengthWeight = 0.75;  // b
 
 struct QueryWord {
   Word word;
-  /// From the first word that is no stop word.
   std::uint32_t offset = 0;
   bool is_prefix = false;
 };
@@ -71,13 +70,11 @@ Result<std::vector<QueryWord>> query_words(std::string_view language, const Text
   BRAID_TRY(analyzer.split(query.text, tokens));
   if (tokens.size() > kQueryWordsMax) return long_query("words", kQueryWordsMax);
   std::vector<QueryWord> words;
-  std::uint32_t first = 0;
   for (std::uint32_t i = 0; i < tokens.size(); ++i) {
     BRAID_ASSIGN(Word word, analyzer.analyze(tokens[i]));
     const bool is_prefix = query.mode == Mode::prefix && i + 1 == tokens.size();
-    if (word.is_stop_word && !is_prefix) continue;
-    if (words.empty()) first = i;
-    words.push_back({std::move(word), i - first, is_prefix});
+    if (word.is_stop_word && !is_prefix && query.mode != Mode::phrase) continue;
+    words.push_back({std::move(word), i, is_prefix});
   }
   return words;
 }
@@ -139,7 +136,8 @@ class TextFinder {
     for (std::uint32_t i = segment.lower_bound(word.text); i < segment.entry_count(); ++i) {
       const TextSegment::Entry entry = segment.entry(i);
       if (wanted.is_prefix ? !entry.word.starts_with(word.text) : entry.word != word.text) break;
-      if (entry.stem != word.stem) out.push_back(i);
+      if (entry.stem != word.stem && (wanted.is_prefix || !entry.stem.starts_with(kStopMark)))
+        out.push_back(i);
     }
     return out;
   }
@@ -152,6 +150,7 @@ class TextFinder {
     for (std::uint32_t i = 0; i < segment.entry_count(); ++i) {
       if (i % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on_());
       const TextSegment::Entry entry = segment.entry(i);
+      if (entry.stem.starts_with(kStopMark)) continue;
       if (text.is_within(entry.word, query_.edits) || stem.is_within(entry.stem, query_.edits))
         out.push_back(i);
     }

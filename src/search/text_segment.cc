@@ -18,7 +18,8 @@ Result<TextSegmentBuilder::Postings*> TextSegmentBuilder::postings_of(std::strin
   const auto [known, is_new] = spellings_.try_emplace(token);
   if (is_new) {
     BRAID_ASSIGN(const Word word, analyzer_.analyze(token));
-    if (!word.is_stop_word) known->second = &words_[word.text + '\0' + word.stem];
+    known->second = &words_[word.text + '\0' + word.stem];
+    known->second->is_stop_word = word.is_stop_word;
   }
   return known->second;
 }
@@ -29,12 +30,11 @@ Status TextSegmentBuilder::add(std::optional<std::string_view> text) {
   BRAID_TRY(analyzer_.split(text.value_or(""), tokens_));
   for (std::uint32_t position = 0; position < tokens_.size(); ++position) {
     BRAID_ASSIGN(Postings* const postings, postings_of(tokens_[position]));
-    if (postings == nullptr) continue;
     if (postings->row != row) postings->end_row();
     postings->row = row;
     postings->positions.varint(position - std::exchange(postings->position, position));
     ++postings->count;
-    ++lengths_.back();
+    if (!postings->is_stop_word) ++lengths_.back();
   }
   return Unit{};
 }

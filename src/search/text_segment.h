@@ -32,9 +32,9 @@ class TextSegmentBuilder {
     std::uint32_t written_row = 0;
     std::uint32_t count = 0;
     std::uint32_t position = 0;
+    bool is_stop_word = false;
     void end_row();
   };
-  /// Returns nullptr for a stop word.
   Result<Postings*> postings_of(std::string_view token);
 
   Analyzer analyzer_;

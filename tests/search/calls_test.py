@@ -52,6 +52,9 @@ class Calls(SearchCase):
 
     def test_results_before_and_after_a_flush(self):
         cases = {
+            'match { $d: Doc search($d.title, "graphs o", "prefix") } return { $d.k }': [2],
+            'match { $d: Doc search($d.title, "graph in graph", "phrase") } return { $d.k }': [],
+            ALL + " order { nearest($d.v, [1e0, 1e-30]) } limit 1": [1],
             'match { $d: Doc fuzzy($d.title, "wane", 1) } return { $d.k }': [3],
             'match { $d: Named match_text($d.title, "graph") } return { count($d) }': [3],
             'match { $d: Doc not { search($d.title, "graph") } } return { count($d) }': [2],
@@ -75,6 +78,17 @@ class Calls(SearchCase):
             for query, expected in cases.items():
                 self.assertEqual([k for (k,) in self.ask(query)], expected, query)
             self.braid("optimize")
+
+    def test_pages_of_a_fusion_do_not_overlap(self):
+        query = ALL + ' order { rrf(bm25($d.title, "graph"), nearest($d.v, [3, 4])%s) } offset %d'
+        pages = [self.ask(query % (", 60, 9", offset) + " limit 1") for offset in range(4)]
+        self.assertEqual(pages, [[(2,)], [(1,)], [(3,)], []])
+        self.refused("type_error", "query -e", query % ("", 1) + " limit 1")
+
+    def test_a_schema_change_warns_of_an_unknown_distance(self):
+        schema = SCHEMA.replace("Vector(2)?", 'Vector(2)? @distance("l1")')
+        for verb in ("plan", "apply"):
+            self.assertIn(b"L203", self.start(f"schema {verb} --schema -", data=schema).stderr)
 
     def test_plans_start_at_the_index(self):
         for query, step in {

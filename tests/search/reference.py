@@ -29,8 +29,7 @@ def edit_distance(left, right):
 
 def words_of(text):
     """By position."""
-    return {i: word for i, word in enumerate(re.findall("[a-z0-9]+", text.lower()))
-            if word not in STOP_WORDS}
+    return dict(enumerate(re.findall("[a-z0-9]+", text.lower())))
 
 
 def bm25(texts, query, mode="any", edits=2):
@@ -38,25 +37,28 @@ def bm25(texts, query, mode="any", edits=2):
     documents = {key: words_of(text) for key, text in texts.items() if text is not None}
     vocabulary = {word for words in documents.values() for word in words.values()}
     edits = edits if mode == "fuzzy" else 0
-    wanted = {at: {other for other in vocabulary if edit_distance(word, other) <= edits
+    ignored = set() if mode == "phrase" else set(STOP_WORDS)
+    wanted = {at: {other for other in vocabulary - ignored if edit_distance(word, other) <= edits
                    or edit_distance(stem(word), stem(other)) <= edits}
-              for at, word in words_of(query).items()}
+              for at, word in words_of(query).items() if word not in ignored}
     if mode == "prefix":
         *before, last = query.split()
         wanted.setdefault(len(before), set()).update(w for w in vocabulary if w.startswith(last))
-    average = sum(map(len, documents.values())) / max(len(documents), 1)
+    lengths = {key: sum(word not in STOP_WORDS for word in words.values())
+               for key, words in documents.items()}
+    average = sum(lengths.values()) / max(len(documents), 1)
     parts = {}
     for spellings in wanted.values():
         counts = {key: count for key, words in documents.items()
                   if (count := sum(word in spellings for word in words.values()))}
         idf = math.log(1 + (len(documents) - len(counts) + 0.5) / (len(counts) + 0.5))
         for key, count in counts.items():
-            norm = 1.2 * (0.25 + 0.75 * len(documents[key]) / average)
+            norm = 1.2 * (0.25 + 0.75 * lengths[key] / average)
             parts.setdefault(key, []).append(idf * count * 2.2 / (count + norm))
 
     def matches(key):
         if mode == "phrase":
-            return any(all(documents[key].get(start + at - min(wanted)) in spellings
+            return any(all(documents[key].get(start + at) in spellings
                            for at, spellings in wanted.items()) for start in documents[key])
         return mode in ("any", "fuzzy") or len(parts[key]) == len(wanted)
 

@@ -117,10 +117,14 @@ Result<int> run_changes(Context& context) {
   const ChangeFilter filter{Sequence{arguments.number(kAfter).value_or(0)},
                             arguments.text(kOnlyBranch), arguments.text(kType)};
   std::uint64_t left = arguments.number(kLimit).value_or(UINT64_MAX);
+  bool is_empty = true;
   BRAID_TRY(read_changes(graph, filter, [&](const CommitDetail& commit) -> Result<bool> {
     BRAID_TRY(context.print_bytes(json_line(detail_object(commit))));
+    is_empty = false;
     return --left > 0;
   }));
+  if (is_empty && filter.after == Sequence{} && !(filter.branch + filter.type).empty())
+    context.note("no commit has ever matched; check the spelling of --branch and --type");
   return 0;
 }
 

@@ -87,12 +87,19 @@ std::string plan_text(const SchemaPlan& plan) {
   return out;
 }
 
+void print_schema_warnings(Context& context, const std::string& text) {
+  const LintReport lint = lint_schema(text);
+  if (prints_json(context.arguments()) || lint.findings.empty()) return;
+  context.console().message(lint_text(lint, *context.source()));
+}
+
 Result<int> run_plan(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const std::string text,
                context.read_source(arguments.text(kSchema), kSchemaBytesMax));
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
   BRAID_ASSIGN(const SchemaPlan plan, graph.plan_schema(text, arguments.text(kBranch)));
+  print_schema_warnings(context, text);
   BRAID_TRY(context.print_either(plan_object(plan), plan_text(plan)));
   if (plan.violation_count == 0) return 0;
   BRAID_TRY(context.console().flush());
@@ -125,6 +132,7 @@ Result<int> run_apply(Context& context) {
       result = graph.apply_schema(text, how);
     }
     if (!result) return result.error();
+    print_schema_warnings(context, text);
     if (!prints_json(arguments)) {
       BRAID_TRY(context.print_receipt(result->receipt, "the branch already has this schema"));
       return context.print_bytes(schema_changes_text(result->changes));

@@ -24,7 +24,7 @@ Status check_search_options(const Term& options, bool has_text, bool has_vector)
   std::vector<std::string_view> known = {"limit", "among"};
   if (has_text) known.insert(known.end(), {"mode", "edits"});
   if (has_vector) known.emplace_back("distance");
-  if (has_text && has_vector) known.emplace_back("k");
+  if (has_text && has_vector) known.insert(known.end(), {"k", "candidates"});
   const auto is_known = [&](std::string_view name) { return std::ranges::count(known, name) > 0; };
   if (options.kind == Term::Kind::map && std::ranges::all_of(options.names, is_known))
     return Unit{};
@@ -128,6 +128,9 @@ ResultColumns Lowerer::call_search(const Clause& clause, const Scope& scope, Rel
   } else {
     fusion.element = statement_.add_slot("node");
     fusion.limit = limit.value_or(Expression());
+    fusion.candidates =
+        lower_row_count(search_option(options, "candidates"), "the option `candidates`", scope)
+            .value_or(Expression());
     if (const Term* const k = search_option(options, "k")) fusion.k = lower(*k, scope).value;
     rows = algebra::fuse(fusion, statement_);
   }

@@ -227,11 +227,12 @@ Result<TokenKind> Lexer::cut_number() {
     kind = TokenKind::floating;
     skip(1);
     skip_digits();
-    const bool is_signed = at(1) == '+' || at(1) == '-';
-    if ((at(0) == 'e' || at(0) == 'E') && is_digit(at(is_signed ? 2 : 1))) {
-      skip(is_signed ? 2 : 1);
-      skip_digits();
-    }
+  }
+  const bool is_signed = at(1) == '+' || at(1) == '-';
+  if ((at(0) == 'e' || at(0) == 'E') && is_digit(at(is_signed ? 2 : 1))) {
+    kind = TokenKind::floating;
+    skip(is_signed ? 2 : 1);
+    skip_digits();
   }
   if (is_word(at(0))) {
     skip_word();

@@ -136,6 +136,7 @@ void ReadBuilder::add_fused_matches(const ir::Expression& call) {
   for (std::size_t i = 0; i < 2; ++i)
     fusion.arms.push_back({builder_.relation(query_.match), builder_.value(call.operands[i])});
   if (call.operands.size() > 2) fusion.k = builder_.value(call.operands[2]);
+  if (call.operands.size() > 3) fusion.candidates = builder_.value(call.operands[3]);
   if (query_.limit) fusion.limit = builder_.value(*query_.limit);
   if (query_.offset) fusion.offset = builder_.value(*query_.offset);
   fusion.is_truncated = !query_.distinct && query_.order.front().descending;

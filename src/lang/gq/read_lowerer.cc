@@ -101,10 +101,8 @@ Result<ir::Expression> ReadLowerer::column(const syntax::Expression& written) {
 Status ReadLowerer::regroup(ir::Expression& value) const {
   const auto remains = keys_.apply(value);
   if (!remains) return Unit{};
-  return type_fault(
-      "T9", *remains,
-      "beside an aggregate stands only what is returned by itself too: the groups are "
-      "made by that");
+  return type_fault("T9", *remains,
+                    "this value differs within a group; aggregate it, or return it to group by it");
 }
 
 Status ReadLowerer::add_order(const std::vector<syntax::Order>& written) {

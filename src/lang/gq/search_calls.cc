@@ -29,7 +29,7 @@ constexpr SearchCall kSearchCalls[] = {
     {"fuzzy", Operator::text_match, "T19", 3, "property, text[, edits]"},
     {"bm25", Operator::text_score, "T20", 4, "property, text[, mode[, edits]]"},
     {"nearest", Operator::nearest, "T15", 3, "property, vector or text[, distance]"},
-    {"rrf", Operator::rrf, "T21", 3, "ranking, ranking[, k]"}};
+    {"rrf", Operator::rrf, "T21", 4, "ranking, ranking[, k[, candidates]]"}};
 
 Status check_searches(const ir::Expression& value, const ir::Expression* ranking) {
   if (value.op == Operator::rrf) {
@@ -43,6 +43,12 @@ Status check_searches(const ir::Expression& value, const ir::Expression* ranking
 
 Status check_fusion(const ir::Expression& fusion, const ir::ReadQuery& query) {
   if (query.grouped) return unsupported("rrf() in a query with aggregates", fusion.span);
+  const bool has_window =
+      std::ranges::count(fusion.operands, Operator::nearest, &ir::Expression::op) > 0;
+  if (query.offset && has_window && fusion.operands.size() < 4) {
+    return type_fault("T21", fusion.span, "paging through rrf() needs a number of candidates")
+        .with("remedy", "use the same on every page, such as rrf(a, b, 60, 100)");
+  }
   const std::size_t variable = fusion.operands[0].operands[0].index;
   if (variable != fusion.operands[1].operands[0].index ||
       std::ranges::count(query.match.nodes, variable) == 0) {

@@ -28,7 +28,11 @@ class SearchStage final : public RowExpander {
   Status start(std::size_t row) override {
     Datum::List arguments;
     for (const ColumnPointer& column : arguments_) arguments.push_back((*column)[row]);
-    return located(open(arguments), lookup_.equal[0].span);
+    SourceSpan span = lookup_.equal[0].span;  // extended over all arguments
+    for (const Expression& each : lookup_.equal) {
+      if (each.span.byte > span.byte) span.length = each.span.byte + each.span.length - span.byte;
+    }
+    return located(open(arguments), span);
   }
 
   Status open(const Datum::List& arguments) {
