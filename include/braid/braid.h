@@ -11,6 +11,7 @@
 #include "braid/ids.h"
 #include "braid/infer.h"
 #include "braid/input.h"
+#include "braid/job.h"
 #include "braid/kv.h"
 #include "braid/outbox.h"
 #include "braid/projections.h"

@@ -27,6 +27,7 @@
   X(blob)                       \
   X(outbox)                     \
   X(work)                       \
+  X(job)                        \
   X(recovery)                   \
   X(schema)                     \
   X(shell)                      \

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "domain/blob/blob_domain.h"
+#include "domain/job/job_domain.h"
 #include "domain/kv/kv_domain.h"
 #include "domain/merge/merge_domain.h"
 #include "domain/outbox/outbox_domain.h"
@@ -13,11 +14,8 @@ namespace braid::domain {
 
 commit::DomainSet registered() {
   static const std::array handlers = {
-      blob_handler(),
-      kv_handler(),
-      merge_handler(),
-      outbox_handler(),
-      work_handler(),
+      blob_handler(),  job_handler(),    kv_handler(),
+      merge_handler(), outbox_handler(), work_handler(),
   };
   return commit::DomainSet(handlers);
 }

@@ -4,6 +4,7 @@
 
 #include "domain/blob/blob_domain.h"
 #include "engine/graph_core.h"
+#include "engine/job/job_access.h"
 #include "engine/snapshot_core.h"
 #include "fragments/chunk_store.h"
 #include "history/branches.h"
@@ -50,13 +51,19 @@ Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options) {
         .with("min", options.keep_commits == 0U ? 1 : 0);
   }
   static_cast<void>(intents_->end_all().ok());  // what cannot be ended now keeps its files
-  std::vector<manifest::Fork> merge_bases;
+  const env::Lock no_new_pins(pin_mutex_);
+  std::vector<manifest::Fork> kept;
+  {  // A root that is still held would keep its files from this cleanup.
+    BRAID_ASSIGN(const auto present, root());
+    BRAID_ASSIGN(kept, domain::job_pins(job_view(*present)));
+  }
   {
     const env::Lock lock(revision_mutex_);
-    BRAID_ASSIGN(merge_bases, maintenance::release_merge_references(gateway, who));
+    BRAID_ASSIGN(const auto merge_bases, maintenance::release_merge_references(gateway, who));
+    kept.insert(kept.end(), merge_bases.begin(), merge_bases.end());
   }
   const projection::Runner::Pause pause(*projections_);
-  return maintenance_->cleanup(options, merge_bases);
+  return maintenance_->cleanup(options, kept);
 }
 
 Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at) {

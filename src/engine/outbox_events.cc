@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "commit/effect_secret.h"
 #include "commit/event_index.h"
 #include "commit/record.h"
 #include "commit/replay.h"
@@ -121,7 +122,8 @@ class EventReader {
       event.commit = id;
       event.committed_ms = part.header.committed_ms;
       event.scope = cause.scope;
-      if (range_.with_changes) event.effect = std::move(cause.effect);
+      if (range_.with_changes && cause.effect)
+        event.effect = commit::without_secret(*std::move(cause.effect));
       BRAID_TRY(add(record, stored, std::move(event)));
     }
     return Unit{};

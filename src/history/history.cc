@@ -8,6 +8,7 @@
 #include "columnar/convert.h"
 #include "columnar/value_codec.h"
 #include "commit/committed_rows.h"
+#include "commit/effect_secret.h"
 #include "commit/replay.h"
 #include "history/branches.h"
 #include "history/shown_rows.h"
@@ -404,8 +405,8 @@ void add_operations(const commit::TransactionPart& part, CommitDetail& detail) {
   for (const commit::DomainSection& section : part.sections) {
     for (const commit::DomainEffect& one : section.operations) {
       if (!one.effect) continue;
-      detail.operations.push_back(
-          {section.domain, one.operation, one.scope, one.scope_version, *one.effect});
+      detail.operations.push_back({section.domain, one.operation, one.scope, one.scope_version,
+                                   commit::without_secret(*one.effect)});
     }
   }
   add_events(part.events, detail);

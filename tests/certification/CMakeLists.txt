@@ -2,6 +2,10 @@
 # A small selection of tests/certification/run. It certifies the release binary, and no other.
 if(TARGET braid AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT BRAID_SANITIZE)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
+  add_test(NAME certification.job
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/job_test.py)
+  set_tests_properties(certification.job PROPERTIES LABELS process
+    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   add_test(NAME certification.quick
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/run --quick --binary $<TARGET_FILE:braid>
       --evidence ${CMAKE_CURRENT_BINARY_DIR}/evidence.json)

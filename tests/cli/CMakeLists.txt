@@ -25,6 +25,12 @@ if(TARGET braid)
     set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900
       ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   endforeach()
+  add_test(NAME cli.job
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/job_test.py)
+  add_test(NAME cli.job_stream
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/job_stream_test.py)
+  set_tests_properties(cli.job cli.job_stream PROPERTIES LABELS process SKIP_RETURN_CODE 77
+    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   foreach(format IN ITEMS Arrow Parquet)
     string(TOLOWER cli.${format} name)
     add_test(NAME ${name}

@@ -10,7 +10,7 @@ import threading
 import unittest
 
 BRAID = os.environ["BRAID_BINARY"]
-GROUPS = ("blob", "branch", "tag", "schema", "projection", "work")
+GROUPS = ("blob", "branch", "job", "outbox", "tag", "schema", "projection", "work")
 SCHEMA = """
 node Person {
   name: String @key

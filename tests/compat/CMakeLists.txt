@@ -2,6 +2,10 @@
 # What earlier formats wrote is read for ever. (The log's corpus has its test in tests/log.)
 braid_test(compat LAYERS engine LIBS nlohmann_json::nlohmann_json LABELS unit)
 if(TARGET braid)
+  add_test(NAME compat.job
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/job_test.py)
+  set_tests_properties(compat.job PROPERTIES LABELS process
+    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   add_test(NAME compat.kv COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/kv_test.py)
   add_test(NAME compat.blob
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/blob_test.py)

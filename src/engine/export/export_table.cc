@@ -108,22 +108,33 @@ std::vector<ExportTable::Column> ExportTable::columns() const {
 }
 
 Status ExportTable::scan_stored(
-    const std::function<Status(const table::RowImage&, const schema::EdgeType*)>& visit) const {
-  const auto scan_table = [&](TableId id, const schema::EdgeType* edge) {
-    return image_.scan(id, [&](const table::StoredRow& stored) -> Status {
+    const std::function<Status(const table::RowImage&, const schema::EdgeType*)>& visit,
+    const Start& start) const {
+  const std::size_t count = is_edge() ? edge_->table_count : 1;
+  for (std::size_t i = start.table; i < count; ++i) {
+    const schema::EdgeType* const edge =
+        is_edge() ? &image_.schema().tables_of(*edge_)[i] : nullptr;
+    const auto visit_selected = [&](const table::StoredRow& stored) -> Status {
       if (!labels_.empty() && !table::has_label_or_type(stored.row, labels_)) return Unit{};
       return visit(stored.row, edge);
-    });
-  };
-  if (!is_edge()) return scan_table(type_->id, nullptr);
-  for (const schema::EdgeType& edge : image_.schema().tables_of(*edge_))
-    BRAID_TRY(scan_table(edge.id, &edge));
+    };
+    BRAID_TRY(image_.scan(edge != nullptr ? edge->id : type_->id, visit_selected,
+                          i == start.table ? start.id : ""));
+  }
   return Unit{};
 }
 
 Status ExportTable::scan(const std::function<Status(std::span<const Value>)>& visit) const {
+  return scan_from({}, [&](std::span<const Value> row, std::size_t) { return visit(row); });
+}
+
+Status ExportTable::scan_from(
+    const Start& start,
+    const std::function<Status(std::span<const Value>, std::size_t)>& visit) const {
   std::vector<Value> values;
-  return scan_stored([&](const table::RowImage& row, const schema::EdgeType* edge) {
+  const schema::EdgeType* const first =
+      is_edge() ? image_.schema().tables_of(*edge_).data() : nullptr;
+  const auto visit_values = [&](const table::RowImage& row, const schema::EdgeType* edge) {
     values.clear();
     values.emplace_back(row.id);
     if (edge != nullptr) {
@@ -135,8 +146,9 @@ Status ExportTable::scan(const std::function<Status(std::span<const Value>)>& vi
       values.emplace_back(image_.schema().from_type(*edge).name);
       values.emplace_back(image_.schema().to_type(*edge).name);
     }
-    return visit(values);
-  });
+    return visit(values, static_cast<std::size_t>(edge - first));
+  };
+  return scan_stored(visit_values, start);
 }
 
 std::string ExportTable::json_text(const Value& value) const {

@@ -22,6 +22,11 @@ class ExportTable {
     std::string name;
     columnar::PropertyType type = {};
   };
+  /// Where a scan begins: one of the type's tables, counted from 0, and the first id in it.
+  struct Start {
+    std::size_t table;
+    std::string id;
+  };
 
   /// The selected node types, then the selected edge types. A schemaless graph has one of each.
   static Result<std::vector<ExportTable>> select(const table::Image& image,
@@ -41,9 +46,13 @@ class ExportTable {
   std::vector<Column> columns() const;
   /// Visits one value for each column.
   Status scan(const std::function<Status(std::span<const Value>)>& visit) const;
+  /// As scan(), without reading earlier rows. Also passes the number of each row's table.
+  Status scan_from(const Start& start,
+                   const std::function<Status(std::span<const Value>, std::size_t)>& visit) const;
   /// Visits the same rows as they are stored, each edge with its table.
   Status scan_stored(
-      const std::function<Status(const table::RowImage&, const schema::EdgeType*)>& visit) const;
+      const std::function<Status(const table::RowImage&, const schema::EdgeType*)>& visit,
+      const Start& start = {}) const;
   /// The text of a value in a Json column.
   std::string json_text(const Value& value) const;
 

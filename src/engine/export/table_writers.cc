@@ -4,12 +4,11 @@
 
 #include <fmt/format.h>
 
-#include "columnar/arrow/property_column.h"
+#include "engine/export/arrow_batches.h"
 #include "engine/export/buffered_sink.h"
 #include "engine/export/field_text.h"
 #include "engine/export/writers.h"
 #include "table/fragment.h"
-#include "table/fragment_columns.h"
 #include "tabular/parquet/parquet_writer.h"
 
 namespace braid::engine {
@@ -21,29 +20,16 @@ bool is_json_column(const ExportTable::Column& column) {
 
 class ArrowExport {
  public:
-  explicit ArrowExport(const ExportTable& rows) : rows_(rows), columns_(rows.columns()) {
-    auto fields = table::fragment_schema(rows.type(), rows.is_edge(), {});
-    for (std::size_t i = 0; i < columns_.size(); ++i) {
-      if (i == fields.fields.size())
-        fields.fields.push_back(
-            {.name = {}, .type = columnar::arrow::TypeId::utf8, .nullable = false});
-      auto& field = fields.fields[i];
-      if (field.name != columns_[i].name || is_json_column(columns_[i])) is_stored_form_ = false;
-      field.name = columns_[i].name;
-      if (is_json_column(columns_[i])) field.type = columnar::arrow::TypeId::utf8;
-      builders_.push_back(columnar::arrow::make_builder(field.type));
-    }
-    schema_ = std::make_shared<const columnar::arrow::Schema>(std::move(fields));
-  }
+  explicit ArrowExport(const ExportTable& rows) : rows_(rows), batch_(rows) {}
 
   Status write(columnar::arrow::Sink& sink) && {
-    if (is_stored_form_) {
+    if (batch_.is_stored_form()) {
       BRAID_ASSIGN(const bool is_written, write_fragment(sink));
       if (is_written) return Unit{};
     }
-    BRAID_ASSIGN(writer_, columnar::arrow::IpcWriter::begin(sink, schema_));
+    BRAID_ASSIGN(writer_, columnar::arrow::IpcWriter::begin(sink, batch_.schema()));
     BRAID_TRY(rows_.scan([this](std::span<const Value> row) { return append(row); }));
-    if (batch_rows_ > 0) BRAID_TRY(end_batch());
+    if (batch_.size() > 0) BRAID_TRY(end_batch());
     return writer_->finish();
   }
 
@@ -64,36 +50,18 @@ class ArrowExport {
 
   Status append(std::span<const Value> row) {
     constexpr std::size_t kBatchRowsMax = 65'536;
-    constexpr std::size_t kBatchBytesMax = std::size_t{64} << 20U;
-    std::size_t bytes = 0;
-    for (std::size_t i = 0; i < row.size(); ++i) {
-      if (is_json_column(columns_[i]) && !row[i].is_null()) {
-        BRAID_TRY(columnar::arrow::append_value(*builders_[i], {}, rows_.json_text(row[i])));
-      } else {
-        BRAID_TRY(columnar::arrow::append_value(*builders_[i], columns_[i].type, row[i]));
-      }
-      bytes += builders_[i]->memory_bytes();
-    }
-    ++batch_rows_;
-    return batch_rows_ < kBatchRowsMax && bytes < kBatchBytesMax ? Status(Unit{}) : end_batch();
+    BRAID_TRY(batch_.append(row));
+    return batch_.is_full(kBatchRowsMax) ? end_batch() : Status(Unit{});
   }
 
   Status end_batch() {
-    std::vector<columnar::arrow::ArrayPointer> arrays;
-    arrays.reserve(builders_.size());
-    for (const auto& builder : builders_) arrays.push_back(builder->finish());
-    BRAID_ASSIGN(const auto batch, columnar::arrow::RecordBatch::make(
-                                       schema_, std::exchange(batch_rows_, 0), std::move(arrays)));
+    BRAID_ASSIGN(const auto batch, batch_.take());
     return writer_->append(batch);
   }
 
   const ExportTable& rows_;
-  const std::vector<ExportTable::Column> columns_;
-  bool is_stored_form_ = true;
-  columnar::arrow::SchemaPointer schema_;
-  std::vector<std::unique_ptr<columnar::arrow::ArrayBuilder>> builders_;
+  ArrowBatches batch_;
   std::unique_ptr<columnar::arrow::IpcWriter> writer_;
-  std::size_t batch_rows_ = 0;
 };
 
 }  // namespace

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/job/job_access.h"
+
+#include <utility>
+
+namespace braid::engine {
+
+commit::DomainView job_view(const manifest::Root& root) {
+  return {root.view(), job::kDomain, root.position};
+}
+
+Result<domain::JobRecord> current_job(GraphCore& core, job::JobId id) {
+  BRAID_ASSIGN(const auto root, core.root());
+  return domain::find_job(job_view(*root), id);
+}
+
+Result<std::shared_ptr<const SnapshotCore>> job_target(GraphCore& core,
+                                                       const domain::JobRecord& record) {
+  BRAID_ASSIGN(const auto root, core.root());
+  if (const manifest::Branch* const branch = root->branch(record.incarnation))
+    return std::make_shared<const SnapshotCore>(core.shared_from_this(), root, *branch);
+  return Error(ErrorCode::not_found, "the job's branch was deleted")
+      .with("branch", record.branch)
+      .with("remedy", "submit a new job");
+}
+
+Result<std::shared_ptr<const SnapshotCore>> job_input(GraphCore& core,
+                                                      const domain::JobRecord& record) {
+  BRAID_TRY(job_target(core, record));
+  ReadAt at;
+  at.commit = record.pinned;
+  return core.snapshot(at);
+}
+
+Result<job::Outcome> job_outcome(Receipt receipt) {
+  BRAID_ASSIGN(const job::Job stored, domain::job_from_summary(receipt.results.front().values));
+  return job::Outcome{stored.id,      stored.state,   stored.token,
+                      stored.written, stored.skipped, std::move(receipt)};
+}
+
+WriteOptions job_step_options(const WriteOptions& options) {
+  WriteOptions step;
+  step.actor = options.actor;
+  step.purpose = options.purpose;
+  step.fence = options.fence;
+  return step;
+}
+
+}  // namespace braid::engine
