@@ -8,8 +8,12 @@ if(NOT TARGET braid_engine)
   find_package(braid REQUIRED)
   add_executable(quickstart quickstart.cc)
   target_link_libraries(quickstart PRIVATE braid::braid)
+  add_executable(cross_modal cross_modal.cc)
+  target_link_libraries(cross_modal PRIVATE braid::braid)
   return()
 endif()
+add_executable(braid_example_cross_modal cross_modal.cc)  # tests/certification runs it
+target_link_libraries(braid_example_cross_modal PRIVATE braid_engine)
 add_executable(braid_example_quickstart quickstart.cc)
 target_link_libraries(braid_example_quickstart PRIVATE braid_engine)
 add_test(NAME example.quickstart

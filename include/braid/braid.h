@@ -3,6 +3,8 @@
 #pragma once
 
 #include "braid/blob.h"
+#include "braid/broker.h"
+#include "braid/cross_modal.h"
 #include "braid/elements.h"
 #include "braid/embedding.h"
 #include "braid/error.h"
@@ -17,6 +19,7 @@
 #include "braid/projections.h"
 #include "braid/result.h"
 #include "braid/schemaless.h"
+#include "braid/series.h"
 #include "braid/temporal.h"
 #include "braid/value.h"
 #include "braid/work.h"

@@ -28,6 +28,8 @@
   X(outbox)                     \
   X(work)                       \
   X(job)                        \
+  X(broker)                     \
+  X(series)                     \
   X(recovery)                   \
   X(schema)                     \
   X(shell)                      \

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "commit/domain_reads.h"
 #include "state/keys.h"
 
 namespace braid::commit {
@@ -23,7 +24,7 @@ Result<std::optional<std::string_view>> entry_value(std::string_view stored) {
       .with("remedy", "close the graph and delete its state directory");
 }
 
-/// The first state key after all keys that begin with `prefix`, which ends with an id terminator.
+/// The first state key after all keys that begin with `prefix`, which contains an id terminator.
 std::string past(std::string_view prefix) { return *state::after_prefix(std::string(prefix)); }
 
 }  // namespace
@@ -35,6 +36,7 @@ bool is_domain_tombstone(std::string_view stored) {
 Result<std::optional<std::string>> DomainView::get(std::string_view scope,
                                                    std::string_view key) const {
   const std::string prefix = state::domain_version_prefix(domain_, scope, key);
+  if (reads_ != nullptr) reads_->domains[domain_].keys.insert(prefix);
   // The overlay holds the latest commits, so the state store cannot have a later visible version.
   const auto recent = state_.overlay().seek(prefix + state::version_suffix(position_), prefix);
   if (recent && recent->value) {
@@ -54,9 +56,14 @@ Status DomainView::scan(std::string_view scope, const Range& range,
   if (range.after) {
     from = std::max(prefix, past(state::domain_version_prefix(domain_, scope, *range.after)));
   }
+  const std::string begin = *from;
+  std::string end = past(prefix);
+  if (range.before)
+    end = std::min(end, state::domain_version_prefix(domain_, scope, *range.before));
   std::string visited;  // version prefix of the last key whose visible version was found
   int skipped = 0;
   const auto step = [&](std::string_view key, std::string_view stored) -> Result<bool> {
+    if (key >= end) return false;
     if (!visited.empty() && key.starts_with(visited)) {
       if (++skipped == kSkippedVersionsMax) from = past(visited);
       return !from;
@@ -66,7 +73,9 @@ Status DomainView::scan(std::string_view scope, const Range& range,
     visited = key.substr(0, key.size() - state::kVersionSuffixBytes);
     skipped = 0;
     BRAID_ASSIGN(const auto value, entry_value(stored));
-    return !value || visit(entry.key, *value);
+    if (!value || visit(entry.key, *value)) return true;
+    end = past(visited);
+    return false;
   };
   while (from) {
     const std::string start = *std::exchange(from, std::nullopt);
@@ -78,12 +87,14 @@ Status DomainView::scan(std::string_view scope, const Range& range,
     }));
     BRAID_TRY(std::move(status));
   }
+  if (reads_ != nullptr) reads_->domains[domain_].ranges.emplace(begin, end);
   return Unit{};
 }
 
 Result<std::vector<std::string>> DomainView::scopes() const {
   std::vector<std::string> names;
   const std::string prefix = state::domain_prefix(domain_);
+  if (reads_ != nullptr) reads_->domains[domain_].ranges.emplace(prefix, past(prefix));
   for (std::string from = prefix;;) {
     BRAID_ASSIGN(const auto found, state_.seek(from, prefix));
     if (!found) return names;

@@ -17,11 +17,15 @@
 
 namespace braid::commit {
 
+struct DomainReads;
+
 /// The entries of one domain as of one position.
 class DomainView {
  public:
-  DomainView(state::StateView state, std::string_view domain, Position position)
-      : state_(std::move(state)), domain_(domain), position_(position) {}
+  /// With `reads`, the view adds to it what it reads, and belongs to one thread.
+  DomainView(state::StateView state, std::string_view domain, Position position,
+             DomainReads* reads = nullptr)
+      : state_(std::move(state)), domain_(domain), position_(position), reads_(reads) {}
 
   Result<std::optional<std::string>> get(std::string_view scope, std::string_view key) const;
 
@@ -29,6 +33,8 @@ class DomainView {
     std::string_view prefix = {};
     /// Only keys greater than this one.
     std::optional<std::string_view> after = {};
+    /// Only keys less than this one. The scan does not step over the removed entries beyond it.
+    std::optional<std::string_view> before = {};
   };
   /// Visits the entries of a scope in byte order of their keys, until `visit` returns false.
   Status scan(std::string_view scope, const Range& range, const state::EntryVisitor& visit) const;
@@ -39,6 +45,7 @@ class DomainView {
   state::StateView state_;
   std::string domain_;
   Position position_;
+  DomainReads* reads_;
 };
 
 /// Collects what one record writes to one domain. The last write to a key wins.

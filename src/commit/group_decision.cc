@@ -258,7 +258,10 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::find_replay(
 }
 
 Result<std::uint32_t> GroupDecision::settle(PreparedChange& change) {
-  const std::string member = touched_part(change);
+  std::string member = touched_part(change);
+  if (member.empty() && change.has_domain_reads()) {
+    BRAID_ASSIGN(member, change.domain_reads->changed_domain(domain_state().view()));
+  }
   if (member.empty()) return std::uint32_t{1};
   // What `build` was compiled for is the old schema.
   if (!change.build || !change.pins.empty() || member == kSchemaMember)

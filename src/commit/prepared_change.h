@@ -11,6 +11,7 @@
 #include <string>
 
 #include "commit/batch.h"
+#include "commit/domain_reads.h"
 #include "commit/receipt.h"
 #include "commit/recent_writes.h"
 #include "commit/revision_change.h"
@@ -96,12 +97,17 @@ struct PreparedChange {
   /// Validated domain operations that commit with it; they outlive it. If the batch has a native
   /// scope there is nothing else, and the members for graph rows are unused.
   std::span<const DomainRequest> operations;
+  /// The domain entries that its latest build has read; may be null.
+  std::shared_ptr<const DomainReads> domain_reads;
   /// Of a merge or a schema change. Either makes a commit even if no row changes.
   RevisionChange revision;
   /// `revision.catalog` decoded, and the graph's newest catalog when its ids were assigned (C25).
   std::shared_ptr<const schema::Catalog> catalog;
   Position newest_catalog;
 
+  bool has_domain_reads() const {
+    return domain_reads != nullptr && !domain_reads->domains.empty();
+  }
   /// The schema that its rows are written under, given the image that it was built on.
   const schema::Schema& schema(const table::Image& image) const {
     return catalog == nullptr ? image.schema() : catalog->schema();

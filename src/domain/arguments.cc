@@ -34,6 +34,14 @@ Status check_argument(const Parameter& parameter, const Value& value) {
     if (value.is<bool>()) return Unit{};
     return bad_argument(parameter, "must be true or false");
   }
+  if (parameter.type == Parameter::Type::kTime) {
+    if (value.is<DateTime>()) return Unit{};
+    return bad_argument(parameter, "must be a DateTime");
+  }
+  if (parameter.type == Parameter::Type::kList) {
+    if (value.is<Value::List>()) return Unit{};
+    return bad_argument(parameter, "must be a list");
+  }
   if (parameter.type == Parameter::Type::kBytes) {
     const Blob* const blob = value.as<Blob>();
     if (blob == nullptr) return bad_argument(parameter, "must be a Blob");

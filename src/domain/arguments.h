@@ -19,6 +19,8 @@ struct Parameter {
     kBytes,  ///< Blob
     kCount,  ///< std::uint64_t
     kFlag,   ///< bool
+    kTime,   ///< DateTime
+    kList,   ///< Value::List; the domain checks the elements
   };
   std::string_view name;
   Type type = Type::kText;

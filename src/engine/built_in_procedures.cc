@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "algorithms/procedures.h"
+#include "engine/series/series_procedures.h"
 #include "runtime/built_in_procedure.h"
 
 namespace braid::engine {
@@ -12,6 +13,7 @@ algebra::ProcedureSignatures built_in_procedures() {
   static const std::vector<std::vector<runtime::BuiltInProcedure>> kFamilies = {
       // One line for each family of procedures.
       algorithms::procedures(),
+      series_procedures(),
   };
   static const auto kSignatures = [] {
     std::vector<const algebra::ProcedureSignature*> signatures;

@@ -108,6 +108,10 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<StatementResult> execute(const QueryText& query, const Parameters& parameters,
                                   const MutateOptions& options);
   Result<Receipt> commit(const Transaction& transaction, const MutateOptions& options);
+  /// The request for a mutation. The arguments outlive it.
+  write::WriteRequest mutation_request(const QueryText& query, const Parameters& parameters,
+                                       const MutateOptions& options,
+                                       const std::shared_ptr<QueryResult>& returned = nullptr);
   /// Commits what the request's plan builds; errors are those of Graph::mutate().
   Result<Receipt> write(const write::WriteRequest& request, const WriteOptions& options);
   Result<Receipt> apply(const std::vector<GraphOperation>& operations, const WriteOptions& options);
@@ -197,10 +201,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<bool> resume_reading();
 
  private:
-  /// The request for a mutation. The arguments outlive it.
-  write::WriteRequest mutation_request(const QueryText& query, const Parameters& parameters,
-                                       const MutateOptions& options,
-                                       const std::shared_ptr<QueryResult>& returned = nullptr);
   /// Writes the index files that the branch lacks, if its last commit changed the schema.
   void index_new_schema(std::string_view branch);
   /// SequencerParts::upgrade_format.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Graph::apply and Graph::replace: their request digests and their way through the gateway.
+#include "engine/graph_operations.h"
+
 #include <functional>
 #include <memory>
 #include <span>
@@ -98,44 +100,48 @@ Error located(const Error& error, const RowEdits& edits) {
   return edits.locate(out, std::stoull(*row));
 }
 
-Result<Receipt> commit_edits(GraphCore& core, const write::Writer& writer, const RowEdits& edits,
-                             const WriteOptions& options) {
-  std::vector<Ulid> fresh_ids;
-  const auto vectors = make_vector_table(core, {default_query_memory_bytes()});
-  const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
-    table::MutationBuilder builder(image, {writer.hash_salt(), vectors.get()});
-    const Status applied = edits.apply(fresh_ids, image, builder);
-    if (!applied) return located(applied.error(), edits);
-    auto built = std::move(builder).finish();
-    if (!built) return located(built.error(), edits);
-    return built;
-  };
+write::WriteRequest edits_request(GraphCore& core, const write::Writer& writer, RowEdits given) {
   write::WriteRequest request;
-  request.method = edits.method;
-  request.digest = edits.digest;
-  request.vectors = vectors;
-  request.plan =
-      [&](const std::shared_ptr<const schema::Catalog>&) -> Result<write::WriteRequest::Plan> {
+  request.method = given.method;
+  request.digest = given.digest;
+  request.vectors = make_vector_table(core, {default_query_memory_bytes()});
+  request.plan = [&writer, edits = std::move(given), vectors = request.vectors,
+                  fresh_ids =
+                      std::vector<Ulid>()](const std::shared_ptr<const schema::Catalog>&) mutable
+      -> Result<write::WriteRequest::Plan> {
     while (fresh_ids.size() < edits.count)
       fresh_ids.push_back(env::make_ulid(writer.env().clock, writer.env().random));
+    const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
+      table::MutationBuilder builder(image, {writer.hash_salt(), vectors.get()});
+      const Status applied = edits.apply(fresh_ids, image, builder);
+      if (!applied) return located(applied.error(), edits);
+      auto built = std::move(builder).finish();
+      if (!built) return located(built.error(), edits);
+      return built;
+    };
     // The caller has read nothing, so after a conflict the edits apply to the newer snapshot.
     return write::WriteRequest::Plan{build, write::WhenTouched::kPreparedAgain};
   };
-  return write::commit_request(writer, request, options);
+  return request;
 }
 
 }  // namespace
 
+write::WriteRequest apply_request(GraphCore& core, const write::Writer& writer,
+                                  const std::vector<GraphOperation>& operations) {
+  OperationsDigest digest("apply");
+  for (const GraphOperation& operation : operations) std::visit(digest, operation);
+  return edits_request(
+      core, writer,
+      {write::Method::apply, digest.finish(), operations.size(),
+       std::bind_front(write::apply_in_order, std::span(operations)),
+       [](const Error& error, std::size_t row) { return error.with("operation", row); }});
+}
+
 Result<Receipt> GraphCore::apply(const std::vector<GraphOperation>& operations,
                                  const WriteOptions& options) {
   BRAID_ASSIGN(const write::Writer* const side, writer());
-  OperationsDigest digest("apply");
-  for (const GraphOperation& operation : operations) std::visit(digest, operation);
-  const RowEdits edits{
-      write::Method::apply, digest.finish(), operations.size(),
-      std::bind_front(write::apply_in_order, std::span(operations)),
-      [](const Error& error, std::size_t row) { return error.with("operation", row); }};
-  return commit_edits(*this, *side, edits, options);
+  return write::commit_request(*side, apply_request(*this, *side, operations), options);
 }
 
 Result<Receipt> GraphCore::replace(const GraphContent& content, Version expected,
@@ -156,7 +162,7 @@ Result<Receipt> GraphCore::replace(const GraphContent& content, Version expected
   };
   const RowEdits edits{write::Method::replace, digest.finish(), nodes + content.edges.size(),
                        std::bind_front(write::apply_difference, std::cref(content)), locate};
-  return commit_edits(*this, *side, edits, conditional);
+  return write::commit_request(*side, edits_request(*this, *side, edits), conditional);
 }
 
 }  // namespace braid::engine

@@ -39,6 +39,7 @@ runtime::Source SnapshotCore::source() const {
     const auto& reasoning = core_->projections().get<projection::ReasoningProjection>();
     return reasoning.stored(branch_, image_.schema(), edge);
   };
+  made.read_domain = [this](const DomainRequest& request) { return read(request); };
   return made;
 }
 

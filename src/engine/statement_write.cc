@@ -2,6 +2,7 @@
 #include "engine/statement_write.h"
 
 #include "engine/branch_statement.h"
+#include "engine/cross_modal/staging_area.h"
 #include "engine/graph_core.h"
 #include "engine/query_run.h"
 #include "engine/request_vectors.h"
@@ -18,6 +19,7 @@ struct StatementBuild {
   runtime::Request request;
   std::shared_ptr<QueryResult> returned;
   std::shared_ptr<embedding::VectorTable> vectors;
+  std::shared_ptr<commit::DomainReads> domain_reads;
 
   Result<table::BuiltChanges> operator()(const table::Image& image) const {
     auto built = run(image);
@@ -27,8 +29,12 @@ struct StatementBuild {
 
   Result<table::BuiltChanges> run(const table::Image& image) const {
     exec::ImageViews views(core.views());
-    const runtime::Source source{image, views, core.fragments().indexes(), nullptr,
-                                 &core.segments()};
+    runtime::Source source{image, views, core.fragments().indexes(), nullptr, &core.segments()};
+    domain_reads->domains.clear();
+    source.read_domain = [&](const DomainRequest& read) -> Result<QueryResult> {
+      BRAID_ASSIGN(domain_reads->position, domain_position(image));
+      return read_recorded(core.store().domains, image.view(), read, *domain_reads);
+    };
     BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request.options,
                                                  datum::Budget(request.clock, request.limits)));
     runtime::Execution execution(*plan, source, request);
@@ -75,13 +81,15 @@ Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
   if (algebra::only_upserts(compiled->statement().relation)) {
     plan.when_touched = write::WhenTouched::kPreparedAgain;
   }
+  plan.domain_reads = std::make_shared<commit::DomainReads>();
   plan.build = StatementBuild{core,
                               std::move(compiled),
                               root->layers,
                               writer->hash_salt(),
                               std::move(request),
                               std::move(returned),
-                              std::move(vectors)};
+                              std::move(vectors),
+                              plan.domain_reads};
   return plan;
 }
 

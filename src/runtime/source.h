@@ -10,6 +10,10 @@
 #include "index/secondary.h"
 #include "table/image.h"
 
+namespace braid {
+struct DomainRequest;
+struct QueryResult;
+}  // namespace braid
 namespace braid::search {
 class SegmentCache;
 }  // namespace braid::search
@@ -33,6 +37,8 @@ struct Source {
   /// that writes, which must record the edges that it reads.
   std::function<Result<std::shared_ptr<const index::Closure>>(const schema::EdgeType&)> closure_of =
       {};
+  /// Snapshot::read() at the image's position. Empty for a statement that cannot read domains.
+  std::function<Result<QueryResult>(const DomainRequest&)> read_domain = {};
 };
 
 }  // namespace braid::runtime

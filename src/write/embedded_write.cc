@@ -28,6 +28,22 @@ commit::BuildFunction rejecting_placeholders(commit::BuildFunction build,
   };
 }
 
+commit::BuildFunction fetching_vectors(commit::BuildFunction build,
+                                       const std::shared_ptr<embedding::VectorTable>& vectors) {
+  if (vectors == nullptr) return build;
+  return [checked = rejecting_placeholders(std::move(build), vectors),
+          vectors](const table::Image& image) -> Result<table::BuiltChanges> {
+    for (int round = 0; round <= kFetchRoundsMax; ++round) {
+      auto built = checked(image);
+      if (built || built.error().detail(kMissingVectors) == nullptr) return built;
+      BRAID_TRY(vectors->fetch());
+    }
+    return Error(ErrorCode::resource_limit,
+                 "the statement chains too many searches by text; split it")
+        .with("resource", "embedding_rounds");
+  };
+}
+
 Result<commit::Outcome> commit_with_vectors(const Gateway& gateway,
                                             const commit::MutationBatch& batch,
                                             embedding::VectorTable& vectors,

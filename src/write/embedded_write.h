@@ -17,6 +17,11 @@ namespace braid::write {
 commit::BuildFunction rejecting_placeholders(commit::BuildFunction build,
                                              std::shared_ptr<embedding::VectorTable> vectors);
 
+/// Makes `build` fetch the vectors that it lacks. The result must not run in the sequencer.
+/// `vectors` may be null.
+commit::BuildFunction fetching_vectors(commit::BuildFunction build,
+                                       const std::shared_ptr<embedding::VectorTable>& vectors);
+
 /// Calls `commit`. While that fails for lack of vectors, fetches them and calls it on a newer root.
 Result<commit::Outcome> commit_with_vectors(const Gateway& gateway,
                                             const commit::MutationBatch& batch,

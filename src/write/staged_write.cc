@@ -53,7 +53,7 @@ Result<commit::Outcome> StagedWrite::commit(commit::PreparedChange& change) {
   // Recovery would publish a confirmed write without its domain operations, second parent or
   // schema, so a transaction stays unconfirmed and is rolled back after a crash.
   if (bytes >= writer_.options().confirm_bytes_min && change.operations.empty() &&
-      change.revision.empty())
+      change.revision.empty() && !change.has_domain_reads())
     confirmed = confirm(change);
   auto outcome = confirmed ? publish(change) : Result<commit::Outcome>(confirmed.error());
   if (outcome || is_unknown(outcome.error())) return outcome;

@@ -156,6 +156,7 @@ Result<commit::Outcome> commit_planned(const Gateway& gateway, const WriteReques
   BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
   const auto commit = [&](commit::PreparedChange& change, const table::Image& image) {
     change.build = plan.build;
+    change.domain_reads = plan.domain_reads;
     change.operations = request.operations;
     return commit_built(gateway, change, image, plan.when_touched,
                         env::Crew(writer.env().workers, 0));
@@ -178,6 +179,7 @@ Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request
                                const WriteOptions& options) {
   BRAID_ASSIGN(const Gateway gateway, writer.enter(request.method, options, request.operations));
   BRAID_ASSIGN(auto root, writer.root());
+  if (request.snapshot != nullptr) root = request.snapshot;
   BRAID_ASSIGN(
       commit::MutationBatch batch,
       gateway.make_batch(request.method, history::branch_or_name(*root, options.branch), options));
@@ -191,7 +193,8 @@ Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request
     auto outcome = commit_planned(gateway, request, options, batch, std::move(root));
     if (outcome) return to_receipt(*outcome, batch.idempotency_key);
     const std::string* const member = outcome.error().detail("member");
-    if (member == nullptr || *member != commit::kSchemaMember || attempt == kAttemptsMax)
+    if (member == nullptr || *member != commit::kSchemaMember || attempt == kAttemptsMax ||
+        request.snapshot != nullptr)
       return std::move(outcome).error();
     BRAID_ASSIGN(root, writer.root());
     BRAID_ASSIGN(const auto answered, gateway.stored_answer(batch));

@@ -64,6 +64,8 @@ struct WriteRequest {
   struct Plan {
     commit::BuildFunction build;
     WhenTouched when_touched = WhenTouched::kRefused;
+    /// Where `build` records the domain entries that it reads; may be null.
+    std::shared_ptr<commit::DomainReads> domain_reads = {};
   };
   Method method = Method::mutate;
   /// Of what the client sent.
@@ -74,6 +76,8 @@ struct WriteRequest {
   std::span<const DomainRequest> operations = {};
   /// Where the plan's build looks up `@embed` vectors. Null if no endpoint is configured.
   std::shared_ptr<embedding::VectorTable> vectors = {};
+  /// If set, the caller has already read this root, and the request is built on no other.
+  std::shared_ptr<const manifest::Root> snapshot = {};
 };
 
 /// Commits what the request's plan builds. Errors: those of Graph::mutate().

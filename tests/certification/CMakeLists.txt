@@ -6,6 +6,10 @@ if(TARGET braid AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT BRAID_SANITIZE)
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/job_test.py)
   set_tests_properties(certification.job PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
+  add_test(NAME certification.modalities
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/modalities_test.py)
+  set_tests_properties(certification.modalities PROPERTIES LABELS process ENVIRONMENT
+    "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_CROSS_MODAL_EXAMPLE=$<TARGET_FILE:braid_example_cross_modal>;PYTHONDONTWRITEBYTECODE=1")
   add_test(NAME certification.quick
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/run --quick --binary $<TARGET_FILE:braid>
       --evidence ${CMAKE_CURRENT_BINARY_DIR}/evidence.json)

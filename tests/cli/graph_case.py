@@ -10,7 +10,8 @@ import threading
 import unittest
 
 BRAID = os.environ["BRAID_BINARY"]
-GROUPS = ("blob", "branch", "job", "outbox", "tag", "schema", "projection", "work")
+GROUPS = ("blob", "branch", "job", "outbox", "tag", "schema", "projection", "work",
+          "series", "broker")
 SCHEMA = """
 node Person {
   name: String @key

@@ -13,11 +13,13 @@ if(TARGET braid)
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   add_test(NAME compat.merge
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/merge_test.py)
+  add_test(NAME compat.modalities
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/modalities_test.py)
   add_test(NAME compat.format3
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/format3_test.py)
   add_test(NAME compat.format4
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/format4_test.py)
-  set_tests_properties(compat.kv compat.merge compat.format3 compat.format4
+  set_tests_properties(compat.kv compat.merge compat.format3 compat.format4 compat.modalities
     PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   add_test(NAME compat.work
