@@ -209,7 +209,7 @@ TEST_F(KeyValue, RequestsThatCannotBeMeantAreRefusedByName) {
   EXPECT_EQ(code_of(commit({{"kv", "put", "default", {{"key", "value"}, {"a"}}}})),
             ErrorCode::bad_request);
   EXPECT_EQ(code_of(commit({{"kv", "append", "default"}})), ErrorCode::unsupported);
-  EXPECT_EQ(code_of(commit({{"broker", "put", "default"}})), ErrorCode::unsupported);
+  EXPECT_EQ(code_of(commit({{"absent", "put", "default"}})), ErrorCode::unsupported);
   EXPECT_EQ(code_of(commit({kv::put(std::string(1025, 'k'), "1")})), ErrorCode::resource_limit);
   EXPECT_EQ(code_of(commit({kv::put("a", large + "x")})), ErrorCode::resource_limit);
   EXPECT_EQ(code_of(commit(std::vector(8, kv::put("a", large)))), ErrorCode::resource_limit);
