@@ -65,8 +65,9 @@ Result<ExpressionType> fit_search(Operator op, const std::vector<Expression>& op
 }
 
 const Expression& sort_source(const ReadQuery& query, const Expression& key) {
-  if (key.op == Operator::output) return sort_source(query, query.columns[key.index].value);
-  return key.op == Operator::group_key ? query.keys[key.index] : key;
+  const Expression* const value =
+      key.op == Operator::output ? &query.columns[key.index].value : &key;
+  return value->op == Operator::group_key ? query.keys[value->index] : *value;
 }
 
 const Expression* ranking_of(const ReadQuery& query) {

@@ -40,7 +40,7 @@ template <class Number, class Wrapper = Number>
 Value key_number(std::string_view text, Value otherwise = {}) {
   Number number{};
   const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, number);
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
   if (parsed.ec != std::errc() || parsed.ptr != end) return otherwise;
   return Wrapper{number};
 }

@@ -38,7 +38,7 @@ Status icu_status(UErrorCode code) {
 UChar32 next_code_point(std::string_view text, std::size_t& at) {
   const auto* const bytes = reinterpret_cast<const std::uint8_t*>(text.data());
   UChar32 code = 0;
-  U8_NEXT_OR_FFFD(bytes, at, text.size(), code);
+  U8_NEXT_OR_FFFD(bytes, at, text.size(), code);  // NOLINT(bugprone-inc-dec-in-conditions)
   return code;
 }
 
@@ -149,7 +149,8 @@ Status Analyzer::split(std::string_view text, std::vector<std::string_view>& tok
 Status Analyzer::split_run(std::string_view run, std::vector<std::string_view>& tokens) {
   UErrorCode code = U_ZERO_ERROR;
   if (breaker_ == nullptr) breaker_.reset(ubrk_open(UBRK_WORD, "root", nullptr, 0, &code));
-  const icu::LocalUTextPointer text(utext_openUTF8(nullptr, run.data(), std::ssize(run), &code));
+  const icu::LocalUTextPointer text(
+      utext_openUTF8(nullptr, run.data(), static_cast<std::int64_t>(run.size()), &code));
   BRAID_TRY(icu_status(code));
   ubrk_setUText(breaker_.get(), text.getAlias(), &code);
   BRAID_TRY(icu_status(code));

@@ -46,7 +46,7 @@ Error not_unique(const RowRef& row, std::uint32_t unique, const std::string& hol
 
 Error missing_endpoint(const RowRef& edge, const schema::NodeType& node_type, std::string_view id,
                        std::string_view which) {
-  const Error error =
+  Error error =
       row_violation("endpoint",
                     fmt::format("there is no {} \"{}\" for the edge {} to {}", node_type.name, id,
                                 shown_type_name(edge.type, edge.change.row),

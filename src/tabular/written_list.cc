@@ -26,8 +26,9 @@ bool take_list_escape(std::string_view& text, std::string& out) {
   if (width == std::string_view::npos) return false;
   const std::size_t digits = std::size_t{2} << width;
   std::uint32_t point = 0;
-  if (text.size() < digits ||
-      std::from_chars(text.data(), text.data() + digits, point, 16).ptr != text.data() + digits)
+  const std::string_view hex = text.substr(0, digits);
+  if (hex.size() < digits ||
+      std::from_chars(hex.data(), hex.data() + hex.size(), point, 16).ptr != hex.data() + digits)
     return false;
   if (point > 0x10FFFF || (point >= 0xD800 && point < 0xE000)) return false;
   base::append_utf8(out, point);

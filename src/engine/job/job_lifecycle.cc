@@ -117,7 +117,8 @@ Result<Outcome> fail(Graph& graph, const Lease& lease, std::string_view reason,
 
 Result<Job> status(const Graph& graph, JobId id) {
   return engine::guarded([&]() -> Result<Job> {
-    BRAID_ASSIGN(Job found, engine::current_job(*engine::Handles::core(graph), id));
+    BRAID_ASSIGN(const auto record, engine::current_job(*engine::Handles::core(graph), id));
+    const Job& found = record;
     return found;
   });
 }

@@ -79,7 +79,7 @@ class JobRunner {
 
   Status compute_and_publish() {
     BRAID_ASSIGN(const auto results, compute());
-    WriteOptions unkeyed = options_;  // the claim has the key; the token makes this happen once
+    auto unkeyed = options_;  // the claim has the key; the token makes this happen once
     unkeyed.key.clear();
     return graph_.write([&](Graph& writer) -> Status {
       const Receipt claimed = outcome_.receipt;

@@ -44,8 +44,10 @@ ScalarKind scalar_kind_of(const Field& field) {
 }
 
 const Field& value_field(const Field& field) {
-  const bool is_encoded = field.kind == Kind::kDictionary || field.kind == Kind::kRunEnds;
-  return is_encoded ? value_field(field.children[1]) : field;
+  const Field* inner = &field;
+  while (inner->kind == Kind::kDictionary || inner->kind == Kind::kRunEnds)
+    inner = &inner->children[1];
+  return *inner;
 }
 
 std::optional<PropertyType> property_type_of(const Field& field) {
