@@ -45,9 +45,9 @@ def main() -> None:
     braid("load", graph, "--data", str(options.folder / "data.jsonl"), "--key", "packages")
 
     rows = json.loads(braid("query", graph, "--json", "-e", LARGEST))["rows"][:options.packages]
-    items = [json.dumps({"id": row["p.name"], "payload": row["p.name"]}) for row in rows]
-    braid("work", "submit", graph, "--queue", "footprints", "--items", "-", "--key", "footprints",
-          data="\n".join(items))
+    for row in rows:  # one key for each package, so that a later run can add more
+        braid("work", "submit", graph, "--queue", "footprints", "--id", row["p.name"],
+              "--payload", row["p.name"], "--key", "footprint-" + row["p.name"])
 
     worker = ["braid", "work", "run", graph, "--queue", "footprints", "--drain", "--on-branch",
               "--", sys.executable, str(HERE / "enrich.py")]

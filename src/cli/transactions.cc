@@ -93,6 +93,8 @@ Result<int> commit_transaction(Context& context,
     if (!receipt) return statement_error(receipt.error(), context, input, 0);
     const Value::Object printed = transaction_receipt(*receipt, has_mutation(arguments));
     if (const auto* const plain = columnar::find_field_as<std::string>(printed, plain_field)) {
+      if (receipt->replayed && !prints_json(arguments))
+        context.note("this key was used before; this is its first result, and nothing was written");
       return context.print_committed(printed, *plain + '\n');
     }
     return receipt->commit ? context.print_committed(printed) : context.print_object(printed);

@@ -33,11 +33,11 @@ std::optional<Fence> fence_of(std::string_view word) {
 }
 
 std::optional<std::int64_t> duration_of(std::string_view word) {
-  constexpr std::pair<char, std::int64_t> kUnits[] = {
-      {'d', 86'400'000}, {'h', 3'600'000}, {'m', 60'000}, {'s', 1'000}};
-  for (const auto& [letter, unit_ms] : kUnits) {
-    if (word.empty() || word.back() != letter) continue;
-    const auto count = count_of(word.substr(0, word.size() - 1));
+  constexpr std::pair<std::string_view, std::int64_t> kUnits[] = {
+      {"d", 86'400'000}, {"h", 3'600'000}, {"m", 60'000}, {"ms", 1}, {"s", 1'000}};
+  for (const auto& [suffix, unit_ms] : kUnits) {
+    if (!word.ends_with(suffix)) continue;
+    const auto count = count_of(word.substr(0, word.size() - suffix.size()));
     constexpr std::int64_t kMax = std::int64_t{36'525} * 86'400'000;
     if (!count || *count > static_cast<std::uint64_t>(kMax / unit_ms)) return std::nullopt;
     return static_cast<std::int64_t>(*count) * unit_ms;

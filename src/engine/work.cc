@@ -17,6 +17,7 @@
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
 #include "engine/handles.h"
+#include "engine/work_branch.h"
 #include "write/write_operation.h"
 
 namespace braid::work {
@@ -181,6 +182,19 @@ Result<Receipt> Queues::finish_with_merge(const Ticket& ticket, std::string_view
   return Error(ErrorCode::merge_conflicts, "the merge has conflicts, so the item is not finished")
       .with("source", std::string(source))
       .with("conflicts", merged.conflicts.size());
+}
+
+Status check_nothing_to_merge(Graph& graph, const std::string& tenant, const Ticket& ticket) {
+  const Result<Item> item = Queues(graph, tenant).show(ticket.id);
+  // The finish itself reports an unknown item or a stale lease, and answers a retry.
+  if (!item || item->epoch != ticket.epoch || item->lease_until_ms == 0) return Unit{};
+  const std::string branch = attempt_branch(tenant, item->number, ticket.epoch);
+  const auto head = graph.log(branch, 1);
+  if (!head && head.error().code() != ErrorCode::not_found) return head.error();
+  if (!head || head->empty() || head->front().branch != branch) return Unit{};
+  return Error(ErrorCode::precondition_failed, "the commits on the attempt's branch would be lost")
+      .with("branch", branch)
+      .with("remedy", "add --merge " + branch + ", or exit with 0 and let the worker merge");
 }
 
 Status Queues::remove_dead_branches(std::string_view actor) {

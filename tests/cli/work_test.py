@@ -140,6 +140,15 @@ class Run(WorkCase):
         self.assertEqual(self.branches(), ["main"])
         self.verify()
 
+    def test_a_finish_cannot_discard_the_commits_of_its_attempt(self):
+        self.submit("a")
+        script = MUTATE + """'update Person set { age: 1 } where name = "Bob"'
+            [ $BRAID_WORK_ATTEMPT = 1 ] || merge="--merge $BRAID_WORK_BRANCH"
+            "$BRAID_BINARY" work finish a --epoch $BRAID_WORK_EPOCH $merge"""
+        self.assertEqual([state for state, _ in self.drain("--on-branch", script)],
+                         ["ready", "succeeded"])
+        self.assertEqual(self.values("age")["Bob"], 1)
+
     def test_a_missing_program_or_branch_costs_no_attempt(self):
         self.submit("a")
         self.braid("work run --queue q --drain -- ./missing", status=1)

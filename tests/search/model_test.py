@@ -121,17 +121,18 @@ class Histories(ref.SearchCase):
 
     def test_a_filter_that_rejects_the_best_dot_products(self):
         chance = random.Random(1)
-        centres = [ref.some_vector(chance, 6) for _ in range(20)]
-        vectors = {str(k): [x * (1 + k % 2 * 4) + chance.randint(-9, 9) for x in centres[k % 20]]
-                   for k in range(6000)}
-        self.create(SCHEMA % "dot", [{"type": "Doc", "data": {"k": k, "n": int(k) % 2, "v": v}}
-                                     for k, v in vectors.items()])
+        centres = [ref.some_vector(chance, 24) for _ in range(40)]
+        rows = [{"k": str(k), "n": k % 40,
+                 "v": [x + chance.randint(-8, 8) for x in centres[k % 40]]}
+                for k in range(12_000)]
+        self.create((SCHEMA % "dot").replace("(6)", "(24)"),
+                    [{"type": "Doc", "data": row} for row in rows])
         self.braid("optimize")
-        short = {k: v for k, v in vectors.items() if int(k) % 2 == 0}
-        for v in centres[1::2]:
-            found = self.ask(f"match {{ $d: Doc $d.n = 0 }} return {{ $d.k, nearest($d.v, {v}) "
+        kept = {row["k"]: row["v"] for row in rows if row["n"] >= 20}
+        for v in centres[:20]:
+            found = self.ask(f"match {{ $d: Doc $d.n >= 20 }} return {{ $d.k, nearest($d.v, {v}) "
                              "as s } order { s } limit 10")
-            self.assert_ranking(found, ref.nearest(short, v, "dot")[:10])
+            self.assert_ranking(found, ref.nearest(kept, v, "dot")[:10])
 
 
 if __name__ == "__main__":

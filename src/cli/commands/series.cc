@@ -36,11 +36,8 @@ std::optional<double> number_of(std::string_view word) {
   return number;
 }
 
-/// A duration that may also be in milliseconds; 0 if the word is not one.
-std::int64_t period_of(std::string_view word) {
-  if (!word.ends_with("ms")) return duration_of(word).value_or(0);
-  return duration_of(std::string(word.substr(0, word.size() - 2)) + 's').value_or(0) / 1'000;
-}
+/// 0 if the word is not a duration.
+std::int64_t period_of(std::string_view word) { return duration_of(word).value_or(0); }
 
 std::string check_value(std::string_view word) {
   if (number_of(word)) return {};

@@ -18,6 +18,7 @@
 #include "cli/work/item_input.h"
 #include "cli/work/worker.h"
 #include "columnar/fields.h"
+#include "engine/work_branch.h"
 
 namespace braid::cli::work_group {
 namespace {
@@ -291,8 +292,13 @@ Result<int> run_finish(Context& context) {
   const std::string tenant = arguments.text(kTenant);
   const work::Finish finish{choice_in<work::Finish::Outcome>(arguments, kOutcome),
                             arguments.text(kResult), arguments.text(kReason)};
-  if (!arguments.has(kMerge))
-    return commit_operation(context, work::finish_request(ticket_of(arguments), finish, tenant));
+  if (!arguments.has(kMerge)) {
+    return commit_transaction(context, [&](Graph& graph, Transaction& transaction) -> Status {
+      transaction.operations.push_back(work::finish_request(ticket_of(arguments), finish, tenant));
+      if (finish.outcome != work::Finish::Outcome::kSucceeded) return Unit{};
+      return work::check_nothing_to_merge(graph, tenant, ticket_of(arguments));
+    });
+  }
   MergeOptions merge{write_options_of(arguments)};
   merge.delete_source = arguments.has(kDeleteSource);
   return context.write_graph([&](Graph& graph) -> Status {

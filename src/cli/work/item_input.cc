@@ -68,11 +68,9 @@ Status read_item(std::string_view line, work::NewItem& item) {
 }  // namespace
 
 std::optional<std::uint64_t> interval_of(std::string_view word) {
-  const bool is_ms = word.ends_with("ms");
-  const auto duration =
-      is_ms ? duration_of(std::string(word).erase(word.size() - 2, 1)) : duration_of(word);
+  const auto duration = duration_of(word);
   if (!duration) return std::nullopt;
-  return static_cast<std::uint64_t>(is_ms ? *duration / 1000 : *duration);
+  return static_cast<std::uint64_t>(*duration);
 }
 
 Status set_item_field(work::NewItem& item, std::string_view name, const Value& value) {
