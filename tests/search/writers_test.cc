@@ -25,9 +25,11 @@ Graph documents(int count) {
   return graph;
 }
 
+std::string declared(const std::string& body) { return "query q() { " + body + " }"; }
+
 Keys ranked(const Snapshot& snapshot, const std::string& ranking, int limit = 3) {
-  const auto result = snapshot.query(
-      fmt::format("match {{ $d: Doc }} return {{ $d.k }} order {{ {} }} limit {}", ranking, limit));
+  const auto result = snapshot.query(declared(fmt::format(
+      "match {{ $d: Doc }} return {{ $d.k }} order {{ {} }} limit {}", ranking, limit)));
   Keys keys;
   for (const auto& row : result->rows) keys.push_back(*row[0].as<std::int64_t>());
   return keys;
@@ -40,7 +42,7 @@ TEST(Situation43, DeletingTheNearestVectorsLeavesTheNextOnes) {
   ASSERT_TRUE(graph.optimize().ok());
   const Snapshot before = *graph.read();
   for (const std::int64_t first : {3, 200, 2997}) {
-    ASSERT_TRUE(graph.mutate(fmt::format("delete Doc where k < {}", first)).ok());
+    ASSERT_TRUE(graph.mutate(declared(fmt::format("delete Doc where k < {}", first))).ok());
     EXPECT_EQ(ranked(*graph.read(), kNearOrigin), (Keys{first, first + 1, first + 2}));
     ASSERT_TRUE(graph.optimize().ok());
     EXPECT_EQ(ranked(*graph.read(), kNearOrigin), (Keys{first, first + 1, first + 2}));
@@ -52,7 +54,9 @@ TEST(Situation44, TenWritersOfIndexedTextAllSucceedAndFindTheirRows) {
   Graph graph = documents(0);
   const auto write = [&graph](std::int64_t first) {
     for (std::int64_t k = first; k < first + 20; ++k) {
-      ASSERT_TRUE(graph.mutate(fmt::format(R"(insert Doc {{ k: {0}, body: "all {0}" }})", k)).ok());
+      ASSERT_TRUE(
+          graph.mutate(declared(fmt::format(R"(insert Doc {{ k: {0}, body: "all {0}" }})", k)))
+              .ok());
       EXPECT_EQ(ranked(*graph.read(), fmt::format(R"(bm25($d.body, "{}"))", k)), Keys{k});
       EXPECT_TRUE(k % 23 != 0 || graph.optimize().ok());
     }

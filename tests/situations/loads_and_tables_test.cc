@@ -83,7 +83,7 @@ TEST(Situation30, ErrorInALateRowSaysWhereAndPublishesNothing) {
 }
 
 // 31: export and import disagreed about the unit of times; finer digits were dropped in silence.
-TEST(Situation31, TimesComeBackAsTheyWereAndFinerOnesAreRefused) {
+TEST(Situation31, TimesComeBackAsTheyWereAndFinerOnesWarn) {
   const char* const schema = "node T { id: String @key\n day: Date?\n at: DateTime? }";
   SimMachine machine;
   auto core = *engine::GraphCore::init(machine.env, kPath, schema, {}, small_options());
@@ -102,11 +102,16 @@ TEST(Situation31, TimesComeBackAsTheyWereAndFinerOnesAreRefused) {
   EXPECT_EQ(export_of(*again), rows);
 
   for (const char* const finer : {"2024-02-29T00:00:00.0001Z", "2024-02-29T00:00:00.000000001Z"}) {
-    const auto refused = core->load(
-        rows_of(fmt::format(R"({{"type":"T","data":{{"id":"d","at":"{}"}}}})", finer)), keyed("f"));
-    ASSERT_EQ(code_of(refused), ErrorCode::type_error) << finer;
-    EXPECT_EQ(detail_of(refused.error(), "field"), "at");
-    EXPECT_EQ(detail_of(refused.error(), "value"), "\"" + std::string(finer) + "\"");
+    std::vector<std::string> warned;
+    LoadOptions options;
+    options.mode = LoadMode::kMerge;
+    options.warn = [&](const LoadWarning& warning) { warned.push_back(warning.message); };
+    ASSERT_GOOD(core->load(
+        rows_of(fmt::format(R"({{"type":"T","data":{{"id":"d","at":"{}"}}}})", finer)), options));
+    ASSERT_EQ(warned.size(), 1U) << finer;
+    EXPECT_NE(warned[0].find("--truncate-times"), std::string::npos);
+    EXPECT_EQ(export_of(*core),
+              rows + R"({"type":"T","data":{"id":"d","at":"2024-02-29T00:00:00.000Z"}})" + "\n");
   }
 }
 
