@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the links of a vector segment with hnswlib, and measures the beam that searches need.
 #include <algorithm>
+#include <array>
 #include <cstring>
 
 // hnswlib's own kernels are not used, and they come with global functions that could clash with
@@ -23,7 +24,8 @@ constexpr std::size_t kBeamMin = 32;
 class PointerSpace final : public hnswlib::SpaceInterface<float> {
  public:
   explicit PointerSpace(Distance distance) : distance_(distance) {}
-  std::size_t get_data_size() override { return sizeof(const float*); }
+  /// The padding aligns the label that hnswlib stores after the links and the data.
+  std::size_t get_data_size() override { return sizeof(const float*) + sizeof(std::uint32_t); }
   void* get_dist_func_param() override { return &distance_; }
   hnswlib::DISTFUNC<float> get_dist_func() override {
     return [](const void* left, const void* right, const void* distance) {
@@ -47,7 +49,8 @@ Result<std::string> link_nodes(const FragmentVectors& vectors, const MayGoOn& ma
   hnswlib::HierarchicalNSW<float> graph(&space, nodes, kUpperLinks, kBuildBeam);
   for (std::size_t node = 0; node < nodes; ++node) {
     if (node % 16 == 0) BRAID_TRY(may_go_on());
-    graph.addPoint(static_cast<const void*>(&vectors.values[node]), node);
+    const std::array<const float*, 2> padded = {vectors.values[node], nullptr};
+    graph.addPoint(static_cast<const void*>(padded.data()), node);
   }
   const auto write = [&](base::ByteWriter& to, unsigned* list, std::size_t size) {
     const std::size_t count = graph.getListCount(list);
