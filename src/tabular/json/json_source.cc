@@ -387,6 +387,23 @@ bool is_single_object(std::string_view text) {
 
 }  // namespace
 
+Result<bool> starts_with_record(Input& input) {
+  const InputOptions& options = input.options;
+  if (options.format != InputFormat::kDetect || !options.json_rows.empty() ||
+      !options.csv.encoding.empty() ||
+      !(options.type + options.from_type + options.to_type).empty())
+    return false;
+  Lookahead head(std::move(input.bytes));
+  BRAID_TRY(head.fill(2));
+  const FirstObject first(head.text());
+  const Input of_known_type{.name = {}, .bytes = {}, .known_columns = {"id"}};
+  const bool is_certain = head.text().starts_with("{\"") && !first.is_cut() && !first.is_apoc() &&
+                          !first.is_apoc_wrapper() && first.is_record(input) &&
+                          first.is_record(of_known_type);
+  input.bytes = std::move(head).into_source();
+  return is_certain;
+}
+
 Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
   if (!input.options.json_rows.empty())
     return OpenedInput{.table =
