@@ -9,7 +9,7 @@ import unittest
 
 from endpoint_case import EndpointCase, doc, jsonl, vector_of
 
-DRIVER = pathlib.Path(os.environ["BRAID_BINARY"]).with_name("embedding_driver")
+DRIVER = pathlib.Path(os.environ["BRAID_EMBEDDING_DRIVER"])
 CREATE = "CREATE (:Doc {name: 'b', text: 'y'})"
 
 
