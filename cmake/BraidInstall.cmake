@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Installs the public headers, one static library of all layers below the command line, the program
+# Installs the public headers, one static library of all layers up to the engine, the program
 # if it exists, a CMake package (braid::braid) and a pkg-config module (braid).
 if(BRAID_SANITIZE OR BRAID_FUZZ OR BRAID_COVERAGE)
   return()  # instrumented libraries are of no use elsewhere
@@ -8,7 +8,7 @@ include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
 get_property(layers GLOBAL PROPERTY BRAID_LAYERS)
-list(REMOVE_ITEM layers cli)
+list(REMOVE_ITEM layers config net identity policy cluster server api cli)
 list(TRANSFORM layers REPLACE "(.+)" "$<TARGET_OBJECTS:braid_\\1>" OUTPUT_VARIABLE objects)
 add_library(braid_archive STATIC ${objects})
 set_target_properties(braid_archive PROPERTIES OUTPUT_NAME braid LINKER_LANGUAGE CXX)

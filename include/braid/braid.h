@@ -4,6 +4,7 @@
 
 #include "braid/blob.h"
 #include "braid/broker.h"
+#include "braid/caller.h"
 #include "braid/cross_modal.h"
 #include "braid/elements.h"
 #include "braid/embedding.h"

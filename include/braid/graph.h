@@ -104,6 +104,10 @@ class Graph {
   /// A graph without a directory; gone with its last handle.
   static Result<Graph> in_memory(std::string_view schema, const OpenOptions& options = {});
 
+  /// Another handle of this graph, through which every read and write is that of `caller`
+  /// (caller.h). `denied` if this handle already has a caller.
+  Result<Graph> as(std::shared_ptr<const Caller> caller) const;
+
   /// The newest durable snapshot of a branch. Never waits for writers. `not_found`.
   Result<Snapshot> read(std::string_view branch = "main") const;
   /// `not_found`; `history_reclaimed` if a cleanup gave it up, or its branch was deleted.
@@ -286,6 +290,7 @@ class Graph {
   friend struct engine::Handles;
   explicit Graph(std::shared_ptr<engine::GraphCore> core);
   std::shared_ptr<engine::GraphCore> core_;
+  std::shared_ptr<const Caller> caller_;
 };
 
 }  // namespace braid

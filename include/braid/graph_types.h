@@ -52,6 +52,7 @@ struct Access {
   std::string_view scope = {};
 };
 
+struct Caller;
 struct EmbeddingOptions;
 struct InputOptions;
 
@@ -150,6 +151,8 @@ struct WriteOptions {
   std::optional<Version> if_version = {};
   /// No part of the replay identity: a stored receipt is given under any fence.
   std::optional<Fence> fence = {};
+  /// Set by a handle from Graph::as().
+  std::shared_ptr<const Caller> caller = {};
 };
 
 /// How far a load is.
@@ -274,6 +277,11 @@ struct QueryOptions {
   std::uint64_t idle_ms_max = 600'000;
   /// Makes a vector search compare every vector instead of using an approximate index.
   bool exact_search = false;
+  /// How many threads may work on it; 0: one for each core. The result does not depend on it.
+  std::uint32_t threads = 0;
+  /// Of the temporary files of sorts, joins and aggregates that exceed `memory_bytes_max`; beyond
+  /// it, `resource_limit`. 0: nothing is written to disk.
+  std::uint64_t temporary_bytes_max = std::uint64_t{32} << 30U;
 };
 
 struct QueryResult {
@@ -430,6 +438,8 @@ struct BranchOptions {
   std::string key = {};
   /// To delete a branch that has one. A new branch takes none: `bad_request`.
   std::optional<Fence> fence = {};
+  /// Set by a handle from Graph::as().
+  std::shared_ptr<const Caller> caller = {};
 };
 
 /// What is answered to who made or deleted a branch, and to whoever sends the same again: the

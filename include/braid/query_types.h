@@ -29,6 +29,14 @@ class Cancellation {
   std::shared_ptr<std::atomic<bool>> flag_ = std::make_shared<std::atomic<bool>>(false);
 };
 
+/// A limit on the memory of several statements together. A statement that does not fit fails with
+/// `resource_limit` if it alone exceeds the limit, and otherwise with `unavailable`.
+struct MemoryPool {
+  explicit MemoryPool(std::uint64_t limit) : bytes_max(limit) {}
+  const std::uint64_t bytes_max;
+  std::atomic<std::uint64_t> bytes_used{0};
+};
+
 /// A function of the embedding program that a Cypher statement runs with CALL.
 struct Procedure {
   /// Every type also admits null. kFloat converts an integer.

@@ -29,7 +29,8 @@ Status Budget::admit(std::uint64_t count, std::uint64_t element_bytes) const {
 }
 
 Status Budget::poll() const {
-  if (limits_.cancellation && limits_.cancellation->is_cancelled()) {
+  if ((limits_.cancellation && limits_.cancellation->is_cancelled()) ||
+      (limits_.caller_cancellation && limits_.caller_cancellation->is_cancelled())) {
     return Error(ErrorCode::cancelled, "the query was cancelled");
   }
   if (limits_.time_ms == 0) return Unit{};

@@ -24,6 +24,9 @@ class Budget {
     /// 0: no limit.
     std::uint64_t time_ms = 0;
     std::optional<Cancellation> cancellation = {};
+    /// Those of the handle's Caller.
+    std::optional<Cancellation> caller_cancellation = {};
+    std::shared_ptr<MemoryPool> pool = {};
   };
   Budget(const env::Clock& clock, Limits limits);
   Budget(const Budget&) = delete;

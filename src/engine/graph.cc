@@ -172,6 +172,13 @@ Result<Graph> Graph::in_memory(std::string_view schema, const OpenOptions& optio
   return Graph(std::move(core));
 }
 
+Result<Graph> Graph::as(std::shared_ptr<const Caller> caller) const {
+  if (caller_ != nullptr) return Error(ErrorCode::denied, "this handle already has a caller");
+  Graph handle(core_);
+  handle.caller_ = std::move(caller);
+  return handle;
+}
+
 Result<Snapshot> Graph::read(std::string_view branch) const {
   BRAID_ASSIGN(auto core, core_->snapshot(branch));
   return Snapshot(std::move(core));

@@ -12,6 +12,8 @@ namespace braid::engine {
 struct Handles {
   static Graph graph(const std::shared_ptr<GraphCore>& core) { return Graph(core); }
   static const std::shared_ptr<GraphCore>& core(const Graph& graph) { return graph.core_; }
+  /// Null for a handle without restrictions.
+  static const std::shared_ptr<const Caller>& caller(const Graph& graph) { return graph.caller_; }
   static const std::shared_ptr<const SnapshotCore>& core(const Snapshot& snapshot) {
     return snapshot.core_;
   }

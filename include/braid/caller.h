@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// Handles that act for one caller. A server opens a graph once, and gives each request a handle
+// that can do and see only what its caller may (Graph::as).
+//
+// Layer: columnar.
+// Threads: a Caller is immutable once a handle has it.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/query_types.h"
+#include "braid/result.h"
+#include "braid/value.h"
+
+namespace braid {
+
+// X(enumerator, name in policies)
+#define BRAID_ACTIONS(X)            \
+  X(kRead, "read")                  \
+  X(kExport, "export")              \
+  X(kChange, "change")              \
+  X(kMaintain, "maintain")          \
+  X(kBranchCreate, "branch_create") \
+  X(kBranchDelete, "branch_delete") \
+  X(kBranchMerge, "branch_merge")   \
+  X(kSchemaApply, "schema_apply")   \
+  X(kTagManage, "tag_manage")       \
+  X(kDomainRead, "domain_read")     \
+  X(kDomainChange, "domain_change") \
+  X(kInvokeQuery, "invoke_query")   \
+  X(kReclaim, "reclaim")            \
+  X(kAdmin, "admin")                \
+  X(kGraphList, "graph_list")       \
+  X(kConfigManage, "config_manage")
+
+/// What a policy allows or denies. The last two concern the server, and the others one graph.
+enum class Action : std::uint8_t {
+#define BRAID_ACTION(enumerator, name) enumerator,
+  BRAID_ACTIONS(BRAID_ACTION)
+#undef BRAID_ACTION
+};
+
+inline constexpr std::string_view kActionNames[] = {
+#define BRAID_ACTION(enumerator, name) name,
+    BRAID_ACTIONS(BRAID_ACTION)
+#undef BRAID_ACTION
+};
+constexpr std::string_view name_of(Action action) {
+  return kActionNames[static_cast<std::size_t>(action)];
+}
+
+/// One action and its object. The views end with the call that they are given to.
+struct ActionRequest {
+  Action action = Action::kRead;
+  /// The branch that is read or changed; the source of a new branch or of a merge.
+  std::string_view branch = {};
+  /// The branch that is created, deleted, merged into or given a schema.
+  std::string_view target_branch = {};
+  std::string_view domain = {};
+  std::string_view scope = {};
+  /// For a write, the gateway method that will commit it, such as "mutate". Empty for a read.
+  std::string_view method = {};
+};
+
+/// Row-level security. A type without a rule is visible, but an edge is hidden if either end is.
+struct RowPolicy {
+  struct Rule {
+    /// A node or edge type; in a schemaless graph, a label or an edge type.
+    std::string type;
+    /// A Cypher condition on `row`, such as `row.owner = $actor`. A row is visible if one of the
+    /// rules for its type is true.
+    std::string condition;
+  };
+  std::vector<Rule> rules;
+  Value::Object parameters = {};
+};
+
+/// The nonce of a signed request. A write stores it in its own commit.
+struct RequestNonce {
+  /// SHA-256 of the key id and the nonce.
+  std::string digest;
+  std::int64_t expires_ms = 0;
+};
+
+struct Caller {
+  /// Replaces the actor of every write. Empty: the actor in the write's options is kept.
+  std::string actor = {};
+  /// Asked before each read and write; its error is returned. Empty: everything is allowed.
+  std::function<Status(const ActionRequest&)> authorise = {};
+  /// Null: all rows are visible.
+  std::shared_ptr<const RowPolicy> rows = {};
+  std::optional<RequestNonce> nonce = {};
+  /// These apply to every statement, in addition to its own limits. 0: no limit.
+  std::optional<Cancellation> cancellation = {};
+  std::uint64_t time_ms_max = 0;
+  std::shared_ptr<MemoryPool> memory = {};
+};
+
+}  // namespace braid

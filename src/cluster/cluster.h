@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// The graphs that one server has open, with their policies and stored queries.
+// Layer: cluster. Threads: any.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/graph.h"
+#include "policy/policy.h"
+
+namespace braid::cluster {
+
+struct StoredQuery {
+  std::string name;
+  std::string text;
+  Language language = Language::kGq;
+  bool is_mutation = false;
+  /// Its entry in the response of GET /queries.
+  Value::Object description = {};
+};
+
+/// Immutable. A change of configuration replaces it, and running requests keep the old one.
+struct ServedGraph {
+  std::string tenant;
+  std::string name;
+  std::string path;
+  /// Without restrictions. Route handlers use server::Call::graph() instead.
+  Graph graph;
+  std::shared_ptr<const policy::Policy> policy = {};
+  std::map<std::string, StoredQuery, std::less<>> queries = {};
+  /// The key of cursor MACs. It survives a restart.
+  std::string cursor_secret = {};
+};
+
+struct ClusterOptions {
+  /// Graph directories, each as `[[TENANT/]NAME=]PATH`.
+  std::vector<std::string> graphs = {};
+  /// Holds the catalog and the graphs that are created through it. Empty: none can be created.
+  std::string directory = {};
+  /// For the server, and for each graph that has no policy of its own.
+  std::string policy_file = {};
+  /// Files or directories of stored queries for `graphs`.
+  std::vector<std::string> query_paths = {};
+  OpenOptions open = {};
+  /// Called with a graph's directory after it is opened, and before it is closed.
+  std::function<Status(const std::string& path)> on_open = {};
+  std::function<void(const std::string& path)> on_close = {};
+};
+
+class Cluster {
+ public:
+  static Result<std::unique_ptr<Cluster>> open(ClusterOptions options);
+  virtual ~Cluster() = default;
+
+  /// Each tenant has its own names. `not_found`.
+  virtual Result<std::shared_ptr<const ServedGraph>> find(std::string_view tenant,
+                                                          std::string_view name) const = 0;
+  /// Of all tenants.
+  virtual std::vector<std::shared_ptr<const ServedGraph>> graphs() const = 0;
+  /// For `graph_list` and `config_manage`; null if there is none.
+  virtual std::shared_ptr<const policy::Policy> server_policy(std::string_view tenant) const = 0;
+  virtual bool has_policies() const = 0;
+  virtual Status close() = 0;
+};
+
+}  // namespace braid::cluster

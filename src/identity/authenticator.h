@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// Verifies who sent a request: by bearer token, JWT or signature.
+// Layer: identity. Threads: any.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/caller.h"
+#include "env/env.h"
+#include "net/exchange.h"
+
+namespace braid::identity {
+
+inline constexpr std::string_view kDefaultTenant = "default";
+
+struct Identity {
+  /// kLocal: through a graph's own socket, or `braid mcp` without a policy.
+  enum class Proof : std::uint8_t { kNone, kLocal, kToken, kJwt, kSignature };
+  Proof proof = Proof::kNone;
+  std::string actor = "anonymous";
+  std::string tenant{kDefaultTenant};
+  std::vector<std::string> groups = {};
+  /// Values that row rules can use.
+  Value::Object attributes = {};
+  /// Of a signed request: the SHA-256 that its body must have, as 32 bytes, and its nonce.
+  std::optional<std::string> body_digest = {};
+  std::optional<RequestNonce> nonce = {};
+};
+
+class Authenticator {
+ public:
+  /// From an identity file, if `path` is not empty, and the token variables of the environment.
+  /// Null if neither configures anything. The file is read again when it changes.
+  static Result<std::unique_ptr<Authenticator>> open(env::Env& env, const std::string& path);
+  virtual ~Authenticator() = default;
+  /// `unauthenticated`, also for a nonce that this process has already seen.
+  virtual Result<Identity> authenticate(const net::RequestHead& request) = 0;
+};
+
+/// Appends a MAC over the cursor, the identity and `binding`, which names the graph, the policy
+/// version and the query. open_cursor() is `bad_request` if any of them differs.
+std::string seal_cursor(std::string_view secret, const Identity& owner, std::string_view binding,
+                        std::string_view cursor);
+Result<std::string> open_cursor(std::string_view secret, const Identity& owner,
+                                std::string_view binding, std::string_view sealed);
+
+/// For a client: the headers that authenticate this request with $BRAID_TOKEN or with the key file
+/// at $BRAID_SIGNING_KEY. None if neither is set. `body_digest` is needed only if signs_requests().
+Result<net::Headers> client_credentials(env::Env& env, const net::RequestHead& request,
+                                        std::string_view body_digest);
+bool signs_requests();
+
+}  // namespace braid::identity
