@@ -401,6 +401,8 @@ struct MutateOptions : WriteOptions {
   /// These end a statement that is still computing its changes; nothing is committed then.
   std::uint64_t time_ms_max = 0;
   std::optional<Cancellation> cancellation = {};
+  /// A .gq `insert` of an existing key sets the properties that it omits to null.
+  bool replace_on_insert = false;
 };
 
 /// The outcome of Graph::execute().

@@ -22,6 +22,8 @@ enum class MergeStrategy : std::uint8_t {
   kOurs,    ///< resolve every conflict in favour of the target
   kTheirs,  ///< resolve every conflict in favour of the source
   kManual,  ///< as kFail, but keep the merge pending for Graph::resolve_conflicts()
+  /// As kFail, but changes to different properties of one row also conflict.
+  kWholeRows,
 };
 
 /// The answer to one conflict.

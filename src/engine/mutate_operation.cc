@@ -68,6 +68,28 @@ write::WhenTouched when_touched(const ir::Mutation& mutation) {
   return inserts_only ? write::WhenTouched::kPreparedAgain : write::WhenTouched::kRefused;
 }
 
+/// The writes of a .gq mutation, under MutateOptions::replace_on_insert.
+std::shared_ptr<const algebra::TableWrites> table_writes_of(
+    const std::shared_ptr<const CompiledQuery>& compiled, const MutateOptions& options) {
+  if (!options.replace_on_insert) return {compiled, &compiled->table_writes()};
+  const schema::Schema& schema = compiled->catalog()->schema();
+  auto out = std::make_shared<algebra::TableWrites>(compiled->table_writes());
+  for (algebra::TableWrite& each : out->writes) {
+    if (each.kind != algebra::TableWrite::Kind::insert) continue;
+    const schema::RecordType& type = *table::type_of(schema, each.table);
+    const schema::NodeType* const node = schema.node_type(each.table);
+    constexpr auto kProperty = &algebra::TableWrite::Assignment::property;
+    for (std::size_t i = 0; i < type.properties.size(); ++i) {
+      const bool is_computed = node != nullptr && node->embed_of(i) != nullptr;
+      if (type.properties[i].type.nullable && !is_computed &&
+          std::ranges::count(each.assignments, i, kProperty) == 0) {
+        each.assignments.push_back({i, algebra::literal({})});
+      }
+    }
+  }
+  return out;
+}
+
 // Where the end of an edge that an insert makes was written; nothing of other fields.
 std::optional<SourceSpan> place_of_end(const ir::Statement& insert, const Error& error) {
   const std::string* const field = error.detail("field");
@@ -128,12 +150,12 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
     plan.when_touched = when_touched(*found);
     // Whoever asks again gets the same time and ids (T6).
     plan.build = [this, compiled, found, vectors, values = std::move(values),
-                  fresh_ids = std::move(fresh_ids), how = request_for_write(*this, options)](
+                  writes = table_writes_of(compiled, options), fresh_ids = std::move(fresh_ids),
+                  how = request_for_write(*this, options)](
                      const table::Image& image) -> Result<table::BuiltChanges> {
       table::MutationBuilder builder(image, {writer_->hash_salt(), vectors.get()});
-      const auto applied = runtime::apply_writes({compiled, &compiled->table_writes()},
-                                                 {values, fresh_ids, views_, fragments_->indexes()},
-                                                 how, image, builder);
+      const auto applied = runtime::apply_writes(
+          writes, {values, fresh_ids, views_, fragments_->indexes()}, how, image, builder);
       if (!applied) {
         views_.note_failure(applied.error());
         return in_text(applied.error(), *found, fresh_ids);

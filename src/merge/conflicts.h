@@ -36,6 +36,7 @@ class Conflicts {
   /// Both; returns the resolution.
   std::optional<ConflictResolution> report(MergeConflict conflict);
 
+  MergeStrategy strategy() const { return strategy_; }
   bool are_all_resolved() const;
   std::vector<MergeConflict> take() && { return std::move(all_); }
 

@@ -40,6 +40,11 @@ class RowMerger {
       return std::move(
           rows_[winner_of(report(MergeConflict::Kind::kDeleteVsUpdate, nullptr, message))]);
     }
+    if (conflicts_.strategy() == MergeStrategy::kWholeRows) {
+      const auto kind = rows_[kBase] ? MergeConflict::Kind::kDivergentUpdate
+                                     : MergeConflict::Kind::kDivergentInsert;
+      return std::move(rows_[winner_of(report(kind, nullptr, "the two sides' rows differ"))]);
+    }
     if (table_.type()->is_schemaless) return merge_schemaless();
     table::RowImage merged = *rows_[kOurs];
     for (const Cell& cell : table_.cells()) BRAID_TRY(merge_cell(cell, merged));
