@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/utf8.h"
+#include "braid/caller.h"
 #include "columnar/fields.h"
 #include "state/keys.h"
 #include "write/callers_function.h"
@@ -114,6 +115,10 @@ Result<commit::MutationBatch> Gateway::make_batch(Method method, const manifest:
       options.key.empty() ? env::make_ulid(env.clock, env.random).to_string() : options.key;
   batch.batch_id =
       commit::batch_id_of(writer_->store().graph, batch.context.principal, batch.idempotency_key);
+  if (options.caller != nullptr && options.caller->nonce) {
+    BRAID_TRY(writer_->nonces().check(*options.caller->nonce));
+    writer_->nonces().attach(*options.caller->nonce, batch);
+  }
   if (options.fence) {
     batch.placement_epoch = options.fence->epoch;
     batch.fencing_token = std::to_string(options.fence->token);

@@ -19,6 +19,7 @@
 #include "table/row_hash.h"
 #include "write/gateway.h"
 #include "write/intent_recovery.h"
+#include "write/nonce_ledger.h"
 
 namespace braid::embedding {
 class Client;
@@ -76,6 +77,10 @@ class Writer {
   /// The current root. Errors: those of check_open().
   Result<std::shared_ptr<const manifest::Root>> root() const;
 
+  /// Appends a record with the caller's nonce, unless one of its commits has it.
+  Status store_nonce(const std::shared_ptr<const Caller>& caller) const;
+  NonceLedger& nonces() const { return nonces_; }
+
   const history::Store& store() const { return parts_.store; }
   env::Env& env() const { return parts_.store.env; }
   fragments::FragmentStore& fragments() const { return parts_.store.fragments; }
@@ -92,6 +97,7 @@ class Writer {
   WriterOptions options_;
   std::string graph_text_ = parts_.store.graph.to_string();
   std::uint64_t hash_salt_ = table::content_hash_salt(parts_.store.graph);
+  mutable NonceLedger nonces_{parts_.store};
   /// When the graph's directory was last found at the path where it was opened.
   mutable std::atomic<std::int64_t> place_seen_ns_{INT64_MIN / 2};
 };
