@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -97,6 +98,8 @@ struct StreamOptions {
   std::uint64_t batch_rows = 65'536;
   /// 0: no limit.
   std::uint64_t batches_max = 0;
+  /// Transforms the values of `@cursor`. A server uses it to bind them to its client.
+  std::function<std::string(std::string_view)> wrap_cursor = {};
 };
 struct StreamProgress {
   std::uint64_t rows = 0;

@@ -68,23 +68,25 @@ class KnowledgeStream {
           BRAID_TRY(batch_.append(row));
           last_.table = table_index;
           last_.id = *row.front().as<std::string>();
-          return batch_.is_full(options.batch_rows) ? send_batch() : Status(Unit{});
+          return batch_.is_full(options.batch_rows) ? send_batch(options) : Status(Unit{});
         });
     if (!progress_.has_more) BRAID_TRY(scanned);
-    if (batch_.size() > 0) BRAID_TRY(send_batch());
+    if (batch_.size() > 0) BRAID_TRY(send_batch(options));
     BRAID_TRY(writer_->finish());
     BRAID_TRY(sink_.flush());
     return progress_;
   }
 
  private:
-  Status send_batch() {
+  Status send_batch(const StreamOptions& options) {
     BRAID_ASSIGN(progress_.cursor, domain::sign_cursor(key_, identity_, last_));
     progress_.rows += batch_.size();
     ++batches_;
     const auto cursors = columnar::arrow::make_builder(columnar::arrow::TypeId::utf8);
     for (std::size_t i = 1; i < batch_.size(); ++i) cursors->append_null();
-    BRAID_TRY(columnar::arrow::append_value(*cursors, {}, progress_.cursor));
+    BRAID_TRY(columnar::arrow::append_value(
+        *cursors, {},
+        options.wrap_cursor ? options.wrap_cursor(progress_.cursor) : progress_.cursor));
     BRAID_ASSIGN(const auto batch, batch_.take({cursors->finish()}));
     BRAID_TRY(writer_->append(batch));
     return sink_.flush();
