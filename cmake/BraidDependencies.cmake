@@ -16,6 +16,7 @@ pkg_check_modules(lzma REQUIRED IMPORTED_TARGET liblzma)
 find_library(BZ2_LIBRARY bz2 REQUIRED)
 pkg_check_modules(utf8proc REQUIRED IMPORTED_TARGET libutf8proc)
 pkg_check_modules(libedit REQUIRED IMPORTED_TARGET libedit)
+pkg_check_modules(yaml REQUIRED IMPORTED_TARGET yaml-cpp)
 find_program(FLATC flatc REQUIRED)  # flatbuffers-compiler; libflatbuffers-dev has headers only
 pkg_check_modules(icu REQUIRED IMPORTED_TARGET icu-uc)
 find_path(HNSWLIB_HEADERS hnswlib/hnswlib.h REQUIRED)
