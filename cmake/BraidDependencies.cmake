@@ -3,7 +3,7 @@
 find_package(Threads REQUIRED)
 find_package(fmt REQUIRED)
 find_package(Boost 1.74 CONFIG REQUIRED)  # headers only
-find_package(OpenSSL REQUIRED COMPONENTS Crypto)
+find_package(OpenSSL REQUIRED COMPONENTS Crypto SSL)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(curl REQUIRED libcurl>=7.85)  # headers only: it is loaded at run time
 pkg_check_modules(xxhash REQUIRED IMPORTED_TARGET libxxhash)

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -49,6 +50,7 @@ class Exchange {
   /// Sends a whole response.
   virtual Status send(int status, const Headers& headers, std::string_view body) = 0;
   /// Begins a streamed response. Without finish(), the client sees that it is incomplete.
+  /// It is chunked unless `headers` has Content-Length.
   virtual Status begin(int status, const Headers& headers) = 0;
   virtual Status write(std::string_view bytes) = 0;
   virtual Status finish() = 0;
@@ -56,6 +58,9 @@ class Exchange {
   virtual const Cancellation& cancellation() const = 0;
   /// Waits. False as soon as the client has gone or the server is shutting down.
   virtual bool pause(std::uint32_t milliseconds) = 0;
+  /// `notify` is called once if this exchange has to wait noticeably for a slow client. If it
+  /// returns false, the read or write fails.
+  virtual void on_stall(const std::function<bool()>& /*notify*/) {}
 };
 
 }  // namespace braid::net
