@@ -13,3 +13,8 @@ if(SQLite3_FOUND)
   target_link_libraries(search_bench PRIVATE braid_engine SQLite::SQLite3 fmt::fmt)
   braid_program(search_bench)
 endif()
+
+add_executable(cypher_bench snb/cypher_bench.cc)
+target_include_directories(cypher_bench PRIVATE ${PROJECT_SOURCE_DIR}/src)
+target_link_libraries(cypher_bench PRIVATE braid_engine fmt::fmt)
+braid_program(cypher_bench)

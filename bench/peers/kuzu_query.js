@@ -3,7 +3,6 @@
 // answers and what, as a line of JSON. Makes the database of the CSV files if it is not there.
 //   node kuzu_query.js DATABASE CSV_FOLDER DURATION_MS
 //   node kuzu_query.js DATABASE --answer-once      one look-up in a database just opened: the ms
-//   node kuzu_query.js DATABASE --answers          the rows of each query of a JSON list on stdin
 "use strict";
 
 const fs = require("fs");
@@ -76,17 +75,6 @@ if (data === "--answer-once") {
   const { connection } = open(database_path);
   total_of(connection.querySync("MATCH (f:Fact) WHERE f.key = 7 RETURN f.size AS n"));
   console.log(Number(process.hrtime.bigint() - start) / 1e6);
-} else if (data === "--answers") {
-  const { database, connection } = open(database_path);
-  const answers = JSON.parse(fs.readFileSync(0, "utf8")).map((text) => {
-    const result = connection.querySync(text);
-    const rows = result.getAllSync();
-    result.close();
-    return rows;
-  });
-  console.log(JSON.stringify(answers));
-  connection.closeSync();
-  database.closeSync();
 } else {
   if (!fs.existsSync(database_path)) make(database_path);
   const { database, connection } = open(database_path);

@@ -1,6 +1,6 @@
-// Queries of the kinds in the LDBC SNB interactive workload and in LSQB, for ldbc_answers.py. They
-// are not the official queries. Kùzu lets a pattern repeat an edge and openCypher does not, so each
-// is written to mean the same under both rules.
+// Interactive reads, paths, aggregates and top k on the LDBC SNB schema. They are not the official
+// queries. Kùzu lets a pattern repeat an edge and openCypher does not, so each is written to mean the
+// same under both rules.
 
 // profile
 MATCH (p:Person {id: 933})-[:Person_isLocatedIn]->(c:Place)
@@ -76,46 +76,34 @@ UNWIND ['Chrome', 'Firefox', 'Opera'] AS browser
 MATCH (c:Comment) WHERE c.browserUsed = browser AND c.content STARTS WITH 'About'
 RETURN browser, count(*) AS comments, avg(c.length) AS mean, min(c.length) AS least ORDER BY browser;
 
-// long chain
-MATCH (:Place)<-[:isPartOf]-(:Place)<-[:Person_isLocatedIn]-(:Person)<-[:hasMember]-(:Forum)-[:containerOf]->(:Post)
-      <-[:replyOf_Post]-(:Comment)-[:Comment_hasTag]->(:Tag)-[:hasType]->(:TagClass)
+// posts with no reply
+MATCH (p:Post) WHERE NOT EXISTS { MATCH (p)<-[:replyOf_Post]-(:Comment) }
 RETURN count(*) AS n;
 
-// replies between friends
-MATCH (a:Person)-[:knows]-(b:Person), (a)<-[:Comment_hasCreator]-(:Comment)-[:replyOf_Post]->(:Post)-[:Post_hasCreator]->(b)
-RETURN count(*) AS n;
+// posts of each person
+MATCH (p:Person) OPTIONAL MATCH (p)<-[:Post_hasCreator]-(m:Post)
+RETURN p.id AS id, count(m) AS posts ORDER BY posts DESC, id LIMIT 20;
 
-// triangles in one country
-MATCH (a:Person)-[:knows]-(b:Person)-[:knows]-(c:Person)-[:knows]-(a)
-MATCH (a)-[:Person_isLocatedIn]->(:Place)-[:isPartOf]->(country:Place)
-MATCH (b)-[:Person_isLocatedIn]->(:Place)-[:isPartOf]->(country)
-MATCH (c)-[:Person_isLocatedIn]->(:Place)-[:isPartOf]->(country)
-RETURN count(*) AS n;
+// persons within three hops
+MATCH (p:Person {id: 933})-[:knows*1..3]-(f:Person) WHERE f.id <> p.id
+RETURN count(DISTINCT f.id) AS n;
 
-// star
-MATCH (:Tag)<-[:Post_hasTag]-(m:Post)-[:Post_hasCreator]->(:Person), (m)<-[:likes_Post]-(:Person), (m)<-[:replyOf_Post]-(:Comment)
-RETURN count(*) AS n;
+// newest comments
+MATCH (c:Comment)
+RETURN c.id AS id, c.content AS content, c.creationDate AS created ORDER BY created DESC, id LIMIT 20;
 
-// replies with other tags
-MATCH (a:Tag)<-[:Post_hasTag]-(:Post)<-[:replyOf_Post]-(:Comment)-[:Comment_hasTag]->(b:Tag) WHERE a.id <> b.id
-RETURN count(*) AS n;
+// filtered sum
+MATCH (c:Comment) WHERE c.creationDate >= 20120101000000000 AND c.length > 5
+RETURN count(*) AS n, sum(c.length) AS total;
 
-// interests two hops away
-MATCH (a:Person)-[:knows]-(:Person)-[:knows]-(c:Person)-[:hasInterest]->(:Tag) WHERE a.id <> c.id
-RETURN count(*) AS n;
+// comments by browser
+MATCH (c:Comment)
+RETURN c.browserUsed AS browser, count(*) AS n, avg(c.length) AS mean ORDER BY browser;
 
-// optional star
-MATCH (:Tag)<-[:Post_hasTag]-(m:Post)-[:Post_hasCreator]->(:Person)
-OPTIONAL MATCH (m)<-[:likes_Post]-(:Person)
-OPTIONAL MATCH (m)<-[:replyOf_Post]-(:Comment)
-RETURN count(*) AS n;
+// popular tags
+MATCH (:Comment)-[:Comment_hasTag]->(t:Tag)
+RETURN t.name AS tag, count(*) AS n ORDER BY n DESC, tag LIMIT 10;
 
-// replies that drop a tag
-MATCH (a:Tag)<-[:Post_hasTag]-(:Post)<-[:replyOf_Post]-(c:Comment)-[:Comment_hasTag]->(b:Tag)
-WHERE a.id <> b.id AND NOT EXISTS { MATCH (c)-[:Comment_hasTag]->(a) }
-RETURN count(*) AS n;
-
-// interests of strangers two hops away
-MATCH (a:Person)-[:knows]-(:Person)-[:knows]-(c:Person)-[:hasInterest]->(:Tag)
-WHERE a.id <> c.id AND NOT EXISTS { MATCH (a)-[:knows]-(c) }
-RETURN count(*) AS n;
+// posts from home
+MATCH (p:Person), (m:Post) WHERE m.locationIP = p.locationIP
+RETURN p.gender AS gender, count(*) AS n ORDER BY gender;
