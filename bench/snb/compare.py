@@ -60,6 +60,7 @@ def is_same(ours: object, theirs: object) -> bool:
 
 
 def measure_peer(options: argparse.Namespace, folder: Path, query: str) -> Measurement:
+    query = query.replace(":Post|Comment)", ":Post:Comment)")  # its spelling of "either label"
     file = folder / "kuzu.json"
     known: dict[str, Measurement] = json.loads(file.read_text()) if file.exists() else {}
     if not options.reuse_peer or query not in known:

@@ -28,7 +28,7 @@ MATCH (f)-[:Person_isLocatedIn]->(c:Place)
 RETURN f.id AS id, f.lastName AS name, distance, c.name AS city ORDER BY distance, name, id LIMIT 20;
 
 // recent messages of friends
-MATCH (:Person {id: 2199023256077})-[:knows]-(f:Person)<-[:Post_hasCreator|Comment_hasCreator]-(m)
+MATCH (:Person {id: 2199023256077})-[:knows]-(f:Person)<-[:Post_hasCreator|Comment_hasCreator]-(m:Post|Comment)
 WHERE m.creationDate <= 20120601000000000
 RETURN f.id AS friend, m.id AS id, coalesce(m.content, m.imageFile) AS text, m.creationDate AS created
 ORDER BY created DESC, id LIMIT 20;

@@ -1,5 +1,4 @@
-// The nine subgraph counts of LSQB (Mhedhbi, Lissandrini, Kuiper, Waudby and Szárnyas, 2021). A node
-// without a label is a post or a comment.
+// The nine subgraph counts of LSQB (Mhedhbi, Lissandrini, Kuiper, Waudby and Szárnyas, 2021).
 
 // LSQB 1, chain
 MATCH (f:Forum)-[:Forum_hasMember_Person]->(:Person)-[:Person_isLocatedIn_City]->(:City)-[:City_isPartOf_Country]->(:Country),
@@ -19,12 +18,12 @@ MATCH (c)-[:Person_isLocatedIn_City]->(:City)-[:City_isPartOf_Country]->(country
 RETURN count(*) AS n;
 
 // LSQB 4, star
-MATCH (m)-[:Post_hasTag_Tag|Comment_hasTag_Tag]->(:Tag), (m)-[:Post_hasCreator_Person|Comment_hasCreator_Person]->(:Person),
+MATCH (m:Post|Comment)-[:Post_hasTag_Tag|Comment_hasTag_Tag]->(:Tag), (m)-[:Post_hasCreator_Person|Comment_hasCreator_Person]->(:Person),
       (m)<-[:Person_likes_Post|Person_likes_Comment]-(:Person), (m)<-[:Comment_replyOf_Post|Comment_replyOf_Comment]-(:Comment)
 RETURN count(*) AS n;
 
 // LSQB 5, other tags
-MATCH (b:Tag)<-[:Comment_hasTag_Tag]-(:Comment)-[:Comment_replyOf_Post|Comment_replyOf_Comment]->(m)-[:Post_hasTag_Tag|Comment_hasTag_Tag]->(a:Tag)
+MATCH (b:Tag)<-[:Comment_hasTag_Tag]-(:Comment)-[:Comment_replyOf_Post|Comment_replyOf_Comment]->(m:Post|Comment)-[:Post_hasTag_Tag|Comment_hasTag_Tag]->(a:Tag)
 WHERE id(a) <> id(b)
 RETURN count(*) AS n;
 
@@ -34,13 +33,13 @@ WHERE id(a) <> id(c)
 RETURN count(*) AS n;
 
 // LSQB 7, optional star
-MATCH (m)-[:Post_hasTag_Tag|Comment_hasTag_Tag]->(:Tag), (m)-[:Post_hasCreator_Person|Comment_hasCreator_Person]->(:Person)
+MATCH (m:Post|Comment)-[:Post_hasTag_Tag|Comment_hasTag_Tag]->(:Tag), (m)-[:Post_hasCreator_Person|Comment_hasCreator_Person]->(:Person)
 OPTIONAL MATCH (m)<-[:Person_likes_Post|Person_likes_Comment]-(:Person)
 OPTIONAL MATCH (m)<-[:Comment_replyOf_Post|Comment_replyOf_Comment]-(:Comment)
 RETURN count(*) AS n;
 
 // LSQB 8, dropped tags
-MATCH (b:Tag)<-[:Comment_hasTag_Tag]-(c:Comment)-[:Comment_replyOf_Post|Comment_replyOf_Comment]->(m)-[:Post_hasTag_Tag|Comment_hasTag_Tag]->(a:Tag)
+MATCH (b:Tag)<-[:Comment_hasTag_Tag]-(c:Comment)-[:Comment_replyOf_Post|Comment_replyOf_Comment]->(m:Post|Comment)-[:Post_hasTag_Tag|Comment_hasTag_Tag]->(a:Tag)
 WHERE id(a) <> id(b) AND NOT EXISTS { MATCH (c)-[:Comment_hasTag_Tag]->(a) }
 RETURN count(*) AS n;
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The memory, time and cancellation limits of one running statement.
-// Layer: datum. Threads: one.
+// Layer: datum. Threads: step() belongs to one thread; any may call the rest.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -29,6 +31,11 @@ class Budget {
     std::shared_ptr<MemoryPool> pool = {};
   };
   Budget(const env::Clock& clock, Limits limits);
+  /// For another thread of the same statement, which `stop` ends early.
+  Budget(Budget& parent, Cancellation stop);
+  ~Budget() {
+    if (const std::uint64_t held = held_bytes_; held >= kSharedBytes) release(held);
+  }
   Budget(const Budget&) = delete;
   Budget& operator=(const Budget&) = delete;
 
@@ -36,10 +43,20 @@ class Budget {
 
   /// Counts the bytes even if that exceeds the limit (`resource_limit`).
   Status hold(std::uint64_t bytes) {
-    held_bytes_ += bytes;
-    return held_bytes_ <= limits_.memory_bytes ? Status(Unit{}) : exhausted(held_bytes_);
+    const std::uint64_t before = held_bytes_.fetch_add(bytes, std::memory_order_relaxed);
+    const std::uint64_t shared = shared_part(before + bytes) - shared_part(before);
+    if (shared == 0 && before + bytes <= limits_.memory_bytes) return Unit{};
+    return hold_shared(shared, before + bytes);
   }
-  void release(std::uint64_t bytes) { held_bytes_ -= bytes; }
+  void release(std::uint64_t bytes) {
+    if (bytes == 0) return;
+    const std::uint64_t before = held_bytes_.fetch_sub(bytes, std::memory_order_relaxed);
+    const std::uint64_t shared = shared_part(before) - shared_part(before - bytes);
+    if (shared != 0) release_shared(shared);
+  }
+  /// `resource_limit` unless the statement could hold so many more bytes.
+  Status check_room(std::uint64_t bytes) const;
+  std::uint64_t bytes_max() const { return limits_.memory_bytes; }
   /// Whether one value of `count` elements may be built. Call it before a large allocation.
   Status admit(std::uint64_t count, std::uint64_t element_bytes = 1) const;
   /// `cancelled` or `deadline_exceeded` if the statement must end.
@@ -54,12 +71,18 @@ class Budget {
 
  private:
   static constexpr std::uint64_t kStepsBetweenPolls = 4096;
+  /// The parent or the pool is told of memory in multiples of this, so that threads rarely contend.
+  static constexpr std::uint64_t kSharedBytes = std::uint64_t{1} << 16U;
+  static std::uint64_t shared_part(std::uint64_t bytes) { return bytes & ~(kSharedBytes - 1); }
+  Status hold_shared(std::uint64_t bytes, std::uint64_t held);
+  void release_shared(std::uint64_t bytes);
   Error exhausted(std::uint64_t bytes) const;
 
   const env::Clock& clock_;
-  const Limits limits_;
+  Budget* const parent_ = nullptr;
+  Limits limits_;
   const std::int64_t began_ns_;
-  std::uint64_t held_bytes_ = 0;
+  std::atomic<std::uint64_t> held_bytes_{0};
   std::uint64_t steps_ = 0;
 };
 
@@ -76,8 +99,9 @@ class Reservation {
     return budget_.hold(bytes);
   }
   Status resize(std::uint64_t bytes) {
-    clear();
-    return grow(bytes);
+    if (bytes > bytes_) return grow(bytes - bytes_);
+    budget_.release(std::exchange(bytes_, bytes) - bytes);
+    return Unit{};
   }
   void clear() { budget_.release(std::exchange(bytes_, 0)); }
 
