@@ -6,6 +6,7 @@
 #include "braid/broker.h"
 #include "braid/caller.h"
 #include "braid/cross_modal.h"
+#include "braid/domain_snapshot.h"
 #include "braid/elements.h"
 #include "braid/embedding.h"
 #include "braid/error.h"

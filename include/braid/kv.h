@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "braid/domain_snapshot.h"
 #include "braid/graph.h"
 #include "braid/kv_requests.h"
 
@@ -98,12 +99,12 @@ class Store {
   }
 
   Result<std::optional<std::string>> get(std::string_view key) const {
-    const Result<Snapshot> snapshot = graph_.read();
+    const Result<Snapshot> snapshot = domain_snapshot(graph_);
     if (!snapshot) return snapshot.error();
     return kv::get(*snapshot, key, namespace_);
   }
   Result<std::vector<Entry>> scan(const ScanOptions& options = {}) const {
-    const Result<Snapshot> snapshot = graph_.read();
+    const Result<Snapshot> snapshot = domain_snapshot(graph_);
     if (!snapshot) return snapshot.error();
     return kv::scan(*snapshot, options, namespace_);
   }

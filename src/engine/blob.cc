@@ -148,8 +148,13 @@ DomainRequest Staged::put_request(std::string_view name_space) const {
 Result<Staged> stage(Graph& graph, const LoadSource& source) {
   std::shared_ptr<Staged::Parts> parts;
   BRAID_TRY(engine::guarded([&]() -> Status {
-    parts = std::make_shared<Staged::Parts>(engine::Handles::core(graph));
-    BRAID_TRY(write_source(*parts->core, source, parts->chunks));
+    // The namespace is not known yet.
+    const engine::Permit permit(graph);
+    BRAID_ASSIGN(auto* const allowed, permit.core({engine::need::domain_change(kDomain, {})}));
+    engine::GraphCore& core = *allowed;
+    parts = std::make_shared<Staged::Parts>(core.shared_from_this());
+    BRAID_TRY(
+        write_source(core, permit.caller() ? permit.interruptible(source) : source, parts->chunks));
     parts->manifest = parts->chunks.end_blob();
     parts->digest = base::hex_of(parts->manifest.digest);
     return parts->chunks.finish();
@@ -178,9 +183,15 @@ Result<Committed> put(Graph& graph, const LoadSource& source, const WriteOptions
                       std::string_view name_space) {
   // A request that will be denied must not fill the disk first.
   const DomainRequest intended = request_for("put", {}, name_space);
-  BRAID_ASSIGN(const write::Writer* const writer, engine::Handles::core(graph)->writer());
-  BRAID_TRY(writer->enter(write::Method::commit, options, {&intended, 1}));
-  BRAID_ASSIGN(const Staged staged, stage(graph, source));
+  const engine::Permit permit(graph);
+  BRAID_ASSIGN(auto* const allowed,
+               permit.core({engine::need::domain_change(kDomain, name_space)}));
+  engine::GraphCore& core = *allowed;
+  BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+  BRAID_TRY(writer->enter(write::Method::commit, *permit.options(options), {&intended, 1}));
+  Graph unrestricted = engine::Handles::graph(core.shared_from_this());
+  BRAID_ASSIGN(const Staged staged,
+               stage(unrestricted, permit.caller() ? permit.interruptible(source) : source));
   return commit_one(graph, staged.put_request(name_space), options);
 }
 
@@ -201,7 +212,10 @@ Status read(const Snapshot& snapshot, std::string_view digest, const ExportSink&
                  snapshot.read(request_for("manifest", digest, name_space)));
     BRAID_ASSIGN(const table::BlobManifest stored,
                  table::decode_blob_manifest(found.rows.front().front().as<Blob>()->bytes));
-    return engine::read_blob_range(*engine::Handles::core(snapshot)->core(), stored, range, sink);
+    BRAID_ASSIGN(auto* const core,
+                 engine::authorised_core(snapshot, engine::need::domain_read(kDomain, name_space)));
+    return engine::read_blob_range(*core, stored, range,
+                                   engine::permit_of(snapshot).interruptible(sink));
   });
 }
 

@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 
 #include "braid/blob.h"
+#include "engine/access/permit.h"
 #include "engine/blob_range.h"
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/request_vectors.h"
 #include "engine/snapshot_core.h"
 #include "table/mutation_builder.h"
@@ -81,11 +81,13 @@ base::Digest request_digest(const RowName& row, std::string_view property, std::
 Status read_property(const Snapshot& snapshot, const RowName& row, std::string_view property,
                      const ExportSink& sink, const Range& range) {
   return engine::guarded([&]() -> Status {
-    const engine::SnapshotCore& core = *engine::Handles::core(snapshot);
+    BRAID_ASSIGN(const auto* const readable, engine::authorised_core(snapshot, Action::kRead));
+    const engine::SnapshotCore& core = *readable;
     BRAID_ASSIGN(const Cell cell, find_cell(core.image(), row, property));
     if (const auto* const stored = std::get_if<table::FragmentPointer>(&cell.row.place)) {
       if (const auto* const chunks = stored->fragment->chunks_of(stored->place, cell.property)) {
-        return engine::read_blob_range(*core.core(), *chunks, range, sink);
+        return engine::read_blob_range(*core.core(), *chunks, range,
+                                       core.permit().interruptible(sink));
       }
     }
     BRAID_ASSIGN(const Value value, value_of(core.image(), cell));
@@ -104,12 +106,15 @@ Status read_property(const Snapshot& snapshot, const RowName& row, std::string_v
 Result<Receipt> put_property(Graph& graph, const RowName& row, std::string_view property,
                              std::string_view bytes, const WriteOptions& options) {
   return engine::guarded([&]() -> Result<Receipt> {
-    engine::GraphCore& core = *engine::Handles::core(graph);
+    const engine::Permit permit(graph);
+    BRAID_ASSIGN(auto* const allowed, permit.core({engine::need::change(options.branch, "apply")}));
+    engine::GraphCore& core = *allowed;
     BRAID_ASSIGN(const write::Writer* const writer, core.writer());
     write::WriteRequest request;
     request.method = write::Method::apply;
     request.digest = request_digest(row, property, bytes);
-    request.vectors = engine::make_vector_table(core, {default_query_memory_bytes()});
+    request.vectors = engine::make_vector_table(
+        core, engine::callers_limits(permit.caller(), {default_query_memory_bytes()}));
     const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
       BRAID_ASSIGN(const Cell cell, find_cell(image, row, property));
       std::vector<std::pair<std::size_t, Value>> assigned;
@@ -123,7 +128,7 @@ Result<Receipt> put_property(Graph& graph, const RowName& row, std::string_view 
         [&](const std::shared_ptr<const schema::Catalog>&) -> Result<write::WriteRequest::Plan> {
       return write::WriteRequest::Plan{build, write::WhenTouched::kPreparedAgain};
     };
-    return write::commit_request(*writer, request, options);
+    return write::commit_request(*writer, request, *permit.options(options));
   });
 }
 

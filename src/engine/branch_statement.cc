@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "engine/graph_core.h"
+#include "engine/handles.h"
 #include "lang/gq/parameters.h"
 #include "lang/gq/syntax_parser.h"
 
@@ -51,8 +52,8 @@ const char* merge_outcome_name(MergeResult::Outcome outcome) {
   return "conflicts";
 }
 
-Result<QueryResult> branch_rows(GraphCore& core) {
-  BRAID_ASSIGN(const std::vector<BranchInfo> branches, core.branches());
+Result<QueryResult> branch_rows(const Graph& graph) {
+  BRAID_ASSIGN(const std::vector<BranchInfo> branches, graph.branches());
   QueryResult out{{"branch", "commit", "version"}, {}};
   for (const BranchInfo& branch : branches) {
     out.rows.push_back(
@@ -97,36 +98,36 @@ QueryResult merge_plan_row(const MergeResult& plan) {
   return out;
 }
 
-Result<QueryResult> read_branches(GraphCore& core, const BranchStatement& statement,
+Result<QueryResult> read_branches(const Graph& graph, const BranchStatement& statement,
                                   const std::string& branch) {
   const std::string other = statement.other.value_or(branch);
   switch (statement.kind) {
     case BranchStatement::Kind::plan_merge: {
       MergeOptions options;
       options.branch = other;
-      BRAID_ASSIGN(const MergeResult plan, core.plan_merge(statement.name, options));
+      BRAID_ASSIGN(const MergeResult plan, graph.plan_merge(statement.name, options));
       return merge_plan_row(plan);
     }
     case BranchStatement::Kind::diff_into: {
       BRAID_ASSIGN(Diff diff,
-                   core.diff(other, statement.name, {.branch = branch, .from_merge_base = true}));
+                   graph.diff(other, statement.name, {.branch = branch, .from_merge_base = true}));
       return diff_rows(std::move(diff));
     }
     case BranchStatement::Kind::diff_to: {
-      BRAID_ASSIGN(Diff diff, core.diff(statement.name, other, {.branch = branch}));
+      BRAID_ASSIGN(Diff diff, graph.diff(statement.name, other, {.branch = branch}));
       return diff_rows(std::move(diff));
     }
     case BranchStatement::Kind::merge_base: {
-      BRAID_ASSIGN(const auto base, core.merge_base(statement.name, other));
+      BRAID_ASSIGN(const auto base, graph.merge_base(statement.name, other));
       QueryResult out{{"commit"}, {}};
       out.rows.push_back({commit_cell(base)});
       return out;
     }
-    default: return branch_rows(core);
+    default: return branch_rows(graph);
   }
 }
 
-Result<StatementResult> create_or_delete(GraphCore& core, const BranchStatement& statement,
+Result<StatementResult> create_or_delete(Graph& graph, const BranchStatement& statement,
                                          const MutateOptions& options) {
   if (options.if_commit || options.if_version) {
     return Error(
@@ -139,8 +140,8 @@ Result<StatementResult> create_or_delete(GraphCore& core, const BranchStatement&
                     .key = options.key,
                     .fence = options.fence};
   if (creates) how.from = statement.other.value_or(options.branch);
-  BRAID_ASSIGN(const BranchReceipt done, creates ? core.create_branch(statement.name, how)
-                                                 : core.delete_branch(statement.name, how));
+  BRAID_ASSIGN(const BranchReceipt done, creates ? graph.create_branch(statement.name, how)
+                                                 : graph.delete_branch(statement.name, how));
   StatementResult out;
   out.receipt.version = done.version;
   out.receipt.position = done.position;
@@ -153,11 +154,11 @@ Result<StatementResult> create_or_delete(GraphCore& core, const BranchStatement&
   return out;
 }
 
-Result<StatementResult> merge_branches(GraphCore& core, const BranchStatement& statement,
+Result<StatementResult> merge_branches(Graph& graph, const BranchStatement& statement,
                                        const WriteOptions& options) {
   MergeOptions how{options};
   how.branch = statement.other.value_or(options.branch);
-  BRAID_ASSIGN(const MergeResult merged, core.merge(statement.name, how));
+  BRAID_ASSIGN(const MergeResult merged, graph.merge(statement.name, how));
   if (merged.outcome == MergeResult::Outcome::kConflicts) {
     const auto count = std::ranges::count_if(
         merged.conflicts, [](const MergeConflict& each) { return !each.resolution; });
@@ -180,7 +181,7 @@ bool is_branch_statement(std::string_view text, Language language) {
   return language == Language::kGq && gq::syntax::is_branch_statement(text);
 }
 
-Result<QueryResult> query_branch_statement(GraphCore& core, std::string_view text,
+Result<QueryResult> query_branch_statement(const Graph& graph, std::string_view text,
                                            const Parameters& parameters, const std::string& branch,
                                            const QueryOptions& options) {
   BRAID_ASSIGN(const BranchStatement statement, parse_branch_statement(text, parameters));
@@ -191,7 +192,7 @@ Result<QueryResult> query_branch_statement(GraphCore& core, std::string_view tex
   if (options.mode != QueryOptions::Mode::kRun) {
     return Error(ErrorCode::bad_request, "a branch statement has no plan to explain or profile");
   }
-  BRAID_ASSIGN(QueryResult out, read_branches(core, statement, branch));
+  BRAID_ASSIGN(QueryResult out, read_branches(graph, statement, branch));
   if (options.rows_max == 0 || out.rows.size() <= options.rows_max) return out;
   return Error(ErrorCode::resource_limit, "the result exceeds the row limit; raise the limit")
       .with("resource", "query_rows")
@@ -202,10 +203,11 @@ Result<StatementResult> execute_branch_statement(GraphCore& core, std::string_vi
                                                  const Parameters& parameters,
                                                  const MutateOptions& options) {
   BRAID_ASSIGN(const BranchStatement statement, parse_branch_statement(text, parameters));
+  Graph graph = Handles::graph(core.shared_from_this(), options.caller);
   if (statement.kind == BranchStatement::Kind::merge)
-    return merge_branches(core, statement, options);
-  if (statement.writes()) return create_or_delete(core, statement, options);
-  BRAID_ASSIGN(QueryResult rows, read_branches(core, statement, options.branch));
+    return merge_branches(graph, statement, options);
+  if (statement.writes()) return create_or_delete(graph, statement, options);
+  BRAID_ASSIGN(QueryResult rows, read_branches(graph, statement, options.branch));
   return StatementResult{{}, std::move(rows)};
 }
 

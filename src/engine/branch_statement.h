@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "braid/graph_types.h"
+#include "braid/graph.h"
 
 namespace braid::engine {
 
@@ -17,7 +17,7 @@ bool is_branch_statement(std::string_view text, Language language);
 // Both require is_branch_statement(). They see the current heads of all branches.
 
 /// `branch`: the default target. `bad_request` for a statement that writes.
-Result<QueryResult> query_branch_statement(GraphCore& core, std::string_view text,
+Result<QueryResult> query_branch_statement(const Graph& graph, std::string_view text,
                                            const Parameters& parameters, const std::string& branch,
                                            const QueryOptions& options);
 /// `merge_conflicts` for a merge with conflicts.

@@ -2,8 +2,8 @@
 #include "braid/broker.h"
 
 #include "columnar/fields.h"
+#include "engine/access/permit.h"
 #include "engine/graph_core.h"
-#include "engine/handles.h"
 #include "engine/snapshot_core.h"
 
 namespace braid::broker {
@@ -46,7 +46,9 @@ Result<std::vector<Message>> dead_letters(const Snapshot& snapshot, const Queue&
 }
 
 Result<std::vector<QueueStats>> stats(const Snapshot& snapshot, std::string_view name_space) {
-  const DateTime now{engine::Handles::core(snapshot)->core()->log().clock_ms()};
+  BRAID_ASSIGN(const auto* const core,
+               engine::authorised_core(snapshot, engine::need::domain_read(kDomain, name_space)));
+  const DateTime now{core->log().clock_ms()};
   const DomainRequest request{std::string(kDomain), "stats", std::string(name_space),
                               columnar::make_fields({{"now", now}})};
   BRAID_ASSIGN(const QueryResult found, snapshot.read(request));

@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "braid/embedding.h"
+#include "engine/access/permit.h"
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/request_vectors.h"
 #include "engine/snapshot_core.h"
 #include "table/mutation_builder.h"
@@ -44,11 +44,13 @@ Result<std::vector<const schema::NodeType*>> types_to_backfill(
 
 class Backfill {
  public:
-  Backfill(GraphCore& core, const BackfillOptions& options) : core_(core), options_(options) {
+  Backfill(GraphCore& core, const BackfillOptions& options, const CallerPointer& caller)
+      : core_(core), options_(options) {
     write_options_.branch = options.branch;
     write_options_.actor = options.actor;
     write_options_.purpose = options.purpose;
     write_options_.fence = options.fence;
+    write_options_.caller = caller;
   }
 
   Result<BackfillReport> run() {
@@ -60,8 +62,10 @@ class Backfill {
     }
     if (options_.rows_per_commit == 0)
       return Error(ErrorCode::bad_request, "rows_per_commit must be at least 1");
-    vectors_ = make_vector_table(core_, {default_query_memory_bytes(), 0, options_.cancellation});
-    BRAID_ASSIGN(const auto snapshot, core_.snapshot(options_.branch));
+    vectors_ = make_vector_table(
+        core_, callers_limits(write_options_.caller,
+                              {default_query_memory_bytes(), 0, options_.cancellation}));
+    BRAID_ASSIGN(const auto snapshot, core_.snapshot(options_.branch, write_options_.caller));
     BRAID_ASSIGN(const auto types, types_to_backfill(snapshot->image().schema(), options_.types));
     for (const schema::NodeType* const type : types) {
       const Status filled = fill(snapshot->image(), *type);
@@ -145,8 +149,10 @@ class Backfill {
 namespace braid {
 
 Result<BackfillReport> backfill_embeddings(Graph& graph, const BackfillOptions& options) {
-  return engine::guarded(
-      [&] { return engine::Backfill(*engine::Handles::core(graph), options).run(); });
+  const engine::Permit permit(graph);
+  return permit.run({engine::need::change(options.branch, "mutate")}, [&](engine::GraphCore& core) {
+    return engine::Backfill(core, *permit.options(options), permit.caller()).run();
+  });
 }
 
 }  // namespace braid

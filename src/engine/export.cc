@@ -198,14 +198,17 @@ Status SnapshotCore::query_arrow(std::string_view text, const Parameters& parame
 }
 
 Status SnapshotCore::export_arrow(std::string_view type, const ExportSink& sink) const {
+  BRAID_TRY(check(Action::kExport));
   BRAID_ASSIGN(const ExportTable rows, ExportTable::named(image_, std::string(type)));
-  return write_arrow(rows, sink);
+  return write_arrow(rows, permit().interruptible(sink));
 }
 
 Status SnapshotCore::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
   const schema::Schema& schema = image_.schema();
+  BRAID_TRY(check(Action::kExport));
   BRAID_TRY(check_export_types(options, schema));
-  Exporter exporter(image_, options, sink);
+  const ExportSink output = permit().interruptible(sink);
+  Exporter exporter(image_, options, output);
   for (const auto* type : sorted(schema.node_types(), options)) BRAID_TRY(exporter.nodes(*type));
   for (const auto* type : sorted(schema.edge_types(), options)) BRAID_TRY(exporter.edges(*type));
   return exporter.flush();

@@ -6,6 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "braid/domain_snapshot.h"
+#include "engine/access/permit.h"
+#include "engine/branch_statement.h"
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
 #include "engine/snapshot_core.h"
@@ -79,10 +82,12 @@ Snapshot::Snapshot(std::shared_ptr<const engine::SnapshotCore> core) : core_(std
 
 CommitId Snapshot::commit() const {
   const auto& head = core_->branch().head;
-  return head ? head->id : CommitId{};
+  return head && core_->is_visible() ? head->id : CommitId{};
 }
 
-Version Snapshot::version() const { return core_->branch().version; }
+Version Snapshot::version() const {
+  return core_->is_visible() ? core_->branch().version : Version{};
+}
 
 Result<QueryResult> Snapshot::query(std::string_view text, const Parameters& parameters,
                                     std::string_view name) const {
@@ -106,7 +111,9 @@ Result<QueryResult> Snapshot::read(const DomainRequest& request) const {
   return guarded([&] { return core_->read(request); });
 }
 
-std::string Snapshot::schema() const { return core_->catalog()->text(); }
+std::string Snapshot::schema() const {
+  return core_->is_visible() ? core_->catalog()->text() : std::string();
+}
 
 Status Snapshot::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
   return guarded([&] { return core_->export_jsonl(options, without_exceptions(sink)); });
@@ -118,7 +125,9 @@ Status Snapshot::export_arrow(std::string_view type, const ExportSink& sink) con
 
 namespace {
 
-using write::Method;
+using engine::GraphCore;
+using engine::Permit;
+namespace need = engine::need;
 
 // Whoever waits for this process wants to know which one it is.
 engine::CoreOptions core_options(const OpenOptions& options) {
@@ -130,18 +139,29 @@ engine::CoreOptions core_options(const OpenOptions& options) {
   return core;
 }
 
-// The core's method for each of the table.
-template <Method>
-constexpr auto kMethod = nullptr;
-#define BRAID_CORE_METHOD(method, ...) \
-  template <>                          \
-  constexpr auto kMethod<Method::method> = &engine::GraphCore::method;
-BRAID_CHANGING_METHODS(BRAID_CORE_METHOD)
-#undef BRAID_CORE_METHOD
+/// Either `read` or `export` is enough; the snapshot authorises each use.
+template <class At>
+Result<Snapshot> take_snapshot(const Graph& graph, engine::Need needed, const At& at) {
+  const Permit permit(graph);
+  if (const Status readable = permit.check(needed); !readable) {
+    needed.request.action = Action::kExport;
+    if (readable.error().code() != ErrorCode::denied || !permit.check(needed))
+      return readable.error();
+  }
+  return permit.run({need::checked_by("take_snapshot")}, [&](GraphCore& core) -> Result<Snapshot> {
+    BRAID_ASSIGN(auto taken, core.snapshot(at, permit.caller()));
+    return Snapshot(std::move(taken));
+  });
+}
 
-template <Method method, class... Arguments>
-auto change(engine::GraphCore& core, Arguments&&... arguments) {
-  return guarded([&] { return (core.*kMethod<method>)(std::forward<Arguments>(arguments)...); });
+Status check_pending_merge(const Permit& permit, GraphCore& core, std::string_view branch,
+                           std::string_view method) {
+  if (!permit.is_checked()) return Unit{};
+  // A merge whose source is gone can still be aborted.
+  const Result<PendingMerge> pending = core.pending_merge(branch);
+  const std::string source = pending ? pending->source : "";
+  BRAID_TRY(permit.check(need::on_target(Action::kBranchMerge, source, branch, method)));
+  return permit.check(need::revision(source, branch));
 }
 
 }  // namespace
@@ -180,175 +200,294 @@ Result<Graph> Graph::as(std::shared_ptr<const Caller> caller) const {
 }
 
 Result<Snapshot> Graph::read(std::string_view branch) const {
-  BRAID_ASSIGN(auto core, core_->snapshot(branch));
-  return Snapshot(std::move(core));
+  return take_snapshot(*this, need::read(branch), branch);
 }
 
 Result<Snapshot> Graph::read(const ReadAt& at) const {
-  BRAID_ASSIGN(auto core, guarded([&] { return core_->snapshot(at); }));
-  return Snapshot(std::move(core));
+  const std::string revision = at.commit ? at.commit->to_string() : at.revision;
+  return take_snapshot(*this, need::revision(revision, at.branch), at);
+}
+
+Result<Snapshot> domain_snapshot(const Graph& graph) {
+  return take_snapshot(graph, need::checked_by("SnapshotCore::check"),
+                       std::string_view(manifest::kMainBranch));
 }
 
 Result<Receipt> Graph::mutate(std::string_view text, const Parameters& parameters,
                               const MutateOptions& options) {
-  return change<Method::mutate>(*core_, text, parameters, options);
+  const Permit permit(*this);
+  // A branch statement calls the other methods of this handle.
+  const bool is_about_branches =
+      caller_ != nullptr && engine::is_branch_statement(text, options.language);
+  return permit.run(
+      {need::change(options.branch, "mutate").only_if(!is_about_branches)},
+      [&](GraphCore& core) { return core.mutate(text, parameters, *permit.options(options)); });
 }
 
 Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOptions& options) {
-  return change<Method::commit>(*core_, transaction, options);
+  const Permit permit(*this);
+  const std::string_view method = transaction.mutation ? "mutate" : "commit";
+  return permit.run(
+      {need::operations(transaction.operations, method),
+       need::change(options.branch, method)
+           .only_if(transaction.mutation || transaction.operations.empty())},
+      [&](GraphCore& core) { return core.commit(transaction, *permit.options(options)); });
 }
 
 Result<Receipt> Graph::apply(const std::vector<GraphOperation>& operations,
                              const WriteOptions& options) {
-  return change<Method::apply>(*core_, operations, options);
+  const Permit permit(*this);
+  return permit.run({need::change(options.branch, "apply")}, [&](GraphCore& core) {
+    return core.apply(operations, *permit.options(options));
+  });
 }
 
 Result<Receipt> Graph::replace(const GraphContent& content, Version expected,
                                const WriteOptions& options) {
-  return change<Method::replace>(*core_, content, expected, options);
+  const Permit permit(*this);
+  return permit.run({need::change(options.branch, "replace")}, [&](GraphCore& core) {
+    return core.replace(content, expected, *permit.options(options));
+  });
 }
 
 Result<MergeResult> Graph::merge(std::string_view source, const MergeOptions& options) {
-  return change<Method::merge>(*core_, source, options, std::span<const DomainRequest>());
+  const Permit permit(*this);
+  return permit.run(
+      {need::on_target(Action::kBranchMerge, source, options.branch, "merge"),
+       need::revision(source, options.branch), need::read(options.branch),
+       need::on_target(Action::kBranchDelete, {}, source, "merge").only_if(options.delete_source)},
+      [&](GraphCore& core) { return core.merge(source, *permit.options(options)); });
 }
 
 Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
                                               const WriteOptions& options) {
-  return change<Method::resolve_conflicts>(*core_, resolutions, options);
+  const Permit permit(*this);
+  return permit.run({need::read(options.branch)}, [&](GraphCore& core) -> Result<PendingMerge> {
+    BRAID_TRY(check_pending_merge(permit, core, options.branch, "resolve_conflicts"));
+    BRAID_ASSIGN(PendingMerge pending,
+                 core.resolve_conflicts(resolutions, *permit.options(options)));
+    BRAID_TRY(permit.check(need::revision(pending.source, options.branch)));
+    return pending;
+  });
 }
 
 Status Graph::abort_merge(const WriteOptions& options) {
-  return change<Method::abort_merge>(*core_, options);
+  const Permit permit(*this);
+  return permit.run({need::read(options.branch)}, [&](GraphCore& core) -> Status {
+    BRAID_TRY(check_pending_merge(permit, core, options.branch, "abort_merge"));
+    return core.abort_merge(*permit.options(options));
+  });
 }
 
 Result<MergeResult> Graph::revert(std::string_view revision, const MergeOptions& options) {
-  return change<Method::revert>(*core_, revision, options);
+  const Permit permit(*this);
+  return permit.run(
+      {need::change(options.branch, "revert"), need::revision(revision, options.branch),
+       need::read(options.branch)},
+      [&](GraphCore& core) { return core.revert(revision, *permit.options(options)); });
 }
 
 Result<MergeResult> Graph::cherry_pick(std::string_view revision, const MergeOptions& options) {
-  return change<Method::cherry_pick>(*core_, revision, options);
+  const Permit permit(*this);
+  return permit.run(
+      {need::change(options.branch, "cherry_pick"), need::revision(revision, options.branch),
+       need::read(options.branch)},
+      [&](GraphCore& core) { return core.cherry_pick(revision, *permit.options(options)); });
 }
 
 Result<SchemaResult> Graph::apply_schema(std::string_view schema, const SchemaOptions& options) {
-  return change<Method::apply_schema>(*core_, schema, options);
+  const Permit permit(*this);
+  return permit.run(
+      {need::on_target(Action::kSchemaApply, {}, options.branch, "apply_schema")},
+      [&](GraphCore& core) { return core.apply_schema(schema, *permit.options(options)); });
 }
 
 Result<BranchReceipt> Graph::create_tag(std::string_view name, const BranchOptions& options) {
-  return change<Method::create_tag>(*core_, name, options);
+  const Permit permit(*this);
+  return permit.run(
+      {need::action({.action = Action::kTagManage, .method = "create_tag"}),
+       need::revision(options.from)},
+      [&](GraphCore& core) { return core.create_tag(name, *permit.options(options)); });
 }
 
 Result<BranchReceipt> Graph::delete_tag(std::string_view name, const BranchOptions& options) {
-  return change<Method::delete_tag>(*core_, name, options);
+  const Permit permit(*this);
+  return permit.run(
+      {need::action({.action = Action::kTagManage, .method = "delete_tag"}), need::revision(name)},
+      [&](GraphCore& core) { return core.delete_tag(name, *permit.options(options)); });
 }
 
 Result<MergeResult> Graph::plan_merge(std::string_view source, const MergeOptions& options) const {
-  return guarded([&] { return core_->plan_merge(source, options); });
+  return Permit(*this).run({need::read(options.branch), need::revision(source, options.branch)},
+                           [&](GraphCore& core) { return core.plan_merge(source, options); });
 }
 
 Result<PendingMerge> Graph::pending_merge(std::string_view branch) const {
-  return guarded([&] { return core_->pending_merge(branch); });
+  const Permit permit(*this);
+  return permit.run({need::read(branch)}, [&](GraphCore& core) -> Result<PendingMerge> {
+    BRAID_ASSIGN(PendingMerge pending, core.pending_merge(branch));
+    BRAID_TRY(permit.check(need::revision(pending.source, branch)));
+    return pending;
+  });
 }
 
 Result<SchemaPlan> Graph::plan_schema(std::string_view schema, std::string_view branch) const {
-  return guarded([&] { return core_->plan_schema(schema, branch); });
+  return Permit(*this).run({need::read(branch)},
+                           [&](GraphCore& core) { return core.plan_schema(schema, branch); });
 }
 
 Result<std::optional<CommitId>> Graph::merge_base(std::string_view first,
                                                   std::string_view second) const {
-  return guarded([&] { return core_->merge_base(first, second); });
+  return Permit(*this).run({need::revision(first), need::revision(second)},
+                           [&](GraphCore& core) { return core.merge_base(first, second); });
 }
 
 Result<std::optional<CommitId>> Graph::resolve(std::string_view revision,
                                                std::string_view branch) const {
-  return guarded([&] { return core_->resolve(revision, branch); });
+  return Permit(*this).run({need::revision(revision, branch)},
+                           [&](GraphCore& core) { return core.resolve(revision, branch); });
 }
 
 Result<Diff> Graph::diff(std::string_view from, std::string_view to,
                          const DiffOptions& options) const {
-  return guarded([&] { return core_->diff(from, to, options); });
+  return Permit(*this).run(
+      {need::revision(from, options.branch), need::revision(to, options.branch)},
+      [&](GraphCore& core) { return core.diff(from, to, options); });
 }
 
 Result<std::vector<CommitInfo>> Graph::history(const HistoryOptions& options) const {
-  return guarded([&] { return core_->history(options); });
+  return Permit(*this).run({need::revision(options.revision, options.branch)},
+                           [&](GraphCore& core) { return core.history(options); });
 }
 
 Result<RowHistory> Graph::row_history(const RowName& row, const HistoryOptions& options) const {
-  return guarded([&] { return core_->row_history(row, options); });
+  return Permit(*this).run({need::revision(options.revision, options.branch)},
+                           [&](GraphCore& core) { return core.row_history(row, options); });
 }
 
 Result<FeedPage> Graph::feed(const FeedOptions& options) const {
-  return guarded([&] { return core_->feed(options); });
+  return Permit(*this).run({need::read(options.branch)},
+                           [&](GraphCore& core) { return core.feed(options); });
 }
 
 Result<std::vector<TagInfo>> Graph::tags() const {
-  return guarded([&] { return core_->tags(); });
+  const Permit permit(*this);
+  return permit.run({need::any_branch()}, [&](GraphCore& core) -> Result<std::vector<TagInfo>> {
+    BRAID_ASSIGN(auto all, core.tags());
+    BRAID_TRY(permit.filter(all, [](const TagInfo& each) { return need::revision(each.name); }));
+    return all;
+  });
 }
 
 Result<BranchReceipt> Graph::create_branch(std::string_view name, const BranchOptions& options) {
-  return change<Method::create_branch>(*core_, name, options);
+  const Permit permit(*this);
+  return permit.run(
+      {need::on_target(Action::kBranchCreate, options.from, name, "create_branch"),
+       need::revision(options.from)},
+      [&](GraphCore& core) { return core.create_branch(name, *permit.options(options)); });
 }
 
 Result<std::vector<BranchInfo>> Graph::branches() const {
-  return guarded([&] { return core_->branches(); });
+  const Permit permit(*this);
+  return permit.run({need::any_branch()}, [&](GraphCore& core) -> Result<std::vector<BranchInfo>> {
+    BRAID_ASSIGN(auto all, core.branches());
+    BRAID_TRY(permit.filter(all, [](const BranchInfo& each) { return need::read(each.name); }));
+    return all;
+  });
 }
 
 Result<BranchReceipt> Graph::delete_branch(std::string_view name, const BranchOptions& options) {
-  return change<Method::delete_branch>(*core_, name, options);
+  const Permit permit(*this);
+  return permit.run(
+      {need::on_target(Action::kBranchDelete, {}, name, "delete_branch")},
+      [&](GraphCore& core) { return core.delete_branch(name, *permit.options(options)); });
 }
 
 Result<Receipt> Graph::load(std::vector<LoadSource> sources, const LoadOptions& options) {
-  return change<Method::load>(*core_, std::move(sources), options);
+  const Permit permit(*this);
+  for (LoadSource& source : sources) source = permit.interruptible(std::move(source));
+  const bool forks = !options.from.empty();
+  return permit.run(
+      {need::change(options.branch, "load"),
+       need::on_target(Action::kBranchCreate, options.from, options.branch, "load").only_if(forks),
+       need::revision(options.from).only_if(forks)},
+      [&](GraphCore& core) { return core.load(std::move(sources), *permit.options(options)); });
 }
 
 Result<std::vector<CommitInfo>> Graph::log(std::string_view branch, std::uint64_t limit) const {
-  return guarded([&] { return core_->history(branch, limit); });
+  return Permit(*this).run({need::read(branch)},
+                           [&](GraphCore& core) { return core.history(branch, limit); });
 }
 
 Result<std::vector<CommitInfo>> Graph::domain_log(std::string_view domain,
                                                   std::uint64_t limit) const {
-  return guarded([&] { return core_->domain_log(domain, limit); });
+  return Permit(*this).run({need::domain_read(domain, {})},
+                           [&](GraphCore& core) { return core.domain_log(domain, limit); });
 }
 
 Result<CommitDetail> Graph::show(std::string_view commit) const {
-  return guarded([&] { return core_->show(commit); });
+  const Permit permit(*this);
+  return permit.run({need::revision(commit)}, [&](GraphCore& core) -> Result<CommitDetail> {
+    BRAID_ASSIGN(CommitDetail detail, core.show(commit));
+    BRAID_TRY(permit.check_commit(Action::kRead,
+                                  manifest::CommitRef{detail.info.id, detail.info.position}));
+    BRAID_TRY(permit.filter_operations(detail));
+    return detail;
+  });
 }
 
 Result<AuditHead> Graph::audit_head(Position up_to) const {
-  return guarded([&] { return core_->audit_head(up_to); });
+  return Permit(*this).run({need::any_branch()},
+                           [&](GraphCore& core) { return core.audit_head(up_to); });
 }
 
 Result<std::string> Graph::prove(std::string_view commit, Position up_to) const {
-  return guarded([&] { return core_->prove(commit, up_to); });
+  return Permit(*this).run({need::action({Action::kAdmin}), need::all_branches()},
+                           [&](GraphCore& core) { return core.prove(commit, up_to); });
 }
 
 Result<std::string> Graph::prove_continuation(Position since, Position up_to) const {
-  return guarded([&] { return core_->prove_continuation(since, up_to); });
+  return Permit(*this).run({need::all_branches()},
+                           [&](GraphCore& core) { return core.prove_continuation(since, up_to); });
 }
 
 Result<std::vector<RecoveryInfo>> Graph::recoveries() const {
-  return guarded([&] { return core_->recoveries(); });
+  return Permit(*this).run({need::action({Action::kAdmin}), need::all_branches()},
+                           [&](GraphCore& core) { return core.recoveries(); });
 }
 
 Result<std::optional<KeyUse>> Graph::find_key(std::string_view key, std::string_view actor) const {
-  return guarded([&] { return core_->find_key(key, actor); });
+  if (caller_ != nullptr && !caller_->actor.empty()) actor = caller_->actor;
+  return Permit(*this).run({need::any_branch()},
+                           [&](GraphCore& core) { return core.find_key(key, actor); });
 }
 
 Result<bool> Graph::awaits_recovery() const {
-  return guarded([&] { return core_->awaits_recovery(); });
+  return Permit(*this).run({need::any_branch()},
+                           [&](GraphCore& core) { return core.awaits_recovery(); });
 }
 
 Result<VerifyReport> Graph::verify() const {
-  return guarded([&] { return core_->verify(); });
+  return Permit(*this).run({need::action({Action::kAdmin}), need::all_branches()},
+                           [&](GraphCore& core) { return core.verify(); });
 }
 
 Result<OptimizeReport> Graph::optimize(const OptimizeOptions& options) {
-  return change<Method::optimize>(*core_, options);
+  const Permit permit(*this);
+  return permit.run({need::action({.action = Action::kMaintain, .method = "optimize"})},
+                    [&](GraphCore& core) { return core.optimize(*permit.options(options)); });
 }
 
 Result<CleanupReport> Graph::cleanup(const CleanupOptions& options) {
-  return change<Method::cleanup>(*core_, options);
+  const Permit permit(*this);
+  return permit.run({need::action({.action = Action::kReclaim, .method = "cleanup"})},
+                    [&](GraphCore& core) { return core.cleanup(*permit.options(options)); });
 }
 
-Status Graph::close() { return core_->close(); }
+Status Graph::close() {
+  if (caller_ != nullptr)
+    return Error(ErrorCode::denied, "a handle with a caller cannot close the graph");
+  return core_->close();
+}
 
 }  // namespace braid

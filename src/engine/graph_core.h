@@ -100,8 +100,10 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
             const CoreOptions& options, GraphId graph);
   ~GraphCore();
 
-  Result<std::shared_ptr<const SnapshotCore>> snapshot(std::string_view branch);
-  Result<std::shared_ptr<const SnapshotCore>> snapshot(const ReadAt& at);
+  Result<std::shared_ptr<const SnapshotCore>> snapshot(
+      std::string_view branch, const std::shared_ptr<const Caller>& caller = nullptr);
+  Result<std::shared_ptr<const SnapshotCore>> snapshot(
+      const ReadAt& at, const std::shared_ptr<const Caller>& caller = nullptr);
   Result<Receipt> load(std::vector<LoadSource> sources, const LoadOptions& options);
   Result<Receipt> mutate(std::string_view text, const Parameters& parameters,
                          const MutateOptions& options);

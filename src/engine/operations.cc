@@ -29,10 +29,12 @@ WriteOptions for_whole_graph(const std::string& actor) {
 
 }  // namespace
 
-Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view branch) {
+Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view branch,
+                                                                const CallerPointer& caller) {
   BRAID_ASSIGN(auto present, root());
   BRAID_ASSIGN(const manifest::Branch* found, history::find_branch(*present, branch));
-  return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(present), *found);
+  return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(present), *found,
+                                              SnapshotCore::Age::kLatest, caller);
 }
 
 Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
@@ -66,12 +68,14 @@ Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options) {
   return maintenance_->cleanup(options, kept);
 }
 
-Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at) {
-  if (!at.commit && !at.time_ms && at.revision.empty()) return snapshot(at.branch);
+Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at,
+                                                                const CallerPointer& caller) {
+  if (!at.commit && !at.time_ms && at.revision.empty()) return snapshot(at.branch, caller);
   BRAID_ASSIGN(const auto present, root());
   BRAID_ASSIGN(history::PastBranch past, history::past_branch(*store_, *present, at));
   return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(past.root),
-                                              std::move(past.branch), SnapshotCore::Age::kPast);
+                                              std::move(past.branch), SnapshotCore::Age::kPast,
+                                              caller);
 }
 
 Result<std::vector<BranchInfo>> GraphCore::branches() {

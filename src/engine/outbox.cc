@@ -9,9 +9,9 @@
 
 #include "base/assert.h"
 #include "domain/outbox/outbox_domain.h"
+#include "engine/access/permit.h"
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/outbox_events.h"
 #include "history/branches.h"
 
@@ -21,7 +21,7 @@ namespace {
 using domain::Consumer;
 using engine::EventPage;
 using engine::GraphCore;
-using engine::Handles;
+namespace need = engine::need;
 using Proposal = Result<std::optional<DomainRequest>>;
 
 commit::DomainView consumers_at(const manifest::Root& root) {
@@ -35,6 +35,11 @@ state::EventStream stream_of(const Consumer& consumer) {
 std::string stream_text(const Stream& stream) {
   if (!stream.domain.empty()) return "domain " + stream.domain;
   return stream.branch.empty() ? "all branches" : "branch " + stream.branch;
+}
+
+engine::Need need_to_read(const Stream& stream) {
+  if (!stream.domain.empty()) return need::domain_read(stream.domain, {});
+  return stream.branch.empty() ? need::all_branches() : need::read(stream.branch);
 }
 
 Error branch_deleted(const Consumer& consumer) {
@@ -139,11 +144,13 @@ Result<Sequence> cursor_at(const history::Store& store, const manifest::Root& ro
   return next.events.front().previous;
 }
 
-Proposal prepare_rewind(GraphCore& core, const DomainRequest& request, const Rewind& options) {
+Proposal prepare_rewind(GraphCore& core, const engine::Permit& permit, const DomainRequest& request,
+                        const Rewind& options) {
   BRAID_ASSIGN(const auto root, core.root());
   const Result<Consumer> stored = domain::get_consumer(consumers_at(*root), request.scope);
   if (!stored && !options.skip) return stored.error();
   const Stream& stream = stored && options.stream == Stream{} ? stored->stream : options.stream;
+  BRAID_TRY(permit.check(need_to_read(stream)));
   BRAID_ASSIGN(const Consumer consumer, consumer_for(core.store(), *root, request.scope, stream));
   BRAID_ASSIGN(const Sequence cursor, cursor_at(core.store(), *root, consumer, options.to));
   return std::optional(domain::propose_rewind(request, consumer, cursor));
@@ -169,8 +176,11 @@ Result<ConsumerStatus> status_at(const GraphCore& core, const manifest::Root& ro
 
 Result<Batch> claim(Graph& graph, std::string_view consumer, const ClaimOptions& options,
                     const WriteOptions& write) {
-  return engine::guarded(
-      [&] { return claim_events(*Handles::core(graph), consumer, options, write); });
+  const engine::Permit permit(graph);
+  return permit.run({need::domain_change(kDomain, consumer), need_to_read(options.stream)},
+                    [&](GraphCore& core) {
+                      return claim_events(core, consumer, options, *permit.options(write));
+                    });
 }
 
 Result<Receipt> ack(Graph& graph, std::string_view consumer, const Ack& options,
@@ -186,57 +196,73 @@ Result<Receipt> release(Graph& graph, std::string_view consumer, const Release& 
 
 Result<Receipt> rewind(Graph& graph, std::string_view consumer, const Rewind& options,
                        const WriteOptions& write) {
-  return engine::guarded([&]() -> Result<Receipt> {
-    GraphCore& core = *Handles::core(graph);
-    BRAID_ASSIGN(const auto* const writer, core.writer());
-    const DomainRequest request = domain::rewind_request(consumer, options);
-    const auto prepare = [&] { return prepare_rewind(core, request, options); };
-    BRAID_ASSIGN(auto receipt, write::commit_resolved(*writer, request, write, prepare));
-    BRAID_ASSERT(receipt.has_value());
-    return *std::move(receipt);
-  });
+  const engine::Permit permit(graph);
+  return permit.run(
+      {need::domain_change(kDomain, consumer)}, [&](GraphCore& core) -> Result<Receipt> {
+        BRAID_ASSIGN(const auto* const writer, core.writer());
+        const DomainRequest request = domain::rewind_request(consumer, options);
+        const auto prepare = [&] { return prepare_rewind(core, permit, request, options); };
+        BRAID_ASSIGN(auto receipt,
+                     write::commit_resolved(*writer, request, *permit.options(write), prepare));
+        BRAID_ASSERT(receipt.has_value());
+        return *std::move(receipt);
+      });
 }
 
 Result<std::vector<ConsumerStatus>> status(const Graph& graph) {
-  return engine::guarded([&]() -> Result<std::vector<ConsumerStatus>> {
-    GraphCore& core = *Handles::core(graph);
-    BRAID_ASSIGN(const auto root, core.root());
-    BRAID_ASSIGN(const auto names, consumers_at(*root).scopes());
-    std::vector<ConsumerStatus> all;
-    for (const std::string& name : names) {
-      BRAID_ASSIGN(all.emplace_back(), status_at(core, *root, name));
-    }
-    return all;
-  });
+  const engine::Permit permit(graph);
+  return permit.run({need::checked_by("Permit::filter")},
+                    [&](GraphCore& core) -> Result<std::vector<ConsumerStatus>> {
+                      BRAID_ASSIGN(const auto root, core.root());
+                      BRAID_ASSIGN(auto names, consumers_at(*root).scopes());
+                      BRAID_TRY(permit.filter(names, [](const std::string& name) {
+                        return need::domain_read(kDomain, name);
+                      }));
+                      if (names.empty()) BRAID_TRY(permit.check(need::domain_read(kDomain, {})));
+                      std::vector<ConsumerStatus> all;
+                      for (const std::string& name : names) {
+                        BRAID_ASSIGN(all.emplace_back(), status_at(core, *root, name));
+                      }
+                      BRAID_TRY(permit.filter(all, [](const ConsumerStatus& each) {
+                        return need_to_read(each.stream);
+                      }));
+                      return all;
+                    });
 }
 
 Result<ConsumerStatus> status(const Graph& graph, std::string_view consumer) {
-  return engine::guarded([&]() -> Result<ConsumerStatus> {
-    GraphCore& core = *Handles::core(graph);
-    BRAID_ASSIGN(const auto root, core.root());
-    return status_at(core, *root, consumer);
-  });
+  const engine::Permit permit(graph);
+  return permit.run({need::domain_read(kDomain, consumer)},
+                    [&](GraphCore& core) -> Result<ConsumerStatus> {
+                      BRAID_ASSIGN(const auto root, core.root());
+                      BRAID_ASSIGN(ConsumerStatus found, status_at(core, *root, consumer));
+                      BRAID_TRY(permit.check(need_to_read(found.stream)));
+                      return found;
+                    });
 }
 
 Result<std::vector<DeadLetter>> dead_letters(const Graph& graph, std::string_view consumer,
                                              Sequence after, std::uint64_t limit) {
-  return engine::guarded([&]() -> Result<std::vector<DeadLetter>> {
-    GraphCore& core = *Handles::core(graph);
-    BRAID_ASSIGN(const auto root, core.root());
-    const commit::DomainView view = consumers_at(*root);
-    BRAID_ASSIGN(const Consumer stored, domain::get_consumer(view, consumer));
-    BRAID_ASSIGN(auto letters, domain::list_dead_letters(view, consumer, after, limit));
-    for (DeadLetter& letter : letters) {
-      const engine::EventRange range{.stream = stream_of(stored),
-                                     .after = {letter.event.sequence.value - 1},
-                                     .through = letter.event.sequence,
-                                     .limit = 1,
-                                     .is_after_cursor = false};
-      BRAID_ASSIGN(EventPage page, engine::read_events(core.store(), *root, range));
-      letter.event = std::move(page.events.front());
-    }
-    return letters;
-  });
+  const engine::Permit permit(graph);
+  return permit.run(
+      {need::domain_read(kDomain, consumer)},
+      [&](GraphCore& core) -> Result<std::vector<DeadLetter>> {
+        BRAID_ASSIGN(const auto root, core.root());
+        const commit::DomainView view = consumers_at(*root);
+        BRAID_ASSIGN(const Consumer stored, domain::get_consumer(view, consumer));
+        BRAID_TRY(permit.check(need_to_read(stored.stream)));
+        BRAID_ASSIGN(auto letters, domain::list_dead_letters(view, consumer, after, limit));
+        for (DeadLetter& letter : letters) {
+          const engine::EventRange range{.stream = stream_of(stored),
+                                         .after = {letter.event.sequence.value - 1},
+                                         .through = letter.event.sequence,
+                                         .limit = 1,
+                                         .is_after_cursor = false};
+          BRAID_ASSIGN(EventPage page, engine::read_events(core.store(), *root, range));
+          letter.event = std::move(page.events.front());
+        }
+        return letters;
+      });
 }
 
 }  // namespace braid::outbox

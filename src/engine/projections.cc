@@ -5,9 +5,9 @@
 #include <memory>
 #include <utility>
 
+#include "engine/access/permit.h"
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/snapshot_core.h"
 #include "projection/audit.h"
 #include "projection/changes.h"
@@ -34,24 +34,26 @@ std::vector<std::unique_ptr<projection::Projection>> all_projections(const proje
 }
 
 template <class Read>
-auto read_projections(const Graph& graph, const Read& read) {
-  GraphCore& core = *Handles::core(graph);
-  return guarded([&]() -> decltype(read(core.projections(), projection::RootPointer())) {
-    BRAID_ASSIGN(const projection::RootPointer root, core.root());
-    return read(core.projections(), root);
-  });
+auto read_projections(const Graph& graph, const Need& needed, const Read& read) {
+  return Permit(graph).run(
+      {needed},
+      [&](GraphCore& core) -> decltype(read(core.projections(), projection::RootPointer())) {
+        BRAID_ASSIGN(const projection::RootPointer root, core.root());
+        return read(core.projections(), root);
+      });
 }
 
 Status change_projections(Graph& graph, const ProjectionOptions& options,
                           const std::function<Status(projection::Runner&)>& change) {
-  return guarded([&]() -> Status {
-    GraphCore& core = *Handles::core(graph);
-    WriteOptions who;
-    who.branch.clear();
-    who.actor = options.actor;
-    BRAID_TRY(core.enter(write::Method::optimize, who));
-    return change(core.projections());
-  });
+  const Permit permit(graph);
+  return permit.run({need::action({.action = Action::kMaintain, .method = "optimize"})},
+                    [&](GraphCore& core) -> Status {
+                      WriteOptions who;
+                      who.branch.clear();
+                      who.actor = options.actor;
+                      BRAID_TRY(core.enter(write::Method::optimize, *permit.options(who)));
+                      return change(core.projections());
+                    });
 }
 
 }  // namespace
@@ -76,38 +78,54 @@ void GraphCore::open_projections() {
 
 Result<std::vector<ProjectionInfo>> list_projections(const Graph& graph) {
   return engine::read_projections(
-      graph, [](const projection::Runner& runner, const auto& root) { return runner.list(*root); });
+      graph, engine::need::any_branch(),
+      [](const projection::Runner& runner, const auto& root) { return runner.list(*root); });
 }
 
 Result<std::vector<ProjectionStatus>> projection_status(const Graph& graph, std::string_view name) {
-  return engine::read_projections(graph, [&](const projection::Runner& runner, const auto& root) {
-    return runner.status(root, name);
-  });
+  return engine::read_projections(graph, engine::need::any_branch(),
+                                  [&](const projection::Runner& runner, const auto& root) {
+                                    return runner.status(root, name);
+                                  });
 }
 
 Status read_changes(const Graph& graph, const ChangeFilter& filter,
                     const ProjectionVisitor<CommitDetail>& visit) {
-  return engine::read_projections(graph, [&](const projection::Runner& runner, const auto& root) {
-    return runner.get<projection::ChangesProjection>().read(*root, filter, visit);
-  });
+  const engine::Permit permit(graph);
+  const auto interrupted = permit.interruption();
+  const ProjectionVisitor<CommitDetail> visit_readable = [&](CommitDetail detail) -> Result<bool> {
+    if (interrupted) BRAID_TRY(interrupted());
+    BRAID_TRY(permit.filter_operations(detail));
+    return visit(detail);
+  };
+  const engine::Need needed =
+      filter.branch.empty() ? engine::need::all_branches() : engine::need::read(filter.branch);
+  return engine::read_projections(graph, needed,
+                                  [&](const projection::Runner& runner, const auto& root) {
+                                    return runner.get<projection::ChangesProjection>().read(
+                                        *root, filter, permit.caller() ? visit_readable : visit);
+                                  });
 }
 
 Status read_audit(const Graph& graph, const AuditFilter& filter,
                   const ProjectionVisitor<AuditEntry>& visit) {
-  return engine::read_projections(graph, [&](const projection::Runner& runner, const auto& root) {
-    return runner.get<projection::AuditProjection>().read(*root, filter, visit);
-  });
+  return engine::read_projections(
+      graph, engine::need::all_branches(), [&](const projection::Runner& runner, const auto& root) {
+        return runner.get<projection::AuditProjection>().read(*root, filter, visit);
+      });
 }
 
 Result<Lineage> read_lineage(const Snapshot& snapshot, const RowName& row) {
-  const engine::SnapshotCore& core = *engine::Handles::core(snapshot);
+  BRAID_ASSIGN(const auto* const readable, engine::authorised_core(snapshot, Action::kRead));
+  const engine::SnapshotCore& core = *readable;
   const auto& lineage = core.core()->projections().get<projection::LineageProjection>();
   return engine::guarded([&] { return lineage.read(core.root(), core.branch(), row); });
 }
 
 Status read_closure(const Snapshot& snapshot, const ClosureFilter& filter,
                     const ProjectionVisitor<ClosurePair>& visit) {
-  const engine::SnapshotCore& core = *engine::Handles::core(snapshot);
+  BRAID_ASSIGN(const auto* const readable, engine::authorised_core(snapshot, Action::kRead));
+  const engine::SnapshotCore& core = *readable;
   const auto& reasoning = core.core()->projections().get<projection::ReasoningProjection>();
   return engine::guarded([&] {
     return projection::list_closure(reasoning, core.branch(), core.image(), filter, visit);
@@ -116,7 +134,11 @@ Status read_closure(const Snapshot& snapshot, const ClosureFilter& filter,
 
 Status advance_projections(Graph& graph, const ProjectionOptions& options,
                            ProjectionEffort effort) {
-  engine::GraphCore& core = *engine::Handles::core(graph);
+  const engine::Permit permit(graph);
+  BRAID_ASSIGN(
+      auto* const allowed,
+      permit.core({engine::need::action({.action = Action::kMaintain, .method = "optimize"})}));
+  engine::GraphCore& core = *allowed;
   const auto poll = [&](std::string_view name) -> Status {
     if (options.progress) options.progress(std::string(name));
     if (!options.yields_to_writers || !core.has_waiting_writer()) return Unit{};

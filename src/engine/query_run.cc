@@ -3,6 +3,7 @@
 
 #include "engine/branch_statement.h"
 #include "engine/graph_core.h"
+#include "engine/handles.h"
 #include "engine/request_vectors.h"
 
 namespace braid::engine {
@@ -18,11 +19,13 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
                                                   const Parameters& parameters,
                                                   const QueryOptions& options) {
   using Mode = algebra::Statement::Mode;
+  BRAID_TRY(snapshot.check(Action::kRead));
   GraphCore& core = *snapshot.core();
   auto run = std::make_unique<QueryRun>(core);
   if (is_branch_statement(query.text, query.language)) {
-    BRAID_ASSIGN(run->result_, query_branch_statement(core, query.text, parameters,
-                                                      snapshot.branch().name, options));
+    BRAID_ASSIGN(run->result_,
+                 query_branch_statement(Handles::graph(snapshot.core(), snapshot.caller()),
+                                        query.text, parameters, snapshot.branch().name, options));
     return run;
   }
   BRAID_ASSIGN(run->compiled_, core.queries().compile(query, snapshot.catalog()));
@@ -36,11 +39,11 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
         .with("method", "mutate");
   }
   const env::Clock& clock = core.env().clock;
-  runtime::Request request{clock,
-                           DateTime{clock.now_ms()},
-                           core.options().query,
-                           {options.memory_bytes_max, options.time_ms_max, options.cancellation},
-                           options.rows_max};
+  runtime::Request request{
+      clock, DateTime{clock.now_ms()}, core.options().query,
+      callers_limits(snapshot.caller(),
+                     {options.memory_bytes_max, options.time_ms_max, options.cancellation}),
+      options.rows_max};
   runtime::Source source = snapshot.source();
   BRAID_ASSIGN(run->plan_, compiled.plan(source, snapshot.root().layers, request.options,
                                          datum::Budget(clock, request.limits)));

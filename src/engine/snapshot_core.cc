@@ -25,13 +25,19 @@ exec::Views::ImageKey key_of(const manifest::Root& root, const manifest::Branch&
 
 SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
                            std::shared_ptr<const manifest::Root> root, manifest::Branch branch,
-                           Age age)
+                           Age age, CallerPointer who)
     : core_(std::move(core)),
       root_(std::move(root)),
       branch_(std::move(branch)),
       age_(age),
+      caller_(std::move(who)),
       image_(history::image_of(core_->store(), root_, branch_)),
       views_(core_->views().of_image(key_of(*root_, branch_))) {}
+
+Status SnapshotCore::check(Action action) const {
+  if (age_ == Age::kPast) return permit().check_commit(action, branch_.head);
+  return permit().check(need::action({action, branch_.name}));
+}
 
 runtime::Source SnapshotCore::source() const {
   runtime::Source made{image_, *views_, core_->fragments().indexes(), root_, &core_->segments()};
@@ -55,6 +61,11 @@ Result<QueryResult> SnapshotCore::query(std::string_view text, const Parameters&
 }
 
 Result<QueryResult> SnapshotCore::read(const DomainRequest& request) const {
+  if (caller_ == nullptr) return read_unchecked(request);
+  return permit().read_domain(request, [&] { return read_unchecked(request); });
+}
+
+Result<QueryResult> SnapshotCore::read_unchecked(const DomainRequest& request) const {
   BRAID_ASSIGN(const auto* const handler, core_->store().domains.requested(request.domain));
   BRAID_TRY(commit::check_request(request));
   if (age_ == Age::kPast) {  // cleanup keeps no history of domains

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "braid/graph.h"
+#include "engine/access/permit.h"
 #include "manifest/root.h"
 #include "runtime/source.h"
 #include "table/image.h"
@@ -21,7 +22,15 @@ class SnapshotCore {
   enum class Age : std::uint8_t { kLatest, kPast };
   /// `branch`: one of the root's, or what one would be that was forked at the root's position.
   SnapshotCore(std::shared_ptr<GraphCore> core, std::shared_ptr<const manifest::Root> root,
-               manifest::Branch branch, Age age = Age::kLatest);
+               manifest::Branch branch, Age age = Age::kLatest, CallerPointer who = nullptr);
+
+  /// Null for a handle without restrictions.
+  const CallerPointer& caller() const { return caller_; }
+  Permit permit() const { return {*core_, caller_}; }
+  /// Authorises kRead or kExport. The queries, reads and exports below authorise themselves.
+  Status check(Action action) const;
+  /// Whether the caller may know the schema and the head.
+  bool is_visible() const { return check(Action::kRead) || check(Action::kExport); }
 
   const manifest::Branch& branch() const { return branch_; }
   const manifest::Root& root() const { return *root_; }
@@ -49,10 +58,13 @@ class SnapshotCore {
   Status export_arrow(std::string_view type, const ExportSink& sink) const;
 
  private:
+  Result<QueryResult> read_unchecked(const DomainRequest& request) const;
+
   std::shared_ptr<GraphCore> core_;  // keeps log and state alive
   std::shared_ptr<const manifest::Root> root_;
   const manifest::Branch branch_;
   const Age age_;
+  const CallerPointer caller_;
   table::Image image_;
   std::shared_ptr<exec::ImageViews> views_;
 };

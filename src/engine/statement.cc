@@ -43,6 +43,7 @@ Result<std::vector<std::vector<Value>>> QueryCursor::next() { return core_->next
 Result<PreparedStatement> Snapshot::prepare(std::string_view text, Language language,
                                             std::string_view name) const {
   return engine::guarded([&]() -> Result<PreparedStatement> {
+    BRAID_TRY(core_->check(Action::kRead));
     auto prepared =
         std::make_shared<const engine::PreparedCore>(engine::QueryText{text, name, language});
     BRAID_TRY(core_->core()->queries().compile(prepared->query(), core_->catalog()));
@@ -69,16 +70,19 @@ Result<QueryCursor> Snapshot::stream(const PreparedStatement& statement,
 
 Result<StatementResult> Graph::execute(std::string_view text, const Parameters& parameters,
                                        const MutateOptions& options) {
-  return engine::guarded([&] {
+  const engine::Permit permit(*this);
+  return permit.run({engine::need::checked_by("GraphCore::execute")}, [&](engine::GraphCore& core) {
     const engine::PreparedCore prepared({text, options.name, options.language});
-    return core_->execute(prepared.query(), parameters, options);
+    return core.execute(prepared.query(), parameters, *permit.options(options));
   });
 }
 
 Result<StatementResult> Graph::execute(const PreparedStatement& statement,
                                        const Parameters& parameters, const MutateOptions& options) {
-  return engine::guarded(
-      [&] { return core_->execute(statement.core_->query(), parameters, options); });
+  const engine::Permit permit(*this);
+  return permit.run({engine::need::checked_by("GraphCore::execute")}, [&](engine::GraphCore& core) {
+    return core.execute(statement.core_->query(), parameters, *permit.options(options));
+  });
 }
 
 }  // namespace braid

@@ -20,6 +20,7 @@ struct StatementBuild {
   std::shared_ptr<QueryResult> returned;
   std::shared_ptr<embedding::VectorTable> vectors;
   std::shared_ptr<commit::DomainReads> domain_reads;
+  CallerPointer caller;
 
   Result<table::BuiltChanges> operator()(const table::Image& image) const {
     auto built = run(image);
@@ -33,7 +34,9 @@ struct StatementBuild {
     domain_reads->domains.clear();
     source.read_domain = [&](const DomainRequest& read) -> Result<QueryResult> {
       BRAID_ASSIGN(domain_reads->position, domain_position(image));
-      return read_recorded(core.store().domains, image.view(), read, *domain_reads);
+      return Permit(core, caller).read_domain(read, [&] {
+        return read_recorded(core.store().domains, image.view(), read, *domain_reads);
+      });
     };
     BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request.options,
                                                  datum::Budget(request.clock, request.limits)));
@@ -56,10 +59,9 @@ std::uint64_t memory_limit_of(const MutateOptions& options) {
 
 runtime::Request request_for_write(GraphCore& core, const MutateOptions& options) {
   const env::Clock& clock = core.env().clock;
-  return {clock,
-          DateTime{clock.now_ms()},
-          core.options().query,
-          {memory_limit_of(options), options.time_ms_max, options.cancellation}};
+  return {clock, DateTime{clock.now_ms()}, core.options().query,
+          callers_limits(options.caller,
+                         {memory_limit_of(options), options.time_ms_max, options.cancellation})};
 }
 
 Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
@@ -68,6 +70,10 @@ Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
                                                  const MutateOptions& options,
                                                  std::shared_ptr<QueryResult> returned,
                                                  std::shared_ptr<embedding::VectorTable> vectors) {
+  if (returned != nullptr && (!compiled->statement().outputs.empty() ||
+                              compiled->statement().mode != algebra::Statement::Mode::run)) {
+    BRAID_TRY(Permit(core, options.caller).check(need::read(options.branch)));
+  }
   const env::Env& env = core.env();
   runtime::Request request = request_for_write(core, options);
   BRAID_ASSIGN(request.parameters, compiled->bind(parameters));
@@ -89,7 +95,8 @@ Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
                               std::move(request),
                               std::move(returned),
                               std::move(vectors),
-                              plan.domain_reads};
+                              plan.domain_reads,
+                              options.caller};
   return plan;
 }
 
@@ -98,11 +105,15 @@ Result<StatementResult> GraphCore::execute(const QueryText& query, const Paramet
   if (is_branch_statement(query.text, query.language)) {
     return execute_branch_statement(*this, query.text, parameters, options);
   }
+  const Permit permit(*this, options.caller);
+  const Need change = need::change(options.branch, "mutate");
+  // Only the compiled statement tells which of the two actions it needs.
+  if (!permit.check(need::read(options.branch))) BRAID_TRY(permit.check(change));
   StatementResult result;
   // What does not compile goes to the gateway, which may hold a receipt for it.
-  if (const auto head = snapshot(options.branch)) {
+  if (const auto head = snapshot(options.branch, options.caller)) {
     const auto compiled = queries_.compile(query, (*head)->catalog());
-    if (!compiled && options_.open.read_only) return compiled.error();
+    if (!compiled && (options_.open.read_only || !permit.check(change))) return compiled.error();
     if (compiled && (*compiled)->is_query()) {
       BRAID_ASSIGN(result.returned, (*head)->run(query, parameters,
                                                  {.name = {},
@@ -113,6 +124,7 @@ Result<StatementResult> GraphCore::execute(const QueryText& query, const Paramet
       return result;
     }
   }
+  BRAID_TRY(permit.check(change));
   const auto returned = std::make_shared<QueryResult>();
   BRAID_ASSIGN(result.receipt,
                write(mutation_request(query, parameters, options, returned), options));

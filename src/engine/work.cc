@@ -14,20 +14,21 @@
 #include "commit/transaction.h"
 #include "domain/work/item_store.h"
 #include "domain/work/work_domain.h"
+#include "engine/access/permit.h"
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/work_branch.h"
 #include "write/write_operation.h"
 
 namespace braid::work {
 namespace {
 
+namespace need = engine::need;
+
 /// Calls `read` with the latest entries and the time of the log.
 template <class T, class Read>
-Result<T> read_work(const Graph& graph, const Read& read) {
-  return engine::guarded([&]() -> Result<T> {
-    engine::GraphCore& core = *engine::Handles::core(graph);
+Result<T> read_work(const Graph& graph, const engine::Need& needed, const Read& read) {
+  return engine::Permit(graph).run({needed}, [&](engine::GraphCore& core) -> Result<T> {
     // The time is read first, so that a concurrent renewal is not mistaken for an expiry.
     const std::int64_t now_ms = core.log().clock_ms();
     BRAID_ASSIGN(const auto root, core.root());
@@ -132,7 +133,13 @@ Result<std::vector<QueueStats>> all_queue_stats(const commit::DecideContext& at)
 }  // namespace
 
 Result<std::vector<QueueStats>> stats(const Graph& graph) {
-  return read_work<std::vector<QueueStats>>(graph, all_queue_stats);
+  const engine::Permit permit(graph);
+  BRAID_ASSIGN(auto all, read_work<std::vector<QueueStats>>(
+                             graph, need::checked_by("Permit::filter"), all_queue_stats));
+  BRAID_TRY(permit.filter(
+      all, [](const QueueStats& each) { return need::domain_read(kDomain, each.tenant); }));
+  if (all.empty()) BRAID_TRY(permit.check(need::domain_read(kDomain, {})));
+  return all;
 }
 
 Result<Receipt> Queues::commit(DomainRequest request, const WriteOptions& write) {
@@ -148,12 +155,13 @@ Result<std::string> Queues::submit(const NewItem& item, const WriteOptions& writ
 
 Result<Claim> Queues::claim(const ClaimOptions& options, const WriteOptions& write) {
   if (!write.key.empty()) {
-    return engine::guarded([&]() -> Result<Claim> {
-      const DomainRequest request = claim_request(options, tenant_);
-      BRAID_ASSIGN(Receipt receipt,
-                   commit_keyed_claim(*engine::Handles::core(graph_), request, write));
-      return claim_of(std::move(receipt));
-    });
+    const engine::Permit permit(graph_);
+    return permit.run(
+        {need::domain_change(kDomain, tenant_)}, [&](engine::GraphCore& core) -> Result<Claim> {
+          const DomainRequest request = claim_request(options, tenant_);
+          BRAID_ASSIGN(Receipt receipt, commit_keyed_claim(core, request, *permit.options(write)));
+          return claim_of(std::move(receipt));
+        });
   }
   for (;;) {
     BRAID_ASSIGN(Receipt receipt, commit(claim_request(options, tenant_), write));
@@ -175,9 +183,15 @@ Result<Receipt> Queues::finish_with_merge(const Ticket& ticket, std::string_view
     return Error(ErrorCode::unsupported, "a manual merge cannot finish a work item");
   }
   const DomainRequest request = finish_request(ticket, how, tenant_);
-  BRAID_ASSIGN(MergeResult merged, engine::guarded([&] {
-                 return engine::Handles::core(graph_)->merge(source, options, {&request, 1});
-               }));
+  const engine::Permit permit(graph_);
+  const auto merge = [&](engine::GraphCore& core) {
+    return core.merge(source, *permit.options(options), {&request, 1});
+  };
+  BRAID_ASSIGN(MergeResult merged,
+               permit.run({need::domain_change(kDomain, tenant_, "merge"),
+                           need::on_target(Action::kBranchMerge, source, options.branch, "merge"),
+                           need::revision(source, options.branch), need::read(options.branch)},
+                          merge));
   if (merged.receipt) return *std::move(merged.receipt);
   return Error(ErrorCode::merge_conflicts, "the merge has conflicts, so the item is not finished")
       .with("source", std::string(source))
@@ -199,25 +213,27 @@ Status check_nothing_to_merge(Graph& graph, const std::string& tenant, const Tic
 
 Status Queues::remove_dead_branches(std::string_view actor) {
   BRAID_ASSIGN(const std::vector<BranchInfo> branches, graph_.branches());
-  return read_work<Unit>(graph_, [&](const commit::DecideContext& at) -> Status {
-    Status status = Unit{};
-    for (const BranchInfo& branch : branches) {
-      BRAID_ASSIGN(const bool is_dead, is_dead_attempt(branch.name, tenant_, at));
-      if (!is_dead) continue;
-      const auto deleted = graph_.delete_branch(branch.name, {.actor = std::string(actor)});
-      if (!deleted && deleted.error().code() != ErrorCode::not_found) status = deleted.error();
-    }
-    return status;
-  });
+  return read_work<Unit>(
+      graph_, need::domain_read(kDomain, tenant_), [&](const commit::DecideContext& at) -> Status {
+        Status status = Unit{};
+        for (const BranchInfo& branch : branches) {
+          BRAID_ASSIGN(const bool is_dead, is_dead_attempt(branch.name, tenant_, at));
+          if (!is_dead) continue;
+          const auto deleted = graph_.delete_branch(branch.name, {.actor = std::string(actor)});
+          if (!deleted && deleted.error().code() != ErrorCode::not_found) status = deleted.error();
+        }
+        return status;
+      });
 }
 
 Result<Item> Queues::show(std::string_view id) const {
-  return read_work<Item>(graph_, [&](const commit::DecideContext& at) -> Result<Item> {
-    ItemStore store(at.view, tenant_);
-    BRAID_ASSIGN(StoredItem item, store.find(id));
-    BRAID_ASSIGN(item.depends_on, store.dependencies(item.number));
-    return static_cast<Item&&>(item);
-  });
+  return read_work<Item>(graph_, need::domain_read(kDomain, tenant_),
+                         [&](const commit::DecideContext& at) -> Result<Item> {
+                           ItemStore store(at.view, tenant_);
+                           BRAID_ASSIGN(StoredItem item, store.find(id));
+                           BRAID_ASSIGN(item.depends_on, store.dependencies(item.number));
+                           return static_cast<Item&&>(item);
+                         });
 }
 
 Result<std::vector<Item>> Queues::list(const ListOptions& options) const {
@@ -232,23 +248,26 @@ Result<std::vector<Item>> Queues::list(const ListOptions& options) const {
     items.push_back(std::move(item));
     return items.size() != options.limit;
   };
-  BRAID_TRY(read_work<Unit>(graph_, [&](const commit::DecideContext& at) {
-    return ItemStore(at.view, tenant_).scan(last.number, visit);
-  }));
+  BRAID_TRY(read_work<Unit>(graph_, need::domain_read(kDomain, tenant_),
+                            [&](const commit::DecideContext& at) {
+                              return ItemStore(at.view, tenant_).scan(last.number, visit);
+                            }));
   return items;
 }
 
 Result<Backlog> Queues::poll(const ClaimOptions& options) const {
   if (options.queue.empty()) return Error(ErrorCode::bad_request, "queue is required");
-  return read_work<Backlog>(graph_, [&](const commit::DecideContext& at) -> Result<Backlog> {
-    const DomainRequest request = claim_request(options, tenant_);
-    BRAID_TRY(domain::work_handler()->validate(request));
-    BRAID_ASSIGN(const commit::Decision trial, domain::work_handler()->decide(request, at));
-    BRAID_ASSIGN(const Counts counts, ItemStore(at.view, tenant_).counts(options));
-    const auto* const first_final = counts.begin() + static_cast<int>(State::kSucceeded);
-    return Backlog{trial.effect.has_value(),
-                   std::accumulate(counts.begin(), first_final, std::uint64_t{0})};
-  });
+  return read_work<Backlog>(
+      graph_, need::domain_read(kDomain, tenant_),
+      [&](const commit::DecideContext& at) -> Result<Backlog> {
+        const DomainRequest request = claim_request(options, tenant_);
+        BRAID_TRY(domain::work_handler()->validate(request));
+        BRAID_ASSIGN(const commit::Decision trial, domain::work_handler()->decide(request, at));
+        BRAID_ASSIGN(const Counts counts, ItemStore(at.view, tenant_).counts(options));
+        const auto* const first_final = counts.begin() + static_cast<int>(State::kSucceeded);
+        return Backlog{trial.effect.has_value(),
+                       std::accumulate(counts.begin(), first_final, std::uint64_t{0})};
+      });
 }
 
 }  // namespace braid::work

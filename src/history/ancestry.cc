@@ -252,6 +252,10 @@ Result<Revision> resolve(const Store& store, const manifest::Root& root, std::st
   return at;
 }
 
+Result<Revision> find_by_prefix(const manifest::Root& root, std::string_view prefix) {
+  return commit_by_prefix(root, prefix);
+}
+
 Result<Revision> start_of(const Store& store, const manifest::Root& root,
                           const HistoryOptions& options) {
   if (!options.revision.empty()) return resolve(store, root, options.revision, options.branch);

@@ -47,6 +47,8 @@ Result<std::vector<manifest::Fork>> merge_bases_of_all(const log::CommitLog& log
 /// data. `not_found`; `bad_request` for an ambiguous prefix.
 Result<Revision> resolve(const Store& store, const manifest::Root& root, std::string_view text,
                          std::string_view head_branch = manifest::kMainBranch);
+/// The same for a commit id or its prefix, even if a branch or tag has that name.
+Result<Revision> find_by_prefix(const manifest::Root& root, std::string_view prefix);
 /// The commit at which a listing starts.
 Result<Revision> start_of(const Store& store, const manifest::Root& root,
                           const HistoryOptions& options);

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/assert.h"
 #include "base/utf8.h"
 #include "braid/caller.h"
 #include "columnar/fields.h"
@@ -85,6 +86,14 @@ Error transaction_too_large(std::string resource, std::size_t limit, std::size_t
 }  // namespace
 
 Status Writer::authorise(Method method, const WriteOptions& options) const {
+  if (options.caller != nullptr && options.caller->authorise) {
+    BRAID_ASSERT(method == Method::apply_schema || method == Method::delete_branch);
+    const bool deletes = method == Method::delete_branch;
+    const ActionRequest request{.action = deletes ? Action::kBranchDelete : Action::kSchemaApply,
+                                .target_branch = options.branch,
+                                .method = deletes ? "delete_branch" : "apply_schema"};
+    BRAID_TRY(call_out("authorise", [&] { return options.caller->authorise(request); }));
+  }
   return authorise_method(options_.open, method, options);
 }
 
@@ -95,7 +104,7 @@ Result<Gateway> Writer::enter(Method method, const WriteOptions& options,
   const Writes writes = traits_of(method).writes;
   if (writes == Writes::rows || writes == Writes::domains) BRAID_TRY(parts_.sequencer.admit());
   BRAID_TRY(check_options(options));
-  BRAID_TRY(authorise(method, options));  // G14
+  BRAID_TRY(authorise_method(options_.open, method, options));  // G14
   BRAID_TRY(authorise_scopes(options_.open, options, operations));
   return Gateway(method, *this, parts_.sequencer);
 }

@@ -78,8 +78,11 @@ class CrossModalTransaction::Open {
   }
 
   Result<std::string> put_blob(const LoadSource& source, std::string_view name_space) {
+    const engine::Permit permit = snapshot_->permit();
+    BRAID_TRY(permit.check(engine::need::domain_change(blob::kDomain, name_space, "apply")));
     Graph graph = engine::Handles::graph(snapshot_->core());
-    BRAID_ASSIGN(const blob::Staged staged, blob::stage(graph, source));
+    BRAID_ASSIGN(const blob::Staged staged,
+                 blob::stage(graph, permit.caller() ? permit.interruptible(source) : source));
     BRAID_TRY(stage(staged.put_request(name_space)));
     blobs_.emplace(staged.digest(), staged);
     return staged.digest();
@@ -102,6 +105,7 @@ class CrossModalTransaction::Open {
           .with("resource", "transaction_operations")
           .with("limit", kTransactionOperationsMax - 1);
     }
+    BRAID_TRY(snapshot_->permit().check(engine::need::operations({&operation, 1}, "apply")));
     BRAID_TRY(commit::check_request(operation));
     if (const auto admitted = writer_.enter(write::Method::commit, options_, {&operation, 1});
         !admitted)
@@ -121,7 +125,9 @@ class CrossModalTransaction::Open {
     return Unit{};
   }
 
-  Result<QueryResult> read(const DomainRequest& request) { return area_.read(request); }
+  Result<QueryResult> read(const DomainRequest& request) {
+    return snapshot_->permit().read_domain(request, [&] { return area_.read(request); });
+  }
 
   series::Cursor cursor(const series::Id& id, const series::Range& times) {
     return {[this](const DomainRequest& request) { return read(request); }, id, times};
@@ -139,6 +145,7 @@ class CrossModalTransaction::Open {
   }
 
   Result<Receipt> commit() {
+    BRAID_TRY(snapshot_->permit().core({engine::need::change(options_.branch, "apply")}));
     const bool has_writes = counts_ != domain::ModalityCounts{} || !operations_.empty();
     if (!has_writes && options_.key.empty()) {  // its reads were consistent at the snapshot
       Receipt receipt;
@@ -268,18 +275,21 @@ auto CrossModalTransaction::while_open(const Work& work) -> decltype(work()) {
 
 Result<CrossModalTransaction> CrossModalTransaction::begin(Graph& graph,
                                                            const MutateOptions& options) {
-  return engine::guarded([&]() -> Result<CrossModalTransaction> {
-    engine::GraphCore& core = *engine::Handles::core(graph);
-    BRAID_ASSIGN(const write::Gateway gateway, core.enter(write::Method::apply, options));
-    BRAID_ASSIGN(auto snapshot, core.snapshot(options.branch));
-    bool is_known = false;
-    if (!options.key.empty()) {
-      BRAID_ASSIGN(const auto use, core.find_key(options.key, options.actor));
-      is_known = use && !use->operation && use->position <= snapshot->root().position;
-    }
-    return CrossModalTransaction(
-        std::make_unique<Open>(std::move(snapshot), gateway.writer(), options, is_known));
-  });
+  const engine::Permit permit(graph);
+  return permit.run(
+      {engine::need::change(options.branch, "apply")},
+      [&](engine::GraphCore& core) -> Result<CrossModalTransaction> {
+        MutateOptions own = *permit.options(options);
+        BRAID_ASSIGN(const write::Gateway gateway, core.enter(write::Method::apply, own));
+        BRAID_ASSIGN(auto snapshot, core.snapshot(options.branch, permit.caller()));
+        bool is_known = false;
+        if (!options.key.empty()) {
+          BRAID_ASSIGN(const auto use, core.find_key(own.key, own.actor));
+          is_known = use && !use->operation && use->position <= snapshot->root().position;
+        }
+        return CrossModalTransaction(std::make_unique<Open>(std::move(snapshot), gateway.writer(),
+                                                            std::move(own), is_known));
+      });
 }
 
 bool CrossModalTransaction::is_replay() const { return open_ != nullptr && open_->is_replay(); }

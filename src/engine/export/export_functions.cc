@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 
 #include "braid/export.h"
+#include "engine/access/permit.h"
 #include "engine/export/output_files.h"
 #include "engine/export/writers.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/query_run.h"
 #include "engine/result_types.h"
 #include "engine/snapshot_core.h"
@@ -25,8 +25,8 @@ constexpr std::string_view kExportExtensions[] = {".jsonl", ".csv",     ".csv",
 
 class ExportRun {
  public:
-  ExportRun(const Snapshot& snapshot, ExportFormat format, const ExportOptions& options)
-      : snapshot_(*Handles::core(snapshot)), format_(format), options_(options) {}
+  ExportRun(const SnapshotCore& snapshot, ExportFormat format, const ExportOptions& options)
+      : snapshot_(snapshot), format_(format), options_(options) {}
 
   Result<ExportReport> to_sink(const ExportSink& sink) {
     BRAID_TRY(write_single_file(sink));
@@ -61,7 +61,8 @@ class ExportRun {
   Status write_single_file(const ExportSink& sink) {
     if (format_ == ExportFormat::kJsonl) return snapshot_.export_jsonl(options_, sink);
     if (format_ == ExportFormat::kGraphml)
-      return write_graphml(snapshot_.image(), options_, sink, report_.warnings);
+      return write_graphml(snapshot_.image(), options_, snapshot_.permit().interruptible(sink),
+                           report_.warnings);
     if (options_.types.size() != 1) {
       return Error(ErrorCode::bad_request, "a file of this format holds exactly one type")
           .with("remedy", "name one type, or export to a directory");
@@ -70,7 +71,8 @@ class ExportRun {
     return write_table(rows, sink);
   }
 
-  Status write_table(const ExportTable& rows, const ExportSink& sink) {
+  Status write_table(const ExportTable& rows, const ExportSink& output) {
+    const ExportSink sink = snapshot_.permit().interruptible(output);
     if (format_ == ExportFormat::kArrow) return write_arrow(rows, sink);
     if (format_ == ExportFormat::kParquet) return write_parquet(rows, sink);
     return write_csv(rows, format_ == ExportFormat::kCsvExcel, sink, report_.warnings);
@@ -127,29 +129,33 @@ namespace braid {
 
 Result<ExportReport> export_stream(const Snapshot& snapshot, ExportFormat format,
                                    const ExportOptions& options, const ExportSink& sink) {
+  BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kExport));
   return engine::guarded(
-      [&] { return engine::ExportRun(snapshot, format, options).to_sink(engine::catching(sink)); });
+      [&] { return engine::ExportRun(*core, format, options).to_sink(engine::catching(sink)); });
 }
 
 Result<ExportReport> export_file(const Snapshot& snapshot, ExportFormat format,
                                  const ExportOptions& options, std::string_view path) {
+  BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kExport));
   return engine::guarded(
-      [&] { return engine::ExportRun(snapshot, format, options).to_file(std::string(path)); });
+      [&] { return engine::ExportRun(*core, format, options).to_file(std::string(path)); });
 }
 
 Result<ExportReport> export_directory(const Snapshot& snapshot, ExportFormat format,
                                       const ExportOptions& options, std::string_view directory) {
+  BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kExport));
   return engine::guarded([&] {
-    return engine::ExportRun(snapshot, format, options).to_directory(std::string(directory));
+    return engine::ExportRun(*core, format, options).to_directory(std::string(directory));
   });
 }
 
 Status query_parquet(const Snapshot& snapshot, std::string_view text, const Parameters& parameters,
                      const QueryOptions& options, const ExportSink& sink) {
   return engine::guarded([&]() -> Status {
-    BRAID_ASSIGN(const auto run, engine::QueryRun::start(*engine::Handles::core(snapshot),
-                                                         {text, options.name, options.language},
-                                                         parameters, options));
+    BRAID_ASSIGN(const auto* const readable, engine::authorised_core(snapshot, Action::kRead));
+    BRAID_ASSIGN(const auto run,
+                 engine::QueryRun::start(*readable, {text, options.name, options.language},
+                                         parameters, options));
     return engine::write_parquet_result(*run, engine::catching(sink));
   });
 }

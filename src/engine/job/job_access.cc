@@ -25,11 +25,32 @@ Result<std::shared_ptr<const SnapshotCore>> job_target(GraphCore& core,
 }
 
 Result<std::shared_ptr<const SnapshotCore>> job_input(GraphCore& core,
-                                                      const domain::JobRecord& record) {
+                                                      const domain::JobRecord& record,
+                                                      const CallerPointer& caller) {
   BRAID_TRY(job_target(core, record));
   ReadAt at;
   at.commit = record.pinned;
-  return core.snapshot(at);
+  return core.snapshot(at, caller);
+}
+
+Result<GraphCore*> core_for_job(const Graph& graph, job::JobId id, std::string_view method) {
+  const Permit permit(graph);
+  const std::string scope = std::to_string(id.value);
+  BRAID_ASSIGN(GraphCore* const core,
+               permit.core({method.empty() ? need::domain_read(job::kDomain, scope)
+                                           : need::domain_change(job::kDomain, scope, method)}));
+  if (!permit.is_checked()) return core;
+  BRAID_ASSIGN(const domain::JobRecord record, current_job(*core, id));
+  return permit.core({need::read(record.branch)});
+}
+
+Result<GraphCore*> core_for_job_results(const Graph& graph, job::JobId id,
+                                        std::string_view method) {
+  BRAID_ASSIGN(GraphCore* const core, core_for_job(graph, id, method));
+  const Permit permit(graph);
+  if (!permit.is_checked()) return core;
+  BRAID_ASSIGN(const domain::JobRecord record, current_job(*core, id));
+  return permit.core({need::change(record.branch, method)});
 }
 
 Result<job::Outcome> job_outcome(Receipt receipt) {

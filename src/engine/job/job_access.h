@@ -19,7 +19,13 @@ Result<std::shared_ptr<const SnapshotCore>> job_target(GraphCore& core,
                                                        const domain::JobRecord& record);
 /// Errors: those of job_target(); `history_reclaimed`.
 Result<std::shared_ptr<const SnapshotCore>> job_input(GraphCore& core,
-                                                      const domain::JobRecord& record);
+                                                      const domain::JobRecord& record,
+                                                      const CallerPointer& caller = nullptr);
+
+/// Authorises reading the job, or changing it through a gateway method, and reading its branch.
+Result<GraphCore*> core_for_job(const Graph& graph, job::JobId id, std::string_view method = {});
+/// Also authorises changing its branch.
+Result<GraphCore*> core_for_job_results(const Graph& graph, job::JobId id, std::string_view method);
 /// Requires: the first operation of the receipt is one of the job domain.
 Result<job::Outcome> job_outcome(Receipt receipt);
 /// The actor, purpose and fence of a request, for a step that it takes on its way.

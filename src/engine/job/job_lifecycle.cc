@@ -6,8 +6,8 @@
 
 #include "base/assert.h"
 #include "columnar/fields.h"
+#include "engine/access/permit.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/job/job_access.h"
 #include "engine/job/job_definition.h"
 
@@ -67,26 +67,32 @@ Result<Outcome> commit_step(Graph& graph, DomainRequest request, const WriteOpti
 }  // namespace
 
 Result<Outcome> submit(Graph& graph, const Definition& definition, const WriteOptions& options) {
-  return engine::guarded([&]() -> Result<Outcome> {
-    engine::GraphCore& core = *engine::Handles::core(graph);
-    WriteOptions without_branch = options;
-    domain::JobRecord record;
-    record.definition = definition;
-    record.branch = std::exchange(without_branch.branch, manifest::kMainBranch);
-    BRAID_TRY(columnar::check_fields(domain::job_fields(record)));
-    return commit_pin(core, domain::submit_job_request(record), without_branch,
-                      [&]() -> Result<domain::JobRecord> {
-                        // Otherwise a worker with more rights would write on behalf of this actor.
-                        BRAID_TRY(core.enter(write::Method::mutate, options));
-                        return pin_new_job(core, record);
-                      });
-  });
+  namespace need = engine::need;
+  const engine::Permit permit(graph);
+  return permit.run(
+      {need::domain_change(kDomain, domain::kJobsScope), need::change(options.branch, "commit"),
+       need::read(options.branch), need::revision(definition.at, options.branch)},
+      [&](engine::GraphCore& core) -> Result<Outcome> {
+        WriteOptions without_branch = *permit.options(options);
+        domain::JobRecord record;
+        record.definition = definition;
+        record.branch = std::exchange(without_branch.branch, manifest::kMainBranch);
+        BRAID_TRY(columnar::check_fields(domain::job_fields(record)));
+        return commit_pin(core, domain::submit_job_request(record), without_branch,
+                          [&]() -> Result<domain::JobRecord> {
+                            // Otherwise a worker with more rights would write on behalf of this
+                            // actor.
+                            BRAID_TRY(core.enter(write::Method::mutate, *permit.options(options)));
+                            return pin_new_job(core, record);
+                          });
+      });
 }
 
 Result<Outcome> resume(Graph& graph, JobId id, const WriteOptions& options) {
-  return engine::guarded([&] {
-    engine::GraphCore& core = *engine::Handles::core(graph);
-    return commit_pin(core, domain::resume_job_request(id), options,
+  return engine::guarded([&]() -> Result<Outcome> {
+    BRAID_ASSIGN(auto* const allowed, engine::core_for_job_results(graph, id, "commit"));
+    engine::GraphCore& core = *allowed;
+    return commit_pin(core, domain::resume_job_request(id), *engine::Permit(graph).options(options),
                       [&]() -> Result<domain::JobRecord> {
                         BRAID_ASSIGN(domain::JobRecord record, engine::current_job(core, id));
                         if (record.state == State::kSucceeded) return domain::job_has_ended(record);
@@ -117,24 +123,30 @@ Result<Outcome> fail(Graph& graph, const Lease& lease, std::string_view reason,
 
 Result<Job> status(const Graph& graph, JobId id) {
   return engine::guarded([&]() -> Result<Job> {
-    BRAID_ASSIGN(const auto record, engine::current_job(*engine::Handles::core(graph), id));
+    BRAID_ASSIGN(auto* const core, engine::core_for_job(graph, id));
+    BRAID_ASSIGN(const auto record, engine::current_job(*core, id));
     const Job& found = record;
     return found;
   });
 }
 
 Result<std::vector<Job>> list(const Graph& graph, const ListOptions& options) {
-  return engine::guarded([&]() -> Result<std::vector<Job>> {
-    BRAID_ASSIGN(const auto root, engine::Handles::core(graph)->root());
-    std::vector<Job> jobs;
-    const auto add = [&](const Job& found) {
-      if (options.state.value_or(found.state) == found.state) jobs.push_back(found);
-      return options.limit == 0 || jobs.size() < options.limit;
-    };
-    const bool skip_ended = options.state && !has_ended(*options.state);
-    BRAID_TRY(domain::scan_jobs(engine::job_view(*root), options.after, skip_ended, add));
-    return jobs;
-  });
+  const engine::Permit permit(graph);
+  return permit.run(
+      {engine::need::domain_read(kDomain, {})},
+      [&](engine::GraphCore& core) -> Result<std::vector<Job>> {
+        BRAID_ASSIGN(const auto root, core.root());
+        std::vector<Job> jobs;
+        const auto add = [&](const Job& found) {
+          if (options.state.value_or(found.state) == found.state &&
+              permit.check(engine::need::read(found.branch)))
+            jobs.push_back(found);
+          return options.limit == 0 || jobs.size() < options.limit;
+        };
+        const bool skip_ended = options.state && !has_ended(*options.state);
+        BRAID_TRY(domain::scan_jobs(engine::job_view(*root), options.after, skip_ended, add));
+        return jobs;
+      });
 }
 
 }  // namespace braid::job

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "columnar/document.h"
+#include "engine/access/permit.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/job/job_access.h"
 #include "engine/job/job_definition.h"
 #include "engine/request_vectors.h"
@@ -45,7 +45,8 @@ class Publication {
     BRAID_ASSIGN(writer_, core_.writer());
     BRAID_ASSIGN(job_, engine::current_job(core_, lease_.job));
     options.branch = job_.branch;
-    vectors_ = engine::make_vector_table(core_, {default_query_memory_bytes()});
+    vectors_ = engine::make_vector_table(
+        core_, engine::callers_limits(options.caller, {default_query_memory_bytes()}));
     write::WriteRequest request;
     request.method = write::Method::apply;
     request.digest = results_digest(results_);
@@ -53,7 +54,7 @@ class Publication {
     request.vectors = vectors_;
     request.plan = [&](const auto& catalog) -> Result<write::WriteRequest::Plan> {
       BRAID_TRY(domain::check_job_token(job_, lease_.token));
-      BRAID_TRY(find_tables(catalog->schema()));
+      BRAID_TRY(find_tables(catalog->schema(), options.caller));
       const DomainRequest prepare = domain::prepare_job_request(lease_);
       BRAID_TRY(
           write::commit_operations(*writer_, {&prepare, 1}, engine::job_step_options(options)));
@@ -87,8 +88,8 @@ class Publication {
         .with("remedy", "use the ids of the pinned commit, as \"braid job stream\" prints them");
   }
 
-  Status find_tables(const schema::Schema& target) {
-    BRAID_ASSIGN(const auto input, engine::job_input(core_, job_));
+  Status find_tables(const schema::Schema& target, const engine::CallerPointer& caller) {
+    BRAID_ASSIGN(const auto input, engine::job_input(core_, job_, caller));
     BRAID_ASSIGN(const auto types, engine::job_result_types(job_.definition, target));
     std::map<TableId, std::unordered_set<std::string_view>> seen;
     tables_.clear();
@@ -160,8 +161,10 @@ class Publication {
 
 Result<Outcome> publish(Graph& graph, const Lease& lease, const std::vector<NodeResult>& results,
                         const WriteOptions& options) {
-  return engine::guarded(
-      [&] { return Publication(*engine::Handles::core(graph), lease, results).commit(options); });
+  return engine::guarded([&]() -> Result<Outcome> {
+    BRAID_ASSIGN(auto* const core, engine::core_for_job_results(graph, lease.job, "apply"));
+    return Publication(*core, lease, results).commit(*engine::Permit(graph).options(options));
+  });
 }
 
 }  // namespace braid::job

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "engine/access/permit.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/job/job_access.h"
 #include "engine/job/job_definition.h"
 #include "tabular/cell_value.h"
@@ -109,7 +109,8 @@ class ResultReader {
 
 Result<std::vector<NodeResult>> read_results(const Graph& graph, JobId id, LoadSource source) {
   return engine::guarded([&]() -> Result<std::vector<NodeResult>> {
-    engine::GraphCore& core = *engine::Handles::core(graph);
+    BRAID_ASSIGN(auto* const allowed, engine::core_for_job(graph, id));
+    engine::GraphCore& core = *allowed;
     BRAID_ASSIGN(const domain::JobRecord record, engine::current_job(core, id));
     if (record.definition.write.empty()) {
       return Error(ErrorCode::bad_request, "the job writes no properties")

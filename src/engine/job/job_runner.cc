@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/utf8.h"
+#include "engine/access/permit.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/job/job_access.h"
 #include "engine/job/job_definition.h"
 
@@ -31,7 +31,8 @@ class JobRunner {
 
  private:
   Status claim(Graph& writer, job::JobId id) {
-    BRAID_ASSIGN(record_, current_job(*Handles::core(writer), id));
+    BRAID_ASSIGN(auto* const core, core_for_job_results(writer, id, "commit"));
+    BRAID_ASSIGN(record_, current_job(*core, id));
     BRAID_TRY(check_built_in(record_));
     if (record_.state == job::State::kSucceeded) {
       Receipt unchanged;
@@ -53,8 +54,10 @@ class JobRunner {
 
   Result<std::vector<job::NodeResult>> compute() const {
     BRAID_ASSIGN(const Graph reader, graph_.read());
-    GraphCore& core = *Handles::core(reader);
-    BRAID_ASSIGN(const auto input, job_input(core, record_));
+    const Permit permit(reader);
+    BRAID_ASSIGN(auto* const allowed, permit.core({need::read(record_.branch)}));
+    GraphCore& core = *allowed;
+    BRAID_ASSIGN(const auto input, job_input(core, record_, permit.caller()));
     const Cancellation cancellation;
     Status renewed = Unit{};
     bool is_due = false;
@@ -110,8 +113,9 @@ class JobRunner {
 }  // namespace
 
 Status check_job_branch(const Graph& graph, job::JobId id) {
-  BRAID_ASSIGN(const domain::JobRecord record, current_job(*Handles::core(graph), id));
-  if (!has_ended(record.state)) BRAID_TRY(job_target(*Handles::core(graph), record));
+  BRAID_ASSIGN(auto* const core, core_for_job(graph, id));
+  BRAID_ASSIGN(const domain::JobRecord record, current_job(*core, id));
+  if (!has_ended(record.state)) BRAID_TRY(job_target(*core, record));
   return Unit{};
 }
 

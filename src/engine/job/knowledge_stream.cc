@@ -9,10 +9,10 @@
 
 #include "columnar/arrow/property_column.h"
 #include "domain/job/stream_cursor.h"
+#include "engine/access/permit.h"
 #include "engine/export/arrow_batches.h"
 #include "engine/export/buffered_sink.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/job/job_access.h"
 #include "write/callers_function.h"
 
@@ -110,15 +110,18 @@ Result<StreamProgress> stream(const Graph& graph, JobId id, const StreamOptions&
   return engine::guarded([&]() -> Result<StreamProgress> {
     if (options.batch_rows == 0)
       return Error(ErrorCode::bad_request, "batch_rows must be at least 1");
-    engine::GraphCore& core = *engine::Handles::core(graph);
+    BRAID_ASSIGN(auto* const allowed, engine::core_for_job(graph, id));
+    engine::GraphCore& core = *allowed;
+    const engine::Permit permit(graph);
     BRAID_ASSIGN(const auto root, core.root());
     BRAID_ASSIGN(const domain::JobRecord record, domain::find_job(engine::job_view(*root), id));
     if (has_ended(record.state)) return domain::job_has_ended(record);
     BRAID_ASSIGN(std::string key, domain::find_cursor_key(engine::job_view(*root), id));
-    BRAID_ASSIGN(const auto input, engine::job_input(core, record));
+    BRAID_ASSIGN(const auto input, engine::job_input(core, record, permit.caller()));
     BRAID_ASSIGN(const auto rows, streamed_table(record.definition, input->image(), options));
+    const ExportSink output = permit.interruptible(sink);
     const ExportSink guarded_sink = [&](std::string_view piece) {
-      return write::call_out("sink", [&] { return sink(piece); });
+      return write::call_out("sink", [&] { return output(piece); });
     };
     return KnowledgeStream(rows, std::move(key),
                            {core.graph(), id, record.pinned, options.type, options.edge},

@@ -3,8 +3,8 @@
 
 #include "columnar/fields.h"
 #include "domain/series/series_cursor.h"
+#include "engine/access/permit.h"
 #include "engine/guarded.h"
-#include "engine/handles.h"
 #include "engine/series/owner.h"
 #include "engine/snapshot_core.h"
 
@@ -66,7 +66,8 @@ std::optional<Owner> owner_of(const schema::Schema& schema, std::string_view nod
 }
 
 Result<bool> has_node(const Snapshot& snapshot, const Id& id) {
-  const table::Image& image = engine::Handles::core(snapshot)->image();
+  BRAID_ASSIGN(const auto* const readable, engine::authorised_core(snapshot, Action::kRead));
+  const table::Image& image = readable->image();
   const auto owner = owner_of(image.schema(), id.node);
   if (!owner) return false;
   BRAID_ASSIGN(const auto found, image.find(owner->table, owner->id));
