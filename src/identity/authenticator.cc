@@ -90,6 +90,14 @@ class FileAuthenticator final : public Authenticator {
   }
 
   Result<Identity> authenticate(const net::RequestHead& request) override {
+    return verify(request, true);
+  }
+  Result<Identity> reauthenticate(const net::RequestHead& request) override {
+    return verify(request, false);
+  }
+
+ private:
+  Result<Identity> verify(const net::RequestHead& request, bool is_new) {
     const auto file = current_file();
     if (!file) {
       // The previous contents are not used, because the faulty edit may have been a revocation.
@@ -107,12 +115,11 @@ class FileAuthenticator final : public Authenticator {
     const std::int64_t now_ms = env_.clock.now_ms();
     if (!is_signed)
       return bearer(**file, *net::find_header(request.headers, "authorization"), now_ms);
-    BRAID_ASSIGN(Identity who, verify_signature(**file, request, now_ms));
-    if (who.nonce) BRAID_TRY(nonces_.add(who, *who.nonce, now_ms));
+    BRAID_ASSIGN(Identity who, verify_signature(**file, request, now_ms, is_new));
+    if (is_new && who.nonce) BRAID_TRY(nonces_.add(who, *who.nonce, now_ms));
     return who;
   }
 
- private:
   Result<std::shared_ptr<const IdentityFile>> parse_shared(std::string_view text) const {
     BRAID_ASSIGN(IdentityFile file, IdentityFile::parse(text, path_));
     return std::make_shared<const IdentityFile>(std::move(file));

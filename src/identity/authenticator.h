@@ -40,6 +40,9 @@ class Authenticator {
   virtual ~Authenticator() = default;
   /// `unauthenticated`, also for a nonce that this process has already seen.
   virtual Result<Identity> authenticate(const net::RequestHead& request) = 0;
+  /// For a long response to a request that authenticate() accepted: the identity that its
+  /// credentials have now. The nonce and times of a signature are not checked again.
+  virtual Result<Identity> reauthenticate(const net::RequestHead& request) = 0;
 };
 
 /// Appends a MAC over the cursor, the identity and `binding`, which names the graph, the policy

@@ -148,7 +148,7 @@ FieldItem string_item(std::string_view name, std::string_view text) {
 }  // namespace
 
 Result<Identity> verify_signature(const IdentityFile& file, const net::RequestHead& request,
-                                  std::int64_t now_ms) {
+                                  std::int64_t now_ms, bool checks_times) {
   if (file.keys.empty()) return unauthenticated("this server has no keys for signed requests");
   BRAID_ASSIGN(auto inputs, dictionary_header(request, "signature-input"));
   BRAID_ASSIGN(const auto signatures, dictionary_header(request, "signature"));
@@ -163,7 +163,7 @@ Result<Identity> verify_signature(const IdentityFile& file, const net::RequestHe
   const FieldItem& input = inputs.front();
   const std::string_view nonce = text_parameter(input, "nonce");
   if (nonce.empty()) return unauthenticated("the signature needs a `nonce`, new for each attempt");
-  BRAID_TRY(check_times(input, now_ms, file.clock_skew_ms));
+  if (checks_times) BRAID_TRY(check_times(input, now_ms, file.clock_skew_ms));
   BRAID_TRY(check_coverage(request, input));
   BRAID_ASSIGN(const std::string lines, signature_base(request, input));
 

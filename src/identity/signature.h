@@ -13,7 +13,7 @@ namespace braid::identity {
 
 /// Checks everything but the body and whether the nonce is new. `unauthenticated`.
 Result<Identity> verify_signature(const IdentityFile& file, const net::RequestHead& request,
-                                  std::int64_t now_ms);
+                                  std::int64_t now_ms, bool checks_times = true);
 
 struct Signer {
   std::string key_id;
