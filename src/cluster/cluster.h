@@ -4,25 +4,19 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "braid/graph.h"
+#include "cluster/stored_query.h"
 #include "policy/policy.h"
 
 namespace braid::cluster {
 
-struct StoredQuery {
-  std::string name;
-  std::string text;
-  Language language = Language::kGq;
-  bool is_mutation = false;
-  /// Its entry in the response of GET /queries.
-  Value::Object description = {};
-};
+class Administration;
 
 /// Immutable. A change of configuration replaces it, and running requests keep the old one.
 struct ServedGraph {
@@ -32,7 +26,7 @@ struct ServedGraph {
   /// Without restrictions. Route handlers use server::Call::graph() instead.
   Graph graph;
   std::shared_ptr<const policy::Policy> policy = {};
-  std::map<std::string, StoredQuery, std::less<>> queries = {};
+  StoredQueries queries = {};
   /// The key of cursor MACs. It survives a restart.
   std::string cursor_secret = {};
 };
@@ -40,16 +34,30 @@ struct ServedGraph {
 struct ClusterOptions {
   /// Graph directories, each as `[[TENANT/]NAME=]PATH`.
   std::vector<std::string> graphs = {};
-  /// Holds the catalog and the graphs that are created through it. Empty: none can be created.
+  /// Holds the catalog and the graphs that are created through it. Empty: `PATH.cluster` beside
+  /// one of `graphs`, which is made when the first graph is created.
   std::string directory = {};
   /// For the server, and for each graph that has no policy of its own.
   std::string policy_file = {};
-  /// Files or directories of stored queries for `graphs`.
+  /// Files or directories of stored queries for `graphs`, each as `[NAME=]PATH`.
   std::vector<std::string> query_paths = {};
   OpenOptions open = {};
-  /// Called with a graph's directory after it is opened, and before it is closed.
+  /// Called with a graph's directory after it is opened, and before it is closed. Also
+  /// called for the catalog.
   std::function<Status(const std::string& path)> on_open = {};
   std::function<void(const std::string& path)> on_close = {};
+  /// False: only `graphs` are served, and none can be created.
+  bool has_catalog = true;
+};
+
+struct GraphStatus {
+  std::string tenant;
+  std::string name;
+  std::string path;
+  /// Empty for one of ClusterOptions::graphs.
+  std::string incarnation = {};
+  /// Why the graph is not served.
+  std::optional<Error> failure = {};
 };
 
 class Cluster {
@@ -57,7 +65,7 @@ class Cluster {
   static Result<std::unique_ptr<Cluster>> open(ClusterOptions options);
   virtual ~Cluster() = default;
 
-  /// Each tenant has its own names. `not_found`.
+  /// Each tenant has its own names. `not_found`; `unavailable` if it could not be opened.
   virtual Result<std::shared_ptr<const ServedGraph>> find(std::string_view tenant,
                                                           std::string_view name) const = 0;
   /// Of all tenants.
@@ -65,6 +73,11 @@ class Cluster {
   /// For `graph_list` and `config_manage`; null if there is none.
   virtual std::shared_ptr<const policy::Policy> server_policy(std::string_view tenant) const = 0;
   virtual bool has_policies() const = 0;
+  /// Of all tenants, including the graphs that could not be opened.
+  virtual std::vector<GraphStatus> statuses() const = 0;
+  /// The canonical path of the catalog graph, which may not exist yet; empty if there can be none.
+  virtual const std::string& catalog_path() const = 0;
+  virtual Administration& administration() = 0;
   virtual Status close() = 0;
 };
 

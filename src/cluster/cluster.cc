@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cluster/cluster.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "cluster/administration.h"
+#include "env/real.h"
+
+namespace braid::cluster {
+namespace {
+
+/// Splits `[NAME=]PATH`. A path that exists is taken whole, even if it contains '='.
+std::pair<std::string, std::string> split_named_path(const std::string& text) {
+  const std::size_t equals = text.find('=');
+  if (equals == std::string::npos || env::posix_file_system().stat(text)) return {"", text};
+  return {text.substr(0, equals), text.substr(equals + 1)};
+}
+
+std::string last_component(std::string path) {
+  path.erase(path.find_last_not_of('/') + 1);
+  return path.substr(path.rfind('/') + 1);
+}
+
+Result<GraphStatus> parse_graph_argument(const std::string& argument) {
+  const auto [name, path] = split_named_path(argument);
+  const auto canonical = env::posix_file_system().canonical(path);
+  GraphStatus graph{std::string(identity::kDefaultTenant), last_component(path),
+                    canonical ? *canonical : path};
+  if (graph.name == "." || graph.name == "..") graph.name = last_component(graph.path);
+  if (name.empty()) return graph;
+  const std::size_t slash = name.find('/');
+  if (slash != std::string::npos) graph.tenant = name.substr(0, slash);
+  graph.name = name.substr(slash + 1);
+  BRAID_TRY(check_name("tenant", graph.tenant));
+  BRAID_TRY(check_name("graph", graph.name));
+  return graph;
+}
+
+bool is_named(const GraphStatus& graph, const std::string& name) {
+  return name.empty() || graph.name == name || graph.name == name + ".braid" ||
+         graph.tenant + "/" + graph.name == name;
+}
+
+Result<std::vector<GraphStatus>> parse_graph_arguments(const ClusterOptions& options) {
+  std::vector<GraphStatus> graphs;
+  for (const std::string& argument : options.graphs) {
+    BRAID_ASSIGN(GraphStatus graph, parse_graph_argument(argument));
+    for (const GraphStatus& other : graphs) {
+      if (other.path == graph.path)
+        return Error(ErrorCode::bad_request, graph.path + " is specified twice");
+      if (other.tenant != graph.tenant || other.name != graph.name) continue;
+      return Error(
+          ErrorCode::bad_request,
+          fmt::format("two graphs are named {}; give one another name with NAME=PATH", graph.name));
+    }
+    graphs.push_back(std::move(graph));
+  }
+  for (const std::string& argument : options.query_paths) {
+    const std::string name = split_named_path(argument).first;
+    if (std::any_of(graphs.begin(), graphs.end(),
+                    [&](const auto& graph) { return is_named(graph, name); }))
+      continue;
+    return Error(ErrorCode::bad_request,
+                 fmt::format("the queries {} match no graph on the command line; the graphs of a "
+                             "cluster get theirs from cluster.yaml",
+                             argument));
+  }
+  return graphs;
+}
+
+Result<std::optional<Directory>> choose_directory(const ClusterOptions& options,
+                                                  const std::vector<GraphStatus>& graphs) {
+  std::optional<Directory> chosen;
+  if (!options.has_catalog || options.open.read_only) return chosen;
+  if (!options.directory.empty()) {
+    BRAID_ASSIGN(const std::string path, storage_directory(options.directory, kClusterFile));
+    BRAID_ASSIGN(chosen, Directory::locate(path));
+    return chosen;
+  }
+  for (const GraphStatus& graph : graphs) {
+    const auto beside = Directory::locate(graph.path + ".cluster");
+    if (beside && (!chosen || (beside->exists() && !chosen->exists()))) chosen = *beside;
+  }
+  return chosen;
+}
+
+class OpenCluster final : public Cluster {
+ public:
+  OpenCluster(ClusterOptions options, std::shared_ptr<const policy::Policy> policy,
+              const std::optional<Directory>& directory)
+      : options_(std::move(options)),
+        policy_(std::move(policy)),
+        catalog_path_(directory ? directory->catalog_path() : ""),
+        administration_(options_, registry_, policy_, directory) {}
+  ~OpenCluster() override { std::ignore = close(); }
+
+  Status start(const std::vector<GraphStatus>& fixed);
+
+  Result<std::shared_ptr<const ServedGraph>> find(std::string_view tenant,
+                                                  std::string_view name) const override {
+    return registry_.find({std::string(tenant), std::string(name)});
+  }
+  std::vector<std::shared_ptr<const ServedGraph>> graphs() const override {
+    return registry_.graphs();
+  }
+  std::shared_ptr<const policy::Policy> server_policy(std::string_view tenant) const override {
+    const auto own = registry_.tenant_policy(tenant);
+    return own != nullptr ? own : policy_;
+  }
+  bool has_policies() const override { return policy_ != nullptr || registry_.has_policies(); }
+  std::vector<GraphStatus> statuses() const override { return registry_.statuses(); }
+  const std::string& catalog_path() const override { return catalog_path_; }
+  Administration& administration() override { return administration_; }
+  Status close() override;
+
+ private:
+  Status serve_fixed(const GraphStatus& graph, const OpenGraph& opened);
+
+  ClusterOptions options_;
+  std::shared_ptr<const policy::Policy> policy_;
+  std::string catalog_path_;
+  Registry registry_;
+  Administration administration_;
+  std::vector<OpenGraph> fixed_;
+};
+
+Status OpenCluster::serve_fixed(const GraphStatus& graph, const OpenGraph& opened) {
+  SourceFiles files = SourceFiles::on_disk();
+  std::vector<SourceFile> queries;
+  for (const std::string& argument : options_.query_paths) {
+    const auto [name, path] = split_named_path(argument);
+    if (!is_named(graph, name)) continue;
+    BRAID_ASSIGN(const auto found, files.read_queries(path));
+    queries.insert(queries.end(), found.begin(), found.end());
+  }
+  ServedGraph served = opened.served(options_, {graph.tenant, graph.name});
+  BRAID_ASSIGN(const Snapshot snapshot, served.graph.read());
+  BRAID_ASSIGN(served.queries, compile_queries(queries, snapshot.schema()));
+  served.policy = policy_;
+  if (policy_ != nullptr) BRAID_TRY(policy_->check_schema(graph.name, snapshot.schema()));
+  registry_.publish(graph, std::make_shared<const ServedGraph>(std::move(served)));
+  return Unit{};
+}
+
+Status OpenCluster::start(const std::vector<GraphStatus>& fixed) {
+  Status damage = Unit{};
+  for (const GraphStatus& graph : fixed) {
+    auto handle = Graph::open(graph.path, options_.open);
+    if (!handle && handle.error().kind() == ErrorKind::kCorrupt) {
+      registry_.publish(graph, handle.error());
+      damage = handle.error();
+      continue;
+    }
+    BRAID_ASSIGN(auto opened, OpenGraph::announce(options_, graph.path, std::move(handle)));
+    const Status served = serve_fixed(graph, fixed_.emplace_back(std::move(opened)));
+    if (!served) return served.error().with("graph", graph.name);
+  }
+  // A server needs its catalog at once, because `braid cluster apply` finds it by that socket.
+  BRAID_TRY(administration_.start(!options_.directory.empty() && options_.on_open));
+  return registry_.graphs().empty() ? damage : Unit{};
+}
+
+Status OpenCluster::close() {
+  Status outcome = administration_.close();
+  for (OpenGraph& graph : std::exchange(fixed_, {})) {
+    if (Status closed = graph.close(options_); !closed) outcome = std::move(closed);
+  }
+  return outcome;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Cluster>> Cluster::open(ClusterOptions options) {
+  BRAID_ASSIGN(const auto fixed, parse_graph_arguments(options));
+  BRAID_ASSIGN(const auto directory, choose_directory(options, fixed));
+  SourceFile policy_file;
+  if (!options.policy_file.empty()) {
+    BRAID_ASSIGN(policy_file, SourceFiles::on_disk().read(options.policy_file));
+  }
+  BRAID_ASSIGN(auto policy, compile_policy(policy_file));
+  auto cluster = std::make_unique<OpenCluster>(std::move(options), std::move(policy), directory);
+  BRAID_TRY(cluster->start(fixed));
+  return cluster;
+}
+
+}  // namespace braid::cluster

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// The files of a cluster (docs/formats/cluster.md). A graph is built under staging/, committed to
+// the catalog, and then moved to graphs/. A directory there is removed only if the catalog records
+// its deletion, so a lost or outdated catalog destroys no data.
+// Layer: cluster. Threads: one at a time.
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "cluster/catalog.h"
+
+namespace braid::cluster {
+
+class Directory {
+ public:
+  /// The directory need not exist, but its parent must.
+  static Result<Directory> locate(const std::string& path);
+
+  std::string catalog_path() const { return data_ + "/catalog"; }
+  std::string graph_path(const std::string& incarnation) const {
+    return data_ + "/graphs/" + incarnation;
+  }
+  bool exists() const;
+
+  /// Creates what is missing, and cleans up after interrupted creations and deletions.
+  Result<Graph> open_catalog(const OpenOptions& options) const;
+  /// Builds an empty graph, and returns its incarnation.
+  Result<std::string> stage(const std::string& schema, const std::string& actor,
+                            const OpenOptions& options) const;
+  /// Moves a committed graph to graph_path(), unless it is already there.
+  Status publish(const std::string& incarnation) const;
+  /// Requires: the deletion is committed.
+  Status remove(const std::string& incarnation) const;
+
+ private:
+  explicit Directory(std::string data) : data_(std::move(data)) {}
+  Status remove_leftovers(const Graph& catalog) const;
+
+  std::string data_;
+};
+
+/// Reads or creates the key of a graph's cursor MACs. Requires: the graph is open for writing.
+Result<std::string> load_cursor_secret(const std::string& graph_path);
+std::string random_cursor_secret();
+
+}  // namespace braid::cluster
