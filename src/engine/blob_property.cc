@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads and writes one Blob property of one row.
+#include "engine/blob_property.h"
+
+#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -76,7 +79,57 @@ base::Digest request_digest(const RowName& row, std::string_view property, std::
   return base::sha256({"blob property\n", name.view(), bytes});
 }
 
+base::Digest change_digest(const RowName& row, std::string_view property,
+                           const PropertyChange& change) {
+  const base::Digest plain = request_digest(row, property, change.bytes.value_or(""));
+  if (change.bytes && !change.if_digest) return plain;
+  base::ByteWriter conditions;
+  conditions.u8(change.bytes ? 1 : 0);
+  conditions.u8(change.if_digest ? 1 : 0);
+  for (const std::string& digest : change.if_digest.value_or(std::vector<std::string>()))
+    conditions.bytes(digest);
+  return base::sha256({"blob property change\n", base::hex_of(plain), conditions.view()});
+}
+
+Error null_property(const RowName& row, std::string_view property) {
+  return Error(ErrorCode::not_found, "the property is null")
+      .with("type", row.type)
+      .with("id", row.id)
+      .with("field", std::string(property));
+}
+
+/// The digest of null is empty.
+Result<Info> describe_cell(const table::Image& image, const Cell& cell) {
+  if (const auto* const stored = std::get_if<table::FragmentPointer>(&cell.row.place)) {
+    if (const auto* const chunks = stored->fragment->chunks_of(stored->place, cell.property))
+      return Info{base::hex_of(chunks->digest), chunks->size_bytes};
+  }
+  BRAID_ASSIGN(const Value value, value_of(image, cell));
+  if (value.is_null()) return Info{};
+  const std::string& bytes = value.as<Blob>()->bytes;
+  return Info{base::hex_of(base::sha256(bytes)), bytes.size()};
+}
+
+Status check_cell_digest(const table::Image& image, const Cell& cell,
+                         const std::vector<std::string>& expected) {
+  BRAID_ASSIGN(const Info info, describe_cell(image, cell));
+  const auto matches = [&](const std::string& each) { return each == "*" || each == info.digest; };
+  if (!info.digest.empty() && std::ranges::any_of(expected, matches)) return Unit{};
+  return Error(ErrorCode::precondition_failed, "the property has another value; read it again");
+}
+
 }  // namespace
+
+Result<Info> stat_property(const Snapshot& snapshot, const RowName& row,
+                           std::string_view property) {
+  return engine::guarded([&]() -> Result<Info> {
+    BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kRead));
+    BRAID_ASSIGN(const Cell cell, find_cell(core->image(), row, property));
+    BRAID_ASSIGN(Info info, describe_cell(core->image(), cell));
+    if (info.digest.empty()) return null_property(row, property);
+    return info;
+  });
+}
 
 Status read_property(const Snapshot& snapshot, const RowName& row, std::string_view property,
                      const ExportSink& sink, const Range& range) {
@@ -91,12 +144,7 @@ Status read_property(const Snapshot& snapshot, const RowName& row, std::string_v
       }
     }
     BRAID_ASSIGN(const Value value, value_of(core.image(), cell));
-    if (value.is_null()) {
-      return Error(ErrorCode::not_found, "the property is null")
-          .with("type", row.type)
-          .with("id", row.id)
-          .with("field", std::string(property));
-    }
+    if (value.is_null()) return null_property(row, property);
     const std::string_view bytes = value.as<Blob>()->bytes;
     BRAID_TRY(engine::check_blob_range(range, bytes.size()));
     return write::call_out("sink", [&] { return sink(bytes.substr(range.offset, range.length)); });
@@ -105,6 +153,11 @@ Status read_property(const Snapshot& snapshot, const RowName& row, std::string_v
 
 Result<Receipt> put_property(Graph& graph, const RowName& row, std::string_view property,
                              std::string_view bytes, const WriteOptions& options) {
+  return change_property(graph, row, property, {bytes}, options);
+}
+
+Result<Receipt> change_property(Graph& graph, const RowName& row, std::string_view property,
+                                const PropertyChange& change, const WriteOptions& options) {
   return engine::guarded([&]() -> Result<Receipt> {
     const engine::Permit permit(graph);
     BRAID_ASSIGN(auto* const allowed, permit.core({engine::need::change(options.branch, "apply")}));
@@ -112,13 +165,15 @@ Result<Receipt> put_property(Graph& graph, const RowName& row, std::string_view 
     BRAID_ASSIGN(const write::Writer* const writer, core.writer());
     write::WriteRequest request;
     request.method = write::Method::apply;
-    request.digest = request_digest(row, property, bytes);
+    request.digest = change_digest(row, property, change);
     request.vectors = engine::make_vector_table(
         core, engine::callers_limits(permit.caller(), {default_query_memory_bytes()}));
     const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
       BRAID_ASSIGN(const Cell cell, find_cell(image, row, property));
+      if (change.if_digest) BRAID_TRY(check_cell_digest(image, cell, *change.if_digest));
       std::vector<std::pair<std::size_t, Value>> assigned;
-      assigned.emplace_back(cell.property, Blob{std::string(bytes)});
+      assigned.emplace_back(cell.property,
+                            change.bytes ? Value(Blob{std::string(*change.bytes)}) : Value());
       table::MutationBuilder builder(image, {writer->hash_salt(), request.vectors.get()});
       builder.read_key(cell.table_id, row.id);
       BRAID_TRY(builder.update(cell.table_id, row.id, assigned));

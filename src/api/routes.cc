@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "api/routes.h"
+
+#include "api/route_groups.h"
+
+namespace braid::api {
+
+server::Routes all_routes() {
+  server::Routes routes;
+  add_query_routes(routes);
+  add_search_routes(routes);
+  add_transaction_routes(routes);
+  add_load_routes(routes);
+  add_export_routes(routes);
+  add_graph_routes(routes);
+  add_branch_routes(routes);
+  add_history_routes(routes);
+  add_feed_routes(routes);
+  add_blob_routes(routes);
+  return routes;
+}
+
+}  // namespace braid::api
