@@ -53,6 +53,8 @@ class Call {
   virtual Status authorise(const ActionRequest& request) = 0;
   /// Asks the policy about any action, without performing it.
   virtual bool is_allowed(const ActionRequest& request) = 0;
+  /// For a route that is admitted as a read, and finds that this request writes.
+  virtual Status admit_write() = 0;
   /// The actor, the field `branch`, and the headers Idempotency-Key, Braid-If-Commit,
   /// Braid-If-Version, Braid-Fence and Braid-Purpose.
   virtual Result<WriteOptions> write_options() const = 0;
@@ -60,6 +62,9 @@ class Call {
   virtual const Routes& routes() const = 0;
   /// Runs another route as the same identity, with that route's admission and permissions.
   virtual InnerResponse dispatch(InnerRequest request) = 0;
+  /// For an error that the handler sends in its own format: logs it with the request, and returns
+  /// it without what this client must not see.
+  virtual Error report(const Error& error) = 0;
 
   /// Null if the field is absent or null.
   const Value* field(std::string_view name) const;

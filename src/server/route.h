@@ -60,7 +60,7 @@ struct Route {
   Body body = Body::kNone;
   std::vector<Field> request = {};
   std::vector<Field> response = {};
-  /// Media types other than JSON.
+  /// Media types other than JSON. The handler itself reads a request body of such a type.
   std::vector<std::string> request_types = {};
   std::vector<std::string> response_types = {};
   bool needs_signature = false;

@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/route_call.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.h"
+#include "config/document.h"
+#include "env/real.h"
+#include "net/status.h"
+#include "server/error_response.h"
+#include "server/fields.h"
+#include "server/header_checks.h"
+
+namespace braid::server {
+namespace {
+
+/// A JSON body is parsed in memory, so it cannot be as large as a streamed load.
+constexpr std::uint64_t kLargeJsonBytesMax = std::uint64_t{32} << 20U;
+
+std::uint64_t body_limit(const Route& route, bool is_raw, const Limits& limits) {
+  if (route.body == Route::Body::kLargeJson && !is_raw) {
+    return std::min(limits.load_bytes_max, std::max(kLargeJsonBytesMax, limits.request_bytes_max));
+  }
+  const bool is_load =
+      is_raw && route.body != Route::Body::kJson && route.admission != Route::Admission::kAdapter;
+  return is_load ? limits.load_bytes_max : limits.request_bytes_max;
+}
+
+Lane lane_of(const Route& route) {
+  if (route.admission == Route::Admission::kRead) return Lane::kRead;
+  return route.admission == Route::Admission::kWrite ? Lane::kWrite : Lane::kStream;
+}
+
+}  // namespace
+
+RouteCall::RouteCall(Pipeline& pipeline, net::Exchange& transport)
+    : pipeline_(pipeline),
+      transport_(transport),
+      started_ns_(env::system_clock().steady_ns()),
+      is_omnigraph_(net::find_header(transport.head().headers, kOmnigraphHeader) != nullptr),
+      permissions_(std::make_shared<Permissions>(pipeline.cluster())),
+      ticket_(pipeline.admission()),
+      exchange_(transport, *this, ticket_) {}
+
+Status RouteCall::run_http() {
+  const net::RequestHead& head = transport_.head();
+  const PipelineOptions& options = pipeline_.options();
+  if (head.socket_path.empty()) {
+    BRAID_TRY(
+        check_host_and_origin(head.headers, options.allowed_hosts,
+                              options.authenticator != nullptr && options.allowed_hosts.empty()));
+  }
+  BRAID_ASSIGN(const Match match, pipeline_.router().match(head.method, head.target));
+  permissions_->route = match.route;
+  if (match.route->admission == Route::Admission::kPublic) return run_handler();
+  BRAID_TRY(identify());
+  BRAID_TRY(check_api_version(head.headers));
+  BRAID_TRY(check_asserted_actor(head.headers, identity().actor));
+  BRAID_TRY(find_graph(net::find_header(match.placeholders, "graph")));
+  BRAID_TRY(admit());
+  if (const auto& digest = identity().body_digest) BRAID_TRY(exchange_.verify_body(*digest));
+  BRAID_TRY(read_fields(match));
+  return run_handler();
+}
+
+Status RouteCall::run_inner(const Route* route, const identity::Identity& who,
+                            Value::Object given) {
+  is_inner_ = is_identified_ = true;
+  permissions_->route = route;
+  permissions_->who = who;
+  fields_ = std::move(given);
+  if (route == nullptr) return Error(ErrorCode::not_found, "no route has this name");
+  BRAID_TRY(check_fields(*route, fields_));
+  const std::string name = text("graph");
+  BRAID_TRY(find_graph(route->path.find("{graph}") == std::string::npos ? nullptr : &name));
+  BRAID_TRY(admit());
+  return run_handler();
+}
+
+Status RouteCall::identify() {
+  identity::Identity& who = permissions_->who;
+  if (!transport_.head().socket_path.empty()) {
+    const std::string* const actor = header("braid-actor");
+    who.proof = identity::Identity::Proof::kLocal;
+    who.actor = actor == nullptr || actor->empty() ? "local" : *actor;
+  } else if (identity::Authenticator* const authenticator = pipeline_.options().authenticator) {
+    BRAID_ASSIGN(who, authenticator->authenticate(transport_.head()));
+  }
+  is_identified_ = true;
+  return Unit{};
+}
+
+Status RouteCall::find_graph(const std::string* name) {
+  const auto& actions = permissions_->route->actions;
+  const bool needs_graph = name != nullptr && (actions.empty() || !is_server_action(actions[0]));
+  const std::string& socket = transport_.head().socket_path;
+  if (socket.empty()) {
+    if (!needs_graph) return Unit{};
+    BRAID_ASSIGN(permissions_->graph, cluster().find(identity().tenant, *name));
+    return Unit{};
+  }
+  if (!needs_graph && socket == socket_path_of(cluster().catalog_path())) return Unit{};
+  permissions_->is_confined = true;
+  if (!needs_graph) {
+    return Error(ErrorCode::denied, "a graph's socket gives access only to that graph");
+  }
+  for (auto& candidate : cluster().graphs()) {
+    if (socket_path_of(candidate->path) != socket) continue;
+    permissions_->who.tenant = candidate->tenant;
+    permissions_->graph = std::move(candidate);
+    return Unit{};
+  }
+  return Error(ErrorCode::unavailable, "the graph of this socket is not being served");
+}
+
+Status RouteCall::admit() {
+  const Route& route = *permissions_->route;
+  if (!permissions_->is_local()) {
+    if (route.needs_signature && identity().proof != identity::Identity::Proof::kSignature) {
+      return Error(ErrorCode::unauthenticated, "this route accepts only signed requests");
+    }
+    BRAID_TRY(exchange_.limit_body(body_limit(route, has_raw_body(), pipeline_.options().limits)));
+  }
+  // A slow client counts as a stream, so that it cannot use up the capacity for reads and writes.
+  transport_.on_stall([this] { return ticket_.enter(Lane::kStream, identity()).ok(); });
+  return ticket_.enter(lane_of(route), identity());
+}
+
+bool RouteCall::has_raw_body() {
+  const Route& route = *permissions_->route;
+  const std::string* const type = header("content-type");
+  return route.body == Route::Body::kBytes ||
+         (type != nullptr &&
+          std::count(route.request_types.begin(), route.request_types.end(), *type) > 0);
+}
+
+Status RouteCall::read_fields(const Match& match) {
+  if (has_raw_body()) {
+    BRAID_ASSIGN(fields_, parse_fields(match, ""));
+    return has_json_body(*match.route) ? Unit{} : check_fields(*match.route, fields_);
+  }
+  BRAID_ASSIGN(const std::string body, exchange_.read_all());
+  if (match.route->body == Route::Body::kNone && !body.empty() && body != "{}") {
+    return Error(ErrorCode::bad_request, "this route takes no body; put its fields in the URL");
+  }
+  if (!body.empty()) {
+    const std::string* const type = header("content-type");
+    const std::string* const coding = header("content-encoding");
+    // Otherwise the type is ignored, so that a plain `curl -d` works.
+    const bool is_json = !is_omnigraph_ || (type != nullptr &&
+                                            net::lower_case(*type).starts_with("application/json"));
+    if (!is_json || (coding != nullptr && *coding != "identity")) {
+      return net::http_error(415, ErrorCode::bad_request,
+                             "send uncompressed JSON with Content-Type: application/json");
+    }
+  }
+  BRAID_ASSIGN(fields_, parse_fields(match, body));
+  return check_fields(*match.route, fields_);
+}
+
+Status RouteCall::run_handler() {
+  const Route& route = *permissions_->route;
+  if (const auto& target = permissions_->graph) {
+    if (permissions_->is_confined) config::set(fields_, "graph", target->name);
+    auto caller = std::make_shared<Caller>();
+    caller->authorise = [permissions = permissions_](const ActionRequest& request) {
+      return permissions->authorise(request);
+    };
+    caller->nonce = identity().nonce;
+    caller->cancellation = transport_.cancellation();
+    caller->memory = pipeline_.memory();
+    if (!permissions_->is_local()) {
+      caller->actor = identity().actor;
+      if (target->policy) caller->rows = target->policy->rows(identity(), target->name);
+      if (route.admission != Route::Admission::kStream) {
+        caller->time_ms_max = pipeline_.options().limits.time_ms_max;
+      }
+    }
+    BRAID_ASSIGN(graph_, target->graph.as(std::move(caller)));
+  }
+  BRAID_TRY(route.handle(*this));
+  if (exchange_.status() == 0) return Error(ErrorCode::internal, "the route sent no response");
+  return exchange_.finish();
+}
+
+void RouteCall::conclude(const Status& outcome) {
+  if (!outcome) {
+    // A handler may have rewrapped the failure of its exchange.
+    const Error error = exchange_.failure().value_or(outcome.error());
+    error_ = error;
+    if (exchange_.status() == 0 || is_inner_) static_cast<void>(reply_error(error, {}));
+  }
+  transport_.on_stall({});
+  constexpr int kClientClosed = 499;  // as in nginx
+  pipeline_.record({.route = permissions_->route,
+                    .status = exchange_.status() == 0 ? kClientClosed : exchange_.status(),
+                    .duration_ns = env::system_clock().steady_ns() - started_ns_,
+                    .peer = transport_.head().peer,
+                    .who = is_identified_ ? &identity() : nullptr,
+                    .graph = permissions_->graph ? served().name : std::string_view(),
+                    .error = error_ ? &*error_ : nullptr});
+}
+
+Error RouteCall::report(const Error& error) {
+  error_ = error;
+  if (permissions_->is_local()) return error;
+  return without_server_paths(error, permissions_->graph ? served().path : "");
+}
+
+Status RouteCall::check_authorised() {
+  const Route::Admission kind = permissions_->route->admission;
+  if (kind == Route::Admission::kPublic || kind == Route::Admission::kAdapter ||
+      permissions_->was_asked()) {
+    return Unit{};
+  }
+  return Error(ErrorCode::internal, "the route answered without checking a permission");
+}
+
+Status RouteCall::check_still_allowed() {
+  // The response to a write reports what is already committed.
+  if (is_inner_ || permissions_->route->admission == Route::Admission::kWrite) return Unit{};
+  if (!is_identified_ || permissions_->is_local()) return Unit{};
+  const identity::Identity& who = identity();
+  if (identity::Authenticator* const authenticator = pipeline_.options().authenticator) {
+    BRAID_ASSIGN(const identity::Identity now, authenticator->reauthenticate(transport_.head()));
+    if (now.actor != who.actor || now.tenant != who.tenant || now.groups != who.groups ||
+        now.attributes != who.attributes) {
+      return Error(ErrorCode::unauthenticated, "the identity has changed; send the request again");
+    }
+  }
+  if (!permissions_->graph) return Unit{};
+  BRAID_ASSIGN(const auto current, cluster().find(who.tenant, served().name));
+  const auto& before = served().policy;
+  const bool is_same = before && current->policy
+                           ? before->version() == current->policy->version()
+                           : before == current->policy && !cluster().has_policies();
+  if (is_same && current->path == served().path) return Unit{};
+  return Error(ErrorCode::unavailable, "the policy has changed; send the request again");
+}
+
+Graph& RouteCall::graph() {
+  BRAID_ASSERT(graph_.has_value());
+  return *graph_;
+}
+
+const cluster::ServedGraph& RouteCall::served() const {
+  BRAID_ASSERT(permissions_->graph != nullptr);
+  return *permissions_->graph;
+}
+
+Result<WriteOptions> RouteCall::write_options() const {
+  BRAID_ASSIGN(WriteOptions write, parse_write_headers(transport_.head().headers));
+  write.branch = text("branch", write.branch);
+  write.actor = identity().actor;
+  return write;
+}
+
+InnerResponse RouteCall::dispatch(InnerRequest request) {
+  return pipeline_.dispatch(identity(), std::move(request), transport_.cancellation(),
+                            &transport_.head());
+}
+
+}  // namespace braid::server

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// One request on its way through the pipeline, and the Call that its handler gets.
+// Layer: server. Threads: one at a time.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "server/checked_exchange.h"
+#include "server/permissions.h"
+#include "server/pipeline.h"
+
+namespace braid::server {
+
+class RouteCall final : public Call, private ResponseChecks {
+ public:
+  RouteCall(Pipeline& pipeline, net::Exchange& transport);
+
+  /// Runs a request from a connection.
+  Status run_http();
+  /// Runs an InnerRequest. `route` is null if its name is unknown.
+  Status run_inner(const Route* route, const identity::Identity& who, Value::Object given);
+  /// Sends the error, if there is one, and counts and logs the request.
+  void conclude(const Status& outcome);
+
+  const identity::Identity& identity() const override { return permissions_->who; }
+  bool is_omnigraph() const override { return is_omnigraph_; }
+  const Value::Object& fields() const override { return fields_; }
+  net::Exchange& exchange() override { return exchange_; }
+  Graph& graph() override;
+  const cluster::ServedGraph& served() const override;
+  cluster::Cluster& cluster() override { return pipeline_.cluster(); }
+  Status authorise(const ActionRequest& request) override {
+    return permissions_->authorise(request);
+  }
+  bool is_allowed(const ActionRequest& request) override {
+    return permissions_->check_policy(request).ok();
+  }
+  Status admit_write() override { return ticket_.enter(Lane::kWrite, identity()); }
+  Result<WriteOptions> write_options() const override;
+  const Routes& routes() const override { return pipeline_.routes(); }
+  InnerResponse dispatch(InnerRequest request) override;
+  Error report(const Error& error) override;
+
+ private:
+  Status identify();
+  /// `name` is null if the path has none.
+  Status find_graph(const std::string* name);
+  Status admit();
+  /// Whether the handler reads the body itself.
+  bool has_raw_body();
+  Status read_fields(const Match& match);
+  Status run_handler();
+  Status check_authorised() override;
+  Status check_still_allowed() override;
+
+  Pipeline& pipeline_;
+  net::Exchange& transport_;
+  const std::int64_t started_ns_;
+  const bool is_omnigraph_;
+  bool is_inner_ = false;
+  bool is_identified_ = false;
+  std::shared_ptr<Permissions> permissions_;
+  Admission::Ticket ticket_;
+  CheckedExchange exchange_;
+  Value::Object fields_;
+  std::optional<Graph> graph_;
+  std::optional<Error> error_;
+};
+
+}  // namespace braid::server
