@@ -30,7 +30,8 @@
   X(job)                        \
   X(broker)                     \
   X(series)                     \
-  X(recovery)                   \
+  X(policy) \
+X(recovery)                   \
   X(schema)                     \
   X(shell)                      \
   X(doctor)                     \

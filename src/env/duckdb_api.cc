@@ -2,26 +2,13 @@
 #include "env/duckdb_api.h"
 #ifdef BRAID_DUCKDB
 
-#include <cstdlib>
 #include <dlfcn.h>
-#include <filesystem>
 #include <string>
+
+#include "env/library_path.h"
 
 namespace braid::env::duckdb {
 namespace {
-
-std::string library_path() {
-  const char* const chosen = ::secure_getenv("BRAID_DUCKDB_LIBRARY");
-  if (chosen != nullptr && *chosen != '\0') return chosen;
-  std::error_code ignored;
-  const auto directory = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
-  std::filesystem::path path;
-  for (const char* candidate : {BRAID_DUCKDB_PATHS}) {
-    path = directory / candidate;
-    if (path.is_absolute() && std::filesystem::exists(path, ignored)) break;
-  }
-  return path;
-}
 
 Error cannot_load(const std::string& cause) {
   return {ErrorCode::unsupported, "cannot load DuckDB (" + cause +
@@ -30,7 +17,7 @@ Error cannot_load(const std::string& cause) {
 }
 
 Result<Api> load_library() {
-  const std::string path = library_path();
+  const std::string path = find_library("BRAID_DUCKDB_LIBRARY", {BRAID_DUCKDB_PATHS});
   void* const library = ::dlopen(path.c_str(), RTLD_LAZY | RTLD_LOCAL);
   // NOLINTNEXTLINE(concurrency-mt-unsafe): the message is thread-local
   if (library == nullptr) return cannot_load(::dlerror());

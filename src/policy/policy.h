@@ -3,20 +3,43 @@
 // Layer: policy. Threads: any.
 #pragma once
 
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "braid/caller.h"
 #include "identity/authenticator.h"
 
 namespace braid::policy {
 
+inline constexpr std::size_t kPolicyBytesMax = std::size_t{1} << 20U;
+
+/// An ActionRequest with the action's name. An empty field stands for all of its values.
+struct Question {
+  std::string_view action;
+  std::string_view graph = {};
+  std::string_view branch = {};
+  std::string_view target_branch = {};
+  std::string_view domain = {};
+  std::string_view scope = {};
+};
+
+struct Decision {
+  bool is_allowed = false;
+  /// The ids of the rules that decided, or that failed with `errors`.
+  std::vector<std::string> rules = {};
+  std::vector<std::string> errors = {};
+};
+
 class Policy {
  public:
   /// YAML, or Cedar if `file` ends in ".cedar". Errors name the file and the line.
-  static Result<std::shared_ptr<const Policy>> parse(std::string_view text,
-                                                     const std::string& file);
+  /// `default_tenant` applies if the file names none. `unsupported` without Cedar's library.
+  static Result<std::shared_ptr<const Policy>> parse(
+      std::string_view text, const std::string& file,
+      std::string_view default_tenant = identity::kDefaultTenant);
   virtual ~Policy() = default;
 
   /// `denied` unless a rule allows it. `graph` is empty for an action on the server.
@@ -29,6 +52,12 @@ class Policy {
   virtual Status check_schema(std::string_view graph, std::string_view schema) const = 0;
   /// A digest of the policy's text.
   virtual const std::string& version() const = 0;
+  /// Asks Cedar, without the cache.
+  virtual Result<Decision> explain(const identity::Identity& who,
+                                   const Question& question) const = 0;
+  /// The tenant of the actors and groups that the file names without one.
+  virtual const std::string& tenant() const = 0;
+  virtual const std::string& cedar() const = 0;
 };
 
 }  // namespace braid::policy

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+braid_layer(policy DEPS base env columnar engine config identity LIBS fmt::fmt)

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+// The C interface of libbraid_cedar.so, which tools/install_cedar builds. It replaces the
+// JavaScript glue of Cedar's WebAssembly module: a JavaScript value is represented by its JSON
+// text.
+//
+// Threads: any. The wasm2c runtime has global state, so calls run one at a time. Each runs on its
+// own thread, whose stack is large enough for the module's call depth limit. No signal is used.
+#include <pthread.h>
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cedar.h"
+#include "wasm-rt-impl.h"
+
+#define EXPORTED __attribute__((visibility("default")))
+#define IMPORT(name) Z_Z2EZ2Fcedar_wasm_bgZ2EjsZ_##name
+
+enum { kStackBytes = 32 << 20, kMemoryPagesMax = 4096 };
+enum Function { kValidate, kPreparse, kAuthorize };
+
+typedef struct Z_Z2EZ2Fcedar_wasm_bgZ2Ejs_instance_t {
+  Z_cedar_instance_t module;
+  char* answer;
+} Instance;
+
+typedef struct {
+  Instance** instance;
+  int function;
+  const char* request;
+  const char* failure;
+} Call;
+
+static pthread_mutex_t runtime_mutex = PTHREAD_MUTEX_INITIALIZER;
+
+static char* memory_at(Instance* instance, u32 offset, size_t size) {
+  const wasm_rt_memory_t* memory = Z_cedarZ_memory(&instance->module);
+  if (offset > memory->size || size > memory->size - offset) wasm_rt_trap(WASM_RT_TRAP_OOB);
+  return (char*)memory->data + offset;
+}
+
+static u32 copy_in(Instance* instance, const char* text) {
+  const size_t size = strlen(text);
+  const u32 offset = Z_cedarZ___wbindgen_malloc(&instance->module, (u32)size, 1);
+  memcpy(memory_at(instance, offset, size), text, size);
+  return offset;
+}
+
+u32 IMPORT(__wbg___wbindgen_is_undefined_c0cca72b82b86f4d)(Instance* instance, void* value) {
+  return value == NULL;
+}
+
+void* IMPORT(__wbg_stringify_a2c39d991e1bf91d)(Instance* instance, void* value) { return value; }
+
+void IMPORT(__wbg___wbindgen_string_get_914df97fcfa788f2)(Instance* instance, u32 out,
+                                                          void* value) {
+  const u32 slice[] = {copy_in(instance, value), (u32)strlen(value)};
+  memcpy(memory_at(instance, out, sizeof slice), slice, sizeof slice);
+}
+
+void* IMPORT(__wbg_parse_545d11396395fbbd)(Instance* instance, u32 offset, u32 size) {
+  char* text = strndup(memory_at(instance, offset, size), size);
+  if (text == NULL) wasm_rt_trap(WASM_RT_TRAP_EXHAUSTION);
+  free(instance->answer);
+  return instance->answer = text;
+}
+
+void IMPORT(__wbg___wbindgen_throw_81fc77679af83bc6)(Instance* instance, u32 offset, u32 size) {
+  wasm_rt_trap(WASM_RT_TRAP_UNCAUGHT_EXCEPTION);
+}
+
+// The slots of undefined, null, true and false.
+void IMPORT(__wbindgen_init_externref_table)(Instance* instance) {
+  wasm_rt_grow_externref_table(Z_cedarZ___wbindgen_externrefs(&instance->module), 4, NULL);
+}
+
+static void instantiate(Instance** out) {
+  static bool is_initialised = false;
+  if (!is_initialised) {
+    wasm_rt_init();
+    Z_cedar_init_module();
+    is_initialised = true;
+  }
+  Instance* instance = *out = calloc(1, sizeof(Instance));
+  if (instance == NULL) wasm_rt_trap(WASM_RT_TRAP_EXHAUSTION);
+  Z_cedar_instantiate(&instance->module, instance);
+  Z_cedarZ_memory(&instance->module)->max_pages = kMemoryPagesMax;
+  Z_cedarZ___wbindgen_start(&instance->module);
+}
+
+static void dispatch(Call* call) {
+  if (*call->instance == NULL) instantiate(call->instance);
+  Instance* instance = *call->instance;
+  Z_cedar_instance_t* module = &instance->module;
+  void* request = (void*)call->request;
+  const void* answer = NULL;
+  switch (call->function) {
+    case kValidate: answer = Z_cedarZ_validate(module, request); break;
+    case kPreparse:
+      answer = Z_cedarZ_preparsePolicySet(module, copy_in(instance, "p"), 1, request);
+      break;
+    case kAuthorize: answer = Z_cedarZ_statefulIsAuthorized(module, request); break;
+  }
+  if (answer == NULL || answer != instance->answer) call->failure = "No answer";
+}
+
+static void* run(void* argument) {
+  Call* call = argument;
+  const wasm_rt_trap_t trap = wasm_rt_impl_try();
+  if (trap == WASM_RT_TRAP_NONE) {
+    dispatch(call);
+  } else {
+    call->failure = wasm_rt_strerror(trap);
+  }
+  return NULL;
+}
+
+EXPORTED void braid_cedar_free(void* handle) {
+  Instance* instance = handle;
+  if (instance == NULL) return;
+  Z_cedar_free(&instance->module);
+  free(instance->answer);
+  free(instance);
+}
+
+// Creates the instance if `*handle` is null. Returns JSON that is valid until the instance's next
+// call. After a failure, `*handle` is null and the result is the reason.
+EXPORTED const char* braid_cedar_call(void** handle, int function, const char* request) {
+  Instance* instance = *handle;
+  Call call = {&instance, function, request, NULL};
+  pthread_attr_t attributes;
+  pthread_attr_init(&attributes);
+  pthread_attr_setstacksize(&attributes, kStackBytes);
+  pthread_mutex_lock(&runtime_mutex);
+  pthread_t thread;
+  if (pthread_create(&thread, &attributes, run, &call) == 0) {
+    pthread_join(thread, NULL);
+  } else {
+    call.failure = "Cannot start a thread";
+  }
+  pthread_mutex_unlock(&runtime_mutex);
+  pthread_attr_destroy(&attributes);
+  *handle = call.failure == NULL ? instance : NULL;
+  if (call.failure == NULL) return instance->answer;
+  braid_cedar_free(instance);  // a trap leaves the module's heap inconsistent
+  return call.failure;
+}
