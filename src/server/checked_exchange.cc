@@ -83,6 +83,7 @@ Result<std::string> CheckedExchange::read_all() {
 
 Status CheckedExchange::send(int status, const net::Headers& headers, std::string_view body) {
   if (status < 400) BRAID_TRY(checks_.check_authorised());
+  checks_.store_nonce();
   // Otherwise the client's next request could find this one still counted.
   if (body.size() <= kPieceBytes) ticket_.release();
   BRAID_TRY(inner_.send(status, with_common_headers(headers), body));
@@ -111,6 +112,7 @@ Status CheckedExchange::write(std::string_view bytes) {
 }
 
 Status CheckedExchange::finish() {
+  checks_.store_nonce();
   if (is_revoked_ && failure_) return *failure_;
   ticket_.release();
   return inner_.finish();

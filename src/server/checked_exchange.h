@@ -22,6 +22,8 @@ class ResponseChecks {
   virtual Status check_authorised() = 0;
   /// Before each piece of a streamed response, and while it pauses.
   virtual Status check_still_allowed() = 0;
+  /// Before a response is complete.
+  virtual void store_nonce() = 0;
 };
 
 class CheckedExchange final : public net::Exchange {

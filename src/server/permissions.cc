@@ -21,7 +21,9 @@ Status Permissions::authorise(const ActionRequest& request) {
     return Error(ErrorCode::denied,
                  fmt::format("the route {} cannot commit through {}", route->name, request.method));
   }
-  return check_policy(request);
+  BRAID_TRY(check_policy(request));
+  if (!request.method.empty()) allowed_write_ = true;
+  return Unit{};
 }
 
 Status Permissions::check_policy(const ActionRequest& request) {

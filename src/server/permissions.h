@@ -27,6 +27,8 @@ class Permissions {
   Status check_policy(const ActionRequest& request);
   /// Whether one of the route's actions was checked.
   bool was_asked() const { return was_asked_; }
+  /// Whether a write was authorised since the last call.
+  bool take_allowed_write() { return allowed_write_.exchange(false); }
   bool is_local() const { return who.proof == identity::Identity::Proof::kLocal; }
 
   // These are set before the handler runs.
@@ -42,6 +44,7 @@ class Permissions {
 
   const cluster::Cluster& cluster_;
   std::atomic<bool> was_asked_ = false;
+  std::atomic<bool> allowed_write_ = false;
 };
 
 }  // namespace braid::server

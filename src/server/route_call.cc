@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "config/document.h"
+#include "engine/signed_write.h"
 #include "env/real.h"
 #include "net/status.h"
 #include "server/error_response.h"
@@ -59,6 +60,7 @@ Status RouteCall::run_http() {
   BRAID_TRY(check_asserted_actor(head.headers, identity().actor));
   BRAID_TRY(find_graph(net::find_header(match.placeholders, "graph")));
   BRAID_TRY(admit());
+  BRAID_TRY(check_nonce());
   if (const auto& digest = identity().body_digest) BRAID_TRY(exchange_.verify_body(*digest));
   BRAID_TRY(read_fields(match));
   return run_handler();
@@ -75,6 +77,7 @@ Status RouteCall::run_inner(const Route* route, const identity::Identity& who,
   const std::string name = text("graph");
   BRAID_TRY(find_graph(route->path.find("{graph}") == std::string::npos ? nullptr : &name));
   BRAID_TRY(admit());
+  BRAID_TRY(check_nonce());
   return run_handler();
 }
 
@@ -185,6 +188,7 @@ Status RouteCall::run_handler() {
 }
 
 void RouteCall::conclude(const Status& outcome) {
+  store_nonce();
   if (!outcome) {
     // A handler may have rewrapped the failure of its exchange.
     const Error error = exchange_.failure().value_or(outcome.error());
@@ -237,6 +241,20 @@ Status RouteCall::check_still_allowed() {
                            : before == current->policy && !cluster().has_policies();
   if (is_same && current->path == served().path) return Unit{};
   return Error(ErrorCode::unavailable, "the policy has changed; send the request again");
+}
+
+Status RouteCall::check_nonce() {
+  if (!identity().nonce || !permissions_->graph) return Unit{};
+  BRAID_ASSIGN(
+      const Graph handle,
+      served().graph.as(std::make_shared<const Caller>(Caller{.nonce = identity().nonce})));
+  return engine::check_nonce(handle);
+}
+
+void RouteCall::store_nonce() {
+  if (!identity().nonce || !graph_ || !permissions_->take_allowed_write()) return;
+  // If the log cannot be written, the client must still learn the outcome of its request.
+  static_cast<void>(engine::store_nonce(*graph_).ok());
 }
 
 Graph& RouteCall::graph() {

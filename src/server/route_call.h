@@ -54,6 +54,9 @@ class RouteCall final : public Call, private ResponseChecks {
   Status run_handler();
   Status check_authorised() override;
   Status check_still_allowed() override;
+  /// Call it before the body is read: a slow body could outlast the stored nonce.
+  Status check_nonce();
+  void store_nonce() override;
 
   Pipeline& pipeline_;
   net::Exchange& transport_;
