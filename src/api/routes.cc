@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "api/routes.h"
 
+#include "api/knowledge_routes.h"
 #include "api/route_groups.h"
 
 namespace braid::api {
@@ -15,6 +16,7 @@ server::Routes all_routes() {
   add_graph_routes(routes);
   add_branch_routes(routes);
   add_history_routes(routes);
+  add_knowledge_routes(routes);
   add_feed_routes(routes);
   add_blob_routes(routes);
   return routes;
