@@ -33,6 +33,7 @@
   X(policy) \
 X(recovery)                   \
   X(schema)                     \
+  X(identity)                   \
   X(shell)                      \
   X(doctor)                     \
   X(help)
