@@ -20,6 +20,7 @@
 #include "braid/outbox.h"
 #include "braid/projections.h"
 #include "braid/result.h"
+#include "braid/row_security.h"
 #include "braid/schemaless.h"
 #include "braid/series.h"
 #include "braid/temporal.h"

@@ -4,6 +4,7 @@
 #include "backend/lock_wait.h"
 #include "commit/record.h"
 #include "embedding/client.h"
+#include "engine/row_security/row_filters.h"
 #include "env/memory_file_system.h"
 #include "index/index_store.h"
 #include "log/file_log.h"
@@ -137,6 +138,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   changes_ = std::make_unique<commit::LogChangeSource>(*log_);
   store_.emplace(history::Store{graph_, env_, *log_, *changes_, *fragments_, *names_, roots_,
                                 options_.domains});
+  store_->row_filter = make_row_filter_source(views_);
   const recovery::ReplayInto into =
       read_only ? recovery::ReplayInto::overlay : recovery::ReplayInto::state;
   const recovery::ReplayLimits limits{.up_to = options_.open.up_to};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/query_run.h"
 
+#include "algebra/printer.h"
 #include "engine/branch_statement.h"
 #include "engine/graph_core.h"
 #include "engine/handles.h"
@@ -48,7 +49,11 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   BRAID_ASSIGN(run->plan_, compiled.plan(source, snapshot.root().layers, request.options,
                                          datum::Budget(clock, request.limits)));
   if (mode == Mode::explain) {
-    run->result_ = plan_result(runtime::explain(*run->plan_, source.image.schema()));
+    const schema::Schema& types = source.image.schema();
+    // Estimates count hidden rows too.
+    const auto no_estimate = [](const algebra::Operator&) { return std::string(); };
+    run->result_ = plan_result(source.image.is_restricted() ? algebra::print(*run->plan_, types, no_estimate)
+                                                            : runtime::explain(*run->plan_, types));
     return run;
   }
   BRAID_ASSIGN(request.parameters, compiled.bind(parameters));

@@ -32,7 +32,7 @@ Result<std::shared_ptr<const table::FragmentRows>> Views::fragment_rows(
     const env::Lock lock(mutex_);
     if (auto found = rows_.find(table, key)) return found;
   }
-  BRAID_ASSIGN(auto made, table::FragmentRows::of(image, table, may_go_on));
+  BRAID_ASSIGN(auto made, table::FragmentRows::of(image.whole(), table, may_go_on));
   const env::Lock lock(mutex_);
   ++made_;
   rows_.add(table, std::move(key), made);
@@ -56,7 +56,8 @@ Result<std::shared_ptr<const index::FragmentTopology>> Views::fragment_topology(
   BRAID_ASSIGN(const auto edges, fragment_rows(image, tables[0], may_go_on));
   BRAID_ASSIGN(const auto sources, fragment_rows(image, tables[1], may_go_on));
   BRAID_ASSIGN(const auto targets, fragment_rows(image, tables[2], may_go_on));
-  BRAID_ASSIGN(auto made, index::FragmentTopology::of(image, edges, sources, targets, may_go_on));
+  BRAID_ASSIGN(auto made,
+               index::FragmentTopology::of(image.whole(), edges, sources, targets, may_go_on));
   const env::Lock lock(mutex_);
   ++made_;
   topologies_.add(edge.id, std::move(key), made);
@@ -99,6 +100,9 @@ Result<std::shared_ptr<const table::NumberedRows>> ImageViews::rows(
   }
   BRAID_ASSIGN(auto base, views_.fragment_rows(image, table, may_go_on));
   BRAID_ASSIGN(auto made, table::NumberedRows::of(image, table, std::move(base), may_go_on));
+  if (image.may_hide(table)) {
+    BRAID_ASSIGN(made, visible_rows(image, table, *made, may_go_on));
+  }
   const env::Lock lock(mutex_);
   return rows_.emplace(table, std::move(made)).first->second;
 }

@@ -65,9 +65,22 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
   bool make_beside(TableId table, const table::Image& image,
                    const std::shared_ptr<const void>& keeps_image) BRAID_EXCLUDES(mutex_);
 
+  /// The views of the same image under a row filter.
+  std::shared_ptr<ImageViews> restricted(const std::shared_ptr<const table::RowFilter>& filter)
+      BRAID_EXCLUDES(mutex_);
+
  private:
+  Result<std::shared_ptr<const table::NumberedRows>> visible_rows(const table::Image& image,
+                                                                  TableId table,
+                                                                  const table::NumberedRows& all,
+                                                                  const table::MayGoOn& may_go_on)
+      BRAID_EXCLUDES(mutex_);
+
   Views& views_;
   env::Mutex mutex_;
+  /// The most recently used first.
+  std::list<std::pair<std::shared_ptr<const table::RowFilter>, std::shared_ptr<ImageViews>>>
+      restricted_ BRAID_GUARDED_BY(mutex_);
   std::map<TableId, std::shared_ptr<const table::NumberedRows>> rows_ BRAID_GUARDED_BY(mutex_);
   std::map<TableId, std::shared_ptr<const index::Topology>> topologies_ BRAID_GUARDED_BY(mutex_);
   std::map<TableId, double> look_ups_ BRAID_GUARDED_BY(mutex_);

@@ -87,6 +87,11 @@ Status WrittenRows::add_commit(const Store& store, const manifest::Root& root,
 bool WrittenRows::needs_scan(schema::TypeRef from, schema::TypeRef to) const {
   if (unknown_.contains(to->id) || (from && unknown_.contains(from->id))) return true;
   if (common_ == nullptr) return false;
+  if (to_->image.may_hide(to->id) || (from && from_->image.may_hide(from->id))) {
+    // Under another schema, the same rules may select other rows.
+    if (from_->branch.catalog != to_->branch.catalog) return true;
+    if (to.is_edge && !unknown_.empty()) return true;
+  }
   const schema::RecordType* const common = table::type_of(*common_, to->id);
   if (!from || from->id != to->id) {
     return common != nullptr || (from && table::type_of(*common_, from->id) != nullptr);
@@ -116,7 +121,31 @@ Result<std::set<std::string>> WrittenRows::candidates(schema::TypeRef from,
     if (const auto found = written_.find(from->id); found != written_.end())
       ids.insert(found->second.begin(), found->second.end());
   }
+  if (to.is_edge && common_ != nullptr && to_->image.may_hide(to->id))
+    BRAID_TRY(add_edges_of_hidden_nodes(*to.edge(), ids));
   return ids;
+}
+
+Status WrittenRows::add_edges_of_hidden_nodes(const schema::EdgeType& type,
+                                              std::set<std::string>& ids) const {
+  const schema::Schema& schema = to_->image.schema();
+  const auto add = [&](const table::AdjacentEdge& edge) -> Status {
+    ids.emplace(edge.id);
+    return Unit{};
+  };
+  for (const auto& [nodes, direction] :
+       {std::pair(schema.from_type(type).id, state::Direction::kOut),
+        std::pair(schema.to_type(type).id, state::Direction::kIn)}) {
+    const auto written = written_.find(nodes);
+    if (written == written_.end()) continue;
+    for (const std::string& node : written->second) {
+      BRAID_ASSIGN(const bool was_hidden, from_->image.hides(nodes, node));
+      BRAID_ASSIGN(const bool is_hidden, to_->image.hides(nodes, node));
+      if (was_hidden != is_hidden)
+        BRAID_TRY(to_->image.whole().edges(type.id, node, direction, add));
+    }
+  }
+  return Unit{};
 }
 
 Status add_all_ids(const table::Image& image, schema::TypeRef type, std::set<std::string>& ids) {

@@ -31,6 +31,8 @@ class WrittenRows {
  private:
   WrittenRows(const CommitView& from, const CommitView& to) : from_(&from), to_(&to) {}
   Status add_commit(const Store& store, const manifest::Root& root, const log::Record& record);
+  /// Adds the edges of the written nodes that row-level security hides in only one of the commits.
+  Status add_edges_of_hidden_nodes(const schema::EdgeType& type, std::set<std::string>& ids) const;
   /// Whether a schema change has replaced values without writing their rows.
   bool needs_scan(schema::TypeRef from, schema::TypeRef to) const;
 

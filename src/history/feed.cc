@@ -10,6 +10,7 @@
 #include "history/diff.h"
 #include "history/history.h"
 #include "history/shown_rows.h"
+#include "history/visible_history.h"
 #include "table/schemaless_row.h"
 
 namespace braid::history {
@@ -134,6 +135,7 @@ Result<std::vector<TableId>> tables_named(const schema::Schema& schema, const Ro
 Result<RowHistory> history_in_table(const Store& store, const manifest::Root& root, Revision at,
                                     TableId table, const RowName& row,
                                     const HistoryOptions& options) {
+  if (store.rows != nullptr) return visible_row_history(store, root, at, table, row, options.limit);
   RowHistory history;
   std::optional<RowVersion> newer;
   const auto is_full = [&] {

@@ -12,6 +12,8 @@
 #include "commit/replay.h"
 #include "history/branches.h"
 #include "history/shown_rows.h"
+#include "history/visible_domains.h"
+#include "history/visible_history.h"
 #include "schema/evolution.h"
 #include "state/keys.h"
 #include "state/registry.h"
@@ -244,7 +246,8 @@ CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCom
   info.surface = batch.operations.front().surface;
   info.purpose = batch.context.purpose.value_or("");
   info.key = batch.idempotency_key;
-  info.record_hash = base::hex_of(read.record.hash);
+  // A hash would let a restricted caller confirm a guess of a hidden value.
+  if (store.rows == nullptr) info.record_hash = base::hex_of(read.record.hash);
   if (!read.commit.meta) {
     info.authored_ms = batch.created_at_ms;
     info.committed_ms = read.commit.transaction->header.committed_ms;
@@ -261,6 +264,10 @@ CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCom
   info.branch = batch.scope.name;
   info.authored_ms = meta.authored_ms;
   info.committed_ms = meta.committed_ms;
+  if (store.rows != nullptr) {
+    info.changes = visible_totals(store, root, read);
+    return info;
+  }
   info.content_hash = hex_of(meta.content_hash);
   // A schema change may store rows again, to index them, but changes none.
   if (info.surface == "schema apply") return info;
@@ -424,11 +431,19 @@ Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
   // A merge commit's only domain operation removes the record of the pending merge.
   if (read.commit.transaction && !read.commit.transaction->revision.merge)
     add_operations(*read.commit.transaction, detail);
+  if (store.rows != nullptr) {
+    std::erase_if(detail.operations,
+                  [](const auto& operation) { return !is_independent_of_rows(operation.domain); });
+  }
   if (!read.commit.meta) return detail;
   const table::SchemaVersion& version = *root.catalogs->at(read.commit.meta->catalog);
   const schema::Schema& schema = version.catalog->schema();
   if (version.position == read.record.position) {
     detail.schema = schema::list_changes(version.previous->catalog->schema(), schema);
+  }
+  if (store.rows != nullptr) {
+    BRAID_ASSIGN(detail.rows, visible_changes(store, root, read));
+    return detail;
   }
   BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(read.record, schema));
   BRAID_ASSIGN(const auto parent, parent_of(store, root, *read.commit.meta));

@@ -4,6 +4,7 @@
 // Threads: any; each part has its own rules.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "commit/change_source.h"
@@ -15,7 +16,17 @@
 #include "manifest/root.h"
 #include "table/image.h"
 
+namespace braid {
+struct Caller;
+struct RowPolicy;
+}  // namespace braid
+
 namespace braid::history {
+
+struct Store;
+/// Compiles Store::rows for one schema. The engine supplies it.
+using RowFilterSource = std::function<std::shared_ptr<const table::RowFilter>(
+    const Store& store, const table::SchemaVersion& version)>;
 
 /// Every part outlives the Store.
 struct Store {
@@ -28,7 +39,17 @@ struct Store {
   Names& names;
   manifest::RootHolder& roots;
   commit::DomainSet domains;
+  RowFilterSource row_filter = {};
+  /// If set, every image and history that is read through this Store omits the hidden rows.
+  std::shared_ptr<const RowPolicy> rows = {};
 };
+
+/// The store under the caller's row policy. `caller` may be null.
+Store seen_by(const Store& store, const Caller* caller);
+/// As image_of(seen_by(store, caller), root, branch).
+table::Image image_seen_by(const Store& store, const Caller* caller,
+                           const std::shared_ptr<const manifest::Root>& root,
+                           const manifest::Branch& branch);
 
 /// The rows of a branch at a root.
 table::Image image_of(const Store& store, const std::shared_ptr<const manifest::Root>& root,

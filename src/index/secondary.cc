@@ -123,12 +123,35 @@ class MergingCursor final : public Cursor {
   std::uint64_t entries_read_ = 0;
 };
 
+// Skips the rows that row-level security hides.
+class VisibleRowCursor final : public Cursor {
+ public:
+  VisibleRowCursor(std::unique_ptr<Cursor> all, table::Image image, TableId table)
+      : all_(std::move(all)), image_(std::move(image)), table_(table) {}
+
+  Result<std::optional<Match>> next() override {
+    while (true) {
+      BRAID_ASSIGN(auto row, all_->next());
+      if (!row) return row;
+      BRAID_ASSIGN(const bool is_visible, image_.is_visible(table_, row->id, row->pointer));
+      if (is_visible) return row;
+    }
+  }
+  std::uint64_t entries_read() const override { return all_->entries_read(); }
+
+ private:
+  std::unique_ptr<Cursor> all_;
+  table::Image image_;
+  TableId table_;
+};
+
 Result<IndexRead> begin_read(const table::Image& image, const Lookup& lookup, IndexStore& store) {
   const schema::RecordType* const type = table::type_of(image.schema(), lookup.table);
   BRAID_ASSERT(type != nullptr);
   BRAID_ASSIGN(table::IndexDefinition definition, choose_index(*type, lookup));
-  BRAID_ASSIGN(TableParts parts, TableParts::of(image, lookup.table));
-  return IndexRead{image, store, *type, std::move(definition), std::move(parts), lookup.descending};
+  BRAID_ASSIGN(TableParts parts, TableParts::of(image.whole(), lookup.table));
+  return IndexRead{image.whole(),    store, *type, std::move(definition), std::move(parts),
+                   lookup.descending};
 }
 
 }  // namespace
@@ -149,8 +172,11 @@ Result<std::unique_ptr<Cursor>> open(const table::Image& image, const Lookup& lo
     return std::unique_ptr<Cursor>(std::make_unique<SingleRowCursor>(std::move(row)));
   }
   std::vector<KeyRange> ranges = ranges_of(read.type, read.definition, lookup);
-  return std::unique_ptr<Cursor>(
-      std::make_unique<MergingCursor>(std::move(read), std::move(ranges)));
+  std::unique_ptr<Cursor> cursor =
+      std::make_unique<MergingCursor>(std::move(read), std::move(ranges));
+  if (image.may_hide(lookup.table))
+    cursor = std::make_unique<VisibleRowCursor>(std::move(cursor), image, lookup.table);
+  return cursor;
 }
 
 Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, IndexStore& store) {

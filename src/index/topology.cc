@@ -152,7 +152,8 @@ std::shared_ptr<const Topology> Topology::of(std::shared_ptr<const FragmentTopol
   }
   std::sort(topology->out_.begin(), topology->out_.end());
   std::sort(topology->in_.begin(), topology->in_.end());
-  topology->is_plain_ = edges->deltas().empty() && topology->out_.empty();
+  topology->is_plain_ =
+      edges->deltas().empty() && !edges->has_hidden_rows() && topology->out_.empty();
   topology->base_ = std::move(base);
   topology->edges_ = std::move(edges);
   return topology;

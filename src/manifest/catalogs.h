@@ -32,6 +32,9 @@ class Catalogs {
   Position newest() const { return versions_.rbegin()->first; }
   /// An id for types and properties that no branch has used yet.
   std::uint64_t next_id() const { return next_id_; }
+  const std::map<Position, std::shared_ptr<const table::SchemaVersion>>& versions() const {
+    return versions_;
+  }
 
  private:
   std::map<Position, std::shared_ptr<const table::SchemaVersion>> versions_;

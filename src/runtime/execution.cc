@@ -139,6 +139,8 @@ Result<table::BuiltChanges> Execution::changes(table::MutationBuilder builder) {
 std::vector<std::string> Execution::profile() {
   return algebra::print(plan_, context_.graph.schema(), [this](const Operator& op) {
     const Measured& measured = context_.measured[&op];
+    if (context_.source.image.is_restricted())  // batches and estimates depend on hidden rows
+      return fmt::format("{} rows", measured.rows);
     return fmt::format("{} rows in {} batches (about {:.3g} rows)", measured.rows, measured.batches,
                        op.estimated_rows);
   });

@@ -43,11 +43,11 @@ Status add_unflushed(const table::NumberedRows& rows, const Field& field, const 
   return Unit{};
 }
 
-void count_documents(const table::FragmentRows& rows, TextView& view) {
+void count_documents(const table::NumberedRows& rows, TextView& view) {
   for (const TextView::Part& part : view.parts) {
     RowNumber document = part.first;
     for (const std::uint32_t length : part.segment->lengths()) {
-      if (document < rows.end() && !rows.is_live(document)) view.is_current.clear(document);
+      if (document < rows.base()->end() && !rows.is_live(document)) view.is_current.clear(document);
       if (!view.is_current[document++] || length == kNoText) continue;
       view.documents += 1;
       view.words += length;
@@ -92,7 +92,7 @@ Result<std::shared_ptr<const TextView>> SegmentCache::text(
       view.parts.push_back({stored.first_of(i), std::move(segment)});
     }
     BRAID_TRY(add_unflushed(*rows, field, may_go_on, view));
-    count_documents(stored, view);
+    count_documents(*rows, view);
     return std::make_shared<const TextView>(std::move(view));
   };
   return cached<TextView>({fmt::to_string(fmt::ptr(rows)), field.identity}, rows, make);

@@ -110,7 +110,12 @@ Result<std::optional<RowPointer>> Image::find(TableId table, std::string_view id
         return Unit{};
       }));
   if (!found || !found->place) return std::optional<RowPointer>();
-  return std::optional(RowPointer{found->stamp, *std::move(found->place)});
+  RowPointer pointer{found->stamp, *std::move(found->place)};
+  if (is_restricted()) {
+    BRAID_ASSIGN(const bool visible, is_visible(table, id, pointer));
+    if (!visible) return std::optional<RowPointer>();
+  }
+  return std::optional(std::move(pointer));
 }
 
 Result<bool> Image::never_written(TableId table) const {
@@ -343,7 +348,8 @@ Status Image::scan(TableId table, const std::function<Status(const StoredRow&)>&
     if (!newest.place) continue;
     BRAID_ASSIGN(const StoredRow row, read(table, {newest.stamp, *newest.place}));
     if (row.row.id != id) return lost_row(id, newest.stamp);
-    BRAID_TRY(visit(row));
+    BRAID_ASSIGN(const bool visible, is_visible(table, row.row));
+    if (visible) BRAID_TRY(visit(row));
   }
   return Unit{};
 }

@@ -91,6 +91,9 @@ struct Pinned {
   const FragmentSource* source = nullptr;
 };
 
+class RowFilter;
+class VisibilityReads;
+
 class Image {
  public:
   /// `lineage`: newest first, at least one step. `source` must outlive the image.
@@ -116,8 +119,28 @@ class Image {
   Image uncached() const {
     Image image = *this;
     image.view_ = view_.uncached();
+    if (whole_ != nullptr) image.whole_ = std::make_shared<const Image>(whole_->uncached());
     return image;
   }
+
+  /// Row-level security: an image whose find(), row(), unique_holder(), edges(), degree() and
+  /// scan() omit the rows that the filter rejects, and their edges. A null filter hides nothing.
+  /// `reads` records the rows that were tested.
+  Image restricted(std::shared_ptr<const RowFilter> row_filter,
+                   std::shared_ptr<VisibilityReads> reads = nullptr) const;
+  bool is_restricted() const { return filter_ != nullptr; }
+  const std::shared_ptr<const RowFilter>& filter() const { return filter_; }
+  VisibilityReads* visibility_reads() const { return visibility_reads_.get(); }
+  /// This image including its hidden rows, for constraints and cascades.
+  const Image& whole() const { return whole_ == nullptr ? *this : *whole_; }
+  /// Whether a rule applies to the table or, for edges, to one of the endpoint tables.
+  bool may_hide(TableId table) const;
+  /// For a row of whole().
+  Result<bool> is_visible(TableId table, std::string_view id, const RowPointer& pointer) const;
+  Result<bool> is_visible(TableId table, const RowImage& stored) const;
+  /// Whether the row exists in whole() but not here.
+  Result<bool> hides(TableId table, std::string_view id) const;
+  Result<bool> hides_edges_of(TableId nodes, std::string_view id) const;
 
   /// Where the row is, without reading it; nullopt if there is none.
   Result<std::optional<RowPointer>> find(TableId table, std::string_view id) const;
@@ -169,6 +192,8 @@ class Image {
 
  private:
   friend class FoldBuilder;
+  Result<bool> has_visible_endpoints(const schema::EdgeType& type, std::string_view src,
+                                     std::string_view dst) const;
   /// The newest entry of the prefixes that `prefix_on` makes, along the lineage.
   Result<std::optional<state::VersionedEntry>> newest(
       const std::function<std::string(BranchIncarnation)>& prefix_on) const;
@@ -208,6 +233,10 @@ class Image {
   std::shared_ptr<const SchemaVersion> version_;
   const ChangeSource* source_;
   Pinned pinned_;
+  // Null unless the image is restricted.
+  std::shared_ptr<const RowFilter> filter_;
+  std::shared_ptr<const Image> whole_;
+  std::shared_ptr<VisibilityReads> visibility_reads_;
 };
 
 template <class Visit>

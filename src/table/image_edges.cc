@@ -154,6 +154,12 @@ Result<Image::NodeEdges> Image::node_edges(TableId table, std::string_view node,
 
 Status Image::edges(TableId edge_table, std::string_view node, state::Direction direction,
                     const std::function<Status(const AdjacentEdge&)>& visit) const {
+  if (may_hide(edge_table)) {
+    return whole().edges(edge_table, node, direction, [&](const AdjacentEdge& edge) -> Status {
+      BRAID_ASSIGN(const bool visible, is_visible(edge_table, edge.id, edge.pointer));
+      return visible ? visit(edge) : Status(Unit{});
+    });
+  }
   BRAID_ASSIGN(NodeEdges edges, node_edges(edge_table, node, direction));
   return edges.for_each_live([&](const NodeEdges::Version& version) -> Status {
     if (version.fragment != nullptr) {
@@ -179,8 +185,15 @@ Status Image::edges(TableId edge_table, std::string_view node, state::Direction 
 
 Result<std::uint64_t> Image::degree(TableId edge_table, std::string_view node,
                                     state::Direction direction) const {
-  BRAID_ASSIGN(NodeEdges edges, node_edges(edge_table, node, direction));
   std::uint64_t degree = 0;
+  if (may_hide(edge_table)) {
+    BRAID_TRY(edges(edge_table, node, direction, [&](const AdjacentEdge&) -> Status {
+      ++degree;
+      return Unit{};
+    }));
+    return degree;
+  }
+  BRAID_ASSIGN(NodeEdges edges, node_edges(edge_table, node, direction));
   BRAID_TRY(edges.for_each_live([&](const NodeEdges::Version&) -> Status {
     ++degree;
     return Unit{};

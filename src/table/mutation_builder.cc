@@ -106,6 +106,9 @@ Status MutationBuilder::insert(const RowWrite& row) {
   Table& table = table_of(row.type->id);
   // Nobody else can write a row whose id was drawn for it.
   if (row.id || row.type->is_keyed()) read_key(row.type->id, made.id);
+  // Checked now, because removing the new row again would cascade to the edges of the hidden one.
+  BRAID_ASSIGN(const bool is_hidden, image_.hides(row.type->id, made.id));
+  if (is_hidden) return exists_already(row, made.id);
   BRAID_ASSIGN(const Row found, row_of(table, made.id));
   const bool is_stored = found.before.stamp != Position{};
   if (found.now && !row.type->is_keyed()) return exists_already(row, made.id);
@@ -268,7 +271,7 @@ void MutationBuilder::remove_new_edges(Table& edges, std::string_view node, Dire
 Status MutationBuilder::remove_stored_edges(Table& edges, std::string_view node,
                                             Direction direction) {
   const TableId table = edges.type->id;
-  return image_.edges(table, node, direction, [&](const AdjacentEdge& edge) -> Status {
+  return image_.whole().edges(table, node, direction, [&](const AdjacentEdge& edge) -> Status {
     const auto row = known(edges, edge.id);
     if (row && !row->now) return Unit{};
     read_key(table, edge.id);
@@ -297,7 +300,7 @@ Status MutationBuilder::remove_by_scan(Table& edges, const Directions& direction
     take_away(edges, row ? *row : enter(edges, edge.row.id, edge));
     return Unit{};
   };
-  return image_.scan(table, remove);
+  return image_.whole().scan(table, remove);
 }
 
 Result<bool> MutationBuilder::is_scan_less(TableId edges, std::size_t look_ups) const {
@@ -320,7 +323,8 @@ Status MutationBuilder::settle(const Table& table, std::string_view id,
     out.removes = true;
     change.row = {std::string(id), before.row.src, before.row.dst, {}};
     change.row.values.resize(type.properties.size());
-    (table.is_edge ? counts_.edges_deleted : counts_.nodes_deleted) += 1;
+    BRAID_ASSIGN(const bool is_hidden, image_.hides(type.id, id));
+    if (!is_hidden) (table.is_edge ? counts_.edges_deleted : counts_.nodes_deleted) += 1;
   } else {
     if (was_there && same_values(*now, before.row)) return Unit{};
     hash_.replace(type, table.is_edge, was_there ? &before.row : nullptr, &*now);

@@ -79,6 +79,28 @@ void NumberedRows::number() {
   }
 }
 
+std::shared_ptr<const NumberedRows> NumberedRows::restricted(
+    const RowBits& visible_in_base, const std::vector<bool>& visible_deltas) const {
+  auto rows = std::make_shared<NumberedRows>(*this);
+  const auto hide = [&](RowNumber row) {
+    rows->live_.clear(row);
+    --rows->count_;
+    rows->is_plain_ = false;
+    rows->has_hidden_rows_ = true;
+  };
+  for (RowNumber row = 0; row < base_->end(); ++row) {
+    if (!visible_in_base[row] && live_[row] && delta(row) == nullptr) hide(row);
+  }
+  for (std::size_t i = 0; i < deltas_.size(); ++i) {
+    if (!deltas_[i].is_live || visible_deltas[i]) continue;
+    const RowNumber row = deltas_[i].number;
+    hide(row);
+    rows->changed_.erase(row);
+    rows->deltas_[i] = {{deltas_[i].row.id, {}, {}, {}}, row, false};
+  }
+  return rows;
+}
+
 const RowImage* NumberedRows::delta(RowNumber row) const {
   if (row >= base_->end()) return &deltas_[row - base_->end()].row;
   if (changed_.empty()) return nullptr;
@@ -96,7 +118,7 @@ RowNumber NumberedRows::find(std::string_view id) const {
                        [](const Delta& at, std::string_view text) { return at.row.id < text; });
   if (delta != deltas_.end() && delta->row.id == id) return delta->is_live ? delta->number : kNoRow;
   const RowNumber row = base_->newest(id);
-  return row != kNoRow && base_->is_live(row) ? row : kNoRow;
+  return row != kNoRow && live_[row] ? row : kNoRow;
 }
 
 std::size_t NumberedRows::next(RowNumber& from, std::span<RowNumber> out) const {

@@ -35,6 +35,13 @@ class NumberedRows {
 
                                                         const MayGoOn& may_go_on = go_on);
 
+  /// A copy with the same numbers, in which only the visible rows are live. of() itself ignores
+  /// row-level security; exec::ImageViews applies it. `visible_deltas` has an entry for each of
+  /// deltas().
+  std::shared_ptr<const NumberedRows> restricted(const RowBits& visible_in_base,
+                                                 const std::vector<bool>& visible_deltas) const;
+  bool has_hidden_rows() const { return has_hidden_rows_; }
+
   const std::shared_ptr<const FragmentRows>& base() const { return base_; }
   /// Numbers are below it.
   RowNumber end() const { return end_; }
@@ -74,6 +81,7 @@ class NumberedRows {
   RowBits live_;
   std::uint64_t count_ = 0;
   bool is_plain_ = false;
+  bool has_hidden_rows_ = false;
 };
 
 }  // namespace braid::table

@@ -5,6 +5,7 @@
 #include "table/edge_tables.h"
 #include "table/effects.h"
 #include "table/row_errors.h"
+#include "table/row_filter.h"
 #include "table/schemaless_row.h"
 
 namespace braid::table {
@@ -51,7 +52,7 @@ Status RowScreen::add(RowWrite& write, UnknownEndpoints unknown) {
   Status status = accept(write, unknown, row);
   if (status || !is_fault_of_row(status.error())) return status;
   if (!write.is_edge) options_.rejected_nodes.emplace(write.type->id, row.change.row.id);
-  return options_.reject(write.ordinal, status.error());
+  return options_.reject(write.ordinal, without_hidden_rows(image_, status.error()));
 }
 
 Status RowScreen::accept(RowWrite& write, UnknownEndpoints unknown, Provisional& row) {
@@ -82,6 +83,7 @@ Status RowScreen::accept(RowWrite& write, UnknownEndpoints unknown, Provisional&
   }
   const RowRef checked{type, row.change, row.ordinal};
   BRAID_TRY(validate_row(checked));
+  BRAID_TRY(check_row_security(image_, checked));
   if (is_named && accepted_.contains(type.id, id))
     return with_key_value(occurs_twice(type, id, row.ordinal), type);
   std::vector<TupleKey> tuples;
@@ -193,7 +195,7 @@ Status RowScreen::settle() {
     if (claim == nullptr && !exceeds_cardinality(row)) continue;
     const RowKey key(row.type->id, row.change.row.id);
     if (!withdrawn_.insert(key).second) continue;
-    BRAID_TRY(options_.reject(row.ordinal, error_of(row, claim)));
+    BRAID_TRY(options_.reject(row.ordinal, without_hidden_rows(image_, error_of(row, claim))));
     // The stored row keeps its source and its unique values.
     if (row.joins != nullptr) row.joins->edges -= 1;
     if (row.leaves != nullptr) {

@@ -16,6 +16,7 @@
 #include "table/edge_tables.h"
 #include "table/effects.h"
 #include "table/row_errors.h"
+#include "table/row_filter.h"
 #include "table/schemaless_row.h"
 
 namespace braid::table {
@@ -460,13 +461,13 @@ Result<std::optional<RowPointer>> PendingRows::find_stored(TableId table,
 
 Result<std::uint64_t> PendingRows::out_degree(TableId edge_table, std::string_view src) const {
   if (unwritten_.contains(edge_table)) return std::uint64_t{0};
-  return image_->out_degree(edge_table, src);
+  return image_->whole().out_degree(edge_table, src);
 }
 
 Result<std::optional<std::string>> PendingRows::unique_holder(TableId table, std::uint32_t ordinal,
                                                               std::string_view tuple) const {
   if (unwritten_.contains(table)) return std::optional<std::string>();
-  return image_->unique_holder(table, ordinal, tuple);
+  return image_->whole().unique_holder(table, ordinal, tuple);
 }
 
 Error row_error(ErrorCode code, std::string message, const schema::RecordType& type,
@@ -521,6 +522,8 @@ Status validate_image(const PendingRows& rows, Footprint& footprint, const env::
   Checks checks;
   for (const auto& [id, table] : rows.tables()) {
     const PendingRows::Table& of = table;
+    for (std::size_t at = 0; rows.image().is_restricted() && at < of.changes.size(); ++at)
+      BRAID_TRY(check_row_security(rows.image(), row_at(of, at)));
     for (std::uint32_t ordinal = 0; ordinal < of.type->uniques.size(); ++ordinal) {
       checks.add([&rows, &of, ordinal](Footprint& read) {
         return validate_unique(rows, of, ordinal, read);
@@ -549,7 +552,8 @@ Status validate_image(const PendingRows& rows, Footprint& footprint, const env::
       continue;
     checks.add([&](Footprint& read) { return CardinalityCheck(rows, type).run(read); });
   }
-  return checks.run(crew, footprint);
+  const Status valid = checks.run(crew, footprint);
+  return valid ? valid : without_hidden_rows(rows.image(), valid.error());
 }
 
 }  // namespace braid::table

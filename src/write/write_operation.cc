@@ -7,6 +7,7 @@
 #include "history/branches.h"
 #include "table/effects.h"
 #include "write/embedded_write.h"
+#include "write/restricted_write.h"
 #include "write/staged_write.h"
 #include "write/writer.h"
 
@@ -94,6 +95,8 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
                                      const env::Crew& crew) {
   const Writer& writer = gateway.writer();
   env::Env& env = writer.env();
+  if (image.is_restricted())
+    change.build = restricted_build(std::move(change.build), image.filter());
   BRAID_ASSIGN(const bool is_inline,
                commit::prepare_inline(change, image, env.random, writer.options().inline_budget));
   if (when_touched == WhenTouched::kRefused) change.build = nullptr;

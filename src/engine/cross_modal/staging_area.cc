@@ -10,6 +10,7 @@
 #include "table/effects.h"
 #include "table/row_hash.h"
 #include "write/operation_rows.h"
+#include "write/restricted_write.h"
 
 namespace braid::engine {
 namespace {
@@ -96,6 +97,11 @@ Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
     for (const table::RowChange& change : changed.rows) {
       const table::RowImage& row = change.row;
       if (change.kind != table::ChangeKind::insert || !written->second.contains(row.id)) continue;
+      // A cascade in an earlier step may have removed a hidden edge with this id.
+      BRAID_ASSIGN(const bool is_hidden, snapshot_.image().hides(changed.table, row.id));
+      if (is_hidden)
+        return Error(ErrorCode::key_conflict, "an edge with this id already exists")
+            .with("id", row.id);
       BRAID_ASSIGN(const auto stored, snapshot_.image().row(changed.table, row.id));
       if (!stored || (stored->row.src == row.src && stored->row.dst == row.dst)) continue;
       return Error(ErrorCode::key_conflict,
@@ -108,7 +114,9 @@ Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
 
 Status StagingArea::stage_rows(const commit::BuildFunction& build) {
   const schema::Schema& schema = snapshot_.image().schema();
-  Result<table::BuiltChanges> built = build(image());
+  const auto& filter = snapshot_.image().filter();
+  Result<table::BuiltChanges> built =
+      filter == nullptr ? build(image()) : write::restricted_build(build, filter)(image());
   if (!built) {
     for (const schema::RecordType* type : write::all_tables(schema)) tables_read_.insert(type->id);
     return built.error();
@@ -165,7 +173,7 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
     const bool is_edge = staged.schema().edge_type(table_id) != nullptr;
     std::vector<table::RowChange> rows;
     for (const std::string& id : ids) {
-      BRAID_ASSIGN(auto before, snapshot_.image().row(table_id, id));
+      BRAID_ASSIGN(auto before, snapshot_.image().whole().row(table_id, id));
       BRAID_ASSIGN(auto after, staged.row(table_id, id));
       if (before && after) {
         if (table::same_values(before->row, after->row)) continue;
@@ -180,7 +188,8 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
         hash.replace(type, is_edge, &before->row, nullptr);
         std::ranges::fill(before->row.values, Value());
         rows.push_back({table::ChangeKind::remove, before->stamp, std::move(before->row)});
-        ++(is_edge ? counts.edges_deleted : counts.nodes_deleted);
+        BRAID_ASSIGN(const bool is_hidden, snapshot_.image().hides(table_id, id));
+        if (!is_hidden) ++(is_edge ? counts.edges_deleted : counts.nodes_deleted);
       }
     }
     if (!rows.empty()) out.changes.tables.push_back({table_id, std::move(rows)});

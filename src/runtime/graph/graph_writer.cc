@@ -170,7 +170,10 @@ Status GraphWriter::remove(Element element, bool detach) {
 Status GraphWriter::check_deleted_nodes() {
   for (const Element node : undetached_) {
     BRAID_ASSIGN(const std::vector<Hop> hops, edges_of(node));
-    if (hops.empty()) continue;
+    BRAID_ASSIGN(const bool has_hidden,
+                 graph_.context().source.image.hides_edges_of(graph_.table_of(node).type().id,
+                                                              graph_.id(node).text()));
+    if (hops.empty() && (!has_hidden || graph_.changes().is_new(node))) continue;
     return located(
         Error(ErrorCode::constraint_violation,
               "a deleted node still has relationships; delete them too, or use DETACH DELETE",
