@@ -262,18 +262,19 @@ Result<MergeResult> Graph::merge(std::string_view source, const MergeOptions& op
 Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
                                               const WriteOptions& options) {
   const Permit permit(*this);
-  return permit.run({need::read(options.branch)}, [&](GraphCore& core) -> Result<PendingMerge> {
-    BRAID_TRY(check_pending_merge(permit, core, options.branch, "resolve_conflicts"));
-    BRAID_ASSIGN(PendingMerge pending,
-                 core.resolve_conflicts(resolutions, *permit.options(options)));
-    BRAID_TRY(permit.check(need::revision(pending.source, options.branch)));
-    return pending;
-  });
+  return permit.run(
+      {need::all_rows(), need::read(options.branch)}, [&](GraphCore& core) -> Result<PendingMerge> {
+        BRAID_TRY(check_pending_merge(permit, core, options.branch, "resolve_conflicts"));
+        BRAID_ASSIGN(PendingMerge pending,
+                     core.resolve_conflicts(resolutions, *permit.options(options)));
+        BRAID_TRY(permit.check(need::revision(pending.source, options.branch)));
+        return pending;
+      });
 }
 
 Status Graph::abort_merge(const WriteOptions& options) {
   const Permit permit(*this);
-  return permit.run({need::read(options.branch)}, [&](GraphCore& core) -> Status {
+  return permit.run({need::all_rows(), need::read(options.branch)}, [&](GraphCore& core) -> Status {
     BRAID_TRY(check_pending_merge(permit, core, options.branch, "abort_merge"));
     return core.abort_merge(*permit.options(options));
   });
@@ -318,21 +319,23 @@ Result<BranchReceipt> Graph::delete_tag(std::string_view name, const BranchOptio
 }
 
 Result<MergeResult> Graph::plan_merge(std::string_view source, const MergeOptions& options) const {
-  return Permit(*this).run({need::read(options.branch), need::revision(source, options.branch)},
-                           [&](GraphCore& core) { return core.plan_merge(source, options); });
+  return Permit(*this).run(
+      {need::all_rows(), need::read(options.branch), need::revision(source, options.branch)},
+      [&](GraphCore& core) { return core.plan_merge(source, options); });
 }
 
 Result<PendingMerge> Graph::pending_merge(std::string_view branch) const {
   const Permit permit(*this);
-  return permit.run({need::read(branch)}, [&](GraphCore& core) -> Result<PendingMerge> {
-    BRAID_ASSIGN(PendingMerge pending, core.pending_merge(branch));
-    BRAID_TRY(permit.check(need::revision(pending.source, branch)));
-    return pending;
-  });
+  return permit.run({need::all_rows(), need::read(branch)},
+                    [&](GraphCore& core) -> Result<PendingMerge> {
+                      BRAID_ASSIGN(PendingMerge pending, core.pending_merge(branch));
+                      BRAID_TRY(permit.check(need::revision(pending.source, branch)));
+                      return pending;
+                    });
 }
 
 Result<SchemaPlan> Graph::plan_schema(std::string_view schema, std::string_view branch) const {
-  return Permit(*this).run({need::read(branch)},
+  return Permit(*this).run({need::all_rows(), need::read(branch)},
                            [&](GraphCore& core) { return core.plan_schema(schema, branch); });
 }
 
@@ -352,22 +355,23 @@ Result<Diff> Graph::diff(std::string_view from, std::string_view to,
                          const DiffOptions& options) const {
   return Permit(*this).run(
       {need::revision(from, options.branch), need::revision(to, options.branch)},
-      [&](GraphCore& core) { return core.diff(from, to, options); });
+      [&](GraphCore& core) { return core.diff(from, to, options, caller_.get()); });
 }
 
 Result<std::vector<CommitInfo>> Graph::history(const HistoryOptions& options) const {
   return Permit(*this).run({need::revision(options.revision, options.branch)},
-                           [&](GraphCore& core) { return core.history(options); });
+                           [&](GraphCore& core) { return core.history(options, caller_.get()); });
 }
 
 Result<RowHistory> Graph::row_history(const RowName& row, const HistoryOptions& options) const {
-  return Permit(*this).run({need::revision(options.revision, options.branch)},
-                           [&](GraphCore& core) { return core.row_history(row, options); });
+  return Permit(*this).run(
+      {need::revision(options.revision, options.branch)},
+      [&](GraphCore& core) { return core.row_history(row, options, caller_.get()); });
 }
 
 Result<FeedPage> Graph::feed(const FeedOptions& options) const {
   return Permit(*this).run({need::read(options.branch)},
-                           [&](GraphCore& core) { return core.feed(options); });
+                           [&](GraphCore& core) { return core.feed(options, caller_.get()); });
 }
 
 Result<std::vector<TagInfo>> Graph::tags() const {
@@ -415,20 +419,22 @@ Result<Receipt> Graph::load(std::vector<LoadSource> sources, const LoadOptions& 
 }
 
 Result<std::vector<CommitInfo>> Graph::log(std::string_view branch, std::uint64_t limit) const {
-  return Permit(*this).run({need::read(branch)},
-                           [&](GraphCore& core) { return core.history(branch, limit); });
+  return Permit(*this).run({need::read(branch)}, [&](GraphCore& core) {
+    return core.history(branch, limit, caller_.get());
+  });
 }
 
 Result<std::vector<CommitInfo>> Graph::domain_log(std::string_view domain,
                                                   std::uint64_t limit) const {
-  return Permit(*this).run({need::domain_read(domain, {})},
-                           [&](GraphCore& core) { return core.domain_log(domain, limit); });
+  return Permit(*this).run({need::domain_read(domain, {})}, [&](GraphCore& core) {
+    return core.domain_log(domain, limit, caller_.get());
+  });
 }
 
 Result<CommitDetail> Graph::show(std::string_view commit) const {
   const Permit permit(*this);
   return permit.run({need::revision(commit)}, [&](GraphCore& core) -> Result<CommitDetail> {
-    BRAID_ASSIGN(CommitDetail detail, core.show(commit));
+    BRAID_ASSIGN(CommitDetail detail, core.show(commit, caller_.get()));
     BRAID_TRY(permit.check_commit(Action::kRead,
                                   manifest::CommitRef{detail.info.id, detail.info.position}));
     BRAID_TRY(permit.filter_operations(detail));
@@ -437,7 +443,7 @@ Result<CommitDetail> Graph::show(std::string_view commit) const {
 }
 
 Result<AuditHead> Graph::audit_head(Position up_to) const {
-  return Permit(*this).run({need::any_branch()},
+  return Permit(*this).run({need::all_rows(), need::any_branch()},
                            [&](GraphCore& core) { return core.audit_head(up_to); });
 }
 
@@ -447,7 +453,7 @@ Result<std::string> Graph::prove(std::string_view commit, Position up_to) const 
 }
 
 Result<std::string> Graph::prove_continuation(Position since, Position up_to) const {
-  return Permit(*this).run({need::all_branches()},
+  return Permit(*this).run({need::all_rows(), need::all_branches()},
                            [&](GraphCore& core) { return core.prove_continuation(since, up_to); });
 }
 

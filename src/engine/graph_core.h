@@ -136,15 +136,20 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<SchemaPlan> plan_schema(std::string_view schema, std::string_view branch);
   Result<std::optional<CommitId>> merge_base(std::string_view first, std::string_view second);
   Result<std::optional<CommitId>> resolve(std::string_view revision, std::string_view branch);
-  Result<Diff> diff(std::string_view from, std::string_view to, const DiffOptions& options);
-  Result<std::vector<CommitInfo>> history(const HistoryOptions& options);
-  Result<RowHistory> row_history(const RowName& row, const HistoryOptions& options);
-  Result<FeedPage> feed(const FeedOptions& options);
+  Result<Diff> diff(std::string_view from, std::string_view to, const DiffOptions& options,
+                    const Caller* caller = nullptr);
+  Result<std::vector<CommitInfo>> history(const HistoryOptions& options,
+                                          const Caller* caller = nullptr);
+  Result<RowHistory> row_history(const RowName& row, const HistoryOptions& options,
+                                 const Caller* caller = nullptr);
+  Result<FeedPage> feed(const FeedOptions& options, const Caller* caller = nullptr);
   Result<std::vector<TagInfo>> tags();
   Result<std::vector<BranchInfo>> branches();
-  Result<std::vector<CommitInfo>> history(std::string_view branch, std::uint64_t limit);
-  Result<std::vector<CommitInfo>> domain_log(std::string_view domain, std::uint64_t limit);
-  Result<CommitDetail> show(std::string_view commit);
+  Result<std::vector<CommitInfo>> history(std::string_view branch, std::uint64_t limit,
+                                          const Caller* caller = nullptr);
+  Result<std::vector<CommitInfo>> domain_log(std::string_view domain, std::uint64_t limit,
+                                             const Caller* caller = nullptr);
+  Result<CommitDetail> show(std::string_view commit, const Caller* caller = nullptr);
   Result<AuditHead> audit_head(Position up_to);
   Result<std::string> prove(std::string_view commit, Position up_to);
   Result<std::string> prove_continuation(Position since, Position up_to);

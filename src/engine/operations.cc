@@ -114,20 +114,21 @@ Result<BranchReceipt> GraphCore::delete_branch(std::string_view name,
   return write::delete_branch(*side, name, options);
 }
 
-Result<std::vector<CommitInfo>> GraphCore::history(std::string_view branch, std::uint64_t limit) {
+Result<std::vector<CommitInfo>> GraphCore::history(std::string_view branch, std::uint64_t limit,
+                                                   const Caller* caller) {
   BRAID_ASSIGN(const auto present, root());
-  return history::list_commits(*store_, *present, branch, limit);
+  return history::list_commits(history::seen_by(*store_, caller), *present, branch, limit);
 }
 
-Result<std::vector<CommitInfo>> GraphCore::domain_log(std::string_view domain,
-                                                      std::uint64_t limit) {
+Result<std::vector<CommitInfo>> GraphCore::domain_log(std::string_view domain, std::uint64_t limit,
+                                                      const Caller* caller) {
   BRAID_ASSIGN(const auto present, root());
-  return history::list_domain_commits(*store_, *present, domain, limit);
+  return history::list_domain_commits(history::seen_by(*store_, caller), *present, domain, limit);
 }
 
-Result<CommitDetail> GraphCore::show(std::string_view commit) {
+Result<CommitDetail> GraphCore::show(std::string_view commit, const Caller* caller) {
   BRAID_ASSIGN(const auto present, root());
-  return history::show_commit(*store_, *present, commit);
+  return history::show_commit(history::seen_by(*store_, caller), *present, commit);
 }
 
 Result<std::vector<RecoveryInfo>> GraphCore::recoveries() {

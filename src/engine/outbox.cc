@@ -211,7 +211,7 @@ Result<Receipt> rewind(Graph& graph, std::string_view consumer, const Rewind& op
 
 Result<std::vector<ConsumerStatus>> status(const Graph& graph) {
   const engine::Permit permit(graph);
-  return permit.run({need::checked_by("Permit::filter")},
+  return permit.run({need::all_rows(), need::checked_by("Permit::filter")},
                     [&](GraphCore& core) -> Result<std::vector<ConsumerStatus>> {
                       BRAID_ASSIGN(const auto root, core.root());
                       BRAID_ASSIGN(auto names, consumers_at(*root).scopes());

@@ -36,7 +36,7 @@ std::vector<std::unique_ptr<projection::Projection>> all_projections(const proje
 template <class Read>
 auto read_projections(const Graph& graph, const Need& needed, const Read& read) {
   return Permit(graph).run(
-      {needed},
+      {need::all_rows(), needed},
       [&](GraphCore& core) -> decltype(read(core.projections(), projection::RootPointer())) {
         BRAID_ASSIGN(const projection::RootPointer root, core.root());
         return read(core.projections(), root);
@@ -118,6 +118,7 @@ Status read_audit(const Graph& graph, const AuditFilter& filter,
 Result<Lineage> read_lineage(const Snapshot& snapshot, const RowName& row) {
   BRAID_ASSIGN(const auto* const readable, engine::authorised_core(snapshot, Action::kRead));
   const engine::SnapshotCore& core = *readable;
+  BRAID_TRY(core.permit().check(engine::need::all_rows()));
   const auto& lineage = core.core()->projections().get<projection::LineageProjection>();
   return engine::guarded([&] { return lineage.read(core.root(), core.branch(), row); });
 }
@@ -126,6 +127,7 @@ Status read_closure(const Snapshot& snapshot, const ClosureFilter& filter,
                     const ProjectionVisitor<ClosurePair>& visit) {
   BRAID_ASSIGN(const auto* const readable, engine::authorised_core(snapshot, Action::kRead));
   const engine::SnapshotCore& core = *readable;
+  BRAID_TRY(core.permit().check(engine::need::all_rows()));
   const auto& reasoning = core.core()->projections().get<projection::ReasoningProjection>();
   return engine::guarded([&] {
     return projection::list_closure(reasoning, core.branch(), core.image(), filter, visit);

@@ -115,8 +115,8 @@ Result<std::optional<CommitId>> GraphCore::resolve(std::string_view revision,
   return commit ? std::optional(commit->id) : std::nullopt;
 }
 
-Result<Diff> GraphCore::diff(std::string_view from, std::string_view to,
-                             const DiffOptions& options) {
+Result<Diff> GraphCore::diff(std::string_view from, std::string_view to, const DiffOptions& options,
+                             const Caller* caller) {
   BRAID_ASSIGN(const auto present, root());
   BRAID_ASSIGN(history::Revision earlier,
                history::resolve(*store_, *present, from, options.branch));
@@ -125,22 +125,25 @@ Result<Diff> GraphCore::diff(std::string_view from, std::string_view to,
   if (options.from_merge_base) {
     BRAID_ASSIGN(earlier, history::merge_base(*log_, earlier, later));
   }
-  return history::diff_commits(*store_, *present, earlier, later, options);
+  return history::diff_commits(history::seen_by(*store_, caller), *present, earlier, later,
+                               options);
 }
 
-Result<std::vector<CommitInfo>> GraphCore::history(const HistoryOptions& options) {
+Result<std::vector<CommitInfo>> GraphCore::history(const HistoryOptions& options,
+                                                   const Caller* caller) {
   BRAID_ASSIGN(const auto present, root());
-  return history::list_ancestors(*store_, *present, options);
+  return history::list_ancestors(history::seen_by(*store_, caller), *present, options);
 }
 
-Result<RowHistory> GraphCore::row_history(const RowName& row, const HistoryOptions& options) {
+Result<RowHistory> GraphCore::row_history(const RowName& row, const HistoryOptions& options,
+                                          const Caller* caller) {
   BRAID_ASSIGN(const auto present, root());
-  return history::row_history(*store_, *present, row, options);
+  return history::row_history(history::seen_by(*store_, caller), *present, row, options);
 }
 
-Result<FeedPage> GraphCore::feed(const FeedOptions& options) {
+Result<FeedPage> GraphCore::feed(const FeedOptions& options, const Caller* caller) {
   BRAID_ASSIGN(const auto present, root());
-  return history::read_feed(*store_, *present, options);
+  return history::read_feed(history::seen_by(*store_, caller), *present, options);
 }
 
 Result<std::vector<TagInfo>> GraphCore::tags() {

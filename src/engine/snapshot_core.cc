@@ -31,8 +31,10 @@ SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
       branch_(std::move(branch)),
       age_(age),
       caller_(std::move(who)),
-      image_(history::image_of(core_->store(), root_, branch_)),
-      views_(core_->views().of_image(key_of(*root_, branch_))) {}
+      image_(history::image_seen_by(core_->store(), caller_.get(), root_, branch_)),
+      views_(core_->views().of_image(key_of(*root_, branch_))) {
+  if (image_.is_restricted()) views_ = views_->restricted(image_.filter());
+}
 
 Status SnapshotCore::check(Action action) const {
   if (age_ == Age::kPast) return permit().check_commit(action, branch_.head);
@@ -45,6 +47,7 @@ runtime::Source SnapshotCore::source() const {
     const auto& reasoning = core_->projections().get<projection::ReasoningProjection>();
     return reasoning.stored(branch_, image_.schema(), edge);
   };
+  if (image_.is_restricted()) made.closure_of = nullptr;  // its paths may cross hidden rows
   made.read_domain = [this](const DomainRequest& request) { return read(request); };
   return made;
 }

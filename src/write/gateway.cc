@@ -12,6 +12,7 @@
 #include "columnar/fields.h"
 #include "state/keys.h"
 #include "write/callers_function.h"
+#include "write/restricted_write.h"
 #include "write/writer.h"
 
 namespace braid::write {
@@ -106,6 +107,7 @@ Result<Gateway> Writer::enter(Method method, const WriteOptions& options,
   BRAID_TRY(check_options(options));
   BRAID_TRY(authorise_method(options_.open, method, options));  // G14
   BRAID_TRY(authorise_scopes(options_.open, options, operations));
+  BRAID_TRY(check_restricted_write(store(), options.caller.get(), method, operations));
   return Gateway(method, *this, parts_.sequencer);
 }
 

@@ -11,6 +11,7 @@
 
 #include "commit/conditions.h"
 #include "history/branches.h"
+#include "history/visible_domains.h"
 #include "write/branch_operation.h"
 #include "write/embedded_write.h"
 #include "write/load_endpoints.h"
@@ -90,7 +91,8 @@ class LoadAttempts {
     const auto commit = [this](commit::PreparedChange& change,
                                const table::Image& image) -> Result<commit::Outcome> {
       BRAID_TRY(resolve_endpoints(image));
-      change.reliance = reliance(image.schema());
+      // Under row rules, an edge also depends on the values of its endpoints.
+      if (!image.is_restricted()) change.reliance = reliance(image.schema());
       return is_one_piece(image.schema()) ? commit_whole(change, image)
                                           : commit_pieces(change, image);
     };
@@ -242,7 +244,8 @@ class LoadAttempts {
     change.revision.moved_edges = moved_edges_of(std::move(change.built.moved));
     std::uint64_t written = 0;
     for (const table::Pin& pin : staged.pins) written += pin.summary.rows;
-    if (written == rows_.size()) change.reliance = commit::Reliance::kOwnRows;
+    if (written == rows_.size() && !image.is_restricted())
+      change.reliance = commit::Reliance::kOwnRows;
     if (!staged.pins.empty()) {
       commit::prepare_staged(change, std::move(staged.pins), std::move(staged.tables),
                              std::move(staged.rows), image.schema(), writer_.env().random);
@@ -287,6 +290,8 @@ Result<commit::Outcome> commit_rows(LoadAttempts& load, const std::optional<Gate
 }
 
 Status check_load_options(const LoadOptions& options) {
+  if (options.mode == LoadMode::kOverwrite)
+    BRAID_TRY(history::require_all_rows(options.caller.get(), "overwrite a type"));
   if (options.skip_bad_rows && options.mode == LoadMode::kOverwrite && !options.dry_run) {
     return Error(ErrorCode::bad_request,
                  "an overwrite cannot skip bad rows: it would delete their stored versions")
@@ -361,7 +366,9 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
                                        : share_of(options, kRowsShare);
   LoadRows rows(writer.env(), writer.fragments(), rows_bytes);
   BadRows bad_rows(options);
-  const auto image = [&] { return history::image_of(writer.store(), root, branch); };
+  const auto image = [&] {
+    return history::image_seen_by(writer.store(), options.caller.get(), root, branch);
+  };
   const Result<base::Digest> request = read_sources(
       std::move(sources), {writer.env(), catalog->schema(), options, crew, progress, rows, bad_rows,
                            [&writer] { return writer.check_open(); }, image});

@@ -128,7 +128,10 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
       batch = std::move(change.batch);
       return commit::read_set_changed(change, commit::kSchemaMember, root->position);
     }
-    auto outcome = attempts.commit(change, history::image_of(writer.store(), root, *branch));
+    const table::Image image =
+        history::image_seen_by(writer.store(), options.caller.get(), root, *branch);
+    auto outcome = attempts.commit(change, image);
+    if (!outcome && image.is_restricted()) outcome = without_conflicting_key(outcome.error());
     const bool is_repeated = !outcome && outcome.error().code() == ErrorCode::read_set_changed &&
                              attempts.when_touched == WhenTouched::kPreparedAgain &&
                              attempt < kAttemptsMax;

@@ -12,6 +12,7 @@
 #include "engine/snapshot_core.h"
 #include "history/ancestry.h"
 #include "history/history.h"
+#include "history/visible_domains.h"
 #include "manifest/hidden_branch.h"
 #include "write/callers_function.h"
 
@@ -56,6 +57,30 @@ Result<bool> Permit::allows(const Need& needed) const {
   return answer.error();
 }
 
+Status Permit::check_restricted(const Need& needed) const {
+  if (needed.kind == Need::Kind::kAllRows)
+    return history::require_all_rows(caller_.get(), "make a request that covers all rows");
+  const ActionRequest& request = needed.request;
+  switch (request.action) {
+    case Action::kRead:
+    case Action::kExport:
+    case Action::kChange:
+    case Action::kBranchCreate:
+    case Action::kBranchDelete:
+    case Action::kTagManage:
+    case Action::kInvokeQuery: return Unit{};
+    case Action::kDomainRead:
+    case Action::kDomainChange:
+      if (history::is_independent_of_rows(request.domain) || request.domain == series::kDomain)
+        return Unit{};
+      return history::require_all_rows(caller_.get(),
+                                       "use the domain " + std::string(request.domain));
+    default:
+      return history::require_all_rows(caller_.get(),
+                                       "use the action " + std::string(name_of(request.action)));
+  }
+}
+
 Status Permit::decide(const Need& needed) const {
   switch (needed.kind) {
     case Need::Kind::kAction: return ask(needed.request);
@@ -63,6 +88,7 @@ Status Permit::decide(const Need& needed) const {
     case Need::Kind::kAnyBranch: return check_commit(needed.request.action, std::nullopt);
     case Need::Kind::kAllBranches: return check_all_branches(needed.request.action);
     case Need::Kind::kOperations: return check_operations(needed);
+    case Need::Kind::kAllRows:
     case Need::Kind::kNone: break;
   }
   return Unit{};
@@ -177,8 +203,11 @@ Status Permit::filter_operations(CommitDetail& detail) const {
 Result<QueryResult> Permit::read_domain(const DomainRequest& request,
                                         const std::function<Result<QueryResult>()>& read) const {
   const Status allowed = check(need::domain_read(request.domain, request.scope));
-  if (!is_checked() || !lists_scopes(request)) return allowed ? read() : allowed.error();
-  BRAID_ASSIGN(QueryResult found, read());
+  const auto read_visible = [&] {
+    return history::filter_domain_read(core_.store(), caller_.get(), request, read());
+  };
+  if (!is_checked() || !lists_scopes(request)) return allowed ? read_visible() : allowed.error();
+  BRAID_ASSIGN(QueryResult found, read_visible());
   BRAID_TRY(filter(found.rows, [&](const std::vector<Value>& row) {
     return need::domain_read(request.domain, *row.front().as<std::string>());
   }));

@@ -32,6 +32,7 @@ struct Need {
     kAnyBranch,
     kAllBranches,
     kOperations,
+    kAllRows,
     kNone
   };
   Kind kind = Kind::kAction;
@@ -58,6 +59,8 @@ inline Need revision(std::string_view text, std::string_view head = manifest::kM
                      Action what = Action::kRead) {
   return {text.empty() ? Need::Kind::kAction : Need::Kind::kRevision, {what, head}, text};
 }
+/// For a result that row-level security cannot filter.
+inline Need all_rows() { return {Need::Kind::kAllRows}; }
 inline Need any_branch() { return {Need::Kind::kAnyBranch}; }
 inline Need all_branches() { return {Need::Kind::kAllBranches}; }
 /// An empty scope stands for all scopes.
@@ -102,7 +105,10 @@ class Permit {
   const CallerPointer& caller() const { return caller_; }
   bool is_checked() const { return caller_ != nullptr && caller_->authorise; }
 
-  Status check(const Need& needed) const { return is_checked() ? decide(needed) : Status(Unit{}); }
+  Status check(const Need& needed) const {
+    if (caller_ != nullptr && caller_->rows != nullptr) BRAID_TRY(check_restricted(needed));
+    return is_checked() ? decide(needed) : Status(Unit{});
+  }
   /// Needs `what` on a branch whose history has the commit.
   Status check_commit(Action what, const std::optional<manifest::CommitRef>& commit) const;
   /// False for `denied`; other errors are returned.
@@ -153,6 +159,8 @@ class Permit {
   LoadSource interruptible(LoadSource source) const;
 
  private:
+  /// Refuses what a caller with row rules may never do.
+  Status check_restricted(const Need& needed) const;
   Status decide(const Need& needed) const;
   Status ask(const ActionRequest& request) const;
   Status check_revision(const Need& needed) const;

@@ -28,8 +28,12 @@ bool reads_the_clock(const algebra::Expression& call) {
   if (call.operands.empty()) return name != "pi" && name != "e";
   if (name.ends_with(".truncate")) return call.operands.size() == 1;
   const algebra::Expression& first = call.operands.front();
-  const bool is_only_zone = first.kind == algebra::Expression::Kind::map &&
-                            first.names == std::vector<std::string>{"timezone"};
+  const bool is_only_zone =
+      first.value.is(datum::Type::map)
+          ? first.value.entries().size() == 1 &&
+                schema::folded_name(first.value.entries()[0].first) == "timezone"
+          : first.kind == algebra::Expression::Kind::map && first.names.size() == 1 &&
+                schema::folded_name(first.names[0]) == "timezone";
   return is_only_zone && (name == "date" || name.ends_with("time"));
 }
 

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which conditions are valid, and what a rule does under a schema that it does not fit.
+#include "row_security/fixture.h"
+
+namespace braid::rows_test {
+namespace {
+
+constexpr const char* kNotes = "node Doc { name: String @key owner: String? note: String? }";
+constexpr const char* kNames = "MATCH (d) RETURN d.name";
+
+Status check(const std::string& condition, const std::string& type = "Doc") {
+  return check_row_policy({{{type, condition}}, {{"actor"}, {Value("ann")}}}, kNotes);
+}
+
+TEST(RowRules, AreValidated) {
+  for (const char* const good : {"true", "false", "row.owner = $actor // mine", "row:Doc",
+                                 "any(x IN split(row.note, ',') WHERE toLower(x) = $actor)"})
+    EXPECT_NO_THROW(must(check(good))) << good;
+  for (const char* const bad :
+       {"", "row.owner =", "row.ownr = $actor", "row.owner = $other", "1", "row",
+        "other.owner = 'x'", "rand() < 0.5", "date() > date('2020-01-01')", "timestamp() > 0",
+        "datetime.statement('UTC').year > 1", "date({timezone: 'UTC'}).year > 1", "count(*) > 0",
+        "EXISTS { (row)--() }", "size(keys(row)) > 1", "true) AS a, (true"})
+    EXPECT_FALSE(check(bad).ok()) << bad;
+  EXPECT_TRUE(fails(check("true", "Dok"), ErrorCode::type_error));
+  EXPECT_EQ(check("true AND other").error().span(), (SourceSpan{1, 10, 9, 5}));
+}
+
+TEST(RowRules, SchemaChangesRevealNothing) {
+  const Lines changes[] = {
+      {R"(node Page @rename_from("Doc") { name: String @key owner: String? note: String? })"},
+      {R"(node Doc { name: String @key author: String? @rename_from("owner") note: String? })",
+       R"(node Doc { name: String @key author: String? owner: String? @rename_from("note") })"},
+      {"node Doc { name: String @key note: String? }"}};
+  for (const Lines& steps : changes) {
+    Graph whole = must(Graph::in_memory(kNotes));
+    must(run(
+        whole,
+        "CREATE (:Doc {name: 'a', owner: 'ann'}), (:Doc {name: 'b', owner: 'bob', note: 'ann'})"));
+    must(whole.create_branch("side"));
+    const Graph ann = restricted(whole, {{"Doc", "coalesce(row.owner, $actor) = $actor"}});
+    SchemaOptions options;
+    options.branch = "side";
+    options.allow_drop = true;
+    for (const std::string& schema : steps) {
+      must(whole.apply_schema(schema, options));
+      EXPECT_EQ(ask(must(ann.read("side")), kNames), Lines()) << schema;
+      EXPECT_EQ(ask(ann, kNames), Lines{"a"});
+      const Diff diff = must(ann.diff("main", "side"));
+      ASSERT_EQ(diff.rows.size(), 1U);
+      EXPECT_EQ(diff.rows[0].id, "a");
+    }
+    if (&steps != changes) continue;
+    EXPECT_EQ(ask(restricted(whole, {{"Page", "row.owner = $actor"}}), kNames), Lines());
+    const Graph misspelt = restricted(whole, {{"Dok", "false"}});
+    EXPECT_TRUE(fails(misspelt.show("main"), ErrorCode::denied));
+    EXPECT_THROW(ask(misspelt, kNames), std::runtime_error);
+  }
+}
+
+TEST(RowRules, EveryLabelOfANodeMustAllowIt) {
+  Graph whole = must(Graph::in_memory(kSchemaless));
+  must(run(whole,
+           "CREATE (:Doc {name: 'a'}), (:Doc:Private {name: 'b'}), ({name: 'c'}), (:Doc:Draft "
+           "{name: 'd'})"));
+  Graph ann = restricted(whole, {{"Doc", "NOT row:Draft"}, {"Private", "false"}});
+  EXPECT_EQ(ask(ann, kNames), (Lines{"a", "c"}));
+  EXPECT_TRUE(fails(run(ann, "MATCH (d:Doc) SET d:Private"), ErrorCode::denied));
+}
+
+}  // namespace
+}  // namespace braid::rows_test
