@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "api/routes.h"
 
+#include "api/cluster_routes.h"
 #include "api/knowledge_routes.h"
+#include "api/mcp/local_session.h"
+#include "api/mcp/protocol.h"
 #include "api/route_groups.h"
 
 namespace braid::api {
@@ -19,6 +22,9 @@ server::Routes all_routes() {
   add_knowledge_routes(routes);
   add_feed_routes(routes);
   add_blob_routes(routes);
+  add_cluster_routes(routes);
+  routes.push_back(mcp::protocol_route());
+  routes.push_back(mcp::local_session_route());
   return routes;
 }
 

@@ -234,7 +234,7 @@ Result<Value::Object> Administration::create_graph(const Administrator& who,
                                                    const std::string& graph,
                                                    const GraphConfig& wanted, bool if_not_exists) {
   BRAID_TRY(check_name("graph", graph));
-  BRAID_TRY(validate(wanted, graph));
+  BRAID_TRY(validate(wanted, who.tenant, graph));
   const GraphName name{who.tenant, graph};
   const auto decide = [&](const Administrator& /*who*/, Plan& changes) -> Result<Value::Object> {
     const auto row = contents_.graphs.find(name);

@@ -75,7 +75,7 @@ Result<std::vector<GraphStatus>> parse_graph_arguments(const ClusterOptions& opt
 Result<std::optional<Directory>> choose_directory(const ClusterOptions& options,
                                                   const std::vector<GraphStatus>& graphs) {
   std::optional<Directory> chosen;
-  if (!options.has_catalog || options.open.read_only) return chosen;
+  if (options.open.read_only) return chosen;
   if (!options.directory.empty()) {
     BRAID_ASSIGN(const std::string path, storage_directory(options.directory, kClusterFile));
     BRAID_ASSIGN(chosen, Directory::locate(path));
@@ -99,6 +99,9 @@ class OpenCluster final : public Cluster {
   ~OpenCluster() override { std::ignore = close(); }
 
   Status start(const std::vector<GraphStatus>& fixed);
+  void borrow(const std::shared_ptr<const ServedGraph>& graph) {
+    registry_.publish({graph->tenant, graph->name, graph->path}, graph);
+  }
 
   Result<std::shared_ptr<const ServedGraph>> find(std::string_view tenant,
                                                   std::string_view name) const override {
@@ -174,6 +177,12 @@ Status OpenCluster::close() {
 
 }  // namespace
 
+std::unique_ptr<Cluster> Cluster::borrowing(ServedGraph graph) {
+  auto cluster = std::make_unique<OpenCluster>(ClusterOptions(), graph.policy, std::nullopt);
+  cluster->borrow(std::make_shared<const ServedGraph>(std::move(graph)));
+  return cluster;
+}
+
 Result<std::unique_ptr<Cluster>> Cluster::open(ClusterOptions options) {
   BRAID_ASSIGN(const auto fixed, parse_graph_arguments(options));
   BRAID_ASSIGN(const auto directory, choose_directory(options, fixed));
@@ -181,7 +190,7 @@ Result<std::unique_ptr<Cluster>> Cluster::open(ClusterOptions options) {
   if (!options.policy_file.empty()) {
     BRAID_ASSIGN(policy_file, SourceFiles::on_disk().read(options.policy_file));
   }
-  BRAID_ASSIGN(auto policy, compile_policy(policy_file));
+  BRAID_ASSIGN(auto policy, compile_policy(policy_file, identity::kDefaultTenant));
   auto cluster = std::make_unique<OpenCluster>(std::move(options), std::move(policy), directory);
   BRAID_TRY(cluster->start(fixed));
   return cluster;

@@ -46,8 +46,6 @@ struct ClusterOptions {
   /// called for the catalog.
   std::function<Status(const std::string& path)> on_open = {};
   std::function<void(const std::string& path)> on_close = {};
-  /// False: only `graphs` are served, and none can be created.
-  bool has_catalog = true;
 };
 
 struct GraphStatus {
@@ -63,6 +61,8 @@ struct GraphStatus {
 class Cluster {
  public:
   static Result<std::unique_ptr<Cluster>> open(ClusterOptions options);
+  /// Serves one graph that stays open when the cluster closes. It has no catalog.
+  static std::unique_ptr<Cluster> borrowing(ServedGraph graph);
   virtual ~Cluster() = default;
 
   /// Each tenant has its own names. `not_found`; `unavailable` if it could not be opened.

@@ -133,7 +133,7 @@ Status bind_policy(SourceFiles& files, const Node& node, DeclaredTenant& tenant)
   return Unit{};
 }
 
-Result<DeclaredTenant> read_tenant(SourceFiles& files, const Node& node) {
+Result<DeclaredTenant> read_tenant(SourceFiles& files, const Node& node, const std::string& owner) {
   DeclaredTenant tenant;
   Providers providers;
   if (node["providers"].exists()) BRAID_TRY(node["providers"].check_fields({"embedding"}));
@@ -152,8 +152,8 @@ Result<DeclaredTenant> read_tenant(SourceFiles& files, const Node& node) {
   }
   BRAID_ASSIGN(const auto policies, node["policies"].members());
   for (const auto& policy : policies) BRAID_TRY(bind_policy(files, policy.second, tenant));
-  BRAID_TRY(compile_policy(tenant.config.policy));
-  for (const auto& [name, graph] : tenant.graphs) BRAID_TRY(validate(graph, name));
+  BRAID_TRY(compile_policy(tenant.config.policy, owner));
+  for (const auto& [name, graph] : tenant.graphs) BRAID_TRY(validate(graph, owner, name));
   return tenant;
 }
 
@@ -182,13 +182,13 @@ Result<Declaration> read_declaration(SourceFiles& files, const std::string& file
   Declaration out;
   if (tenants.empty() || root["graphs"].exists() || root["policies"].exists() ||
       root["providers"].exists()) {
-    BRAID_ASSIGN(out[tenant], read_tenant(files, root));
+    BRAID_ASSIGN(out[tenant], read_tenant(files, root, tenant));
   }
   for (const auto& [name, node] : tenants) {
     BRAID_TRY(at_node(node, check_name("tenant", name)));
     BRAID_TRY(node.check_fields({"graphs", "providers", "policies"}));
     if (out.contains(name)) return node.error("the top-level sections already declare this tenant");
-    BRAID_ASSIGN(out[name], read_tenant(files, node));
+    BRAID_ASSIGN(out[name], read_tenant(files, node, name));
   }
   return out;
 }
@@ -206,11 +206,11 @@ Result<std::string> storage_directory(const std::string& directory, const std::s
   return storage.starts_with('/') ? storage : env::join(directory, storage);
 }
 
-Status validate(const GraphConfig& graph, std::string_view name) {
+Status validate(const GraphConfig& graph, std::string_view tenant, std::string_view name) {
   const auto catalog = schema::make_catalog(graph.schema.text);
   if (!catalog) return graph.schema.locate(catalog.error());
   BRAID_TRY(compile_queries(graph.queries, graph.schema.text));
-  BRAID_ASSIGN(const auto policy, compile_policy(graph.policy));
+  BRAID_ASSIGN(const auto policy, compile_policy(graph.policy, tenant));
   return policy != nullptr ? policy->check_schema(name, graph.schema.text) : Unit{};
 }
 
@@ -230,9 +230,10 @@ Status check_name(std::string_view kind, std::string_view name) {
   return Unit{};
 }
 
-Result<std::shared_ptr<const policy::Policy>> compile_policy(const SourceFile& file) {
+Result<std::shared_ptr<const policy::Policy>> compile_policy(const SourceFile& file,
+                                                             std::string_view tenant) {
   if (file.path.empty()) return std::shared_ptr<const policy::Policy>();
-  return policy::Policy::parse(file.text, file.path);
+  return policy::Policy::parse(file.text, file.path, tenant);
 }
 
 }  // namespace braid::cluster

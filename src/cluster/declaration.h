@@ -64,10 +64,11 @@ Result<Declaration> read_declaration(SourceFiles& files, const std::string& file
 Result<std::string> storage_directory(const std::string& directory, const std::string& file);
 
 /// Checks the schema, and the stored queries and the policy against it.
-Status validate(const GraphConfig& graph, std::string_view name);
+Status validate(const GraphConfig& graph, std::string_view tenant, std::string_view name);
 /// `kind` is "graph", "tenant", "query" or "deployment".
 Status check_name(std::string_view kind, std::string_view name);
 /// Null if there is no file.
-Result<std::shared_ptr<const policy::Policy>> compile_policy(const SourceFile& file);
+Result<std::shared_ptr<const policy::Policy>> compile_policy(const SourceFile& file,
+                                                             std::string_view tenant);
 
 }  // namespace braid::cluster

@@ -98,18 +98,13 @@ Status Directory::remove(const std::string& incarnation) const {
   return remove_tree(graph_path(incarnation));
 }
 
-std::string random_cursor_secret() {
-  std::string secret(kCursorSecretBytes, '\0');
-  env::system_random().fill(secret.data(), secret.size());
-  return secret;
-}
-
-Result<std::string> load_cursor_secret(const std::string& graph_path) {
+std::string cursor_secret_of(const std::string& graph_path, bool may_write) {
   const std::string path = env::join(graph_path, "CURSOR_KEY");
   auto stored = env::read_file(disk(), path, kCursorSecretBytes);
-  if (stored && stored->size() == kCursorSecretBytes) return stored;
-  std::string secret = random_cursor_secret();
-  BRAID_TRY(env::replace_file(disk(), path, secret));
+  if (stored && stored->size() == kCursorSecretBytes) return *std::move(stored);
+  std::string secret(kCursorSecretBytes, '\0');
+  env::system_random().fill(secret.data(), secret.size());
+  if (may_write) std::ignore = env::replace_file(disk(), path, secret);
   return secret;
 }
 

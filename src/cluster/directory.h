@@ -40,8 +40,8 @@ class Directory {
   std::string data_;
 };
 
-/// Reads or creates the key of a graph's cursor MACs. Requires: the graph is open for writing.
-Result<std::string> load_cursor_secret(const std::string& graph_path);
-std::string random_cursor_secret();
+/// Reads or creates the key of a graph's cursor MACs. If a new key cannot be stored, as on a full
+/// disk, cursors last only as long as the caller keeps it.
+std::string cursor_secret_of(const std::string& graph_path, bool may_write);
 
 }  // namespace braid::cluster

@@ -80,11 +80,13 @@ Status OpenGraph::close(const ClusterOptions& options) {
 }
 
 ServedGraph OpenGraph::served(const ClusterOptions& options, const GraphName& name) const {
-  ServedGraph out{name.first, name.second, path, graph};
-  // If the key cannot be stored, as on a full disk, cursors last only until the graph is closed.
-  const auto secret = options.open.read_only ? random_cursor_secret() : load_cursor_secret(path);
-  out.cursor_secret = secret ? *secret : random_cursor_secret();
-  return out;
+  return {name.first,
+          name.second,
+          path,
+          graph,
+          {},
+          {},
+          cursor_secret_of(path, !options.open.read_only)};
 }
 
 Status Reconciler::publish_policies(const CatalogContents& contents) {
@@ -92,7 +94,7 @@ Status Reconciler::publish_policies(const CatalogContents& contents) {
   for (const auto& [name, tenant] : contents.tenants) {
     if (tenant.policy.path.empty()) continue;
     BRAID_ASSIGN(policies[name], tenants_[name] == tenant ? registry_.tenant_policy(name)
-                                                          : compile_policy(tenant.policy));
+                                                          : compile_policy(tenant.policy, name));
   }
   const bool has_any =
       std::any_of(contents.graphs.begin(), contents.graphs.end(),
@@ -135,7 +137,7 @@ Result<std::shared_ptr<const ServedGraph>> Reconciler::configure(const Directory
   ServedGraph served =
       OpenGraph{directory.graph_path(row.incarnation), *graph(name)}.served(options_, name);
   BRAID_ASSIGN(served.queries, compile_queries(row.config.queries, row.config.schema.text));
-  BRAID_ASSIGN(served.policy, compile_policy(row.config.policy));
+  BRAID_ASSIGN(served.policy, compile_policy(row.config.policy, name.first));
   if (served.policy == nullptr) {
     served.policy = default_policy_;
   } else {
