@@ -13,6 +13,7 @@
 #include "base/coding.h"
 #include "base/hash.h"
 #include "base/utf8.h"
+#include "braid/row_security.h"
 #include "braid/schemaless.h"
 #include "policy/cedar_engine.h"
 #include "policy/names.h"
@@ -23,10 +24,6 @@ namespace braid::policy {
 namespace {
 
 using identity::Identity;
-
-Status check_row_policy(const RowPolicy&, std::string_view) {
-  return Error(ErrorCode::unsupported, "row rules are not supported");
-}
 
 constexpr std::size_t kRequestNameBytesMax = 4096;
 
