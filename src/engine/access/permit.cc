@@ -98,6 +98,11 @@ Status Permit::check_operations(const Need& needed) const {
   for (const DomainRequest& request : needed.operations) {
     BRAID_TRY(
         ask(need::domain_change(request.domain, request.scope, needed.request.method).request));
+    // These hold the state of pending merges and the manifests of other commits.
+    if (request.domain == "merge" || request.domain == "cross_modal") {
+      return Error(ErrorCode::denied, "only the engine changes this domain")
+          .with("domain", request.domain);
+    }
     // Their arguments name a branch and a commit, which only the functions of job.h authorise.
     if (request.domain == job::kDomain &&
         (request.operation == "submit" || request.operation == "resume")) {
@@ -202,6 +207,15 @@ Status Permit::filter_operations(CommitDetail& detail) const {
 
 Result<QueryResult> Permit::read_domain(const DomainRequest& request,
                                         const std::function<Result<QueryResult>()>& read) const {
+  if (is_checked() && request.domain == job::kDomain) {
+    BRAID_TRY(check(need::domain_read(request.domain, request.scope)));
+    BRAID_ASSIGN(QueryResult status, read());
+    for (std::size_t i = 0; i < status.columns.size(); ++i) {
+      if (status.columns[i] == "branch")
+        BRAID_TRY(check(need::read(*status.rows.front()[i].as<std::string>())));
+    }
+    return status;
+  }
   const Status allowed = check(need::domain_read(request.domain, request.scope));
   const auto read_visible = [&] {
     return history::filter_domain_read(core_.store(), caller_.get(), request, read());

@@ -1,0 +1,178 @@
+# SPDX-License-Identifier: Apache-2.0
+"""braid policy validate, test and explain, with the real Cedar engine."""
+
+import json
+import unittest
+
+from graph_case import BRAID, GraphCase
+
+OMNIGRAPH = """version: 1
+groups:
+  team: [ada, bo]
+  leads: [ada]
+protected_branches: [main]
+rules:
+  - id: read
+    allow: {actors: {group: team}, actions: [read, export], branch_scope: any}
+  - id: draft
+    allow: {actors: {group: team}, actions: [change], branch_scope: unprotected}
+  - id: publish
+    allow:
+      actors: {group: leads}
+      actions: [branch_merge, commit_publish, commit_drop]
+      target_branch_scope: protected
+"""
+EVERYTHING = "permit(principal, action, resource);\n"
+
+
+def rule(name, actions, effect="allow", actors="*", **fields):
+    return {"id": name, effect: {"actors": actors, "actions": actions.split(), **fields}}
+
+
+class Policies(GraphCase):
+    def save(self, text=None, name="policy.yaml", **fields):
+        self.file = name
+        (self.folder / name).write_bytes((text or json.dumps({"version": 1, **fields})).encode())
+
+    def start_policy(self, command, *words):
+        return self.run_program([BRAID, "policy", command, self.file, *words, "--json"])
+
+    def policy(self, command, *words, status=0):
+        done = self.start_policy(command, *words)
+        self.assertEqual(done.returncode, status, done)
+        return json.loads(done.stdout)
+
+    def invalid(self, expected, *words):
+        done = self.start_policy("validate", *words)
+        self.assertGreater(done.returncode, 0, done)
+        self.assertIn(expected, (done.stdout + done.stderr).decode())
+
+    def decides(self, table, status=0):
+        """Each line is: EXPECT ACTOR ACTION FIELD=VALUE..."""
+        cases = []
+        for line in table.strip().splitlines():
+            expect, actor, action, *more = line.split()
+            fields = dict(word.split("=") for word in more)
+            fields["groups"] = fields.get("groups", "").split()
+            cases.append({"id": line, "expect": expect, "actor": actor, "action": action, **fields})
+        (self.folder / "cases.yaml").write_text(json.dumps({"version": 1, "cases": cases}))
+        report = self.policy("test", "cases.yaml", status=status)
+        self.assertEqual(report["passed"] + len(report["failures"]), len(cases))
+        return report["failures"]
+
+    def explain(self, actor, *words):
+        return self.policy("explain", "--actor", actor, "--action", "read", *words)
+
+    def test_omnigraph_file_as_saved_on_windows(self):
+        self.save("\ufeff" + OMNIGRAPH.replace("\n", "\r\n"))
+        self.decides("""
+            allow bo read branch=main
+            allow bo read
+            deny cy read branch=main
+            allow bo change branch=draft
+            deny bo change branch=main
+            deny bo change
+            allow ada branch_merge branch=draft target_branch=main
+            deny ada branch_merge branch=main target_branch=draft
+            allow ada commit_publish target_branch=main
+            deny bo commit_drop target_branch=main
+            deny ada admin
+            deny ada read branch=main tenant=acme
+            allow cy read groups=team
+            deny cy read groups=team tenant=acme""")
+        [failure] = self.decides("deny bo read", status=1)
+        self.assertEqual((failure["decision"], failure["rules"]), ("allow", ["read"]))
+
+    def test_patterns_and_deny_rules(self):
+        self.save(rules=[
+            rule("own", "*", branches=["agents/$actor/*"]),
+            rule("read", "read", graphs=["shop*"]),
+            rule("hide", "read", "deny", branches=["hr/*", "board"]),
+            rule("keys", "domain_read", domains=["kv"], scopes=["$actor"]),
+            rule("guest", "graph_list", actors={"tenant": "a/b", "actor": "c"})])
+        self.decides("""
+            allow ada change branch=agents/ada/x/y
+            allow ada branch_create branch=main target_branch=agents/ada/x
+            deny ada branch_merge branch=agents/ada/x target_branch=main
+            deny ada change branch=agents/adam/x
+            deny * change branch=agents/ada/x
+            deny ada/x change branch=agents/ada/x/y
+            deny ada admin branch=agents/ada/x
+            allow ada read graph=shop2 branch=main
+            deny ada read graph=other branch=main
+            deny ada read graph=shop branch=hr/pay
+            deny ada read graph=shop
+            allow ada domain_read domain=kv scope=ada
+            deny ada domain_read domain=blob scope=ada
+            deny ada domain_read domain=kv
+            allow c graph_list tenant=a/b
+            deny b/c graph_list tenant=a""")
+
+    def test_names_are_data(self):
+        for name in ['x", action, resource); ' + EVERYTHING + "//", "a\\", "Zoë\t'"]:
+            self.save(rules=[rule(name, "read", actors={"actor": name}, branches=[name + "*"])])
+            self.assertEqual(self.explain(name, "--branch", name + "z")["rules"], [name])
+            self.assertEqual(self.explain("x", "--branch", name)["decision"], "deny")
+
+    def test_printed_cedar_passes_cedars_validator(self):
+        self.save(rules=[rule("a", "read", branch_scope="unprotected", graphs=["shop"])])
+        self.save(self.policy("validate", "--cedar")["cedar"], "policy.cedar")
+        self.decides("allow ada read graph=shop branch=x\ndeny ada read graph=other branch=x")
+
+    def test_an_evaluation_error_denies(self):
+        self.save(rules=[rule("all", "*")],
+                  cedar="forbid(principal, action, resource) when { 9223372036854775807 + 1 < 0 };")
+        answer = self.explain("ada")
+        self.assertEqual((answer["decision"], answer["rules"]), ("deny", ["cedar[0]"]))
+        self.assertIn("overflow", answer["errors"][0])
+
+    def test_invalid_files(self):
+        for expected, fields in {
+            "did you mean read": {"rules": [rule("a", "raed")]},
+            "unknown group": {"rules": [rule("a", "read", actors={"group": "x"})]},
+            "another rule has this id": {"rules": [rule("a", "read")] * 2},
+            "does not apply to admin": {"rules": [rule("a", "admin", branches=["x"])]},
+            "list 1 to 64": {"rules": [rule("a", "read", branches=[])]},
+            "give this field a value": {"rules": [rule("a", "read", branches=None)]},
+            "whole path segment": {"rules": [rule("a", "read", branches=["$actor*"])]},
+            "at most 1000": {"rules": [rule("a", "read")] * 1001},
+            "line 2 of the Cedar": {"cedar": EVERYTHING[:-2] + '\nwhen { context.brnch == "" };'},
+            "line 1 of the Cedar": {"cedar": "permit("},
+            "row_rules[0]": {"row_rules": [{"actors": "*", "type": "T", "where": "row.a ="}]},
+        }.items():
+            with self.subTest(expected):
+                self.save(**fields)
+                self.invalid(expected)
+
+    def test_deep_cedar_is_refused(self):
+        for condition in ["(" * 2000 + "true" + ")" * 2000, "1" + "+1" * 3000 + " > 0"]:
+            self.save(f"{EVERYTHING[:-2]} when {{ {condition} }};", "deep.cedar")
+            self.invalid("resource_limit")
+
+    def test_without_the_library_no_policy_loads(self):
+        self.save(OMNIGRAPH)
+        self.environment["BRAID_CEDAR_LIBRARY"] = str(self.folder / "absent.so")
+        self.invalid("unsupported")
+
+    def test_row_rules(self):
+        condition = "row.owner = $actor OR row.owner IN $groups OR row.owner = $desk"
+        self.save(groups={"team": ["ada", {"actor": "ada", "tenant": "acme"}], "audit": []},
+                  row_rules=[{"actors": {"group": "team"}, "type": "Note", "where": condition,
+                              "graphs": ["notes"]}],
+                  row_rules_exempt=[{"group": "audit"}])
+        ada = self.explain("ada", "--attribute", "actor=root")
+        self.assertEqual(ada["row_rules"], [{"type": "Note", "where": condition}])
+        self.assertEqual(ada["parameters"],
+                         {"actor": "ada", "tenant": "default", "groups": ["team"], "desk": None})
+        self.assertEqual(self.explain("ada", "--tenant", "acme")["parameters"]["actor"], "acme/ada")
+        self.assertEqual(self.explain("bo")["row_rules"], [{"type": "Note", "where": "false"}])
+        self.assertNotIn("row_rules", self.explain("bo", "--group", "audit"))
+        self.assertNotIn("row_rules", self.explain("bo", "--graph", "other"))
+        (self.folder / "s.pg").write_text("node Note { owner: String }")
+        self.policy("validate", "--schema", "s.pg")
+        (self.folder / "s.pg").write_text("node Memo { owner: String }")
+        self.invalid("row_rules[0]", "--schema", "s.pg")
+
+
+if __name__ == "__main__":
+    unittest.main()
