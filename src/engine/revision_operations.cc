@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The operations of GraphCore on revisions: merges, schema changes, tags, diffs and the feed.
+#include "engine/access/permit.h"
 #include "engine/graph_core.h"
 #include "history/branches.h"
 #include "history/diff.h"
@@ -125,8 +126,8 @@ Result<Diff> GraphCore::diff(std::string_view from, std::string_view to, const D
   if (options.from_merge_base) {
     BRAID_ASSIGN(earlier, history::merge_base(*log_, earlier, later));
   }
-  return history::diff_commits(history::seen_by(*store_, caller), *present, earlier, later,
-                               options);
+  return history::diff_commits(history::seen_by(*store_, caller), *present, earlier, later, options,
+                               interruption_of(env_.clock, caller));
 }
 
 Result<std::vector<CommitInfo>> GraphCore::history(const HistoryOptions& options,
@@ -143,7 +144,8 @@ Result<RowHistory> GraphCore::row_history(const RowName& row, const HistoryOptio
 
 Result<FeedPage> GraphCore::feed(const FeedOptions& options, const Caller* caller) {
   BRAID_ASSIGN(const auto present, root());
-  return history::read_feed(history::seen_by(*store_, caller), *present, options);
+  return history::read_feed(history::seen_by(*store_, caller), *present, options,
+                            interruption_of(env_.clock, caller));
 }
 
 Result<std::vector<TagInfo>> GraphCore::tags() {

@@ -187,7 +187,8 @@ std::optional<RowDiff> compare_rows(const TypedRow& before, const TypedRow& afte
 }
 
 Result<Diff> diff_commits(const Store& store, const manifest::Root& root, const Revision& from,
-                          const Revision& to, const DiffOptions& options) {
+                          const Revision& to, const DiffOptions& options,
+                          const std::function<Status()>& interrupted) {
   BRAID_ASSIGN(const CommitView earlier, view_of(store, root, from));
   BRAID_ASSIGN(const CommitView later, view_of(store, root, to));
   BRAID_TRY(check_type_names(options, earlier.image.schema(), later.image.schema()));
@@ -215,6 +216,7 @@ Result<Diff> diff_commits(const Store& store, const manifest::Root& root, const 
         was ? schema::pair_properties(*was.record, *after[i].record) : schema::Pairing();
     BRAID_ASSIGN(const std::set<std::string> ids, written.candidates(was, after[i]));
     for (const std::string& id : ids) {
+      if (interrupted) BRAID_TRY(interrupted());
       BRAID_ASSIGN(const auto old_row, row_in(earlier.image, was, id));
       BRAID_ASSIGN(const auto new_row, row_in(later.image, after[i], id));
       if (filters_rows && !is_wanted_row(old_row) && !is_wanted_row(new_row)) continue;

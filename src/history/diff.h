@@ -58,7 +58,9 @@ std::optional<RowDiff> compare_rows(const TypedRow& before, const TypedRow& afte
                                     const schema::Pairing& properties);
 
 /// Errors: `history_reclaimed`; `bad_request` for an unknown name in `options.types`.
+/// An error from `interrupted` stops the comparison.
 Result<Diff> diff_commits(const Store& store, const manifest::Root& root, const Revision& from,
-                          const Revision& to, const DiffOptions& options);
+                          const Revision& to, const DiffOptions& options,
+                          const std::function<Status()>& interrupted = {});
 
 }  // namespace braid::history

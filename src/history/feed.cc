@@ -169,7 +169,7 @@ Result<RowHistory> history_in_table(const Store& store, const manifest::Root& ro
 }  // namespace
 
 Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
-                           const FeedOptions& options) {
+                           const FeedOptions& options, const std::function<Status()>& interrupted) {
   if (options.limit == 0) {
     return Error(ErrorCode::bad_request, "the limit must be at least 1").with("field", "limit");
   }
@@ -181,7 +181,7 @@ Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
   FeedPage page{{}, last ? last->id.to_string() : kFeedBeginning};
   std::size_t rows = 0;
   for (const manifest::CommitRef& commit : commits) {
-    Result<Diff> changes = diff_commits(store, root, last, commit, {});
+    Result<Diff> changes = diff_commits(store, root, last, commit, {}, interrupted);
     if (!changes && changes.error().code() == ErrorCode::history_reclaimed) {
       if (!page.entries.empty()) break;
       return feed_gap("cleanup has removed the history after the cursor", page.cursor);

@@ -10,7 +10,8 @@ namespace braid::history {
 
 /// Graph::feed().
 Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
-                           const FeedOptions& options);
+                           const FeedOptions& options,
+                           const std::function<Status()>& interrupted = {});
 
 /// Graph::row_history(). It reads the rows from the commits themselves, so it works for history
 /// that cleanup has expired, except where a bulk write's files are gone.

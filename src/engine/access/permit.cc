@@ -229,17 +229,21 @@ Result<QueryResult> Permit::read_domain(const DomainRequest& request,
   return found;
 }
 
-std::function<Status()> Permit::interruption() const {
-  if (caller_ == nullptr || (!caller_->cancellation && caller_->time_ms_max == 0)) return {};
-  const env::Clock& clock = core_.env().clock;
-  return [who = caller_, &clock, started = clock.steady_ns()]() -> Status {
-    if (who->cancellation && who->cancellation->is_cancelled()) return cancelled_by_caller();
+std::function<Status()> interruption_of(const env::Clock& clock, const Caller* caller) {
+  if (caller == nullptr || (!caller->cancellation && caller->time_ms_max == 0)) return {};
+  return [stop = caller->cancellation, limit = caller->time_ms_max, &clock,
+          started = clock.steady_ns()]() -> Status {
+    if (stop && stop->is_cancelled()) return cancelled_by_caller();
     const auto elapsed_ms = static_cast<std::uint64_t>(clock.steady_ns() - started) / 1'000'000;
-    if (who->time_ms_max == 0 || elapsed_ms <= who->time_ms_max) return Unit{};
+    if (limit == 0 || elapsed_ms <= limit) return Unit{};
     return Error(ErrorCode::deadline_exceeded, "the request exceeded its time limit")
         .with("resource", "query_time_ms")
-        .with("limit", who->time_ms_max);
+        .with("limit", limit);
   };
+}
+
+std::function<Status()> Permit::interruption() const {
+  return interruption_of(core_.env().clock, caller_.get());
 }
 
 ExportSink Permit::interruptible(const ExportSink& sink) const {

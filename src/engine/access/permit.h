@@ -178,6 +178,8 @@ Result<const SnapshotCore*> authorised_core(const Snapshot& snapshot, Action wha
 Result<GraphCore*> authorised_core(const Snapshot& snapshot, const Need& needed);
 Permit permit_of(const Snapshot& snapshot);
 
+/// As Permit::interruption(). `caller` may be null.
+std::function<Status()> interruption_of(const env::Clock& clock, const Caller* caller);
 /// Adds the caller's time limit, cancellation and memory pool.
 datum::Budget::Limits callers_limits(const CallerPointer& caller, datum::Budget::Limits limits);
 
