@@ -103,10 +103,12 @@ void bind_option(CLI::App& app, ParsedOption& slot) {
     slot.parsed = app.add_flag(name, slot.flag, description);
     return;
   }
-  const bool is_list =
-      (option.repeats || option.is_file_list || option.value_count > 1) && !option.is_positional();
-  slot.parsed = is_list ? app.add_option(name, slot.values, description)->allow_extra_args(false)
-                        : app.add_option(name, slot.value, description);
+  const bool is_list = option.repeats ||
+                       ((option.is_file_list || option.value_count > 1) && !option.is_positional());
+  slot.parsed =
+      is_list
+          ? app.add_option(name, slot.values, description)->allow_extra_args(option.is_positional())
+          : app.add_option(name, slot.value, description);
   if (option.value_count > 1) slot.parsed->expected(option.value_count);
   slot.parsed->type_name(std::string(option.value));
   // GRAPH may be omitted, so positional arguments are assigned and checked after parsing.
@@ -175,7 +177,8 @@ WordList collect_values(const ParsedCommand& command, Arguments& arguments) {
   for (const ParsedOption& option : command.options) {
     if (option.parsed->count() == 0) continue;
     if (option.declared.is_positional()) {
-      positionals.push_back(unescaped(option.value));
+      if (!option.declared.repeats) positionals.push_back(unescaped(option.value));
+      for (const std::string& word : option.values) positionals.push_back(unescaped(word));
     } else if (option.declared.is_flag()) {
       if (option.flag) arguments.set(option.declared);
     } else {
@@ -219,13 +222,17 @@ std::string check_positional(const Option& option, const WordList& values) {
 }
 
 /// Returns a usage error, or an empty string. `trailing` holds the words after "--".
-std::string assign_positionals(WordList words, const WordList& trailing,
-                               const Surroundings& surroundings, Arguments& arguments) {
+std::string assign_positionals(WordList words, WordList trailing, const Surroundings& surroundings,
+                               Arguments& arguments) {
   const Command& command = arguments.command();
   const auto count =
       static_cast<std::size_t>(std::ranges::count_if(command.options, [](const Option& option) {
         return option.is_positional() && !option.repeats;
       }));
+  if (count == 0) {  // a list that is the only positional argument needs no "--"
+    trailing.insert(trailing.begin(), words.begin(), words.end());
+    words.clear();
+  }
   if (words.size() > count) return fmt::format("too many arguments: {}", words.back());
   if (command.find(kGraphArgument.name) != nullptr) {
     std::string problem = supply_graph(arguments, surroundings, count, words);

@@ -34,6 +34,7 @@
 X(recovery)                   \
   X(schema)                     \
   X(identity)                   \
+  X(serve)                      \
   X(shell)                      \
   X(doctor)                     \
   X(help)

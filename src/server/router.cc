@@ -84,9 +84,8 @@ Router::Router(const Routes& routes) {
       key += is_placeholder(segment) ? '3' : '2';
     return key + (pattern.route->method == "HEAD" ? '0' : '1');
   };
-  std::stable_sort(
-      patterns_.begin(), patterns_.end(),
-      [&](const Pattern& left, const Pattern& right) { return rank(left) < rank(right); });
+  std::sort(patterns_.begin(), patterns_.end(),
+            [&](const Pattern& left, const Pattern& right) { return rank(left) < rank(right); });
 }
 
 Result<Match> Router::match(std::string_view method, std::string_view target) const {
