@@ -52,8 +52,9 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
     const schema::Schema& types = source.image.schema();
     // Estimates count hidden rows too.
     const auto no_estimate = [](const algebra::Operator&) { return std::string(); };
-    run->result_ = plan_result(source.image.is_restricted() ? algebra::print(*run->plan_, types, no_estimate)
-                                                            : runtime::explain(*run->plan_, types));
+    run->result_ =
+        plan_result(source.image.is_restricted() ? algebra::print(*run->plan_, types, no_estimate)
+                                                 : runtime::explain(*run->plan_, types));
     return run;
   }
   BRAID_ASSIGN(request.parameters, compiled.bind(parameters));

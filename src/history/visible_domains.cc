@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "braid/caller.h"
-#include "braid/series_requests.h"
 #include "columnar/fields.h"
 #include "history/branches.h"
 
@@ -50,7 +49,7 @@ Status check_domain_change(const Store& store, const Caller* caller, const Domai
   if (caller == nullptr || caller->rows == nullptr || is_independent_of_rows(request.domain))
     return Unit{};
   if (request.domain == "cross_modal") return Unit{};  // the manifest of its own transaction
-  if (request.domain != series::kDomain)
+  if (request.domain != "series")
     return require_all_rows(caller, "change the domain " + request.domain);
   BRAID_ASSIGN(const bool is_visible, is_series_visible(store, caller, series_node_of(request)));
   if (is_visible) return Unit{};
@@ -61,7 +60,7 @@ Result<QueryResult> filter_domain_read(const Store& store, const Caller* caller,
                                        const DomainRequest& request, Result<QueryResult> result) {
   if (caller == nullptr || caller->rows == nullptr || is_independent_of_rows(request.domain))
     return result;
-  if (request.domain != series::kDomain)
+  if (request.domain != "series")
     return require_all_rows(caller, "read the domain " + request.domain).error();
   if (!result) return result;
   if (request.operation != "list") {

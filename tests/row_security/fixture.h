@@ -3,8 +3,8 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdlib>
 #include <memory>
-#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -26,7 +26,10 @@ inline std::string text_of(const Error& error) {
 
 template <class T>
 T must(Result<T> result) {
-  if (!result) throw std::runtime_error(text_of(result.error()));
+  if (!result) {
+    ADD_FAILURE() << text_of(result.error());
+    std::abort();
+  }
   return *std::move(result);
 }
 
@@ -69,7 +72,10 @@ inline Lines ask(const Snapshot& snapshot, const std::string& text) {
   QueryOptions options;
   options.language = options_for(text).language;
   const auto result = snapshot.query(text, {}, options);
-  if (!result) throw std::runtime_error(text + ": " + text_of(result.error()));
+  if (!result) {
+    ADD_FAILURE() << text << ": " << text_of(result.error());
+    return {"error"};
+  }
   Lines lines;
   for (const std::vector<Value>& row : result->rows) {
     std::string& line = lines.emplace_back();

@@ -15,7 +15,7 @@ Status check(const std::string& condition, const std::string& type = "Doc") {
 TEST(RowRules, AreValidated) {
   for (const char* const good : {"true", "false", "row.owner = $actor // mine", "row:Doc",
                                  "any(x IN split(row.note, ',') WHERE toLower(x) = $actor)"})
-    EXPECT_NO_THROW(must(check(good))) << good;
+    EXPECT_TRUE(check(good).ok()) << good;
   for (const char* const bad :
        {"", "row.owner =", "row.ownr = $actor", "row.owner = $other", "1", "row",
         "other.owner = 'x'", "rand() < 0.5", "date() > date('2020-01-01')", "timestamp() > 0",
@@ -52,9 +52,9 @@ TEST(RowRules, SchemaChangesRevealNothing) {
     }
     if (&steps != changes) continue;
     EXPECT_EQ(ask(restricted(whole, {{"Page", "row.owner = $actor"}}), kNames), Lines());
-    const Graph misspelt = restricted(whole, {{"Dok", "false"}});
+    Graph misspelt = restricted(whole, {{"Dok", "false"}});
     EXPECT_TRUE(fails(misspelt.show("main"), ErrorCode::denied));
-    EXPECT_THROW(ask(misspelt, kNames), std::runtime_error);
+    EXPECT_TRUE(fails(misspelt.execute(kNames, {}, options_for(kNames)), ErrorCode::denied));
   }
 }
 

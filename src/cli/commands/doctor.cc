@@ -10,6 +10,7 @@
 #include "columnar/value_codec.h"
 #include "commit/prepared_change.h"
 #include "commit/receipt.h"
+#include "engine/access/permit.h"
 #include "ir/expression.h"
 #include "lang/gq/lexer.h"
 #include "load/json_text.h"
@@ -57,6 +58,7 @@ Result<int> run_doctor(Context& context) {
   const std::string graph = graph_of(context.arguments());
   env::FileSystem& files = context.console().files();
   BRAID_ASSIGN(const Graph opened, context.open_for_reading());
+  BRAID_TRY(engine::Permit(opened).check(engine::need::all_rows()));  // sizes include hidden rows
   BRAID_ASSIGN(const Snapshot snapshot, opened.read());
   BRAID_ASSIGN(const std::vector<BranchInfo> branches, opened.branches());
   const CommitId head = snapshot.commit();
