@@ -63,6 +63,7 @@ Status RouteCall::run_http() {
   BRAID_TRY(check_nonce());
   if (const auto& digest = identity().body_digest) BRAID_TRY(exchange_.verify_body(*digest));
   BRAID_TRY(read_fields(match));
+  BRAID_TRY(admit());  // a slow body has moved the request out of its lane
   return run_handler();
 }
 
