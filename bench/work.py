@@ -44,22 +44,24 @@ def figure(pattern: str, output: str) -> float:
 
 
 class Postgres:
-    def __init__(self, programs: pathlib.Path, folder: str) -> None:
-        self.programs, self.folder = programs.resolve(), folder
+    def __init__(self, programs: pathlib.Path, folder: str, port: int | None = None) -> None:
+        """With a port, the server also listens on loopback TCP."""
+        self.programs, self.folder, self.port = programs.resolve(), folder, port
         self.user = "nobody" if os.geteuid() == 0 else None  # the server does not run as root
         if self.user:
             shutil.chown(folder, self.user)
 
     def run(self, program: str, *words: str, data: str = "") -> str:
         environment = {"PATH": os.defpath, "PGHOST": self.folder, "PGDATA": f"{self.folder}/data",
-                       "PGDATABASE": "postgres"}
+                       "PGDATABASE": "postgres", "PGPORT": str(self.port or 5432)}
         return subprocess.check_output([self.programs / program, *words], input=data, text=True,
                                        cwd=self.folder, env=environment, user=self.user)
 
     def start(self) -> None:
         self.run("initdb", "--auth=trust", "--no-sync")
+        host = "127.0.0.1" if self.port else ""
         self.run("pg_ctl", "start", "--log=server.log",
-                 f"--options=-c listen_addresses= -c shared_buffers=512MB -k '{self.folder}'")
+                 f"--options=-c listen_addresses={host} -c shared_buffers=512MB -k '{self.folder}'")
 
     def measure(self, items: int) -> float:
         self.run("psql", "-Xq", "-vON_ERROR_STOP=1", data=SETUP.format(items=items))

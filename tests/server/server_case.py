@@ -147,8 +147,8 @@ class ServerCase(GraphCase):
     def write_identities(self, **actors):
         """Each actor's token is "token-ACTOR". Its value has further fields, such as tenant."""
         return self.write_file("identities.json", {"tokens": [
-            {"sha256": hashlib.sha256(f"token-{actor}".encode()).hexdigest(), "actor": actor, **more}
-            for actor, more in actors.items()]})
+            {"sha256": hashlib.sha256(f"token-{actor}".encode()).hexdigest(), "actor": actor,
+             **more} for actor, more in actors.items()]})
 
     def wait_until(self, condition):
         deadline = time.monotonic() + TIMEOUT
