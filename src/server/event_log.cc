@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "config/document.h"
-#include "env/real.h"
 #include "net/process.h"
 #include "server/error_response.h"
 
@@ -23,10 +22,10 @@ void append_member(std::string& line, std::string_view name, std::string_view te
   }
 }
 
-std::string begin_line(std::string_view level, std::string_view event) {
+std::string begin_line(std::int64_t now_ms, std::string_view level, std::string_view event) {
   std::string line;
   line.reserve(256);
-  line.append("{\"time_ms\":").append(std::to_string(env::system_clock().now_ms()));
+  line.append("{\"time_ms\":").append(std::to_string(now_ms));
   append_member(line, "level", level);
   append_member(line, "event", event);
   return line;
@@ -35,7 +34,7 @@ std::string begin_line(std::string_view level, std::string_view event) {
 }  // namespace
 
 void EventLog::add(std::string_view level, std::string_view event, std::string_view message) {
-  std::string line = begin_line(level, event);
+  std::string line = begin_line(clock_.now_ms(), level, event);
   append_member(line, "message", message);
   append(line);
 }
@@ -46,7 +45,7 @@ void EventLog::add_request(const RequestRecord& request) {
   if (!is_fault && requests_ != Requests::kAll && (requests_ == Requests::kNone || !has_failed)) {
     return;
   }
-  std::string line = begin_line(is_fault ? "error" : "info", "request");
+  std::string line = begin_line(clock_.now_ms(), is_fault ? "error" : "info", "request");
   if (request.route != nullptr) append_member(line, "route", request.route->name);
   line.append(",\"status\":").append(std::to_string(request.status));
   line.append(",\"duration_us\":").append(std::to_string(request.duration_ns / 1000));

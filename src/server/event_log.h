@@ -28,7 +28,7 @@ struct RequestRecord {
 class EventLog {
  public:
   enum class Requests : std::uint8_t { kAll, kErrors, kNone };
-  explicit EventLog(Requests requests) : requests_(requests) {}
+  EventLog(const env::Clock& clock, Requests requests) : clock_(clock), requests_(requests) {}
 
   void add(std::string_view level, std::string_view event, std::string_view message);
   void add_request(const RequestRecord& request);
@@ -37,6 +37,7 @@ class EventLog {
  private:
   void append(std::string_view line);
 
+  const env::Clock& clock_;
   const Requests requests_;
   std::string unwritten_;
   env::Mutex mutex_;

@@ -27,6 +27,7 @@ struct PipelineOptions {
   /// These two are only reported.
   std::uint32_t shutdown_grace_ms = 10'000;
   std::function<std::size_t()> connection_count = {};
+  const env::Clock* clock = &env::real_env().clock;
 };
 
 class Pipeline {

@@ -7,7 +7,6 @@
 #include "base/assert.h"
 #include "config/document.h"
 #include "engine/signed_write.h"
-#include "env/real.h"
 #include "net/status.h"
 #include "server/error_response.h"
 #include "server/fields.h"
@@ -38,7 +37,7 @@ Lane lane_of(const Route& route) {
 RouteCall::RouteCall(Pipeline& pipeline, net::Exchange& transport)
     : pipeline_(pipeline),
       transport_(transport),
-      started_ns_(env::system_clock().steady_ns()),
+      started_ns_(pipeline.options().clock->steady_ns()),
       is_omnigraph_(net::find_header(transport.head().headers, kOmnigraphHeader) != nullptr),
       permissions_(std::make_shared<Permissions>(pipeline.cluster())),
       ticket_(pipeline.admission()),
@@ -200,7 +199,7 @@ void RouteCall::conclude(const Status& outcome) {
   constexpr int kClientClosed = 499;  // as in nginx
   pipeline_.record({.route = permissions_->route,
                     .status = exchange_.status() == 0 ? kClientClosed : exchange_.status(),
-                    .duration_ns = env::system_clock().steady_ns() - started_ns_,
+                    .duration_ns = pipeline_.options().clock->steady_ns() - started_ns_,
                     .peer = transport_.head().peer,
                     .who = is_identified_ ? &identity() : nullptr,
                     .graph = permissions_->graph ? served().name : std::string_view(),

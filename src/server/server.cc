@@ -38,7 +38,7 @@ Status serve(ServerOptions options, Routes routes,
     BRAID_ASSIGN(tls, net::load_tls(options.certificate_file, options.key_file));
   }
 
-  EventLog events(options.logged_requests);
+  EventLog events(*options.pipeline.clock, options.logged_requests);
   Pipeline* handler = nullptr;  // set before the first request
   net::HttpOptions http_options{
       .connections_max = options.connections_max,
