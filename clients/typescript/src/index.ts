@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// A client for Braid's HTTP API. schema.ts is generated from the server's /openapi.json.
+import createClient, { type Client } from "openapi-fetch";
+
+import type { paths } from "./schema.js";
+
+export type { operations, paths } from "./schema.js";
+
+export interface Options {
+  /** A bearer token or a JWT. */
+  token?: string;
+  /** How often a request is sent before its failure is returned. The default is 4. */
+  attempts?: number;
+  fetch?: (request: Request) => Promise<Response>;
+}
+
+export class BraidError extends Error {
+  override readonly name = "BraidError";
+  /** Such as "key_conflict". Undefined if the response came from a proxy. */
+  readonly code: string | undefined;
+
+  constructor(
+    readonly status: number,
+    readonly body: unknown,
+  ) {
+    const members = (body ?? {}) as { error?: string; code?: string };
+    super(members.error ?? `HTTP status ${status}`);
+    this.code = members.code;
+  }
+}
+
+const RETRIED_STATUSES = [429, 502, 503];
+
+function sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const wake = () => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", wake);
+      resolve();
+    };
+    const timer = setTimeout(wake, milliseconds);
+    signal.addEventListener("abort", wake);
+  });
+}
+
+async function send(request: Request, options: Options): Promise<Response> {
+  const { attempts = 4, fetch = globalThis.fetch } = options;
+  // All attempts have the same key, so the server applies a write once.
+  if (!["GET", "HEAD"].includes(request.method) && !request.headers.has("Idempotency-Key")) {
+    request.headers.set("Idempotency-Key", crypto.randomUUID());
+  }
+  for (let attempt = 1; attempt < attempts; attempt++) {
+    let delay = Math.min(50 * 2 ** attempt, 5000);
+    try {
+      const response = await fetch(request.clone());
+      if (!RETRIED_STATUSES.includes(response.status)) return response;
+      delay = Number(response.headers.get("Retry-After")) * 1000 || delay;
+      await response.body?.cancel();
+    } catch (error) {
+      if (request.signal.aborted) throw error;
+    }
+    await sleep(delay * (1 + Math.random() / 2), request.signal);
+  }
+  return fetch(request);
+}
+
+/** Returns a client that retries after a lost connection or an overload. */
+export function connect(baseUrl: string, options: Options = {}): Client<paths> {
+  return createClient<paths>({
+    baseUrl,
+    headers: options.token === undefined ? {} : { Authorization: `Bearer ${options.token}` },
+    fetch: (request) => send(request, options),
+  });
+}
+
+/** Returns the body of a successful call, or throws a BraidError. */
+export async function unwrap<T>(
+  call: Promise<{ data?: T; error?: unknown; response: Response }>,
+): Promise<T> {
+  const { data, error, response } = await call;
+  if (!response.ok) throw new BraidError(response.status, error);
+  return data as T;
+}
+
+/** Yields the objects of an NDJSON response. Throws if the response is incomplete. */
+export async function* records(
+  body: ReadableStream<Uint8Array> | null,
+): AsyncGenerator<Record<string, unknown>> {
+  if (body === null) return;
+  const reader = body.getReader();
+  const decoder = new TextDecoder();
+  let rest = "";
+  try {
+    for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
+      const lines = decoder.decode(piece.value, { stream: true }).split("\n");
+      lines[0] = rest + lines[0];
+      rest = lines.pop() ?? "";
+      for (const line of lines) {
+        const record = JSON.parse(line) as Record<string, unknown>;
+        if ("@error" in record) throw new BraidError(200, record["@error"]);
+        yield record;
+      }
+    }
+    if (rest !== "") throw new Error("the response ends in the middle of a record");
+  } finally {
+    // Cancelling a broken stream fails, which must not replace the first error.
+    await reader.cancel().catch(() => undefined);
+  }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// tests/server/typescript_client_test.py starts the server and sets these variables.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { connect, records, unwrap } from "../src/index.js";
+
+const { BRAID_URL: url = "", BRAID_GRAPH_NAME: graph = "" } = process.env;
+const client = connect(url);
+const params = { path: { graph } };
+const add = "query add($name: String) { insert Person { name: $name } }";
+
+test("a change on a branch is merged and appears in the feed", async () => {
+  const branch = "agents/../one";
+  const { cursor } = await unwrap(client.GET("/graphs/{graph}/changes", { params }));
+  await unwrap(client.POST("/graphs/{graph}/branches", { params, body: { name: branch } }));
+  const body = { query: add, params: { name: "Zoë" }, branch };
+  const written = await unwrap(client.POST("/graphs/{graph}/mutate", { params, body }));
+  assert.equal(written.affected_nodes, 1);
+
+  const merge = client.POST("/graphs/{graph}/branches/merge", { params, body: { source: branch } });
+  assert.equal((await unwrap(merge)).outcome, "fast_forward");
+  const path = { graph, name: branch };
+  await unwrap(client.DELETE("/graphs/{graph}/branches/{name}", { params: { path } }));
+
+  const feed = await unwrap(
+    client.GET("/graphs/{graph}/changes", { params: { ...params, query: { cursor } } }),
+  );
+  const ids = feed.blocks.flatMap((block) => block.changes.map((change) => change.id));
+  assert.deepEqual(ids, ["Zoë"]);
+});
+
+test("a write whose response is lost is applied once", async () => {
+  let sent = 0;
+  const unreliable = connect(url, {
+    fetch: async (request) => {
+      const response = await fetch(request);
+      if (++sent === 1) throw new Error(`lost ${await response.text()}`);
+      return response;
+    },
+  });
+  const body = { query: add, params: { name: "Once" } };
+  const written = await unwrap(unreliable.POST("/graphs/{graph}/mutate", { params, body }));
+  assert.deepEqual([sent, written.receipt?.replayed, written.affected_nodes], [2, true, 1]);
+});
+
+async function streamedSum(query: string): Promise<number> {
+  const call = client.POST("/graphs/{graph}/query", {
+    params,
+    body: { query, lang: "cypher" },
+    headers: { Accept: "application/x-ndjson" },
+    parseAs: "stream",
+  });
+  let sum = 0;
+  for await (const row of records(await unwrap(call))) sum += Number(row.n);
+  return sum;
+}
+
+test("rows are streamed, and a late error is thrown", async () => {
+  assert.equal(await streamedSum("UNWIND range(1, 10000) AS n RETURN n"), 50_005_000);
+  await assert.rejects(streamedSum("UNWIND range(1, 20000) AS i RETURN 1 / (20000 - i) AS n"));
+});
+
+test("the types and the server both refuse a missing field", async () => {
+  // @ts-expect-error: `query` is required
+  const call = client.POST("/graphs/{graph}/query", { params, body: {} });
+  await assert.rejects(unwrap(call), { name: "BraidError", status: 400, code: "bad_request" });
+});

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Header values and the operations of a transaction, as a client may send them.
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "api/domain_operations.h"
+#include "api/header_values.h"
+#include "base/assert.h"
+#include "config/document.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace braid;
+  const std::string text(data, data + size);
+  for (const std::uint64_t total : {0U, 1U, 1000U}) {
+    const auto range = api::parse_byte_range(text, total);
+    BRAID_ASSERT(!range || (range->offset <= total && range->length <= total - range->offset));
+  }
+  constexpr std::string_view kOffers[] = {"a/b", "c/d"};
+  BRAID_ASSERT(api::preferred_media(&text, kOffers).size() == 3);
+  BRAID_ASSERT(api::parse_entity_tags(text, false).size() <= api::parse_entity_tags(text, true).size());
+  if (const auto value = config::parse_json(text); value && value->is<Value::Object>()) {
+    const auto request = api::parse_domain_operation(*value->as<Value::Object>());
+    BRAID_ASSERT(request || request.error().code() == ErrorCode::bad_request);
+  }
+  return 0;
+}
