@@ -13,6 +13,8 @@
 #include "base/hash.h"
 #include "engine/blob_property.h"
 #include "load/omnigraph_id.h"
+#include "net/status.h"
+#include "server/error_response.h"
 
 namespace braid::api {
 namespace {
@@ -51,14 +53,12 @@ bool matches_tags(const std::string& header, const blob::Info& info, bool includ
 }
 
 Status refuse_range(Call& call, std::uint64_t size) {
-  const Value body = config::object(
-      {{"error", fmt::format("the range is outside the value, which has {} bytes", size)},
-       {"code", "range_not_satisfiable"},
-       {"disposition", config::object({{"effects", "none"}, {"action", "fix"}})}});
-  return call.exchange().send(416,
-                              {{"Content-Type", std::string(kJsonMedia)},
-                               {"Content-Range", fmt::format("bytes */{}", size)}},
-                              config::to_json(body));
+  const Error error =
+      net::http_error(416, ErrorCode::bad_request,
+                      fmt::format("the range is outside the value, which has {} bytes", size));
+  server::ErrorResponse response = server::error_response(call.report(error), call.is_omnigraph());
+  response.headers.emplace_back("Content-Range", fmt::format("bytes */{}", size));
+  return call.exchange().send(response.status, response.headers, config::to_json(response.body));
 }
 
 Status handle_blob_get(Call& call) {

@@ -84,27 +84,6 @@ Result<MergeOptions> merge_options(Call& call) {
   return options;
 }
 
-Value conflict_list(const Call& call, const MergeResult& result) {
-  Value::List out;
-  for (const MergeConflict& conflict : result.conflicts) {
-    Value::Object entry = config::object({{"kind", name_of(conflict.kind)},
-                                          {"entity_kind", entity_kind(conflict.is_edge)},
-                                          {"type_name", conflict.type},
-                                          {"entity_id", optional_text(conflict.row)},
-                                          {"message", conflict.message}});
-    if (!call.is_omnigraph()) {
-      config::set(entry, "conflict", conflict.id);
-      config::set(entry, "property", optional_text(conflict.property));
-      config::set(entry, "base", conflict.base);
-      config::set(entry, "ours", conflict.ours);
-      config::set(entry, "theirs", conflict.theirs);
-      config::set(entry, "resolved", conflict.resolution.has_value());
-    }
-    out.emplace_back(std::move(entry));
-  }
-  return out;
-}
-
 /// In OmniGraph, a merge succeeds even if its source cannot be deleted.
 void delete_after_merge(Call& call, const MergeOptions& merge, Value::Object& body) {
   const BranchOptions options{.actor = merge.actor,
@@ -124,16 +103,12 @@ Status handle_merge(Call& call) {
   BRAID_ASSIGN(const MergeResult result, is_dry_run ? call.graph().plan_merge(source, options)
                                                     : call.graph().merge(source, options));
   if (result.outcome == MergeResult::Outcome::kConflicts) {
-    return call.reply_error(Error(ErrorCode::merge_conflicts,
-                                  "the merge has unresolved conflicts; the target is unchanged"),
-                            config::object({{"merge_conflicts", conflict_list(call, result)}}));
+    return reply_with_conflicts(call, result);
   }
-  constexpr const char* kOutcomes[] = {"already_up_to_date", "fast_forward", "merged"};
-  Value::Object body =
-      config::object({{"source", source},
-                      {"target", options.branch},
-                      {"outcome", kOutcomes[static_cast<std::size_t>(result.outcome)]},
-                      {"commit", Value()}});
+  Value::Object body = config::object({{"source", source},
+                                       {"target", options.branch},
+                                       {"outcome", merge_outcome(result)},
+                                       {"commit", Value()}});
   if (result.receipt) add_receipt(body, call, *result.receipt, options);
   if (is_dry_run) config::set(body, "dry_run", true);
   if (!call.is_omnigraph()) {

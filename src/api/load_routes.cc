@@ -146,7 +146,8 @@ Status run_load(Call& call, const LoadSource& source, InputOptions input) {
                              !call.graph().read(options.branch);
   const Result<Receipt> receipt = call.graph().load({source.with(std::move(input))}, options);
   if (!receipt) {
-    if (call.is_omnigraph() || notes.bad_rows.empty()) return receipt.error();
+    if (call.is_omnigraph() || notes.bad_rows.empty())
+      return with_entity_kind(call, receipt.error());
     return call.reply_error(receipt.error(), config::object({{"bad_rows", notes.bad_rows}}));
   }
   Value::Object body =

@@ -10,9 +10,10 @@
 #include "columnar/fields.h"
 #include "columnar/value_text.h"
 #include "config/document.h"
+#include "engine/access/permit.h"
+#include "engine/access/snapshot_schema.h"
 #include "engine/compiled_query.h"
 #include "engine/graph_core.h"
-#include "engine/handles.h"
 #include "engine/snapshot_core.h"
 #include "lang/gq/syntax_parser.h"
 #include "load/omnigraph_id.h"
@@ -20,7 +21,7 @@
 namespace braid::api {
 
 const schema::Schema& schema_of(const Snapshot& snapshot) {
-  return engine::Handles::core(snapshot)->catalog()->schema();
+  return engine::snapshot_schema(snapshot);
 }
 
 const schema::RecordType* declared_type(const schema::Schema& types, std::string_view name,
@@ -181,7 +182,9 @@ std::string drop_undeclared(std::string_view text, const std::string& name,
 
 std::vector<ResultColumn> result_columns(const Snapshot& snapshot, std::string_view text,
                                          const QueryOptions& options) {
-  const engine::SnapshotCore& core = *engine::Handles::core(snapshot);
+  const auto readable = engine::authorised_core(snapshot, Action::kRead);
+  if (!readable) return {};
+  const engine::SnapshotCore& core = **readable;
   const auto compiled =
       core.core()->queries().compile({text, options.name, options.language}, core.catalog());
   const ir::ReadQuery* const query = compiled ? (*compiled)->gq_read() : nullptr;

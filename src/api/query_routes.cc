@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // /query, /mutate and stored queries.
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "api/omnigraph.h"
@@ -8,6 +9,7 @@
 #include "api/response.h"
 #include "api/route_groups.h"
 #include "engine/branch_statement.h"
+#include "lang/gq/syntax_parser.h"
 
 namespace braid::api {
 namespace {
@@ -26,6 +28,16 @@ Result<StatementText> sent_statement(const Call& call) {
   return out;
 }
 
+/// The statement, if it is a `branch merge` from one of OmniGraph's clients.
+std::optional<gq::syntax::BranchStatement> whole_row_merge(const Call& call,
+                                                           std::string_view text) {
+  if (!call.is_omnigraph()) return std::nullopt;
+  const auto document = gq::syntax::parse(text);
+  const auto statement = document ? document->branch : std::nullopt;
+  return statement && statement->kind == gq::syntax::BranchStatement::Kind::merge ? statement
+                                                                                  : std::nullopt;
+}
+
 Status reply_with_write(Call& call, const StatementText& statement, CommitHeader header) {
   BRAID_ASSIGN(MutateOptions options, requested_mutation(call, header));
   options.name = statement.name;
@@ -33,8 +45,21 @@ Status reply_with_write(Call& call, const StatementText& statement, CommitHeader
   const bool is_branch = engine::is_branch_statement(statement.text, statement.language);
   StatementResult result;
   if (statement.language == Language::kGq && !is_branch) {
-    BRAID_ASSIGN(result.receipt,
-                 call.graph().mutate(statement.text, statement.parameters, options));
+    Result<Receipt> done = call.graph().mutate(statement.text, statement.parameters, options);
+    if (!done && header == CommitHeader::kRequired && options.if_version == Version{} &&
+        done.error().code() == ErrorCode::stale_version) {
+      return Error(ErrorCode::precondition_failed, "the branch is no longer empty")
+          .with("expected", CommitId{}.to_string());
+    }
+    if (!done) return with_entity_kind(call, done.error());
+    result.receipt = *std::move(done);
+  } else if (const auto merge = is_branch ? whole_row_merge(call, statement.text) : std::nullopt) {
+    options.branch = merge->other.value_or(options.branch);
+    BRAID_ASSIGN(const MergeResult merged,
+                 call.graph().merge(merge->name, {options, MergeStrategy::kWholeRows}));
+    if (!merged.receipt) return reply_with_conflicts(call, merged);
+    result = {*merged.receipt, {{"kind", "source", "target", "merge"}, {}}};
+    result.returned.rows.push_back({"merged", merge->name, options.branch, merge_outcome(merged)});
   } else {
     BRAID_ASSIGN(result, call.graph().execute(statement.text, statement.parameters, options));
   }
@@ -85,6 +110,7 @@ Status handle_invoke(Call& call, CommitHeader header) {
                           requested_parameters(call), name};
   if (is_gq && call.is_omnigraph())
     omnigraph::drop_undeclared(stored.text, name, statement.parameters);
+  BRAID_ASSIGN(statement.parameters, stored.bind(std::move(statement.parameters)));
   if (!stored.is_mutation) {
     if (header == CommitHeader::kRequired || call.header("omnigraph-if-graph-commit") != nullptr)
       return bad_field("name", "is a read, which takes no commit precondition");
@@ -95,6 +121,7 @@ Status handle_invoke(Call& call, CommitHeader header) {
     if (given != nullptr && *given != Value(false))
       return bad_field(field, "does not apply to a stored mutation");
   }
+  BRAID_TRY(call.admit_write());
   return reply_with_write(call, statement, header);
 }
 

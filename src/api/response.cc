@@ -3,6 +3,9 @@
 
 #include <utility>
 
+#include "api/omnigraph.h"
+#include "server/error_response.h"
+
 namespace braid::api {
 namespace {
 
@@ -132,6 +135,48 @@ void add_receipt(Value::Object& body, Call& call, const Receipt& receipt,
   }
 }
 
+const char* merge_outcome(const MergeResult& result) {
+  constexpr const char* kNames[] = {"already_up_to_date", "fast_forward", "merged", "conflicts"};
+  return kNames[static_cast<std::size_t>(result.outcome)];
+}
+
+Value conflict_list(const Call& call, const MergeResult& result) {
+  Value::List out;
+  for (const MergeConflict& conflict : result.conflicts) {
+    Value::Object entry = config::object({{"kind", name_of(conflict.kind)},
+                                          {"entity_kind", entity_kind(conflict.is_edge)},
+                                          {"type_name", conflict.type},
+                                          {"entity_id", optional_text(conflict.row)},
+                                          {"message", conflict.message}});
+    if (!call.is_omnigraph()) {
+      config::set(entry, "conflict", conflict.id);
+      config::set(entry, "property", optional_text(conflict.property));
+      config::set(entry, "base", conflict.base);
+      config::set(entry, "ours", conflict.ours);
+      config::set(entry, "theirs", conflict.theirs);
+      config::set(entry, "resolved", conflict.resolution.has_value());
+    }
+    out.emplace_back(std::move(entry));
+  }
+  return out;
+}
+
+Status reply_with_conflicts(Call& call, const MergeResult& result) {
+  return call.reply_error(Error(ErrorCode::merge_conflicts,
+                                "the merge has unresolved conflicts; the target is unchanged"),
+                          config::object({{"merge_conflicts", conflict_list(call, result)}}));
+}
+
+Error with_entity_kind(Call& call, const Error& error) {
+  const std::string* const type = error.detail("type");
+  if (!call.is_omnigraph() || error.code() != ErrorCode::key_conflict || type == nullptr)
+    return error;
+  const Result<Snapshot> snapshot =
+      call.graph().read(call.text("from", call.text("branch", "main")));
+  if (!snapshot) return error;
+  return error.with("entity_kind", entity_kind(schema_of(*snapshot).node_type(*type) == nullptr));
+}
+
 BodyStream::BodyStream(Call& call, std::string_view media, net::Headers headers, int status)
     : call_(call),
       headers_(std::move(headers)),
@@ -149,7 +194,7 @@ Status BodyStream::write(std::string_view bytes) {
 Status BodyStream::end(const Status& outcome) {
   if (outcome && !has_begun_) return call_.exchange().send(status_, headers_, {});
   if (!outcome && has_begun_ && reports_errors_)
-    BRAID_TRY(write("{\"@error\":" + late_error_json(outcome.error()) + "}\n"));
+    BRAID_TRY(write("{\"@error\":" + late_error_json(call_, outcome.error()) + "}\n"));
   return outcome;
 }
 
@@ -159,9 +204,8 @@ net::Headers snapshot_headers(const Snapshot& snapshot) {
   return headers;
 }
 
-std::string late_error_json(const Error& error) {
-  return config::to_json(
-      config::object({{"error", error.message()}, {"code", std::string(name_of(error.code()))}}));
+std::string late_error_json(Call& call, const Error& error) {
+  return config::to_json(server::error_response(call.report(error), call.is_omnigraph()).body);
 }
 
 }  // namespace braid::api

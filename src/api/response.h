@@ -37,6 +37,12 @@ shape::Fields receipt_shape();
 void add_receipt(Value::Object& body, Call& call, const Receipt& receipt,
                  const WriteOptions& options);
 
+const char* merge_outcome(const MergeResult& result);
+Value conflict_list(const Call& call, const MergeResult& result);
+Status reply_with_conflicts(Call& call, const MergeResult& result);
+/// Adds the detail that OmniGraph's clients expect of a `key_conflict`.
+Error with_entity_kind(Call& call, const Error& error);
+
 /// A body that begins with its first bytes, so that an earlier error still gets its own status.
 class BodyStream {
  public:
@@ -60,6 +66,6 @@ class BodyStream {
 /// Braid-Commit and Braid-Version.
 net::Headers snapshot_headers(const Snapshot& snapshot);
 /// An error that follows the start of a response, as one line of JSON.
-std::string late_error_json(const Error& error);
+std::string late_error_json(Call& call, const Error& error);
 
 }  // namespace braid::api

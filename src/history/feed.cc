@@ -184,7 +184,8 @@ Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
     Result<Diff> changes = diff_commits(store, root, last, commit, {}, interrupted);
     if (!changes && changes.error().code() == ErrorCode::history_reclaimed) {
       if (!page.entries.empty()) break;
-      return feed_gap("cleanup has removed the history after the cursor", page.cursor);
+      return feed_gap("cleanup has removed the history after the cursor", page.cursor)
+          .with("commit", commit.id.to_string());
     }
     if (!changes) return std::move(changes).error();
     BRAID_ASSIGN(const ReadCommit read, read_commit(store, commit.position));

@@ -87,17 +87,35 @@ void add_omnigraph_detail(const Error& error, Value::Object& body) {
     config::set(body, "precondition_failure",
                 config::object({{"expected", detail_text(error, "expected")},
                                 {"actual", detail_text(error, "actual")}}));
+  } else if (error.code() == ErrorCode::key_conflict && error.detail("entity_kind") != nullptr) {
+    config::set(body, "key_conflict",
+                config::object({{"entity_kind", detail_text(error, "entity_kind")},
+                                {"type_name", detail_text(error, "type")},
+                                {"entity_id", detail_text(error, "id")}}));
+  } else if (error.code() == ErrorCode::read_set_changed) {
+    const std::string* const type = error.detail("type");
+    config::set(body, "read_set_conflict",
+                config::object({{"member", type == nullptr ? "graph" : *type}}));
+  } else if (error.code() == ErrorCode::schema_conflict && error.detail("commit") != nullptr) {
+    config::set(body, "change_diff_refusal",
+                config::object({{"reason", detail_text(error, "reason")},
+                                {"graph_commit_id", detail_text(error, "commit")}}));
+  } else if (error.kind() == ErrorKind::kGone && error.detail("commit") != nullptr) {
+    config::set(body, "change_feed_gap",
+                config::object({{"first_unreadable_commit_id", detail_text(error, "commit")}}));
   } else if (error.code() == ErrorCode::resource_limit && error.detail("resource") != nullptr) {
     config::set(body, "resource_limit",
                 config::object({{"resource", detail_text(error, "resource")},
                                 {"limit", detail_number(error, "limit")},
                                 {"actual", detail_number(error, "actual")}}));
   } else if (error.kind() == ErrorKind::kInvalid && error.span()) {
-    config::set(body, "diagnostic",
-                config::object({{"code", std::string(name_of(error.code()))},
-                                {"expected", valid_utf8(error.message())},
-                                {"position", span_of(error, false)},
-                                {"fix", detail_text(error, "remedy")}}));
+    const std::string* const code = error.detail("code");
+    config::set(
+        body, "diagnostic",
+        config::object({{"code", code == nullptr ? std::string(name_of(error.code())) : *code},
+                        {"expected", valid_utf8(error.message())},
+                        {"position", span_of(error, false)},
+                        {"fix", detail_text(error, "remedy")}}));
   }
 }
 

@@ -19,7 +19,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   constexpr std::string_view kOffers[] = {"a/b", "c/d"};
   BRAID_ASSERT(api::preferred_media(&text, kOffers).size() == 3);
-  BRAID_ASSERT(api::parse_entity_tags(text, false).size() <= api::parse_entity_tags(text, true).size());
+  BRAID_ASSERT(api::parse_entity_tags(text, false).size() <=
+               api::parse_entity_tags(text, true).size());
   if (const auto value = config::parse_json(text); value && value->is<Value::Object>()) {
     const auto request = api::parse_domain_operation(*value->as<Value::Object>());
     BRAID_ASSERT(request || request.error().code() == ErrorCode::bad_request);

@@ -7,6 +7,7 @@
 #include "braid/job_types.h"
 #include "braid/kv_requests.h"
 #include "braid/series_requests.h"
+#include "engine/access/snapshot_schema.h"
 #include "engine/graph_core.h"
 #include "engine/handles.h"
 #include "engine/snapshot_core.h"
@@ -271,6 +272,10 @@ Result<const SnapshotCore*> authorised_core(const Snapshot& snapshot, Action wha
 
 Result<GraphCore*> authorised_core(const Snapshot& snapshot, const Need& needed) {
   return permit_of(snapshot).core({needed});
+}
+
+const schema::Schema& snapshot_schema(const Snapshot& snapshot) {
+  return Handles::core(snapshot)->catalog()->schema();
 }
 
 Permit permit_of(const Snapshot& snapshot) { return Handles::core(snapshot)->permit(); }
