@@ -137,7 +137,8 @@ Status handle_blob_put(Call& call) {
 }  // namespace
 
 void add_blob_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::Fields, shape::branch, shape::choice, shape::integer, shape::join, shape::object,
+      shape::required, shape::snapshot, shape::text;
   const Fields selector{choice("entity", {"node", "edge"}, "node by default"),
                         required(text("type")), required(text("id")), required(text("property"))};
   const Fields described{required(object("selector", selector)), required(text("branch")),

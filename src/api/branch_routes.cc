@@ -142,7 +142,8 @@ Status handle_merge_base(Call& call) {
 }
 
 void add_merge_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::Fields, shape::choice, shape::flag, shape::join, shape::list, shape::nullable,
+      shape::object, shape::required, shape::text;
   using enum Action;
   const Fields sides{required(text("source", "A branch, tag or commit")),
                      text("target", "The branch to merge into; main by default")};
@@ -181,7 +182,8 @@ void add_merge_routes(server::Routes& routes) {
 }  // namespace
 
 void add_branch_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::Fields, shape::flag, shape::integer, shape::join, shape::list, shape::nullable,
+      shape::object, shape::required, shape::text;
   const Fields detail{required(text("name")), required(nullable(text("head"))),
                       required(integer("version")),
                       required(integer("updated_at", "Microseconds since 1970"))};

@@ -109,7 +109,7 @@ ChangeFilter::ChangeFilter(const Call& call)
       operations_(sorted_set(call.texts("op"))) {}
 
 shape::Fields ChangeFilter::fields() {
-  using namespace shape;
+  using shape::choice, shape::list, shape::text;
   return {list(choice("kind", {"node", "edge"}, "Only these kinds of rows")),
           list(text("type", "Only these types")),
           list(choice("op", {"insert", "update", "delete"}, "Only these operations"))};
@@ -175,7 +175,7 @@ std::string feed_position(const Snapshot& snapshot) {
 }
 
 shape::Fields changes_shape() {
-  using namespace shape;
+  using shape::Fields, shape::choice, shape::list, shape::object, shape::required, shape::text;
   const Fields image{required(object("properties")), list(text("labels")),
                      object("endpoints", {required(text("from")), required(text("to")),
                                           text("from_type"), text("to_type")})};
@@ -212,7 +212,7 @@ Status add_changes(Value::Object& body, Call& call, const Diff& diff, std::uint6
 }
 
 shape::Field cause_shape() {
-  using namespace shape;
+  using shape::integer, shape::object, shape::required, shape::text;
   return required(object(
       "cause", {required(text("graph_commit_id")), required(text("authored_branch")),
                 required(integer("authored_at", "Microseconds since 1970")), text("actor_id"),

@@ -52,7 +52,7 @@ class OperationReader {
     if (value != nullptr && value->is<std::int64_t>()) return static_cast<double>(integer(name));
     return get<double>(name, "must be a number");
   }
-  DateTime time(std::string_view name) {
+  DateTime instant(std::string_view name) {
     const auto parsed = columnar::parse_date_time(text(name));
     if (!parsed) fail(name, "must be a time such as 2026-01-31T12:00:00Z");
     return parsed ? *parsed : DateTime{};
@@ -147,7 +147,7 @@ DomainRequest broker_nack(OperationReader& in) {
 DomainRequest series_append(OperationReader& in) {
   const series::Id id{in.text("series"), in.text("node", "")};
   if (!in.has("time")) return series::append_now(id, in.number("value"));
-  return series::append(id, {series::Point{in.time("time"), in.number("value")}});
+  return series::append(id, {series::Point{in.instant("time"), in.number("value")}});
 }
 
 DomainRequest blob_ref(OperationReader& in) {
@@ -162,7 +162,7 @@ DomainRequest work_submit(OperationReader& in) {
   work::NewItem item{in.text("queue"), in.text("payload", ""), in.text("id", ""),
                      in.texts("depends_on"), in.flag("run_anyway")};
   if (in.has("priority")) item.priority = in.integer("priority");
-  if (in.has("deadline")) item.deadline_ms = in.time("deadline").ms;
+  if (in.has("deadline")) item.deadline_ms = in.instant("deadline").ms;
   item.delay_ms = in.count("delay_ms", 0);
   item.resource_class = in.text("resource_class", "");
   item.fairness_group = in.text("fairness_group", "");

@@ -70,7 +70,7 @@ Status handle_baseline(Call& call) {
 }  // namespace
 
 void add_export_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::branch, shape::join, shape::list, shape::snapshot, shape::text;
   routes.push_back(
       {.name = "export",
        .method = "POST",

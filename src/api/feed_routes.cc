@@ -8,7 +8,7 @@
 #include "api/changes.h"
 #include "api/response.h"
 #include "api/route_groups.h"
-#include "env/real.h"
+#include "env/env.h"
 
 namespace braid::api {
 namespace {
@@ -121,7 +121,7 @@ class FeedEvents {
 
  private:
   static std::uint64_t now_ms() {
-    return static_cast<std::uint64_t>(env::system_clock().steady_ns()) / 1'000'000;
+    return static_cast<std::uint64_t>(env::real_env().clock.steady_ns()) / 1'000'000;
   }
 
   bool has_same_configuration() {
@@ -187,7 +187,8 @@ Status handle_events(Call& call) {
 }  // namespace
 
 void add_feed_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::Fields, shape::branch, shape::flag, shape::integer, shape::join, shape::list,
+      shape::object, shape::required, shape::text;
   const Fields start =
       join({branch(), text("start", "now (the default), beginning or after:COMMIT"),
             text("cursor", "Continue after an earlier poll, event or baseline")},

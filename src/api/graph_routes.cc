@@ -115,7 +115,8 @@ Status handle_optimize(Call& call) {
 }  // namespace
 
 void add_graph_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::Fields, shape::any, shape::branch, shape::choice, shape::flag, shape::integer,
+      shape::list, shape::nullable, shape::object, shape::required, shape::snapshot, shape::text;
   routes.push_back({.name = "schema",
                     .method = "GET",
                     .path = "/graphs/{graph}/schema",

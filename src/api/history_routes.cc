@@ -102,7 +102,8 @@ Status handle_commits(Call& call) {
 }  // namespace
 
 void add_history_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::Fields, shape::branch, shape::choice, shape::join, shape::list, shape::nullable,
+      shape::object, shape::required, shape::text;
   const Fields filter = join(ChangeFilter::fields(), page_fields());
   const Fields page = join(changes_shape(), {text("next_page_token")});
   const Fields diff = join({nullable(text("from_commit_id")), nullable(text("to_commit_id")),

@@ -35,7 +35,7 @@ Status read_character(const Call& call, std::string_view field, char& out) {
 }
 
 shape::Fields file_option_fields() {
-  using namespace shape;
+  using shape::choice, shape::flag, shape::list, shape::text;
   return {text("type", "The node or edge type of all rows"),
           choice("format", input_format_names(), "Detected from the content by default"),
           text("from_column", "The column with an edge's source"),
@@ -191,7 +191,8 @@ Status handle_load_file(Call& call) {
 }  // namespace
 
 void add_load_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::Fields, shape::branch, shape::choice, shape::flag, shape::integer, shape::join,
+      shape::list, shape::nullable, shape::object, shape::required, shape::text;
   const Fields common{
       branch(), text("from", "Create the branch from this revision if it does not exist"),
       choice("mode", load_mode_names(), "How existing rows are treated; merge by default"),

@@ -167,7 +167,7 @@ shape::Fields limit_fields() {
 }
 
 shape::Fields read_option_fields() {
-  using namespace shape;
+  using shape::branch, shape::flag, shape::integer, shape::join, shape::snapshot;
   return join({branch(), snapshot(), flag("explain", "Return the plan instead of the rows"),
                flag("profile", "Run the query, and return the plan with row counts"),
                flag("exact", "Compare every vector instead of using an approximate index"),
@@ -177,7 +177,7 @@ shape::Fields read_option_fields() {
 }
 
 shape::Fields read_shape() {
-  using namespace shape;
+  using shape::integer, shape::list, shape::nullable, shape::object, shape::required, shape::text;
   return {required(text("query_name")),
           required(object("target", {text("branch"), text("snapshot")})),
           required(nullable(text("graph_commit_id", "The commit that was read"))),

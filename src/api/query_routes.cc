@@ -133,7 +133,7 @@ Status handle_queries(Call& call) {
 }
 
 shape::Fields write_shape() {
-  using namespace shape;
+  using shape::integer, shape::join, shape::list, shape::object, shape::required, shape::text;
   return join(
       {required(text("branch")), required(text("query_name")), required(integer("affected_nodes")),
        required(integer("affected_edges")), object("outcome", {}, "Of a branch statement"),
@@ -170,7 +170,8 @@ void add_with_conditional(server::Routes& routes, Route route,
 }  // namespace
 
 void add_query_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::Field, shape::Fields, shape::branch, shape::flag, shape::integer, shape::join,
+      shape::list, shape::object, shape::required, shape::text;
   using enum Action;
   const Field params = object("params", {}, "The values of the parameters, by name without $");
   const Field all = flag("all", "Allow a .gq update or delete without `where`");

@@ -62,7 +62,8 @@ Result<CommitInfo> find_commit(Call& call, const std::string& revision, const st
 }
 
 shape::Fields commit_shape() {
-  using namespace shape;
+  using shape::choice, shape::integer, shape::list, shape::nullable, shape::object, shape::required,
+      shape::text;
   return {required(text("graph_commit_id")),
           required(choice("kind", {"published"})),
           required(integer("graph_manifest_version")),
@@ -111,7 +112,8 @@ std::optional<CommitInfo> logged_commit(Call& call, const Receipt& receipt,
 }
 
 shape::Fields receipt_shape() {
-  using namespace shape;
+  using shape::Fields, shape::flag, shape::integer, shape::nullable, shape::object, shape::required,
+      shape::text;
   Fields receipt{
       required(text("key", "The idempotency key")),
       required(flag("replayed", "Whether an earlier request with this key made the change"))};

@@ -106,7 +106,8 @@ Status handle_search(Call& call) {
 }  // namespace
 
 void add_search_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::Fields, shape::choice, shape::integer, shape::join, shape::list, shape::number,
+      shape::object, shape::required, shape::text;
   const Fields search{
       required(text("type", "The node type or label")),
       text("text_property", "The String property to rank with BM25"),

@@ -56,7 +56,8 @@ Status handle_transaction(Call& call) {
 }  // namespace
 
 void add_transaction_routes(server::Routes& routes) {
-  using namespace shape;
+  using shape::Fields, shape::branch, shape::flag, shape::integer, shape::join, shape::list,
+      shape::object, shape::required, shape::text;
   const std::string help = fmt::format("Objects with `op` ({}) and its arguments",
                                        fmt::join(domain_operation_names(), ", "));
   const Fields request{required(list(object("operations", {}, help.c_str()))),

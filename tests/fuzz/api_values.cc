@@ -11,7 +11,8 @@
 #include "config/document.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace braid;
+  namespace api = braid::api;
+  using braid::ErrorCode, braid::Value;
   const std::string text(data, data + size);
   for (const std::uint64_t total : {0U, 1U, 1000U}) {
     const auto range = api::parse_byte_range(text, total);
@@ -21,7 +22,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   BRAID_ASSERT(api::preferred_media(&text, kOffers).size() == 3);
   BRAID_ASSERT(api::parse_entity_tags(text, false).size() <=
                api::parse_entity_tags(text, true).size());
-  if (const auto value = config::parse_json(text); value && value->is<Value::Object>()) {
+  if (const auto value = braid::config::parse_json(text); value && value->is<Value::Object>()) {
     const auto request = api::parse_domain_operation(*value->as<Value::Object>());
     BRAID_ASSERT(request || request.error().code() == ErrorCode::bad_request);
   }

@@ -16,6 +16,10 @@ def cypher(text, **more):
     return {"lang": "cypher", "query": text, **more}
 
 
+def gq(body):
+    return f"query q() {{ {body} }}"
+
+
 def url(path, **fields):
     return f"{path}?{urllib.parse.urlencode(fields, doseq=True)}"
 
@@ -64,7 +68,7 @@ class ApiCase(ServerCase):
                 self.check_shape(member, schema["properties"][name], f"{place}.{name}")
 
     def write(self, text, **fields):
-        return self.post("mutate", {"query": text, **fields})["commit"]["graph_commit_id"]
+        return self.post("mutate", {"query": gq(text), **fields})["commit"]["graph_commit_id"]
 
     def rows(self, text, **fields):
         return [tuple(row.values()) for row in self.post("query", cypher(text, **fields))["rows"]]

@@ -6,7 +6,7 @@ import hashlib
 import http.client
 import unittest
 
-from api_case import NDJSON, ApiCase, cypher, jsonl, records, url
+from api_case import NDJSON, ApiCase, cypher, gq, jsonl, records, url
 
 # isort: split
 import data_tools
@@ -51,8 +51,8 @@ class Statements(ApiCase):
         self.write('insert Person { name: "Alice", city: "Oslo" }')
         text = "MATCH (p:Person {city: 'Oslo'}) SET p.age = p.age + 1 RETURN p.age AS age"
         self.assertEqual(self.post("mutate", cypher(text))["rows"], [{"age": 31}])
-        self.post("mutate", {"query": "delete Person"}, status=400)
-        done = self.post("mutate", {"query": "delete Person", "all": True})
+        self.post("mutate", {"query": gq("delete Person")}, status=400)
+        done = self.post("mutate", {"query": gq("delete Person"), "all": True})
         self.assertEqual((done["affected_nodes"], done["affected_edges"]), (3, 1))
 
     def test_every_write_is_conditional_and_replayed(self):
@@ -60,11 +60,12 @@ class Statements(ApiCase):
         self.write('insert Person { name: "S" }', branch="side")
         put = {"op": "kv.put", "key": "k", "value": "v"}
         head = self.write('insert Person { name: "Z" }')
-        for path, body in [("mutate", {"query": 'insert Person { name: "A" }'}),
+        for path, body in [("mutate", {"query": gq('insert Person { name: "A" }')}),
                            ("queries/add", {"params": {"name": "B"}}),
                            ("load", {"data": jsonl(node("C"))}),
                            ("branches/merge", {"source": "side"}),
-                           ("transaction", cypher("CREATE (:Person {name: 'D'})", operations=[put]))]:
+                           ("transaction",
+                            cypher("CREATE (:Person {name: 'D'})", operations=[put]))]:
             self.post(path, body, headers={"Braid-If-Commit": self.first}, status=412)
             headers = {"Braid-If-Commit": head, "Idempotency-Key": path}
             first, again = (self.post(path, body, headers=headers) for _ in range(2))
@@ -97,7 +98,8 @@ class Statements(ApiCase):
     def test_pyarrow_reads_results_and_writes_a_load(self):
         query = cypher("UNWIND range(1, 3000) AS n RETURN n, $pad", params={"pad": "x" * 1000})
         for kind in ("arrow.stream", "arrow.file", "parquet"):
-            response = self.request("POST", "query", query, {"Accept": f"application/vnd.apache.{kind}"})
+            response = self.request("POST", "query", query,
+                                    {"Accept": f"application/vnd.apache.{kind}"})
             (self.folder / kind).write_bytes(response.body)
         self.assertEqual((self.folder / "arrow.stream").read_bytes()[-8:], b"\xff" * 4 + bytes(4))
         sums = data_tools.run("""
@@ -130,22 +132,25 @@ pq.write_table(pa.table({"name": ["Zed"]}), "new")""", self.folder)
                       {"op": "series.append", "series": "s", "value": 2, "time": "2026-01-01"},
                       {"op": "broker.publish", "queue": "q", "body": "b"}]
         done = self.post("transaction", {"operations": operations})
-        self.assertEqual([each["op"] for each in done["results"]], [each["op"] for each in operations])
-        insert = {"query": 'insert Person { name: "X" }'}
+        self.assertEqual([each["op"] for each in done["results"]],
+                         [each["op"] for each in operations])
+        insert = {"query": gq('insert Person { name: "X" }')}
         for operation, status in [(swap, 412), (swap | {"vlaue": 1}, 400), (swap | {"key": 1}, 400),
                                   ({"op": "work.finish", "id": "w", "epoch": 5}, 409), (None, 400),
                                   ({"op": "broker.ack", "queue": "q", "id": 1, "epoch": 5}, 409),
                                   ({"op": "merge.set"}, 400), ({"op": "blob.put"}, 400)]:
             self.post("transaction", insert | {"operations": [operation]}, status=status)
         self.assertEqual(len(self.rows(NAMES)), 3)
-        self.post("transaction", insert | {"operations": [swap | {"expected": "hi", "value": None}]})
+        self.post("transaction",
+                  insert | {"operations": [swap | {"expected": "hi", "value": None}]})
         self.assertEqual(len(self.rows(NAMES)), 4)
 
 
 class Documents(ApiCase):
     def setUp(self):
         super().setUp()
-        self.create("node Doc { name: String @key, year: I32, body: String, v: Vector(2), file: Blob? }",
+        self.create(
+            "node Doc { name: String @key, year: I32, body: String, v: Vector(2), file: Blob? }",
                     [node("a", "Doc", year=1, body="graph graph", v=[1, 0]),
                      node("b", "Doc", year=2, body="graph bread", v=[0, 1]),
                      node("c", "Doc", year=2, body="bread", v=[0, 2])])
@@ -164,7 +169,8 @@ class Documents(ApiCase):
         for odd in ({"type": 'Doc", "body", "graph") //'}, {"text_property": "body\\"},
                     {"text": None}, {"vector": [1, 2]}, {"limit": 0}):
             self.post("search", text | odd, status=400)
-        quoted = self.request("POST", "search", text | {"where": {"year` = 1 OR n.`year": 2}}).json()
+        quoted = self.request("POST", "search",
+                              text | {"where": {"year` = 1 OR n.`year": 2}}).json()
         self.assertFalse(quoted.get("rows"))
 
     def test_blob_ranges_and_conditions(self):
@@ -176,10 +182,12 @@ class Documents(ApiCase):
             self.assertEqual(self.call("PUT", path, content, headers=BYTES)["etag"], tag)
             self.assertFalse(self.post("operations/optimize", {})["in_progress"])
             self.assertEqual(self.get(path.replace("?", "/stat?"))["etag"], tag)
-            self.assertEqual(self.request("HEAD", path).headers["Content-Length"], str(len(content)))
+            self.assertEqual(self.request("HEAD", path).headers["Content-Length"],
+                             str(len(content)))
             for headers, status, body in [
                     ({"Range": "bytes=2-4"}, 206, b"234"), ({"Range": "bytes=-2"}, 206, b"89"),
-                    ({"Range": "bytes=4-2"}, 200, content), ({"If-None-Match": f"W/{tag}"}, 304, b""),
+                    ({"Range": "bytes=4-2"}, 200, content), ({"If-None-Match": f"W/{tag}"}, 304,
+                                                             b""),
                     ({"Range": "bytes=2-4", "If-Range": '"old"'}, 200, content)]:
                 response = self.request("GET", path, headers=headers)
                 self.assertEqual(response.status, status)
@@ -188,7 +196,8 @@ class Documents(ApiCase):
             for method in ("GET", "DELETE"):
                 self.call(method, path, headers={"If-Match": '"old"'}, status=412)
             for replayed in (False, True):
-                done = self.call("DELETE", path, headers={"If-Match": tag, "Idempotency-Key": tag[1:9]})
+                done = self.call("DELETE", path,
+                                 headers={"If-Match": tag, "Idempotency-Key": tag[1:9]})
                 self.assertEqual((done["kind"], done["receipt"]["replayed"]), ("null", replayed))
 
 

@@ -141,7 +141,8 @@ class Schemaless(ApiCase):
         self.assertEqual(self.get("commits"), {"commits": [], "head_commit_id": None})
         cursor = self.get("changes?type=B")["cursor"]
         self.post("mutate", cypher("CREATE (:A:B {n: 1})-[:R]->(:A)"))
-        counts = {each["type_name"]: each["entity_count"] for each in self.get("snapshot")["datasets"]}
+        counts = {
+            each["type_name"]: each["entity_count"] for each in self.get("snapshot")["datasets"]}
         self.assertEqual(counts, {"A": 2, "B": 1, "R": 1})
         [change] = self.get(url("changes", type="B", cursor=cursor))["blocks"][0]["changes"]
         self.assertEqual(change["after"], {"properties": {"n": 1}, "labels": ["A", "B"]})
@@ -160,7 +161,8 @@ class Restricted(ApiCase):
         self.assertEqual(self.get("access?branch=side", **ann)["actions"], ["read", "change"])
         done = self.post("mutate", cypher("CREATE (:Person {name: 'X'})", branch="side"), **ann)
         self.assertEqual(done["actor_id"], "ann")
-        for path in (f"commits/{done['commit']['graph_commit_id']}/changes", f"diff?from={first}&to=side"):
+        for path in (f"commits/{done['commit']['graph_commit_id']}/changes",
+                     f"diff?from={first}&to=side"):
             self.assertEqual(ids(self.get(path, **ann)), ["X"])
         self.assertEqual(len(self.get("changes?branch=side&start=beginning", **ann)["blocks"]), 2)
         for path in ("schema", "snapshot", "changes", "commits", "branches/diff?source=side"):

@@ -3,7 +3,7 @@
 
 import unittest
 
-from api_case import ApiCase, jsonl, records, url
+from api_case import ApiCase, gq, jsonl, records, url
 from server_case import OMNIGRAPH
 
 SCHEMA = """
@@ -12,10 +12,12 @@ node Cell { y: I32, x: I32, @key(y, x) }
 edge At: Person -> Cell
 """
 ROWS = [{"type": "Cell", "id": '["1","2"]', "data": {"y": 2, "x": 1}},
-        {"type": "Person", "id": "ann", "data": {"name": "ann", "age": 5, "seen": "2024-01-01T12:00:00"}},
+        {"type": "Person", "id": "ann",
+         "data": {"name": "ann", "age": 5, "seen": "2024-01-01T12:00:00"}},
         {"type": "Person", "id": "bob", "data": {"name": "bob", "seen": "2024-01-01T12:34:56.789"}},
         {"edge": "At", "id": "e", "from": "ann", "to": '["1","2"]', "data": {}}]
-PEOPLE = {"query": "query all() { match { $p: Person } return { $p.age, $p.seen } order { $p.name } }"}
+PEOPLE = {
+    "query": "query all() { match { $p: Person } return { $p.age, $p.seen } order { $p.name } }"}
 
 
 class OmniGraph(ApiCase):
@@ -25,15 +27,17 @@ class OmniGraph(ApiCase):
         super().setUp()
         self.create(SCHEMA, rows=[], branches=["empty"])
         self.serve()
-        loaded = self.post("load/ndjson", jsonl(*ROWS), headers={"Content-Type": "application/x-ndjson"})
+        loaded = self.post("load/ndjson", jsonl(*ROWS),
+                           headers={"Content-Type": "application/x-ndjson"})
         self.first = loaded["commit"]["graph_commit_id"]
 
     def test_results(self):
         self.assertEqual(self.post("query", PEOPLE | {"params": {"unused": 1}}), {
             "query_name": "all", "target": {"branch": "main"}, "graph_commit_id": self.first,
             "row_count": 2, "columns": ["p.age", "p.seen"],
-            "rows": [{"p.age": 5, "p.seen": "2024-01-01T12:00:00"}, {"p.seen": "2024-01-01T12:34:56.789"}]})
-        totals = {"query": "match { $p: Person } return { count($p), sum($p.age) as total }"}
+            "rows": [{"p.age": 5, "p.seen": "2024-01-01T12:00:00"},
+                     {"p.seen": "2024-01-01T12:34:56.789"}]})
+        totals = {"query": gq("match { $p: Person } return { count($p), sum($p.age) as total }")}
         self.assertIn(b'[{"p":2,"total":5.0}]', self.request("POST", "query", totals).body)
 
     def test_exports_and_changes_have_its_ids(self):
@@ -44,7 +48,8 @@ class OmniGraph(ApiCase):
         self.assertEqual(changes[-1]["after"]["endpoints"], {"from": "ann", "to": '["1","2"]'})
 
     def test_insert_and_merge_load_replace_the_row(self):
-        done = self.post("mutate", {"query": 'query put() { insert Person { name: "ann", age: 6 } }',
+        done = self.post("mutate",
+                         {"query": 'query put() { insert Person { name: "ann", age: 6 } }',
                                     "params": {"unused": 1}})
         self.assertEqual(set(done), {"branch", "query_name", "affected_nodes", "affected_edges",
                                      "actor_id", "commit"})
@@ -65,13 +70,14 @@ class OmniGraph(ApiCase):
         self.assertEqual(self.post("branches/merge", {"source": "side"})["outcome"], "merged")
 
     def test_a_failed_deletion_leaves_the_merge_a_success(self):
-        done = self.post("branches/merge", {"source": "main", "target": "empty", "delete_branch": True})
+        done = self.post("branches/merge",
+                         {"source": "main", "target": "empty", "delete_branch": True})
         self.assertEqual((done["outcome"], done["branch_deleted"]), ("fast_forward", False))
 
     def test_conditional_route(self):
         for branch in ("main", "empty"):
             head = self.post("query", PEOPLE | {"branch": branch})["graph_commit_id"]
-            body = {"query": 'insert Person { name: "cy" }', "branch": branch}
+            body = {"query": gq('insert Person { name: "cy" }'), "branch": branch}
             headers = {"Omnigraph-If-Graph-Commit": head}
             self.post("mutate", body, headers=headers, status=400)
             self.post("mutate/if-graph-commit", body, status=400)
@@ -84,7 +90,7 @@ class OmniGraph(ApiCase):
             refused = self.post("load", {"data": jsonl(row), "mode": "append"}, status=409)
             self.assertEqual(refused["key_conflict"],
                              {"entity_kind": kind, "type_name": name, "entity_id": row["id"]})
-        refused = self.post("query", {"query": "match {\n$p: Nope } return { $p }"}, status=400)
+        refused = self.post("query", {"query": gq("match {\n$p: Nope } return { $p }")}, status=400)
         self.assertEqual(refused["diagnostic"]["position"]["line"], 2)
         self.assertRegex(refused["diagnostic"]["code"], r"^T\d+$")
 

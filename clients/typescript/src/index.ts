@@ -73,19 +73,21 @@ export function connect(baseUrl: string, options: Options = {}): Client<paths> {
   });
 }
 
-/** Returns the body of a successful call, or throws a BraidError. */
+/** Returns the JSON body of a successful call, or throws a BraidError. */
 export async function unwrap<T>(
   call: Promise<{ data?: T; error?: unknown; response: Response }>,
-): Promise<T> {
+): Promise<Exclude<T, string>> {
   const { data, error, response } = await call;
   if (!response.ok) throw new BraidError(response.status, error);
-  return data as T;
+  return data as Exclude<T, string>;
 }
 
 /** Yields the objects of an NDJSON response. Throws if the response is incomplete. */
 export async function* records(
-  body: ReadableStream<Uint8Array> | null,
+  call: Promise<{ error?: unknown; response: Response }>,
 ): AsyncGenerator<Record<string, unknown>> {
+  await unwrap(call);
+  const { body } = (await call).response;
   if (body === null) return;
   const reader = body.getReader();
   const decoder = new TextDecoder();

@@ -52,7 +52,7 @@ async function streamedSum(query: string): Promise<number> {
     parseAs: "stream",
   });
   let sum = 0;
-  for await (const row of records(await unwrap(call))) sum += Number(row.n);
+  for await (const row of records(call)) sum += Number(row.n);
   return sum;
 }
 
