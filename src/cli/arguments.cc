@@ -356,7 +356,8 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
 
   Arguments arguments(*found->second.declared);
   WordList positionals = collect_values(found->second, arguments);
-  if (!arguments.has(kActor)) arguments.set(kActor, {surroundings.user});
+  arguments.is_actor_stated = arguments.has(kActor);
+  if (!arguments.is_actor_stated) arguments.set(kActor, {surroundings.user});
   std::string problem =
       assign_positionals(std::move(positionals), trailing, surroundings, arguments);
   set_file_groups(std::move(file_groups), arguments);

@@ -105,6 +105,10 @@ class Arguments {
 
   /// Replaces the values of an option. A flag has none.
   void set(const Option& option, std::vector<std::string> values = {});
+  void erase(const Option& option) { values_.erase(std::string(option.name)); }
+
+  /// Whether the user gave --as. Otherwise its value is the operating system user.
+  bool is_actor_stated = false;
 
   /// Set if the command has a file list. The first group has no files, only the options before
   /// them.

@@ -53,9 +53,13 @@ int report(const Usage& usage, bool json, Console& console) {
 
 int run(const Arguments& arguments, Console& console) {
   Context context(arguments, console);
-  const Result<int> done = context.run();
+  return report_outcome(context, context.run());
+}
+
+int report_outcome(const Context& context, const Result<int>& done) {
+  Console& console = context.console();
   const Status flushed = console.flush();
-  const bool json = prints_json(arguments);
+  const bool json = prints_json(context.arguments());
   if (!done && !context.bad_rows().empty()) {
     console.message(failed_load_text(done.error(), context.bad_rows(), json,
                                      {.colours = console.colours_messages()}));

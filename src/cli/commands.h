@@ -24,6 +24,9 @@ int report(const Error& error, const std::optional<Source>& source, bool json, C
 /// Prints the help or the usage error. Returns the exit status.
 int report(const Usage& usage, bool json, Console& console);
 
+/// Flushes the output and reports the error of Context::run(), if any. Returns the exit status.
+int report_outcome(const Context& context, const Result<int>& done);
+
 /// The exit status; errors have been reported.
 int run(const Arguments& arguments, Console& console);
 

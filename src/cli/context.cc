@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/context.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "braid/projections.h"
 #include "cli/changes.h"
 #include "cli/embedding_environment.h"
 #include "cli/options.h"
+#include "cli/remote/client.h"
+#include "cli/remote/endpoint.h"
 #include "cli/reports.h"
 #include "cli/rows.h"
+#include "cli/served.h"
 #include "engine/session.h"
 
 namespace braid::cli {
@@ -34,14 +39,17 @@ Error key_is_in_use(const KeyUse& use) {
       .with("position", use.position.value);
 }
 
-Error unprinted_commit(const Value::Object& receipt, const Error& cause) {
-  Error error(cause.code(), "the change is committed; only its receipt could not be printed");
-  for (std::size_t i = 0; i < receipt.names.size(); ++i) {
-    const std::string& name = receipt.names[i];
-    const auto* const text = receipt.values[i].as<std::string>();
-    if (text != nullptr && (name == "commit" || name == "key")) error = error.with(name, *text);
+Result<std::string> read_whole(const LoadSource& source, std::size_t size_bytes_max) {
+  std::string bytes;
+  std::string piece(std::size_t{64} << 10U, '\0');
+  while (bytes.size() <= size_bytes_max) {
+    BRAID_ASSIGN(const std::size_t count, source.read(piece.data(), piece.size()));
+    if (count == 0) return bytes;
+    bytes.append(piece, 0, count);
   }
-  return error.with("remedy", "do not repeat the command").with("cause", to_string(cause));
+  return Error(ErrorCode::resource_limit,
+               fmt::format("{} is larger than {} bytes", source.name, size_bytes_max))
+      .with("limit", size_bytes_max);
 }
 
 Status print_rows_and_receipt(Context& context, const QueryResult& rows, Value::Object receipt) {
@@ -86,6 +94,16 @@ void advance_after_command(const Context& context, Graph& graph) {
 
 }  // namespace
 
+Error unprinted_commit(const Value::Object& receipt, const Error& cause) {
+  Error error(cause.code(), "the change is committed; only its receipt could not be printed");
+  for (std::size_t i = 0; i < receipt.names.size(); ++i) {
+    const std::string& name = receipt.names[i];
+    const auto* const text = receipt.values[i].as<std::string>();
+    if (text != nullptr && (name == "commit" || name == "key")) error = error.with(name, *text);
+  }
+  return error.with("remedy", "do not repeat the command").with("cause", to_string(cause));
+}
+
 bool is_state_damage(const Error& error) {
   const std::string* const directory = error.detail("directory");
   return error.code() == ErrorCode::corrupt && directory != nullptr &&
@@ -93,6 +111,16 @@ bool is_state_damage(const Error& error) {
 }
 
 Result<int> Context::run() {
+  if (served_ != nullptr) return arguments_.command().run(*this);
+  BRAID_ASSIGN(std::optional<int> sent, remote::run_in_server(*this));
+  if (sent) return *sent;
+  Result<int> status = run_on_directory();
+  if (status || status.error().code() != ErrorCode::locked || !can_move_to_server_) return status;
+  BRAID_ASSIGN(sent, remote::run_in_server(*this));
+  return sent ? Result<int>(*sent) : status;
+}
+
+Result<int> Context::run_on_directory() {
   if (!graph_of(arguments_).empty()) BRAID_TRY(embedding_from_environment());
   Result<int> status = arguments_.command().run(*this);
   if (status || has_begun_ || !is_state_damage(status.error())) return status;
@@ -130,6 +158,11 @@ void Context::catch_up(const Graph& graph) const {
 }
 
 Result<Graph> Context::open_for_reading(OpenOptions open) const {
+  if (served_ != nullptr) {
+    if (open.up_to == Position()) return served_->graph();
+    return Error(ErrorCode::unsupported, "a server cannot export with --up-to")
+        .with("remedy", "use --at, or run the command on the graph's directory");
+  }
   open.read_only = true;
   open.renew_state = ignores_state_;
   BRAID_ASSIGN(open.embedding, embedding_from_environment());
@@ -140,10 +173,28 @@ Result<Graph> Context::open_for_reading(OpenOptions open) const {
   return graph;
 }
 
+Result<Graph> Context::wait_for_lock() const {
+  constexpr std::uint32_t kServerCheckMs = 1'000;
+  const std::string path = graph_of(arguments_);
+  OpenOptions open = open_options();
+  // Cleanup uses the same option to wait for readers.
+  const bool checks = can_move_to_server_ && arguments_.command().name != "cleanup";
+  for (std::uint32_t left_ms = open.lock_wait_ms;;) {
+    open.lock_wait_ms = checks ? std::min(left_ms, kServerCheckMs) : left_ms;
+    left_ms -= open.lock_wait_ms;
+    Result<Graph> graph =
+        arguments_.session != nullptr ? arguments_.session->writer(open) : Graph::open(path, open);
+    if (graph) can_move_to_server_ = false;
+    if (graph || graph.error().code() != ErrorCode::locked || left_ms == 0 ||
+        remote::Endpoint::of_directory(path))
+      return graph;
+  }
+}
+
 Result<Graph> Context::open_for_writing() const {
-  if (arguments_.session != nullptr) return arguments_.session->writer(open_options());
-  Result<Graph> graph = Graph::open(graph_of(arguments_), open_options());
+  Result<Graph> graph = wait_for_lock();
   if (graph || graph.error().code() != ErrorCode::locked || !arguments_.has(kKey)) return graph;
+  if (can_move_to_server_ && remote::Endpoint::of_directory(graph_of(arguments_))) return graph;
   const auto use = find_key_without_lock(arguments_);
   if (!use || !*use) return graph;  // `locked` is true in any case
   const std::string* const holder = graph.error().detail("holder");
@@ -153,6 +204,10 @@ Result<Graph> Context::open_for_writing() const {
 }
 
 Result<int> Context::write_graph(const std::function<Status(Graph&)>& body) const {
+  if (served_ != nullptr) {
+    BRAID_TRY(body(served_->graph()));
+    return 0;
+  }
   BRAID_ASSIGN(Graph graph, open_for_writing());
   BRAID_TRY(body(graph));
   if (arguments_.session == nullptr) {
@@ -164,6 +219,7 @@ Result<int> Context::write_graph(const std::function<Status(Graph&)>& body) cons
 }
 
 Status Context::close(Graph& graph) const {
+  if (served_ != nullptr) return Unit{};
   advance_after_command(*this, graph);
   const Status closed = graph.close();
   if (closed) return Unit{};
@@ -180,9 +236,12 @@ Status Context::close(Graph& graph) const {
 }
 
 Result<std::string> Context::read_input(const std::string& path, std::size_t size_bytes_max) {
+  if (served_ != nullptr) return read_whole(stream_input(path), size_bytes_max);
   if (path != kStandardInput) return env::read_file(console_.files(), path, size_bytes_max);
   has_begun_ = true;
-  return read_all_input(console_, size_bytes_max);
+  BRAID_ASSIGN(std::string bytes, read_all_input(console_, size_bytes_max));
+  consumed_input_ = bytes;
+  return bytes;
 }
 
 Result<std::string> Context::read_source(const std::string& path, std::size_t size_bytes_max) {
@@ -191,20 +250,33 @@ Result<std::string> Context::read_source(const std::string& path, std::size_t si
   return text;
 }
 
+engine::OutputTarget& Context::output_files() {
+  return served_ != nullptr ? served_->output_files() : output_files_;
+}
+
 LoadSource Context::stream_input(const std::string& path) {
+  if (served_ != nullptr) {
+    LoadSource carried = served_->input(path);
+    if (path == kStandardInput) carried.name = kStandardInputName;
+    return carried;
+  }
   if (path != kStandardInput) {
     LoadSource file = LoadSource::from_file(path);
     if (!file.path.empty()) return file;
     file.read = [this, read_pipe = file.read](char* out, std::size_t size) {
       has_begun_ = true;  // a second run would find the pipe empty
+      can_move_to_server_ = false;
       return read_pipe(out, size);
     };
     return file;
   }
+  if (consumed_input_)
+    return LoadSource::from_text(std::string(kStandardInputName), *consumed_input_);
   LoadSource input;
   input.name = kStandardInputName;
   input.read = [this](char* out, std::size_t size) {
     has_begun_ = true;
+    can_move_to_server_ = false;
     return console_.read(out, size);
   };
   return input;
@@ -287,7 +359,10 @@ void Context::note(const std::string& text) const {
 
 Status Context::confirm(const std::string& consequence) const {
   if (arguments_.has(kYes)) return Unit{};
-  return cli::confirm(console_, consequence);
+  if (served_ != nullptr) return served_->ask(consequence);
+  BRAID_TRY(cli::confirm(console_, consequence));
+  is_confirmed_ = true;
+  return Unit{};
 }
 
 }  // namespace braid::cli

@@ -16,6 +16,7 @@
 #include "cli/command.h"
 #include "cli/console.h"
 #include "cli/error_text.h"
+#include "engine/export/output_files.h"
 
 namespace braid::cli {
 
@@ -23,19 +24,24 @@ namespace braid::cli {
 inline constexpr std::string_view kStandardInput = "-";
 inline constexpr std::size_t kSchemaBytesMax = std::size_t{16} << 20U;
 
+class Served;
+
 class Context {
  public:
-  Context(const Arguments& arguments, Console& console)
-      : arguments_(arguments), console_(console) {}
+  Context(const Arguments& arguments, Console& console, Served* in_server = nullptr)
+      : arguments_(arguments), console_(console), served_(in_server) {}
 
-  /// Runs the command. If the graph's state store is damaged, rebuilds it and runs the command
-  /// again, unless the command has consumed standard input or produced output.
+  /// Runs the command, in the graph's server if it has one. If the graph's state store is damaged,
+  /// rebuilds it and runs the command again, unless the command has consumed standard input or
+  /// produced output.
   Result<int> run();
 
   const Arguments& arguments() const { return arguments_; }
   /// For messages, progress and files. Read and print through the methods below, which record that
   /// the command can no longer be repeated.
   Console& console() const { return console_; }
+  /// Null unless this process is a server that runs the command for a client.
+  Served* served() const { return served_; }
 
   /// Opens the graph read-only. Prints a note if acknowledged commits are not visible yet.
   Result<Graph> open_for_reading(OpenOptions open = {}) const;
@@ -58,6 +64,8 @@ class Context {
   Result<std::string> read_source(const std::string& path, std::size_t size_bytes_max);
   /// Streams a file, or standard input for "-". The result must not outlive this object.
   LoadSource stream_input(const std::string& path);
+  /// Where the files of --output go.
+  engine::OutputTarget& output_files();
   /// The text that error positions refer to.
   const std::optional<Source>& source() const { return source_; }
   void set_source(Source source) { source_ = std::move(source); }
@@ -91,14 +99,26 @@ class Context {
   void note(const std::string& text) const;
   /// Succeeds if --yes is given or the user agrees. `consequence` says what the command will do.
   Status confirm(const std::string& consequence) const;
+  bool is_confirmed() const { return is_confirmed_; }
 
  private:
+  Result<int> run_on_directory();
+  /// Stops waiting for the lock if a server takes it, provided that the server can take the
+  /// command.
+  Result<Graph> wait_for_lock() const;
   Result<Graph> open_for_writing() const;
   /// Rebuilds the state store, on disk if the graph can be opened for writing now.
   void rebuild_state();
 
   const Arguments& arguments_;
   Console& console_;
+  Served* served_;
+  engine::OutputFiles output_files_{env::real_env()};
+  /// What read_input() took from standard input, in case the command moves to a server.
+  std::optional<std::string> consumed_input_;
+  /// False once a stream has been read or the graph has been opened for writing.
+  mutable bool can_move_to_server_ = true;
+  mutable bool is_confirmed_ = false;
   std::optional<Source> source_;
   std::vector<Error> bad_rows_;
   /// Standard input has been read or output written, so the command cannot be run again.
@@ -108,6 +128,9 @@ class Context {
   /// The state store on disk is damaged, so readers build their own from the log.
   bool ignores_state_ = false;
 };
+
+/// The error of a write whose receipt could not be printed.
+Error unprinted_commit(const Value::Object& receipt, const Error& cause);
 
 /// Whether `error` reports damage to the state store, which can be rebuilt from the log.
 bool is_state_damage(const Error& error);

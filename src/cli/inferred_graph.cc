@@ -12,8 +12,11 @@
 #include "cli/input_options.h"
 #include "cli/load_report.h"
 #include "cli/options.h"
+#include "cli/remote/endpoint.h"
+#include "cli/remote/remote_graph.h"
 #include "cli/reports.h"
 #include "cli/words.h"
+#include "config/document.h"
 #include "env/file_system.h"
 #include "load/jsonl_reader.h"
 
@@ -70,10 +73,11 @@ Status remove_new_entries(env::FileSystem& files, const std::string& directory,
   return Unit{};
 }
 
-Result<Receipt> create_and_load(Context& context, const std::string& schema,
-                                std::vector<LoadSource> sources) {
+Result<Value::Object> create_and_load(Context& context, const std::string& schema,
+                                      std::vector<LoadSource> sources) {
   const Arguments& arguments = context.arguments();
   const std::string path = graph_of(arguments);
+  if (remote::is_url(path)) return remote::create_loaded_graph(context, schema, std::move(sources));
   env::FileSystem& files = context.console().files();
   const bool is_new = env::leads_nowhere(files, path);
   const Result<std::vector<std::string>> before = files.list(path);
@@ -84,7 +88,7 @@ Result<Receipt> create_and_load(Context& context, const std::string& schema,
   BRAID_ASSIGN(Graph graph, Graph::init(path, schema, init, context.open_options()));
   Result<Receipt> receipt = load_and_report(context, graph, std::move(sources), load);
   const Status closed = context.close(graph);
-  if (receipt && closed) return receipt;
+  if (receipt && closed) return receipt_object(*receipt);
   const Error error = receipt ? closed.error() : receipt.error();
   if (!is_new && !before) return error;
   Status removed = remove_new_entries(files, path, is_new ? std::vector<std::string>() : *before);
@@ -134,16 +138,16 @@ Result<int> create_inferred_graph(Context& context, const Option& files) {
   };
   // With --json, the standard error of a failed command is one object.
   if (!prints_json(arguments)) print_warnings();
-  BRAID_ASSIGN(const Receipt receipt,
+  BRAID_ASSIGN(Value::Object object,
                create_and_load(context, proposal.schema, replayed_sources(context, inputs, piped)));
-  Value::Object object = receipt_object(receipt);
   object.names.emplace(object.names.begin(), "graph");
   object.values.emplace(object.values.begin(), graph_of(arguments));
   if (prints_json(arguments)) {
     print_warnings();
     append_field(object, "schema", proposal.schema);
   }
-  BRAID_TRY(receipt.commit ? context.print_committed(object) : context.print_object(object));
+  BRAID_TRY(config::find(object, "commit") != nullptr ? context.print_committed(object)
+                                                      : context.print_object(object));
   return 0;
 }
 

@@ -104,6 +104,7 @@ Paths with_parts_in_order(const Paths& paths) {
 }  // namespace
 
 Result<Paths> expand_paths(const Context& context, const Paths& names) {
+  if (context.served() != nullptr) return names;  // the client has expanded them
   Paths all;
   for (const std::string& name : names) {
     Paths found;

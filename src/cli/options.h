@@ -29,9 +29,9 @@ std::string check_fence(std::string_view value);
 std::string check_memory_size_from(std::uint64_t bytes_min, std::string_view value);
 
 inline constexpr Option kGraphArgument{
-    .name = "GRAPH", .help = "The graph directory; omit it with --graph or BRAID_GRAPH"};
+    .name = "GRAPH", .help = "The graph directory or URL; omit it with --graph or BRAID_GRAPH"};
 inline constexpr Option kGraphOption{
-    .name = "--graph", .value = "GRAPH", .help = "The graph directory"};
+    .name = "--graph", .value = "GRAPH", .help = "The graph directory or URL"};
 /// The graph, from the first positional argument, --graph or $BRAID_GRAPH. List it first.
 inline constexpr Option kGraph[] = {kGraphArgument, kGraphOption};
 

@@ -66,7 +66,7 @@ Language choose_language(const Arguments& arguments, const Graph& graph, std::st
   statement.add_all(text);
   if (statement.is_query()) return Language::kGq;
   const auto snapshot = graph.read();  // the statement reports a failure
-  return snapshot ? default_language(*snapshot) : Language::kGq;
+  return snapshot ? default_language(snapshot->schema()) : Language::kGq;
 }
 
 Error with_language_hint(const Error& error, const Context& context, Language language) {
@@ -125,8 +125,8 @@ std::optional<Language> stated_language(const Arguments& arguments) {
   return dot == std::string::npos ? std::nullopt : language_named(path.substr(dot + 1));
 }
 
-Language default_language(const Snapshot& snapshot) {
-  return snapshot.schema().starts_with(kSchemaless) ? Language::kCypher : Language::kGq;
+Language default_language(std::string_view schema) {
+  return schema.starts_with(kSchemaless) ? Language::kCypher : Language::kGq;
 }
 
 std::size_t query_bytes_max(const Arguments& arguments) {

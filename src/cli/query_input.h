@@ -62,7 +62,7 @@ std::optional<Language> language_named(std::string_view name);
 /// From --lang, or else from the suffix of --file.
 std::optional<Language> stated_language(const Arguments& arguments);
 /// Cypher for a schemaless graph.
-Language default_language(const Snapshot& snapshot);
+Language default_language(std::string_view schema);
 /// The size limit of a text that may be in the stated language.
 std::size_t query_bytes_max(const Arguments& arguments);
 

@@ -9,6 +9,7 @@
 
 #include "base/line_ends.h"
 #include "cli/load_report.h"
+#include "cli/options.h"
 #include "cli/text.h"
 
 namespace braid::cli {
@@ -148,6 +149,12 @@ Status RejectFiles::finish() {
   Output earlier{path_};
   BRAID_TRY(open(earlier));
   return open(reasons_);
+}
+
+void RejectFiles::finish_and_report(const Context& context) {
+  if (const Status saved = finish(); !saved)
+    context.note("the files of --rejects may be incomplete: " + to_string(saved.error()));
+  context.console().message(summary(prints_json(context.arguments())));
 }
 
 std::vector<std::string> RejectFiles::paths() const {

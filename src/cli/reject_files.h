@@ -31,6 +31,8 @@ class RejectFiles {
   /// Call it after a load that read its input. Empties the files of an earlier load if there were
   /// no bad rows.
   Status finish();
+  /// finish(), then prints the summary, which is not part of the receipt that a retry must repeat.
+  void finish_and_report(const Context& context);
 
   /// The number of rows and their files, and as text the first reasons. Empty if there are none.
   std::string summary(bool json) const;

@@ -5,6 +5,7 @@
 #include <cctype>
 #include <dlfcn.h>
 #include <exception>
+#include <optional>
 #include <utility>
 
 #include <curl/curl.h>
@@ -55,33 +56,65 @@ Result<Curl> load_curl() {
   return curl;
 }
 
-class HttpTransfer {
+Result<const Curl*> loaded_curl() {
+  static const Result<Curl> kCurl = load_curl();
+  if (kCurl) return &*kCurl;
+  return Error(ErrorCode::unsupported, "HTTP requests need libcurl, which could not be loaded")
+      .with("cause", kCurl.error().message())
+      .with("remedy", "install libcurl 7.85 or later (Debian: libcurl4)");
+}
+
+class HttpTransfer final : public HttpStream {
  public:
-  HttpTransfer(const Curl& curl, CURLM* session, const HttpRequest& request)
-      : curl_(curl), session_(session), request_(request), handle_(curl.easy_init()) {}
-  ~HttpTransfer() {
+  /// `release` owns the session. It is called after a complete transfer.
+  HttpTransfer(const Curl& curl, CURLM* session, HttpRequest request, std::function<void()> release)
+      : curl_(curl),
+        session_(session),
+        request_(std::move(request)),
+        release_(std::move(release)),
+        handle_(curl.easy_init()) {}
+  ~HttpTransfer() override {
     curl_.multi_remove_handle(session_, handle_);
     curl_.easy_cleanup(handle_);
     curl_.slist_free_all(headers_);
+    if (code_ == CURLE_OK) release_();
   }
   HttpTransfer(const HttpTransfer&) = delete;
   HttpTransfer& operator=(const HttpTransfer&) = delete;
 
-  Result<HttpResponse> run() {
+  Status start() {
     BRAID_TRY(add_header("Expect:"));  // do not wait for "100 Continue"
     for (const auto& [name, value] : request_.headers)
       BRAID_TRY(add_header(std::string(name).append(": ").append(value)));
     if (!configure() || curl_.multi_add_handle(session_, handle_) != CURLM_OK)
       return curl_setup_failed();
-    BRAID_ASSIGN(const CURLcode code, wait());
-    if (code != CURLE_OK) return failure(code);
+    BRAID_TRY(wait(false));
     CurlLong status = 0;
     curl_off_t retry_after = 0;
     curl_.easy_getinfo(handle_, CURLINFO_RESPONSE_CODE, &status);
     curl_.easy_getinfo(handle_, CURLINFO_RETRY_AFTER, &retry_after);
     response_.status = static_cast<int>(status);
     response_.retry_after_seconds = std::max<curl_off_t>(retry_after, 0);
+    return Unit{};
+  }
+
+  Result<HttpResponse> take_whole() {
+    BRAID_TRY(wait(true));
     return std::move(response_);
+  }
+
+  const HttpResponse& head() const override { return response_; }
+  bool has_buffered_bytes() const override { return read_bytes_ < response_.body.size(); }
+
+  Result<std::size_t> read(char* out, std::size_t size) override {
+    if (!has_buffered_bytes()) {
+      response_.body.clear();
+      read_bytes_ = received_bytes_ = 0;
+      BRAID_TRY(wait(false));
+    }
+    const std::size_t count = response_.body.copy(out, size, read_bytes_);
+    read_bytes_ += count;
+    return count;
   }
 
  private:
@@ -102,13 +135,29 @@ class HttpTransfer {
   bool set_method() {
     if (request_.method == "GET") return true;
     if (request_.method == "HEAD") return set(CURLOPT_NOBODY, 1L);
+    if (request_.read_body) {
+      return set(CURLOPT_POST, 1L) && set(CURLOPT_READFUNCTION, &supply) &&
+             set(CURLOPT_READDATA, this);
+    }
     const std::string_view body = request_.body;
     return set(CURLOPT_CUSTOMREQUEST, request_.method.c_str()) &&
            set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size())) &&
            set(CURLOPT_POSTFIELDS, body.empty() ? "" : &body.front());
   }
 
+  static std::size_t supply(char* out, std::size_t /*one*/, std::size_t size, void* context) {
+    try {
+      return static_cast<HttpTransfer*>(context)->request_.read_body(out, size);
+    } catch (const std::exception&) {
+      return CURL_READFUNC_ABORT;
+    }
+  }
+
   bool configure() {
+    if (!request_.socket_path.empty() &&
+        !(set(CURLOPT_UNIX_SOCKET_PATH, request_.socket_path.c_str()) && set(CURLOPT_PROXY, "")))
+      return false;
+    if (!request_.ca_file.empty() && !set(CURLOPT_CAINFO, request_.ca_file.c_str())) return false;
     return set(CURLOPT_URL, request_.url.c_str()) && set(CURLOPT_PROTOCOLS_STR, "http,https") &&
            set(CURLOPT_FOLLOWLOCATION, 0L) && set(CURLOPT_NOSIGNAL, 1L) &&
            set(CURLOPT_TIMEOUT_MS, CurlLong{request_.timeout_ms}) &&
@@ -146,16 +195,19 @@ class HttpTransfer {
     }
   }
 
-  Result<CURLcode> wait() {
-    while (true) {
+  /// Returns when the transfer has ended or, unless `to_end`, when there are bytes to read.
+  Status wait(bool to_end) {
+    while (!code_ && (to_end || !has_buffered_bytes())) {
       if (request_.poll) BRAID_TRY(request_.poll());
       int count = 0;
-      if (curl_.multi_perform(session_, &count) != CURLM_OK) return curl_setup_failed();
-      if (const CURLMsg* const done = curl_.multi_info_read(session_, &count))
-        return done->data.result;
-      if (curl_.multi_poll(session_, nullptr, 0, kHttpPollMs, nullptr) != CURLM_OK)
+      if (curl_.multi_poll(session_, nullptr, 0, kHttpPollMs, nullptr) != CURLM_OK ||
+          curl_.multi_perform(session_, &count) != CURLM_OK)
         return curl_setup_failed();
+      if (const CURLMsg* const done = curl_.multi_info_read(session_, &count))
+        code_ = done->data.result;
     }
+    if (code_ && *code_ != CURLE_OK && (to_end || !has_buffered_bytes())) return failure(*code_);
+    return Unit{};
   }
 
   Error failure(CURLcode code) const {
@@ -169,6 +221,7 @@ class HttpTransfer {
             .with("timeout_ms", request_.timeout_ms);
       case CURLE_URL_MALFORMAT:
       case CURLE_UNSUPPORTED_PROTOCOL:
+      case CURLE_SSL_CACERT_BADFILE:
       case CURLE_PEER_FAILED_VERIFICATION:
         return {ErrorCode::bad_request, curl_.easy_strerror(code)};
       default: return {ErrorCode::unavailable, curl_.easy_strerror(code)};
@@ -177,10 +230,13 @@ class HttpTransfer {
 
   const Curl& curl_;
   CURLM* session_;
-  const HttpRequest& request_;
+  const HttpRequest request_;
+  const std::function<void()> release_;
   CURL* handle_;
   curl_slist* headers_ = nullptr;
   std::size_t received_bytes_ = 0;
+  std::size_t read_bytes_ = 0;
+  std::optional<CURLcode> code_;
   HttpResponse response_;
 };
 
@@ -194,19 +250,24 @@ HttpClient::Session HttpClient::take_idle_session() {
   return session;
 }
 
-Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
-  static const Result<Curl> kCurl = load_curl();
-  if (!kCurl) {
-    return Error(ErrorCode::unsupported, "HTTP requests need libcurl, which could not be loaded")
-        .with("cause", kCurl.error().message())
-        .with("remedy", "install libcurl 7.85 or later (Debian: libcurl4)");
-  }
-  Session session = take_idle_session();
-  if (session == nullptr) session = Session(kCurl->multi_init(), kCurl->multi_cleanup);
-  auto response = HttpTransfer(*kCurl, session.get(), request).run();
+void HttpClient::keep_idle_session(Session session) {
   const Lock lock(mutex_);
-  if (response && idle_.size() < kIdleSessionsMax) idle_.push_back(std::move(session));
-  return response;
+  if (idle_.size() < kIdleSessionsMax) idle_.push_back(std::move(session));
+}
+
+Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
+  BRAID_ASSIGN(const std::unique_ptr<HttpStream> stream, open(request));
+  return dynamic_cast<HttpTransfer&>(*stream).take_whole();
+}
+
+Result<std::unique_ptr<HttpStream>> HttpClient::open(HttpRequest request) {
+  BRAID_ASSIGN(const Curl* const curl, loaded_curl());
+  Session session = take_idle_session();
+  if (session == nullptr) session = Session(curl->multi_init(), curl->multi_cleanup);
+  auto transfer = std::make_unique<HttpTransfer>(*curl, session.get(), std::move(request),
+                                                 [this, session] { keep_idle_session(session); });
+  BRAID_TRY(transfer->start());
+  return std::unique_ptr<HttpStream>(std::move(transfer));
 }
 
 }  // namespace braid::env

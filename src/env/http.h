@@ -25,11 +25,18 @@ struct HttpRequest {
   std::string url = {};
   HttpHeaders headers = {};
   std::string_view body = {};
-  /// For the whole exchange.
+  /// For the whole exchange. 0: no limit.
   std::uint32_t timeout_ms = 60'000;
   std::size_t response_bytes_max = std::size_t{64} << 20;
   /// Called many times a second. An error aborts the request and is returned.
   std::function<Status()> poll = {};
+  /// If set, it gives the body of a POST in place of `body`, and returns 0 at its end. Such a
+  /// request is never sent twice.
+  std::function<std::size_t(char* out, std::size_t size)> read_body = {};
+  /// A Unix socket to connect to in place of the URL's host.
+  std::string socket_path = {};
+  /// A PEM file with the certificate authorities to trust. Empty: those of the system.
+  std::string ca_file = {};
 };
 
 struct HttpResponse {
@@ -41,6 +48,17 @@ struct HttpResponse {
   std::int64_t retry_after_seconds = 0;
 };
 
+/// A response whose body is read as it arrives. Threads: one at a time.
+class HttpStream {
+ public:
+  virtual ~HttpStream() = default;
+  /// The status and the headers.
+  virtual const HttpResponse& head() const = 0;
+  virtual bool has_buffered_bytes() const = 0;
+  /// Returns 0 at the end of the body.
+  virtual Result<std::size_t> read(char* out, std::size_t size) = 0;
+};
+
 /// Keeps connections open between requests, verifies certificates and follows no redirect.
 class HttpClient {
  public:
@@ -48,11 +66,15 @@ class HttpClient {
   /// network failure, `deadline_exceeded`, `resource_limit`, `bad_request` for a malformed request
   /// or an untrusted certificate, and `unsupported` if libcurl is not installed.
   Result<HttpResponse> send(const HttpRequest& request) BRAID_EXCLUDES(mutex_);
+  /// As send(), but returns when the body begins. `response_bytes_max` limits only the unread part.
+  /// The result must not outlive this object.
+  Result<std::unique_ptr<HttpStream>> open(HttpRequest request) BRAID_EXCLUDES(mutex_);
 
  private:
   /// A libcurl multi handle, which owns its connections. One request uses it at a time.
   using Session = std::shared_ptr<void>;
   Session take_idle_session() BRAID_EXCLUDES(mutex_);
+  void keep_idle_session(Session session) BRAID_EXCLUDES(mutex_);
 
   Mutex mutex_;
   std::vector<Session> idle_ BRAID_GUARDED_BY(mutex_);

@@ -2,6 +2,7 @@
 // braid blob put, get, ref, unref, stat, list, put-property, get-property
 #include "braid/blob.h"
 
+#include "braid/domain_snapshot.h"
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
@@ -78,7 +79,7 @@ Result<int> write_output(Context& context, const std::function<Status(const Expo
     BRAID_TRY(read(context.output_sink()));
     return 0;
   }
-  engine::OutputFiles files(env::real_env());
+  engine::OutputTarget& files = context.output_files();
   BRAID_TRY(files.write(path, read));
   BRAID_TRY(files.publish());
   return 0;
@@ -120,7 +121,7 @@ Result<int> run_unref(Context& context) {
 Result<int> run_get(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   return write_output(context, [&](const ExportSink& sink) {
     return blob::read(snapshot, arguments.text(kDigest), sink, range_of(arguments),
                       arguments.text(kNamespace));
@@ -131,7 +132,7 @@ Result<int> run_stat(Context& context) {
   const std::string digest = context.arguments().text(kDigest);
   const std::string name_space = context.arguments().text(kNamespace);
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   BRAID_ASSIGN(const auto info, blob::stat(snapshot, digest, name_space));
   if (!info) return domain::no_such_blob(name_space, digest);
   BRAID_TRY(context.print_object(object_of(*info)));
@@ -141,7 +142,7 @@ Result<int> run_stat(Context& context) {
 Result<int> run_list(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   const blob::ListOptions page{arguments.text(kAfter), arguments.number(kLimit).value_or(0)};
   BRAID_ASSIGN(const auto blobs, blob::list(snapshot, page, arguments.text(kNamespace)));
   QueryResult rows{object_of({}).names, {}};

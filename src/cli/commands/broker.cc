@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "braid/domain_snapshot.h"
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
@@ -198,7 +199,7 @@ Result<int> run_purge(Context& context) {
 Result<int> run_stats(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   BRAID_ASSIGN(const auto queues, broker::stats(snapshot, arguments.text(kNamespace)));
   QueryResult rows{
       {"queue", "ready", "delayed", "leased", "dead", "published", "acked", "max_attempts"}, {}};
@@ -213,7 +214,7 @@ Result<int> run_stats(Context& context) {
 
 Result<int> run_subscriptions(Context& context) {
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   BRAID_ASSIGN(const auto all,
                broker::subscriptions(snapshot, context.arguments().text(kNamespace)));
   QueryResult rows{{"topic", "queue"}, {}};
@@ -225,7 +226,7 @@ Result<int> run_subscriptions(Context& context) {
 Result<int> run_dead_letters(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   const broker::Page page{arguments.number(kAfter).value_or(0),
                           arguments.number(kLimit).value_or(0)};
   BRAID_ASSIGN(const auto messages, broker::dead_letters(snapshot, queue_of(arguments), page));

@@ -5,8 +5,10 @@
 
 #include "braid/graph.h"
 #include "cli/context.h"
+#include "cli/disk_usage.h"
 #include "cli/groups.h"
 #include "cli/options.h"
+#include "cli/served.h"
 #include "columnar/value_codec.h"
 #include "commit/prepared_change.h"
 #include "commit/receipt.h"
@@ -17,26 +19,6 @@
 
 namespace braid::cli::doctor_group {
 namespace {
-
-/// Bytes of all files below; what goes away meanwhile counts nothing.
-std::uint64_t bytes_below(env::FileSystem& files, const std::string& path) {
-  std::uint64_t bytes = 0;
-  std::vector<std::string> left{path};
-  while (!left.empty()) {
-    const std::string next = std::move(left.back());
-    left.pop_back();
-    const auto info = files.stat(next);
-    if (!info) continue;
-    if (!info->is_directory) {
-      bytes += info->size_bytes;
-      continue;
-    }
-    const auto names = files.list(next);
-    if (!names) continue;
-    for (const std::string& name : *names) left.push_back(env::join(next, name));
-  }
-  return bytes;
-}
 
 Value limits() {
   const OpenOptions open;
@@ -68,7 +50,10 @@ Result<int> run_doctor(Context& context) {
        snapshot.version().value, static_cast<std::uint64_t>(branches.size())}};
   for (const char* part : {"log", "state", "objects", "names", "checkpoints"}) {
     report.names.push_back(std::string(part) + "_bytes");
-    report.values.emplace_back(bytes_below(files, env::join(graph, part)));
+    BRAID_ASSIGN(const std::uint64_t bytes, context.served() != nullptr
+                                                ? context.served()->folder_bytes(part)
+                                                : bytes_below(files, env::join(graph, part)));
+    report.values.emplace_back(bytes);
   }
   report.names.emplace_back("limits");
   report.values.push_back(limits());

@@ -85,10 +85,10 @@ Result<ExportReport> write_export(Context& context, const Snapshot& snapshot) {
   const ExportOptions selected{arguments.texts(kType)};
   if (has_path(arguments)) {
     const std::string path = arguments.text(kOutput);
-    const auto found = context.console().files().stat(path);
-    if (needs_directory(arguments) || path.ends_with('/') || (found && found->is_directory))
-      return export_directory(snapshot, format, selected, path);
-    return export_file(snapshot, format, selected, path);
+    engine::OutputTarget& files = context.output_files();
+    const bool is_directory =
+        needs_directory(arguments) || path.ends_with('/') || files.is_directory(path);
+    return engine::export_to(files, snapshot, format, selected, path, is_directory);
   }
   ExportSink sink = context.output_sink();
   if (format == ExportFormat::kArrow || format == ExportFormat::kParquet) {

@@ -10,6 +10,8 @@
 #include "cli/inferred_graph.h"
 #include "cli/input_options.h"
 #include "cli/options.h"
+#include "cli/remote/endpoint.h"
+#include "cli/remote/remote_graph.h"
 #include "cli/reports.h"
 #include "schema/parser.h"
 
@@ -51,13 +53,8 @@ bool lacks_node_types(const std::string& text) {
          });
 }
 
-Result<int> run_init(Context& context) {
+Status create_in_directory(Context& context, const std::string& schema) {
   const Arguments& arguments = context.arguments();
-  if (arguments.has(kInfer)) return create_inferred_graph(context, kInfer);
-  std::string schema(kSchemaless);
-  if (arguments.has(kSchema)) {
-    BRAID_ASSIGN(schema, context.read_source(arguments.text(kSchema), kSchemaBytesMax));
-  }
   InitOptions init;
   init.if_not_exists = arguments.has(kIfNotExists);
   init.actor = arguments.text(kActor);
@@ -70,7 +67,23 @@ Result<int> run_init(Context& context) {
   const Value commit = head.ulid.is_zero() ? Value() : Value(head.to_string());
   BRAID_TRY(context.print_object(
       {{"graph", "commit", "version"}, {graph_of(arguments), commit, snapshot.version().value}}));
-  BRAID_TRY(context.close(graph));
+  return context.close(graph);
+}
+
+Result<int> run_init(Context& context) {
+  const Arguments& arguments = context.arguments();
+  if (arguments.has(kInfer)) return create_inferred_graph(context, kInfer);
+  std::string schema(kSchemaless);
+  if (arguments.has(kSchema)) {
+    BRAID_ASSIGN(schema, context.read_source(arguments.text(kSchema), kSchemaBytesMax));
+  }
+  if (remote::is_url(graph_of(arguments))) {
+    BRAID_ASSIGN(const Value::Object head,
+                 remote::create_graph(context, schema, arguments.has(kIfNotExists)));
+    BRAID_TRY(context.print_object(head));
+  } else {
+    BRAID_TRY(create_in_directory(context, schema));
+  }
   if (lacks_node_types(schema)) {
     context.note(
         "the schema declares no node types, so the graph cannot hold nodes or edges; add types "

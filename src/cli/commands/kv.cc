@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "braid/domain_snapshot.h"
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
@@ -118,7 +119,7 @@ Result<int> run_get(Context& context) {
   const std::string key = arguments.text(kEntryKey);
   const std::string name_space = arguments.text(kNamespace);
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   BRAID_ASSIGN(const std::optional<std::string> value, kv::get(snapshot, key, name_space));
   if (!value) {
     return Error(ErrorCode::not_found, "the key does not exist in this namespace")
@@ -138,7 +139,7 @@ Result<int> run_get(Context& context) {
 Result<int> run_scan(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   const kv::ScanOptions scan{arguments.text(kPrefix), arguments.text(kAfter),
                              arguments.number(kLimit).value_or(0)};
   BRAID_ASSIGN(std::vector<kv::Entry> entries,
@@ -153,7 +154,7 @@ Result<int> run_scan(Context& context) {
 
 Result<int> run_namespaces(Context& context) {
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   BRAID_ASSIGN(const std::vector<std::string> names, kv::namespaces(snapshot));
   QueryResult rows{{"namespace"}, {}};
   for (const std::string& name : names) rows.rows.push_back({name});

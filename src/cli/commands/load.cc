@@ -12,6 +12,7 @@
 #include "cli/options.h"
 #include "cli/reject_files.h"
 #include "cli/reports.h"
+#include "cli/served.h"
 #include "cli/words.h"
 #include "load/omnigraph_id.h"
 
@@ -77,20 +78,19 @@ LoadOptions load_options_of(const Arguments& arguments) {
   return load;
 }
 
-/// `rejects` is null without --rejects.
+/// `rejects` is null without --rejects, and in a server.
 Status print_outcome(Context& context, const Receipt& receipt, RejectFiles* rejects) {
   const Arguments& arguments = context.arguments();
-  if (rejects == nullptr && !arguments.has(kDryRun))
+  if (!arguments.has(kRejects) && !arguments.has(kDryRun))
     return context.print_receipt(receipt, "the input has no rows, or all already had these values");
   Value::Object object = receipt_object(receipt);
   if (arguments.has(kDryRun)) append_field(object, "dry_run", true);
   if (receipt.replayed) {
     context.note("this load was committed earlier; its rows were not checked or saved again");
   } else if (rejects != nullptr) {
-    if (const Status saved = rejects->finish(); !saved)
-      context.note("the files of --rejects may be incomplete: " + to_string(saved.error()));
-    // Not part of the receipt, which a retry must repeat exactly.
-    context.console().message(rejects->summary(prints_json(arguments)));
+    rejects->finish_and_report(context);
+  } else if (arguments.has(kRejects)) {
+    context.served()->finish_rejects();
   }
   return receipt.commit ? context.print_committed(object) : context.print_object(object);
 }
@@ -106,8 +106,7 @@ Result<Receipt> load_files(Context& context, Graph& graph, std::vector<InputFile
   const bool may_be_replay = receipt.error().code() == ErrorCode::idempotency_conflict;
   if (!may_be_replay && (remedy == nullptr || *remedy != load::kOmniGraphIdRemedy)) return receipt;
   for (InputFile& file : files) {
-    const auto found = context.console().files().stat(file.path);
-    const bool can_reread = file.path != kStandardInput && found && !found->is_special;
+    const bool can_reread = !context.stream_input(file.path).path.empty();
     if (!can_reread || file.options.values.ids != IdStyle::kDefault) return receipt;
     file.options.values.ids = IdStyle::kOmniGraph;
   }
@@ -125,7 +124,9 @@ Result<int> run_load(Context& context) {
   }
   BRAID_ASSIGN(const std::vector<InputFile> files, input_files(context, kData));
   std::unique_ptr<RejectFiles> rejects;
-  if (load.skip_bad_rows) {
+  if (load.skip_bad_rows && context.served() != nullptr) {
+    load.bad_row = [&](const BadRow& row) { return context.served()->reject(row); };
+  } else if (load.skip_bad_rows) {
     rejects = std::make_unique<RejectFiles>(context.console().files(),
                                             context.arguments().text(kRejects), files);
     BRAID_TRY(rejects->check());

@@ -13,6 +13,7 @@
 
 #include <fmt/format.h>
 
+#include "braid/domain_snapshot.h"
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/input_options.h"
@@ -187,10 +188,11 @@ Status check_node(const Graph& graph, const Arguments& arguments) {
   const series::Id id = id_of(arguments);
   if (id.node.empty() || has_mutation(arguments)) return Unit{};
   if (const WriteOptions write = write_options_of(arguments); !write.key.empty()) {
-    BRAID_ASSIGN(const auto earlier, graph.find_key(write.key, write.actor));
-    if (earlier) return Unit{};
+    const auto earlier = graph.find_key(write.key, write.actor);
+    if (!earlier && earlier.error().code() != ErrorCode::denied) return earlier.error();
+    if (earlier && *earlier) return Unit{};
   }
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   BRAID_ASSIGN(const auto existing, series::stat(snapshot, id));
   if (existing) return Unit{};
   BRAID_ASSIGN(const bool is_missing, is_orphaned(graph, id));
@@ -278,7 +280,7 @@ Result<int> run_range(Context& context) {
   const Arguments& arguments = context.arguments();
   const series::Id id = id_of(arguments);
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   BRAID_ASSIGN(const auto existing, series::stat(snapshot, id));
   if (!existing) {
     return Error(ErrorCode::not_found, "the series does not exist")
@@ -300,7 +302,7 @@ Result<int> run_range(Context& context) {
 Result<int> run_list(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
   const series::Id filter{arguments.text(kOneSeries), arguments.text(kNode)};
   BRAID_ASSIGN(const auto all, series::list(snapshot, filter));
   QueryResult rows{{"series", "node", "points", "first", "last", "retention_ms"}, {}};

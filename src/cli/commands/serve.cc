@@ -7,6 +7,7 @@
 #include "cli/embedding_environment.h"
 #include "cli/groups.h"
 #include "cli/options.h"
+#include "cli/remote/command_routes.h"
 #include "cli/words.h"
 #include "config/document.h"
 #include "server/openapi.h"
@@ -123,6 +124,7 @@ server::ServerOptions server_options(const Context& context) {
 
 Result<int> run_serve(Context& context) {
   server::Routes routes = api::all_routes();
+  for (server::Route& route : command_routes()) routes.push_back(std::move(route));
   if (context.arguments().has(kPrintRoutes)) {
     BRAID_TRY(context.print_rows(server::route_table(server::complete_routes(std::move(routes)))));
     return 0;

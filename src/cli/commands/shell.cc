@@ -200,14 +200,14 @@ class Shell {
   }
 
   Status choose_language() {
-    BRAID_ASSIGN(const Snapshot snapshot, runner_.read(branch_, is_json()));
-    language_ = stated_language(context_.arguments()).value_or(default_language(snapshot));
+    BRAID_ASSIGN(const BranchReader reader, runner_.read(branch_, is_json()));
+    language_ = stated_language(context_.arguments()).value_or(default_language(reader.schema));
     return Unit{};
   }
 
   Result<GraphNames> read_names() {
-    BRAID_ASSIGN(const Snapshot snapshot, runner_.read(branch_, is_json()));
-    return completion_names(snapshot);
+    BRAID_ASSIGN(const BranchReader reader, runner_.read(branch_, is_json()));
+    return completion_names(reader);
   }
 
   std::vector<std::string> complete(std::string_view word) {
@@ -242,6 +242,7 @@ class Shell {
         arguments.set(option, std::move(values));
       }
     };
+    arguments.is_actor_stated = arguments.is_actor_stated || own.is_actor_stated;
     supply(kGraphArgument, {graph_of(own)});
     // A domain operation without a mutation has no branch.
     const bool has_branch = target.find(kQueryText.name) == nullptr || has_mutation(arguments);
@@ -336,8 +337,8 @@ class Shell {
   }
 
   Result<QueryResult> describe(const std::string& type) {
-    BRAID_ASSIGN(const Snapshot snapshot, runner_.read(branch_, is_json()));
-    return describe_types(snapshot, type);
+    BRAID_ASSIGN(const BranchReader reader, runner_.read(branch_, is_json()));
+    return describe_types(reader, type);
   }
 
   Status find_branch(const std::string& name) {

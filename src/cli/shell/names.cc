@@ -20,14 +20,12 @@ constexpr std::string_view kCypherCompletions[] = {
     "MERGE",    "OPTIONAL", "ORDER",    "PROFILE", "REMOVE",  "RETURN", "SET",
     "SKIP",     "STARTS",   "UNION",    "UNWIND",  "WHERE",   "WITH",   "YIELD"};
 
-Result<QueryResult> query_names(const Snapshot& snapshot, std::string_view text,
+Result<QueryResult> query_names(const BranchReader& branch, std::string_view text,
                                 const Parameters& parameters = {}) {
-  QueryOptions query;
-  query.language = Language::kCypher;
-  return snapshot.query(text, parameters, query);
+  return branch.run_cypher(text, parameters);
 }
 
-Result<GraphNames> sampled_names(const Snapshot& snapshot) {
+Result<GraphNames> sampled_names(const BranchReader& branch) {
   GraphNames names;
   const auto add = [](std::set<std::string>& set, const Value& list) {
     for (const Value& name : *list.as<Value::List>()) set.insert(*name.as<std::string>());
@@ -36,7 +34,7 @@ Result<GraphNames> sampled_names(const Snapshot& snapshot) {
     const std::string text =
         fmt::format("MATCH {} WITH x LIMIT 100000 RETURN DISTINCT {}, keys(x)",
                     is_edge ? "()-[x]->()" : "(x)", is_edge ? "[type(x)]" : "labels(x)");
-    BRAID_ASSIGN(const QueryResult found, query_names(snapshot, text));
+    BRAID_ASSIGN(const QueryResult found, query_names(branch, text));
     for (const std::vector<Value>& row : found.rows) {
       add(is_edge ? names.edge_types : names.node_types, row[0]);
       add(names.properties, row[1]);
@@ -45,14 +43,14 @@ Result<GraphNames> sampled_names(const Snapshot& snapshot) {
   return names;
 }
 
-Result<QueryResult> describe_schemaless(const Snapshot& snapshot, const std::string& type) {
+Result<QueryResult> describe_schemaless(const BranchReader& branch, const std::string& type) {
   if (type.empty()) {
-    return query_names(snapshot,
+    return query_names(branch,
                        "CALL db.labels() YIELD label RETURN 'node' AS kind, label AS name UNION "
                        "CALL db.relationshipTypes() YIELD relationshipType "
                        "RETURN 'edge' AS kind, relationshipType AS name");
   }
-  return query_names(snapshot,
+  return query_names(branch,
                      "MATCH (x) WHERE $t IN labels(x) UNWIND keys(x) AS property RETURN property "
                      "UNION MATCH ()-[x]->() WHERE type(x) = $t UNWIND keys(x) AS property "
                      "RETURN property",
@@ -72,9 +70,9 @@ QueryResult list_types(const schema::Schema& schema) {
 
 }  // namespace
 
-Result<GraphNames> completion_names(const Snapshot& snapshot) {
-  BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(snapshot.schema()));
-  if (catalog.schema().is_schemaless()) return sampled_names(snapshot);
+Result<GraphNames> completion_names(const BranchReader& branch) {
+  BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(branch.schema));
+  if (catalog.schema().is_schemaless()) return sampled_names(branch);
   GraphNames names;
   const auto add = [&names](std::set<std::string>& types, const schema::RecordType& type) {
     types.insert(type.name);
@@ -117,10 +115,10 @@ std::vector<std::string> complete_word(std::string_view word, const GraphNames& 
   return {found.begin(), found.end()};
 }
 
-Result<QueryResult> describe_types(const Snapshot& snapshot, const std::string& type) {
-  BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(snapshot.schema()));
+Result<QueryResult> describe_types(const BranchReader& branch, const std::string& type) {
+  BRAID_ASSIGN(const schema::Catalog catalog, schema::make_catalog(branch.schema));
   const schema::Schema& schema = catalog.schema();
-  if (schema.is_schemaless()) return describe_schemaless(snapshot, type);
+  if (schema.is_schemaless()) return describe_schemaless(branch, type);
   if (type.empty()) return list_types(schema);
   const schema::RecordType* found = schema.node_type(type);
   if (found == nullptr) found = schema.edge_type_folded(type);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -14,6 +15,12 @@
 
 namespace braid::cli {
 
+/// One branch of a local or a remote graph.
+struct BranchReader {
+  std::string schema;
+  std::function<Result<QueryResult>(std::string_view text, const Parameters&)> run_cypher;
+};
+
 struct GraphNames {
   std::set<std::string> node_types;
   std::set<std::string> edge_types;
@@ -21,13 +28,13 @@ struct GraphNames {
 };
 
 /// In a schemaless graph, the names in a sample of the rows.
-Result<GraphNames> completion_names(const Snapshot& snapshot);
+Result<GraphNames> completion_names(const BranchReader& branch);
 
 /// The words that `word` can be completed to. It may have a qualifier: "p.na", "p:Per".
 std::vector<std::string> complete_word(std::string_view word, const GraphNames& names,
                                        Language language);
 
 /// Lists the types if `type` is empty, and otherwise the properties of that type.
-Result<QueryResult> describe_types(const Snapshot& snapshot, const std::string& type);
+Result<QueryResult> describe_types(const BranchReader& branch, const std::string& type);
 
 }  // namespace braid::cli

@@ -7,6 +7,8 @@
 
 #include "cli/commands.h"
 #include "cli/options.h"
+#include "cli/remote/endpoint.h"
+#include "cli/remote/remote_graph.h"
 #include "cli/shell/command_console.h"
 #include "env/pager.h"
 
@@ -52,12 +54,25 @@ Status ShellRunner::unlock() {
   return writer ? shell_.close(*writer) : Status(Unit{});
 }
 
-Result<Snapshot> ShellRunner::read(std::string_view branch, bool is_json) {
+Result<BranchReader> ShellRunner::read(const std::string& branch, bool is_json) {
+  if (remote::is_url(graph_of(shell_.arguments()))) {
+    BRAID_ASSIGN(std::string schema, remote::read_schema(shell_, branch));
+    return BranchReader{std::move(schema),
+                        [this, branch](std::string_view text, const Parameters& parameters) {
+                          return remote::run_cypher(shell_, branch, text, parameters);
+                        }};
+  }
   Arguments arguments(shell_.arguments().command());
   if (is_json) arguments.set(kJson);
   arguments.session = &session_;
   BRAID_ASSIGN(const Graph graph, Context(arguments, shell_.console()).open_for_reading());
-  return graph.read(branch);
+  BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
+  return BranchReader{snapshot.schema(),
+                      [snapshot](std::string_view text, const Parameters& parameters) {
+                        QueryOptions query;
+                        query.language = Language::kCypher;
+                        return snapshot.query(text, parameters, query);
+                      }};
 }
 
 int ShellRunner::run(Arguments arguments, bool may_page) {

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "cli/context.h"
+#include "cli/shell/names.h"
 #include "engine/session.h"
 #include "env/interrupt.h"
 
@@ -23,7 +24,7 @@ class ShellRunner {
   /// Releases all locks. Errors: those of Context::close().
   Status unlock();
   /// The graph stays locked until the next run() or unlock().
-  Result<Snapshot> read(std::string_view branch, bool is_json);
+  Result<BranchReader> read(const std::string& branch, bool is_json);
   /// Whether Ctrl-C was pressed since the last call.
   static bool take_interrupt();
   /// How long the last run() took, without the pager.

@@ -6,8 +6,14 @@
 
 #include <fmt/format.h>
 
+#include "cli/groups.h"
 #include "cli/options.h"
+#include "cli/remote/client.h"
+#include "cli/remote/endpoint.h"
+#include "cli/remote/json_values.h"
+#include "cli/served.h"
 #include "cli/text.h"
+#include "cli/work/worker_state.h"
 #include "columnar/fields.h"
 #include "env/child_process.h"
 
@@ -20,15 +26,13 @@ constexpr std::int64_t kWatchMs = 100;
 constexpr std::uint32_t kIdleMsMin = 50;
 constexpr std::uint32_t kIdleMsMax = 1'000;
 
-struct Attempt {
-  work::Claim claim = {};
-  std::string branch = {};
-  /// By the steady clock; never later than the time that the lease counts from.
-  std::int64_t renewed_ms = 0;
-  work::Finish finish = {};
-  /// The item is not at fault, so it gets the attempt back.
-  bool is_deferred = false;
-};
+constexpr std::string_view kSteps[] = {"commit", "renew", "poll"};
+constexpr Option kStep{
+    .name = "STEP", .help = "What to do", .choices = kSteps, .is_required = true};
+constexpr Option kWorkerState{.name = "--state",
+                              .value = "JSON",
+                              .help = "The result of the previous step",
+                              .default_value = "{}"};
 
 class QueueWorker {
  public:
@@ -46,6 +50,7 @@ class QueueWorker {
         if (is_stopping() && now_ms() >= command_ended_ms_ + kStopGraceMs) break;
         continue;
       }
+      has_reached_graph_ = true;
       if (Status printed = print_report(); !printed) failure_ = std::move(printed);
       if (attempt_) {
         if (Status ran = run_command(*attempt_); !ran) failure_ = std::move(ran);
@@ -58,12 +63,54 @@ class QueueWorker {
     return is_drained_ ? 0 : 128 + env::StopRequests::received();
   }
 
+  /// In a server: takes one step for a client, and prints the new state.
+  Result<int> serve_step() {
+    const std::string step = context_.arguments().text(kStep);
+    BRAID_ASSIGN(WorkerState state, parse_worker_state(context_.arguments().text(kWorkerState)));
+    attempt_ = state.attempt;
+    is_client_stopping_ = state.is_stopping;
+    if (step == "commit") {
+      BRAID_TRY(commit_step());
+      state = {attempt_, report_, false, is_drained_};
+    } else {
+      Attempt held = attempt_.value_or(Attempt());
+      BRAID_ASSIGN(state.answer, step == "renew" ? renew(held) : needs_writer());
+    }
+    BRAID_TRY(context_.print_bytes(json_of(state)));
+    return 0;
+  }
+
  private:
-  bool is_stopping() const { return env::StopRequests::received() != 0 || !failure_; }
+  /// Nothing if the step is to be taken in this process. `locked` while the server is away.
+  Result<std::optional<WorkerState>> send_step(const std::string& step) const {
+    if (context_.served() != nullptr) return std::optional<WorkerState>();
+    const Arguments& own = context_.arguments();
+    Arguments arguments(step_command());
+    for (const Option& option : options(kJson, step_command().options)) {
+      if (own.has(option)) arguments.set(option, own.texts(option));
+    }
+    arguments.is_actor_stated = own.is_actor_stated;
+    arguments.set(kStep, {step});
+    arguments.set(kWorkerState, {json_of({attempt_, {}, is_stopping()})});
+    const auto output = remote::capture(arguments, context_.console());
+    if (!output && has_reached_graph_ && output.error().kind() == ErrorKind::kUnavailable &&
+        context_.console().pause(kIdleMsMax / 4))
+      return Error(ErrorCode::locked, output.error().message());
+    BRAID_ASSIGN(const std::optional<std::string> json, output);
+    if (!json) return std::optional<WorkerState>();
+    BRAID_ASSIGN(WorkerState state, parse_worker_state(*json));
+    return std::optional(std::move(state));
+  }
+
+  bool is_stopping() const {
+    if (context_.served() != nullptr) return is_client_stopping_;
+    return env::StopRequests::received() != 0 || !failure_;
+  }
   std::int64_t now_ms() const { return context_.console().steady_ns() / 1'000'000; }
 
   /// Waits only briefly, so that signals and the end of the lease are noticed.
   Result<Graph> open(bool read_only) const {
+    if (context_.served() != nullptr) return context_.served()->graph();
     OpenOptions how = context_.open_options();
     how.read_only = read_only;
     how.lock_wait_ms = kLockSliceMs;
@@ -72,6 +119,15 @@ class QueueWorker {
 
   /// Ends the previous attempt and begins the next under one acquisition of the writer lock.
   Status commit_step() {
+    const std::int64_t sent_ms = now_ms();
+    BRAID_ASSIGN(const std::optional<WorkerState> sent, send_step("commit"));
+    if (sent) {
+      attempt_ = sent->attempt;
+      if (attempt_) attempt_->renewed_ms = sent_ms;
+      report_ = sent->report;
+      is_drained_ = sent->answer;
+      return Unit{};
+    }
     BRAID_ASSIGN(Graph graph, open(false));
     work::Queues queues(graph, options_.tenant);
     if (attempt_) BRAID_TRY(end_attempt(queues, *attempt_));
@@ -158,8 +214,9 @@ class QueueWorker {
   Status run_command(Attempt& attempt) {
     attempt.is_deferred = true;
     if (is_stopping()) return Unit{};
+    const std::string graph = graph_of(context_.arguments());
     BRAID_ASSIGN(const std::string path,
-                 context_.console().files().canonical(graph_of(context_.arguments())));
+                 remote::is_url(graph) ? graph : context_.console().files().canonical(graph));
     env::ChildProcess::Options how{options_.command};
     how.environment = {{"BRAID_GRAPH", path},
                        {"BRAID_WORK_BRANCH", attempt.branch},
@@ -207,7 +264,13 @@ class QueueWorker {
 
   /// Whether the lease may still be valid.
   Result<bool> renew(Attempt& attempt) {
-    Result<Graph> graph = open(false);
+    const std::int64_t sent_ms = now_ms();
+    const Result<std::optional<WorkerState>> sent = send_step("renew");
+    if (const std::optional<WorkerState> state = sent ? *sent : std::nullopt) {
+      attempt.renewed_ms = sent_ms;
+      return state->answer;
+    }
+    Result<Graph> graph = sent ? open(false) : sent.error();
     const std::int64_t opened_ms = now_ms();
     if (!graph && graph.error().code() != ErrorCode::locked) return graph.error();
     if (!graph) return std::cmp_less(opened_ms - attempt.renewed_ms, options_.claim.lease_ms);
@@ -232,6 +295,8 @@ class QueueWorker {
   }
 
   Result<bool> needs_writer() const {
+    BRAID_ASSIGN(const std::optional<WorkerState> sent, send_step("poll"));
+    if (sent) return sent->answer;
     BRAID_ASSIGN(const Graph graph, open(true));
     // Only a writer can make the last commit of a killed process visible.
     BRAID_ASSIGN(const bool is_behind, graph.awaits_recovery());
@@ -250,11 +315,26 @@ class QueueWorker {
   /// Stops the worker once it has released its item.
   Status failure_ = Unit{};
   bool is_drained_ = false;
+  bool has_reached_graph_ = false;
+  bool is_client_stopping_ = false;
 };
 
 }  // namespace
 
+const Command& step_command() {
+  static const Command kCommand = [] {
+    Command step = *find_command(all_commands(), {"work", "run"});
+    step.name = "work step";
+    step.summary = "Take one step of \"braid work run\" for a client";
+    std::erase_if(step.options, [](const Option& option) { return option.name == "COMMAND"; });
+    step.options = options(step.options, kStep, kWorkerState);
+    return step;
+  }();
+  return kCommand;
+}
+
 Result<int> run_worker(Context& context, const WorkerOptions& options) {
+  if (context.served() != nullptr) return QueueWorker(context, options).serve_step();
   if (context.arguments().session != nullptr) {
     return Error(ErrorCode::unsupported, "a worker cannot run inside the Braid shell");
   }

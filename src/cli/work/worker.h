@@ -28,6 +28,10 @@ struct WorkerOptions {
   std::optional<std::uint64_t> fatal_status = {};
 };
 
+/// `work step`, which exists only as a route: one access to the graph by the worker of a client. It
+/// has the options of `work run`, with the worker's state in place of the program.
+const Command& step_command();
+
 /// Returns 0 once the queue is drained, or 128 plus the number of the signal that stopped it.
 Result<int> run_worker(Context& context, const WorkerOptions& options);
 

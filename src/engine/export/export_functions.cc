@@ -33,27 +33,27 @@ class ExportRun {
     return report_;
   }
 
-  Result<ExportReport> to_file(const std::string& path) {
+  Result<ExportReport> to_file(OutputTarget& files, const std::string& path) {
     BRAID_TRY(
-        files_.write(path, [this](const ExportSink& sink) { return write_single_file(sink); }));
-    BRAID_TRY(files_.publish());
+        files.write(path, [this](const ExportSink& sink) { return write_single_file(sink); }));
+    BRAID_TRY(files.publish());
     report_.files.push_back(path);
     return report_;
   }
 
-  Result<ExportReport> to_directory(std::string directory) {
+  Result<ExportReport> to_directory(OutputTarget& files, std::string directory) {
     while (directory.size() > 1 && directory.ends_with('/')) directory.pop_back();
     const std::string extension(kExportExtensions[static_cast<std::size_t>(format_)]);
-    BRAID_TRY(files_.create_directory(directory));
-    if (!is_table_format(format_)) return to_file(env::join(directory, "graph" + extension));
+    BRAID_TRY(files.create_directory(directory));
+    if (!is_table_format(format_)) return to_file(files, env::join(directory, "graph" + extension));
     BRAID_ASSIGN(const auto tables, ExportTable::select(snapshot_.image(), options_));
     for (const ExportTable& rows : tables) {
       report_.files.push_back(env::join(directory, rows.file_stem() + extension));
-      BRAID_TRY(files_.write(report_.files.back(),
-                             [&](const ExportSink& sink) { return write_table(rows, sink); }));
+      BRAID_TRY(files.write(report_.files.back(),
+                            [&](const ExportSink& sink) { return write_table(rows, sink); }));
     }
-    if (options_.types.empty()) BRAID_TRY(warn_of_other_files(directory));
-    BRAID_TRY(files_.publish());
+    if (options_.types.empty()) BRAID_TRY(warn_of_other_files(files, directory));
+    BRAID_TRY(files.publish());
     return report_;
   }
 
@@ -78,8 +78,8 @@ class ExportRun {
     return write_csv(rows, format_ == ExportFormat::kCsvExcel, sink, report_.warnings);
   }
 
-  Status warn_of_other_files(const std::string& directory) {
-    BRAID_ASSIGN(const auto names, env::real_env().files.list(directory));
+  Status warn_of_other_files(OutputTarget& files, const std::string& directory) {
+    BRAID_ASSIGN(const auto names, files.list(directory));
     for (const std::string& name : names) {
       const bool is_data = std::ranges::any_of(
           kExportExtensions, [&](std::string_view extension) { return name.ends_with(extension); });
@@ -96,7 +96,6 @@ class ExportRun {
   const SnapshotCore& snapshot_;
   const ExportFormat format_;
   const ExportOptions& options_;
-  OutputFiles files_{env::real_env()};
   ExportReport report_;
 };
 
@@ -123,6 +122,18 @@ Status write_parquet_result(QueryRun& run, const ExportSink& sink) {
 }
 
 }  // namespace
+
+Result<ExportReport> export_to(OutputTarget& target, const Snapshot& snapshot, ExportFormat format,
+                               const ExportOptions& options, std::string_view path,
+                               bool is_directory) {
+  BRAID_ASSIGN(const auto* const core, authorised_core(snapshot, Action::kExport));
+  return guarded([&] {
+    ExportRun run(*core, format, options);
+    return is_directory ? run.to_directory(target, std::string(path))
+                        : run.to_file(target, std::string(path));
+  });
+}
+
 }  // namespace braid::engine
 
 namespace braid {
@@ -136,17 +147,14 @@ Result<ExportReport> export_stream(const Snapshot& snapshot, ExportFormat format
 
 Result<ExportReport> export_file(const Snapshot& snapshot, ExportFormat format,
                                  const ExportOptions& options, std::string_view path) {
-  BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kExport));
-  return engine::guarded(
-      [&] { return engine::ExportRun(*core, format, options).to_file(std::string(path)); });
+  engine::OutputFiles files(env::real_env());
+  return engine::export_to(files, snapshot, format, options, path, false);
 }
 
 Result<ExportReport> export_directory(const Snapshot& snapshot, ExportFormat format,
                                       const ExportOptions& options, std::string_view directory) {
-  BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kExport));
-  return engine::guarded([&] {
-    return engine::ExportRun(*core, format, options).to_directory(std::string(directory));
-  });
+  engine::OutputFiles files(env::real_env());
+  return engine::export_to(files, snapshot, format, options, directory, true);
 }
 
 Status query_parquet(const Snapshot& snapshot, std::string_view text, const Parameters& parameters,

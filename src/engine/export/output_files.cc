@@ -17,6 +17,15 @@ OutputFiles::~OutputFiles() {
     static_cast<void>(env_.files.remove_directory(created_directory_).ok());
 }
 
+bool OutputFiles::is_directory(const std::string& path) {
+  const auto found = env_.files.stat(path);
+  return found && found->is_directory;
+}
+
+Result<std::vector<std::string>> OutputFiles::list(const std::string& directory) {
+  return env_.files.list(directory);
+}
+
 Status OutputFiles::create_directory(const std::string& path) {
   if (const auto found = env_.files.stat(path)) {
     if (found->is_directory) return Unit{};
