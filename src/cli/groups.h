@@ -35,6 +35,9 @@ X(recovery)                   \
   X(schema)                     \
   X(identity)                   \
   X(serve)                      \
+  X(cluster)                    \
+  X(queries)                    \
+  X(mcp)                        \
   X(shell)                      \
   X(doctor)                     \
   X(help)

@@ -82,7 +82,18 @@ Value::Object describe(const GraphStatus& graph) {
                              {"read_available", is_ready},
                              {"write_available", is_ready}});
   if (!graph.incarnation.empty()) config::set(out, "incarnation", graph.incarnation);
-  if (graph.failure) config::set(out, "failure", graph.failure->message());
+  if (graph.failure) {
+    // Clients are not told where the server keeps its files.
+    const std::string& message = graph.failure->message();
+    std::string failure;
+    std::size_t from = 0;
+    for (std::size_t at = message.find(graph.path); at != std::string::npos;
+         at = message.find(graph.path, from)) {
+      failure += message.substr(from, at - from) + graph.name;
+      from = at + graph.path.size();
+    }
+    config::set(out, "failure", failure + message.substr(from));
+  }
   return out;
 }
 

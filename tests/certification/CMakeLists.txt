@@ -22,6 +22,10 @@ if(TARGET braid AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT BRAID_SANITIZE)
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/outbox_test.py)
   set_tests_properties(certification.outbox PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
+  add_test(NAME certification.lifecycle
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/lifecycle_test.py)
+  set_tests_properties(certification.lifecycle PROPERTIES LABELS process
+    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   add_test(NAME certification.work
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/work_test.py)
   set_tests_properties(certification.work PROPERTIES LABELS process

@@ -80,7 +80,7 @@ Result<Value> resource_contents(Tools& tools, const std::string& uri, const Grap
   const auto& body = member<Value::Object>(*result.as<Value::Object>(), "structuredContent");
   if (member<bool>(*result.as<Value::Object>(), "isError")) {
     return Error(ErrorCode::not_found,
-                 member<std::string>(member<Value::Object>(body, "error"), "message"));
+                 member<std::string>(member<Value::Object>(body, "error"), "error"));
   }
   const Value* source = config::find(body, "schema_source");
   const Value contents =

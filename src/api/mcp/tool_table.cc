@@ -34,9 +34,9 @@ constexpr BuiltInTool kBuiltInTools[] = {
     {"work_show", kReads, "", "command_work_show"},
     {"work_stats", kReads, "", "command_work_stats"},
     {"mutate", kModifies,
-     "For Cypher, set `lang` to cypher: CREATE (:Person {name: 'Ada'}). In .gq: insert Person { "
-     "name: \"Ada\" }, update Person set { age: 36 } where name = \"Ada\", or delete Person where "
-     "name = \"Ada\". With `name` and no `query`, it runs that stored mutation."},
+     "For Cypher, set `lang` to cypher: CREATE (:Person {name: 'Ada'}). The same in .gq: query m() "
+     "{ insert Person { name: \"Ada\" } }. With `name` and no `query`, it runs that stored "
+     "mutation."},
     {"load", kModifies,
      "A node is {\"type\":\"Person\",\"data\":{\"name\":\"Ada\"}}, and an edge is "
      "{\"edge\":\"Knows\",\"from\":\"Ada\",\"to\":\"Bob\"}."},

@@ -106,8 +106,7 @@ Value tool_result(const Value::Object& body, bool is_error) {
 
 Value tool_failure(int status, const char* code, const std::string& message) {
   return tool_result(
-      object({{"status", status}, {"error", object({{"code", code}, {"message", message}})}}),
-      true);
+      object({{"status", status}, {"error", object({{"code", code}, {"error", message}})}}), true);
 }
 
 /// Model providers accept at most 64 letters, digits, '_' and '-'. A checksum keeps changed names

@@ -10,7 +10,7 @@ std::vector<CommandRule> graph_rules() {
   using enum Action;
   return {
       {{"init", "shell", "work run", "schema infer", "lint", "version", "completion", "manual",
-        "help", "serve", "mcp", "policy", "identity", "cluster"}},
+        "help", "serve", "mcp", "policy", "identity", "cluster", "queries"}},
       {{"diff", "audit", "branch list", "branch conflicts", "tag list", "schema show",
         "schema plan", "blob get-property", "projection list", "projection status",
         "projection lineage", "projection closure"},

@@ -20,6 +20,8 @@ namespace {
 
 constexpr std::string_view kServerSocketName = "server.sock";
 constexpr std::uint32_t kProbeMs = 10'000;
+/// A deployment or a tool call can take minutes.
+constexpr std::uint32_t kJsonExchangeMs = 600'000;
 
 Result<Value::Object> read_json_body(env::HttpStream& response) {
   std::string body;
@@ -112,9 +114,11 @@ Result<std::unique_ptr<env::HttpStream>> Endpoint::open(env::HttpRequest request
                           : "check the URL, and that \"braid serve\" is running there");
 }
 
-Result<Value::Object> Endpoint::exchange_json(const std::string& path,
-                                              const std::string& body) const {
+Result<Value::Object> Endpoint::exchange_json(const std::string& path, const std::string& body,
+                                              env::HttpHeaders headers) const {
   env::HttpRequest request{.method = body.empty() ? "GET" : "POST", .url = path, .body = body};
+  request.headers = std::move(headers);
+  request.timeout_ms = kJsonExchangeMs;
   if (!body.empty()) request.headers["content-type"] = "application/json";
   BRAID_ASSIGN(const auto response, open(std::move(request), base::as_view(base::sha256(body))));
   if (response->head().status / 100 != 2) return refusal_in(*response);

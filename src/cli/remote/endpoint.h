@@ -40,7 +40,8 @@ struct Endpoint {
   Result<std::unique_ptr<env::HttpStream>> open(env::HttpRequest request,
                                                 std::string_view body_digest) const;
   /// POST, or GET if the body is empty.
-  Result<Value::Object> exchange_json(const std::string& path, const std::string& body) const;
+  Result<Value::Object> exchange_json(const std::string& path, const std::string& body,
+                                      env::HttpHeaders headers = {}) const;
 };
 
 /// The error in a response that is not the expected one.
