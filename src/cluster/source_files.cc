@@ -8,13 +8,15 @@
 #include "base/utf8.h"
 #include "config/document.h"
 #include "env/real.h"
+#include "net/text.h"
 
 namespace braid::cluster {
 namespace {
 
 constexpr std::size_t kSourceBytesMax = std::size_t{16} << 20U;
 
-bool is_query_file(std::string_view name) {
+bool is_query_file(std::string_view file) {
+  const std::string name = net::lower_case(file);
   return !name.starts_with('.') && name.find('/') == std::string_view::npos &&
          (name.ends_with(".gq") || name.ends_with(".cypher"));
 }

@@ -12,6 +12,7 @@
 #include "config/document.h"
 #include "engine/compiled_query.h"
 #include "lang/gq/syntax_parser.h"
+#include "net/text.h"
 #include "schema/catalog.h"
 
 namespace braid::cluster {
@@ -189,7 +190,7 @@ Result<StoredQueries> compile_queries(const std::vector<SourceFile>& files,
       return file.locate(Error(ErrorCode::resource_limit,
                                "a file of stored queries may have at most 256 KiB; split it"));
     }
-    const Status added = file.path.ends_with(".cypher")
+    const Status added = net::lower_case(file.path).ends_with(".cypher")
                              ? add_cypher_query(file, catalog, queries)
                              : add_gq_queries(file, catalog->schema(), queries);
     if (!added) return file.locate(added.error());

@@ -19,6 +19,8 @@ namespace braid::config {
 namespace yaml {
 
 constexpr std::size_t kDepthMax = 64;
+/// yaml-cpp buffers a whole bracketed value before the builder can check its depth.
+constexpr std::ptrdiff_t kBracketsMax = 100'000;
 constexpr std::size_t kTextBytesMax = std::size_t{4} << 20U;
 constexpr std::size_t kExpandedBytesMax = std::size_t{32} << 20U;
 
@@ -182,6 +184,11 @@ Result<Node> Node::parse(std::string_view text, std::string file) {
     return Error(ErrorCode::resource_limit, file + " is larger than 4 MiB")
         .with("file", file)
         .with("limit", yaml::kTextBytesMax);
+  }
+  if (std::count(text.begin(), text.end(), '[') + std::count(text.begin(), text.end(), '{') >
+      yaml::kBracketsMax) {
+    return Error(ErrorCode::resource_limit, file + " has more than 100,000 opening brackets")
+        .with("file", file);
   }
   try {
     std::istringstream input{std::string(text)};

@@ -105,7 +105,7 @@ class Clusters(ServerCase):
         self.cli(approved, "precondition_failed")
         self.assertEqual(self.names(), ["a"])
         self.cli(f"cluster apply --approve {self.cli('cluster plan')['plan_id']}")
-        self.assertEqual([graph["graph_id"] for graph in self.get("/graphs")["graphs"]], ["scratch"])
+        self.assertEqual([one["graph_id"] for one in self.get("/graphs")["graphs"]], ["scratch"])
 
     def test_tenants_policies_and_providers_are_confined(self):
         self.environment["TEST_KEY"] = "secret"
@@ -159,6 +159,7 @@ class Clusters(ServerCase):
             ("cluster.yaml", "a: 1\na: 2", "parse_error", "yaml:2"),
             ("cluster.yaml", "a: &a [*a]", "parse_error", "alias"),
             ("cluster.yaml", "[" * 5000, "parse_error", "nested"),
+            ("cluster.yaml", "[" * 200_000, "resource_limit", "brackets"),
             ("cluster.yaml", bomb, "parse_error", "expand"),
         ]:
             with self.subTest(expected):

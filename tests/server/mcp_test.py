@@ -84,8 +84,11 @@ class Mcp(ServerCase):
 
     def test_agents_and_commands_share_a_directory_while_a_server_comes_and_goes(self):
         agents = {name: self.stdio("--as", name, "--wait", "50") for name in "xy"}
-        for number, change in enumerate((lambda: None, self.serve, lambda: self.server.kill())):
-            change()
+        for number in range(3):
+            if number == 1:
+                self.serve()
+            elif number == 2:
+                self.server.kill()
             with concurrent.futures.ThreadPoolExecutor() as pool:
                 calls = [pool.submit(agent, "add", name=f"{name}{number}")
                          for name, agent in agents.items()]
