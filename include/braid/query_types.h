@@ -16,7 +16,7 @@
 
 namespace braid {
 
-enum class Language : std::uint8_t { kGq, kCypher };
+enum class Language : std::uint8_t { kGq, kCypher, kSql, kGraphql, kSparql };
 
 /// Ends the queries that were given a copy of it, with `cancelled`. cancel() may be called from any
 /// thread and from a signal handler.
