@@ -17,6 +17,8 @@ namespace {
 
 using server::Call;
 using server::Route;
+using shape::Field, shape::Fields, shape::choice, shape::flag, shape::join, shape::list,
+    shape::nullable, shape::object, shape::required, shape::text;
 
 /// The gateway method of the catalog's commits.
 constexpr const char* kCatalogMethod = "apply";
@@ -136,7 +138,6 @@ Status list_deployments(Call& call) {
 }
 
 shape::Fields graph_entry() {
-  using namespace shape;
   return {required(text("graph_id")),
           text("uri"),
           required(choice("state", {"ready", "blocked"})),
@@ -148,13 +149,11 @@ shape::Fields graph_entry() {
 }
 
 shape::Fields catalog_receipt() {
-  using namespace shape;
   return {text("actor_id"), nullable(text("commit", "The commit in the catalog")),
           flag("replayed")};
 }
 
 void add_lifecycle(server::Routes& routes) {
-  using namespace shape;
   const Field id = required(text("graph_id", "The name of the graph"));
   routes.push_back({.name = "graphs",
                     .method = "GET",
@@ -200,7 +199,6 @@ void add_lifecycle(server::Routes& routes) {
 }
 
 void add_deployments(server::Routes& routes) {
-  using namespace shape;
   const Field sent = required(object(
       "deployment", {required(object("files", {}, "The text of each file, by relative path")),
                      text("config", "The file to start from; cluster.yaml by default")}));

@@ -11,7 +11,7 @@
 #include "base/utf8.h"
 #include "config/document.h"
 #include "engine/signed_write.h"
-#include "env/real.h"
+#include "env/env.h"
 
 namespace braid::cluster {
 namespace {
@@ -181,7 +181,8 @@ Result<Value::Object> Administration::execute(Administrator who, const Request& 
                                               Graph& catalog) {
   BRAID_TRY(reconcile());
   const bool is_keyed = !who.key.empty();
-  if (!is_keyed) who.key = env::make_ulid(env::system_clock(), env::system_random()).to_string();
+  if (!is_keyed)
+    who.key = env::make_ulid(env::real_env().clock, env::real_env().random).to_string();
   RequestRow row{request_key_of(who, request.kind, who.key), owning_tenant(who), request.kind,
                  base::hex_of(base::sha256(
                      config::to_json(Value::List{request.kind, request.subject, request.content}))),
@@ -331,7 +332,7 @@ Result<Value::Object> Administration::deploy(const Administrator& who,
     BRAID_TRY(check_approval(changes, approval));
     Value::Object result = changes.describe();
     config::set(result, "deployment_id", keyed.key);
-    config::set(result, "created_at", DateTime{env::system_clock().now_ms()});
+    config::set(result, "created_at", DateTime{env::real_env().clock.now_ms()});
     return result;
   };
   return submit(who, {kDeploy, {}, std::move(content), decide});

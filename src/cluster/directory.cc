@@ -3,14 +3,14 @@
 
 #include <tuple>
 
-#include "env/real.h"
+#include "env/env.h"
 
 namespace braid::cluster {
 namespace {
 
 constexpr std::size_t kCursorSecretBytes = 32;
 
-env::FileSystem& disk() { return env::posix_file_system(); }
+env::FileSystem& disk() { return env::real_env().files; }
 
 /// Does not follow symbolic links.
 Status remove_tree(const std::string& path) {
@@ -79,7 +79,8 @@ Status Directory::remove_leftovers(const Graph& catalog) const {
 
 Result<std::string> Directory::stage(const std::string& schema, const std::string& actor,
                                      const OpenOptions& options) const {
-  std::string incarnation = env::make_ulid(env::system_clock(), env::system_random()).to_string();
+  std::string incarnation =
+      env::make_ulid(env::real_env().clock, env::real_env().random).to_string();
   BRAID_ASSIGN(Graph graph,
                Graph::init(data_ + "/staging/" + incarnation, schema, {.actor = actor}, options));
   BRAID_TRY(graph.close());
@@ -103,7 +104,7 @@ std::string cursor_secret_of(const std::string& graph_path, bool may_write) {
   auto stored = env::read_file(disk(), path, kCursorSecretBytes);
   if (stored && stored->size() == kCursorSecretBytes) return *std::move(stored);
   std::string secret(kCursorSecretBytes, '\0');
-  env::system_random().fill(secret.data(), secret.size());
+  env::real_env().random.fill(secret.data(), secret.size());
   if (may_write) std::ignore = env::replace_file(disk(), path, secret);
   return secret;
 }

@@ -133,6 +133,18 @@ class Clusters(ServerCase):
         self.assertEqual(self.names(token="token-bob"), [])
         self.get("/graphs/shop/schema", token="token-ada", status=403)
 
+    def test_a_graph_that_refuses_its_schema_keeps_its_configuration(self):
+        self.serve_cluster()
+        self.cli("cluster apply")
+        self.post("/graphs/shop/queries/add", {"params": {"name": "a"}},
+                  headers={"Braid-Fence": "1:1"})
+        self.write_file("item.pg", SCHEMA + " node Other { n: I32 }")
+        self.declare(graphs={"shop": {"schema": "item.pg"}})
+        self.cli("cluster apply", "schema_conflict")
+        self.assertEqual([one["status"] for one in self.cli("cluster status")["deployments"]],
+                         ["failed", "applied"])
+        self.assertEqual(self.names(), ["a"])
+
     def test_a_damaged_graph_does_not_stop_the_others(self):
         self.declare(graphs={"broken": SHOP, "shop": SHOP})
         self.cli("cluster apply")
