@@ -44,6 +44,8 @@ Status stream_knowledge(server::Call& call) {
 }  // namespace
 
 Status seal_stream(const server::Call& call, job::StreamOptions& options) {
+  // A local command's cursors must stay valid when the server stops.
+  if (call.identity().proof == identity::Identity::Proof::kLocal) return Unit{};
   // The engine's own MAC already binds a cursor to its job, commit and type.
   static constexpr std::string_view kQuery = "knowledge_stream";
   if (!options.cursor.empty()) {
@@ -63,7 +65,7 @@ void add_knowledge_routes(server::Routes& routes) {
        .path = "/graphs/{graph}/knowledge/{job}",
        .summary = "Stream a job's pinned rows as Arrow, with a cursor in each batch",
        .admission = server::Route::Admission::kStream,
-       .actions = {Action::kDomainRead, Action::kRead, Action::kExport},
+       .actions = {Action::kDomainRead, Action::kRead},
        .request = {{"job", Type::kInteger, "The job's id", true},
                    {"type", Type::kString, "A node type; give this or `edge`"},
                    {"edge", Type::kString, "An edge type"},

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "braid/graph.h"
+#include "braid/job.h"
 #include "engine/export/output_files.h"
 
 namespace braid::cli {
@@ -28,6 +29,8 @@ class Served {
   /// These send the rows of --rejects to the client.
   virtual Status reject(const BadRow& row) = 0;
   virtual void finish_rejects() = 0;
+  /// Binds the cursors of a KnowledgeStream to the caller.
+  virtual Status seal_stream(job::StreamOptions& options) = 0;
   /// The error that ends the command. A client that can ask does so and sends the command again.
   virtual Error ask(const std::string& question) = 0;
 };

@@ -15,6 +15,7 @@
 #include "cli/groups.h"
 #include "cli/json_parameters.h"
 #include "cli/options.h"
+#include "cli/served.h"
 #include "cli/transactions.h"
 #include "cli/words.h"
 #include "columnar/fields.h"
@@ -364,10 +365,11 @@ std::string check_stream(const Arguments& arguments) {
 Result<int> run_stream(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_TRY(context.check_binary_output("arrow"));
-  const job::StreamOptions which{arguments.text(kStreamType), arguments.text(kStreamEdge),
-                                 arguments.text(kCursor), arguments.number(kBatchRows).value_or(0),
-                                 arguments.number(kBatches).value_or(0)};
+  job::StreamOptions which{arguments.text(kStreamType), arguments.text(kStreamEdge),
+                           arguments.text(kCursor), arguments.number(kBatchRows).value_or(0),
+                           arguments.number(kBatches).value_or(0)};
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
+  if (context.served() != nullptr) BRAID_TRY(context.served()->seal_stream(which));
   BRAID_TRY(job::stream(graph, id_of(arguments), which, context.output_sink()));
   return 0;
 }

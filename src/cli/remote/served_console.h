@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "api/knowledge_routes.h"
 #include "cli/context.h"
 #include "cli/remote/request.h"
 #include "cli/served.h"
@@ -40,6 +41,9 @@ class ServedConsole : public Console, public Served, public engine::OutputTarget
   engine::OutputTarget& output_files() override { return *this; }
   Status reject(const BadRow& row) override;
   void finish_rejects() override;
+  Status seal_stream(job::StreamOptions& options) override {
+    return api::seal_stream(call_, options);
+  }
   Error ask(const std::string& question) override;
 
   bool is_directory(const std::string& path) override;
