@@ -19,7 +19,8 @@ Status ServedConsole::run() {
       call_.exchange().head().socket_path.empty()) {
     // The server logs its own faults and hides their details.
     const std::string* const file = outcome.error().detail("file");
-    if (file == nullptr || !request_.inputs.contains(*file)) return outcome.error();
+    if (file == nullptr || !request_.inputs.contains(*file))
+      return respond(context, call_.report(outcome.error()));
   }
   return respond(context, outcome ? outcome : without_server_path(outcome.error()));
 }
