@@ -150,6 +150,7 @@ Status write_session(const write::Gateway& gateway, const CommitView& target,
   native.actor = options.actor;
   native.purpose = options.purpose;
   native.fence = options.fence;
+  native.caller = options.caller;
   BRAID_ASSIGN(const commit::MutationBatch batch,
                gateway.make_batch(gateway.method(), target.branch, native));
   BRAID_TRY(commit::check_fence(batch, target.branch));

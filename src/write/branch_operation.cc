@@ -26,6 +26,7 @@ WriteOptions who_of(std::string_view name, const BranchOptions& options) {
   who.actor = options.actor;
   who.purpose = options.purpose;
   who.fence = options.fence;
+  who.caller = options.caller;
   return who;
 }
 
@@ -138,8 +139,10 @@ Result<BranchReceipt> delete_tag(const Writer& writer, std::string_view name,
 
 Status delete_if_unmoved(const Gateway& gateway, const manifest::Branch& branch,
                          const WriteOptions& options) {
-  const BranchOptions who{
-      .actor = options.actor, .purpose = options.purpose, .fence = options.fence};
+  const BranchOptions who{.actor = options.actor,
+                          .purpose = options.purpose,
+                          .fence = options.fence,
+                          .caller = options.caller};
   commit::BranchRequest request{{}, {commit::BranchChange::Kind::deleted, branch}, true};
   BRAID_ASSIGN(request.batch, branch_batch(gateway, Method::delete_branch, branch.name, who, {}));
   BRAID_TRY(gateway->change_branch(std::move(request)));
@@ -165,6 +168,7 @@ Result<commit::Outcome> commit_on_new_branch(const Gateway& gateway, commit::Mut
   who.from = options.from;
   who.actor = options.actor;
   who.purpose = options.purpose;
+  who.caller = options.caller;
   const auto created = make_branch(gateway, options.branch, who);
   if (!created && created.error().code() == ErrorCode::outcome_unknown) {
     return unknown_to_load(created.error(), batch);
