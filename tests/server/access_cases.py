@@ -224,7 +224,7 @@ def tool(name, **arguments):
 MCP = [rows("mcp", **tool("query", query=CYPHER, lang="cypher")),
        write("mcp", **tool("mutate", query=update("g"))),
        # It is valid only on the graph's socket.
-       case("local", "mcp_session", actor="admin",
+       case("local", "mcp_session", actor="reader",
             message=json.dumps(tool("query", query=CYPHER, lang="cypher")))]
 
 CASES = READS + WRITES + BRANCHES + STORES + QUEUES + JOBS + MAINTENANCE + CLUSTER + MCP
