@@ -116,7 +116,8 @@ class OwnRows {
         if (end != table) continue;
         ++steps_;
         BRAID_ASSIGN(const auto adjacency, fragments_.edges(pin, {schema_, edge}));
-        BRAID_ASSIGN(const auto edges, adjacency->edges_of(node, direction));
+        std::vector<std::uint32_t> scratch;
+        BRAID_ASSIGN(const auto edges, adjacency->edges_of(node, direction, scratch));
         if (!edges.empty()) return true;
       }
     }

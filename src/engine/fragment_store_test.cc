@@ -66,7 +66,8 @@ TEST_F(FragmentStoreTest, WhoReadsADiscardedFragmentKeepsIt) {
   store_.discard(gone);
 
   EXPECT_EQ(fragment->read(**fragment->find("a"))->row.id, "a");
-  EXPECT_EQ(edges->edges_of("a", state::Direction::kOut)->size(), 1U);
+  std::vector<std::uint32_t> scratch;
+  EXPECT_EQ(edges->edges_of("a", state::Direction::kOut, scratch)->size(), 1U);
 }
 
 }  // namespace

@@ -27,6 +27,7 @@ class FileHandle {
   FileHandle& operator=(FileHandle&& other) noexcept;
   ~FileHandle();
 
+  int descriptor() const { return descriptor_; }
   /// A path in /proc, which has no character that a library could interpret.
   std::string path() const;
   Result<std::uint64_t> size() const;

@@ -6,6 +6,31 @@
 #include "base/assert.h"
 
 namespace braid::exec {
+namespace {
+
+// How many times faster a view is read from its files than it is built.
+constexpr double kStoredViewSpeedup = 32;
+
+// Whether the lookups cost more than unpacking a stored topology and reading the unflushed rows.
+bool prefers_stored_topology(const LookUps& look_ups, const table::Image& image) {
+  const schema::Schema& schema = image.schema();
+  const schema::EdgeType* const edge = schema.edge_type(look_ups.table);
+  if (edge == nullptr || look_ups.count * kStoredViewSpeedup < look_ups.worth ||
+      !index::FragmentTopology::is_stored(image, *edge))
+    return false;
+  double entries_left = look_ups.count;
+  for (const TableId table : {edge->id, schema.from_type(*edge).id, schema.to_type(*edge).id}) {
+    const Status scanned = image.for_each_step(
+        table, [&](const table::LineageStep& step, std::size_t, const table::LayersAt&) {
+          const std::string prefix = state::row_prefix(table, step.branch);
+          return image.view().scan(prefix, prefix, [&](auto, auto) { return --entries_left >= 0; });
+        });
+    if (!scanned || entries_left < 0) return false;
+  }
+  return true;
+}
+
+}  // namespace
 
 template <class T>
 std::shared_ptr<const T> Views::Kept<T>::find(TableId table, const std::string& key) {
@@ -121,7 +146,8 @@ Result<std::shared_ptr<const index::Topology>> ImageViews::topology(
   BRAID_ASSIGN(auto edges, rows(image, edge.id, may_go_on));
   BRAID_ASSIGN(const auto sources, rows(image, schema.from_type(edge).id, may_go_on));
   BRAID_ASSIGN(const auto targets, rows(image, schema.to_type(edge).id, may_go_on));
-  auto made = index::Topology::of(std::move(base), std::move(edges), *sources, *targets);
+  BRAID_ASSIGN(auto made,
+               index::Topology::of(std::move(base), std::move(edges), *sources, *targets));
   const env::Lock lock(mutex_);
   return topologies_.emplace(edge.id, std::move(made)).first->second;
 }
@@ -142,15 +168,17 @@ bool ImageViews::are_many(const LookUps& look_ups, const table::Image& image,
                           const std::shared_ptr<const void>& keeps_image) {
   const TableId table = look_ups.table;
   const bool is_edge = image.schema().edge_type(table) != nullptr;
+  bool is_due = false;
   {
     const env::Lock lock(mutex_);
     if (is_edge ? topologies_.contains(table) : rows_.contains(table)) return true;
     double& count = look_ups_[table];
     count += look_ups.count;
-    if (count < look_ups.worth) return false;
+    is_due = count >= look_ups.worth;
     if (look_ups.count >= look_ups.worth) return true;
   }
-  return !make_beside(table, image, keeps_image);
+  if (keeps_image != nullptr && prefers_stored_topology(look_ups, image)) return true;
+  return is_due && !make_beside(table, image, keeps_image);
 }
 
 bool ImageViews::make_beside(TableId table, const table::Image& image,

@@ -9,6 +9,9 @@ namespace {
 
 namespace arrow = columnar::arrow;
 
+// Smaller fragments gain little, and remain readable by Arrow tools and by earlier releases.
+constexpr std::size_t kPackedRowsMin = 4096;
+
 // Hands on to a file, and sums what goes by.
 class DigestSink final : public arrow::Sink {
  public:
@@ -59,6 +62,8 @@ Status FragmentFile::open(const table::FragmentOptions& options) {
   parts_ = std::make_unique<Parts>(std::move(file));
   table::FragmentOptions stored = options;
   stored.with_compact_vectors = true;
+  stored.with_statistics = true;
+  stored.packed_rows_min = kPackedRowsMin;
   stored.store_blob = [this](std::string_view bytes) -> Result<table::BlobManifest> {
     if (!parts_->chunks) parts_->chunks.emplace(store_.chunks());
     BRAID_TRY(parts_->chunks->append(bytes));
@@ -84,6 +89,9 @@ Result<table::Pin> FragmentFile::finish() {
   pin.digest = parts_->sink.digest();
   if (store_.upgrade_format_ && table::has_nullable_vector(*type_)) {
     BRAID_TRY(store_.upgrade_format_(table::kCompactVectorsFormat));
+  }
+  if (store_.upgrade_format_ && parts_->writer->is_packed()) {
+    BRAID_TRY(store_.upgrade_format_(table::kPackedFormat));
   }
   if (parts_->chunks) {
     BRAID_TRY(parts_->chunks->finish());

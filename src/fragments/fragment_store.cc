@@ -8,7 +8,6 @@
 
 #include "base/assert.h"
 #include "base/hash.h"
-#include "index/adjacency_builder.h"
 #include "index/index_store.h"
 
 namespace braid::fragments {
@@ -24,7 +23,6 @@ constexpr std::string_view kUnfinished = ".tmp";
 
 constexpr std::string_view kIndexSuffix = ".adj";
 constexpr std::string_view kSecondarySuffix = ".idx";
-constexpr const char* kIndexRemedy = "delete this file: it is made from the rows when needed";
 
 // The name without its ending; nullopt if it has another one.
 std::optional<std::string_view> without(std::string_view name, std::string_view suffix) {
@@ -189,39 +187,6 @@ Result<std::shared_ptr<const table::DeletionVector>> FragmentStore::deletes(
   return open_deletes_.emplace(pin.object, *std::move(deletes)).first->second;
 }
 
-Result<std::shared_ptr<const index::Adjacency>> FragmentStore::open_index(
-    const table::Pin& pin) const {
-  const auto mapped = files_.map(index_path_of(pin.object));
-  if (!mapped) {
-    if (mapped.error().code() != ErrorCode::not_found) return mapped.error();
-    return std::shared_ptr<const index::Adjacency>();
-  }
-  return index::Adjacency::open(arrow::Buffer((*mapped)->bytes(), *mapped), pin);
-}
-
-Result<std::shared_ptr<const table::FragmentEdges>> FragmentStore::edges(
-    const table::Pin& pin, const std::shared_ptr<const schema::RecordType>& type) const {
-  {
-    const env::Lock lock(mutex_);
-    const auto found = open_indexes_.find(pin.object);
-    if (found != open_indexes_.end()) {
-      return std::shared_ptr<const table::FragmentEdges>(found->second);
-    }
-  }
-  BRAID_ASSIGN(const auto rows, fragment(pin, type, true));
-  auto index = open_index(pin);
-  // G5: whatever is wrong with it. All of it is read, once, so that no damage gives other edges.
-  if (!index || *index == nullptr || !(*index)->check()) {
-    auto built = index::build_adjacency(*rows, pin);
-    if (!built) return in_file(built.error(), path_of(pin.object));
-    index = index::Adjacency::open(*std::move(built), pin);
-    BRAID_ASSERT(index.ok());
-  }
-  const env::Lock lock(mutex_);
-  return std::shared_ptr<const table::FragmentEdges>(
-      open_indexes_.emplace(pin.object, *std::move(index)).first->second);
-}
-
 // A directory that is there may be so in the cache only, of an attempt that failed: its name is
 // durable once this process has synced it (env E1).
 Status FragmentStore::make_directory(const std::string& path) {
@@ -244,14 +209,6 @@ Status FragmentStore::make_folders(const std::string& root, const std::string& p
   return make_directory(env::parent_of(path));
 }
 
-Status FragmentStore::write_index(const table::Pin& pin,
-                                  const std::shared_ptr<const schema::RecordType>& type) {
-  BRAID_ASSIGN(const auto mapped, map(pin));
-  BRAID_ASSIGN(const auto rows, table::Fragment::open(mapped->bytes(), mapped, type, true));
-  BRAID_ASSIGN(const arrow::Buffer bytes, index::build_adjacency(*rows, pin));
-  return put_index(index_path_of(pin.object), bytes.bytes());
-}
-
 Status FragmentStore::put_index(const std::string& path, std::string_view bytes) {
   const std::string unfinished = path + std::string(kUnfinished);
   BRAID_TRY(make_folders(indexes_, path));
@@ -264,6 +221,22 @@ Status FragmentStore::put_index(const std::string& path, std::string_view bytes)
   if (written) written = files_.rename(unfinished, path);  // G5
   if (!written) static_cast<void>(files_.remove(unfinished).ok());
   return written;
+}
+
+Status FragmentStore::replace_index(const std::string& path, std::string_view bytes) {
+  if (put_index(path, bytes)) return Unit{};
+  // The folder may have been deleted since this process created it, or a crash may have left an
+  // unfinished file.
+  BRAID_TRY(make_folders(indexes_, path));
+  BRAID_TRY(env::ensure_directory(files_, indexes_));
+  BRAID_TRY(env::ensure_directory(files_, env::parent_of(path)));
+  static_cast<void>(files_.remove(path + std::string(kUnfinished)).ok());
+  return put_index(path, bytes);
+}
+
+arrow::Buffer FragmentStore::map_derived(const std::string& path) const {
+  const auto mapped = files_.map(path);
+  return mapped ? arrow::Buffer((*mapped)->bytes(), *mapped) : arrow::Buffer();
 }
 
 Result<std::unique_ptr<FragmentFile>> FragmentStore::begin(
@@ -385,7 +358,7 @@ FragmentStore::Operation::~Operation() {
 
 std::size_t FragmentStore::open_count() const {
   const env::Lock lock(mutex_);
-  return open_.size() + open_indexes_.size() + open_deletes_.size();
+  return open_.size() + open_indexes_.size() + open_packed_.size() + open_deletes_.size();
 }
 
 template <class IsDead>
@@ -395,6 +368,7 @@ void FragmentStore::close_files(const IsDead& is_dead) {
   const auto is_closed = [&](const auto& entry) { return is_dead(entry.first); };
   std::erase_if(open_, is_closed);
   std::erase_if(open_indexes_, is_closed);
+  std::erase_if(open_packed_, is_closed);
   std::erase_if(open_deletes_, is_closed);
   std::erase_if(whole_, [&](const std::string& name) { return is_dead(name); });
 }
@@ -423,9 +397,10 @@ std::string object_of(std::string_view name) {
   if (const auto finished = without(name, kUnfinished)) name = *finished;
   if (const auto base = without(name, kIndexSuffix))
     return std::string(*base) + std::string(kSuffix);
-  if (const auto base = without(name, kSecondarySuffix);
-      base && base->rfind('.') != std::string_view::npos)
-    return std::string(base->substr(0, base->rfind('.'))) + std::string(kSuffix);
+  for (const std::string_view suffix : {kSecondarySuffix, kTopologySuffix}) {
+    if (const auto base = without(name, suffix); base && base->rfind('.') != std::string_view::npos)
+      return std::string(base->substr(0, base->rfind('.'))) + std::string(kSuffix);
+  }
   const bool is_ours =
       name.ends_with(kSuffix) || name.ends_with(kDeletesSuffix) || name.ends_with(kRunSuffix);
   return is_ours ? std::string(name) : std::string();
@@ -558,22 +533,6 @@ Status FragmentStore::verify_deletes(const table::PinnedFragment& pinned) const 
   BRAID_TRY(read_deletes(pin));
   BRAID_TRY(deletes(pinned));
   return Unit{};
-}
-
-Status FragmentStore::verify_index(const table::Pin& pin,
-                                   const std::shared_ptr<const schema::RecordType>& type) const {
-  const std::string path = index_path_of(pin.object);
-  const auto index = open_index(pin);
-  const auto finding = [&](const Error& error) {
-    return in_file(error, path).with("remedy", kIndexRemedy);
-  };
-  if (!index) return finding(index.error());
-  if (*index == nullptr) return Unit{};
-  if (const Status whole = (*index)->check(); !whole) return finding(whole.error());
-  BRAID_ASSIGN(const auto rows, fragment(pin, type, true));
-  BRAID_ASSIGN(const arrow::Buffer built, index::build_adjacency(*rows, pin));
-  if ((*index)->bytes() == built.bytes()) return Unit{};
-  return finding(Error(ErrorCode::corrupt, "an adjacency index is not that of its fragment"));
 }
 
 }  // namespace braid::fragments

@@ -39,12 +39,15 @@
 
 namespace braid::index {
 class IndexStore;
+class PackedAdjacency;
 }  // namespace braid::index
 
 namespace braid::fragments {
 
 class ChunkStore;
 class FragmentFile;
+
+inline constexpr std::string_view kTopologySuffix = ".csr";
 
 /// Bytes that an operation cannot keep in memory. No record ever names the file: it goes with this
 /// object, or is swept. Threads: append() by one at a time; read() from any.
@@ -103,6 +106,23 @@ class FragmentStore : public table::FragmentSource {
   Result<std::shared_ptr<const table::FragmentEdges>> edges(
       const table::Pin& pin, const std::shared_ptr<const schema::RecordType>& type) const override
       BRAID_EXCLUDES(mutex_);
+
+  columnar::arrow::Buffer topology_file(const table::Pin& pin,
+                                        std::uint64_t identity) const override;
+  struct TopologyOptions {
+    std::function<Status()> may_go_on;
+    /// Edge types that exceed either limit are skipped. Sixteen nodes count as one edge.
+    std::uint64_t memory_bytes = UINT64_MAX;
+    std::uint64_t edges_max = UINT64_MAX;
+    env::Crew crew = {};
+    /// Whether existing files are verified, and replaced if they are damaged.
+    bool repairs = false;
+  };
+  /// Writes the topology files that the image lacks, as far as that succeeds (G5). False if there
+  /// was nothing to write.
+  bool store_topologies(const table::Image& image, const TopologyOptions& options);
+  /// Deletes the topology files that none of the images uses.
+  void prune_topologies(const std::function<std::vector<table::Image>()>& heads);
 
   /// The secondary indexes, whose files lie beside the adjacency files.
   index::IndexStore& indexes() const { return *secondary_; }
@@ -183,6 +203,12 @@ class FragmentStore : public table::FragmentSource {
                          const std::shared_ptr<const schema::RecordType>& type, bool is_edge);
   /// Writes and syncs a file below `objects/index`, then gives it its name (G5).
   Status put_index(const std::string& path, std::string_view bytes);
+  /// The same for a fragment that was written earlier.
+  Status replace_index(const std::string& path, std::string_view bytes);
+  /// Empty if the file cannot be mapped.
+  columnar::arrow::Buffer map_derived(const std::string& path) const;
+  std::string topology_path_of(const table::Pin& pin, std::uint64_t identity) const;
+  Status verify_topologies(const table::Pin& pin) const;
   std::string path_of(std::string_view object) const;
   std::string deletes_path_of(std::string_view object) const;
   Result<std::shared_ptr<const env::MappedFile>> map(const table::Pin& pin) const;
@@ -235,6 +261,8 @@ class FragmentStore : public table::FragmentSource {
       BRAID_GUARDED_BY(mutex_);
   mutable std::map<std::string, std::shared_ptr<const index::Adjacency>, std::less<>> open_indexes_
       BRAID_GUARDED_BY(mutex_);
+  mutable std::map<std::string, std::shared_ptr<const index::PackedAdjacency>, std::less<>>
+      open_packed_ BRAID_GUARDED_BY(mutex_);
   mutable std::map<std::string, std::shared_ptr<const table::DeletionVector>, std::less<>>
       open_deletes_ BRAID_GUARDED_BY(mutex_);
   /// Fragments whose digest this process has compared.

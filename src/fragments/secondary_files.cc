@@ -27,15 +27,7 @@ class FragmentStore::SecondaryFiles final : public index::IndexDirectory {
   }
 
   Status write(const table::Pin& pin, std::uint64_t index, std::string_view bytes) override {
-    const std::string file = path(pin, index);
-    if (store_.put_index(file, bytes)) return Unit{};
-    // The folder may have been deleted since this process created it, or a crash may have left an
-    // unfinished file.
-    BRAID_TRY(store_.make_folders(store_.indexes_, file));
-    BRAID_TRY(env::ensure_directory(store_.files_, store_.indexes_));
-    BRAID_TRY(env::ensure_directory(store_.files_, env::parent_of(file)));
-    static_cast<void>(store_.files_.remove(file + ".tmp").ok());
-    return store_.put_index(file, bytes);
+    return store_.replace_index(path(pin, index), bytes);
   }
 
   Result<std::vector<std::uint64_t>> list(const table::Pin& pin) const override {

@@ -54,11 +54,15 @@ class Adjacency final : public table::FragmentEdges {
 
   NodeLookup find(std::string_view id) const;
   Result<std::span<const std::uint32_t>> edges_of(std::string_view node,
-                                                  state::Direction direction) const override;
-  std::uint32_t node_count() const override { return static_cast<std::uint32_t>(header_.nodes); }
-  std::string_view node_id(std::uint32_t node) const override;
+                                                  state::Direction direction) const;
+  Result<std::span<const std::uint32_t>> edges_of(std::string_view node, state::Direction direction,
+                                                  std::vector<std::uint32_t>&) const override {
+    return edges_of(node, direction);
+  }
+  /// Requires: node < nodes(), as below.
+  std::string_view node_id(std::uint32_t node) const;
   Result<std::span<const std::uint32_t>> edges_of(std::uint32_t node,
-                                                  state::Direction direction) const override;
+                                                  state::Direction direction) const;
   /// How many edges_of() are; looks at none of them.
   Result<std::uint64_t> degree(std::string_view node, state::Direction direction) const;
   /// Reads the whole file: `corrupt` unless its bytes are those that were written.

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "base/text_order.h"
-#include "columnar/arrow/property_column.h"
 
 namespace braid::index {
 namespace {
@@ -59,20 +58,12 @@ Result<KeyGroups> collect_keys(const FragmentIndex& target, const KeyRange& rang
   };
   std::vector<Value> values(target.type.properties.size());
   for (std::size_t batch = 0; batch < target.rows.batch_count(); ++batch) {
-    BRAID_ASSIGN(const table::FragmentColumns columns, target.rows.columns(batch));
-    for (const std::size_t property : target.definition.properties)
-      BRAID_TRY(target.rows.check_values(batch, property));
-    for (std::size_t row = 0; row < columns.batch->length(); ++row, ++ordinal) {
-      if (columns.removed != nullptr && columns.removed->values<std::uint64_t>()[row] != 0)
-        continue;
+    BRAID_ASSIGN(const std::size_t rows, target.rows.batch_rows(batch));
+    for (std::size_t row = 0; row < rows; ++row, ++ordinal) {
+      BRAID_ASSIGN(const bool is_removed, target.rows.is_removed({batch, row}));
+      if (is_removed) continue;
       for (const std::size_t property : target.definition.properties) {
-        if (columns.properties[property] == nullptr) continue;
-        if (target.type.properties[property].type.kind == columnar::ScalarKind::blob) {
-          BRAID_ASSIGN(values[property], target.rows.value({batch, row}, property));
-          continue;
-        }
-        values[property] = columnar::arrow::value_at(*columns.properties[property],
-                                                     target.type.properties[property].type, row);
+        BRAID_ASSIGN(values[property], target.rows.value({batch, row}, property));
       }
       table::for_each_key(target.definition, values, table::kIndexKeyBytesMax, add);
     }

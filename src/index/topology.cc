@@ -4,7 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/assert.h"
+#include "env/cache_memory.h"
+#include "index/topology_builder.h"
 
 namespace braid::index {
 namespace {
@@ -14,46 +15,15 @@ using table::FragmentRows;
 using table::kNoRow;
 using table::NumberedRows;
 
-RowNumber live_number(const FragmentRows& rows, std::string_view id) {
-  const RowNumber row = rows.newest(id);
-  return row != kNoRow && rows.is_live(row) ? row : kNoRow;
-}
-
-/// Where the edges of each node begin, and behind the last where they end.
-std::vector<std::uint32_t> offsets_of(const std::vector<RowNumber>& node_of_edge, RowNumber nodes) {
-  std::vector<std::uint32_t> offsets(std::size_t{nodes} + 1);
-  for (const RowNumber node : node_of_edge) {
-    if (node != kNoRow) ++offsets[std::size_t{node} + 1];
-  }
-  for (std::size_t i = 1; i < offsets.size(); ++i) offsets[i] += offsets[i - 1];
-  return offsets;
+columnar::arrow::Buffer map_topology(const table::Image& image, const TopologyKey& key) {
+  return image.fragment_source()->topology_file(*key.owner, key.identity.low);
 }
 
 }  // namespace
 
-Status FragmentTopology::resolve(const table::Image& image, const FragmentRows& edges,
-                                 const FragmentRows& sources, const FragmentRows& targets,
-                                 const std::function<Status()>& may_go_on, Ends& ends) {
-  constexpr std::uint32_t kNodesAtOnce = 4'096;
-  ends.source.assign(edges.end(), kNoRow);
-  ends.target.assign(edges.end(), kNoRow);
-  for (std::size_t i = 0; i < edges.fragments().size(); ++i) {
-    BRAID_ASSIGN(const auto adjacency, image.adjacency_of(edges.fragments()[i]));
-    const RowNumber first = edges.first_of(i);
-    for (std::uint32_t node = 0; node < adjacency->node_count(); ++node) {
-      if (node % kNodesAtOnce == 0) BRAID_TRY(may_go_on());
-      const std::string_view id = adjacency->node_id(node);
-      BRAID_ASSIGN(const auto leaving, adjacency->edges_of(node, Direction::kOut));
-      BRAID_ASSIGN(const auto arriving, adjacency->edges_of(node, Direction::kIn));
-      const RowNumber source = leaving.empty() ? kNoRow : live_number(sources, id);
-      for (const std::uint32_t edge : leaving) ends.source[first + edge] = source;
-      if (arriving.empty()) continue;
-      const bool is_same = &sources == &targets && !leaving.empty();
-      const RowNumber target = is_same ? source : live_number(targets, id);
-      for (const std::uint32_t edge : arriving) ends.target[first + edge] = target;
-    }
-  }
-  return Unit{};
+bool FragmentTopology::is_stored(const table::Image& image, const schema::EdgeType& type) {
+  const auto key = TopologyKey::of(image, type);
+  return key && !map_topology(image, *key).empty();
 }
 
 Result<std::shared_ptr<const FragmentTopology>> FragmentTopology::of(
@@ -62,57 +32,43 @@ Result<std::shared_ptr<const FragmentTopology>> FragmentTopology::of(
     const std::shared_ptr<const FragmentRows>& targets, const std::function<Status()>& may_go_on) {
   auto topology = std::make_shared<FragmentTopology>(Token{});
   if (edges->end() > 0) {
-    sources->index_ids();
-    targets->index_ids();
+    const TableId table = edges->fragments().front().pin->table;
+    const auto key = TopologyKey::of(image, *image.schema().edge_type(table));
+    if (key && key->edges == edges->end() && key->sources == sources->end() &&
+        key->targets == targets->end())
+      topology->file_ = TopologyFile::open(map_topology(image, *key), *key);
   }
-  Ends ends;
-  BRAID_TRY(resolve(image, *edges, *sources, *targets, may_go_on, ends));
-  for (RowNumber edge = 0; edge < edges->end(); ++edge) {
-    const bool is_live = edges->is_live(edge);
-    if (is_live && ends.source[edge] != kNoRow && ends.target[edge] != kNoRow) continue;
-    if (is_live) topology->unresolved_.push_back(edge);
-    ends.source[edge] = ends.target[edge] = kNoRow;
+  if (topology->file_) {
+    topology->built_.facts = topology->file_->facts();
+  } else {
+    const bool is_same = sources == targets;
+    BRAID_ASSIGN(const NodeResolver from, NodeResolver::of(sources, edges->end(), may_go_on));
+    BRAID_ASSIGN(const NodeResolver to,
+                 NodeResolver::of(targets, is_same ? 0 : edges->end(), may_go_on));
+    BRAID_ASSIGN(topology->built_, build_topology(*edges, from, is_same ? from : to, may_go_on));
   }
-
-  Side& out = topology->out_;
-  Side& in = topology->in_;
-  out.offsets = offsets_of(ends.source, sources->end());
-  in.offsets = offsets_of(ends.target, targets->end());
-  const std::size_t size = out.offsets.back();
-  BRAID_TRY(may_go_on());
-  // I5: edges by target, filled into their sources in that order, ascend by target there; and the
-  // other way round.
-  std::vector<RowNumber> by_target(size);
-  std::vector<std::uint32_t> next(in.offsets.begin(), in.offsets.end() - 1);
-  for (RowNumber edge = 0; edge < edges->end(); ++edge) {
-    if (ends.target[edge] != kNoRow) by_target[next[ends.target[edge]]++] = edge;
-  }
-  BRAID_TRY(may_go_on());
-  out.nodes.resize(size);
-  out.edges.resize(size);
-  next.assign(out.offsets.begin(), out.offsets.end() - 1);
-  for (const RowNumber edge : by_target) {
-    const std::uint32_t at = next[ends.source[edge]]++;
-    out.nodes[at] = ends.target[edge];
-    topology->has_parallel_ = topology->has_parallel_ || (at > out.offsets[ends.source[edge]] &&
-                                                          out.nodes[at - 1] == out.nodes[at]);
-    if (ends.source[edge] == ends.target[edge]) {
-      topology->loops_.resize(out.offsets.size());
-      topology->loops_[ends.source[edge]] = true;
-    }
-    out.edges[at] = edge;
-  }
-  BRAID_TRY(may_go_on());
-  in.nodes.resize(size);
-  in.edges.resize(size);
-  next.assign(in.offsets.begin(), in.offsets.end() - 1);
-  for (std::size_t i = 0; i < size; ++i) {
-    const RowNumber edge = out.edges[i];
-    const std::uint32_t at = next[ends.target[edge]]++;
-    in.nodes[at] = ends.source[edge];
-    in.edges[at] = edge;
+  for (const RowNumber node : topology->built_.facts.loops) {
+    topology->loops_.resize(sources->end());
+    topology->loops_[node] = true;
   }
   return std::shared_ptr<const FragmentTopology>(std::move(topology));
+}
+
+void FragmentTopology::prepare(std::size_t which) const {
+  LazyArray& lazy = arrays_[which];
+  const env::Lock lock(lazy.mutex);
+  if (lazy.is_ready) return;
+  if (file_) {
+    const std::size_t size_bytes = file_->size(which) * sizeof(std::uint32_t);
+    lazy.memory = env::CacheMemory::of_process().allocate(size_bytes);
+    auto* const values = reinterpret_cast<std::uint32_t*>(lazy.memory.get());
+    env::prefault(values, size_bytes);
+    file_->unpack(which, values);
+    lazy.values = {values, file_->size(which)};
+  } else {
+    lazy.values = built_.arrays[which];
+  }
+  lazy.is_ready = true;
 }
 
 void Topology::add(RowNumber source, RowNumber target, RowNumber edge) {
@@ -121,23 +77,25 @@ void Topology::add(RowNumber source, RowNumber target, RowNumber edge) {
   in_.push_back({target, {source, edge}});
 }
 
-std::shared_ptr<const Topology> Topology::of(std::shared_ptr<const FragmentTopology> base,
-                                             std::shared_ptr<const NumberedRows> edges,
-                                             const NumberedRows& sources,
-                                             const NumberedRows& targets) {
+Result<std::shared_ptr<const Topology>> Topology::of(std::shared_ptr<const FragmentTopology> base,
+                                                     std::shared_ptr<const NumberedRows> edges,
+                                                     const NumberedRows& sources,
+                                                     const NumberedRows& targets) {
   auto topology = std::make_shared<Topology>(Token{});
   const FragmentRows& rows = *edges->base();
-  const auto ends_of = [&rows](RowNumber edge) {
+  using Ends = std::pair<std::string_view, std::string_view>;
+  const auto ends_of = [&rows](RowNumber edge) -> Result<Ends> {
     const table::RowBlock& block = rows.block_of(edge);
-    return std::pair(block.columns.src->bytes(edge - block.first),
-                     block.columns.dst->bytes(edge - block.first));
+    BRAID_ASSIGN(const std::string_view source, block.end_id(edge - block.first, true));
+    BRAID_ASSIGN(const std::string_view target, block.end_id(edge - block.first, false));
+    return Ends(source, target);
   };
   for (const NumberedRows::Delta& delta : edges->deltas()) {
     if (!delta.is_live) continue;
     const table::RowImage& row = delta.row;
     if (delta.number < rows.end()) {
-      if (ends_of(delta.number) == std::pair<std::string_view, std::string_view>(row.src, row.dst))
-        continue;
+      BRAID_ASSIGN(const Ends stored, ends_of(delta.number));
+      if (stored == Ends(row.src, row.dst)) continue;
       topology->moved_.push_back(delta.number);
     }
     topology->add(sources.find(row.src), targets.find(row.dst), delta.number);
@@ -147,8 +105,8 @@ std::shared_ptr<const Topology> Topology::of(std::shared_ptr<const FragmentTopol
     const bool is_moved =
         std::binary_search(topology->moved_.begin(), topology->moved_.end(), edge);
     if (!edges->is_live(edge) || is_moved) continue;
-    const auto [source, target] = ends_of(edge);
-    topology->add(sources.find(source), targets.find(target), edge);
+    BRAID_ASSIGN(const Ends stored, ends_of(edge));
+    topology->add(sources.find(stored.first), targets.find(stored.second), edge);
   }
   std::sort(topology->out_.begin(), topology->out_.end());
   std::sort(topology->in_.begin(), topology->in_.end());
@@ -156,7 +114,7 @@ std::shared_ptr<const Topology> Topology::of(std::shared_ptr<const FragmentTopol
       edges->deltas().empty() && !edges->has_hidden_rows() && topology->out_.empty();
   topology->base_ = std::move(base);
   topology->edges_ = std::move(edges);
-  return topology;
+  return std::shared_ptr<const Topology>(std::move(topology));
 }
 
 void Topology::neighbors(Direction direction, RowNumber node, std::vector<Neighbor>& out) const {

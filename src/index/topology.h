@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which nodes an edge type connects, by the numbers of rows (table/numbered_rows.h): what queries
-// that walk over many nodes use. In memory, made from fragments and their adjacency files once, and
+// that walk over many nodes use. It is read from its file, or else built from the fragments, and
 // kept for as long as these stay; delta rows are laid over it for each image.
 //
 // Invariants
@@ -9,6 +9,8 @@
 // Layer: index. Threads: immutable; any thread.
 #pragma once
 
+#include <array>
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -17,6 +19,8 @@
 #include <vector>
 
 #include "braid/result.h"
+#include "env/mutex.h"
+#include "index/topology_file.h"
 #include "state/keys.h"
 #include "table/numbered_rows.h"
 
@@ -46,52 +50,63 @@ class FragmentTopology {
       const std::shared_ptr<const table::FragmentRows>& targets,
       const std::function<Status()>& may_go_on);
 
+  /// Whether of() will find a file. Does not verify it.
+  static bool is_stored(const table::Image& image, const schema::EdgeType& type);
+
   /// Edges of a node, as parallel arrays in the order of I5; none for a node beyond the fragments.
   struct Range {
     std::span<const RowNumber> nodes;
     std::span<const RowNumber> edges;
   };
   Range range(state::Direction direction, RowNumber node) const {
-    const Side& side = direction == state::Direction::kOut ? out_ : in_;
-    if (std::size_t{node} + 1 >= side.offsets.size()) return {};
-    const std::uint32_t begin = side.offsets[node];
-    const std::uint32_t size = side.offsets[std::size_t{node} + 1] - begin;
-    return {std::span(side.nodes).subspan(begin, size), std::span(side.edges).subspan(begin, size)};
+    const std::span<const std::uint32_t> begins = offsets(direction);
+    if (std::size_t{node} + 1 >= begins.size()) return {};
+    const std::uint32_t begin = begins[node];
+    const std::uint32_t size = begins[std::size_t{node} + 1] - begin;
+    return {nodes(direction).subspan(begin, size), edges(direction).subspan(begin, size)};
   }
+  // Each array of a stored topology is unpacked when it is first used.
   /// Where the range of each node begins, followed by where the last one ends.
   std::span<const std::uint32_t> offsets(state::Direction direction) const {
-    return (direction == state::Direction::kOut ? out_ : in_).offsets;
+    return array(direction, kOffsets);
+  }
+  std::span<const RowNumber> nodes(state::Direction direction) const {
+    return array(direction, kNodes);
+  }
+  std::span<const RowNumber> edges(state::Direction direction) const {
+    return array(direction, kEdges);
   }
   /// Whether two edges go the same way between the same nodes.
-  bool has_parallel() const { return has_parallel_; }
+  bool has_parallel() const { return built_.facts.has_parallel; }
   /// Whether an edge joins two rows of the same number.
   bool has_loops() const { return !loops_.empty(); }
   bool has_loop(RowNumber node) const { return node < loops_.size() && loops_[node]; }
   /// Live edges an end of which is no live node of a fragment.
-  const std::vector<RowNumber>& unresolved() const { return unresolved_; }
+  const std::vector<RowNumber>& unresolved() const { return built_.facts.unresolved; }
 
   explicit FragmentTopology(Token) {}
 
  private:
-  struct Side {
-    std::vector<std::uint32_t> offsets;
-    std::vector<RowNumber> nodes;
-    std::vector<RowNumber> edges;
+  struct LazyArray {
+    /// Set after the other members.
+    std::atomic<bool> is_ready{false};
+    std::span<const std::uint32_t> values;
+    std::shared_ptr<char> memory;
+    env::Mutex mutex;
   };
-  /// By edge.
-  struct Ends {
-    std::vector<RowNumber> source;
-    std::vector<RowNumber> target;
-  };
-  static Status resolve(const table::Image& image, const table::FragmentRows& edges,
-                        const table::FragmentRows& sources, const table::FragmentRows& targets,
-                        const std::function<Status()>& may_go_on, Ends& ends);
 
-  Side out_;
-  Side in_;
-  bool has_parallel_ = false;
+  std::span<const std::uint32_t> array(state::Direction direction, std::size_t which) const {
+    if (direction != state::Direction::kOut) which += kArraysPerSide;
+    if (!arrays_[which].is_ready.load(std::memory_order_acquire)) prepare(which);
+    return arrays_[which].values;
+  }
+  void prepare(std::size_t which) const;
+
+  std::optional<TopologyFile> file_;
+  /// If there is a file, only the facts.
+  TopologyArrays built_;
+  mutable std::array<LazyArray, kTopologyArrays> arrays_;
   std::vector<bool> loops_;
-  std::vector<RowNumber> unresolved_;
 };
 
 class Topology {
@@ -101,10 +116,10 @@ class Topology {
 
  public:
   /// All of one image; `base` of the same fragments.
-  static std::shared_ptr<const Topology> of(std::shared_ptr<const FragmentTopology> base,
-                                            std::shared_ptr<const table::NumberedRows> edges,
-                                            const table::NumberedRows& sources,
-                                            const table::NumberedRows& targets);
+  static Result<std::shared_ptr<const Topology>> of(
+      std::shared_ptr<const FragmentTopology> base,
+      std::shared_ptr<const table::NumberedRows> edges, const table::NumberedRows& sources,
+      const table::NumberedRows& targets);
 
   /// Appends the edges of a node (I5).
   void neighbors(state::Direction direction, RowNumber node, std::vector<Neighbor>& out) const;

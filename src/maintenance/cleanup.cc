@@ -6,6 +6,7 @@
 
 #include "commit/intent_change.h"
 #include "history/history.h"
+#include "history/topologies.h"
 #include "maintenance/chunk_sweep.h"
 #include "maintenance/maintenance.h"
 #include "manifest/hidden_branch.h"
@@ -211,6 +212,7 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
   if (!ended && ended.error().code() == ErrorCode::no_space) {
     BRAID_TRY(give_history_up(options, Confirmed::kGivenUp, report));
   }
+  history::prune_topologies(parts_.writer.store());
   // Before this, entries may still come that are to be erased.
   BRAID_TRY(parts_.applier.drain());
   BRAID_ASSIGN(const std::uint64_t below_floors, erase_below_floors());

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "commit/record.h"
+#include "env/real.h"
+#include "history/topologies.h"
 #include "index/index_store.h"
 #include "manifest/hidden_branch.h"
 #include "state/keys.h"
@@ -71,6 +73,13 @@ manifest::Root copy_of_root(Maintenance& maintenance, const manifest::RootHolder
   manifest::Root copy;
   maintenance.while_paused([&] { copy = *roots.get(); });
   return copy;
+}
+
+// A background flush does not rebuild larger topologies, so that it keeps up with the commits.
+constexpr std::uint64_t kFlushTopologyEdgesMax = std::uint64_t{8} << 20;
+
+fragments::FragmentStore::TopologyOptions topology_options(const write::Writer& writer) {
+  return {[&writer] { return writer.check_open(); }, env::memory_bytes() / 4};
 }
 
 void backfill_indexes(const history::Store& store) {
@@ -180,7 +189,11 @@ Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
       report.fragments_before += folded->fragments_before;
       report.fragments_after += folded->fragments_after;
     }
+    auto topologies = topology_options(parts_.writer);
+    topologies.repairs = true;
+    history::store_topologies(parts_.writer.store(), branch->name, topologies);
   }
+  history::prune_topologies(parts_.writer.store());
   forget_metered(metered);
   backfill_indexes(parts_.writer.store());
   if (options.checkpoint) {
@@ -306,6 +319,10 @@ env::NextStep Maintenance::step() {
   // One that cannot be folded, or need not be, keeps no other one from it.
   if (!folded || !*folded) {
     not_before_ns_[*table] = parts_.writer.env().clock.steady_ns() + kRetryDelayMs * 1'000'000;
+  } else if (const auto root = parts_.roots.get(); root->branch(table->second) != nullptr) {
+    auto topologies = topology_options(parts_.writer);
+    topologies.edges_max = kFlushTopologyEdgesMax;
+    history::store_topologies(parts_.writer.store(), root->branch(table->second)->name, topologies);
   }
   return env::NextStep::now();
 }

@@ -34,8 +34,10 @@ Result<Batch> field_batch(const TableWrite& write, std::span<const CandidateRow>
   for (const TableWrite::Field& field : write.fields) {
     const auto value_of = [&](std::size_t i) -> Result<Datum> {
       if (field.part == Part::id) return Datum::view(rows[i].id);
-      if (field.part != Part::property)
-        return Datum::view(rows[i].row.end_id(field.part == Part::source));
+      if (field.part != Part::property) {
+        BRAID_ASSIGN(const std::string_view end, rows[i].row.end_id(field.part == Part::source));
+        return Datum::view(end);
+      }
       return rows[i].row.property_at(type, field.property, write.search.f32_as);
     };
     BRAID_ASSIGN(Column column, build_column(rows.size(), context.budget, value_of));

@@ -71,9 +71,7 @@ Blocks blocks_of(const table::FragmentRows& rows, std::size_t fragment) {
 }
 
 Result<const columnar::arrow::Array*> column_of(const table::RowBlock& block, const Field& field) {
-  const columnar::arrow::Array* const column = block.columns.properties[field.property];
-  if (column != nullptr) BRAID_TRY(block.check_values(field.property));
-  return column;
+  return block.values(field.property);
 }
 
 const float* vector_at(const columnar::arrow::Array* column, std::size_t row, const Field& field) {

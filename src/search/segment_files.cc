@@ -34,8 +34,8 @@ Result<std::string> segment_file(const table::Pin& pin,
   std::uint32_t ordinal = 0;
   for (std::size_t i = 0; i < blocks.size(); ++i) {
     table::RowBlock& block = blocks[i];
-    BRAID_ASSIGN(block.columns, fragment->columns(i));
-    block.rows = static_cast<std::uint32_t>(block.columns.id->length());
+    BRAID_ASSIGN(const std::size_t rows, fragment->batch_rows(i));
+    block.rows = static_cast<std::uint32_t>(rows);
     block.source = fragment;
     block.batch = i;
     block.ordinal = std::exchange(ordinal, ordinal + block.rows);

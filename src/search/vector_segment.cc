@@ -22,7 +22,7 @@ Result<FragmentVectors> FragmentVectors::of(Blocks blocks, const Field& field) {
   FragmentVectors out{Distance(field.metric, field.dimensions)};
   for (const table::RowBlock& block : blocks) {
     BRAID_ASSIGN(const columnar::arrow::Array* const column, column_of(block, field));
-    out.owners.push_back(block.columns.batch);
+    out.owners.push_back(block.source);
     for (std::uint32_t row = 0; row < block.rows; ++row) {
       const float* const vector = vector_at(column, row, field);
       if (vector == nullptr) continue;

@@ -9,8 +9,10 @@
 #include "base/assert.h"
 #include "columnar/arrow/property_column.h"
 #include "columnar/convert.h"
+#include "columnar/packed/column.h"
 #include "table/fragment_columns.h"
 #include "table/fragment_sums.h"
+#include "table/statistics.h"
 
 namespace braid::table {
 namespace {
@@ -69,6 +71,16 @@ bool has_dimension(const arrow::Array& vectors, std::size_t dimension) {
   return true;
 }
 
+Result<arrow::ArrayPointer> widen(const arrow::Array& array, const columnar::PropertyType& narrow,
+                                  const columnar::PropertyType& wide) {
+  const auto builder = arrow::make_builder(arrow::data_type_of(wide));
+  for (std::size_t row = 0; row < array.length(); ++row) {
+    const Value value = columnar::convert_exactly(arrow::value_at(array, narrow, row), wide.kind);
+    BRAID_TRY(arrow::append_value(*builder, wide, value));
+  }
+  return builder->finish();
+}
+
 }  // namespace
 
 Fragment::Fragment(Token, std::shared_ptr<const arrow::FileReader> file,
@@ -77,30 +89,34 @@ Fragment::Fragment(Token, std::shared_ptr<const arrow::FileReader> file,
       type_(std::move(type)),
       is_edge_(is_edge),
       name_(std::move(name)),
-      ids_(file_->batch_count()),
-      batches_(file_->batch_count()),
-      checked_(file_->batch_count() * file_->schema().fields.size()) {}
+      batch_count_(file_->batch_count()),
+      column_count_(file_->schema().fields.size()) {}
+
+Fragment::~Fragment() = default;
 
 Result<std::shared_ptr<const Fragment>> Fragment::open(
     std::string_view bytes, std::shared_ptr<const void> owner,
     std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file_name,
     const BlobSource* blobs) {
   // The digest of the file is verify's business; a reader must not touch every row.
-  BRAID_ASSIGN(auto file, arrow::FileReader::open(bytes, std::move(owner), {.check_rows = false}));
+  BRAID_ASSIGN(auto file, arrow::FileReader::open(bytes, owner, {.check_rows = false}));
   BRAID_TRY(file->check_schema());  // T14: a damaged id would pass for a dropped property
   const auto fragment = std::make_shared<Fragment>(Token{}, std::move(file), std::move(type),
                                                    is_edge, std::move(file_name));
   fragment->blobs_ = blobs;
-  BRAID_TRY(fragment->read_footer());
+  BRAID_TRY(fragment->read_footer({bytes, std::move(owner)}));
   BRAID_TRY(fragment->resolve_columns());
+  fragment->open_ = decltype(open_)(fragment->batch_count_ * fragment->column_count_);
   return std::shared_ptr<const Fragment>(fragment);
 }
 
-Status Fragment::read_footer() {
+Status Fragment::read_footer(const arrow::Buffer& file) {
   const std::string* format = arrow::find(file_->metadata(), kFragmentFormatKey);
   if (format == nullptr) return not_a_fragment(kFragmentFormatKey);
   std::string_view version = *format;
   if (version.ends_with(kChunkedFormatSuffix)) version.remove_suffix(kChunkedFormatSuffix.size());
+  const bool has_directory = version.ends_with(kPackedFormatSuffix);
+  if (has_directory) version.remove_suffix(kPackedFormatSuffix.size());
   if (version != kFragmentFormat && version != kRemovingFragmentFormat) {
     return Error(ErrorCode::format_mismatch, "a fragment of a format that this version cannot read")
         .with("found", *format)
@@ -111,10 +127,46 @@ Status Fragment::read_footer() {
   const auto rows = rows_of(file_->metadata());
   if (!rows || *rows == 0) return not_a_fragment(kFragmentRowsKey);
   rows_ = *rows;
+  if (has_directory) return read_directory(file);
+  if (batch_count_ == 0) return not_a_fragment("as many rows as its footer says");
   if (const std::string* sums = arrow::find(file_->metadata(), kFragmentSumsKey)) {
     BRAID_ASSIGN(sums_, decode_sums(*sums, batch_count() * file_->schema().fields.size()));
   }
   return Unit{};
+}
+
+Status Fragment::read_directory(const arrow::Buffer& file) {
+  BRAID_ASSIGN(const std::string directory,
+               decode_checked(arrow::find(file_->metadata(), kFragmentColumnsKey)));
+  base::ByteReader in(directory);
+  base::ByteReader body(file.bytes());
+  body.raw(in.varint());
+  std::uint64_t end = 0;
+  while (in.remaining() > 0) {
+    const std::uint64_t length = in.varint();
+    if (length == 0 || length > columnar::packed::kColumnRowsMax) in.fail();
+    batch_ends_.push_back(end += length);
+    for (std::size_t i = 0; i < column_count_; ++i) {
+      if (body.offset() % arrow::kAlignment != 0) in.fail();
+      packed_.emplace_back(body.raw(in.varint()), file.owner());
+    }
+  }
+  if (in.failed() || body.failed() || end != rows_) return not_a_fragment(kFragmentColumnsKey);
+  batch_count_ = batch_ends_.size();
+  has_batch_ends_ = true;
+  return Unit{};
+}
+
+const FragmentStatistics* Fragment::statistics() const {
+  if (has_read_statistics_) return statistics_.get();
+  const env::Lock lock(mutex_);
+  if (has_read_statistics_) return statistics_.get();
+  if (const auto bytes = decode_checked(arrow::find(file_->metadata(), kFragmentStatisticsKey))) {
+    if (auto decoded = decode_statistics(*bytes, *type_, batch_count_))
+      statistics_ = std::make_unique<const FragmentStatistics>(*std::move(decoded));
+  }
+  has_read_statistics_ = true;
+  return statistics_.get();
 }
 
 Error Fragment::note_damage(const Error& error) const {
@@ -122,28 +174,15 @@ Error Fragment::note_damage(const Error& error) const {
   return name_.empty() ? error : error.with("file", name_);
 }
 
-Status Fragment::check_sum(std::size_t batch, std::size_t column, const arrow::Array& array) const {
-  if (sums_.empty()) return Unit{};
-  const arrow::Schema& schema = file_->schema();
+Status Fragment::check_sum(std::size_t batch, std::size_t index, const arrow::Array& array) const {
+  // A dictionary has no checksum.
+  if (sums_.empty() || array.type().id() == arrow::TypeId::dictionary) return Unit{};
   BRAID_ASSIGN(const std::uint32_t sum, sum_of(array));
-  const std::uint32_t written = sums_[batch * schema.fields.size() + column];
+  const std::uint32_t written = sums_[batch * column_count_ + index];
   if (sum == written) return Unit{};
   return Error(ErrorCode::corrupt, "a column of a fragment is not what was written")
-      .with("batch", batch)
-      .with("column", schema.fields[column].name)
       .with("expected", written)
       .with("actual", sum);
-}
-
-Result<arrow::RecordBatch> Fragment::read_checked(std::size_t batch,
-                                                  std::span<const std::size_t> columns) const {
-  auto read = file_->read(batch, columns);
-  if (!read) return note_damage(read.error());
-  for (std::size_t i = 0; i < columns.size(); ++i) {
-    const Status good = check_sum(batch, columns[i], read->column(i));  // T14
-    if (!good) return note_damage(good.error());
-  }
-  return read;
 }
 
 std::optional<std::size_t>* Fragment::number_column(std::string_view name) {
@@ -163,14 +202,11 @@ Status Fragment::resolve_columns() {
            !arrow::property_of(schema.fields[column]);
   };
   if (!has(kIdColumn, "id", arrow::TypeId::utf8)) return not_a_fragment("a column id");
-  columns_.id = kIdColumn;
   if (is_edge_) {
     if (!has(kSourceColumn, "src", arrow::TypeId::utf8) ||
         !has(kTargetColumn, "dst", arrow::TypeId::utf8)) {
       return not_a_fragment("columns src and dst");
     }
-    columns_.src = kSourceColumn;
-    columns_.dst = kTargetColumn;
   }
   columns_.properties.resize(type_->properties.size());
   for (std::size_t i = leading_columns(is_edge_); i < schema.fields.size(); ++i) {
@@ -190,6 +226,7 @@ Status Fragment::resolve_columns() {
     }
     const auto index = type_->property_index(*property);
     if (!index) continue;  // dropped since
+    if (columns_.properties[*index]) return not_a_fragment("one column for each property");
     if (plain(field.type) != arrow::data_type_of(type_->properties[*index].type) &&
         !is_compact_vector(field.type, type_->properties[*index].type)) {
       const auto narrower = narrower_type(field.type, type_->properties[*index].type);
@@ -202,254 +239,227 @@ Status Fragment::resolve_columns() {
   if (is_removing_ != columns_.removed.has_value()) {
     return not_a_fragment(is_removing_ ? "a column _removed" : "no column _removed");
   }
-  for (const auto& column : {std::optional(columns_.id), columns_.src, columns_.dst,
-                             columns_.previous, columns_.stamp, columns_.removed}) {
-    if (column) deciding_.push_back(*column);
-  }
-  for (const auto& members : type_->uniques) {
-    for (const schema::Member& member : members) {
-      if (member.kind != schema::Member::Kind::property) continue;
-      if (const auto& column = columns_.properties[member.property]) deciding_.push_back(*column);
-    }
-  }
   return Unit{};
 }
 
-Result<arrow::ArrayPointer> Fragment::ids(std::size_t batch) const {
-  {
-    const env::Lock lock(mutex_);
-    if (ids_[batch] != nullptr) return ids_[batch];
+Result<std::unique_ptr<const Fragment::Column>> Fragment::open_stored(std::size_t batch,
+                                                                      std::size_t index) const {
+  if (is_packed()) {
+    return Column::open(packed_[batch * column_count_ + index], file_->schema().fields[index].type,
+                        batch_ends_[batch] - (batch == 0 ? 0 : batch_ends_[batch - 1]));
   }
-  const std::array<std::size_t, 1> columns = {columns_.id};
-  BRAID_ASSIGN(const arrow::RecordBatch read, read_checked(batch, columns));
-  if (read.length() == 0) return note_damage(not_a_fragment("batches that are not empty"));
-  const env::Lock lock(mutex_);
-  ids_[batch] = read.columns().front();
-  return ids_[batch];
+  BRAID_ASSIGN(const arrow::RecordBatch stored, file_->read(batch, std::array{index}));
+  if (stored.length() == 0) return not_a_fragment("batches that are not empty");
+  BRAID_TRY(check_sum(batch, index, stored.column(0)));  // T14
+  return std::make_unique<const Column>(stored.columns().front());
 }
 
-Result<std::shared_ptr<const arrow::RecordBatch>> Fragment::batch(std::size_t index) const {
-  {
-    const env::Lock lock(mutex_);
-    if (batches_[index] != nullptr) return batches_[index];
-  }
-  auto read = file_->read(index);
-  if (!read) return note_damage(read.error());
-  for (const std::size_t column : deciding_) {
-    BRAID_TRY(check_column(index, column, read->column(column)));
-  }
-  if (!widened_.empty()) {
-    BRAID_ASSIGN(read, widen(index, *read));
-  }
-  auto shared = std::make_shared<const arrow::RecordBatch>(*std::move(read));
-  const env::Lock lock(mutex_);
-  batches_[index] = shared;
-  return shared;
-}
-
-Result<arrow::RecordBatch> Fragment::widen(std::size_t index,
-                                           const arrow::RecordBatch& batch) const {
-  arrow::Schema schema = batch.schema();
-  std::vector<arrow::ArrayPointer> columns = batch.columns();
+Result<const Fragment::Column*> Fragment::open_column(std::size_t batch, std::size_t index) const {
+  BRAID_ASSIGN(auto column, open_stored(batch, index));
   for (const auto& [property, narrow] : widened_) {
-    const std::size_t column = *columns_.properties[property];
-    const columnar::PropertyType& wide = type_->properties[property].type;
-    BRAID_TRY(
-        check_column(index, column, batch.column(column)));  // its checksum is of the original
-    schema.fields[column].type = arrow::data_type_of(wide);
-    const auto builder = arrow::make_builder(schema.fields[column].type);
-    for (std::size_t row = 0; row < batch.length(); ++row) {
-      const Value value =
-          columnar::convert_exactly(arrow::value_at(batch.column(column), narrow, row), wide.kind);
-      BRAID_TRY(arrow::append_value(*builder, wide, value));
-    }
-    columns[column] = builder->finish();
-  }
-  return arrow::RecordBatch::make(std::make_shared<const arrow::Schema>(std::move(schema)),
-                                  batch.length(), std::move(columns));
-}
-
-Status Fragment::check_column(std::size_t index, std::size_t column,
-                              const arrow::Array& array) const {
-  std::atomic<bool>& is_checked = checked_[index * file_->schema().fields.size() + column];
-  if (is_checked.load(std::memory_order_relaxed)) return Unit{};
-  // A dictionary has no checksum.
-  if (file_->schema().fields[column].type.id() != arrow::TypeId::dictionary) {
-    const Status good = check_sum(index, column, array);  // T14
-    if (!good) return note_damage(good.error());
+    if (columns_.properties[property] != index) continue;
+    BRAID_ASSIGN(const arrow::ArrayPointer stored, column->copy());
+    BRAID_ASSIGN(auto wide, widen(*stored, narrow, type_->properties[property].type));
+    column = std::make_unique<const Column>(std::move(wide));
   }
   for (std::size_t i = 0; i < columns_.properties.size(); ++i) {
     const schema::Property& property = type_->properties[i];
-    if (columns_.properties[i] == column && is_compact_vector(array.type(), property.type) &&
-        !has_dimension(array, property.type.vector_size)) {
-      return note_damage(not_a_fragment("vectors of the dimension of property " + property.name));
-    }
+    if (columns_.properties[i] != index ||
+        !is_compact_vector(file_->schema().fields[index].type, property.type))
+      continue;
+    BRAID_ASSIGN(const arrow::Array* const vectors, column->all());
+    if (!has_dimension(*vectors, property.type.vector_size))
+      return not_a_fragment("vectors of the dimension of property " + property.name);
   }
-  is_checked.store(true, std::memory_order_relaxed);
-  return Unit{};
+  const env::Lock lock(mutex_);
+  std::atomic<const Column*>& slot = open_[batch * column_count_ + index];
+  if (slot == nullptr) slot = owned_.emplace_back(std::move(column)).get();
+  return slot.load();
 }
 
-Status Fragment::check_values(std::size_t index, std::size_t property) const {
-  const auto& column = columns_.properties[property];
-  if (!column) return Unit{};
-  BRAID_ASSIGN(const auto batch, this->batch(index));
-  return check_column(index, *column, batch->column(*column));
+template <class Use>
+auto Fragment::with_column(std::size_t batch, std::size_t index, const Use& use) const {
+  BRAID_ASSERT(batch < batch_count_);
+  const Column* const column = open_[batch * column_count_ + index];
+  const auto open_and_use = [&]() -> decltype(use(*column)) {
+    BRAID_ASSIGN(const Column* const opened, open_column(batch, index));
+    return use(*opened);
+  };
+  auto result = column != nullptr ? use(*column) : open_and_use();
+  if (!result) {
+    result = note_damage(
+        result.error().with("batch", batch).with("column", file_->schema().fields[index].name));
+  }
+  return result;
+}
+
+Result<std::size_t> Fragment::batch_rows(std::size_t batch) const {
+  return with_column(batch, kIdColumn,
+                     [](const Column& ids) -> Result<std::size_t> { return ids.rows(); });
+}
+
+Result<const arrow::Array*> Fragment::values(std::size_t batch, std::size_t property) const {
+  const auto& index = columns_.properties[property];
+  if (!index) return static_cast<const arrow::Array*>(nullptr);
+  return with_column(batch, *index, [](const Column& column) { return column.all(); });
+}
+
+Result<const arrow::Array*> Fragment::values_at(FragmentPlace place, std::size_t property) const {
+  const auto& index = columns_.properties[property];
+  if (!index) return static_cast<const arrow::Array*>(nullptr);
+  return with_column(place.batch, *index,
+                     [&](const Column& column) { return column.around(place.row); });
+}
+
+Result<Value> Fragment::stored_value(FragmentPlace place, std::size_t property) const {
+  const auto& index = columns_.properties[property];
+  if (!index) return Value();
+  return with_column(place.batch, *index, [&](const Column& column) {
+    return column.value(type_->properties[property].type, place.row);
+  });
+}
+
+Result<std::string_view> Fragment::text(FragmentPlace place, IdColumn which) const {
+  BRAID_ASSIGN(const arrow::Array* const array,
+               with_column(place.batch, static_cast<std::size_t>(which),
+                           [&](const Column& ids) { return ids.around(place.row); }));
+  return array->bytes(place.row);
+}
+
+Result<std::string_view> Fragment::text(FragmentPlace place, IdColumn which,
+                                        std::string& scratch) const {
+  return with_column(place.batch, static_cast<std::size_t>(which),
+                     [&](const Column& ids) { return ids.text(place.row, scratch); });
+}
+
+Result<std::uint64_t> Fragment::key(FragmentPlace place, IdColumn which) const {
+  return with_column(place.batch, static_cast<std::size_t>(which),
+                     [&](const Column& ids) { return ids.key(place.row); });
+}
+
+Status Fragment::append_keys(std::size_t batch, IdColumn which,
+                             std::vector<std::uint64_t>& out) const {
+  return with_column(batch, static_cast<std::size_t>(which), [&](const Column& ids) {
+    out.resize(out.size() + ids.rows());
+    return ids.keys(&out[out.size() - ids.rows()]);
+  });
+}
+
+Result<std::uint64_t> Fragment::number(FragmentPlace place, std::size_t index) const {
+  return with_column(place.batch, index,
+                     [&](const Column& column) { return column.number(place.row); });
+}
+
+Status Fragment::check_ids(std::size_t batch) const {
+  const auto check_pages = [](const Column& column) { return column.check(); };
+  if (columns_.stamp) BRAID_TRY(with_column(batch, *columns_.stamp, check_pages));
+  return with_column(batch, kIdColumn, check_pages);
 }
 
 Result<FragmentPlace> Fragment::lower_bound(std::string_view id) const {
   // The last batch that does not begin above the id; then the row in it.
   std::size_t low = 0;
   std::size_t high = batch_count();
+  std::string scratch;
   while (high - low > 1) {
     const std::size_t middle = low + (high - low) / 2;
-    BRAID_ASSIGN(const arrow::ArrayPointer ids, this->ids(middle));
-    (ids->bytes(0) <= id ? low : high) = middle;
+    BRAID_ASSIGN(const std::string_view first, text({middle, 0}, IdColumn::id, scratch));
+    (first <= id ? low : high) = middle;
   }
-  if (batch_count() == 0) return FragmentPlace{};
-  BRAID_ASSIGN(const arrow::ArrayPointer ids, this->ids(low));
-  std::size_t first = 0;
-  std::size_t last = ids->length();
-  while (first < last) {
-    const std::size_t middle = first + (last - first) / 2;
-    if (ids->bytes(middle) < id) {
-      first = middle + 1;
-    } else {
-      last = middle;
-    }
-  }
-  if (first == ids->length()) return FragmentPlace{low + 1, 0};
-  return FragmentPlace{low, first};
+  return with_column(low, kIdColumn, [&](const Column& ids) -> Result<FragmentPlace> {
+    BRAID_ASSIGN(const std::size_t row, ids.lower_bound(id));
+    return row == ids.rows() ? FragmentPlace{low + 1, 0} : FragmentPlace{low, row};
+  });
 }
 
 Result<std::optional<FragmentPlace>> Fragment::find(std::string_view id) const {
   BRAID_ASSIGN(const FragmentPlace place, lower_bound(id));
   if (place.batch == batch_count()) return std::optional<FragmentPlace>();
-  BRAID_ASSIGN(const arrow::ArrayPointer ids, this->ids(place.batch));
-  if (ids->bytes(place.row) != id) return std::optional<FragmentPlace>();  // T9
+  std::string scratch;
+  BRAID_ASSIGN(const std::string_view found, text(place, IdColumn::id, scratch));
+  if (found != id) return std::optional<FragmentPlace>();  // T9
   return std::optional(place);
 }
 
-Result<FragmentRow> Fragment::row_of(const arrow::RecordBatch& batch, std::size_t row) const {
-  FragmentRow out;
-  out.row.id = batch.column(columns_.id).bytes(row);
-  if (columns_.src) out.row.src = batch.column(*columns_.src).bytes(row);
-  if (columns_.dst) out.row.dst = batch.column(*columns_.dst).bytes(row);
-  out.row.values.resize(type_->properties.size());
-  for (std::size_t i = 0; i < type_->properties.size(); ++i) {
-    const auto& column = columns_.properties[i];
-    if (!column) continue;
-    out.row.values[i] = arrow::value_at(batch.column(*column), type_->properties[i].type, row);
-    if (out.row.values[i].is_null() &&
-        type_->properties[i].type.kind == columnar::ScalarKind::json &&
-        !batch.column(*column).is_null(row)) {
-      return Error(ErrorCode::corrupt, "a Json value in a fragment is malformed");
-    }
-  }
-  const auto number_in = [&](std::size_t column) {
-    return batch.column(column).values<std::uint64_t>()[row];
-  };
-  if (columns_.previous) out.previous = Position{number_in(*columns_.previous)};
-  if (columns_.stamp) out.stamp = Position{number_in(*columns_.stamp)};
-  out.removed = columns_.removed && number_in(*columns_.removed) != 0;
-  return out;
-}
-
 Result<FragmentRow> Fragment::read(FragmentPlace place) const {
-  BRAID_ASSERT(place.batch < batch_count());
-  BRAID_ASSIGN(const auto batch, this->batch(place.batch));
-  BRAID_ASSERT(place.row < batch->length());
-  for (const auto& column : columns_.properties) {
-    if (column) BRAID_TRY(check_column(place.batch, *column, batch->column(*column)));
+  FragmentRow out;
+  const std::array ids = {&out.row.id, &out.row.src, &out.row.dst};
+  for (std::size_t i = 0; i < leading_columns(is_edge_); ++i) {
+    BRAID_ASSIGN(const std::string_view id, text(place, static_cast<IdColumn>(i), *ids[i]));
+    if (id.data() != ids[i]->data()) *ids[i] = id;
   }
-  Result<FragmentRow> out = row_of(*batch, place.row);
-  for (std::size_t i = 0; !chunked_.empty() && out && i < columns_.properties.size(); ++i) {
-    if (chunks_of(place, i) == nullptr) continue;
-    BRAID_ASSIGN(out->row.values[i], value(place, i));
+  out.row.values.reserve(type_->properties.size());
+  for (std::size_t i = 0; i < type_->properties.size(); ++i) {
+    Result<Value> each = chunked_.empty() ? stored_value(place, i) : value(place, i);
+    if (!each) return std::move(each).error();
+    out.row.values.push_back(*std::move(each));
   }
+  if (columns_.previous) {
+    BRAID_ASSIGN(out.previous.value, number(place, *columns_.previous));
+  }
+  BRAID_ASSIGN(out.stamp, stamp(place));
+  BRAID_ASSIGN(out.removed, is_removed(place));
   return out;
 }
 
 Result<std::optional<Position>> Fragment::stamp(FragmentPlace place) const {
   if (!columns_.stamp) return std::optional<Position>();
-  BRAID_ASSIGN(const auto batch, this->batch(place.batch));
-  return std::optional(Position{batch->column(*columns_.stamp).values<std::uint64_t>()[place.row]});
+  BRAID_ASSIGN(const std::uint64_t position, number(place, *columns_.stamp));
+  return std::optional(Position{position});
 }
 
 Result<bool> Fragment::is_removed(FragmentPlace place) const {
   if (!columns_.removed) return false;
-  BRAID_ASSIGN(const auto batch, this->batch(place.batch));
-  return batch->column(*columns_.removed).values<std::uint64_t>()[place.row] != 0;
+  BRAID_ASSIGN(const std::uint64_t removed, number(place, *columns_.removed));
+  return removed != 0;
 }
 
-Result<std::shared_ptr<const std::vector<std::uint64_t>>> Fragment::batch_ends() const {
+Result<const std::vector<std::uint64_t>*> Fragment::batch_ends() const {
+  if (has_batch_ends_) return &batch_ends_;
   const env::Lock lock(mutex_);
-  if (batch_ends_ != nullptr) return batch_ends_;
-  auto ends = std::make_shared<std::vector<std::uint64_t>>();
+  if (has_batch_ends_) return &batch_ends_;
+  batch_ends_.clear();
   std::uint64_t rows = 0;
   for (std::size_t index = 0; index < batch_count(); ++index) {
     const auto length = file_->length_of(index);
     if (!length) return note_damage(length.error());
     if (*length > rows_ - rows)
       return note_damage(not_a_fragment("as many rows as its footer says"));
-    ends->push_back(rows += *length);
+    batch_ends_.push_back(rows += *length);
   }
-  batch_ends_ = std::move(ends);
-  return batch_ends_;
+  has_batch_ends_ = true;
+  return &batch_ends_;
 }
 
 Status Fragment::edges_at(
     std::span<const std::uint32_t> ordinals,
     const std::function<Status(FragmentPlace, const FragmentEdge&)>& visit) const {
   BRAID_ASSERT(is_edge_);
-  BRAID_ASSIGN(const auto ends, batch_ends());
-  std::shared_ptr<const arrow::RecordBatch> batch;
-  std::size_t index = 0;
-  for (const std::uint64_t ordinal : ordinals) {
-    if (batch == nullptr || ordinal >= (*ends)[index]) {
-      index = static_cast<std::size_t>(std::upper_bound(ends->begin(), ends->end(), ordinal) -
-                                       ends->begin());
-      if (index == ends->size()) {
-        return Error(ErrorCode::corrupt, "a fragment has no row of this ordinal")
-            .with("ordinal", ordinal);
-      }
-      BRAID_ASSIGN(batch, this->batch(index));
+  std::array<std::string, 3> scratch;
+  for (const std::uint32_t ordinal : ordinals) {
+    if (ordinal >= rows_) {
+      return Error(ErrorCode::corrupt, "a fragment has no row of this ordinal")
+          .with("ordinal", ordinal);
     }
-    const FragmentPlace place{index, ordinal - (index == 0 ? 0 : (*ends)[index - 1])};
+    BRAID_ASSIGN(const FragmentPlace place, place_of(ordinal));
     FragmentEdge edge;
-    edge.id = batch->column(columns_.id).bytes(place.row);
-    edge.src = batch->column(*columns_.src).bytes(place.row);
-    edge.dst = batch->column(*columns_.dst).bytes(place.row);
-    if (columns_.stamp) {
-      edge.stamp = Position{batch->column(*columns_.stamp).values<std::uint64_t>()[place.row]};
-    }
-    edge.removed = columns_.removed &&
-                   batch->column(*columns_.removed).values<std::uint64_t>()[place.row] != 0;
+    BRAID_ASSIGN(edge.id, text(place, IdColumn::id, scratch[0]));
+    BRAID_ASSIGN(edge.src, text(place, IdColumn::src, scratch[1]));
+    BRAID_ASSIGN(edge.dst, text(place, IdColumn::dst, scratch[2]));
+    BRAID_ASSIGN(edge.stamp, stamp(place));
+    BRAID_ASSIGN(edge.removed, is_removed(place));
     BRAID_TRY(visit(place, edge));
   }
   return Unit{};
 }
 
-Result<FragmentColumns> Fragment::columns(std::size_t index) const {
-  BRAID_ASSERT(index < batch_count());
-  FragmentColumns out;
-  BRAID_ASSIGN(out.batch, this->batch(index));
-  const auto column = [&out](const std::optional<std::size_t>& at) {
-    return at ? &out.batch->column(*at) : nullptr;
-  };
-  out.id = column(columns_.id);
-  out.src = column(columns_.src);
-  out.dst = column(columns_.dst);
-  out.stamp = column(columns_.stamp);
-  out.removed = column(columns_.removed);
-  for (const auto& property : columns_.properties) out.properties.push_back(column(property));
-  return out;
-}
-
 Result<EndColumns> Fragment::ends(std::size_t batch) const {
   BRAID_ASSERT(is_edge_);
-  const std::array columns = {*columns_.src, *columns_.dst};
-  BRAID_ASSIGN(const auto read, read_checked(batch, columns));
-  return EndColumns{read.columns()[0], read.columns()[1]};
+  const auto copy = [](const Column& column) { return column.copy(); };
+  EndColumns out;
+  BRAID_ASSIGN(out.src, with_column(batch, kSourceColumn, copy));
+  BRAID_ASSIGN(out.dst, with_column(batch, kTargetColumn, copy));
+  return out;
 }
 
 Result<std::uint32_t> Fragment::ordinal_of(FragmentPlace place) const {
@@ -470,8 +480,9 @@ Result<FragmentPlace> Fragment::place_of(std::uint32_t ordinal) const {
 }
 
 Result<std::string> Fragment::id_at(FragmentPlace place) const {
-  BRAID_ASSIGN(const auto batch, this->batch(place.batch));
-  return std::string(batch->column(columns_.id).bytes(place.row));
+  std::string scratch;
+  BRAID_ASSIGN(const std::string_view id, text(place, IdColumn::id, scratch));
+  return std::string(id);
 }
 
 Status FragmentCursor::seek(std::string_view from) {
@@ -483,15 +494,21 @@ Status FragmentCursor::seek(std::string_view from) {
 Status FragmentCursor::next() {
   BRAID_ASSERT(valid());
   ++ordinal_;
-  if (++place_.row < ids_->length()) return Unit{};
+  if (++place_.row < batch_rows_) return read_id();
   place_ = {place_.batch + 1, 0};
   return enter();
 }
 
 Status FragmentCursor::enter() {
-  ids_ = nullptr;
+  batch_rows_ = 0;
   if (place_.batch == fragment_->batch_count()) return Unit{};
-  BRAID_ASSIGN(ids_, fragment_->ids(place_.batch));
+  BRAID_ASSIGN(batch_rows_, fragment_->batch_rows(place_.batch));
+  return read_id();
+}
+
+Status FragmentCursor::read_id() {
+  BRAID_ASSIGN(const std::string_view text, fragment_->text(place_, IdColumn::id, id_));
+  if (text.data() != id_.data()) id_ = text;
   return Unit{};
 }
 
@@ -499,15 +516,16 @@ Status Fragment::check() const {
   std::string before;
   std::uint64_t rows = 0;
   for (std::size_t index = 0; index < batch_count(); ++index) {
-    BRAID_ASSIGN(const auto batch, this->batch(index));
-    for (std::size_t column = 0; column < batch->columns().size(); ++column) {
-      BRAID_TRY(check_column(index, column, batch->column(column)));
-      BRAID_TRY(arrow::validate(batch->column(column)));
+    arrow::ArrayPointer ids;
+    for (std::size_t i = 0; i < column_count_; ++i) {
+      BRAID_ASSIGN(const arrow::ArrayPointer array,
+                   with_column(index, i, [](const Column& column) { return column.copy(); }));
+      BRAID_TRY(arrow::validate(*array));
+      if (i == kIdColumn) ids = array;
     }
-    const arrow::Array& ids = batch->column(columns_.id);
-    for (std::size_t row = 0; row < batch->length(); ++row) {
-      if (rows > 0 && before >= ids.bytes(row)) return out_of_order(index, row);  // T8
-      before = ids.bytes(row);
+    for (std::size_t row = 0; row < ids->length(); ++row) {
+      if (rows > 0 && before >= ids->bytes(row)) return out_of_order(index, row);  // T8
+      before = ids->bytes(row);
       ++rows;
     }
   }

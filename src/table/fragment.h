@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// A fragment: rows of one table in an immutable Arrow IPC file, ascending by id, each id once
+// A fragment: rows of one table in an immutable file, ascending by id, each id once
 // (docs/formats/fragments.md). Written by loads and folds, mapped and read in place: opening looks
-// at the footer, finding a key at O(log rows) ids, a scan at the columns it is for.
+// at the footer, finding a key at O(log rows) ids, a scan at the columns it is for. Its columns
+// are either Arrow record batches or packed (columnar/packed/column.h).
 //
 // A fragment is written under one schema and read under a later one: columns are found by the
 // identity of their property, and a property that the fragment does not have is null.
@@ -20,6 +21,7 @@
 // thread.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -39,7 +41,14 @@
 #include "table/blob_manifest.h"
 #include "table/change_set.h"
 
+namespace braid::columnar::packed {
+class Column;
+}  // namespace braid::columnar::packed
+
 namespace braid::table {
+
+struct FragmentStatistics;
+class StatisticsBuilder;
 
 /// A row of a fragment with what commits need to know of it.
 struct FragmentRow {
@@ -74,13 +83,20 @@ struct FragmentOptions {
   bool with_compact_vectors = false;
   /// If set, stores a large Blob value as chunks, and the fragment holds only its manifest.
   std::function<Result<BlobManifest>(std::string_view bytes)> store_blob = nullptr;
+  bool with_statistics = false;
+  /// The fragment is packed if its first batch has at least this many rows.
+  std::size_t packed_rows_min = SIZE_MAX;
 };
+
+/// The disk format that a packed fragment needs.
+inline constexpr std::uint32_t kPackedFormat = 5;
 
 /// The disk format that FragmentOptions::with_compact_vectors needs if has_nullable_vector().
 inline constexpr std::uint32_t kCompactVectorsFormat = 4;
 bool has_nullable_vector(const schema::RecordType& type);
 
-/// An edge of a fragment without its properties. The text stays as long as the fragment.
+/// An edge of a fragment without its properties. The text stays as long as the fragment, or,
+/// if that is packed, until the next edge is read.
 struct FragmentEdge {
   std::string_view id;
   std::string_view src;
@@ -96,20 +112,8 @@ struct EndColumns {
   columnar::arrow::ArrayPointer dst;
 };
 
-/// One batch of rows as it lies in the file. Columns stay as long as `batch`.
-struct FragmentColumns {
-  std::shared_ptr<const columnar::arrow::RecordBatch> batch;
-  const columnar::arrow::Array* id = nullptr;
-  /// Of edges.
-  const columnar::arrow::Array* src = nullptr;
-  const columnar::arrow::Array* dst = nullptr;
-  /// Of u64; nullptr: the rows have none.
-  const columnar::arrow::Array* stamp = nullptr;
-  const columnar::arrow::Array* removed = nullptr;
-  /// By property of the type; nullptr: the fragment has none, so all are null. A Blob that is
-  /// stored as chunks is empty here: read Blobs with Fragment::value().
-  std::vector<const columnar::arrow::Array*> properties;
-};
+/// The columns that hold ids. Only edges have the last two.
+enum class IdColumn : std::uint8_t { id = 0, src = 1, dst = 2 };
 
 /// What a pin says about a fragment, so that most look-ups need not open it.
 struct FragmentSummary {
@@ -136,13 +140,17 @@ class FragmentWriter {
   Result<FragmentSummary> finish();
   /// What the rows that are not written yet hold in memory.
   std::size_t memory_bytes() const;
+  /// Valid after finish().
+  bool is_packed() const { return is_packed_; }
 
   FragmentWriter(Token, columnar::arrow::Sink& sink, const schema::RecordType& type, bool is_edge,
                  const FragmentOptions& options);
+  ~FragmentWriter();
 
  private:
   Status append_values(const FragmentRow& row);
   Status write_batch();
+  Status write_packed(std::span<const columnar::arrow::ArrayPointer> columns);
 
   columnar::arrow::Sink& sink_;
   const schema::RecordType& type_;
@@ -152,6 +160,11 @@ class FragmentWriter {
   std::unique_ptr<columnar::arrow::IpcWriter> writer_;
   std::vector<std::unique_ptr<columnar::arrow::ArrayBuilder>> builders_;
   std::size_t batch_rows_ = 0;
+  std::size_t batches_ = 0;
+  bool is_packed_ = false;
+  /// The row counts and column sizes of the packed batches.
+  std::string directory_;
+  std::unique_ptr<StatisticsBuilder> statistics_;
   /// Of each batch, of each column.
   std::vector<std::uint32_t> sums_;
   ChunkedCells chunked_;
@@ -186,7 +199,11 @@ class Fragment {
   std::uint64_t rows() const { return rows_; }
   /// Of the type that it was opened with.
   std::uint64_t layout() const { return type_->layout(); }
-  std::size_t batch_count() const { return file_->batch_count(); }
+  std::size_t batch_count() const { return batch_count_; }
+  Result<std::size_t> batch_rows(std::size_t batch) const;
+  bool is_packed() const { return !packed_.empty(); }
+  /// Decoded on the first call. Null if the file has none or if they are damaged.
+  const FragmentStatistics* statistics() const BRAID_EXCLUDES(mutex_);
   /// Whether a read has met damage. Another file may have its name by now, a good copy.
   bool is_damaged() const { return is_damaged_.load(std::memory_order_relaxed); }
 
@@ -203,9 +220,22 @@ class Fragment {
   Result<Value> value(FragmentPlace place, std::size_t property) const;
   /// Null unless the value is stored as chunks.
   const BlobManifest* chunks_of(FragmentPlace place, std::size_t property) const;
-  /// To be asked before values of a property are read from columns(): compares them with their
-  /// checksum, once a process. `corrupt` {file, batch, column}.
-  Status check_values(std::size_t batch, std::size_t property) const BRAID_EXCLUDES(mutex_);
+  /// A property of a whole batch, verified and decoded once. The array lives as long as the
+  /// fragment, and text may be a dictionary. Null if the fragment lacks the property. A Blob that
+  /// is stored as chunks is empty here; value() reads it. `corrupt` {file, batch, column}.
+  Result<const columnar::arrow::Array*> values(std::size_t batch, std::size_t property) const;
+  /// The same array, in which only the row at `place` is certain to be decoded.
+  Result<const columnar::arrow::Array*> values_at(FragmentPlace place, std::size_t property) const;
+  /// An id that lives as long as the fragment.
+  Result<std::string_view> text(FragmentPlace place, IdColumn which) const;
+  /// The same without caching: it may point into `scratch`.
+  Result<std::string_view> text(FragmentPlace place, IdColumn which, std::string& scratch) const;
+  /// The columnar::packed::text_key() of one id, and of those of a batch, which are appended.
+  Result<std::uint64_t> key(FragmentPlace place, IdColumn which) const;
+  Status append_keys(std::size_t batch, IdColumn which, std::vector<std::uint64_t>& out) const;
+  /// Verifies the checksums of the ids and stamps of a batch.
+  Status check_ids(std::size_t batch) const;
+  bool has_removed() const { return is_removing_; }
   /// Of a row that has one of its own. Requires: a place of this fragment.
   Result<std::optional<Position>> stamp(FragmentPlace place) const;
   /// Whether the row is one that goes. Requires: a place of this fragment.
@@ -214,8 +244,6 @@ class Fragment {
   /// passed on. `corrupt` if there is no such row. Requires: of edges; `ordinals` ascend.
   Status edges_at(std::span<const std::uint32_t> ordinals,
                   const std::function<Status(FragmentPlace, const FragmentEdge&)>& visit) const;
-  /// All columns of a batch, read once; see check_values(). Requires: batch < batch_count().
-  Result<FragmentColumns> columns(std::size_t batch) const;
   /// Both ends of a batch's edges, not kept. Requires: of edges; batch < batch_count().
   Result<EndColumns> ends(std::size_t batch) const;
   /// Looks at every row: T8, T14, text, offsets, the number of rows.
@@ -223,13 +251,12 @@ class Fragment {
 
   Fragment(Token, std::shared_ptr<const columnar::arrow::FileReader> file,
            std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string name);
+  ~Fragment();
 
  private:
   friend class FragmentCursor;
+  using Column = columnar::packed::Column;
   struct Columns {
-    std::size_t id = 0;
-    std::optional<std::size_t> src;
-    std::optional<std::size_t> dst;
     std::optional<std::size_t> previous;
     std::optional<std::size_t> stamp;
     std::optional<std::size_t> removed;
@@ -238,31 +265,25 @@ class Fragment {
   };
 
   Status resolve_columns();
-  /// Casts the columns of properties that were widened since the file was written.
-  Result<columnar::arrow::RecordBatch> widen(std::size_t index,
-                                             const columnar::arrow::RecordBatch& batch) const;
   /// The column of our own that has this name; nullptr: there is none.
   std::optional<std::size_t>* number_column(std::string_view name);
-  Status read_footer();
+  Status read_footer(const columnar::arrow::Buffer& file);
+  Status read_directory(const columnar::arrow::Buffer& file);
   /// T14
-  Status check_sum(std::size_t batch, std::size_t column,
-                   const columnar::arrow::Array& array) const;
-  /// The same, once a process.
-  Status check_column(std::size_t batch, std::size_t column,
-                      const columnar::arrow::Array& array) const;
+  Status check_sum(std::size_t batch, std::size_t index, const columnar::arrow::Array& array) const;
   /// Gives the error with the name of the file.
   Error note_damage(const Error& error) const;
-  /// These columns, all of which are compared with their checksums. Not kept.
-  Result<columnar::arrow::RecordBatch> read_checked(std::size_t batch,
-                                                    std::span<const std::size_t> columns) const;
-  /// The ids of a batch, kept once read.
-  Result<columnar::arrow::ArrayPointer> ids(std::size_t batch) const BRAID_EXCLUDES(mutex_);
-  Result<std::shared_ptr<const columnar::arrow::RecordBatch>> batch(std::size_t index) const
+  Result<std::unique_ptr<const Column>> open_stored(std::size_t batch, std::size_t index) const;
+  /// Opens a column in the current type of its property, and keeps it.
+  Result<const Column*> open_column(std::size_t batch, std::size_t index) const
       BRAID_EXCLUDES(mutex_);
-  Result<FragmentRow> row_of(const columnar::arrow::RecordBatch& batch, std::size_t row) const;
+  /// Returns `use(column)`, and adds the place to an error.
+  template <class Use>
+  auto with_column(std::size_t batch, std::size_t index, const Use& use) const;
+  Result<std::uint64_t> number(FragmentPlace place, std::size_t index) const;
+  Result<Value> stored_value(FragmentPlace place, std::size_t property) const;
   /// The ordinal behind the last row of each batch.
-  Result<std::shared_ptr<const std::vector<std::uint64_t>>> batch_ends() const
-      BRAID_EXCLUDES(mutex_);
+  Result<const std::vector<std::uint64_t>*> batch_ends() const BRAID_EXCLUDES(mutex_);
   /// The first place whose id is not below `id`; past the end if there is none.
   Result<FragmentPlace> lower_bound(std::string_view id) const;
 
@@ -275,22 +296,25 @@ class Fragment {
   std::vector<std::pair<std::size_t, columnar::PropertyType>> widened_;
   /// By its footer, it has rows that are removed.
   bool is_removing_ = false;
-  /// Those that say which rows there are: compared as soon as a batch is read.
-  std::vector<std::size_t> deciding_;
+  std::size_t batch_count_ = 0;
+  std::size_t column_count_ = 0;
+  /// Of each batch, of each column; empty unless the fragment is packed.
+  std::vector<columnar::arrow::Buffer> packed_;
   /// Of each batch, of each column; empty: the file has none.
   std::vector<std::uint32_t> sums_;
   std::uint64_t rows_ = 0;
   ChunkedCells chunked_;
   const BlobSource* blobs_ = nullptr;
   mutable env::Mutex mutex_;
-  mutable std::vector<columnar::arrow::ArrayPointer> ids_ BRAID_GUARDED_BY(mutex_);
-  mutable std::vector<std::shared_ptr<const columnar::arrow::RecordBatch>> batches_
-      BRAID_GUARDED_BY(mutex_);
-  /// Of each batch, of each column: whether its checksum was compared.
-  mutable std::vector<std::atomic<bool>> checked_;
+  /// Of each batch, of each column; null until it is opened.
+  mutable std::vector<std::atomic<const Column*>> open_;
+  mutable std::vector<std::unique_ptr<const Column>> owned_ BRAID_GUARDED_BY(mutex_);
   mutable std::atomic<bool> is_damaged_{false};
-  /// Made when it is first asked for.
-  mutable std::shared_ptr<const std::vector<std::uint64_t>> batch_ends_ BRAID_GUARDED_BY(mutex_);
+  // Each of these is written under the mutex before its flag is set, and never afterwards.
+  mutable std::vector<std::uint64_t> batch_ends_;
+  mutable std::atomic<bool> has_batch_ends_{false};
+  mutable std::unique_ptr<const FragmentStatistics> statistics_;
+  mutable std::atomic<bool> has_read_statistics_{false};
 };
 
 /// Goes over the rows of a fragment by id. Belongs to one thread.
@@ -301,10 +325,10 @@ class FragmentCursor {
 
   /// To the first row whose id is not below `from`.
   Status seek(std::string_view from);
-  bool valid() const { return ids_ != nullptr; }
+  bool valid() const { return batch_rows_ != 0; }
   Status next();
   // Require: valid(). The id stays until the cursor moves.
-  std::string_view id() const { return ids_->bytes(place_.row); }
+  std::string_view id() const { return id_; }
   FragmentPlace place() const { return place_; }
   /// Counts the rows of all batches from 0.
   std::uint32_t ordinal() const { return ordinal_; }
@@ -314,11 +338,13 @@ class FragmentCursor {
 
  private:
   Status enter();
+  Status read_id();
 
   std::shared_ptr<const Fragment> fragment_;
   FragmentPlace place_;
   std::uint32_t ordinal_ = 0;
-  columnar::arrow::ArrayPointer ids_;
+  std::size_t batch_rows_ = 0;
+  std::string id_;
 };
 
 }  // namespace braid::table

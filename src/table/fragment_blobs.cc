@@ -2,7 +2,6 @@
 // Reads the Blob values of a fragment that are stored as chunks.
 #include <utility>
 
-#include "columnar/arrow/property_column.h"
 #include "columnar/base64.h"
 #include "table/fragment.h"
 #include "table/fragment_columns.h"
@@ -41,12 +40,7 @@ Result<Value> Fragment::value(FragmentPlace place, std::size_t property) const {
     BRAID_ASSIGN(std::string bytes, blobs_->read_all(*manifest));
     return Value(Blob{std::move(bytes)});
   }
-  const auto& column = columns_.properties[property];
-  if (!column) return Value();
-  BRAID_ASSIGN(const auto loaded, batch(place.batch));
-  const columnar::arrow::Array& array = loaded->column(*column);
-  BRAID_TRY(check_column(place.batch, *column, array));
-  return columnar::arrow::value_at(array, type_->properties[property].type, place.row);
+  return stored_value(place, property);
 }
 
 }  // namespace braid::table

@@ -26,6 +26,10 @@ inline constexpr std::string_view kFragmentFormatKey = "braid.fragment";
 inline constexpr std::string_view kFragmentFormat = "1";
 /// Of one that has rows that are removed: who does not know of them must not take them for rows.
 inline constexpr std::string_view kRemovingFragmentFormat = "2";
+/// Appended to either format if the columns are packed. kFragmentColumnsKey then locates them.
+inline constexpr std::string_view kPackedFormatSuffix = "+packed";
+inline constexpr std::string_view kFragmentColumnsKey = "braid.columns";
+inline constexpr std::string_view kFragmentStatisticsKey = "braid.statistics";
 /// Appended to either format if values are stored as chunks, which kFragmentBlobsKey then lists.
 inline constexpr std::string_view kChunkedFormatSuffix = "+blobs";
 inline constexpr std::string_view kFragmentBlobsKey = "braid.blobs";

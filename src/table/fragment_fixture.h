@@ -27,27 +27,16 @@ class ScannedEdges : public FragmentEdges {
         in_[std::string(ends.dst->bytes(row))].push_back(ordinal);
       }
     }
-    for (const auto& [node, edges] : out_) nodes_.push_back(node);
-    for (const auto& [node, edges] : in_) {
-      if (!out_.contains(node)) nodes_.push_back(node);
-    }
   }
-  Result<std::span<const std::uint32_t>> edges_of(std::string_view node,
-                                                  state::Direction direction) const override {
+  Result<std::span<const std::uint32_t>> edges_of(std::string_view node, state::Direction direction,
+                                                  std::vector<std::uint32_t>&) const override {
     const auto& edges = direction == state::Direction::kOut ? out_ : in_;
     const auto found = edges.find(node);
     if (found == edges.end()) return std::span<const std::uint32_t>();
     return std::span<const std::uint32_t>(found->second);
   }
-  std::uint32_t node_count() const override { return static_cast<std::uint32_t>(nodes_.size()); }
-  std::string_view node_id(std::uint32_t node) const override { return nodes_[node]; }
-  Result<std::span<const std::uint32_t>> edges_of(std::uint32_t node,
-                                                  state::Direction direction) const override {
-    return edges_of(nodes_[node], direction);
-  }
 
  private:
-  std::vector<std::string> nodes_;
   std::map<std::string, std::vector<std::uint32_t>, std::less<>> out_;
   std::map<std::string, std::vector<std::uint32_t>, std::less<>> in_;
 };

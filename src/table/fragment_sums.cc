@@ -6,7 +6,9 @@
 #include <fmt/format.h>
 
 #include "base/assert.h"
+#include "base/coding.h"
 #include "base/hash.h"
+#include "columnar/base64.h"
 
 namespace braid::table {
 namespace {
@@ -50,6 +52,25 @@ Result<std::uint32_t> add(const arrow::Array& array, std::uint32_t sum) {
 }  // namespace
 
 Result<std::uint32_t> sum_of(const arrow::Array& array) { return add(array, 0); }
+
+std::string encode_checked(std::string_view bytes) {
+  base::ByteWriter out;
+  out.u32(base::crc32c(bytes));
+  out.raw(bytes);
+  std::string text;
+  columnar::append_base64(text, out.view());
+  return text;
+}
+
+Result<std::string> decode_checked(const std::string* text) {
+  if (const auto bytes = columnar::parse_base64(text == nullptr ? std::string_view() : *text)) {
+    base::ByteReader in(*bytes);
+    const std::uint32_t sum = in.u32();
+    const std::string_view body = in.raw(in.remaining());
+    if (!in.failed() && base::crc32c(body) == sum) return std::string(body);
+  }
+  return Error(ErrorCode::corrupt, "the footer of a fragment is damaged");
+}
 
 std::string encode_sums(const std::vector<std::uint32_t>& sums) {
   std::string text;

@@ -18,6 +18,11 @@ namespace braid::table {
 /// dictionary, which has none. Requires: no slice.
 Result<std::uint32_t> sum_of(const columnar::arrow::Array& array);
 
+/// Base64 of a CRC-32C and the bytes, as a value for the footer.
+std::string encode_checked(std::string_view bytes);
+/// `corrupt` if the value is missing or damaged.
+Result<std::string> decode_checked(const std::string* text);
+
 std::string encode_sums(const std::vector<std::uint32_t>& sums);
 /// `corrupt` unless it is what encode_sums() makes of `count` sums.
 Result<std::vector<std::uint32_t>> decode_sums(std::string_view text, std::size_t count);

@@ -443,7 +443,7 @@ TEST(BadFragment, ACompactVectorOfAnotherDimensionIsCorrupt) {
   const std::string bytes = write(rows, type, false, {.with_compact_vectors = true}).bytes;
   EXPECT_EQ(scanned(*open(bytes, type)), rows);
   vector.vector_size = 3;
-  EXPECT_EQ(code((*open(bytes, type))->check_values(0, kAgeAt)), "corrupt");
+  EXPECT_EQ(code((*open(bytes, type))->values(0, kAgeAt)), "corrupt");
 }
 
 TEST(BadFragment, FooterMustSayWhatItIs) {

@@ -6,9 +6,11 @@
 #include "base/assert.h"
 #include "columnar/arrow/property_column.h"
 #include "columnar/base64.h"
+#include "columnar/packed/column.h"
 #include "table/fragment.h"
 #include "table/fragment_columns.h"
 #include "table/fragment_sums.h"
+#include "table/statistics_builder.h"
 
 namespace braid::table {
 namespace {
@@ -97,7 +99,10 @@ FragmentWriter::FragmentWriter(Token, arrow::Sink& sink, const schema::RecordTyp
   for (const arrow::Field& field : schema_->fields) {
     builders_.push_back(arrow::make_builder(field.type));
   }
+  if (options.with_statistics) statistics_ = std::make_unique<StatisticsBuilder>(type, is_edge);
 }
+
+FragmentWriter::~FragmentWriter() = default;
 
 Result<std::unique_ptr<FragmentWriter>> FragmentWriter::begin(arrow::Sink& sink,
                                                               const schema::RecordType& type,
@@ -140,7 +145,7 @@ Status FragmentWriter::append_values(const FragmentRow& row) {
         chunk_count_ < kFragmentChunksMax) {
       BRAID_ASSIGN(BlobManifest manifest, options_.store_blob(blob->bytes));
       chunk_count_ += manifest.chunks.size();
-      const FragmentCell cell{sums_.size() / builders_.size(), batch_rows_, column};
+      const FragmentCell cell{batches_, batch_rows_, column};
       chunked_.emplace(cell, std::move(manifest));
       BRAID_TRY(append_property(*builders_[column++], type_.properties[i].type, Blob{}));
       continue;
@@ -159,11 +164,36 @@ std::size_t FragmentWriter::memory_bytes() const {
   return sum;
 }
 
+// The columns lie between the schema and the footer of an Arrow file without record batches.
+Status FragmentWriter::write_packed(std::span<const arrow::ArrayPointer> columns) {
+  base::ByteWriter directory(std::move(directory_));
+  if (directory.size() == 0) {
+    const std::size_t begin = arrow::padded(writer_->size_bytes());
+    BRAID_TRY(sink_.append(std::string(begin - writer_->size_bytes(), '\0')));
+    directory.varint(begin);
+  }
+  directory.varint(std::exchange(batch_rows_, 0));
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    BRAID_ASSIGN(const std::string bytes,
+                 columnar::packed::encode_column(columns[i], i < leading_columns(is_edge_)));
+    BRAID_TRY(sink_.append(bytes));
+    directory.varint(bytes.size());
+  }
+  directory_ = std::move(directory).take();
+  return Unit{};
+}
+
 Status FragmentWriter::write_batch() {
   std::vector<arrow::ArrayPointer> columns;
-  for (const auto& builder : builders_) {
-    columns.push_back(builder->finish());
-    BRAID_ASSIGN(const std::uint32_t sum, sum_of(*columns.back()));
+  for (const auto& builder : builders_) columns.push_back(builder->finish());
+  if (statistics_ != nullptr) statistics_->add(columns);
+  if (batches_++ == 0) {
+    is_packed_ = batch_rows_ >= options_.packed_rows_min &&
+                 options_.batch_rows <= columnar::packed::kColumnRowsMax;
+  }
+  if (is_packed_) return write_packed(columns);
+  for (const arrow::ArrayPointer& column : columns) {
+    BRAID_ASSIGN(const std::uint32_t sum, sum_of(*column));
     sums_.push_back(sum);
   }
   BRAID_ASSIGN(
@@ -178,8 +208,17 @@ Result<FragmentSummary> FragmentWriter::finish() {
   arrow::Metadata footer = {
       {std::string(kFragmentFormatKey),
        std::string(options_.with_removed ? kRemovingFragmentFormat : kFragmentFormat)},
-      {std::string(kFragmentRowsKey), std::to_string(summary_.rows)},
-      {std::string(kFragmentSumsKey), encode_sums(sums_)}};
+      {std::string(kFragmentRowsKey), std::to_string(summary_.rows)}};
+  if (is_packed_) {
+    footer.front().second += kPackedFormatSuffix;
+    footer.emplace_back(kFragmentColumnsKey, encode_checked(directory_));
+  } else {
+    footer.emplace_back(kFragmentSumsKey, encode_sums(sums_));
+  }
+  if (statistics_ != nullptr) {
+    footer.emplace_back(kFragmentStatisticsKey,
+                        encode_checked(encode_statistics(std::move(*statistics_).finish(), type_)));
+  }
   if (!chunked_.empty()) {
     footer.front().second += kChunkedFormatSuffix;
     std::string list;

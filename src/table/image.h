@@ -183,6 +183,7 @@ class Image {
 
   // For secondary indexes, which keep their own entries for unflushed rows.
   const state::StateView& view() const { return view_; }
+  const FragmentSource* fragment_source() const { return pinned_.source; }
   const ChangeSource& changes() const { return *source_; }
   /// Null if the schema has never changed.
   const SchemaVersion* schema_version() const { return version_.get(); }

@@ -43,10 +43,14 @@ class Image::NodeEdges {
     ids_.push_back(std::move(id));
     versions_.push_back({ids_.back(), step, stamp, is_live, nullptr, {}, {}});
   }
-  /// Requires: the texts last as long as the fragment.
   void add(const FragmentEdge& edge, Position stamp, FragmentPlace place) {
-    const std::string_view other = direction_ == state::Direction::kOut ? edge.dst : edge.src;
-    versions_.push_back({edge.id, step, stamp, !edge.removed, &fragments_.back(), place, other});
+    std::string_view id = edge.id;
+    std::string_view other = direction_ == state::Direction::kOut ? edge.dst : edge.src;
+    if (fragments_.back()->is_packed()) {
+      id = ids_.emplace_back(id);
+      other = ids_.emplace_back(other);
+    }
+    versions_.push_back({id, step, stamp, !edge.removed, &fragments_.back(), place, other});
   }
   void enter(std::shared_ptr<const Fragment> fragment) {
     fragments_.push_back(std::move(fragment));
@@ -109,7 +113,8 @@ Result<std::shared_ptr<const FragmentEdges>> Image::adjacency_of(
 
 Status Image::collect_pinned_edges(const PinnedFragment& pinned, NodeEdges& edges) const {
   BRAID_ASSIGN(const auto adjacency, adjacency_of(pinned));
-  BRAID_ASSIGN(auto ordinals, adjacency->edges_of(edges.node(), edges.direction()));
+  std::vector<std::uint32_t> scratch;
+  BRAID_ASSIGN(auto ordinals, adjacency->edges_of(edges.node(), edges.direction(), scratch));
   BRAID_ASSIGN(const auto deletes, deletes_of(pinned));
   std::vector<std::uint32_t> counting;
   if (deletes != nullptr) {

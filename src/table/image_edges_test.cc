@@ -200,16 +200,10 @@ TEST(ImageEdges, OfAnIndexThatNamesOtherRowsAreCorrupt) {
         const Pin&, const std::shared_ptr<const schema::RecordType>&) const override {
       class All : public FragmentEdges {
        public:
-        Result<std::span<const std::uint32_t>> edges_of(std::string_view,
-                                                        Direction) const override {
+        Result<std::span<const std::uint32_t>> edges_of(
+            std::string_view, Direction, std::vector<std::uint32_t>&) const override {
           static constexpr std::uint32_t kAll[] = {0, 1};
           return std::span<const std::uint32_t>(kAll);
-        }
-        std::uint32_t node_count() const override { return 0; }
-        std::string_view node_id(std::uint32_t) const override { return {}; }
-        Result<std::span<const std::uint32_t>> edges_of(std::uint32_t,
-                                                        Direction direction) const override {
-          return edges_of("", direction);
         }
       };
       return std::make_shared<const All>();

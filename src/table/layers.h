@@ -117,15 +117,10 @@ class FragmentEdges {
  public:
   virtual ~FragmentEdges() = default;
   /// Ordinals of the fragment's rows that leave the node (kOut) or reach it (kIn), ascending. They
-  /// stay as long as this object. `corrupt` where damage is met.
-  virtual Result<std::span<const std::uint32_t>> edges_of(std::string_view node,
-                                                          state::Direction direction) const = 0;
-  // The same for whoever goes over all nodes at either end of an edge, which are numbered from 0.
-  virtual std::uint32_t node_count() const = 0;
-  /// Requires: node < node_count(), as below.
-  virtual std::string_view node_id(std::uint32_t node) const = 0;
-  virtual Result<std::span<const std::uint32_t>> edges_of(std::uint32_t node,
-                                                          state::Direction direction) const = 0;
+  /// lie in this object or in `scratch`. `corrupt` where damage is met.
+  virtual Result<std::span<const std::uint32_t>> edges_of(
+      std::string_view node, state::Direction direction,
+      std::vector<std::uint32_t>& scratch) const = 0;
 };
 
 /// Opens what pins name.
@@ -147,6 +142,10 @@ class FragmentSource {
   /// The adjacency of a fragment of edges; errors as of fragment().
   virtual Result<std::shared_ptr<const FragmentEdges>> edges(
       const Pin& pin, const std::shared_ptr<const schema::RecordType>& type) const = 0;
+  /// The unverified topology file that is stored with an edge fragment; empty if there is none.
+  virtual columnar::arrow::Buffer topology_file(const Pin&, std::uint64_t /*identity*/) const {
+    return {};
+  }
 };
 
 /// What readers of a branch at a position need besides delta rows.

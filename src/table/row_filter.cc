@@ -71,7 +71,6 @@ Result<bool> Image::is_visible(TableId table, std::string_view id,
     return is_visible(table, stored.row);
   }
   RowBlock block;  // reads only the columns that the rules use
-  BRAID_ASSIGN(block.columns, at->fragment->columns(at->place.batch));
   block.source = at->fragment;
   block.batch = at->place.batch;
   return satisfies_rules(*this, table, id, {nullptr, &block, at->place.row});

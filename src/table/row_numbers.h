@@ -6,6 +6,7 @@
 // Layer: table. Threads: immutable to its users; any thread.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -14,7 +15,6 @@
 #include <vector>
 
 #include "braid/result.h"
-#include "env/mutex.h"
 #include "table/image.h"
 
 namespace braid::table {
@@ -30,13 +30,12 @@ inline Status go_on() { return Unit{}; }
 /// How many rows are looked at between two questions.
 inline constexpr std::size_t kRowsBetweenAsking = 4096;
 
+struct Zone;
+
 /// Rows [first, first + rows) are one batch of a fragment.
 struct RowBlock {
   RowNumber first = 0;
   std::uint32_t rows = 0;
-  FragmentColumns columns;
-  /// To be asked before the values of a property are read; `corrupt` if they are damaged (T14).
-  Status check_values(std::size_t property) const { return source->check_values(batch, property); }
   std::shared_ptr<const Fragment> source;
   std::size_t batch = 0;
   /// The stamp of rows that have none of their own.
@@ -45,6 +44,21 @@ struct RowBlock {
   std::uint32_t ordinal = 0;
   /// Which fragment, in the order of FragmentRows::fragments().
   std::uint32_t fragment = 0;
+
+  /// See Fragment::values() and Fragment::values_at().
+  Result<const columnar::arrow::Array*> values(std::size_t property) const {
+    return source->values(batch, property);
+  }
+  Result<const columnar::arrow::Array*> values_at(std::size_t property, std::size_t offset) const {
+    return source->values_at({batch, offset}, property);
+  }
+  /// Null if there are no statistics of the property (table/statistics.h).
+  const Zone* zone(std::size_t property) const;
+  /// Requires: a block of FragmentRows, which has verified its ids.
+  std::string_view id(std::size_t offset) const;
+  Result<std::string_view> end_id(std::size_t offset, bool is_source) const {
+    return source->text({batch, offset}, is_source ? IdColumn::src : IdColumn::dst);
+  }
 };
 
 /// One bit a row.
@@ -101,6 +115,8 @@ class FragmentRows {
   /// it ends the work. `resource_limit` beyond 2^32 - 2 rows.
   static Result<std::shared_ptr<const FragmentRows>> of(const Image& image, TableId table,
                                                         const MayGoOn& may_go_on = go_on);
+  /// The fragments in the order in which their rows are numbered. Stored topologies depend on it.
+  static Result<std::vector<PinnedFragment>> ordered_fragments(const Image& image, TableId table);
   /// Equal for images whose fragments of the table, and what of them counts, are the same.
   static Result<std::string> signature(const Image& image, TableId table);
 
@@ -117,11 +133,9 @@ class FragmentRows {
   std::string_view id(RowNumber row) const;
   Position stamp(RowNumber row) const;
 
-  /// The newest row of the id, live or not; kNoRow if there is none. By halves, unless index_ids()
-  /// was called.
-  RowNumber newest(std::string_view id) const BRAID_EXCLUDES(mutex_);
-  /// Makes many look-ups faster: a table of all ids, once.
-  void index_ids() const BRAID_EXCLUDES(mutex_);
+  /// The newest row of the id, live or not; kNoRow if there is none. Uses binary search until
+  /// the lookups have cost as much as building a hash table.
+  RowNumber newest(std::string_view id) const;
   /// The first number of each fragment.
   RowNumber first_of(std::size_t fragment) const { return firsts_[fragment]; }
 
@@ -135,10 +149,13 @@ class FragmentRows {
     --live_count_;
   }
   Status drop_deleted(const Image& image);
+  Status drop_removed();
+  Status drop_replaced(const Image& image, TableId table, const MayGoOn& may_go_on);
+  void drop_older(RowNumber row, RowNumber other);
   Status keep_newest(const MayGoOn& may_go_on);
-  /// Takes long: nobody who looks up an id waits for it.
-  std::shared_ptr<const IdTable> make_ids() const BRAID_EXCLUDES(mutex_);
-  RowNumber by_halves(std::string_view id) const;
+  void index_ids() const;
+  /// kNoRow unless the fragment has a row of the id that counts.
+  RowNumber find_in(std::size_t fragment, std::string_view id) const;
 
   std::vector<PinnedFragment> fragments_;
   std::vector<RowNumber> firsts_;
@@ -148,8 +165,10 @@ class FragmentRows {
   std::uint64_t live_count_ = 0;
   /// Rows that a deletion vector names: another fragment or nobody has the id.
   RowBits counts_;
-  mutable env::Mutex mutex_;
-  mutable std::shared_ptr<const IdTable> ids_ BRAID_GUARDED_BY(mutex_);
+  mutable std::atomic<std::uint64_t> searches_{0};
+  /// Written once, before `has_ids_` is set.
+  mutable std::shared_ptr<const IdTable> ids_;
+  mutable std::atomic<bool> has_ids_{false};
 };
 
 }  // namespace braid::table

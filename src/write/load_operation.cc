@@ -11,6 +11,7 @@
 
 #include "commit/conditions.h"
 #include "history/branches.h"
+#include "history/topologies.h"
 #include "history/visible_domains.h"
 #include "write/branch_operation.h"
 #include "write/embedded_write.h"
@@ -305,6 +306,18 @@ Status check_load_options(const LoadOptions& options) {
       .with("actual", options.memory_bytes);
 }
 
+// The limit on the edges keeps the work proportional to the load, so that many small loads into a
+// large graph do not rebuild its topology each time.
+void store_load_topologies(const Writer& writer, const LoadOptions& options, std::uint64_t rows) {
+  constexpr std::uint64_t kRowsMin = 1024;
+  constexpr std::uint64_t kEdgesPerRow = 8;
+  if (options.dry_run || rows < kRowsMin) return;
+  history::store_topologies(
+      writer.store(), options.branch,
+      {[&writer] { return writer.check_open(); }, share_of(options, kPiecesShare + kIdsShare),
+       rows * kEdgesPerRow, env::Crew(writer.env().workers, options.threads)});
+}
+
 // A retry is answered before anything is parsed; nothing: the key is unused.
 Result<std::optional<Receipt>> answered(const Gateway& gateway, const commit::MutationBatch& batch,
                                         std::vector<LoadSource>& sources,
@@ -387,6 +400,7 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   if (load.needs_vectors()) BRAID_TRY(load.add_vectors(image(), bad_rows));
   const auto outcome = options.dry_run ? load.dry_run(image(), branch)
                                        : commit_rows(load, forking, batch, options, root);
+  if (outcome) store_load_topologies(writer, options, rows.size());
   if (outcome) return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
   if (outcome.error().detail("row") == nullptr) return outcome.error();
   return load.fail(rows.locate(outcome.error()), image(), bad_rows);

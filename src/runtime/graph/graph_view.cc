@@ -136,8 +136,9 @@ Result<Element> GraphView::end_of(Element edge, bool is_source) {
   }
   TableReader& reader = table_of(edge);
   BRAID_ASSIGN(const StoredRow row, reader.row(edge));
+  BRAID_ASSIGN(const std::string_view end, row.end_id(is_source));
   return table_at(is_source ? reader.edge_type()->from : reader.edge_type()->to)
-      .adopt(row.end_id(is_source), nullptr);
+      .adopt(end, nullptr);
 }
 
 Result<Value> GraphView::to_value(const Datum& value) {

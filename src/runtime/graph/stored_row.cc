@@ -38,9 +38,8 @@ Result<Datum> view_of_document(std::string_view bytes) {
 
 /// nullptr if the value is null.
 Result<const arrow::Array*> checked_array(const StoredRow& row, std::size_t position) {
-  const arrow::Array* const array = row.block->columns.properties[position];
+  BRAID_ASSIGN(const arrow::Array* const array, row.block->values_at(position, row.offset));
   if (array == nullptr) return array;
-  BRAID_TRY(row.block->check_values(position));
   return array->is_null(row.offset) ? nullptr : array;
 }
 
@@ -129,9 +128,9 @@ Status StoredRow::labels(bool is_edge, std::vector<std::string_view>& out) const
   return Unit{};
 }
 
-std::string_view StoredRow::end_id(bool is_source) const {
-  if (image != nullptr) return is_source ? image->src : image->dst;
-  return (is_source ? block->columns.src : block->columns.dst)->bytes(offset);
+Result<std::string_view> StoredRow::end_id(bool is_source) const {
+  if (image != nullptr) return std::string_view(is_source ? image->src : image->dst);
+  return block->end_id(offset, is_source);
 }
 
 Type packed_type_of(const columnar::PropertyType& type, datum::F32As f32_as) {

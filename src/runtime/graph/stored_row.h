@@ -30,7 +30,7 @@ struct StoredRow {
   Result<datum::Datum::Map> properties(const schema::RecordType& type, datum::F32As f32_as) const;
   /// Appends the labels of a schemaless node, or the type of a schemaless edge.
   Status labels(bool is_edge, std::vector<std::string_view>& out) const;
-  std::string_view end_id(bool is_source) const;
+  Result<std::string_view> end_id(bool is_source) const;
 };
 
 /// The type of packed datum that copy_packed() makes of a property; Type::null if it cannot.

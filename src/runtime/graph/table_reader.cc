@@ -148,7 +148,6 @@ Status TableReader::load(Local& entry) {
   }
   table::RowBlock& block = locals_->blocks[{at->fragment.get(), at->place.batch}];
   if (block.source == nullptr) {
-    BRAID_ASSIGN(block.columns, at->fragment->columns(at->place.batch));
     block.source = at->fragment;
     block.batch = at->place.batch;
   }
@@ -184,9 +183,8 @@ Result<std::optional<Column>> TableReader::packed_property(std::size_t position,
   if (column.is_sequence() && rows_->deltas().empty()) {
     const table::RowBlock& block = block_of(row_number(elements.front()));
     const std::size_t offset = row_number(elements.front()) - block.first;
-    const columnar::arrow::Array* const array = block.columns.properties[position];
+    BRAID_ASSIGN(const columnar::arrow::Array* const array, block.values(position));
     if (offset + elements.size() <= block.rows && array != nullptr && array->null_count() == 0) {
-      BRAID_TRY(block.check_values(position));
       return Column(type, packed_range(*array, offset, elements.size()));
     }
   }
@@ -216,9 +214,8 @@ Result<std::optional<Column>> TableReader::packed_property(std::size_t position,
         at, std::min<std::size_t>(elements.size() - at, has_deltas ? 64 : SIZE_MAX));
     run = run.first(count_within(run, first, block.rows));
     if (has_deltas) run = {run.begin(), std::find_if(run.begin(), run.end(), is_delta)};
-    const columnar::arrow::Array* const array = block.columns.properties[position];
+    BRAID_ASSIGN(const columnar::arrow::Array* const array, block.values(position));
     if (array != nullptr) {
-      BRAID_TRY(block.check_values(position));
       copy_packed(*array, first, run, &bits[at]);
     }
     for (std::size_t i = 0; (array == nullptr || array->null_count() > 0) && i < run.size(); ++i) {
