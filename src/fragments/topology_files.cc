@@ -60,7 +60,8 @@ class TopologyRound {
       const auto& targets = nodes_.at(type.targets).resolver;
       const auto edges = table::FragmentRows::of(image, type.edges, options.may_go_on);
       if (!edges || !sources || !targets) return;
-      if (const auto built = index::build_topology(**edges, *sources, *targets, options.may_go_on))
+      const auto built = index::build_topology(**edges, *sources, *targets, options.may_go_on);
+      if (built && options.may_go_on())
         write(type.key, index::TopologyFile::encode(*built, type.key));
     });
   }
@@ -109,7 +110,7 @@ bool FragmentStore::store_topologies(const table::Image& image, const TopologyOp
       static_cast<void>(replace_index(topology_path_of(*key.owner, key.identity.low), bytes).ok());
     });
   }
-  return !missing.empty();
+  return !missing.empty() && options.may_go_on().ok();
 }
 
 void FragmentStore::prune_topologies(const std::function<std::vector<table::Image>()>& heads) {

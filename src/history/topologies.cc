@@ -8,7 +8,7 @@ namespace braid::history {
 void store_topologies(const Store& store, std::string_view branch,
                       const fragments::FragmentStore::TopologyOptions& options) {
   const auto root = store.roots.get();
-  const manifest::Branch* const head = root == nullptr ? nullptr : root->branch(branch);
+  const manifest::Branch* const head = root->branch(branch);
   if (head != nullptr && store.fragments.store_topologies(image_of(store, root, *head), options))
     prune_topologies(store);
 }

@@ -428,6 +428,12 @@ Error occurs_twice(const schema::RecordType& type, std::string_view id, std::siz
 
 Result<std::optional<std::string>> key_id(const schema::RecordType& type, const RowImage& row) {
   if (!type.is_keyed()) return std::optional<std::string>();
+  if (type.key.size() == 1 && type.key.front().kind == schema::Member::Kind::property) {
+    if (const auto* const number = row.values[type.key.front().property].as<std::int64_t>();
+        number != nullptr &&
+        type.properties[type.key.front().property].type.kind == columnar::ScalarKind::i64)
+      return std::optional(std::to_string(*number));
+  }
   static const columnar::PropertyType kEndpointType;  // a String
   const Value src(row.src);
   const Value dst(row.dst);

@@ -2,11 +2,13 @@
 #include "table/fragment.h"
 
 #include <algorithm>
+#include <limits>
 #include <map>
 
 #include "base/coding.h"
 #include "env/manual.h"
 #include "table/fragment_columns.h"
+#include "table/statistics.h"
 #include "table/table_fixture.h"
 
 namespace braid::table {
@@ -327,6 +329,109 @@ TEST(Fragment, OneFlippedBitHidesNoRowAndMovesNoEdge) {
     }
   }
   EXPECT_GT(refused, 500U);
+}
+
+constexpr std::size_t kText = 0;
+constexpr std::size_t kSmall = 3;
+constexpr std::size_t kExact = 8;
+
+std::vector<FragmentRow> things(std::uint32_t count) {
+  std::vector<FragmentRow> rows(count);
+  for (std::uint32_t i = 0; i < count; ++i) {
+    const auto n = static_cast<std::int32_t>(i);
+    const std::string number = std::to_string(i);
+    rows[i].row.id = std::to_string(100'000 + i);
+    rows[i].row.values = {number + " is the number of this thing",
+                          Blob{number},
+                          i % 2 == 0,
+                          n - 500,
+                          i % 2 == 0 ? INT64_MIN : INT64_MAX,
+                          UINT32_MAX - i,
+                          (std::uint64_t{i % 16} << 60U) + i,
+                          0.5F,
+                          i == 1 ? -1.0 : 2.0,
+                          Date{-n},
+                          DateTime{std::int64_t{n} * 1000},
+                          Value::List{number},
+                          Value::List{},
+                          i % 3 == 0 ? "calm" : "wild",
+                          Value::Vector{1, 2, 3}};
+    if (i % 10 == 0) rows[i].row.values.assign(rows[i].row.values.size(), Value());
+  }
+  return rows;
+}
+
+const schema::RecordType& thing_type() {
+  static const schema::Catalog catalog = *schema::make_catalog(kAllTypes);
+  return *catalog.schema().node_type("Thing");
+}
+
+TEST(PackedFragment, EveryTypeReadsBackByRowByPageAndByBatch) {
+  const std::vector<FragmentRow> rows = things(3001);
+  const FragmentOptions options{.batch_rows = 3000, .packed_rows_min = 1};
+  const auto fragment = *open(write(rows, thing_type(), false, options).bytes, thing_type());
+  ASSERT_TRUE(fragment->is_packed());
+  EXPECT_EQ(code(fragment->check()), "ok");
+  EXPECT_EQ(scanned(fragment), rows);
+  for (std::size_t i = 0; i < thing_type().properties.size(); ++i) {
+    const columnar::PropertyType& type = thing_type().properties[i].type;
+    for (const std::size_t row : {2047U, 1024U, 2999U})
+      EXPECT_EQ(arrow::value_at(**fragment->values_at({0, row}, i), type, row),
+                rows[row].row.values[i]);
+    for (std::size_t row = 0; row < 3000; ++row)
+      ASSERT_EQ(arrow::value_at(**fragment->values(0, i), type, row), rows[row].row.values[i]);
+  }
+}
+
+// T14
+TEST(PackedFragment, OneFlippedBitChangesNoRow) {
+  const std::vector<FragmentRow> rows = persons({"a", "b", "c"});
+  const std::string whole =
+      write(rows, person_type(), false, {.batch_rows = 2, .packed_rows_min = 1}).bytes;
+  std::size_t refused = 0;
+  for (std::size_t at = 0; at < whole.size(); ++at) {
+    std::string bytes = whole;
+    bytes[at] = static_cast<char>(bytes[at] ^ (1 << (at % 8)));
+    const auto fragment = open(bytes, person_type());
+    for (std::size_t i = 0; fragment && i < rows.size(); ++i) {
+      const auto read = (*fragment)->read({i / 2, i % 2});
+      refused += read ? 0 : 1;
+      EXPECT_TRUE(!read || *read == rows[i]) << at;
+    }
+  }
+  EXPECT_GT(refused, 100U);
+}
+
+TEST(FragmentStatistics, DescribeValuesAndBatches) {
+  std::vector<FragmentRow> rows = things(3000);
+  rows.back().row.values[kExact] = std::numeric_limits<double>::quiet_NaN();
+  const FragmentOptions options{.batch_rows = 2000, .with_statistics = true};
+  const auto fragment = *open(write(rows, thing_type(), false, options).bytes, thing_type());
+  ASSERT_NE(fragment->statistics(), nullptr);
+  const auto& properties = fragment->statistics()->properties;
+  EXPECT_EQ(properties[kSmall]->nulls, 300U);
+  EXPECT_NEAR(properties[kSmall]->distinct, 2700, 540);
+  EXPECT_NEAR(properties[kText]->distinct, 2700, 540);
+  ASSERT_EQ(properties[kSmall]->sample.size(), 64U);
+  EXPECT_NEAR(*properties[kSmall]->sample[32].as<std::int32_t>(), 1000, 100);
+  EXPECT_EQ(properties[kSmall]->zones[0].min, Value(-499));
+  EXPECT_EQ(properties[kSmall]->zones[1].max, Value(2499));
+  EXPECT_EQ(properties[kExact]->zones[0].min, Value(-1.0));
+  EXPECT_TRUE(properties[kExact]->zones[1].min.is_null());
+  EXPECT_FALSE(properties.back().has_value());
+  EXPECT_EQ((*open(write(things(1), thing_type()).bytes, thing_type()))->statistics(), nullptr);
+}
+
+TEST(FragmentStatistics, CountDegreesAcrossBatches) {
+  std::vector<FragmentRow> rows(3);
+  rows[0].row = {"1", "a", "c", {Value()}};
+  rows[1].row = {"2", "b", "c", {Value()}};
+  rows[2].row = {"3", "a", "c", {Value()}};
+  const FragmentOptions options{.batch_rows = 2, .with_statistics = true};
+  const auto fragment = *open(write(rows, knows_type(), true, options).bytes, knows_type(), true);
+  EXPECT_EQ(fragment->statistics()->out.nodes, 2U);
+  EXPECT_EQ(fragment->statistics()->out.degree_squares, 5U);
+  EXPECT_EQ(fragment->statistics()->in.degree_max, 3U);
 }
 
 // ---- what is not a fragment ---------------------------------------------------------------------

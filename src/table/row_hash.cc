@@ -52,7 +52,7 @@ void RowHash::replace(const schema::RecordType& type, bool is_edge, const RowIma
     identity_.set_node(row.id);
   }
   begin(type);
-  cells_.begin_row(scope, identity_);
+  if (!type.properties.empty()) cells_.begin_row(scope, identity_);
   if (before == nullptr) open_[0] += columnar::row_hash(scope, identity_);
   if (after == nullptr) open_[0] -= columnar::row_hash(scope, identity_);
   for (std::size_t i = 0; i < type.properties.size(); ++i) {

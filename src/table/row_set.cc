@@ -29,7 +29,7 @@ void RowSet::reserve(std::size_t rows) {
 }
 
 std::size_t RowSet::slot_of(const base::Hash128& hash) const {
-  std::size_t slot = hash.low % slots_.size();
+  std::size_t slot = first_slot(hash);
   while (!slots_[slot].is_zero() && slots_[slot] != hash) {
     if (++slot == slots_.size()) slot = 0;
   }
@@ -47,11 +47,11 @@ bool RowSet::add(const base::Hash128& hash) {
 
 void RowSet::expect(TableId table, std::string_view id) const {
   if (slots_.empty()) return;
-  __builtin_prefetch(&slots_[hash_of(table, id).low % slots_.size()]);
+  expect(hash_of(table, id));
 }
 
 bool RowSet::contains(TableId table, std::string_view id) const {
-  return !slots_.empty() && !slots_[slot_of(hash_of(table, id))].is_zero();
+  return contains(hash_of(table, id));
 }
 
 }  // namespace braid::table

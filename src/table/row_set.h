@@ -32,9 +32,19 @@ class RowSet {
   bool contains(TableId table, std::string_view id) const;
   /// Says that contains() will be asked soon: what waits for memory then waits together.
   void expect(TableId table, std::string_view id) const;
+  // The same for a result of hash_of().
+  bool contains(const base::Hash128& hash) const {
+    return !slots_.empty() && !slots_[slot_of(hash)].is_zero();
+  }
+  void expect(const base::Hash128& hash) const {
+    __builtin_prefetch(slots_.data() + first_slot(hash));
+  }
   std::size_t size() const { return size_; }
 
  private:
+  std::size_t first_slot(const base::Hash128& hash) const {
+    return ((hash.low >> 32U) * slots_.size()) >> 32U;
+  }
   /// The hash's slot, or the free one where it would be.
   std::size_t slot_of(const base::Hash128& hash) const;
 

@@ -99,10 +99,10 @@ bool is_spaced_edge_list(std::string_view text, const Input& input) {
   if (space == std::string_view::npos || text.find_first_of(",;\t|") != std::string_view::npos)
     return false;
   if (input.name.find(".edgelist") != std::string::npos || input.options.create_nodes ||
-      std::count(input.known_columns.begin(), input.known_columns.end(), "dst") > 0)
+      std::ranges::count(input.known_columns(), "dst") > 0)
     return true;
   const std::string_view rest = line.substr(space + 1);
-  return input.known_columns.empty() && load::ascii::is_digits(line.substr(0, space)) &&
+  return input.known_columns().empty() && load::ascii::is_digits(line.substr(0, space)) &&
          load::ascii::is_digits(rest.substr(0, rest.find(' ')));
 }
 
@@ -135,7 +135,7 @@ Result<InputFormat> format_of_text(Lookahead& head, Input& input) {
     return InputFormat::kCsv;
   if (marks[0] == '{' || marks[0] == '[' || text.find("\n{\"") != std::string_view::npos)
     return InputFormat::kJson;
-  const bool is_table = !input.options.type.empty() || !input.known_columns.empty() ||
+  const bool is_table = !input.options.type.empty() || !input.known_columns().empty() ||
                         text.find_first_of(",;\t|") != std::string_view::npos;
   if (!is_table && input.name.ends_with(".txt")) {
     return Error(ErrorCode::parse_error, "the file is not JSON, and no field delimiter was found")

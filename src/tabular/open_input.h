@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -27,7 +28,10 @@ struct Input {
   /// A file that holds the same bytes; empty if there is none.
   std::string path = {};
   /// The property names of the input's type, if it is known. They help to find the header.
-  std::vector<std::string> known_columns = {};
+  /// Finding the type can be costly, so readers ask only when the answer matters.
+  std::function<std::vector<std::string>()> known_columns = [] {
+    return std::vector<std::string>();
+  };
   std::size_t record_bytes_max = load::kRecordBytesMax;
   /// What a reader may use for buffers.
   std::uint64_t memory_bytes = std::uint64_t{256} << 20U;

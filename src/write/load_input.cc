@@ -6,7 +6,6 @@
 #include <string>
 #include <utility>
 
-#include "tabular/json/json_source.h"
 #include "tabular/open_input.h"
 #include "tabular/partitions.h"
 #include "tabular/row_mapper.h"
@@ -161,9 +160,7 @@ class SourceReader {
     input.bytes = [&bytes](char* out, std::size_t size) { return bytes.read(out, size); };
     input.record_bytes_max = record_bytes_max();
     input.memory_bytes = target_.options.memory_bytes / kReaderParts;
-    // Matching the file name with every type would dominate a load of one record.
-    BRAID_ASSIGN(const bool has_records, tabular::starts_with_record(input));
-    if (!has_records) BRAID_TRY(mapper_.begin(input));
+    BRAID_TRY(mapper_.begin(input));
     load::Warnings warnings;
     BRAID_ASSIGN(tabular::OpenedInput opened, opener_.open(std::move(input), warnings));
     BRAID_TRY(warn(warnings));

@@ -56,6 +56,8 @@ std::uint64_t share_of(const LoadOptions& options, std::uint64_t shares) {
 constexpr std::uint64_t kKeyBytes = 112;
 // So few rows are always built at once.
 constexpr std::size_t kPieceRowsMin = 16'384;
+// More rows are built faster in pieces, however much memory there is.
+constexpr std::size_t kOnePieceRowsMax = 262'144;
 // Rows that are all built at once, in a load that cannot be built in pieces.
 constexpr std::uint64_t kWholeRowsMax = std::uint64_t{4} << 20;
 
@@ -206,12 +208,14 @@ class LoadAttempts {
     constexpr std::uint64_t kAny = std::numeric_limits<std::uint64_t>::max();
     if (writer_.options().load.piece_rows != 0) return {writer_.options().load.piece_rows, kAny};
     if (rows_.size() <= kPieceRowsMin) return {kAny, kAny};
-    return {kAny, share_of(options_, kPiecesShare) / build_.crew.threads()};
+    return {std::max(rows_.size() / build_.crew.threads(), kOnePieceRowsMax),
+            share_of(options_, kPiecesShare) / build_.crew.threads()};
   }
 
   bool is_one_piece(const schema::Schema& schema) const {
     if (!can_be_pieces(rows_, build_.mode, schema)) return true;
-    return rows_.is_in_memory() && rows_.is_one_piece(piece_size());
+    return rows_.size() <= kOnePieceRowsMax && rows_.is_in_memory() &&
+           rows_.is_one_piece(piece_size());
   }
 
   Result<commit::Outcome> commit_whole(commit::PreparedChange& change, const table::Image& image) {

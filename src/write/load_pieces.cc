@@ -5,12 +5,15 @@
 #include <atomic>
 #include <iterator>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "base/assert.h"
+#include "base/text_order.h"
 #include "commit/replay.h"
 #include "env/mutex.h"
+#include "write/load_new_rows.h"
 
 namespace braid::write {
 namespace {
@@ -47,6 +50,37 @@ class RowRun final : public table::RowSource {
   const std::size_t begin_;
   const std::size_t end_;
 };
+
+// The ids that one table has in a piece, and the index of each row in that piece.
+struct PieceIds {
+  std::string bytes;
+  std::vector<std::size_t> offsets = {0};
+  std::vector<std::size_t> indexes;
+
+  void add(std::string_view id, std::size_t index) {
+    offsets.push_back(bytes.append(id).size());
+    indexes.push_back(index);
+  }
+
+  /// Sorts `indexes` by id. False if an id occurs twice.
+  bool sort() {
+    const auto id_at = [this](std::size_t at) {
+      return std::string_view(bytes).substr(offsets[at], offsets[at + 1] - offsets[at]);
+    };
+    std::vector<std::size_t> order = base::order_of_texts(indexes.size(), id_at);
+    if (std::ranges::adjacent_find(order, {}, id_at) != order.end()) return false;
+    for (std::size_t& at : order) at = indexes[at];
+    indexes = std::move(order);
+    return true;
+  }
+};
+
+manifest::TableCounts inserted_into(TableId table, std::uint64_t rows) {
+  manifest::TableCounts counts;
+  counts.table = table;
+  counts.inserted = rows;
+  return counts;
+}
 
 class Stager {
  public:
@@ -107,6 +141,10 @@ class Stager {
     table::BuiltChanges built;
     {
       BRAID_ASSIGN(const table::PackedRows rows, rows_.rows_of(piece, of_edges));
+      if (std::optional<NewRows> fast = fast_path(piece, of_edges)) {
+        BRAID_ASSIGN(const bool is_written, write_sorted(*fast, rows, of_edges, number, pins));
+        if (is_written) return Unit{};
+      }
       BRAID_ASSIGN(built, build_rows(rows, options_.build.mode, of_edges));
     }
     auto& tables = built.changes.tables;
@@ -122,43 +160,96 @@ class Stager {
     return Unit{};
   }
 
-  Result<table::BuiltChanges> build_rows(const table::RowSource& rows, table::WriteMode mode,
-                                         bool of_edges) const {
+  table::BuildOptions build_options(table::WriteMode mode, bool of_edges) const {
     table::BuildOptions options = options_.build;
     options.mode = mode;
     options.crew = env::Crew();  // the pieces are what the crew shares
     options.others = of_edges ? &nodes_ : nullptr;
     options.named = remembers_ ? &nodes_ : nullptr;
-    return table::build_changes(rows, options, image_);
+    return options;
+  }
+
+  Result<table::BuiltChanges> build_rows(const table::RowSource& rows, table::WriteMode mode,
+                                         bool of_edges) const {
+    return table::build_changes(rows, build_options(mode, of_edges), image_);
+  }
+
+  // Each row with an id of its own adds a key to the footprint.
+  bool may_keep_keys() const { return rows_.named(false) + rows_.named(true) <= options_.keys_max; }
+
+  std::optional<NewRows> fast_path(const LoadRows::Piece& piece, bool of_edges) const {
+    if (options_.is_dry_run || !NewRows::applies(rows_.types(piece), image_)) return std::nullopt;
+    return NewRows(build_options(table::WriteMode::append, of_edges), image_, may_keep_keys());
+  }
+
+  // Decodes each row twice, which is faster than holding and sorting the built rows. False if the
+  // piece needs build_rows(); nothing is written then.
+  Result<bool> write_sorted(NewRows& fast, const table::RowSource& rows, bool of_edges,
+                            std::size_t number, std::vector<table::Pin>& pins) {
+    std::map<TableId, PieceIds> tables;
+    for (std::size_t next = 0; next < rows.size();) {
+      if (!fast.add(rows, next, std::min(next + kRunRows / 8, rows.size()))) return false;
+      for (const NewRows::Row& row : fast.rows())
+        tables[row.type->id].add(row.stored.row.id, next++);
+    }
+    for (auto& [table, ids] : tables) {
+      if (!ids.sort()) return false;
+    }
+    std::vector<manifest::TableCounts> counts;
+    for (const auto& [table, ids] : tables) {
+      BRAID_ASSIGN(const auto file, store_.begin(operation_, number * types_max() + pins.size(),
+                                                 type_of(table), of_edges, {}));
+      for (const std::size_t index : ids.indexes) BRAID_TRY(file->append(fast.again(rows, index)));
+      BRAID_ASSIGN(table::Pin pin, file->finish());
+      pins.push_back(std::move(pin));
+      counts.push_back(inserted_into(table, ids.indexes.size()));
+    }
+    take(fast.take(), counts, of_edges);
+    return true;
+  }
+
+  template <class Append>
+  Status stream_run(const RowRun& run, std::optional<NewRows>& fast, bool of_edges,
+                    const Append& append) {
+    if (fast && fast->add(run, 0, run.size())) {
+      for (const NewRows::Row& row : fast->rows()) BRAID_TRY(append(row.type->id, row.stored));
+      take(fast->take(), {}, of_edges);
+      return Unit{};
+    }
+    fast.reset();
+    BRAID_ASSIGN(table::BuiltChanges built,
+                 build_rows(run, table::WriteMode::append, of_edges));  // all are new
+    for (table::TableChanges& table : built.changes.tables) {
+      for (table::RowChange& change : table.rows)
+        BRAID_TRY(append(table.table, {std::move(change.row), change.previous, {}, false}));
+    }
+    take(std::move(built), {}, of_edges);
+    return Unit{};
   }
 
   // Run by run: rows with drawn ids know nothing of each other.
   Status stream(const LoadRows::Piece& piece, bool of_edges, std::size_t number,
                 std::vector<table::Pin>& pins) {
     std::map<TableId, std::unique_ptr<fragments::FragmentFile>> files;
+    const auto append = [&](TableId table, const table::FragmentRow& row) -> Status {
+      std::unique_ptr<fragments::FragmentFile>& file = files[table];
+      if (file == nullptr) {
+        const std::size_t ordinal = number * types_max() + files.size() - 1;
+        BRAID_ASSIGN(file, store_.begin(operation_, ordinal, type_of(table), of_edges, {}));
+      }
+      return file->append(row);
+    };
+    std::optional<NewRows> fast = fast_path(piece, of_edges);
     for (std::size_t i = piece.begin; i < piece.end; ++i) {
       BRAID_ASSIGN(const table::PackedRows rows, rows_.rows_of({i, i + 1, 0}, of_edges));
       for (std::size_t begin = 0; begin < rows.size(); begin += kRunRows) {
         const RowRun run(rows, begin, std::min(begin + kRunRows, rows.size()));
-        BRAID_ASSIGN(table::BuiltChanges built,
-                     build_rows(run, table::WriteMode::append, of_edges));  // all are new
-        const std::vector<manifest::TableCounts> counts = commit::counts_of(built.changes);
-        for (table::TableChanges& table : built.changes.tables) {
-          std::unique_ptr<fragments::FragmentFile>& file = files[table.table];
-          if (file == nullptr) {
-            const std::size_t ordinal = number * types_max() + files.size() - 1;
-            BRAID_ASSIGN(file,
-                         store_.begin(operation_, ordinal, type_of(table.table), of_edges, {}));
-          }
-          for (table::RowChange& change : table.rows) {
-            BRAID_TRY(file->append({std::move(change.row), change.previous, {}, false}));
-          }
-        }
-        take(std::move(built), counts, of_edges);
+        BRAID_TRY(stream_run(run, fast, of_edges, append));
       }
     }
     for (auto& [table, file] : files) {
       BRAID_ASSIGN(table::Pin pin, file->finish());
+      take({}, {inserted_into(table, pin.summary.rows)}, of_edges);
       pins.push_back(std::move(pin));
     }
     return Unit{};
@@ -191,13 +282,15 @@ class Stager {
     take_keys(std::move(built.footprint.keys));
     // A row that occurs twice in one piece was found there.
     table::RowSet& ids = of_edges ? edges_ : nodes_;
-    for (const base::Hash128& hash : built.named) {
-      has_twice_ = !ids.add(hash) || has_twice_;
+    for (std::size_t i = 0; i < built.named.size(); ++i) {
+      ids.expect(built.named[std::min(i + 16, built.named.size() - 1)]);
+      has_twice_ = !ids.add(built.named[i]) || has_twice_;
     }
   }
 
   void take_keys(std::vector<std::string> keys) BRAID_REQUIRES(mutex_) {
-    has_too_many_keys_ = has_too_many_keys_ || keys_.size() + keys.size() > options_.keys_max;
+    has_too_many_keys_ =
+        has_too_many_keys_ || !may_keep_keys() || keys_.size() + keys.size() > options_.keys_max;
     if (has_too_many_keys_) {
       std::vector<std::string>().swap(keys_);
     } else {

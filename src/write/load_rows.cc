@@ -223,16 +223,27 @@ std::vector<LoadRows::Piece> LoadRows::pieces(bool of_edges, const PieceSize& si
   Piece piece;
   std::size_t rows = 0;
   std::uint64_t bytes = 0;
+  // A piece of this many rows also ends where a new type begins, so that few tables are split.
+  constexpr std::size_t kRowsBeforeNewType = 16'384;
+  std::set<const schema::RecordType*> seen;
   for (const Block& block : blocks_) {
+    const std::size_t known = seen.size();
+    seen.insert(block.types().begin(), block.types().end());
+    if (rows >= kRowsBeforeNewType && seen.size() > known) {
+      out.push_back(piece);
+      rows = 0;
+    }
+    if (rows == 0) {
+      piece = {piece.end, piece.end, 0};
+      bytes = 0;
+    }
     rows += of_edges ? block.edges : block.rows - block.edges;
     bytes += block.built_bytes[of_edges ? 1 : 0];
     piece.named += block.named[of_edges ? 1 : 0];
     piece.end += 1;
     if (rows == 0 || (rows < size.rows && bytes < size.built_bytes)) continue;
     out.push_back(piece);
-    piece = {piece.end, piece.end, 0};
     rows = 0;
-    bytes = 0;
   }
   if (rows > 0) out.push_back(piece);
   return out;

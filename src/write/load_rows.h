@@ -81,7 +81,7 @@ class LoadRows {
   };
   /// Whether all rows together are no more than one piece.
   bool is_one_piece(const PieceSize& size) const;
-  /// All nodes, or all edges, in pieces of that size, but for the last one.
+  /// All nodes, or all edges, in pieces of at most that size.
   std::vector<Piece> pieces(bool of_edges, const PieceSize& size) const;
   /// The types of all rows between its ends.
   std::set<const schema::RecordType*> types(const Piece& piece) const;

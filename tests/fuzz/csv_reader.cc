@@ -33,7 +33,8 @@ braid::Result<std::string> rows_of(std::string_view bytes, std::size_t chunk_byt
   } else {
     input.bytes = tabular::utf8_or_windows_1252(input.bytes, input.name, warnings);
   }
-  if (bytes.size() % 2 == 0) input.known_columns = {"a", "b"};
+  if (bytes.size() % 2 == 0)
+    input.known_columns = [] { return std::vector<std::string>{"a", "b"}; };
   std::vector<tabular::csv::Series> series;
   if (bytes.size() % 3 == 0) series.push_back({"a.csv", "", ',', {"a", "b"}, "a,b"});
   BRAID_ASSIGN(const auto table,

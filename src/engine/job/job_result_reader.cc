@@ -26,8 +26,9 @@ class ResultReader {
     BRAID_ASSIGN(tabular::Input input, tabular::input_of(std::move(source)));
     const std::string file = input.name;
     input.options.type = types_.front()->name;  // JSON objects are then read as flat rows
-    input.known_columns = properties_;
-    input.known_columns.insert(input.known_columns.end(), {"id", "@id", "@type"});
+    std::vector<std::string> known = properties_;
+    known.insert(known.end(), {"id", "@id", "@type"});
+    input.known_columns = [known] { return known; };
     tabular::InputOpener opener(env);
     BRAID_ASSIGN(const tabular::OpenedInput opened, opener.open(std::move(input), warnings_));
     std::unique_ptr<tabular::Chunk> chunk;

@@ -163,9 +163,10 @@ Status read_source(LoadSource source, tabular::InputOpener& opener, const FileOp
     return write::call_out("read", [&] { return read(out, size); });
   };
   BRAID_ASSIGN(tabular::Input input, tabular::input_of(std::move(source)));
-  input.known_columns.assign(std::begin(kTimeNames), std::end(kTimeNames));
-  if (!options.time_column.empty()) input.known_columns = {options.time_column};
-  input.known_columns.push_back(options.value_column.empty() ? "value" : options.value_column);
+  std::vector<std::string> known(std::begin(kTimeNames), std::end(kTimeNames));
+  if (!options.time_column.empty()) known = {options.time_column};
+  known.push_back(options.value_column.empty() ? "value" : options.value_column);
+  input.known_columns = [known] { return known; };
   load::Warnings warnings;
   BRAID_ASSIGN(const tabular::OpenedInput opened, opener.open(std::move(input), warnings));
   if (opened.table == nullptr)

@@ -93,7 +93,7 @@ bool is_skipped(const std::string& name, const std::vector<Field>& fields,
 /// pandas saves the row numbers of a filtered or sorted frame in this column.
 bool is_pandas_row_number(const Field& field, const Input& input) {
   return field.name == "__index_level_0__" && field.kind == Kind::kSigned &&
-         std::ranges::count(input.known_columns, field.name) == 0;
+         std::ranges::count(input.known_columns(), field.name) == 0;
 }
 
 struct Selection {

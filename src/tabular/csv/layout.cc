@@ -50,7 +50,7 @@ std::set<std::string> expected_names(const Input& input, const Series* series) {
       if (!load::ascii::is_digits(name)) names.insert(comparable_name(name));
     }
   };
-  add(input.known_columns);
+  add(input.known_columns());
   add(options.skip);
   add(options.csv.columns);
   add({options.from_column, options.to_column, options.id_column});
@@ -253,7 +253,7 @@ class LayoutDetector {
     const SampledRow& above = trial_.rows[first];
     if (trial_.best > first + kWideTitlesMax) return false;
     const bool has_only_names = trial_.matches >= 2 && above.matches == 0;
-    if (input_.known_columns.empty()) return has_only_names && trial_.rows.back().values > 0;
+    if (input_.known_columns().empty()) return has_only_names && trial_.rows.back().values > 0;
     return has_only_names ||
            (trial_.matches == trial_.rows[trial_.best].fields && above.matches * 2 <= above.filled);
   }

@@ -349,16 +349,16 @@ class FirstObject {
     const bool has_data = value_of("data").starts_with('{');
     const bool is_edge = has("edge") && has("from") && has("to");
     const bool is_named = has("type") || has("edge") || value_of("labels").starts_with('[');
-    const bool is_known = has_type || !input.known_columns.empty();
+    const auto is_known = [&] { return has_type || !input.known_columns().empty(); };
     if (!has_only({"type", "edge", "from", "to", "from_type", "to_type", "id", "labels", "data"}))
-      return !is_known && (is_edge || (has_data && (is_named || has_misspelt_type())));
+      return !is_known() && (is_edge || (has_data && (is_named || has_misspelt_type())));
     if (!is_named && value_of("data").starts_with('[') && !row_arrays(0).empty()) return false;
-    if (has_data) return is_named || !is_known;
+    if (has_data) return is_named || !is_known();
     if (is_edge) return true;
     if (has_type || (has("from") && has("to"))) return false;
-    if (!is_known) return true;
     // A typed graph has no record without a type, or with a number as its id.
-    return has("edge") || (has("type") && (!has("id") || value_of("id").starts_with('"')));
+    return has("edge") || (has("type") && (!has("id") || value_of("id").starts_with('"'))) ||
+           !is_known();
   }
 
  private:
@@ -386,23 +386,6 @@ bool is_single_object(std::string_view text) {
 }
 
 }  // namespace
-
-Result<bool> starts_with_record(Input& input) {
-  const InputOptions& options = input.options;
-  if (options.format != InputFormat::kDetect || !options.json_rows.empty() ||
-      !options.csv.encoding.empty() ||
-      !(options.type + options.from_type + options.to_type).empty())
-    return false;
-  Lookahead head(std::move(input.bytes));
-  BRAID_TRY(head.fill(2));
-  const FirstObject first(head.text());
-  const Input of_known_type{.name = {}, .bytes = {}, .known_columns = {"id"}};
-  const bool is_certain = head.text().starts_with("{\"") && !first.is_cut() && !first.is_apoc() &&
-                          !first.is_apoc_wrapper() && first.is_record(input) &&
-                          first.is_record(of_known_type);
-  input.bytes = std::move(head).into_source();
-  return is_certain;
-}
 
 Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
   if (!input.options.json_rows.empty())

@@ -17,8 +17,4 @@ Result<OpenedInput> open_json(Input input, load::Warnings* warnings = nullptr);
 /// Braid's own records as a table with APOC's columns, for schema inference.
 std::unique_ptr<TableSource> records_as_table(Input input);
 
-/// True only if the input is certain to be read as Braid's own records, whatever its name and
-/// Input::known_columns. Consumes nothing.
-Result<bool> starts_with_record(Input& input);
-
 }  // namespace braid::tabular

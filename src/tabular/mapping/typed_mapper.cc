@@ -22,7 +22,8 @@ class TypedMapper final : public InputMapper {
     options_ = input.options;
     file_ = input.name;
     ids_.bytes_max = input.memory_bytes;
-    named_ = types_of_file(schema_, file_);
+    is_name_matched_ = false;
+    if (!(options_.type + options_.from_type + options_.to_type).empty()) match_file_name();
     if (!options_.type.empty()) {
       const NamedTypes given = find_types(schema_, options_.type);
       if (given.empty()) return unknown_type("--type", options_.type);
@@ -34,11 +35,15 @@ class TypedMapper final : public InputMapper {
     }
     BRAID_TRY(find_endpoint_type("--from-type", options_.from_type, named_.from));
     BRAID_TRY(find_endpoint_type("--to-type", options_.to_type, named_.to));
-    if (!named_.empty()) input.known_columns = known_columns();
+    input.known_columns = [this] {
+      match_file_name();
+      return named_.empty() ? std::vector<std::string>() : known_columns();
+    };
     return Unit{};
   }
 
   Result<bool> prepare(Chunk& first, load::Warnings& warnings) override {
+    match_file_name();
     if (first.columns().empty()) {  // only faulty or empty JSON objects
       table_ = {};
       return false;
@@ -61,6 +66,13 @@ class TypedMapper final : public InputMapper {
   }
 
  private:
+  // Deferred, because comparing the name with every type would dominate a load of one record.
+  void match_file_name() {
+    if (is_name_matched_) return;
+    named_ = types_of_file(schema_, file_);
+    is_name_matched_ = true;
+  }
+
   Error unknown_type(const std::string& option, const std::string& name) const {
     return Error(ErrorCode::type_error, option + " names a type that the schema does not have")
         .with("type", excerpt_of(name))
@@ -166,6 +178,7 @@ class TypedMapper final : public InputMapper {
   InputOptions options_;
   std::string file_;
   NamedTypes named_;
+  bool is_name_matched_ = false;
   /// Of the first chunk.
   TypedTable table_;
 };

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// The decoders of packed columns, statistics, adjacency and topology files. The input is used in
+// two ways: as values that must survive encoding, and as stored bytes with matching checksums.
+#include <algorithm>
+#include <cstdint>
+#include <cstdlib>
+#include <cstring>
+#include <string>
+#include <vector>
+
+#include "columnar/packed/column.h"
+#include "columnar/packed/text_page.h"
+#include "index/packed_adjacency.h"
+#include "index/topology_file.h"
+#include "schema/catalog.h"
+#include "table/statistics.h"
+
+namespace braid {
+namespace {
+
+namespace arrow = columnar::arrow;
+namespace packed = columnar::packed;
+
+void require(bool condition) {
+  if (!condition) std::abort();
+}
+
+std::shared_ptr<const schema::RecordType> edge_type() {
+  static const schema::Catalog catalog =
+      *schema::make_catalog("node N { k: String @key }\nedge E: N -> N { text: String  n: I64 }");
+  return {std::shared_ptr<const void>(), catalog.schema().edge_type("E")};
+}
+
+void read_adjacency(const std::shared_ptr<const table::Fragment>& fragment, std::string_view page) {
+  base::ByteWriter file;
+  file.raw("BRAIDAD2");
+  file.array(base::Digest{});
+  for (int side = 0; side < 2; ++side) {
+    file.u64(UINT64_MAX);
+    file.u64(92);
+    file.u32(static_cast<std::uint32_t>(page.size()));
+    file.u32(base::crc32c(page));
+  }
+  file.u32(base::crc32c(file.view()));
+  file.raw(page);
+  std::vector<std::uint32_t> scratch;
+  const index::PackedAdjacency adjacency(fragment, {}, arrow::Buffer::copy_of(file.view()));
+  require(adjacency.edges_of("1", state::Direction::kOut, scratch).ok());
+}
+
+// Each line becomes an edge.
+void round_trip(std::string_view input) {
+  std::vector<table::FragmentRow> rows;
+  for (std::size_t at = 0; at < input.size() && rows.size() < 256;) {
+    const std::string line(input.substr(at, input.find('\n', at) - at));
+    at += line.size() + 1;
+    std::int64_t number = 0;
+    std::memcpy(&number, line.data(), std::min(line.size(), sizeof(number)));
+    rows.push_back({{std::to_string(1000 + rows.size()), line, "x", {line, number}}, {}, {}});
+  }
+  arrow::StringSink sink;
+  const auto writer =
+      table::FragmentWriter::begin(sink, *edge_type(), true, {.packed_rows_min = 1});
+  for (const table::FragmentRow& row : rows) require((*writer)->append(row).ok());
+  require((*writer)->finish().ok());
+  const arrow::Buffer file = arrow::Buffer::copy_of(sink.bytes());
+  const auto fragment = *table::Fragment::open(file.bytes(), file.owner(), edge_type(), true);
+  const index::PackedAdjacency adjacency(fragment, {}, {});
+  std::vector<std::uint32_t> found;
+  for (std::uint32_t i = 0; i < rows.size(); ++i) {
+    require(*fragment->read({0, i}) == rows[i]);
+    require(adjacency.edges_of(rows[i].row.src, state::Direction::kOut, found).ok());
+    require(std::ranges::binary_search(found, i));
+  }
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    require((*fragment->values(0, 0))->bytes(i) == rows[i].row.src);
+  read_adjacency(fragment, input);
+}
+
+void read_column(std::string_view input, arrow::TypeId type) {
+  base::ByteReader in(input);
+  const std::size_t rows = in.u8();
+  const std::uint32_t text_bytes = in.u8();
+  base::ByteWriter header{std::string(in.bytes())};
+  const std::string_view page = in.raw(in.remaining());
+  header.u32(static_cast<std::uint32_t>(page.size()));
+  header.u32(base::crc32c(page));
+  header.u32(text_bytes);
+  base::ByteWriter file;
+  file.u64(header.size());
+  file.u32(base::crc32c(header.view()));
+  file.raw(header.view());
+  file.raw(page);
+  const auto column = packed::Column::open(arrow::Buffer::copy_of(file.view()), type, rows);
+  if (!column) return;
+  for (std::size_t row = 0; row < rows; ++row) {
+    const auto read = type == arrow::TypeId::utf8 ? (*column)->key(row) : (*column)->number(row);
+    require(read || read.error().code() == ErrorCode::corrupt);
+  }
+  if (const auto array = (*column)->all()) static_cast<void>(arrow::validate(**array).ok());
+}
+
+void read_topology(std::string_view input) {
+  base::ByteWriter bytes("BRAIDCSR" + std::string(16, '\0') + std::string(input));
+  bytes.u32(base::crc32c(bytes.view()));
+  const auto file =
+      index::TopologyFile::open(arrow::Buffer::copy_of(bytes.view()), {nullptr, {}, 300, 3, 300});
+  for (std::size_t i = 0; file && i < index::kTopologyArrays; ++i) {
+    std::vector<std::uint32_t> values(file->size(i));
+    file->unpack(i, values.data());
+    if (i % index::kArraysPerSide == index::kOffsets) {
+      require(std::ranges::is_sorted(values) && values.back() <= file->size(index::kNodes));
+    } else {
+      require(values.empty() || std::ranges::max(values) < 300);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace braid
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  if (size == 0) return 0;
+  const std::string_view input(reinterpret_cast<const char*>(data), size);
+  braid::round_trip(input);
+  braid::read_column(input, braid::arrow::TypeId::utf8);
+  braid::read_column(input, braid::arrow::TypeId::u64);
+  braid::read_topology(input);
+  static_cast<void>(braid::table::decode_statistics(input, *braid::edge_type(), 1).ok());
+  return 0;
+}
