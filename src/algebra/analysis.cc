@@ -55,6 +55,8 @@ class PartCollector {
     } else if (auto* expand = as<Expand>(op)) {
       edge(expand->pattern);
       slots(expand->distinct_from);
+      slots(expand->other_than);
+      for (const Expand::Neighbors& set : expand->within) slots({set.of});
       if (expand->count_into) slots({*expand->count_into});
     }
   }
@@ -73,6 +75,8 @@ class PartCollector {
       all(join->right_keys);
     } else if (auto* apply = as<Apply>(op)) {
       out_.relations = {&apply->inner};
+      if (apply->count_into) slots({*apply->count_into});
+      if (apply->marker) slots({*apply->marker});
     } else if (auto* both = as<Union>(op)) {
       for (auto& branch : both->branches) {
         out_.relations.push_back(&branch.relation);
@@ -208,6 +212,35 @@ bool is_volatile(const Expression& expression) {
   return has_call(expression, &datum::Function::is_volatile);
 }
 bool is_volatile(const Operator& op) { return has_call(op, &datum::Function::is_volatile); }
+
+void visit_all(const Relation& relation, const Visitor& visitor) {
+  for (const Operator& op : relation) visit_all(op, visitor);
+}
+
+void visit_all(const Operator& op, const Visitor& visitor) {
+  if (visitor.on_operator) visitor.on_operator(op);
+  const auto parts = parts_of(op);
+  for (const Expression* expression : parts.expressions) visit_all(*expression, visitor);
+  for (const Relation* inner : parts.relations) visit_all(*inner, visitor);
+}
+
+void visit_all(const Expression& expression, const Visitor& visitor) {
+  if (visitor.on_expression) visitor.on_expression(expression);
+  for (const Expression& operand : expression.operands) visit_all(operand, visitor);
+  if (expression.relation) visit_all(*expression.relation, visitor);
+}
+
+std::span<const TableId> tables_of(const Operator& op) {
+  if (const auto* scan = as<Scan>(op)) return scan->tables;
+  if (const auto* expand = as<Expand>(op)) return expand->tables;
+  if (const auto* lookup = as<IndexLookup>(op)) return {&lookup->table, 1};
+  return {};
+}
+
+Direction reverse(Direction direction) {
+  if (direction == Direction::both) return direction;
+  return direction == Direction::outgoing ? Direction::incoming : Direction::outgoing;
+}
 
 bool writes(const Operator& op) {
   if (const auto* apply = as<Apply>(op)) return writes(apply->inner);

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "algebra/relation.h"
@@ -47,6 +48,20 @@ SlotSet slots_of(const T& part) {
   add_slots(part, out);
   return out;
 }
+
+/// Either function may be empty.
+struct Visitor {
+  std::function<void(const Operator&)> on_operator = {};
+  std::function<void(const Expression&)> on_expression = {};
+};
+/// Visits every operator and expression, at any depth.
+void visit_all(const Relation& relation, const Visitor& visitor);
+void visit_all(const Operator& op, const Visitor& visitor);
+void visit_all(const Expression& expression, const Visitor& visitor);
+
+/// Those that a Scan, IndexLookup or Expand reads.
+std::span<const TableId> tables_of(const Operator& op);
+Direction reverse(Direction direction);
 
 /// Whether a function in it can fail.
 bool can_fail(const Expression& expression);

@@ -158,14 +158,17 @@ class PlanPrinter {
       edge += fmt::format("*{}..", pattern.hops_min);
       if (pattern.hops_max != kUnboundedHops) edge += std::to_string(pattern.hops_max);
     }
-    return fmt::format(
-        "{} {} {}[{}]{} {}{}",
-        expand.is_closing   ? "connect"
-        : expand.count_into ? "count"
-                            : "expand",
-        text(pattern.from), pattern.direction == Direction::incoming ? "<-" : "-", edge,
-        pattern.direction == Direction::outgoing ? "->" : "-", text(pattern.to),
-        word_for(pattern.traversal, std::array{"", "", " shortest", " all shortest", ""}));
+    std::string more = word_for(pattern.traversal,
+                                std::array{"", "", " shortest", " all shortest", "", " nearest"});
+    for (const Slot slot : expand.other_than) more += ", not " + text(slot);
+    for (const Expand::Neighbors& set : expand.within) more += ", intersect with " + text(set.of);
+    return fmt::format("{} {} {}[{}]{} {}{}",
+                       expand.is_closing   ? "connect"
+                       : expand.count_into ? "count"
+                                           : "expand",
+                       text(pattern.from), pattern.direction == Direction::incoming ? "<-" : "-",
+                       edge, pattern.direction == Direction::outgoing ? "->" : "-",
+                       text(pattern.to), more);
   }
 
   std::string arguments(const Operator& op) const {
@@ -205,6 +208,7 @@ class PlanPrinter {
   std::string line(const Operator& op) const {
     if (const auto* expand = as<Expand>(op)) return expand_text(*expand);
     if (const auto* apply = as<Apply>(op)) {
+      if (apply->count_into) return apply->kind == Apply::Kind::inner ? "count" : "count optional";
       return word_for(apply->kind,
                       std::array{"apply", "optional", "semi-join", "anti-join", "for each"});
     }

@@ -46,6 +46,9 @@ enum class Traversal : std::uint8_t {
   /// One row for each pair whose distance is within the hops. A node's distance to itself is 1 if
   /// it has a loop, and otherwise undefined. The slot is set to the distance.
   reachable,
+  /// One row for each pair that a trail joins; `hops_min` is 0 or 1. The slot is set to the length
+  /// of the shortest such trail. Only the optimizer uses it.
+  nearest,
 };
 
 enum class Direction : std::uint8_t { outgoing, incoming, both };
@@ -66,6 +69,8 @@ struct EdgePattern {
   /// the condition sees in its slot. Other slots that it uses are defined before the Match.
   std::vector<Binding> each_edge = {};
   std::vector<Binding> each_node = {};
+  /// Match::has_distinct_edges applies among the edges with the same number.
+  std::uint32_t clause = 0;
 };
 
 /// Extends each row with every match of a pattern. The optimizer replaces it by scans, index
@@ -112,6 +117,11 @@ struct IndexLookup {
 
 /// Follows an edge pattern, of fixed or variable length, from its defined `from` slot.
 struct Expand {
+  struct Neighbors {
+    Slot of = 0;
+    Direction direction = Direction::outgoing;
+    std::vector<TableId> tables;
+  };
   EdgePattern pattern;
   std::vector<TableId> tables = {};
   /// `to` is defined too.
@@ -126,6 +136,11 @@ struct Expand {
   std::optional<Slot> count_into = {};
   /// The result does not depend on how often it returns equal rows.
   bool may_drop_duplicates = false;
+  // These two apply to a single hop.
+  /// Nodes that `to` must differ from.
+  Slots other_than = {};
+  /// Later operators keep only the rows whose `to` is in all of these sets, so it may omit others.
+  std::vector<Neighbors> within = {};
 };
 
 /// Keeps the rows for which all conditions are true, evaluating them in order.
@@ -167,6 +182,13 @@ struct Apply {
   };
   Kind kind = Kind::inner;
   Relation inner;
+  // Set by the optimizer, for `inner` and `optional`.
+  /// The slots that `inner` defines.
+  Slots defined = {};
+  /// Defined as true by the last operator of `inner`, so that its results can be counted.
+  std::optional<Slot> marker = {};
+  /// Returns each row at most once, with the marker and the number of rows that it stands for.
+  std::optional<Slot> count_into = {};
 };
 
 /// For each row, all results of each branch.

@@ -25,6 +25,13 @@ class Column {
   /// One value that stands for any number of rows.
   static Column constant(Datum value);
 
+  /// Requires: one of them is not packed.
+  static Column of_datums(std::vector<Datum> values) {
+    Column out;
+    out.datums_ = std::move(values);
+    return out;
+  }
+
   /// `first`, `first + 1`, and so on. Nothing may be appended to it.
   static Column sequence(Type type, std::int64_t first, std::size_t size);
 

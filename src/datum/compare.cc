@@ -253,4 +253,20 @@ std::uint64_t hash_of(const Datum& value) {
   }
 }
 
+void add_hashes(const Column& column, std::span<std::uint32_t> hashes) {
+  const auto add = [hashes](const auto& hash_at) {
+    for (std::size_t row = 0; row < hashes.size(); ++row) {
+      hashes[row] =
+          static_cast<std::uint32_t>((hash_at(row) + hashes[row]) * 0x9E3779B97F4A7C15U >> 32U);
+    }
+  };
+  const Type type = column.packed_type();
+  if (column.is_constant()) return add([hash = hash_of(column[0])](std::size_t) { return hash; });
+  if (!column.is_packed())
+    return add([&](std::size_t row) { return hash_of(column.datums()[row]); });
+  if (type == Type::real || !column.nulls().empty())
+    return add([&](std::size_t row) { return hash_of(column[row]); });
+  add([type, bits = column.bits()](std::size_t row) { return hash_words(type, {bits[row]}); });
+}
+
 }  // namespace braid::datum

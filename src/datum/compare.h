@@ -24,5 +24,7 @@ Column compare(Comparison comparison, const Column& left, const Column& right, s
 std::weak_ordering order(const Datum& left, const Datum& right);
 /// Equal for values that are equivalent in order().
 std::uint64_t hash_of(const Datum& value);
+/// Combines each element of `hashes` with the hash of the same row.
+void add_hashes(const Column& column, std::span<std::uint32_t> hashes);
 
 }  // namespace braid::datum

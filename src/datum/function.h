@@ -46,6 +46,15 @@ class Accumulator {
                      std::span<const std::uint32_t> groups, std::size_t group_count) = 0;
   /// One charged value for each group, including those that got no row. Called once.
   virtual Result<Column> finish(std::size_t group_count) = 0;
+
+  /// Whether values of this Column::packed_type() give the same result in any order, so that
+  /// another thread may add them to an accumulator of its own.
+  virtual bool can_merge(Type /*type*/) const { return false; }
+  /// Adds group `i` of such an accumulator, which has the same class, to group `groups[i]`.
+  virtual Status merge(Accumulator& /*other*/, std::span<const std::uint32_t> /*groups*/,
+                       std::size_t /*group_count*/) {
+    return Unit{};
+  }
 };
 
 struct AggregateFunction {

@@ -59,6 +59,8 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   }
   BRAID_ASSIGN(request.parameters, compiled.bind(parameters));
   if (compiled.is_volatile()) request.random_seed = core.env().random.u64();
+  request.workers = &core.env().workers;
+  if (options.threads != 0) request.options.threads = options.threads;
   request.is_search_exact = options.exact_search;
   embed_search_text(core, request);
   request.wants_profile = mode == Mode::profile;

@@ -71,6 +71,19 @@ class GroupStates final : public datum::Accumulator {
     return out;
   }
 
+  bool can_merge(Type type) const override {
+    if constexpr (requires { &State::merge; }) return State::can_merge(type);
+    return false;
+  }
+  Status merge(Accumulator& other, Groups groups, std::size_t group_count) override {
+    BRAID_TRY(grow(group_count));
+    if constexpr (requires { &State::merge; }) {
+      const std::vector<State>& theirs = static_cast<GroupStates&>(other).states_;
+      for (std::size_t i = 0; i < theirs.size(); ++i) states_[groups[i]].merge(theirs[i]);
+    }
+    return Unit{};
+  }
+
  private:
   Status grow(std::size_t group_count) {
     if (group_count <= states_.size()) return Unit{};
@@ -98,10 +111,19 @@ struct SumState {
     if constexpr (PackedType == Type::real) {
       for (const std::int64_t bits : values) reals += std::bit_cast<double>(bits);
     } else {
-      for (const std::int64_t bits : values) integers += bits;
+      Wide total = 0;
+      for (const std::int64_t bits : values) total += bits;
+      integers += total;
     }
     count += std::ssize(values);
     seen |= type_set(PackedType);
+  }
+
+  static bool can_merge(Type type) { return type == Type::integer; }
+  void merge(const SumState& other) {
+    integers += other.integers;
+    count += other.count;
+    seen |= other.seen;
   }
 
   Status add(const Datum& value, AggregateContext& context) {
@@ -187,6 +209,11 @@ struct Extreme {
       add_column<std::int64_t>(type, values, groups, states);
     }
     return true;
+  }
+
+  static bool can_merge(Type type) { return type != Type::real; }  // 0.0 and -0.0 tie
+  void merge(const Extreme& other) {
+    if (!other.best.is_null()) offer(other.best);
   }
 
   void offer(const Datum& value) {

@@ -175,12 +175,23 @@ class AccessChooser {
     }
   }
 
+  double rows_per_value(std::span<const std::string> properties) const {
+    double rows = table_rows_;
+    for (const std::string& property : properties) {
+      const std::optional<Distribution> values = context_.statistics.values(table_, property);
+      if (!values)
+        return std::pow(table_rows_, 1.0 / static_cast<double>(1 + 3 * properties.size()));
+      rows *= (1 - values->null_fraction) / values->distinct;
+    }
+    return std::max(rows, 1.0);
+  }
+
   void consider_index(const Names& properties, bool is_unique) {
     Candidate candidate = by_equality(IndexLookup::By::properties, properties);
     const IndexLookup& lookup = candidate.lookup;
     const std::size_t fixed = candidate.conditions.size();
     if (!is_unique || fixed < properties.size()) {
-      candidate.rows *= std::pow(table_rows_, 1.0 / static_cast<double>(1 + 3 * fixed));
+      candidate.rows *= rows_per_value(std::span(properties).first(fixed));
     }
     if (!lookup.one_of && fixed < properties.size()) add_range(candidate);
     if (candidate.conditions.empty() && !lookup.is_ordered) return;
@@ -213,7 +224,7 @@ class AccessChooser {
       std::optional<Candidate> found = by_search(IndexLookup::By::text, *match.value);
       if (!found) continue;
       found->conditions = {match.condition};
-      found->rows = table_rows_ * selectivity(*match.value);
+      found->rows = table_rows_ * pattern_.conditions[match.condition].selectivity;
       found->lookup.is_ordered =
           ranking != nullptr && algebra::is_same_search(*ranking, *match.value);
       offer(*std::move(found));

@@ -5,12 +5,28 @@ namespace braid::optimizer {
 
 namespace {
 
+/// A sort reads its later keys only for the rows that its first key leaves in the running.
+void inline_later_keys(algebra::Sort& sort, const algebra::Project& project) {
+  for (std::size_t i = 1; i < sort.keys.size(); ++i) {
+    Expression& key = sort.keys[i].value;
+    for (const algebra::Binding& each : project.bindings) {
+      if (key.kind == Expression::Kind::slot && key.slot == each.slot &&
+          each.value.kind == Expression::Kind::property &&
+          each.value.operands[0].kind == Expression::Kind::slot) {
+        key = each.value;
+      }
+    }
+  }
+}
+
 /// Takes the bindings that can wait from the projections at the end of these operators.
 algebra::Project take_late_bindings(std::span<Operator> before) {
   SlotSet needed;
   algebra::Project late;
   for (auto op = before.rbegin(); op != before.rend(); ++op) {
-    if (algebra::is<algebra::Sort>(*op)) {
+    if (auto* const sort = as<algebra::Sort>(*op)) {
+      const auto* const source = op + 1 == before.rend() ? nullptr : as<algebra::Project>(op[1]);
+      if (source != nullptr) inline_later_keys(*sort, *source);
       algebra::add_slots(*op, needed);
       continue;
     }

@@ -10,7 +10,9 @@ namespace {
 struct Duplicates {
   /// One row may stand for all of them.
   bool may_collapse = false;
-  /// If set, this aggregate must be told how many they were.
+  /// Their number is needed.
+  bool are_counted = false;
+  /// The aggregate that needs it; null if the relation's own results are counted.
   algebra::Aggregate* counter = nullptr;
 };
 
@@ -21,7 +23,7 @@ Duplicates duplicates_before(Operator& op, Duplicates after) {
     for (const algebra::Aggregate::Call& call : aggregate->calls) {
       if (call.is_distinct) continue;
       if (!call.function) {
-        out.counter = aggregate;
+        out = {true, true, aggregate};
       } else if (!call.function->ignores_duplicates) {
         return {};
       }
@@ -34,12 +36,14 @@ Duplicates duplicates_before(Operator& op, Duplicates after) {
 
 class Liveness {
  public:
-  explicit Liveness(algebra::Statement& statement) : statement_(statement) {}
+  Liveness(algebra::Statement& statement, const Switches& switches)
+      : statement_(statement), switches_(switches) {}
 
   /// `live`: the slots that are needed after the relation.
   void mark(Relation& relation, SlotSet live, Duplicates duplicates) {
     for (auto op = relation.rbegin(); op != relation.rend(); ++op) {
       if (auto* const expand = as<algebra::Expand>(*op)) collapse(*expand, duplicates, live);
+      if (auto* const apply = as<algebra::Apply>(*op)) collapse(*apply, duplicates, live);
       const SlotSet mentioned = algebra::slots_of(*op);
       SlotSet kept;
       op->dropped.clear();
@@ -56,26 +60,45 @@ class Liveness {
   }
 
  private:
+  Slot add_count(Duplicates duplicates, SlotSet& live) {
+    const Slot slot = statement_.add_slot();
+    if (duplicates.counter != nullptr) duplicates.counter->weights.push_back(slot);
+    if (duplicates.are_counted) live.insert(slot);
+    return slot;
+  }
+
   void collapse(algebra::Expand& expand, Duplicates duplicates, SlotSet& live) {
-    expand.may_drop_duplicates = duplicates.may_collapse && duplicates.counter == nullptr;
-    if (!duplicates.may_collapse || expand.is_closing || live.contains(expand.pattern.to) ||
-        live.contains(expand.pattern.slot)) {
+    using algebra::Traversal;
+    algebra::EdgePattern& pattern = expand.pattern;
+    expand.may_drop_duplicates = duplicates.may_collapse && !duplicates.are_counted;
+    if (!duplicates.may_collapse || !switches_.factorize || live.contains(pattern.slot)) return;
+    if (!expand.is_closing && live.contains(pattern.to)) return;
+    if (pattern.traversal != Traversal::edge && pattern.traversal != Traversal::reachable) return;
+    if (pattern.hops_min == 1 && pattern.hops_max == 1)
+      expand.count_into = add_count(duplicates, live);
+  }
+
+  void collapse(algebra::Apply& apply, Duplicates duplicates, SlotSet& live) {
+    using ApplyKind = algebra::Apply::Kind;
+    if (!duplicates.may_collapse || !switches_.factorize || apply.kind > ApplyKind::optional)
       return;
+    if (algebra::writes(apply.inner)) return;
+    for (const Slot slot : apply.defined) {
+      if (slot != apply.marker && live.contains(slot)) return;
     }
-    const algebra::EdgePattern& pattern = expand.pattern;
-    const bool is_path = pattern.traversal != algebra::Traversal::edge &&
-                         pattern.traversal != algebra::Traversal::reachable;
-    if (is_path || pattern.hops_min != 1 || pattern.hops_max != 1) return;
-    expand.count_into = statement_.add_slot();
-    if (duplicates.counter == nullptr) return;
-    duplicates.counter->weights.push_back(*expand.count_into);
-    live.insert(*expand.count_into);
+    if (apply.marker) apply.inner.pop_back();
+    if (apply.kind == ApplyKind::inner && !duplicates.are_counted) {
+      apply.kind = ApplyKind::semi;
+    } else {
+      apply.count_into = add_count(duplicates, live);
+    }
   }
 
   void mark_nested(Operator& op, SlotSet kept) {
     for (Expression* expression : algebra::parts_of(op).expressions) mark(*expression);
     if (auto* const apply = as<algebra::Apply>(op)) {
       using ApplyKind = algebra::Apply::Kind;
+      if (apply->count_into) return mark(apply->inner, {}, {true, true});
       if (apply->kind != ApplyKind::inner && apply->kind != ApplyKind::optional) kept.clear();
       mark(apply->inner, std::move(kept),
            {apply->kind == ApplyKind::semi || apply->kind == ApplyKind::anti});
@@ -100,19 +123,30 @@ class Liveness {
     Relation inner = *expression.relation;
     const bool has_value = expression.kind > Expression::Kind::count;
     mark(inner, has_value ? SlotSet{expression.slot} : SlotSet{},
-         {expression.kind == Expression::Kind::exists});
+         {!has_value, expression.kind == Expression::Kind::count});
     expression.relation = std::make_shared<const Relation>(std::move(inner));
   }
 
   algebra::Statement& statement_;
+  const Switches& switches_;
 };
 
 }  // namespace
 
-void mark_last_uses(algebra::Statement& statement) {
+std::vector<bool> collapsible_outputs(Relation& relation, bool is_collapsible) {
+  std::vector<bool> out(relation.size());
+  Duplicates duplicates{is_collapsible};
+  for (std::size_t at = relation.size(); at-- > 0;) {
+    out[at] = duplicates.may_collapse;
+    duplicates = duplicates_before(relation[at], duplicates);
+  }
+  return out;
+}
+
+void mark_last_uses(algebra::Statement& statement, const Switches& switches) {
   SlotSet live;
   for (const algebra::Statement::Output& output : statement.outputs) live.insert(output.slot);
-  Liveness(statement).mark(statement.relation, std::move(live), {});
+  Liveness(statement, switches).mark(statement.relation, std::move(live), {});
 }
 
 }  // namespace braid::optimizer

@@ -5,6 +5,8 @@
 #include <set>
 
 #include "optimizer/access_path.h"
+#include "optimizer/estimates.h"
+#include "optimizer/join_order.h"
 
 namespace braid::optimizer {
 namespace {
@@ -18,17 +20,16 @@ using Kind = Expression::Kind;
 using Placement = Condition::Placement;
 
 /// Larger patterns are planned from one start only.
-constexpr std::size_t kNodesForAllStartsMax = 12;
+constexpr std::size_t kNodesForAllStartsMax = 16;
 /// Alternatives that are compared for one step, which keeps large patterns linear.
 constexpr std::size_t kAlternativesMax = 64;
 
+/// Of one row in a hash join, in the units of JoinOrder.
+constexpr double kBuildCost = 20;
+constexpr double kProbeCost = 5;
+
 bool is_subset(const Tables& some, const Tables& all) {
   return std::all_of(some.begin(), some.end(), [&](TableId table) { return contains(all, table); });
-}
-
-template <class T>
-bool intersects(const std::vector<T>& left, const std::vector<T>& right) {
-  return std::any_of(left.begin(), left.end(), [&](const T& one) { return contains(right, one); });
 }
 
 Expression choice(Expression condition, Expression then, Expression otherwise) {
@@ -40,8 +41,10 @@ Expression choice(Expression condition, Expression then, Expression otherwise) {
 /// One plan under construction. It is copied to try several starts.
 class PartialPlan {
  public:
-  PartialPlan(const Pattern& pattern, Scope scope, const Demand& demand, const Context& context)
+  PartialPlan(const Pattern& pattern, Scope scope, const Demand& demand, JoinOrder& order,
+              const Context& context)
       : pattern_(pattern),
+        join_order_(order),
         context_(context),
         demand_(demand),
         scope_(std::move(scope)),
@@ -71,16 +74,24 @@ class PartialPlan {
   Status join(Slot member);
   Status complete();
 
-  bool can_be_counted(const PatternEdge& edge, Slot end) const;
+  bool follow_cheapest_order();
+  void follow(const JoinOrder::Step* step);
+  void nest(const JoinOrder::Step& step);
+
+  Slot start_of(const PatternEdge& edge) const;
   double fan_out(const PatternEdge& edge) const;
+  void add_intersections(std::size_t position, algebra::Expand& step) const;
   std::size_t next_edge() const;
   void expand(std::size_t position);
   void place_defined_edge(std::size_t position);
   void note_placed(std::size_t position);
-  bool may_share_edges(const PatternEdge& left, const PatternEdge& right) const;
+  bool may_share_edges(const PatternEdge& left, const PatternEdge& right) const {
+    return may_repeat_edge(left, right, pattern_, context_.schema);
+  }
   void filter_shared_edges(std::size_t position);
 
   const Pattern& pattern_;
+  JoinOrder& join_order_;
   const Context& context_;
   const Demand& demand_;
   Scope scope_;
@@ -97,7 +108,8 @@ class PartialPlan {
 };
 
 void PartialPlan::emit(Operator op, double factor) {
-  op.estimated_rows = scope_.rows = std::min(scope_.rows * factor, 1e100);
+  scope_.rows = std::min(scope_.rows * factor, 1e100);
+  op.estimated_rows = scope_.all_rows();
   cost_ += scope_.rows;
   operators_.push_back(std::move(op));
 }
@@ -106,7 +118,9 @@ void PartialPlan::filter(Expression condition, double factor, Filter::Mode mode)
   const Filter* const last = operators_.empty() ? nullptr : as<Filter>(operators_.back());
   if (last == nullptr || last->mode != mode) operators_.push_back({Filter{{}, mode}});
   as<Filter>(operators_.back())->conditions.push_back(std::move(condition));
-  operators_.back().estimated_rows = scope_.rows *= factor;
+  cost_ += scope_.rows;
+  scope_.rows *= factor;
+  operators_.back().estimated_rows = scope_.all_rows();
 }
 
 void PartialPlan::bind_node(Slot slot, const std::optional<Tables>& source, bool is_label_counted) {
@@ -116,6 +130,7 @@ void PartialPlan::bind_node(Slot slot, const std::optional<Tables>& source, bool
   if (!is_implied) {
     const double all = is_label_counted ? 0 : context_.statistics.rows(node.labelled.front());
     filter(has_labels(slot, node.labels), is_label_counted ? 1 : node.rows / all);
+    for (const Expression& test : node.label_choices) filter(test, 1);
   }
   scope_.slots[slot] = {node.tables, false};
   open_nodes_.erase(slot);
@@ -132,7 +147,7 @@ void PartialPlan::place_condition(std::size_t position, bool is_counted) {
     if (!scope_.has(slot)) return;
   }
   is_condition_placed_[position] = true;
-  filter(condition.expression, is_counted ? 1 : selectivity(condition.expression),
+  filter(condition.expression, is_counted ? 1 : condition.selectivity,
          condition.placement == Placement::early ? Filter::Mode::exact : Filter::Mode::tentative);
 }
 
@@ -181,7 +196,7 @@ double PartialPlan::rows_after_filters(const AccessPath& path) const {
   for (const std::size_t position : pattern_.conditions_of.at(path.slot)) {
     const Condition& condition = pattern_.conditions[position];
     if (condition.needs.size() == 1 && !contains(path.conditions, position)) {
-      rows *= selectivity(condition.expression);
+      rows *= condition.selectivity;
     }
   }
   return rows;
@@ -243,7 +258,8 @@ Status PartialPlan::start_or_join() {
 // Plans the connected part of the pattern around `member` on its own.
 Status PartialPlan::join(Slot member) {
   const Demand all_rows{demand_.is_read_only};
-  PartialPlan part(pattern_, Scope{}, all_rows, context_);
+  JoinOrder order(pattern_, all_rows, context_);
+  PartialPlan part(pattern_, Scope{}, all_rows, order, context_);
   part.is_detached_ = true;
   for (Slots waiting{member}; !waiting.empty();) {
     const Slot slot = waiting.back();
@@ -277,8 +293,10 @@ Status PartialPlan::join(Slot member) {
       keys.push_back(i);
     }
   }
-  cost_ += right.cost_;
-  emit({std::move(step)}, keys.empty() ? right.scope_.rows : 1);
+  double matches = right.scope_.rows;
+  for (const std::size_t key : keys) matches *= pattern_.conditions[key].selectivity;
+  cost_ += right.cost_ + kBuildCost * right.scope_.rows + kProbeCost * scope_.rows;
+  emit({std::move(step)}, matches);
   for (const auto& [slot, facts] : right.scope_.slots) {
     scope_.slots[slot] = facts;
     open_nodes_.erase(slot);
@@ -290,33 +308,74 @@ Status PartialPlan::join(Slot member) {
   return Unit{};
 }
 
-// This only steers the estimates; mark_last_uses() decides which steps are counted.
-bool PartialPlan::can_be_counted(const PatternEdge& edge, Slot end) const {
-  const PatternNode& node = pattern_.nodes.at(end);
-  if (!demand_.read_slots || !edge.is_one_hop() || node.edges.size() != 1) return false;
-  if (context_.schema.is_schemaless() && !node.labels.empty()) return false;
-  for (const Slot slot : {end, edge.pattern.slot}) {
-    if (demand_.read_slots->contains(slot) || !pattern_.conditions_of.at(slot).empty())
-      return false;
-  }
-  for (std::size_t i = 0; pattern_.has_distinct_edges && i < pattern_.edges.size(); ++i) {
-    const PatternEdge& other = pattern_.edges[i];
-    if (&other != &edge && !is_edge_placed_[i] && may_share_edges(edge, other)) return false;
-  }
+bool PartialPlan::follow_cheapest_order() {
+  if (!context_.switches.choose_order) return false;
+  const auto found = join_order_.cheapest(scope_, is_edge_placed_, is_detached_);
+  if (!found) return false;
+  const double cost = cost_ + found->cost / std::max(scope_.runs, 1.0);
+  follow(found->first.get());
+  cost_ = cost;
   return true;
 }
 
+void PartialPlan::follow(const JoinOrder::Step* step) {
+  for (; step != nullptr; step = step->next.get()) {
+    if (step->nested != nullptr) {
+      nest(*step);
+    } else if (step->lookup) {
+      start(choose_access(*step->lookup, pattern_.nodes.at(*step->lookup).tables, pattern_, scope_,
+                          nullptr, context_));
+    } else {
+      expand(step->edge);
+    }
+  }
+}
+
+// Nesting changes no result. mark_last_uses() turns the Apply into a count if it can.
+void PartialPlan::nest(const JoinOrder::Step& step) {
+  Relation outer = std::exchange(operators_, {});
+  const auto known = scope_.slots;
+  const double rows = scope_.rows;
+  scope_.rows *= step.computed_fraction;
+  follow(step.nested.get());
+  algebra::Apply apply{algebra::Apply::Kind::inner, std::exchange(operators_, std::move(outer))};
+  for (const auto& [slot, facts] : scope_.slots) {
+    if (!known.contains(slot)) apply.defined.push_back(slot);
+  }
+  scope_.rows = rows;
+  const bool is_one_step = apply.inner.size() == 1;
+  emit(is_one_step ? std::move(apply.inner.front()) : Operator{std::move(apply)},
+       step.kept_fraction);
+}
+
+// An edge between two known nodes is searched in the shorter lists, those of the larger table.
+Slot PartialPlan::start_of(const PatternEdge& edge) const {
+  const Slot from = edge.pattern.from;
+  const Slot to = edge.pattern.to;
+  if (!scope_.has(from)) return to;
+  const bool has_choice = scope_.has(to) && edge.is_adjacency() && demand_.is_read_only;
+  return has_choice && pattern_.nodes.at(to).rows > pattern_.nodes.at(from).rows ? to : from;
+}
+
 double PartialPlan::fan_out(const PatternEdge& edge) const {
-  const algebra::EdgePattern& step = edge.pattern;
-  const bool is_forward = scope_.has(step.from);
-  const Slot end = is_forward ? step.to : step.from;
-  const double start_rows = std::max(pattern_.nodes.at(is_forward ? step.from : step.to).rows, 1.0);
-  const double end_rows = std::max(pattern_.nodes.at(end).rows, 1.0);
-  double rows = edge.rows / start_rows * (step.direction == Direction::both ? 2 : 1);
-  if (!edge.is_one_hop()) rows = std::pow(rows + 1, std::min(step.hops_max, 4U));
-  if (step.traversal > Traversal::trails) rows = std::min(rows, end_rows);
-  if (scope_.has(end)) return std::min(std::sqrt(rows / end_rows), 0.9);
-  return can_be_counted(edge, end) ? std::min(rows, 1.0) : rows;
+  const Slot from = start_of(edge);
+  const FanOut fan = fan_out_of(edge, from, pattern_, context_);
+  if (scope_.has(edge.other_end(from))) return fan.between;
+  const std::vector<std::size_t>& others = pattern_.nodes.at(from).edges;
+  const bool turns = std::any_of(others.begin(), others.end(), [&](std::size_t other) {
+    return is_edge_placed_[other] && share_lists(edge, pattern_.edges[other], from);
+  });
+  return turns ? fan.weighted : fan.mean;
+}
+
+void PartialPlan::add_intersections(std::size_t position, algebra::Expand& step) const {
+  const Slot end = step.pattern.to;
+  for (const std::size_t other : pattern_.nodes.at(end).edges) {
+    const PatternEdge& edge = pattern_.edges[other];
+    const Slot known = edge.other_end(end);
+    if (other == position || !edge.is_adjacency() || !scope_.has(known)) continue;
+    step.within.push_back({known, edge.direction_from(known), edge.tables});
+  }
 }
 
 std::size_t PartialPlan::next_edge() const {
@@ -336,12 +395,6 @@ std::size_t PartialPlan::next_edge() const {
     if (++compared == kAlternativesMax) break;
   }
   return best;
-}
-
-bool PartialPlan::may_share_edges(const PatternEdge& left, const PatternEdge& right) const {
-  if (!context_.schema.is_schemaless()) return intersects(left.tables, right.tables);
-  return left.pattern.types.empty() || right.pattern.types.empty() ||
-         intersects(left.pattern.types, right.pattern.types);
 }
 
 void PartialPlan::filter_shared_edges(std::size_t position) {
@@ -380,7 +433,7 @@ void PartialPlan::note_placed(std::size_t position) {
 void PartialPlan::expand(std::size_t position) {
   const PatternEdge& edge = pattern_.edges[position];
   algebra::Expand step{edge.pattern, edge.tables};
-  step.is_reversed = !scope_.has(edge.pattern.from);
+  step.is_reversed = start_of(edge) != edge.pattern.from;
   if (step.is_reversed) {
     std::swap(step.pattern.from, step.pattern.to);
     step.pattern.direction = reverse(step.pattern.direction);
@@ -403,6 +456,16 @@ void PartialPlan::expand(std::size_t position) {
     const bool arrives = (other.to == step.pattern.from && other.direction == direction) ||
                          (other.from == step.pattern.from && other.direction == reverse(direction));
     if (!arrives || other.traversal != Traversal::edge) step.repeats_only_loops = false;
+  }
+  if (!is_closing && edge.is_adjacency()) {
+    if (context_.switches.intersect) add_intersections(position, step);
+    for (const std::size_t each : pattern_.conditions_of.at(end)) {
+      const auto& pair = pattern_.conditions[each].separates;
+      const Slot other = !pair ? end : pair->first == end ? pair->second : pair->first;
+      if (!scope_.has(other)) continue;
+      step.other_than.push_back(other);
+      is_condition_placed_[each] = true;
+    }
   }
   emit({std::move(step)}, fan_out(edge));
   note_placed(position);
@@ -452,7 +515,7 @@ Status PartialPlan::complete() {
     BRAID_TRY(context_.budget.poll());
     if (frontier_.empty()) {
       BRAID_TRY(start_or_join());
-    } else {
+    } else if (!follow_cheapest_order()) {
       expand(next_edge());
     }
   }
@@ -485,7 +548,7 @@ Relation PartialPlan::finish(Scope& scope) && {
       const Condition& condition = pattern_.conditions[i];
       if ((condition.placement == Placement::early) != is_safe) continue;
       if (!is_condition_placed_[i]) {
-        filter(condition.expression, selectivity(condition.expression));
+        filter(condition.expression, condition.selectivity);
       } else if (!is_safe) {
         filter(condition.expression, 1, Filter::Mode::recheck);
       }
@@ -501,7 +564,9 @@ Relation PartialPlan::finish(Scope& scope) && {
 Result<Relation> plan_match(algebra::Match match, Scope& scope, const Demand& demand,
                             const Context& context) {
   const Pattern pattern = resolve(std::move(match), scope, context);
-  PartialPlan empty(pattern, Scope{&scope, {}, scope.rows, scope.is_repeated}, demand, context);
+  JoinOrder order(pattern, demand, context);
+  PartialPlan empty(pattern, Scope{&scope, {}, scope.rows, scope.is_repeated, scope.runs}, demand,
+                    order, context);
   empty.begin();
   BRAID_ASSIGN(PartialPlan plan, std::move(empty).cheapest(demand.order));
   return std::move(plan).finish(scope);

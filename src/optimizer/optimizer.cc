@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "optimizer/optimizer.h"
 
-#include <cmath>
-
+#include "optimizer/estimates.h"
 #include "optimizer/limits.h"
 #include "optimizer/liveness.h"
 #include "optimizer/match_planner.h"
+#include "optimizer/simplify.h"
 
 namespace braid::optimizer {
 namespace {
@@ -22,10 +22,10 @@ SlotFacts facts_of(const Expression& value, const Scope& scope) {
 
 /// Whether a small pattern means the same as a part of a larger one.
 bool can_be_fused(const Operator& op) {
-  constexpr std::size_t kNodesMax = 8;
+  constexpr std::size_t kNodesMax = 12;
   const auto* const match = as<algebra::Match>(op);
   if (match == nullptr || match->nodes.size() > kNodesMax || algebra::is_volatile(op)) return false;
-  if (match->has_distinct_edges && match->edges.size() > 1) return false;
+  if (!match->has_distinct_edges && match->edges.size() > 1) return false;
   return std::all_of(match->edges.begin(), match->edges.end(),
                      [](const auto& edge) { return edge.traversal == algebra::Traversal::edge; });
 }
@@ -53,10 +53,12 @@ void fuse_matches(Relation& relation) {
     } else if (match != nullptr && can_be_fused(out.back()) && can_be_fused(op) &&
                !reuses_edge(*match, *as<algebra::Match>(op))) {
       algebra::Match& next = *as<algebra::Match>(op);
+      for (algebra::EdgePattern& edge : next.edges)
+        edge.clause = static_cast<std::uint32_t>(match->edges.size());
       move_all(next.nodes, match->nodes);
       move_all(next.edges, match->edges);
       move_all(next.conditions, match->conditions);
-      match->has_distinct_edges = false;
+      match->has_distinct_edges = true;
     } else {
       out.push_back(std::move(op));
     }
@@ -64,21 +66,13 @@ void fuse_matches(Relation& relation) {
   relation = std::move(out);
 }
 
-/// Demand::read_slots for a pattern that this operator follows.
-std::optional<SlotSet> slots_read_by(const Operator& op) {
-  const auto* const aggregate = as<algebra::Aggregate>(op);
-  if (aggregate == nullptr) return std::nullopt;
-  SlotSet slots;
-  for (const algebra::Binding& key : aggregate->keys) algebra::add_slots(key.value, slots);
-  for (const algebra::Aggregate::Call& call : aggregate->calls) {
-    if (call.function && !call.is_distinct && !call.function->ignores_duplicates)
-      return std::nullopt;
-    for (const Expression& argument : call.arguments) {
-      const bool counts_rows = !call.function && !call.is_distinct && argument.kind == Kind::slot;
-      if (!counts_rows) algebra::add_slots(argument, slots);
-    }
+/// The position of the last operator that mentions each slot.
+std::map<Slot, std::size_t> last_uses_in(const Relation& relation) {
+  std::map<Slot, std::size_t> out;
+  for (std::size_t at = 0; at < relation.size(); ++at) {
+    for (const Slot slot : algebra::slots_of(relation[at])) out[slot] = at;
   }
-  return slots;
+  return out;
 }
 
 class Planner {
@@ -86,16 +80,23 @@ class Planner {
   Planner(const Context& context, bool is_read_only)
       : context_(context), is_read_only_(is_read_only) {}
 
-  Status plan(Relation& relation, Scope& scope) {
+  /// `is_collapsible`: only the number of its results is needed, or whether there is one.
+  Status plan(Relation& relation, Scope& scope, bool is_collapsible = false) {
     if (context_.statement.may_skip_errors) fuse_matches(relation);
-    project_after_limits(relation);
+    if (context_.switches.materialize_late) project_after_limits(relation);
     // The index does not have the changes of a running statement in order.
     std::optional<TopRows> top = is_read_only_ ? find_top_rows(relation) : std::nullopt;
+    const std::vector<bool> collapsible = collapsible_outputs(relation, is_collapsible);
+    std::map<Slot, std::size_t> last_uses;
+    if (contains(collapsible, true)) last_uses = last_uses_in(relation);
     Relation out;
-    for (Operator& op : relation) {
+    for (std::size_t at = 0; at < relation.size(); ++at) {
+      Operator& op = relation[at];
+      Demand demand{is_read_only_, top ? &top->order : nullptr};
+      if (collapsible[at] && context_.switches.factorize) {
+        demand.is_read = [&](Slot slot) { return last_uses[slot] > at; };
+      }
       if (auto* const match = as<algebra::Match>(op)) {
-        Demand demand{is_read_only_, top ? &top->order : nullptr};
-        if (&op != &relation.back()) demand.read_slots = slots_read_by(*(&op + 1));
         BRAID_ASSIGN(Relation steps, plan_pattern(*match, scope, demand));
         const auto first =
             std::find_if_not(steps.begin(), steps.end(), algebra::is<algebra::Filter>);
@@ -106,8 +107,9 @@ class Planner {
         }
         for (Operator& step : steps) out.push_back(std::move(step));
       } else {
-        BRAID_TRY(plan_operator(op, scope));
-        op.estimated_rows = scope.rows;
+        auto* const apply = as<algebra::Apply>(op);
+        BRAID_TRY(apply ? plan_apply(*apply, scope, demand) : plan_operator(op, scope));
+        op.estimated_rows = scope.all_rows();
         out.push_back(std::move(op));
       }
       top.reset();
@@ -127,8 +129,8 @@ class Planner {
 
   Result<Relation> plan_pattern(algebra::Match& match, Scope& scope, const Demand& demand) {
     BRAID_TRY(check_size(std::max(match.edges.size(), match.nodes.size() / 4)));
-    BRAID_ASSIGN(Relation steps, plan_match(std::move(match), scope, demand, context_));
     Scope inside = scope.nested();
+    BRAID_ASSIGN(Relation steps, plan_match(std::move(match), scope, demand, context_));
     inside.is_repeated = true;
     BRAID_TRY(plan_subqueries(steps, inside));
     return steps;
@@ -144,6 +146,7 @@ class Planner {
       for (const Slot slot : parts.slots) scope.define(slot);
       for (Expression* expression : parts.expressions) BRAID_TRY(plan(*expression, scope));
       for (Relation* inner : parts.relations) BRAID_TRY(plan_subqueries(*inner, scope));
+      scope.runs = step.estimated_rows;
     }
     return Unit{};
   }
@@ -158,13 +161,12 @@ class Planner {
       BRAID_TRY(plan(operand, binds ? inside : scope));
     if (!expression.relation) return Unit{};
     Relation inner = *expression.relation;
-    BRAID_TRY(plan(inner, inside));
+    BRAID_TRY(plan(inner, inside, kind <= Kind::count));
     expression.relation = std::make_shared<const Relation>(std::move(inner));
     return Unit{};
   }
 
   Status plan_operator(Operator& op, Scope& scope) {
-    if (auto* const apply = as<algebra::Apply>(op)) return plan_apply(*apply, scope);
     if (auto* const merge = as<algebra::Merge>(op)) return plan_merge(*merge, scope);
     note_effect(op, scope);
     const auto parts = algebra::parts_of(op);
@@ -178,8 +180,8 @@ class Planner {
     if (!parts.relations.empty()) scope.rows *= branch_rows;
     for (const Slot slot : parts.slots) scope.define(slot);
     for (Expression* expression : parts.expressions) BRAID_TRY(plan(*expression, scope));
-    if (const auto* const aggregate = as<algebra::Aggregate>(op)) {
-      scope.rows = aggregate->keys.empty() ? 1 : std::pow(scope.rows, 0.75);
+    scope.rows = Estimator(context_, scope).rows_after(op);
+    if (algebra::is<algebra::Aggregate>(op)) {
       // An aggregate without keys also has a row if no row passed the checks of outer slots.
       std::erase_if(scope.slots, [&](const auto& entry) {
         return scope.outer != nullptr && scope.outer->has(entry.first);
@@ -212,16 +214,24 @@ class Planner {
     }
   }
 
-  Status plan_apply(algebra::Apply& apply, Scope& scope) {
+  Status plan_apply(algebra::Apply& apply, Scope& scope, const Demand& demand) {
     Scope inside = scope.nested();
-    BRAID_TRY(plan(apply.inner, inside));
+    if (apply.kind > algebra::Apply::Kind::optional) {
+      return plan(apply.inner, inside, apply.kind != algebra::Apply::Kind::effect);
+    }
+    bool is_counted = demand.is_read != nullptr;
+    for (const Slot slot : algebra::slots_of(apply.inner)) {
+      if (scope.has(slot)) continue;
+      apply.defined.push_back(slot);
+      is_counted = is_counted && (slot == apply.marker || !demand.is_read(slot));
+    }
+    BRAID_TRY(plan(apply.inner, inside, is_counted));
     const bool is_optional = apply.kind == algebra::Apply::Kind::optional;
-    if (!is_optional && apply.kind != algebra::Apply::Kind::inner) return Unit{};
     for (auto& [slot, facts] : inside.slots) {
       facts.may_be_null = facts.may_be_null || is_optional;
       if (!scope.has(slot)) scope.slots[slot] = std::move(facts);
     }
-    scope.rows *= std::max(inside.rows, 1.0);
+    if (!is_counted) scope.rows *= std::max(inside.rows, 1.0);
     return Unit{};
   }
 
@@ -247,8 +257,10 @@ Result<algebra::Statement> optimize(algebra::Statement statement, const schema::
                                     const datum::Budget& budget) {
   const Context context{statement, schema, statistics, switches, budget};
   Scope scope;
-  BRAID_TRY(Planner(context, !algebra::writes(statement.relation)).plan(statement.relation, scope));
-  mark_last_uses(statement);
+  const bool is_read_only = !algebra::writes(statement.relation);
+  if (is_read_only && switches.simplify) simplify(statement, schema);
+  BRAID_TRY(Planner(context, is_read_only).plan(statement.relation, scope));
+  mark_last_uses(statement, switches);
   return statement;
 }
 

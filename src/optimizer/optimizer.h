@@ -3,7 +3,9 @@
 // Layer: optimizer. Threads: pure functions.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "algebra/relation.h"
@@ -15,11 +17,29 @@ namespace braid::optimizer {
 /// The most scans, lookups and expansions in one plan.
 inline constexpr std::size_t kGraphOperatorsMax = 4096;
 
+/// The values of one property.
+struct Distribution {
+  double null_fraction = 0;
+  double distinct = 1;
+  /// Values that are not null, each with the fraction of such rows that it stands for.
+  std::vector<std::pair<datum::Datum, double>> histogram = {};
+};
+
+/// The nodes at one end of an edge table.
+struct Degrees {
+  /// Those with at least one edge.
+  double nodes = 0;
+  double sum_of_squares = 0;
+};
+
 /// What the optimizer knows of the stored data.
 class Statistics {
  public:
   virtual ~Statistics() = default;
   virtual double rows(TableId table) = 0;
+  // These two return nothing if the table has no statistics.
+  virtual std::optional<Distribution> values(TableId table, const std::string& property) = 0;
+  virtual std::optional<Degrees> degrees(TableId table, bool at_source) = 0;
   /// In a schemaless graph: the nodes with a label, or the edges of a type.
   virtual double rows_labelled(TableId table, const std::string& label) = 0;
   /// For a lookup in a secondary index whose expressions are all literals.

@@ -2,6 +2,7 @@
 #include "optimizer/pattern.h"
 
 #include "algebra/names.h"
+#include "optimizer/estimates.h"
 
 namespace braid::optimizer {
 namespace {
@@ -68,6 +69,13 @@ void resolve_node(PatternNode& node, const SlotFacts* facts, const schema::Schem
     if (!schema.is_schemaless() && !std::all_of(node.labels.begin(), node.labels.end(), has)) {
       continue;
     }
+    const auto passes = [&](const Expression& choice) {
+      return std::any_of(choice.operands.begin(), choice.operands.end(),
+                         [&](const Expression& test) {
+                           return std::all_of(test.names.begin(), test.names.end(), has);
+                         });
+    };
+    if (!std::all_of(node.label_choices.begin(), node.label_choices.end(), passes)) continue;
     node.labelled.push_back(type.id);
     if (facts == nullptr || !facts->tables || contains(*facts->tables, type.id)) {
       node.tables.push_back(type.id);
@@ -134,6 +142,19 @@ void count_rows(Pattern& pattern, const Context& context) {
   }
 }
 
+/// The node of `n:A OR n:B`; null for any other condition.
+PatternNode* chooser_of_labels(const Expression& condition, Pattern& pattern) {
+  PatternNode* node = nullptr;
+  if (condition.kind != Kind::any_of) return node;
+  for (const Expression& test : condition.operands) {
+    if (test.kind != Kind::has_labels || test.operands[0].kind != Kind::slot) return nullptr;
+    const auto at = pattern.nodes.find(test.operands[0].slot);
+    if (at == pattern.nodes.end() || (node != nullptr && node != &at->second)) return nullptr;
+    node = &at->second;
+  }
+  return node;
+}
+
 void add_condition(Expression expression, Pattern& pattern, const Scope& scope,
                    const Context& context) {
   if (expression.kind == Kind::has_labels && expression.operands[0].kind == Kind::slot) {
@@ -143,6 +164,9 @@ void add_condition(Expression expression, Pattern& pattern, const Scope& scope,
       return;
     }
   }
+  PatternNode* const chooser = chooser_of_labels(expression, pattern);
+  if (chooser != nullptr && !context.schema.is_schemaless())
+    return chooser->label_choices.push_back(std::move(expression));
   Condition condition;
   for (const Slot slot : algebra::slots_of(expression)) {
     if (const auto at = pattern.conditions_of.find(slot); at != pattern.conditions_of.end()) {
@@ -152,6 +176,15 @@ void add_condition(Expression expression, Pattern& pattern, const Scope& scope,
     condition.is_correlated = condition.is_correlated || scope.has(slot);
   }
   condition.placement = placement_of(expression, context);
+  const auto is_node = [&](const Expression& side) {
+    return side.kind == Kind::slot && pattern.nodes.contains(side.slot);
+  };
+  if (expression.kind == Kind::compare && expression.comparison == datum::Comparison::not_equal &&
+      is_node(expression.operands[0]) && is_node(expression.operands[1]) &&
+      expression.operands[0].slot != expression.operands[1].slot && context.switches.simplify) {
+    condition.separates = std::minmax(expression.operands[0].slot, expression.operands[1].slot);
+    pattern.separated.insert(*condition.separates);
+  }
   condition.expression = std::move(expression);
   pattern.conditions.push_back(std::move(condition));
 }
@@ -192,12 +225,33 @@ Pattern resolve(algebra::Match match, const Scope& scope, const Context& context
     narrow(*edge, pattern, context.schema);
   }
   count_rows(pattern, context);
+  const Estimator estimator(context, scope, &pattern);
+  for (Condition& each : pattern.conditions)
+    each.selectivity = estimator.selectivity(each.expression);
   return pattern;
 }
 
-Direction reverse(Direction direction) {
-  if (direction == Direction::both) return direction;
-  return direction == Direction::outgoing ? Direction::incoming : Direction::outgoing;
+bool may_repeat_edge(const PatternEdge& left, const PatternEdge& right, const Pattern& pattern,
+                     const schema::Schema& schema) {
+  const algebra::EdgePattern& one = left.pattern;
+  const algebra::EdgePattern& two = right.pattern;
+  if (!pattern.has_distinct_edges || one.clause != two.clause) return false;
+  const bool share_type = schema.is_schemaless() ? one.types.empty() || two.types.empty() ||
+                                                       intersects(one.types, two.types)
+                                                 : intersects(left.tables, right.tables);
+  if (!share_type || !left.is_one_hop() || !right.is_one_hop()) return share_type;
+  if (left.is_shortest() || right.is_shortest()) return true;
+  // If both match one edge, the ends of `one` are these nodes.
+  const auto may_have_ends = [&](Slot from, Slot to) {
+    const auto differ = [&](Slot a, Slot b) {
+      return pattern.separated.contains(std::minmax(a, b));
+    };
+    return !differ(one.from, from) && !differ(one.to, to) &&
+           !(one.to == from && differ(one.from, to)) && !(one.from == to && differ(one.to, from));
+  };
+  const bool is_undirected = one.direction == Direction::both || two.direction == Direction::both;
+  return ((is_undirected || one.direction == two.direction) && may_have_ends(two.from, two.to)) ||
+         ((is_undirected || one.direction != two.direction) && may_have_ends(two.to, two.from));
 }
 
 Tables far_ends(const Tables& edges, Direction direction, const schema::Schema& schema) {
@@ -214,15 +268,6 @@ Expression has_labels(Slot slot, std::vector<std::string> labels) {
   Expression out = algebra::unary(Kind::has_labels, algebra::slot_value(slot));
   out.names = std::move(labels);
   return out;
-}
-
-double selectivity(const Expression& condition) {
-  if (condition.kind == Kind::text_match) return 0.01;
-  if (condition.kind == Kind::compare) {
-    if (condition.comparison == datum::Comparison::equal) return 0.05;
-    if (condition.comparison == datum::Comparison::not_equal) return 0.95;
-  }
-  return condition.kind == Kind::in_list || condition.kind == Kind::starts_with ? 0.1 : 0.5;
 }
 
 }  // namespace braid::optimizer

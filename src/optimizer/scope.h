@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -28,6 +29,11 @@ bool contains(const std::vector<T>& list, const T& element) {
   return std::find(list.begin(), list.end(), element) != list.end();
 }
 
+template <class T>
+bool intersects(const std::vector<T>& left, const std::vector<T>& right) {
+  return std::any_of(left.begin(), left.end(), [&](const T& one) { return contains(right, one); });
+}
+
 struct Context {
   algebra::Statement& statement;
   const schema::Schema& schema;
@@ -49,8 +55,11 @@ struct Scope {
   double rows = 1;
   /// Whether the operators here are expected to run for more than one row of an outer relation.
   bool is_repeated = false;
+  /// How many such rows are expected; `rows` is for each of them.
+  double runs = 1;
 
-  Scope nested() const { return {this, {}, 1, has_many_rows()}; }
+  Scope nested() const { return {this, {}, 1, has_many_rows(), all_rows()}; }
+  double all_rows() const { return std::min(rows * runs, 1e100); }
   bool has_many_rows() const { return is_repeated || rows > 1; }
   const SlotFacts* find(Slot slot) const {
     for (const Scope* scope = this; scope != nullptr; scope = scope->outer) {
@@ -78,8 +87,8 @@ struct WantedOrder {
 struct Demand {
   bool is_read_only = true;
   const WantedOrder* order = nullptr;
-  /// If set, only these slots are read, and a step to any other can be counted instead of followed.
-  std::optional<SlotSet> read_slots = {};
+  /// If set, the steps to slots that are not read can be counted instead of followed.
+  std::function<bool(Slot)> is_read = {};
 };
 
 }  // namespace braid::optimizer

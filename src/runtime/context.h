@@ -4,6 +4,7 @@
 // Layer: runtime. Threads: one.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
@@ -15,6 +16,7 @@
 
 namespace braid::runtime {
 
+class JoinTable;
 class Searcher;
 
 struct Request {
@@ -35,19 +37,24 @@ struct Request {
   std::function<Result<std::vector<float>>(std::string_view text, std::string_view model,
                                            std::size_t dimensions)>
       embed = {};
+  /// Null: the statement runs on the calling thread alone.
+  env::Workers* workers = nullptr;
 };
 
 /// What one operator has returned.
 struct Measured {
   std::uint64_t rows = 0;
   std::uint64_t batches = 0;
+  std::uint64_t extra_threads = 0;
 };
 
 struct Context {
   Context(Source snapshot, Request given, const algebra::Statement& plan)
       : source(std::move(snapshot)),
         request(std::move(given)),
-        budget(request.clock, request.limits),
+        root(*this),
+        own_budget(std::in_place, request.clock, request.limits),
+        budget(*own_budget),
         calls{budget, request.now, request.random_seed},
         graph({source, request.options, budget, plan.f32_as}),
         evaluator(*this),
@@ -57,12 +64,32 @@ struct Context {
     writer.emplace(graph, *request.first_id);
   }
 
+  /// For another thread of a statement that only reads; see GraphView::share_numbering().
+  Context(Context& parent, datum::Budget& thread_budget)
+      : source(parent.source),
+        request(parent.request),
+        root(parent),
+        budget(thread_budget),
+        calls{budget, request.now},
+        graph({source, request.options, budget, parent.graph.context().f32_as}),
+        evaluator(*this),
+        may_skip_errors(parent.may_skip_errors),
+        join_tables(parent.join_tables) {
+    graph.share_numbering(parent.graph);
+  }
+
+  const optimizer::Switches& switches() const { return request.options.switches; }
   std::size_t batch_rows() const { return request.options.batch_rows; }
   Counters& counters() { return graph.context().counters; }
 
   const Source source;
   const Request request;
-  datum::Budget budget;
+  /// That of the thread that runs the statement. Only it has the next two.
+  Context& root;
+  std::optional<datum::Budget> own_budget;
+  /// Values pass between threads, so their budgets and contexts last as long as the statement.
+  std::vector<std::unique_ptr<datum::Budget>> thread_budgets;
+  datum::Budget& budget;
   datum::CallContext calls;
   GraphView graph;
   std::optional<GraphWriter> writer;
@@ -70,9 +97,13 @@ struct Context {
   Evaluator evaluator;
   /// algebra::Statement::may_skip_errors.
   bool may_skip_errors = false;
-  /// Whether a tentative filter has kept rows because of an error.
-  bool has_deferred_error = false;
+  /// Whether a tentative filter has kept rows because of an error. Only the root's is used.
+  std::atomic<bool> has_deferred_error{false};
   std::map<const algebra::Operator*, Measured> measured;
+  /// The rows that all operators have returned, and an allowance for each batch.
+  std::uint64_t work = 0;
+  std::map<const algebra::Operator*, std::shared_ptr<const JoinTable>> join_tables;
+  std::vector<std::unique_ptr<Context>> thread_contexts;
 };
 
 }  // namespace braid::runtime

@@ -26,25 +26,11 @@ Result<Value> cell_of(const Datum& cell, GraphView& graph) {
   });
 }
 
-void build_views_in_background(const algebra::Relation& relation, const Source& source);
-
-void build_views_in_background(const Expression& expression, const Source& source) {
-  for (const Expression& operand : expression.operands) build_views_in_background(operand, source);
-  if (expression.relation) build_views_in_background(*expression.relation, source);
-}
-
 void build_views_in_background(const algebra::Relation& relation, const Source& source) {
-  for (const Operator& op : relation) {
-    std::span<const TableId> tables;
-    if (const auto* scan = algebra::as<algebra::Scan>(op)) tables = scan->tables;
-    if (const auto* expand = algebra::as<algebra::Expand>(op)) tables = expand->tables;
-    if (const auto* lookup = algebra::as<algebra::IndexLookup>(op)) tables = {&lookup->table, 1};
-    for (const TableId table : tables)
-      source.views.make_beside(table, source.image, source.keeps_image);
-    const auto parts = algebra::parts_of(op);
-    for (const auto* inner : parts.relations) build_views_in_background(*inner, source);
-    for (const auto* each : parts.expressions) build_views_in_background(*each, source);
-  }
+  algebra::visit_all(relation, {[&](const Operator& op) {
+                       for (const TableId table : algebra::tables_of(op))
+                         source.views.make_beside(table, source.image, source.keeps_image);
+                     }});
 }
 
 }  // namespace
@@ -69,7 +55,7 @@ std::uint64_t size_of(const Value& value) {
 Execution::Execution(const algebra::Statement& plan, Source source, Request request)
     : plan_(plan),
       context_(std::move(source), std::move(request), plan),
-      pipeline_(context_, plan.relation),
+      pipeline_(context_, plan.relation, /*runs_once=*/true),
       result_memory_(context_.budget) {
   pipeline_.start({1});
 }
@@ -141,8 +127,11 @@ std::vector<std::string> Execution::profile() {
     const Measured& measured = context_.measured[&op];
     if (context_.source.image.is_restricted())  // batches and estimates depend on hidden rows
       return fmt::format("{} rows", measured.rows);
-    return fmt::format("{} rows in {} batches (about {:.3g} rows)", measured.rows, measured.batches,
-                       op.estimated_rows);
+    const std::string threads = measured.extra_threads == 0
+                                    ? ""
+                                    : fmt::format(" on {} threads", measured.extra_threads + 1);
+    return fmt::format("{} rows in {} batches{} (about {:.3g} rows)", measured.rows,
+                       measured.batches, threads, op.estimated_rows);
   });
 }
 

@@ -9,17 +9,12 @@
 namespace braid::runtime {
 namespace {
 
+/// The entries of a large table are fetched into the cache so many rows early.
+constexpr std::size_t kRowsAhead = 16;
+
 std::vector<std::uint32_t> hashes_of(std::span<const ColumnPointer> keys, std::size_t rows) {
   std::vector<std::uint32_t> hashes(rows);
-  for (const ColumnPointer& key : keys) {
-    std::uint64_t hash = 0;
-    for (std::size_t row = 0; row < rows; ++row) {
-      if (row == 0 || !key->is_constant()) {
-        hash = key->is_packed() ? datum::hash_of((*key)[row]) : datum::hash_of(key->datums()[row]);
-      }
-      hashes[row] = static_cast<std::uint32_t>((hash + hashes[row]) * 0x9E3779B97F4A7C15U >> 32U);
-    }
-  }
+  for (const ColumnPointer& key : keys) datum::add_hashes(*key, hashes);
   return hashes;
 }
 
@@ -30,7 +25,10 @@ bool is_same_key(const Column& stored, std::size_t group, const Column& given, s
            stored.is_null(group) == given.is_null(row);
   }
   if (stored.is_packed() || given.is_packed()) return datum::order(stored[group], given[row]) == 0;
-  return datum::order(stored.datums()[group], given.datums()[row * given.stride()]) == 0;
+  const Datum& left = stored.datums()[group];
+  const Datum& right = given.datums()[row * given.stride()];
+  if (left.is(Type::string) && right.is(Type::string)) return left.text() == right.text();
+  return datum::order(left, right) == 0;
 }
 
 }  // namespace
@@ -68,6 +66,8 @@ Result<Selection> GroupTable::insert(std::span<const ColumnPointer> keys, std::s
   Selection groups = hashes_of(keys, rows);  // each hash is replaced by its group
   for (std::uint32_t row = 0; row < rows; ++row) {
     if (2 * size_ >= entries_.size()) grow();
+    if (row + kRowsAhead < rows)
+      __builtin_prefetch(&entries_[groups[row + kRowsAhead] & (entries_.size() - 1)]);
     Entry& entry = entries_[probe(keys, row, groups[row])];
     if (entry.group == kAbsent) {
       entry = {groups[row], static_cast<std::uint32_t>(size_++)};

@@ -16,6 +16,10 @@ struct Options {
   std::size_t batch_rows = 2048;
   /// How many rows of a table can be numbered in the time of one lookup.
   double rows_per_lookup = 16;
+  /// 0: one for each core that no other statement's extra threads are using.
+  std::size_t threads = 0;
+  /// A thread takes so much work at a time, in rows that operators return.
+  std::uint64_t morsel_work = 65'536;
 };
 
 struct Counters {

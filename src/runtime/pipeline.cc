@@ -3,12 +3,18 @@
 
 #include <algorithm>
 
+#include "runtime/parallel/segment.h"
+
 namespace braid::runtime {
 namespace {
 
-StagePointer make_stage(Context& context, const Operator& op, const Operator* following) {
+StagePointer make_stage(Context& context, std::span<const Operator> rest) {
+  const Operator& op = rest.front();
+  const Operator* const following = rest.size() > 1 ? &rest[1] : nullptr;
   using algebra::is;
-  if (is<algebra::Scan, algebra::IndexLookup>(op)) return make_scan_or_lookup(context, op);
+  if (is<algebra::Scan>(op))
+    return make_scan(context, op, following ? algebra::as<algebra::Filter>(*following) : nullptr);
+  if (is<algebra::IndexLookup>(op)) return make_lookup(context, op);
   if (is<algebra::Expand>(op)) return make_expand(context, op);
   if (is<algebra::Join, algebra::Apply, algebra::Union>(op)) return make_join(context, op);
   if (is<algebra::Aggregate, algebra::Distinct>(op)) return make_grouping(context, op);
@@ -21,14 +27,26 @@ StagePointer make_stage(Context& context, const Operator& op, const Operator* fo
 
 }  // namespace
 
-Pipeline::Pipeline(Context& context, const algebra::Relation& relation)
+Pipeline::Pipeline(Context& context, std::span<const Operator> relation, bool runs_once)
     : context_(context), memory_(context.budget) {
   steps_.reserve(relation.size());
-  for (const Operator& op : relation) {
+  std::vector<Segment> segments;
+  if (runs_once) segments = parallel_segments(relation, context);
+  auto segment = segments.begin();
+  for (std::size_t at = 0; at < relation.size(); ++at) {
+    if (segment != segments.end() && segment->begin == at) {
+      at = segment->end;
+      StagePointer sink =
+          at < relation.size() ? make_stage(context, relation.subspan(at)) : nullptr;
+      steps_.push_back({make_parallel(context, relation, *segment++, sink.get())});
+      if (sink != nullptr) steps_.push_back({std::move(sink), &relation[at]});
+      continue;
+    }
+    const Operator& op = relation[at];
     const bool writes = context.writer && algebra::writes(op);
     if (writes && !steps_.empty() && steps_.back().op)
       steps_.push_back({make_barrier(context, op)});
-    steps_.push_back({make_stage(context, op, &op == &relation.back() ? nullptr : &op + 1), &op});
+    steps_.push_back({make_stage(context, relation.subspan(at)), &op});
     if (writes) steps_.push_back({make_barrier(context, op)});
   }
 }
@@ -44,13 +62,36 @@ Status Pipeline::count_input(Step& step, std::uint64_t bytes) {
   return memory_.resize(input_bytes_);
 }
 
-Status Pipeline::check_room(std::size_t position, std::size_t bytes_per_row) {
-  double rows = 0;
-  for (std::size_t at = source_; at < position && bytes_per_row > 0; ++at) {
-    rows = std::min(steps_[at].stage->rows_ahead(rows), 1e18);
+double Pipeline::rows_ahead(std::size_t first, std::size_t end, double more_input) const {
+  for (std::size_t at = first; at < end; ++at) {
+    more_input = std::min(steps_[at].stage->rows_ahead(more_input), 1e18);
   }
-  return datum::Reservation(context_.budget)
-      .grow(static_cast<std::uint64_t>(std::min(rows * static_cast<double>(bytes_per_row), 1e18)));
+  return more_input;
+}
+
+Status Pipeline::check_room(std::size_t position, std::size_t bytes_per_row) {
+  if (bytes_per_row == 0) return Unit{};
+  const double bytes = rows_ahead(source_, position, 0) * static_cast<double>(bytes_per_row);
+  return context_.budget.check_room(static_cast<std::uint64_t>(std::min(bytes, 1e18)));
+}
+
+void Pipeline::measure(const Operator& op, std::size_t rows) {
+  constexpr std::size_t kWorkPerBatch = 64;
+  context_.work += rows + kWorkPerBatch;
+  ++context_.counters().batches;
+  if (!context_.request.wants_profile) return;
+  context_.measured[&op].rows += rows;
+  ++context_.measured[&op].batches;
+}
+
+Result<Counts> Pipeline::count(const Batch& argument) {
+  const Step& step = steps_.front();
+  BRAID_TRY(step.stage->push(argument));
+  BRAID_ASSIGN(Counts counts, step.stage->counts());
+  const auto unmatched =
+      context_.request.wants_profile ? std::count(counts.begin(), counts.end(), 0) : 0;
+  measure(*step.op, counts.size() - static_cast<std::size_t>(unmatched));
+  return counts;
 }
 
 Status Pipeline::push(std::size_t position, Batch batch) {
@@ -77,11 +118,7 @@ Result<Batch> Pipeline::next() {
     BRAID_ASSIGN(Batch batch, step.stage->next());
     if (batch.size > 0 && step.op != nullptr) {
       batch.drop(step.op->dropped);
-      ++context_.counters().batches;
-      if (context_.request.wants_profile) {
-        context_.measured[step.op].rows += batch.size;
-        ++context_.measured[step.op].batches;
-      }
+      measure(*step.op, batch.size);
     }
     if (batch.size == 0 && at > source_) {
       --at;

@@ -3,6 +3,7 @@
 // Layer: runtime. Threads: one.
 #pragma once
 
+#include <span>
 #include <vector>
 
 #include "runtime/stages/stage.h"
@@ -14,10 +15,19 @@ inline constexpr std::uint64_t kBatchesBetweenForecasts = 32;
 class Pipeline {
  public:
   /// The relation is planned, and outlives the pipeline.
-  Pipeline(Context& context, const algebra::Relation& relation);
+  /// `runs_once`: start() is called once, so that parts of it may run on several threads.
+  Pipeline(Context& context, std::span<const Operator> relation, bool runs_once = false);
 
   /// Begins a run with these rows, and abandons any earlier one.
   void start(Batch argument);
+  /// Stage::restrict_to() for the first operator.
+  void restrict_to(RowRange range) { steps_.front().stage->restrict_to(range); }
+  /// Stage::counts() for a relation of one operator.
+  Result<Counts> count(const Batch& argument);
+  /// Stage::rows_ahead() for the operators from `first` on.
+  double rows_from(std::size_t first, double more_input) const {
+    return rows_ahead(first, steps_.size(), more_input);
+  }
   /// An empty batch after the last.
   Result<Batch> next();
   /// `resource_limit` if the rows that are certain to come cannot be kept at so many bytes each.
@@ -26,13 +36,15 @@ class Pipeline {
  private:
   struct Step {
     StagePointer stage;
-    /// Null for a barrier.
+    /// Null for a barrier or a parallel segment.
     const Operator* op = nullptr;
     std::uint64_t input_bytes = 0;
     std::uint64_t batches = 0;
   };
 
   Status check_room(std::size_t position, std::size_t bytes_per_row);
+  double rows_ahead(std::size_t first, std::size_t end, double more_input) const;
+  void measure(const Operator& op, std::size_t rows);
   Status push(std::size_t position, Batch batch);
   Status count_input(Step& step, std::uint64_t bytes);
 

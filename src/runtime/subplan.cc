@@ -4,7 +4,10 @@
 namespace braid::runtime {
 
 Subplan::Subplan(Context& context, const algebra::Relation& relation)
-    : context_(context), pipeline_(context, relation), used_(algebra::slots_of(relation)) {
+    : context_(context),
+      pipeline_(context, relation),
+      used_(algebra::slots_of(relation)),
+      memo_(context) {
   const bool writes = algebra::writes(relation);
   is_row_by_row_ = writes;
   for (const Operator& op : relation) {
@@ -12,6 +15,11 @@ Subplan::Subplan(Context& context, const algebra::Relation& relation)
       is_row_by_row_ = true;
     }
     if (writes || algebra::is_volatile(op)) is_pure_ = false;
+    const auto* const expand = algebra::as<algebra::Expand>(op);
+    const auto* const apply = algebra::as<algebra::Apply>(op);
+    if (expand != nullptr && expand->count_into) weights_.push_back(*expand->count_into);
+    if (apply != nullptr && apply->count_into) weights_.push_back(*apply->count_into);
+    is_one_count_ = relation.size() == 1 && expand != nullptr && expand->count_into;
   }
   may_stop_early_ = is_pure_ && (context.may_skip_errors || !algebra::can_fail(relation));
 }
@@ -41,9 +49,38 @@ Result<Batch> Subplan::next() {
   return Batch();
 }
 
-Result<std::vector<std::uint8_t>> Subplan::exists(const Batch& outer) {
+Result<Counts> Subplan::memoized(const Batch& outer, Result<Counts> (Subplan::*compute)()) {
   start(outer);
-  if (is_pure_ && argument_.columns.empty()) argument_.size = 1;
+  if (is_pure_ && argument_.columns.empty()) {
+    argument_.size = 1;
+    BRAID_ASSIGN(const Counts one, (this->*compute)());
+    return Counts(outer.size, one.front());
+  }
+  if (!is_pure_ || is_one_count_ || argument_.columns.size() != 1) return (this->*compute)();
+  const Slot slot = argument_.columns.front().first;
+  if (!memo_.accepts(outer, slot)) return (this->*compute)();
+  return memo_.values(*outer.column(slot), [&](const Selection& rows) {
+    argument_ = argument_.gather(rows);
+    return (this->*compute)();
+  });
+}
+
+Result<Counts> Subplan::count_all() {
+  if (is_one_count_) return pipeline_.count(argument_);
+  Counts counts(argument_.size);
+  while (true) {
+    BRAID_ASSIGN(const Batch results, next());
+    if (results.size == 0) return counts;
+    add_counts(results.origins, product_of(weights_, results).get(), counts);
+  }
+}
+
+Result<Counts> Subplan::find_any() {
+  if (is_one_count_) {
+    BRAID_ASSIGN(Counts counts, count_all());
+    for (std::int64_t& count : counts) count = count != 0 ? 1 : 0;
+    return counts;
+  }
   found_.assign(argument_.size, 0);
   if (may_stop_early_ && !is_row_by_row_) argument_.settled = found_.data();
   while (!may_stop_early_ || found_.back() == 0) {
@@ -55,9 +92,7 @@ Result<std::vector<std::uint8_t>> Subplan::exists(const Batch& outer) {
       is_running_ = false;
     }
   }
-  const std::uint8_t first = found_.front();
-  found_.resize(outer.size, first);
-  return found_;
+  return Counts(found_.begin(), found_.end());
 }
 
 }  // namespace braid::runtime

@@ -6,7 +6,9 @@
 
 #include <vector>
 
+#include "runtime/node_memo.h"
 #include "runtime/pipeline.h"
+#include "runtime/weights.h"
 
 namespace braid::runtime {
 
@@ -18,9 +20,15 @@ class Subplan {
   /// An empty batch after the last. Its origins are rows of `outer`, and never decrease.
   Result<Batch> next();
   /// For each row, 1 if the relation has a result.
-  Result<std::vector<std::uint8_t>> exists(const Batch& outer);
+  Result<Counts> exists(const Batch& outer) { return memoized(outer, &Subplan::find_any); }
+  /// For each row, the number of its results, with their weights. Not to be mixed with exists().
+  Result<Counts> count(const Batch& outer) { return memoized(outer, &Subplan::count_all); }
 
  private:
+  Result<Counts> memoized(const Batch& outer, Result<Counts> (Subplan::*compute)());
+  Result<Counts> find_any();
+  Result<Counts> count_all();
+
   Context& context_;
   Pipeline pipeline_;
   const algebra::SlotSet used_;
@@ -29,6 +37,11 @@ class Subplan {
   bool is_pure_ = true;
   /// Whether exists() may skip the results after the first, and any error that they would cause.
   bool may_stop_early_ = true;
+
+  Slots weights_;
+  /// Whether the relation is one step that only counts, which is as fast as the memo.
+  bool is_one_count_ = false;
+  NodeMemo memo_;
 
   Batch argument_;
   /// The outer row that is running; with all rows at once, 0 until they are done.

@@ -67,6 +67,7 @@ void NumberedRows::number() {
       live_.clear(base_end + i);
       if (delta.is_live) {
         changed_.emplace(older, i);
+        changed_blocks_.insert(base_->block_of(older).first);
       } else {
         live_.clear(older);
         --count_;

@@ -11,6 +11,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -52,6 +53,8 @@ class NumberedRows {
   bool is_plain() const { return is_plain_; }
   /// The row as a whole if it is a delta row; nullptr if it stands in a block of the base.
   const RowImage* delta(RowNumber row) const;
+  /// Whether delta() may be set for a row of this block of the base.
+  bool changes(const RowBlock& block) const { return changed_blocks_.contains(block.first); }
   std::string_view id(RowNumber row) const;
   /// Of a live row; kNoRow if there is none.
   RowNumber find(std::string_view id) const;
@@ -77,6 +80,7 @@ class NumberedRows {
   std::vector<Delta> deltas_;
   /// Of rows of the base that were changed: which delta has them.
   std::unordered_map<RowNumber, std::uint32_t> changed_;
+  std::set<RowNumber> changed_blocks_;
   RowNumber end_ = 0;
   RowBits live_;
   std::uint64_t count_ = 0;

@@ -68,11 +68,10 @@ bool are_among(const Rows& some, Rows all) {
 
 runtime::Request random_request(Chance& chance) {
   runtime::Request request{.clock = env::real_env().clock, .wants_profile = true};
-  optimizer::Switches& switches = request.options.switches;
-  for (bool* one :
-       {&switches.choose_order, &switches.push_filters, &switches.use_keys, &switches.hash_joins}) {
-    *one = pick(chance, 3) != 0;
-  }
+  for (const auto one : optimizer::kSwitches) request.options.switches.*one = pick(chance, 3) != 0;
+  request.workers = &env::real_env().workers;
+  request.options.threads = pick(chance, 2) == 0 ? 1 : 3;
+  if (pick(chance, 2) == 0) request.options.morsel_work = 1;
   request.options.batch_rows = pick(chance, 2) == 0 ? 2 : 2048;
   if (pick(chance, 2) == 0) request.options.rows_per_lookup = 1e9;  // tables are opened at once
   return request;

@@ -13,6 +13,15 @@ import model
 from driver import Driver
 from generator import Generator
 
+SWITCHES = 13
+
+
+def executor_of(seed):
+    """Every second graph has one optimization switched off, each in turn."""
+    chance = random.Random(-seed)
+    return {"off": (seed % 2) << (seed // 2 % SWITCHES), "threads": chance.choice([1, 3]),
+            "batch_rows": chance.choice([2, 16, 2048]), "eager": chance.random() < 0.7}
+
 
 class RandomStatements(unittest.TestCase):
     def setUp(self):
@@ -31,10 +40,10 @@ class RandomStatements(unittest.TestCase):
             compare = self.assertEqual if is_ordered else self.assertCountEqual
             compare([tuple(row) for row in reply["rows"]], expected, context)
 
-    def run_history(self, chance):
+    def run_history(self, chance, executor):
         generator = Generator(chance)
-        self.typed.open(model.SCHEMA)
-        self.schemaless.open()
+        self.typed.open(model.SCHEMA, executor=executor)
+        self.schemaless.open(executor=executor)
         self.check(" WITH count(*) AS done ".join(generator.write(True) for _ in range(22)))
         for _ in range(30):
             if chance.random() < 0.25:
@@ -47,15 +56,17 @@ class RandomStatements(unittest.TestCase):
                 self.check(writes + cypher, rows)
                 self.check(gq, rows, language="gq")
                 continue
-            text, *result = generator.shortest() if chance.random() < 0.1 else generator.read()
+            text, *result = chance.choices(
+                [generator.shortest, generator.nearest, generator.subgraphs, generator.read],
+                [1, 1, 3, 5])[0]()
             self.check(writes + text, *result)
 
     def test_results_equal_the_model(self):
         first = int(os.environ.get("BRAID_STATEMENT_FIRST", "1"))
-        seeds = int(os.environ.get("BRAID_STATEMENT_SEEDS", "60"))
+        seeds = int(os.environ.get("BRAID_STATEMENT_SEEDS", "130"))
         for seed in range(first, first + seeds):
             with self.subTest(seed=seed):
-                self.run_history(random.Random(seed))
+                self.run_history(random.Random(seed), executor_of(seed))
         self.assertGreater(self.with_rows, 5 * (seeds - 1))
 
 

@@ -194,6 +194,7 @@ class Generator:
         step = Step("a", "e", "b", ["R", "S"], random.choice(["->", "<-", "-"]), (1, 3))
         function = random.choice(["shortestPath", "allShortestPaths"])
         where, holds = self.condition(["a.k", "b.k", "b.v"])
+        known_ends = random.choice(["", "MATCH (a:N), (b:N) "])
         lengths = collections.defaultdict(list)
         for a in self.graph.nodes:
             for trail, b in self.graph.trails(a, step, ()):
@@ -201,8 +202,58 @@ class Generator:
                     lengths[a.properties["k"], b.properties["k"]].append(len(trail))
         rows = [(*ends, min(found), 1 if function == "shortestPath" else found.count(min(found)))
                 for ends, found in lengths.items()]
-        return (f"MATCH p = {function}({edge_text(step)}) WHERE a <> b AND {where} "
+        return (f"{known_ends}MATCH p = {function}({edge_text(step)}) WHERE a <> b AND {where} "
                 "RETURN a.k, last(nodes(p)).k, length(p), count(DISTINCT p)", rows, False)
+
+    def nearest(self):
+        random = self.random
+        step = Step("a", "e", "b", random.choice([["S"], ["R"], ["R", "S"]]),
+                    random.choice(["->", "<-", "-"]), (random.choice([0, 1, 1]), random.randint(1, 4)))
+        least = {}
+        for a in self.graph.nodes:
+            for trail, b in self.graph.trails(a, step, ()):
+                ends = a.properties["k"], b.properties["k"]
+                least[ends] = min(least.get(ends, 9), len(trail))
+        match = random.choice(["MATCH", "MATCH (a:N), (b:N) MATCH"])
+        if random.random() < 0.5:
+            return f"{match} {edge_text(step)} RETURN DISTINCT a.k, b.k", list(least), False
+        return (f"{match} p = {edge_text(step)} RETURN a.k, b.k, min(length(p))",
+                [(*ends, length) for ends, length in least.items()], False)
+
+    def subgraphs(self):
+        """Counts a tree or a cycle of which little is read, over one or several clauses."""
+        random = self.random
+        names = [self.name()]
+        labels = {names[0]: random.choice("NA")}
+        text, rows = "", [{}]
+        for kind in ["MATCH", *random.choices(["MATCH", "MATCH", "OPTIONAL MATCH"], k=random.randrange(4))]:
+            if len(rows) > 150:
+                break
+            steps = []
+            for _ in range(random.choice([1, 1, 2, 3] if len(rows) < 20 else [1])):
+                start, end = random.choice(names), random.choice(names)
+                if start == end or random.random() < 0.5:
+                    names.append(end := self.name())
+                    labels[end] = random.choice("NNAAAB")
+                steps.append(Step(start, self.name(), end, random.choice([["R"], ["S"], ["R", "S"]]),
+                                  random.choice(["->", "<-", "-"])))
+            pattern = Pattern({name: labels[name] for step in steps
+                               for name in (step.start, step.end)}, steps)
+            a, b = random.sample(list(pattern.labels), 2)
+            where = random.choice(["", "", f"WHERE {a} <> {b}", f"WHERE {a}.k <> {b}.k"])
+            text += f"{kind} {', '.join(pattern_parts(pattern))} {where} "
+            nulls = [dict.fromkeys(pattern.labels)] if kind != "MATCH" else []
+            rows = [{**new, **row} for row in rows
+                    for new in [found for found in self.graph.match(pattern, row)
+                                if not where or found[a] is not found[b]] or nulls]
+        key, last = random.choice(["null", f"{names[0]}.v"]), names[-1]
+        groups = collections.defaultdict(list)
+        for row in rows:
+            groups[None if key == "null" else value_of(row, key)].append(row[last] is not None)
+        if random.random() < 0.2:
+            return f"{text}RETURN DISTINCT {key}", [(value,) for value in groups], False
+        return (f"{text}RETURN {key}, count(*), count({last}{random.choice(['', '.k'])})",
+                [(value, len(found), sum(found)) for value, found in groups.items()], False)
 
     def in_both_languages(self):
         """Cypher, .gq and their rows. Each step has its own MATCH, since .gq may repeat edges."""

@@ -2,6 +2,7 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(tck_driver driver.cc)
 target_compile_options(tck_driver PRIVATE -O0)
+target_include_directories(tck_driver PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(tck_driver PRIVATE braid_engine nlohmann_json::nlohmann_json fmt::fmt)
 
 add_test(NAME tck.conformance COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/run.py)

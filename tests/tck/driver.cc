@@ -14,6 +14,8 @@
 #include <nlohmann/json.hpp>
 
 #include "braid/graph.h"
+#include "engine/graph_core.h"
+#include "engine/handles.h"
 
 namespace braid {
 namespace {
@@ -97,13 +99,33 @@ Procedure procedure_of(const Json& json) {
           std::move(run)};
 }
 
+/// `off` has a bit for each of optimizer::kSwitches. `eager` makes a small graph take the paths
+/// that are meant for large ones.
+runtime::Options executor_of(const Json& settings) {
+  runtime::Options options;
+  unsigned off = settings.value("off", 0U);
+  for (const auto one : optimizer::kSwitches) {
+    options.switches.*one = (off & 1U) == 0;
+    off >>= 1U;
+  }
+  options.threads = settings.value("threads", options.threads);
+  options.batch_rows = settings.value("batch_rows", options.batch_rows);
+  if (settings.value("eager", false)) {
+    options.morsel_work = 1;
+    options.rows_per_lookup = 1e9;
+  }
+  return options;
+}
+
 Json open_graph(const Json& request, std::optional<Graph>& graph) {
   OpenOptions options;
   for (const Json& procedure : request["procedures"])
     options.procedures.push_back(procedure_of(procedure));
-  Result<Graph> opened = Graph::in_memory(request["schema"].get<std::string>(), options);
+  const auto opened = engine::GraphCore::in_memory(
+      env::real_env(), request["schema"].get<std::string>(),
+      {.open = options, .query = executor_of(request.value("executor", Json::object()))});
   if (!opened) return error_reply(opened.error());
-  graph.emplace(*std::move(opened));
+  graph.emplace(engine::Handles::graph(*opened));
   return Json::object();
 }
 

@@ -25,12 +25,13 @@ class Driver:
         self.program = program or os.environ["BRAID_TCK_DRIVER"]
         self.process = None
 
-    def open(self, schema="schemaless", procedures=()):
+    def open(self, schema="schemaless", procedures=(), executor=None):
         """Replaces the graph by an empty one. Restarts the program if it has crashed."""
         if self.process is None:
             self.process = subprocess.Popen(
                 [self.program], stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8")
-        if reply := self.request({"schema": schema, "procedures": procedures}):
+        request = {"schema": schema, "procedures": procedures, "executor": executor or {}}
+        if reply := self.request(request):
             raise RuntimeError(f"cannot open a graph: {reply}")
 
     def execute(self, query, parameters=None, language="cypher"):

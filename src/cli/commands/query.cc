@@ -37,6 +37,10 @@ constexpr Option kMemory{.name = "--memory",
                          .value = "SIZE",
                          .help = "Memory limit (default: half of the system's memory)",
                          .check = check_memory_size};
+constexpr Option kQueryThreads{.name = "--threads",
+                               .value = "N",
+                               .help = "The number of threads to use (default: one for each core)",
+                               .check = check_positive_number};
 constexpr Option kExplain{.name = "--explain", .help = "Print the plan without running the query"};
 constexpr Option kExact{.name = "--exact",
                         .help = "Compare all vectors instead of using an approximate index"};
@@ -62,6 +66,8 @@ QueryOptions query_options(const Arguments& arguments, Language language) {
   }
   if (arguments.has(kExplain)) query.mode = QueryOptions::Mode::kExplain;
   if (arguments.has(kProfile)) query.mode = QueryOptions::Mode::kProfile;
+  query.threads = static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(arguments.number(kQueryThreads).value_or(0), UINT32_MAX));
   query.exact_search = arguments.has(kExact);
   return query;
 }
@@ -219,9 +225,9 @@ void declare(Commands& commands) {
                     "braid query shop.braid -e 'query q() { match { $p: Person { slug: \"ann\" } } "
                     "return { $p } }'",
                     "braid query shop.braid --lang cypher -e 'MATCH (p:Person) RETURN p.slug'"},
-       .options =
-           options(kGraph, kQueryName, kQueryInputOptions, kReadOptions, kQueryFormat,
-                   kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kExplain, kProfile, kExact),
+       .options = options(kGraph, kQueryName, kQueryInputOptions, kReadOptions, kQueryFormat,
+                          kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kQueryThreads, kExplain,
+                          kProfile, kExact),
        .check = require_query,
        .run = run_query});
   commands.push_back(

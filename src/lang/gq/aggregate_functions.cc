@@ -115,6 +115,17 @@ class Sum final : public GroupStates<Total> {
     return out;
   }
 
+  bool can_merge(Type type) const override { return type == Type::integer; }
+  Status merge(Accumulator& other, Groups groups, std::size_t group_count) override {
+    BRAID_TRY(grow(group_count));
+    const std::vector<Total>& theirs = static_cast<Sum&>(other).states();
+    for (std::size_t i = 0; i < theirs.size(); ++i) {
+      states()[groups[i]].whole += theirs[i].whole;
+      states()[groups[i]].count += theirs[i].count;
+    }
+    return Unit{};
+  }
+
  private:
   // X3: only the total must fit, not the partial sums.
   Result<Datum> result_of(const Total& total) const {
@@ -170,6 +181,16 @@ class Extreme final : public GroupStates<Datum> {
     Column out;
     for (Datum& best : states()) out.push_back(std::move(best));
     return out;
+  }
+
+  bool can_merge(Type type) const override { return type != Type::real; }
+  Status merge(Accumulator& other, Groups groups, std::size_t group_count) override {
+    BRAID_TRY(grow(group_count));
+    const std::vector<Datum>& theirs = static_cast<Extreme&>(other).states();
+    for (std::size_t i = 0; i < theirs.size(); ++i) {
+      if (!theirs[i].is_null()) offer(theirs[i], states()[groups[i]]);
+    }
+    return Unit{};
   }
 
  private:

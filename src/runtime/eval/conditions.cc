@@ -1,51 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Three-valued logic, and the expressions that evaluate an operand only where it is needed.
-#include <functional>
-
+#include "datum/select.h"
 #include "runtime/context.h"
 
 namespace braid::runtime {
-namespace {
-
-template <class Test>
-Selection rows_where(std::span<const std::int64_t> bits, std::int64_t constant, Test test) {
-  Selection rows(bits.size());
-  std::uint32_t* out = rows.data();
-  std::uint32_t row = 0;
-#pragma GCC unroll 4
-  for (const std::int64_t value : bits) {
-    *out = row++;
-    out += test(value, constant) ? 1 : 0;
-  }
-  rows.resize(static_cast<std::size_t>(out - rows.data()));
-  return rows;
-}
-
-Selection true_rows(const Column& values, std::size_t size) {
-  if (values.is_constant()) return positions(0, values.bits()[0] != 0 ? size : 0);
-  return rows_where(values.bits(), 0, std::not_equal_to());
-}
-
-/// Selects without a column of booleans where the values are ordered as their bits.
-Selection rows_comparing(datum::Comparison comparison, const Column& values, const Datum& constant,
-                         std::size_t size) {
-  if (values.is_constant() || !values.nulls().empty() || !constant.is_packed() ||
-      constant.is_null() || constant.is(Type::real) || !constant.is(values.packed_type())) {
-    return true_rows(datum::compare(comparison, values, Column::constant(constant), size), size);
-  }
-  const auto where = [&](auto test) { return rows_where(values.bits(), constant.bits(), test); };
-  switch (comparison) {
-    case datum::Comparison::equal: return where(std::equal_to());
-    case datum::Comparison::not_equal: return where(std::not_equal_to());
-    case datum::Comparison::less: return where(std::less());
-    case datum::Comparison::less_equal: return where(std::less_equal());
-    case datum::Comparison::greater: return where(std::greater());
-    case datum::Comparison::greater_equal: break;
-  }
-  return where(std::greater_equal());
-}
-
-}  // namespace
 
 Result<ColumnPointer> Evaluator::truth(const Expression& condition, const Batch& batch) {
   BRAID_ASSIGN(ColumnPointer values, evaluate(condition, batch));
@@ -58,14 +16,18 @@ Result<ColumnPointer> Evaluator::truth(const Expression& condition, const Batch&
 }
 
 Result<Selection> Evaluator::select(const Expression& condition, const Batch& batch) {
+  const bool use_simd = context_.request.options.switches.use_simd;
   if (condition.kind == Expression::Kind::compare &&
       condition.operands[1].kind <= Expression::Kind::parameter) {
     BRAID_ASSIGN(const ColumnPointer values, evaluate(condition.operands[0], batch));
-    return rows_comparing(condition.comparison, *values, *single(condition.operands[1], batch),
-                          batch.size);
+    return datum::select(condition.comparison, *values, *single(condition.operands[1], batch),
+                         batch.size, use_simd);
   }
-  BRAID_ASSIGN(const ColumnPointer values, truth(condition, batch));
-  return true_rows(*values, batch.size);
+  const bool is_negated = condition.kind == Expression::Kind::negation;
+  BRAID_ASSIGN(const ColumnPointer values,
+               truth(is_negated ? condition.operands[0] : condition, batch));
+  return datum::select(datum::Comparison::equal, *values, Datum::boolean(!is_negated), batch.size,
+                       use_simd);
 }
 
 Result<Selection> Evaluator::select_in_order(std::span<const Expression> conditions,

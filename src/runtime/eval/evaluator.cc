@@ -105,19 +105,19 @@ Result<ColumnPointer> Evaluator::subquery(const Expression& expression, const Ba
   auto& subplan = subplans_[&expression];
   if (subplan == nullptr) subplan = std::make_unique<Subplan>(context_, *expression.relation);
   const Kind kind = expression.kind;
-  if (kind == Kind::exists) {
-    BRAID_ASSIGN(const std::vector<std::uint8_t> found, subplan->exists(batch));
-    return datum::share(Column(Type::boolean, {found.begin(), found.end()}));
+  if (kind == Kind::exists || kind == Kind::count) {
+    BRAID_ASSIGN(Counts counts,
+                 kind == Kind::exists ? subplan->exists(batch) : subplan->count(batch));
+    if (kind == Kind::count) BRAID_TRY(check_counts(counts));
+    return datum::share(
+        Column(kind == Kind::exists ? Type::boolean : Type::integer, std::move(counts)));
   }
-  std::vector<std::int64_t> counts(batch.size);
-  std::vector<Datum::List> values(kind == Kind::count ? 0 : batch.size);
+  std::vector<Datum::List> values(batch.size);
   datum::Reservation memory(context_.budget);
   subplan->start(batch);
   while (true) {
     BRAID_ASSIGN(const Batch results, subplan->next());
     if (results.size == 0) break;
-    for (const std::uint32_t origin : results.origins) ++counts[origin];
-    if (kind == Kind::count) continue;
     const bool is_outer = batch.has(expression.slot);
     const Column& column = *(is_outer ? batch : results).column(expression.slot);
     for (std::size_t row = 0; row < results.size; ++row) {
@@ -126,7 +126,6 @@ Result<ColumnPointer> Evaluator::subquery(const Expression& expression, const Ba
     BRAID_TRY(context_.budget.admit(values[results.origins.back()].size(), sizeof(Datum)));
     BRAID_TRY(memory.grow(results.size * sizeof(Datum)));
   }
-  if (kind == Kind::count) return datum::share(Column(Type::integer, std::move(counts)));
   memory.clear();
   return shared(build_column(batch.size, context_.budget, [&](std::size_t row) {
     if (kind == Kind::collect) return Datum::list(std::move(values[row]));

@@ -129,6 +129,23 @@ Result<Datum> of_value(const Expression& expression, const Datum& first, Operand
   }
 }
 
+/// In a typed graph without changes, the labels of an element follow from its table.
+Result<Column> labels_by_table(const Column& elements, const std::vector<std::string>& labels,
+                               GraphView& graph) {
+  std::vector<std::int64_t> bits(elements.size());
+  std::vector<std::int8_t> known;
+  for (std::size_t row = 0; row < bits.size(); ++row) {
+    const std::size_t table = table_position(elements.bits()[row]);
+    if (table >= known.size()) known.resize(table + 1, -1);
+    if (known[table] < 0) {
+      BRAID_ASSIGN(const Datum has, has_all_labels(elements[row], labels, graph));
+      known[table] = has.is_true() ? 1 : 0;
+    }
+    bits[row] = known[table] > 0 ? 1 : 0;
+  }
+  return Column(Type::boolean, std::move(bits));
+}
+
 Datum container_of(const Expression& expression, Operands operands, std::size_t row) {
   if (expression.kind == Primitive::list) {
     Datum::List elements;
@@ -174,6 +191,10 @@ Result<Column> primitive(const Expression& expression, Operands operands, std::s
   const bool has_elements = first.packed_type() == Type::node || first.packed_type() == Type::edge;
   if (kind == Primitive::property && has_elements)
     return graph.property(first, expression.names[0]);
+  if (kind == Primitive::has_labels && has_elements && first.nulls().empty() &&
+      !graph.schema().is_schemaless() && graph.changes().drafts.empty()) {
+    return labels_by_table(first, expression.names, graph);
+  }
   return build_column(rows, budget, [&](std::size_t row) {
     return first.is_null(row) ? Datum() : of_value(expression, first[row], operands, row, graph);
   });

@@ -5,6 +5,18 @@
 
 namespace braid::runtime {
 
+Result<std::shared_ptr<const index::Topology>> topology_of(GraphView& graph, TableReader& edges) {
+  ReadContext& context = graph.context();
+  const schema::EdgeType& type = *edges.edge_type();
+  auto topology = context.source.views.topology(context.source.image, type,
+                                                [&context] { return context.budget.poll(); });
+  context.has_unfinished_view = !topology;
+  if (!topology) return topology;
+  for (TableReader* reader : {&edges, &graph.table_at(type.from), &graph.table_at(type.to)})
+    BRAID_TRY(reader->numbered());
+  return topology;
+}
+
 EdgeReader::EdgeReader(GraphView& graph, std::span<const TableId> tables,
                        algebra::Direction direction, std::span<const std::string> types)
     : graph_(graph) {
@@ -26,17 +38,11 @@ EdgeReader::EdgeReader(GraphView& graph, std::span<const TableId> tables,
 Status EdgeReader::count_lookups(Route& route, std::size_t lookups) {
   if (route.topology != nullptr) return Unit{};
   ReadContext& context = graph_.context();
-  const schema::EdgeType& type = *route.edges->edge_type();
-  auto topology = context.source.views.cached_topology(type.id);
-  if (topology == nullptr) {
-    if (!route.meter.is_view_due(type.id, lookups, context)) return Unit{};
-    auto built = context.source.views.topology(context.source.image, type,
-                                               [&context] { return context.budget.poll(); });
-    context.has_unfinished_view = !built;
-    BRAID_ASSIGN(topology, std::move(built));
+  const TableId table = route.edges->type().id;
+  if (context.source.views.cached_topology(table) ||
+      route.meter.is_view_due(table, lookups, context)) {
+    BRAID_ASSIGN(route.topology, topology_of(graph_, *route.edges));
   }
-  for (TableReader* reader : {route.edges, route.near, route.far}) BRAID_TRY(reader->numbered());
-  route.topology = std::move(topology);
   return Unit{};
 }
 
@@ -51,15 +57,22 @@ Status EdgeReader::expect(std::size_t nodes, double estimated_edges) {
   return Unit{};
 }
 
-EdgeReader::Direct EdgeReader::direct() const {
-  if (routes_.size() != 1 || !types_.empty() || graph_.context().reads) return {};
-  const Route& route = routes_.front();
-  if (route.topology == nullptr || route.edges->has_aliases() || route.near->has_aliases() ||
-      route.far->has_aliases()) {
-    return {};
+AdjacencyLists EdgeReader::lists(bool is_reversed) const {
+  AdjacencyLists out;
+  if (!types_.empty() || graph_.context().reads) return out;
+  for (const Route& route : routes_) {
+    const index::FragmentTopology* const plain = route.topology ? route.topology->plain() : nullptr;
+    if (plain == nullptr || (route.skips_loops && route.near == route.far && plain->has_loops()))
+      return {};
+    const bool is_out = (route.direction == state::Direction::kOut) != is_reversed;
+    const state::Direction direction = is_out ? state::Direction::kOut : state::Direction::kIn;
+    const TableReader& near = is_reversed ? *route.far : *route.near;
+    const TableReader& far = is_reversed ? *route.near : *route.far;
+    out.push_back({plain, direction, near.first(), far.first(), route.edges->first(),
+                   far.shared_rows()->end(), plain->offsets(direction)});
+    BRAID_ASSERT(!out.back().offsets.empty());
   }
-  return {route.topology->plain(), route.direction, route.near->first(), route.far->first(),
-          route.edges->first()};
+  return out;
 }
 
 void EdgeReader::append_numbered(const Route& route, Element node, Element end,

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "algebra/relation.h"
+#include "runtime/graph/adjacency_lists.h"
 #include "runtime/graph/graph_view.h"
 
 namespace braid::runtime {
@@ -17,6 +18,9 @@ struct Hop {
   Element node = kNoElement;
   Element edge = kNoElement;
 };
+
+/// Builds it if necessary, and numbers the edge table and both of its ends.
+Result<std::shared_ptr<const index::Topology>> topology_of(GraphView& graph, TableReader& edges);
 
 class EdgeReader {
  public:
@@ -30,21 +34,8 @@ class EdgeReader {
   /// Appends the edges of `node`; only those that lead to `end`, unless that is kNoElement.
   Status append(Element node, Element end, std::vector<Hop>& out);
 
-  /// One table in one direction, whose row numbers need only an offset to become elements.
-  struct Direct {
-    const index::FragmentTopology* topology = nullptr;
-    state::Direction direction = state::Direction::kOut;
-    Element near = 0;
-    Element far = 0;
-    Element edges = 0;
-
-    index::FragmentTopology::Range range(Element node) const {
-      if (static_cast<std::uint64_t>(node - near) >= kLocalBit) return {};
-      return topology->range(direction, row_number(node));
-    }
-  };
-  /// Without a topology if append() has more to do than to copy a range.
-  Direct direct() const;
+  /// Empty if append() has more to do than to copy from these. `is_reversed`: from the other ends.
+  AdjacencyLists lists(bool is_reversed = false) const;
 
  private:
   struct Route {

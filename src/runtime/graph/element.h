@@ -31,4 +31,9 @@ inline std::size_t table_position(Element element) {
 }
 inline std::uint32_t row_number(Element element) { return static_cast<std::uint32_t>(element); }
 
+/// Whether Column::bits() has a value of this type for every row.
+inline bool holds_only(const Column& column, Type type) {
+  return column.packed_type() == type && column.nulls().empty() && !column.is_constant();
+}
+
 }  // namespace braid::runtime

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "algebra/names.h"
+#include "runtime/graph/property_reader.h"
 
 namespace braid::runtime {
 
@@ -17,6 +18,13 @@ TableReader& GraphView::table(TableId id) {
   }
   return table_at(schema().node_types().size() +
                   static_cast<std::size_t>(schema().edge_type(id) - schema().edge_types().data()));
+}
+
+void GraphView::share_numbering(const GraphView& other) {
+  for (std::size_t position = 0; position < tables_.size(); ++position) {
+    if (other.tables_[position] != nullptr)
+      table_at(position).share_numbering(*other.tables_[position]);
+  }
 }
 
 Status GraphView::check_exists(Element element) const {
@@ -52,6 +60,16 @@ Result<Datum> GraphView::property(Element element, std::string_view name) {
 Result<Column> GraphView::property(const Column& elements, std::string_view name) {
   const std::span<const Element> bits = elements.bits();
   const bool is_by_position = changes_.drafts.empty() && !schema().is_schemaless();
+  constexpr std::size_t kManyRows = 32;
+  if (is_by_position && !context_.reads &&
+      bits.size() >= std::min(kManyRows, context_.options.batch_rows)) {
+    const Element sample =
+        elements.nulls().empty() ? bits[0] : *std::max_element(bits.begin(), bits.end());
+    auto& many = property_readers_[{table_position(sample), std::string(name)}];
+    if (many == nullptr) many = std::make_shared<PropertyReader>(*this, name, sample);
+    BRAID_ASSIGN(std::optional<Column> values, many->read(elements));
+    if (values) return *std::move(values);
+  }
   TableReader* reader = nullptr;
   std::optional<std::size_t> position;
   Column out;
@@ -64,10 +82,6 @@ Result<Column> GraphView::property(const Column& elements, std::string_view name
       if (reader != &table_of(bits[i])) {
         reader = &table_of(bits[i]);
         position = reader->type().property_index(name);
-      }
-      if (i == 0 && position && elements.nulls().empty()) {
-        BRAID_ASSIGN(auto packed, reader->packed_property(*position, elements));
-        if (packed) return *std::move(packed);
       }
       if (position) {
         BRAID_ASSIGN(const StoredRow row, reader->row(bits[i]));

@@ -14,6 +14,8 @@
 
 namespace braid::runtime {
 
+class PropertyReader;
+
 class GraphView {
  public:
   explicit GraphView(ReadContext context);
@@ -30,6 +32,10 @@ class GraphView {
   }
   TableReader& table_of(Element element) { return table_at(table_position(element)); }
   TableReader& table(TableId id);
+
+  /// Gives each row the Element that it has in `other`. This view may then read only the tables
+  /// that are numbered there.
+  void share_numbering(const GraphView& other);
 
   /// An error if the statement has deleted it. The functions below read it as it was before.
   Status check_exists(Element element) const;
@@ -55,6 +61,7 @@ class GraphView {
 
   ReadContext context_;
   std::vector<std::unique_ptr<TableReader>> tables_;
+  std::map<std::pair<std::size_t, std::string>, std::shared_ptr<PropertyReader>> property_readers_;
   Changes changes_;
   std::vector<std::string_view> labels_;
 };

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/graph/stored_row.h"
 
-#include <numeric>
-
 #include "columnar/arrow/property_column.h"
 #include "columnar/document.h"
 #include "schema/schemaless.h"
@@ -41,19 +39,6 @@ Result<const arrow::Array*> checked_array(const StoredRow& row, std::size_t posi
   BRAID_ASSIGN(const arrow::Array* const array, row.block->values_at(position, row.offset));
   if (array == nullptr) return array;
   return array->is_null(row.offset) ? nullptr : array;
-}
-
-template <class Stored>
-void copy_as(const arrow::Array& array, Element first, std::span<const Element> rows,
-             std::int64_t* out) {
-  const Stored* const values = array.values<Stored>().data();
-  for (const Element row : rows) {
-    if constexpr (std::is_floating_point_v<Stored>) {
-      *out++ = std::bit_cast<std::int64_t>(double{values[row - first]});
-    } else {
-      *out++ = values[row - first];
-    }
-  }
 }
 
 }  // namespace
@@ -131,51 +116,6 @@ Status StoredRow::labels(bool is_edge, std::vector<std::string_view>& out) const
 Result<std::string_view> StoredRow::end_id(bool is_source) const {
   if (image != nullptr) return std::string_view(is_source ? image->src : image->dst);
   return block->end_id(offset, is_source);
-}
-
-Type packed_type_of(const columnar::PropertyType& type, datum::F32As f32_as) {
-  if (type.shape != Shape::scalar) return Type::null;
-  switch (type.kind) {
-    case ScalarKind::boolean: return Type::boolean;
-    case ScalarKind::i32:
-    case ScalarKind::u32:
-    case ScalarKind::i64: return Type::integer;
-    case ScalarKind::f32: return f32_as == datum::F32As::exact ? Type::real : Type::null;
-    case ScalarKind::f64: return Type::real;
-    case ScalarKind::date: return Type::date;
-    case ScalarKind::date_time: return Type::date_time;
-    default: return Type::null;
-  }
-}
-
-std::vector<std::int64_t> packed_range(const arrow::Array& array, std::size_t offset,
-                                       std::size_t size) {
-  const auto widened = [&](auto values) {
-    return std::vector<std::int64_t>(values.data() + offset, values.data() + offset + size);
-  };
-  if (arrow::holds<std::int32_t>(array.type().id())) return widened(array.values<std::int32_t>());
-  if (arrow::holds<std::int64_t>(array.type().id())) return widened(array.values<std::int64_t>());
-  std::vector<std::int64_t> out(size);
-  std::iota(out.begin(), out.end(), static_cast<Element>(offset));
-  copy_packed(array, 0, out, out.data());
-  return out;
-}
-
-void copy_packed(const arrow::Array& array, Element first, std::span<const Element> rows,
-                 std::int64_t* out) {
-  switch (array.type().id()) {
-    case arrow::TypeId::boolean: {
-      const arrow::BitmapView bits = array.bits();
-      for (const Element row : rows) *out++ = bits[static_cast<std::size_t>(row - first)] ? 1 : 0;
-      return;
-    }
-    case arrow::TypeId::i32:
-    case arrow::TypeId::date32: return copy_as<std::int32_t>(array, first, rows, out);
-    case arrow::TypeId::u32: return copy_as<std::uint32_t>(array, first, rows, out);
-    case arrow::TypeId::f32: return copy_as<float>(array, first, rows, out);
-    case arrow::TypeId::f64: return copy_as<double>(array, first, rows, out);
-    default: return copy_as<std::int64_t>(array, first, rows, out);
-  }
 }
 
 }  // namespace braid::runtime

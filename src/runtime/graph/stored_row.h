@@ -33,12 +33,4 @@ struct StoredRow {
   Result<std::string_view> end_id(bool is_source) const;
 };
 
-/// The type of packed datum that copy_packed() makes of a property; Type::null if it cannot.
-Type packed_type_of(const columnar::PropertyType& type, datum::F32As f32_as);
-std::vector<std::int64_t> packed_range(const columnar::arrow::Array& array, std::size_t offset,
-                                       std::size_t size);
-/// Copies the values of `rows`, which lie in the array whose first row is `first`.
-void copy_packed(const columnar::arrow::Array& array, Element first, std::span<const Element> rows,
-                 std::int64_t* out);
-
 }  // namespace braid::runtime

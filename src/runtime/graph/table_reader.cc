@@ -13,15 +13,6 @@ Error missing_row(std::string_view id) {
       .with("id", std::string(id));
 }
 
-/// How many elements at the front are in [first, first + size).
-std::size_t count_within(std::span<const Element> elements, Element first, std::uint32_t size) {
-  const auto is_within = [&](Element each) {
-    return static_cast<std::uint64_t>(each - first) < size;
-  };
-  return static_cast<std::size_t>(std::find_if_not(elements.begin(), elements.end(), is_within) -
-                                  elements.begin());
-}
-
 }  // namespace
 
 bool LookupMeter::is_view_due(TableId table, std::uint64_t lookups, const ReadContext& context) {
@@ -130,7 +121,7 @@ Result<Element> TableReader::allocate() {
 }
 
 std::string_view TableReader::id(Element element) const {
-  return (element & kLocalBit) == 0 ? rows_->id(row_number(element)) : *local(element).id;
+  return rows_ != nullptr ? rows_->id(number_of(element)) : *local(element).id;
 }
 
 Status TableReader::load(Local& entry) {
@@ -173,57 +164,6 @@ Result<StoredRow> TableReader::row(Element element) {
   if (const table::RowImage* const delta = rows_->delta(number)) return StoredRow{delta};
   const table::RowBlock& block = block_of(number);
   return StoredRow{nullptr, &block, number - block.first};
-}
-
-Result<std::optional<Column>> TableReader::packed_property(std::size_t position,
-                                                           const Column& column) {
-  const std::span<const Element> elements = column.bits();
-  const Type type = packed_type_of(type_->properties[position].type, context_.f32_as);
-  if (type == Type::null || rows_ == nullptr || context_.reads) return std::nullopt;
-  if (column.is_sequence() && rows_->deltas().empty()) {
-    const table::RowBlock& block = block_of(row_number(elements.front()));
-    const std::size_t offset = row_number(elements.front()) - block.first;
-    BRAID_ASSIGN(const columnar::arrow::Array* const array, block.values(position));
-    if (offset + elements.size() <= block.rows && array != nullptr && array->null_count() == 0) {
-      return Column(type, packed_range(*array, offset, elements.size()));
-    }
-  }
-  std::vector<std::int64_t> bits(elements.size());
-  std::vector<std::uint8_t> nulls;
-  const auto set_null = [&](std::size_t at) {
-    nulls.resize(bits.size());
-    nulls[at] = 1;
-    bits[at] = 0;
-  };
-  const bool has_deltas = !rows_->deltas().empty();
-  const auto is_delta = [&](Element each) { return has_deltas && rows_->delta(row_number(each)); };
-  for (std::size_t at = 0; at < elements.size();) {
-    const Element element = elements[at];
-    if (table_position(element) != table_position(first_)) return std::nullopt;
-    if ((element & kLocalBit) != 0 || is_delta(element)) {
-      BRAID_ASSIGN(const StoredRow stored, row(element));
-      BRAID_ASSIGN(const Datum value, stored.property_at(*type_, position, context_.f32_as));
-      bits[at] = value.bits();
-      if (value.is_null()) set_null(at);
-      ++at;
-      continue;
-    }
-    const table::RowBlock& block = block_of(row_number(element));
-    const Element first = first_ + block.first;
-    auto run = elements.subspan(
-        at, std::min<std::size_t>(elements.size() - at, has_deltas ? 64 : SIZE_MAX));
-    run = run.first(count_within(run, first, block.rows));
-    if (has_deltas) run = {run.begin(), std::find_if(run.begin(), run.end(), is_delta)};
-    BRAID_ASSIGN(const columnar::arrow::Array* const array, block.values(position));
-    if (array != nullptr) {
-      copy_packed(*array, first, run, &bits[at]);
-    }
-    for (std::size_t i = 0; (array == nullptr || array->null_count() > 0) && i < run.size(); ++i) {
-      if (array == nullptr || array->is_null(row_number(run[i] - first))) set_null(at + i);
-    }
-    at += run.size();
-  }
-  return Column(type, std::move(bits), std::move(nulls));
 }
 
 }  // namespace braid::runtime

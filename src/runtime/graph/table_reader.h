@@ -57,6 +57,11 @@ class TableReader {
   Result<const table::NumberedRows*> numbered();
   /// Requires: numbered().
   const std::shared_ptr<const table::NumberedRows>& shared_rows() const { return rows_; }
+  void share_numbering(const TableReader& other) {
+    rows_ = other.rows_;
+    aliases_ = other.aliases_;
+    numbers_ = other.numbers_;
+  }
   /// Whether element_of() is ever more than `first() + row`.
   bool has_aliases() const { return !aliases_.empty(); }
   // These two require numbered(), and a committed row.
@@ -77,8 +82,6 @@ class TableReader {
 
   std::string_view id(Element element) const;
   Result<StoredRow> row(Element element);
-  /// A property of a typed table for many rows. Nothing unless it can be copied from fragments.
-  Result<std::optional<Column>> packed_property(std::size_t position, const Column& column);
 
  private:
   struct Local {

@@ -12,6 +12,8 @@ namespace braid::runtime {
 
 class ElementMap {
  public:
+  static constexpr std::uint32_t kAbsent = UINT32_MAX;
+
   /// The number of the element, which is `number` if the element is new.
   std::uint32_t insert(Element element, std::uint32_t number) {
     if (2 * size_ >= entries_.size()) grow();
@@ -22,6 +24,13 @@ class ElementMap {
     }
     return entry.number;
   }
+
+  std::uint32_t find(Element element) {
+    if (size_ == 0) return kAbsent;
+    const Entry& entry = entry_of(element);
+    return entry.generation == generation_ ? entry.number : kAbsent;
+  }
+  std::size_t size() const { return size_; }
 
   void clear() {
     size_ = 0;

@@ -1,160 +1,114 @@
 // SPDX-License-Identifier: Apache-2.0
 // Aggregate and Distinct.
 #include <algorithm>
-#include <array>
-#include <numeric>
 
-#include "runtime/group_table.h"
+#include "runtime/aggregator.h"
 #include "runtime/stages/stage.h"
 
 namespace braid::runtime {
 namespace {
 
-/// Stands for this count and all larger ones.
-constexpr std::int64_t kUncountable = INT64_MAX;
-
-std::int64_t plus(std::int64_t count, std::int64_t more) {
-  return __builtin_add_overflow(count, more, &count) ? kUncountable : count;
+/// Whether grouping on each thread first saves nothing, because most rows start a group.
+bool is_futile(std::size_t groups, std::uint64_t rows, const Context& context) {
+  return groups > 32 * context.batch_rows() && groups > rows / 4;
 }
 
-std::int64_t total_of(std::span<const std::int64_t> counts) {
-  // Counts of 32 bits cannot overflow within a batch, and a loop without checks is vectorised.
-  std::uint64_t total = 0;
-  std::int64_t any_bits = 0;
-  for (const std::int64_t count : counts) {
-    total += static_cast<std::uint64_t>(count);
-    any_bits |= count;
-  }
-  if (any_bits <= UINT32_MAX) return static_cast<std::int64_t>(total);
-  return std::accumulate(counts.begin(), counts.end(), std::int64_t{0}, plus);
-}
-
-/// One aggregate call, for all groups.
-class CallState {
+/// Groups one thread's rows, and accumulates what can be merged exactly. It delivers its new groups
+/// and all other values in order, so groups, lists and floating-point sums are those of one thread.
+class PartialAggregate final : public Combiner {
  public:
-  CallState(const algebra::Aggregate::Call& call, Context& context)
-      : call_(call), context_(context), seen_(context.budget), memory_(context.budget) {
-    if (call.function) accumulator_ = call.function->start(context.budget);
+  PartialAggregate(Context& thread, const algebra::Aggregate& aggregate, Aggregator& total)
+      : context_(thread),
+        aggregate_(aggregate),
+        own_(thread, aggregate),
+        total_(total),
+        total_group_of_(own_.group_count()) {}
+
+  Result<Rest> take(Batch batch) override {
+    if (is_futile(own_.entries(), rows_, context_)) return Rest{std::move(batch)};
+    rows_ += batch.size;
+    const std::size_t known = own_.group_count();
+    BRAID_ASSIGN(const auto groups, own_.groups_of(batch));
+    const ColumnPointer weights = product_of(aggregate_.weights, batch);
+    Delivery delivery;
+    for (std::size_t i = 0; i < aggregate_.calls.size(); ++i) {
+      CallState& call = own_.call(i);
+      BRAID_ASSIGN(CallInput input, call.input_of(batch, groups, weights));
+      if (call.can_merge(input)) {
+        BRAID_TRY(call.add(input, own_.group_count()));
+      } else if (!input.groups->empty()) {
+        delivery.inputs.emplace_back(i, std::move(input));
+      }
+    }
+    if (own_.group_count() > known)
+      delivery.keys = own_.keys_of(positions(known, own_.group_count()));
+    if (delivery.keys.empty() && delivery.inputs.empty()) return Rest();
+    return Rest{{}, [this, delivery = std::move(delivery)] { return deliver(delivery); }};
   }
 
-  /// `weights`: for how many rows each one stands; null if for one.
-  Status add(const Batch& batch, const Selection& groups, std::size_t group_count,
-             const ColumnPointer& weights) {
-    BRAID_ASSIGN(auto arguments, context_.evaluator.evaluate(call_.arguments, batch));
-    const bool takes_all = arguments.empty() || (!call_.is_distinct && arguments[0]->is_packed() &&
-                                                 arguments[0]->nulls().empty());
-    if (takes_all) return accumulate(arguments, groups, group_count, weights.get());
-    BRAID_ASSIGN(const Selection rows, rows_to_add(arguments[0], groups));
-    if (rows.empty()) return Unit{};
-    for (ColumnPointer& argument : arguments) argument = datum::share(argument->gather(rows));
-    Selection their_groups = rows;
-    for (std::uint32_t& each : their_groups) each = groups[each];
-    if (weights == nullptr || call_.is_distinct) {
-      return accumulate(arguments, their_groups, group_count, nullptr);
+  Status finish() override {
+    for (std::size_t i = 0; i < aggregate_.calls.size(); ++i) {
+      BRAID_TRY(total_.call(i).merge(own_.call(i), total_group_of_, total_.group_count()));
     }
-    const Column their_weights = weights->gather(rows);
-    return accumulate(arguments, their_groups, group_count, &their_weights);
-  }
-
-  Result<Column> finish(std::size_t group_count) {
-    if (accumulator_) return located(accumulator_->finish(group_count), call_.span);
-    counts_.resize(group_count);
-    if (std::find(counts_.begin(), counts_.end(), kUncountable) != counts_.end()) {
-      return datum::fault("ArithmeticError", "range", "a count does not fit into 64 bits");
-    }
-    return Column(Type::integer, std::move(counts_));
+    return Unit{};
   }
 
  private:
-  Result<Selection> rows_to_add(const ColumnPointer& values, const Selection& groups) {
-    Selection rows;
-    if (call_.is_distinct) {
-      const std::array key = {datum::share(Column(Type::integer, {groups.begin(), groups.end()})),
-                              values};
-      BRAID_TRY(seen_.insert(key, groups.size(), &rows));
-    } else {
-      rows = positions(0, groups.size());
-    }
-    std::erase_if(rows, [&](std::uint32_t row) { return values->is_null(row); });
-    return rows;
-  }
+  struct Delivery {
+    std::vector<ColumnPointer> keys;
+    std::vector<std::pair<std::size_t, CallInput>> inputs;
+  };
 
-  Status accumulate(std::span<const ColumnPointer> arguments, const Selection& groups,
-                    std::size_t group_count, const Column* weights) {
-    if (accumulator_) return located(accumulator_->add(arguments, groups, group_count), call_.span);
-    counts_.resize(group_count);
-    if (weights == nullptr && group_count == 1) {
-      counts_[0] += static_cast<std::int64_t>(groups.size());
-    } else if (weights == nullptr) {
-      for (const std::uint32_t group : groups) ++counts_[group];
-    } else if (group_count == 1) {
-      counts_[0] = plus(counts_[0], total_of(weights->bits()));
-    } else {
-      for (std::size_t row = 0; row < groups.size(); ++row) {
-        counts_[groups[row]] = plus(counts_[groups[row]], weights->bits()[row]);
+  Status deliver(const Delivery& delivery) {
+    if (!delivery.keys.empty()) {
+      BRAID_ASSIGN(const Selection groups, total_.insert(delivery.keys, delivery.keys[0]->size()));
+      total_group_of_.insert(total_group_of_.end(), groups.begin(), groups.end());
+    }
+    for (auto [call, input] : delivery.inputs) {
+      if (!aggregate_.keys.empty()) {
+        auto groups = std::make_shared<Selection>(*input.groups);
+        for (std::uint32_t& group : *groups) group = total_group_of_[group];
+        input.groups = std::move(groups);
       }
+      BRAID_TRY(total_.call(call).remove_ignored(input));
+      BRAID_TRY(total_.call(call).add(input, total_.group_count()));
     }
-    return memory_.resize(counts_.capacity() * sizeof(std::int64_t));
+    return Unit{};
   }
 
-  const algebra::Aggregate::Call& call_;
   Context& context_;
-  std::unique_ptr<datum::Accumulator> accumulator_;
-  std::vector<std::int64_t> counts_;
-  GroupTable seen_;
-  datum::Reservation memory_;
+  const algebra::Aggregate& aggregate_;
+  Aggregator own_;
+  std::uint64_t rows_ = 0;
+  // These two belong to the stage's thread.
+  Aggregator& total_;
+  Selection total_group_of_;
 };
-
-ColumnPointer product_of(const Slots& slots, const Batch& batch) {
-  if (slots.empty()) return nullptr;
-  if (slots.size() == 1) return batch.column(slots.front());
-  std::vector<std::int64_t> product(batch.size, 1);
-  for (const Slot slot : slots) {
-    const std::span<const std::int64_t> factors = batch.column(slot)->bits();
-    for (std::size_t row = 0; row < batch.size; ++row) {
-      if (__builtin_mul_overflow(product[row], factors[row], &product[row]))
-        product[row] = kUncountable;
-    }
-  }
-  return datum::share(Column(Type::integer, std::move(product)));
-}
 
 class AggregateStage final : public Stage {
  public:
   AggregateStage(Context& context, const Operator& op)
-      : Stage(context, op), aggregate_(details<algebra::Aggregate>()), groups_(context.budget) {}
+      : Stage(context, op),
+        aggregate_(details<algebra::Aggregate>()),
+        groups_(context, aggregate_) {}
 
   void reset(const Batch& argument) override {
     groups_.clear();
-    calls_.clear();
-    for (const algebra::Aggregate::Call& call : aggregate_.calls) {
-      calls_.push_back(std::make_unique<CallState>(call, context_));
-    }
     results_ = {};
     for (const auto& [slot, values] : argument.columns)
       results_.set(slot, Column::constant((*values)[0]));
     returned_ = 0;
   }
 
-  Status push(Batch batch) override {
-    std::vector<ColumnPointer> keys;
-    for (const algebra::Binding& key : aggregate_.keys) {
-      BRAID_ASSIGN(keys.emplace_back(), context_.evaluator.evaluate(key.value, batch));
-    }
-    if (keys.empty()) {
-      group_of_.resize(batch.size);
-    } else {
-      BRAID_ASSIGN(group_of_, groups_.insert(keys, batch.size));
-    }
-    const ColumnPointer weights = product_of(aggregate_.weights, batch);
-    for (const auto& call : calls_) BRAID_TRY(call->add(batch, group_of_, group_count(), weights));
-    return Unit{};
+  Status push(Batch batch) override { return groups_.add(batch); }
+  std::unique_ptr<Combiner> make_combiner(Context& thread) override {
+    return std::make_unique<PartialAggregate>(thread, aggregate_, groups_);
   }
 
   Status finish() override {
-    results_.size = group_count();
-    for (std::size_t i = 0; results_.size > 0 && i < calls_.size(); ++i) {
-      BRAID_ASSIGN(Column values, calls_[i]->finish(results_.size));
+    results_.size = groups_.group_count();
+    for (std::size_t i = 0; results_.size > 0 && i < aggregate_.calls.size(); ++i) {
+      BRAID_ASSIGN(Column values, groups_.call(i).finish(results_.size));
       results_.set(aggregate_.calls[i].slot, std::move(values));
     }
     return Unit{};
@@ -166,22 +120,44 @@ class AggregateStage final : public Stage {
         positions(returned_, std::min(results_.size, returned_ + context_.batch_rows()));
     returned_ += rows.size();
     Batch out = results_.gather(rows);
-    for (std::size_t i = 0; i < aggregate_.keys.size(); ++i) {
-      out.set(aggregate_.keys[i].slot, groups_.keys()[i].gather(rows));
-    }
+    const std::vector<ColumnPointer> keys = groups_.keys_of(rows);
+    for (std::size_t i = 0; i < keys.size(); ++i) out.set(aggregate_.keys[i].slot, keys[i]);
     return out;
   }
 
  private:
-  std::size_t group_count() const { return aggregate_.keys.empty() ? 1 : groups_.size(); }
-
   const algebra::Aggregate& aggregate_;
-  GroupTable groups_;
-  Selection group_of_;
-  std::vector<std::unique_ptr<CallState>> calls_;
+  Aggregator groups_;
   /// The slots of the enclosing relation and, once the input has ended, the aggregates.
   Batch results_;
   std::size_t returned_ = 0;
+};
+
+Result<Selection> unseen_rows(const Batch& batch, const Slots& slots, GroupTable& seen) {
+  std::vector<ColumnPointer> keys;
+  for (const Slot slot : slots) keys.push_back(batch.column(slot));
+  Selection firsts;
+  BRAID_TRY(seen.insert(keys, batch.size, &firsts));
+  return firsts;
+}
+
+class PartialDistinct final : public Combiner {
+ public:
+  PartialDistinct(Context& thread, const Slots& slots)
+      : context_(thread), slots_(slots), seen_(thread.budget) {}
+
+  Result<Rest> take(Batch batch) override {
+    if (is_futile(seen_.size(), rows_, context_)) return Rest{std::move(batch)};
+    rows_ += batch.size;
+    BRAID_ASSIGN(const Selection firsts, unseen_rows(batch, slots_, seen_));
+    return Rest{batch.gather(firsts)};
+  }
+
+ private:
+  Context& context_;
+  const Slots& slots_;
+  GroupTable seen_;
+  std::uint64_t rows_ = 0;
 };
 
 class DistinctStage final : public Stage {
@@ -194,12 +170,13 @@ class DistinctStage final : public Stage {
   }
 
   Status push(Batch batch) override {
-    std::vector<ColumnPointer> keys;
-    for (const Slot slot : details<algebra::Distinct>().slots) keys.push_back(batch.column(slot));
-    Selection firsts;
-    BRAID_TRY(seen_.insert(keys, batch.size, &firsts));
+    BRAID_ASSIGN(const Selection firsts,
+                 unseen_rows(batch, details<algebra::Distinct>().slots, seen_));
     input_ = batch.gather(firsts, op_.dropped);
     return Unit{};
+  }
+  std::unique_ptr<Combiner> make_combiner(Context& thread) override {
+    return std::make_unique<PartialDistinct>(thread, details<algebra::Distinct>().slots);
   }
 
  private:

@@ -2,7 +2,7 @@
 // The operators that combine their input with another relation: Join, Apply and Union.
 #include <algorithm>
 
-#include "runtime/group_table.h"
+#include "runtime/join_table.h"
 #include "runtime/subplan.h"
 
 namespace braid::runtime {
@@ -13,83 +13,62 @@ class HashJoinStage final : public RowExpander {
   HashJoinStage(Context& context, const Operator& op)
       : RowExpander(context, op),
         join_(details<algebra::Join>()),
-        right_(context, join_.right),
-        rows_(context.budget),
-        groups_(context.budget) {}
+        table_(context.join_tables[&op]) {}
 
   double rows_ahead(double more_input) const override {
-    return join_.left_keys.empty() ? (more_input + rows_left()) * static_cast<double>(rows_.size())
-                                   : 0;
+    if (table_ == nullptr || !join_.left_keys.empty()) return 0;
+    return (more_input + rows_left()) * static_cast<double>(table_->rows().size());
   }
 
  private:
-  static constexpr std::uint32_t kEnd = GroupTable::kAbsent;
-
   Status build() {
-    rows_.clear();
-    groups_.clear();
-    next_row_.clear();
-    right_.start({1});
+    table_.reset();
+    auto table = std::make_shared<JoinTable>(context_.budget);
+    Pipeline right(context_, join_.right, /*runs_once=*/true);
+    right.start({1});
     while (true) {
-      BRAID_ASSIGN(Batch batch, right_.next());
+      BRAID_ASSIGN(Batch batch, right.next());
       if (batch.size == 0) break;
       BRAID_ASSIGN(const auto keys, context_.evaluator.evaluate(join_.right_keys, batch));
-      BRAID_ASSIGN(const Selection groups, groups_.insert(keys, batch.size));
-      next_row_.insert(next_row_.end(), groups.begin(), groups.end());
       batch.drop(op_.dropped);
-      BRAID_TRY(rows_.append(batch));
+      BRAID_TRY(table->add(batch, keys));
     }
-    first_row_.assign(groups_.size(), kEnd);
-    // Replaces the group of each row by the next row of that group.
-    for (auto row = static_cast<std::uint32_t>(next_row_.size()); row-- > 0;) {
-      next_row_[row] = std::exchange(first_row_[next_row_[row]], row);
-    }
+    table->seal();
+    table_ = std::move(table);
     built_at_ = context_.graph.changes().version;
     return Unit{};
   }
 
   Status prepare() override {
     matches_.clear();
-    if (built_at_ != context_.graph.changes().version) BRAID_TRY(build());
-    BRAID_ASSIGN(keys_, context_.evaluator.evaluate(join_.left_keys, input_));
-    group_of_ = groups_.find(keys_, input_.size);
+    const bool is_stale = context_.writer && built_at_ != context_.graph.changes().version;
+    if (table_ == nullptr || is_stale) BRAID_TRY(build());
+    BRAID_ASSIGN(const auto keys, context_.evaluator.evaluate(join_.left_keys, input_));
+    first_matches_ = table_->first_matches(keys, input_.size);
     return Unit{};
   }
   Status start(std::size_t row) override {
-    const bool has_null = std::any_of(
-        keys_.begin(), keys_.end(), [row](const ColumnPointer& key) { return key->is_null(row); });
-    match_ = has_null || group_of_[row] == GroupTable::kAbsent ? kEnd : first_row_[group_of_[row]];
+    match_ = first_matches_[row];
     return Unit{};
   }
   Result<std::size_t> produce(std::size_t room) override {
-    std::size_t made = 0;
-    for (; made < room && match_ != kEnd; ++made) {
-      matches_.push_back(match_);
-      match_ = next_row_[match_];
-    }
-    return made;
+    return table_->follow(match_, room, matches_);
   }
   void attach(Batch& out) override {
-    out.add_columns(rows_.gather(matches_));
+    out.add_columns(table_->rows().gather(matches_));
     matches_.clear();
   }
 
   const algebra::Join& join_;
-  Pipeline right_;
-  /// The table serves all runs of the relation until the statement changes the graph.
+  /// Serves all runs of the relation, and all threads, until the statement changes the graph.
+  std::shared_ptr<const JoinTable>& table_;
   std::optional<std::uint64_t> built_at_;
-  RowBuffer rows_;
-  GroupTable groups_;
-  Selection first_row_;
-  Selection next_row_;
-
-  std::vector<ColumnPointer> keys_;
-  Selection group_of_;
-  std::uint32_t match_ = kEnd;
+  Selection first_matches_;
+  std::uint32_t match_ = 0;
   Selection matches_;
 };
 
-/// The kinds of Apply that return input rows unchanged.
+/// The kinds of Apply that return each input row at most once.
 class SemiJoinStage final : public Stage {
  public:
   SemiJoinStage(Context& context, const Operator& op)
@@ -97,17 +76,31 @@ class SemiJoinStage final : public Stage {
 
   Status push(Batch batch) override {
     input_ = std::move(batch);
-    BRAID_ASSIGN(const std::vector<std::uint8_t> found, inner_.exists(input_));
-    const algebra::Apply::Kind kind = details<algebra::Apply>().kind;
-    if (kind == algebra::Apply::Kind::effect) return Unit{};
-    const std::uint8_t rejected = kind == algebra::Apply::Kind::anti ? 1 : 0;
-    Selection rows = positions(0, input_.size);
-    std::erase_if(rows, [&](std::uint32_t row) { return found[row] == rejected; });
-    input_ = extend(rows);
+    using Kind = algebra::Apply::Kind;
+    const auto& apply = details<algebra::Apply>();
+    BRAID_ASSIGN(Counts counts, apply.count_into ? inner_.count(input_) : inner_.exists(input_));
+    if (apply.kind == Kind::effect) return Unit{};
+    if (apply.marker) input_.set(*apply.marker, marker_of(counts));
+    if (apply.kind == Kind::anti) {
+      for (std::int64_t& count : counts) count ^= 1;
+    } else if (apply.kind == Kind::optional) {
+      for (std::int64_t& count : counts) count = std::max<std::int64_t>(count, 1);
+    }
+    input_ = take_counted(std::move(counts), apply.count_into);
     return Unit{};
   }
 
  private:
+  static Column marker_of(const Counts& counts) {
+    std::vector<std::int64_t> bits(counts.size());
+    std::vector<std::uint8_t> nulls(counts.size());
+    for (std::size_t row = 0; row < counts.size(); ++row) {
+      nulls[row] = counts[row] == 0 ? 1 : 0;
+      bits[row] = 1 - nulls[row];
+    }
+    return {Type::boolean, std::move(bits), std::move(nulls)};
+  }
+
   Subplan inner_;
 };
 
@@ -218,7 +211,8 @@ class UnionStage final : public Stage {
 StagePointer make_join(Context& context, const Operator& op) {
   if (algebra::is<algebra::Join>(op)) return std::make_unique<HashJoinStage>(context, op);
   if (algebra::is<algebra::Union>(op)) return std::make_unique<UnionStage>(context, op);
-  if (algebra::as<algebra::Apply>(op)->kind <= algebra::Apply::Kind::optional) {
+  const algebra::Apply& apply = *algebra::as<algebra::Apply>(op);
+  if (apply.kind <= algebra::Apply::Kind::optional && !apply.count_into) {
     return std::make_unique<ApplyStage>(context, op);
   }
   return std::make_unique<SemiJoinStage>(context, op);

@@ -45,6 +45,20 @@ class PathSearch : public RowExpander {
     hops_.clear();
     if (distance >= pattern_.hops_max) return Unit{};
     BRAID_TRY(reader_.append(node, distance + 1 == pattern_.hops_max ? end_ : kNoElement, hops_));
+    return keep_permitted_hops();
+  }
+
+  /// The same for the steps that lead to a node.
+  Status load_hops_to(Element node) {
+    if (!reverse_reader_)
+      reverse_reader_.emplace(context_.graph, expand_.tables, reverse(pattern_.direction),
+                              pattern_.types);
+    hops_.clear();
+    BRAID_TRY(reverse_reader_->append(node, kNoElement, hops_));
+    return keep_permitted_hops();
+  }
+
+  Status keep_permitted_hops() {
     for (const Element edge : used_) {
       std::erase_if(hops_, [edge](const Hop& hop) { return hop.edge == edge; });
     }
@@ -108,6 +122,7 @@ class PathSearch : public RowExpander {
   }
 
   EdgeReader reader_;
+  std::optional<EdgeReader> reverse_reader_;
   std::vector<Element> used_;
   std::vector<Element> nodes_;
   Column paths_;
@@ -203,18 +218,61 @@ class BreadthFirstSearch final : public PathSearch {
     visit_of_.insert(node, 0);
     visits_.push_back({node});
     has_loop_ = is_end_reached_ = false;
+    length_ = kNone;
+    back_depth_ = 0;
+    back_frontier_.assign(1, end_);
+    distance_to_end_.clear();
+    is_two_sided_ = expand_.is_closing && node != end_ && context_.switches().search_from_both_ends;
+    if (is_two_sided_) distance_to_end_.insert(end_, 0);
     return Unit{};
+  }
+
+  /// Searches backwards from the end while that side has fewer nodes to expand, or until the two
+  /// searches meet. Returns whether a path can still exist.
+  Result<bool> approach_from_end() {
+    const auto frontier = std::span(visits_).subspan(expanded_);
+    const std::uint32_t depth = frontier.front().distance;
+    bool has_met = std::any_of(frontier.begin(), frontier.end(), [&](const Visit& visit) {
+      return distance_to_end_.find(visit.node) != ElementMap::kAbsent;
+    });
+    while (!has_met) {
+      if (back_frontier_.empty() || depth + back_depth_ >= pattern_.hops_max) return false;
+      if (back_frontier_.size() >= frontier.size()) return true;
+      ++back_depth_;
+      for (const Element node : std::exchange(back_frontier_, {})) {
+        BRAID_TRY(load_hops_to(node));
+        for (const Hop& hop : hops_) {
+          if (distance_to_end_.find(hop.node) != ElementMap::kAbsent) continue;
+          distance_to_end_.insert(hop.node, back_depth_);
+          back_frontier_.push_back(hop.node);
+          has_met = has_met || visit_of_.find(hop.node) != ElementMap::kAbsent;
+        }
+      }
+      BRAID_TRY(memory_.grow(back_frontier_.size() * 64));
+    }
+    length_ = depth + back_depth_;
+    return true;
+  }
+
+  bool is_on_shortest_path(Element node, std::uint32_t distance) {
+    return length_ == kNone || distance_to_end_.find(node) == length_ - distance;
   }
 
   /// Visits all nodes that are one step further from the start.
   Status advance() {
     const bool wants_all = pattern_.traversal == algebra::Traversal::all_shortest;
     const bool is_by_pair = pattern_.traversal == algebra::Traversal::reachable;
+    if (is_two_sided_ && length_ == kNone && expanded_ < visits_.size()) {
+      BRAID_ASSIGN(const bool may_arrive, approach_from_end());
+      if (!may_arrive) expanded_ = visits_.size();
+    }
     for (const std::size_t level_end = visits_.size(); expanded_ < level_end; ++expanded_) {
       if (is_end_reached_ && !wants_all) break;
       const Visit from = visits_[expanded_];
+      if (!is_on_shortest_path(from.node, from.distance)) continue;
       BRAID_TRY(load_hops(from.node, from.distance));
       for (const Hop& hop : hops_) {
+        if (!is_on_shortest_path(hop.node, from.distance + 1)) continue;
         const auto fresh = static_cast<std::uint32_t>(visits_.size());
         std::uint32_t visit = visit_of_.insert(hop.node, fresh);
         const bool is_loop = expanded_ == 0 && visit == 0 && pattern_.hops_min > 0;
@@ -229,7 +287,8 @@ class BreadthFirstSearch final : public PathSearch {
       }
     }
     BRAID_TRY(check_row_count(visits_.size() + links_.size()));
-    return memory_.resize(visits_.size() * 64 + links_.capacity() * sizeof(Link));
+    return memory_.resize((visits_.size() + distance_to_end_.size()) * 64 +
+                          links_.capacity() * sizeof(Link));
   }
 
   /// Completes `route_` from this link back to the start.
@@ -277,6 +336,13 @@ class BreadthFirstSearch final : public PathSearch {
   std::vector<std::uint32_t> route_;
   bool has_loop_ = false;
   bool is_end_reached_ = false;
+
+  // The search from a known end. Once it has given the length, only shortest paths are followed.
+  bool is_two_sided_ = false;
+  ElementMap distance_to_end_;
+  std::vector<Element> back_frontier_;
+  std::uint32_t back_depth_ = 0;
+  std::uint32_t length_ = kNone;
 };
 
 }  // namespace

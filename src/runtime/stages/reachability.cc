@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// An unbounded Expand over a @transitive edge type whose paths are not needed. It reads the stored
-// closure, or searches breadth first if the snapshot has none.
+// An Expand over several edges that needs only the nodes that it reaches. It reads the stored
+// closure of a @transitive edge type, or searches breadth first.
 #include "runtime/stages/reachability.h"
 
 #include <algorithm>
@@ -16,22 +16,30 @@ namespace {
 
 class Reachability final : public RowExpander {
  public:
-  Reachability(Context& context, const Operator& op, const schema::EdgeType& edge)
+  Reachability(Context& context, const Operator& op, const schema::EdgeType* edge)
       : RowExpander(context, op),
         expand_(details<algebra::Expand>()),
         pattern_(expand_.pattern),
         edge_(edge),
-        counts_cycles_(pattern_.traversal == algebra::Traversal::trails),
+        counts_cycles_(pattern_.traversal != algebra::Traversal::reachable),
         memory_(context.budget),
         reader_(context.graph, expand_.tables, pattern_.direction, pattern_.types) {
     starts_small_ = true;
   }
 
  private:
+  struct Visit {
+    Element node = kNoElement;
+    std::uint32_t distance = 0;
+    /// The first edge of the path that found it.
+    Element first_edge = kNoElement;
+  };
+
   Status prepare() override {
     out_.clear();
-    if (!has_asked_ && context_.source.closure_of) {
-      BRAID_ASSIGN(closure_, context_.source.closure_of(edge_));
+    lengths_.clear();
+    if (!has_asked_ && edge_ != nullptr && context_.source.closure_of) {
+      BRAID_ASSIGN(closure_, context_.source.closure_of(*edge_));
       has_asked_ = true;
     }
     return closure_ == nullptr ? reader_.expect(input_.size, 0) : Status(Unit{});
@@ -42,24 +50,25 @@ class Reachability final : public RowExpander {
     numbers_.clear();
     queue_.clear();
     expanded_ = 0;
+    cycle_length_ = 0;
     BRAID_ASSIGN(const Element from, node_at(*input_.column(pattern_.from), row));
     if (expand_.is_closing) {
       BRAID_ASSIGN(end_, node_at(*input_.column(pattern_.to), row));
     }
     if (from == kNoElement || (expand_.is_closing && end_ == kNoElement)) return Unit{};
     has_found_start_ = pattern_.hops_min == 0;
-    if (has_found_start_ && report(from)) return Unit{};
+    if (has_found_start_ && report({from})) return Unit{};
     if (closure_ != nullptr) return look_up(from);
     seen_.clear();
     seen_.insert(from, 0);
-    queue_.push_back(from);
+    if (pattern_.hops_max > 0) queue_.push_back({from});
     return Unit{};
   }
 
   /// Records a node that is reached. Returns whether the row needs no more.
-  bool report(Element node) {
-    if (!expand_.is_closing || node == end_) found_.push_back(node);
-    return node == end_;
+  bool report(const Visit& visit) {
+    if (!expand_.is_closing || visit.node == end_) found_.push_back(visit);
+    return visit.node == end_;
   }
 
   std::optional<std::uint32_t> number_of(Element node) const {
@@ -82,7 +91,7 @@ class Reachability final : public RowExpander {
       BRAID_TRY(memory_.resize((numbers_.size() + elements_.size()) * sizeof(Element)));
     } else if (const auto to = number_of(end_); to && !(omits_start && to == from)) {
       if (closure_->reaches(is_outgoing ? *from : *to, is_outgoing ? *to : *from, work))
-        found_.push_back(end_);
+        found_.push_back({end_});
     }
     return context_.budget.step(work);
   }
@@ -95,22 +104,44 @@ class Reachability final : public RowExpander {
     return element;
   }
 
+  /// An edge to a known node closes a cycle through the start if it leads there, or, without a
+  /// direction, if the paths to its ends begin differently.
+  void note_cycle(const Visit& from, const Hop& hop, const Visit& to) {
+    if (!counts_cycles_ && from.distance + to.distance > 0) return;
+    const bool is_undirected = pattern_.direction == algebra::Direction::both;
+    const Element first_edge = from.distance == 0 ? hop.edge : from.first_edge;
+    if (to.distance == 0 ? hop.edge == from.first_edge
+                         : !is_undirected || first_edge == to.first_edge)
+      return;
+    const std::uint32_t length = from.distance + 1 + to.distance;
+    if (length <= pattern_.hops_max && (cycle_length_ == 0 || length < cycle_length_))
+      cycle_length_ = length;
+  }
+
   Status expand_next() {
-    const bool may_find_start = counts_cycles_ || expanded_ == 0;
+    const Visit from = queue_[expanded_++];
     hops_.clear();
-    BRAID_TRY(reader_.append(queue_[expanded_++], kNoElement, hops_));
+    BRAID_TRY(reader_.append(from.node, kNoElement, hops_));
+    bool is_done = false;
     for (const Hop& hop : hops_) {
       const auto fresh = static_cast<std::uint32_t>(queue_.size());
       const std::uint32_t place = seen_.insert(hop.node, fresh);
       if (place == fresh) {
-        queue_.push_back(hop.node);
-      } else if (place != 0 || !may_find_start || std::exchange(has_found_start_, true)) {
-        continue;
+        queue_.push_back(
+            {hop.node, from.distance + 1, from.distance == 0 ? hop.edge : from.first_edge});
+        is_done = report(queue_.back()) || is_done;
+      } else if (!has_found_start_) {
+        note_cycle(from, hop, queue_[place]);
       }
-      if (!report(hop.node)) continue;
-      expanded_ = queue_.size();
-      break;
     }
+    const bool ends_level =
+        expanded_ == queue_.size() || queue_[expanded_].distance > from.distance;
+    if (ends_level && cycle_length_ > 0 && !std::exchange(has_found_start_, true)) {
+      is_done = report({queue_.front().node, cycle_length_}) || is_done;
+    }
+    if (is_done || (ends_level && from.distance + 1 == pattern_.hops_max))
+      expanded_ = queue_.size();
+    std::reverse(found_.begin(), found_.end());
     BRAID_TRY(check_row_count(queue_.size()));
     return memory_.resize(queue_.size() * 64);
   }
@@ -119,7 +150,8 @@ class Reachability final : public RowExpander {
     const std::size_t before = out_.size();
     while (out_.size() - before < room) {
       if (!found_.empty()) {
-        out_.push_back(found_.back());
+        out_.push_back(found_.back().node);
+        lengths_.push_back(found_.back().distance);
         found_.pop_back();
       } else if (!numbers_.empty()) {
         BRAID_ASSIGN(const Element node, element_of(numbers_.back()));
@@ -136,19 +168,23 @@ class Reachability final : public RowExpander {
 
   void attach(Batch& out) override {
     out.set(pattern_.to, Column(Type::node, std::exchange(out_, {})));
+    if (is_needed(pattern_.slot)) out.set(pattern_.slot, Column(Type::integer, lengths_));
+    lengths_.clear();
   }
 
   const algebra::Expand& expand_;
   const algebra::EdgePattern& pattern_;
-  const schema::EdgeType& edge_;
+  /// Null unless a closure can answer.
+  const schema::EdgeType* const edge_;
   /// Whether a node reaches itself over any cycle, and not only over a loop.
   const bool counts_cycles_;
   datum::Reservation memory_;
   Element end_ = kNoElement;
   bool has_found_start_ = false;
   /// Results of the input row that are not in `out_` yet.
-  std::vector<Element> found_;
+  std::vector<Visit> found_;
   std::vector<Element> out_;
+  std::vector<std::int64_t> lengths_;
 
   // With a closure.
   bool has_asked_ = false;
@@ -160,7 +196,9 @@ class Reachability final : public RowExpander {
   // Without one.
   EdgeReader reader_;
   ElementMap seen_;
-  std::vector<Element> queue_;
+  std::vector<Visit> queue_;
+  /// Of the shortest cycle through the start so far; 0 if there is none.
+  std::uint32_t cycle_length_ = 0;
   std::size_t expanded_ = 0;
   std::vector<Hop> hops_;
 };
@@ -170,19 +208,23 @@ class Reachability final : public RowExpander {
 StagePointer make_reachability(Context& context, const Operator& op) {
   const algebra::Expand& expand = *algebra::as<algebra::Expand>(op);
   const algebra::EdgePattern& pattern = expand.pattern;
-  const bool is_by_pair =
-      pattern.traversal == algebra::Traversal::reachable ||
-      (pattern.traversal == algebra::Traversal::trails && expand.may_drop_duplicates);
+  using algebra::Traversal;
+  if (pattern.traversal == Traversal::nearest)
+    return std::make_unique<Reachability>(context, op, nullptr);
+  const bool is_any_trail = pattern.traversal == Traversal::trails && expand.may_drop_duplicates;
   const bool needs_path = std::ranges::count(op.dropped, pattern.slot) == 0;
-  if (!is_by_pair || needs_path || pattern.hops_min > 1 ||
-      pattern.hops_max != algebra::kUnboundedHops ||
-      pattern.direction == algebra::Direction::both || !expand.distinct_from.empty() ||
-      !pattern.each_edge.empty() || !pattern.each_node.empty()) {
+  if ((!is_any_trail && pattern.traversal != Traversal::reachable) || needs_path ||
+      pattern.hops_min > 1 || !expand.distinct_from.empty() || !pattern.each_edge.empty() ||
+      !pattern.each_node.empty()) {
     return nullptr;
   }
-  const schema::EdgeType* edge = schema::transitive_type(context.graph.schema(), expand.tables);
-  if (edge == nullptr) return nullptr;
-  return std::make_unique<Reachability>(context, op, *edge);
+  const schema::EdgeType* edge = nullptr;
+  if (pattern.hops_max == algebra::kUnboundedHops &&
+      pattern.direction != algebra::Direction::both) {
+    edge = schema::transitive_type(context.graph.schema(), expand.tables);
+  }
+  if (edge == nullptr && !(is_any_trail && context.switches().factorize)) return nullptr;
+  return std::make_unique<Reachability>(context, op, edge);
 }
 
 }  // namespace braid::runtime

@@ -19,12 +19,12 @@ class FilterStage final : public Stage {
     using Mode = algebra::Filter::Mode;
     const auto& filter = details<algebra::Filter>();
     input_ = std::move(batch);
-    if (filter.mode == Mode::recheck && !context_.has_deferred_error) return Unit{};
+    if (filter.mode == Mode::recheck && !context_.root.has_deferred_error) return Unit{};
     const auto rows = context_.evaluator.select(filter.conditions, input_);
     if (rows) {
       if (rows->size() < input_.size) input_ = extend(*rows);
     } else if (filter.mode == Mode::tentative && rows.error().code() == ErrorCode::type_error) {
-      context_.has_deferred_error = true;
+      context_.root.has_deferred_error = true;
     } else {
       return rows.error();
     }

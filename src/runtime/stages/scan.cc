@@ -1,31 +1,67 @@
 // SPDX-License-Identifier: Apache-2.0
-// Scan and IndexLookup.
+// Scan. It skips the blocks whose zone maps contradict the filter that follows it.
 #include <algorithm>
-#include <unordered_set>
 
-#include "runtime/graph/row_finder.h"
 #include "runtime/stages/stage.h"
+#include "table/statistics.h"
 
 namespace braid::runtime {
 namespace {
 
+/// False only if no value between the bounds can compare with the constant in this way.
+bool may_match(const table::Zone& zone, datum::Comparison comparison, const Datum& constant,
+               datum::F32As f32_as) {
+  using datum::Comparison;
+  const auto may_hold = [&](const Value& bound, Comparison test) {
+    const Result<Datum> value = datum::from_value(bound, f32_as);
+    return !value || datum::compare(test, *value, constant) != false;
+  };
+  if (comparison == Comparison::not_equal) return true;
+  if (comparison != Comparison::equal)
+    return may_hold(comparison <= Comparison::less_equal ? zone.min : zone.max, comparison);
+  return may_hold(zone.min, Comparison::less_equal) &&
+         may_hold(zone.max, Comparison::greater_equal);
+}
+
 class ScanStage final : public RowExpander {
  public:
-  using RowExpander::RowExpander;
+  ScanStage(Context& context, const Operator& op, const algebra::Filter* filter)
+      : RowExpander(context, op), scan_(details<algebra::Scan>()) {
+    if (filter == nullptr || context.writer || !context.switches().use_zone_maps) return;
+    if (context.source.image.is_restricted()) return;  // a profile would reveal hidden values
+    using Kind = Expression::Kind;
+    for (const Expression& test : filter->conditions) {
+      if (test.kind != Kind::compare || test.operands[1].kind > Kind::parameter) continue;
+      const Expression& field = test.operands[0];
+      if (field.kind == Kind::property && field.operands[0].kind == Kind::slot &&
+          field.operands[0].slot == scan_.slot)
+        tests_.push_back(&test);
+    }
+  }
+
+  void restrict_to(RowRange range) override { range_ = range; }
 
   double rows_ahead(double /*more_input*/) const override {
-    return row_ < input_.size && live_rows_ > stored_ ? static_cast<double>(live_rows_ - stored_)
-                                                      : 0;
+    if (row_ >= input_.size || rows_ == nullptr || context_.writer) return 0;
+    return std::max(static_cast<double>(std::min<std::uint64_t>(rows_->count(), end_)) - next_,
+                    0.0);
   }
 
   Result<Batch> next() override {
-    const std::size_t size = context_.batch_rows();
-    if (row_ >= input_.size || stored_ + size > plain_end_ || input_.is_settled(row_))
-      return RowExpander::next();
-    Batch out =
-        needs_parents() ? extend(Selection(size, static_cast<std::uint32_t>(row_))) : Batch{size};
-    out.set(details<algebra::Scan>().slot, Column::sequence(type_, first_ + stored_, size));
-    stored_ += static_cast<table::RowNumber>(size);
+    if (input_.size != 1 || !input_.origins.empty()) return RowExpander::next();
+    BRAID_ASSIGN(const bool has_more, find_rows());
+    if (!has_more || !is_plain_) {
+      BRAID_ASSIGN(const std::size_t made, produce(context_.batch_rows()));
+      Batch out = extend(Selection(made));
+      attach(out);
+      return out;
+    }
+    const auto size = static_cast<table::RowNumber>(
+        std::min<std::size_t>(context_.batch_rows(), run_end_ - next_));
+    Batch out = needs_parents() ? extend(Selection(size)) : Batch{size};
+    if (is_needed(scan_.slot))
+      out.set(scan_.slot, Column::sequence(type_, table_->first() + next_, size));
+    next_ += size;
     context_.counters().rows_scanned += size;
     return out;
   }
@@ -33,160 +69,113 @@ class ScanStage final : public RowExpander {
  private:
   Status prepare() override {
     found_.clear();
-    plain_end_ = 0;
-    return Unit{};
+    return start(0);
   }
   Status start(std::size_t /*row*/) override {
-    table_ = stored_ = 0;
-    created_ = 0;
+    tables_opened_ = position_ = 0;
+    next_ = run_end_ = end_ = 0;
+    created_ = {};
     return Unit{};
   }
 
+  Status open_table() {
+    table_ = &context_.graph.table(scan_.tables[tables_opened_++]);
+    type_ = table_->edge_type() == nullptr ? Type::node : Type::edge;
+    BRAID_ASSIGN(rows_, table_->numbered());
+    if (auto& reads = context_.graph.context().reads) reads->add_table(table_->type().id);
+    Changes& changes = context_.graph.changes();
+    if (!changes.drafts.empty()) created_ = changes.tables[table_position(table_->first())].created;
+    is_plain_ = rows_->count() == rows_->end() && !table_->has_aliases() && changes.drafts.empty();
+    const auto within = [&](std::uint64_t position) {
+      return static_cast<table::RowNumber>(
+          std::clamp(position, position_, position_ + rows_->end()) - position_);
+    };
+    next_ = run_end_ = within(range_.begin);
+    end_ = within(range_.end);
+    position_ += rows_->end();
+    return Unit{};
+  }
+
+  bool can_skip(const table::RowBlock& block) {
+    const auto rules_out = [&](const Expression* test) {
+      const auto position = table_->type().property_index(test->operands[0].names[0]);
+      const table::Zone* const zone = position ? block.zone(*position) : nullptr;
+      return zone != nullptr &&
+             !may_match(*zone, test->comparison, *context_.evaluator.single(test->operands[1]),
+                        context_.graph.context().f32_as);
+    };
+    return std::any_of(tests_.begin(), tests_.end(), rules_out) && !rows_->changes(block);
+  }
+
+  /// Moves on until there are stored rows up to `run_end_`, or created ones. False at the end.
+  Result<bool> find_rows() {
+    while (next_ == run_end_) {
+      if (next_ == end_) {
+        if (!created_.empty()) break;
+        if (tables_opened_ == scan_.tables.size()) return false;
+        BRAID_TRY(open_table());
+      } else if (next_ >= rows_->base()->end()) {
+        run_end_ = end_;
+      } else {
+        const table::RowBlock& block = rows_->base()->block_of(next_);
+        run_end_ = std::min(block.first + block.rows, end_);
+        if (can_skip(block)) next_ = run_end_;
+      }
+    }
+    return true;
+  }
+
   Result<std::size_t> produce(std::size_t room) override {
-    const std::vector<TableId>& tables = details<algebra::Scan>().tables;
     const std::size_t before = found_.size();
-    for (; table_ < tables.size(); ++table_, stored_ = 0, created_ = 0) {
-      BRAID_TRY(fill(context_.graph.table(tables[table_]), before + room));
-      if (found_.size() == before + room) break;
+    const Changes& changes = context_.graph.changes();
+    const auto add = [&](Element element) {
+      if (!changes.is_deleted(element)) found_.push_back(element);
+    };
+    while (found_.size() < before + room) {
+      BRAID_ASSIGN(const bool has_more, find_rows());
+      if (!has_more) break;
+      if (next_ == run_end_) {
+        add(created_.front());
+        created_ = created_.subspan(1);
+      }
+      for (; next_ < run_end_ && found_.size() < before + room; ++next_) {
+        if (rows_->is_live(next_)) add(table_->element_of(next_));
+      }
     }
     context_.counters().rows_scanned += found_.size() - before;
     return found_.size() - before;
   }
 
-  Status fill(TableReader& table, std::size_t size) {
-    type_ = table.edge_type() == nullptr ? Type::node : Type::edge;
-    BRAID_ASSIGN(const table::NumberedRows* const rows, table.numbered());
-    if (auto& reads = context_.graph.context().reads) reads->add_table(table.type().id);
-    Changes& changes = context_.graph.changes();
-    plain_end_ =
-        rows->is_plain() && !table.has_aliases() && changes.drafts.empty() ? rows->end() : 0;
-    first_ = table.first();
-    live_rows_ = changes.drafts.empty() ? rows->count() : 0;
-    const auto add = [&](Element element) {
-      if (!changes.is_deleted(element)) found_.push_back(element);
-    };
-    for (; stored_ < rows->end() && found_.size() < size; ++stored_) {
-      if (rows->is_live(stored_)) add(table.element_of(stored_));
-    }
-    if (changes.drafts.empty()) return Unit{};
-    const std::vector<Element>& created = changes.tables[table_position(table.first())].created;
-    for (; created_ < created.size() && found_.size() < size; ++created_) add(created[created_]);
-    return Unit{};
-  }
-
   void attach(Batch& out) override {
-    out.set(details<algebra::Scan>().slot, Column(type_, std::exchange(found_, {})));
+    out.set(scan_.slot, Column(type_, std::exchange(found_, {})));
   }
 
-  std::size_t table_ = 0;
-  table::RowNumber stored_ = 0;
-  std::size_t created_ = 0;
-  /// The current table's elements are consecutive from `first_` up to this row.
-  table::RowNumber plain_end_ = 0;
-  Element first_ = 0;
-  std::uint64_t live_rows_ = 0;
+  const algebra::Scan& scan_;
+  /// Comparisons of a property with a constant.
+  std::vector<const Expression*> tests_;
+  RowRange range_;
+  std::size_t tables_opened_ = 0;
+  /// Where the next table begins, in the terms of `range_`.
+  std::uint64_t position_ = 0;
+  std::vector<Element> found_;
+
+  // The current table.
+  TableReader* table_ = nullptr;
+  const table::NumberedRows* rows_ = nullptr;
   Type type_ = Type::node;
-  std::vector<Element> found_;
-};
-
-class LookupStage final : public RowExpander {
- public:
-  LookupStage(Context& context, const Operator& op)
-      : RowExpander(context, op),
-        lookup_(details<algebra::IndexLookup>()),
-        finder_(context.graph, lookup_) {
-    starts_small_ = true;
-  }
-
- private:
-  Status prepare() override {
-    found_.clear();
-    columns_.clear();
-    return Unit{};
-  }
-
-  Result<Datum> value_of(const Expression& expression, std::size_t row) {
-    if (input_.size == 1) return context_.evaluator.single(expression, input_);
-    ColumnPointer& column = columns_[&expression];
-    if (column == nullptr) {
-      BRAID_ASSIGN(column, context_.evaluator.evaluate(expression, input_));
-    }
-    return (*column)[row];
-  }
-
-  Status start(std::size_t row) override {
-    probe_.equal.clear();
-    for (const Expression& member : lookup_.equal) {
-      BRAID_ASSIGN(probe_.equal.emplace_back(), value_of(member, row));
-    }
-    for (const auto& [expression, value] :
-         {std::pair(&lookup_.low, &probe_.low), std::pair(&lookup_.high, &probe_.high),
-          std::pair(&lookup_.prefix, &probe_.prefix)}) {
-      if (!*expression) continue;
-      BRAID_ASSIGN(*value, value_of(**expression, row));
-    }
-    if (!lookup_.one_of) return finder_.start(probe_);
-    BRAID_ASSIGN(choices_, value_of(*lookup_.one_of, row));
-    if (!choices_.is_null() && !choices_.is(Type::list)) {
-      return located(datum::wrong_type("IN", "a List", choices_), lookup_.one_of->span);
-    }
-    probe_.equal.emplace_back();
-    choice_ = 0;
-    seen_.clear();
-    finder_.stop();
-    return Unit{};
-  }
-
-  Result<std::size_t> produce(std::size_t room) override {
-    std::size_t made = 0;
-    while (made < room) {
-      if (finder_.is_scanning()) {
-        const std::size_t before = found_.size();
-        if (finder_.scan(room - made, found_) == 0) break;
-        if (!seen_.empty()) {
-          found_.erase(
-              std::remove_if(found_.begin() + static_cast<std::ptrdiff_t>(before), found_.end(),
-                             [this](Element row) { return seen_.contains(row); }),
-              found_.end());
-        }
-        made += found_.size() - before;
-        continue;
-      }
-      BRAID_ASSIGN(const Element element, finder_.next());
-      if (element == kNoElement) {
-        if (choices_.is_null() || choice_ == choices_.elements().size()) break;
-        probe_.equal.back() = choices_.elements()[choice_++];
-        BRAID_TRY(finder_.start(probe_));
-      } else if (!lookup_.one_of || seen_.insert(element).second) {
-        found_.push_back(element);
-        ++made;
-      }
-    }
-    return made;
-  }
-
-  void attach(Batch& out) override {
-    out.set(lookup_.slot, Column(finder_.element_type(), std::exchange(found_, {})));
-  }
-
-  const algebra::IndexLookup& lookup_;
-  RowFinder finder_;
-  std::map<const Expression*, ColumnPointer> columns_;
-  Probe probe_;
-  /// Of `one_of`: the list, the position of its next element, and the rows found so far.
-  Datum choices_;
-  std::size_t choice_ = 0;
-  std::unordered_set<Element> seen_;
-  std::vector<Element> found_;
+  /// Whether its elements are consecutive.
+  bool is_plain_ = false;
+  table::RowNumber next_ = 0;
+  table::RowNumber run_end_ = 0;
+  table::RowNumber end_ = 0;
+  /// A write waits for the end of its input, so these do not change during the scan.
+  std::span<const Element> created_;
 };
 
 }  // namespace
 
-StagePointer make_scan_or_lookup(Context& context, const Operator& op) {
-  if (algebra::is<algebra::Scan>(op)) return std::make_unique<ScanStage>(context, op);
-  if (algebra::as<algebra::IndexLookup>(op)->by >= algebra::IndexLookup::By::text)
-    return make_search(context, op);
-  return std::make_unique<LookupStage>(context, op);
+StagePointer make_scan(Context& context, const Operator& op, const algebra::Filter* filter) {
+  return std::make_unique<ScanStage>(context, op, filter);
 }
 
 }  // namespace braid::runtime

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "datum/select.h"
+
 namespace braid::runtime {
 
 bool Stage::is_needed(Slot slot) const {
@@ -13,6 +15,15 @@ bool Stage::needs_parents() const {
   return !input_.origins.empty() ||
          std::any_of(input_.columns.begin(), input_.columns.end(),
                      [this](const auto& entry) { return is_needed(entry.first); });
+}
+
+Batch Stage::take_counted(Counts counts, std::optional<Slot> slot) {
+  Column column(Type::integer, std::move(counts));
+  const Selection rows = datum::select(datum::Comparison::not_equal, column, Datum::integer(0),
+                                       input_.size, context_.switches().use_simd);
+  if (slot) input_.set(*slot, std::move(column));
+  if (rows.size() < input_.size) input_ = extend(rows);
+  return std::exchange(input_, {});
 }
 
 Status RowExpander::push(Batch batch) {

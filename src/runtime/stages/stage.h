@@ -4,15 +4,38 @@
 // Layer: runtime. Threads: one.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <utility>
 
 #include "algebra/analysis.h"
 #include "runtime/context.h"
+#include "runtime/weights.h"
 
 namespace braid::runtime {
 
 using algebra::Operator;
+
+/// From `begin` up to `end`.
+struct RowRange {
+  std::uint64_t begin = 0;
+  std::uint64_t end = UINT64_MAX;
+};
+
+/// The part of a stage's work that each thread of a parallel segment can do on its own rows.
+class Combiner {
+ public:
+  /// What is left for the stage's own thread, which takes these in the order of the input.
+  struct Rest {
+    Batch rows = {};
+    std::function<Status()> deliver = {};
+  };
+  virtual ~Combiner() = default;
+  /// Gets some of the input, in order.
+  virtual Result<Rest> take(Batch batch) = 0;
+  /// Runs on the stage's thread, after every Rest.
+  virtual Status finish() { return Unit{}; }
+};
 
 class Stage {
  public:
@@ -32,6 +55,13 @@ class Stage {
   /// Whether more input cannot change the output.
   virtual bool is_satisfied() const { return false; }
 
+  /// Null if it has none. `thread` is the context in which the combiner runs.
+  virtual std::unique_ptr<Combiner> make_combiner(Context& /*thread*/) { return nullptr; }
+  /// Of a Scan: limits it to these positions in the row numbers of all its tables.
+  virtual void restrict_to(RowRange /*range*/) {}
+  /// Of an Expand that counts, in place of next(): the count of each row that was pushed.
+  virtual Result<Counts> counts() { return Counts(); }
+
   // Lower bounds, with which a query that cannot fit fails before it fills the memory.
   /// The rows that it has yet to return, if at least `more_input` rows are still to come.
   virtual double rows_ahead(double /*more_input*/) const { return 0; }
@@ -48,6 +78,9 @@ class Stage {
   bool needs_parents() const;
   /// These rows of `input_`, without the columns that no later operator needs.
   Batch extend(const Selection& rows) const { return input_.gather(rows, op_.dropped); }
+
+  /// The rows of `input_` whose count is not 0, with the count in `slot` if there is one.
+  Batch take_counted(Counts counts, std::optional<Slot> slot);
 
   Context& context_;
   const Operator& op_;
@@ -87,7 +120,9 @@ class RowExpander : public Stage {
 using StagePointer = std::unique_ptr<Stage>;
 
 // Each makes the stage for the operators that it names.
-StagePointer make_scan_or_lookup(Context& context, const Operator& op);
+/// `filter`: the next operator, if it is one.
+StagePointer make_scan(Context& context, const Operator& op, const algebra::Filter* filter);
+StagePointer make_lookup(Context& context, const Operator& op);
 StagePointer make_search(Context& context, const Operator& op);
 StagePointer make_expand(Context& context, const Operator& op);
 StagePointer make_path_search(Context& context, const Operator& op);
@@ -104,11 +139,7 @@ StagePointer make_write(Context& context, const Operator& op);
 /// Holds back all rows until its input ends.
 StagePointer make_barrier(Context& context, const Operator& op);
 
-/// The rows that a Limit keeps: from `begin` up to `end`, which may be UINT64_MAX.
-struct RowRange {
-  std::uint64_t begin = 0;
-  std::uint64_t end = UINT64_MAX;
-};
+/// The rows that a Limit keeps.
 Result<RowRange> range_of(const algebra::Limit& limit, Context& context);
 
 /// The node in a row of a column; kNoElement for null, and an error for any other value.
