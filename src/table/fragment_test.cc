@@ -6,6 +6,7 @@
 #include <map>
 
 #include "base/coding.h"
+#include "columnar/arrow/property_column.h"
 #include "env/manual.h"
 #include "table/fragment_columns.h"
 #include "table/statistics.h"
