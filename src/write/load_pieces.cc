@@ -178,7 +178,9 @@ class Stager {
   bool may_keep_keys() const { return rows_.named(false) + rows_.named(true) <= options_.keys_max; }
 
   std::optional<NewRows> fast_path(const LoadRows::Piece& piece, bool of_edges) const {
-    if (options_.is_dry_run || !NewRows::applies(rows_.types(piece), image_)) return std::nullopt;
+    if (options_.is_dry_run || rows_.size() < kRunRows || (of_edges && nodes_.size() == 0) ||
+        !NewRows::applies(rows_.types(piece), image_))
+      return std::nullopt;
     return NewRows(build_options(table::WriteMode::append, of_edges), image_, may_keep_keys());
   }
 
