@@ -10,7 +10,7 @@ namespace {
 namespace arrow = columnar::arrow;
 
 // Smaller fragments gain little, and remain readable by Arrow tools and by earlier releases.
-constexpr std::size_t kPackedRowsMin = 4096;
+constexpr std::size_t kPackedRowsMin = 8192;
 
 // Hands on to a file, and sums what goes by.
 class DigestSink final : public arrow::Sink {

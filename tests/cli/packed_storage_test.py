@@ -14,7 +14,7 @@ node Tag { name: String @key }
 edge Link: Item -> Item { weight: I64? }
 edge Tagged: Item -> Tag
 """
-COUNT = 4500
+COUNT = 8400
 LINKS = "MATCH (a:Item)-[e:Link]->(b:Item) RETURN a.k, b.k, e.weight"
 
 
@@ -61,7 +61,7 @@ class Packed(CypherCase):
         for suffix in ("csr", "adj"):
             (file,) = self.files(suffix)
             whole = file.read_bytes()
-            for kept in (50, 1000):
+            for kept in (50, 1700):
                 file.write_bytes(whole[:kept] + bytes(byte ^ 4 for byte in whole[kept:]))
                 self.check_links()
             done = self.start("verify")

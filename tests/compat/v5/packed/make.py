@@ -14,7 +14,7 @@ node Item { k: I64 @key  size: I32?  colour: String  note: String  code: String 
             price: F64 }
 edge Link: Item -> Item
 """
-COUNT = 4200
+COUNT = 8400
 KEYS = [(i % 3 << 40) + i for i in range(COUNT)]
 ITEMS = [{"k": k, "size": None if i % 9 == 0 else i % 50 - 25, "colour": "rgb"[i % 3],
           "note": f"note {i} of the inventory", "code": f"item-{i}",
