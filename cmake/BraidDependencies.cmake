@@ -21,6 +21,7 @@ find_program(FLATC flatc REQUIRED)  # flatbuffers-compiler; libflatbuffers-dev h
 pkg_check_modules(icu REQUIRED IMPORTED_TARGET icu-uc)
 find_path(HNSWLIB_HEADERS hnswlib/hnswlib.h REQUIRED)
 find_library(STEMMER_LIBRARY stemmer REQUIRED)
+pkg_check_modules(serd REQUIRED IMPORTED_TARGET serd-0)
 find_library(CCTZ_LIBRARY cctz REQUIRED)
 find_library(ISAL_LIBRARY isal REQUIRED)
 find_library(ROARING_LIBRARY roaring REQUIRED)  # its CMake package asks for an archive that Debian leaves out

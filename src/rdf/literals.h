@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// Conversions between property values and literals.
+// Layer: rdf. Threads: pure functions.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "braid/value.h"
+#include "rdf/term.h"
+
+namespace braid::rdf {
+
+inline constexpr std::string_view kJsonDatatype = "http://www.w3.org/1999/02/22-rdf-syntax-ns#JSON";
+
+/// With a language, the datatype is ignored. An empty datatype is xsd:string.
+Term make_literal(std::string lexical, std::string_view datatype, std::string_view language = {});
+/// Empty for a string with or without a language.
+std::string_view stated_datatype(const Term& literal);
+
+/// Lists, vectors and objects become rdf:JSON. Requires: not null.
+Term literal_of(const Value& value);
+Term json_literal(const Value& value);
+/// A canonical document. It is the lexical form if no other value fits the datatype.
+Value value_of(const Term& literal);
+
+/// The elements of a list, nothing for null, and otherwise the value itself.
+std::span<const Value> elements_of(const Value& value);
+
+}  // namespace braid::rdf

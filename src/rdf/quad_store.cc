@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "rdf/quad_store.h"
+
+#include <algorithm>
+
+#include "schema/schemaless.h"
+
+namespace braid::rdf {
+
+const QuadStore::Added& QuadStore::added_in(std::size_t order) {
+  if (!added_[order]) added_[order].emplace(added_[0]->begin(), added_[0]->end(), QuadOrder{order});
+  return *added_[order];
+}
+
+Result<std::vector<std::uint32_t>> QuadStore::named_graphs() {
+  BRAID_ASSIGN(std::vector<std::uint32_t> graphs, stored_.named_graphs());
+  std::erase_if(graphs, [&](std::uint32_t graph) { return graphs_.contains(graph); });
+  for (const auto& [graph, exists] : graphs_) {
+    if (exists) graphs.push_back(graph);
+  }
+  return graphs;
+}
+
+Result<bool> QuadStore::has_graph(std::uint32_t graph) {
+  if (graph == kDefaultGraphId) return true;
+  if (const auto found = graphs_.find(graph); found != graphs_.end()) return found->second;
+  if (stored_.index()) return std::ranges::binary_search(stored_.index()->named_graphs(), graph);
+  BRAID_ASSIGN(const bool is_marked, stored_.has_marker(graph));
+  if (is_marked) return true;
+  // Another language may have deleted the marker and left the quads.
+  BRAID_ASSIGN(const auto graphs, stored_.named_graphs());
+  return std::ranges::binary_search(graphs, graph);
+}
+
+Status QuadStore::set_present(const IdQuad& quad, bool is_present) {
+  // An estimate for the sets here and for the row that the quad becomes.
+  constexpr std::uint64_t kChangeBytes = 768;
+  const Statement terms = stored_.statement_of(quad);
+  BRAID_TRY(budget_.step());
+  BRAID_TRY(stored_.account());
+  BRAID_ASSIGN(const bool is_stored, stored_.contains(quad));
+  const std::size_t changes = removed_.size() + added_[0]->size();
+  if (is_stored && is_present) removed_.erase(quad);
+  if (is_stored && !is_present) removed_.insert(quad);
+  for (std::optional<Added>& added : added_) {
+    if (added && !is_stored && is_present) added->insert(quad);
+    if (added && !is_stored && !is_present) added->erase(quad);
+  }
+  if (removed_.size() + added_[0]->size() <= changes) return Unit{};
+  return memory_.grow(kChangeBytes +
+                      (2 * (terms.subject.value.size() + terms.predicate.value.size() +
+                            terms.object.value.size())));
+}
+
+Status QuadStore::insert(IdQuad quad) {
+  BRAID_TRY(create_graph(quad[3]));
+  BRAID_ASSIGN(const auto object, mapping_->check(stored_.statement_of(quad)));
+  if (object) quad[2] = stored_.intern(*object);
+  return set_present(quad, true);
+}
+
+Status QuadStore::erase(IdQuad quad) {
+  BRAID_ASSIGN(const bool is_stored, stored_.contains(quad));
+  if (!is_stored) {
+    const auto object = mapping_->check(stored_.statement_of(quad));
+    if (object && *object) quad[2] = stored_.intern(**object);
+  }
+  return set_present(quad, false);
+}
+
+Status QuadStore::create_graph(std::uint32_t graph) {
+  if (graph == kDefaultGraphId) return Unit{};
+  if (const auto found = graphs_.find(graph); found != graphs_.end() && found->second)
+    return Unit{};
+  BRAID_TRY(mapping_->graph_marker(stored_.term(graph)));
+  graphs_[graph] = true;
+  return Unit{};
+}
+
+Status QuadStore::clear_graph(std::uint32_t graph) {
+  std::vector<IdQuad> quads;
+  BRAID_TRY(match({0, 0, 0, graph}, [&](const IdQuad& quad) {
+    quads.push_back(quad);
+    return true;
+  }));
+  for (const IdQuad& quad : quads) BRAID_TRY(set_present(quad, false));
+  return Unit{};
+}
+
+Status QuadStore::drop_graph(std::uint32_t graph) {
+  if (graph != kDefaultGraphId) graphs_[graph] = false;
+  return clear_graph(graph);
+}
+
+Status QuadStore::write_markers() {
+  for (const auto& [graph, exists] : graphs_) {
+    BRAID_ASSIGN(const bool is_marked, stored_.has_marker(graph));
+    if (is_marked == exists) continue;
+    BRAID_ASSIGN(const NodeName marker, mapping_->graph_marker(stored_.term(graph)));
+    table::RowWrite row;
+    row.type = marker.type;
+    row.id = marker.id;
+    row.ordinal = table::kNoOrdinal;
+    row.assigned.emplace_back(schema::kLabelsProperty, Value::List{std::string(kGraphLabel)});
+    row.assigned.emplace_back(schema::kPropertiesProperty, Value::Object{});
+    BRAID_TRY(exists ? builder_->insert(row) : builder_->remove(marker.type->id, marker.id));
+  }
+  return Unit{};
+}
+
+Status QuadStore::write_rows() {
+  std::map<std::uint32_t, SubjectChange> changes;
+  for (const IdQuad& quad : removed_)
+    changes[quad[0]].removed.push_back(stored_.statement_of(quad));
+  for (const IdQuad& quad : *added_[0])
+    changes[quad[0]].added.push_back(stored_.statement_of(quad));
+  for (const auto& [subject, change] : changes) {
+    BRAID_TRY(budget_.step(change.added.size() + change.removed.size()));
+    const auto node = mapping_->node_of(stored_.term(subject));
+    if (!node) return Error(ErrorCode::type_error, "a literal cannot be the subject of a triple");
+    BRAID_TRY(mapping_->apply(*node, change, *builder_));
+  }
+  BRAID_TRY(mapping_->finish(*builder_));
+  return write_markers();
+}
+
+}  // namespace braid::rdf
