@@ -12,7 +12,10 @@ namespace braid::api {
 namespace {
 
 constexpr std::pair<std::string_view, Language> kLanguageNames[] = {{"gq", Language::kGq},
-                                                                    {"cypher", Language::kCypher}};
+                                                                    {"cypher", Language::kCypher},
+                                                                    {"sql", Language::kSql},
+                                                                    {"graphql", Language::kGraphql},
+                                                                    {"sparql", Language::kSparql}};
 
 }  // namespace
 

@@ -6,6 +6,7 @@
 
 #include "base/line_ends.h"
 #include "base/utf8.h"
+#include "engine/front_end.h"
 #include "lang/cypher/parser.h"
 
 namespace braid::cli {
@@ -38,7 +39,16 @@ void ScriptScanner::extend_statement(std::string_view text, std::size_t bytes) {
   current_.length = here_.byte - current_.byte;
 }
 
+bool ScriptScanner::is_at_line_comment(std::string_view text) const {
+  const std::string_view rest = text.substr(here_.byte);
+  if (language_ == Language::kCypher) return rest.starts_with("//");
+  if (language_ == Language::kSql) return rest.starts_with("--");
+  // An IRI may contain # too.
+  return rest.front() == '#' && (here_.column == 1 || text[here_.byte - 1] == ' ');
+}
+
 void ScriptScanner::scan(std::string_view text) {
+  const bool is_sql = language_ == Language::kSql;
   constexpr std::string_view kQuotes = "'\"`";
   if (here_.byte == 0 && text.starts_with("\xEF\xBB\xBF")) here_.byte = 3;
   while (here_.byte < text.size()) {
@@ -48,9 +58,9 @@ void ScriptScanner::scan(std::string_view text) {
       if (rest.starts_with(closing_)) closing_ = {};
       advance(text, closing_.empty() ? 2 : 1);
     } else if (!closing_.empty()) {
-      extend_statement(text, c == '\\' && closing_ != "`" ? 2 : 1);
+      extend_statement(text, c == '\\' && closing_ != "`" && !is_sql ? 2 : 1);
       if (c == closing_.front()) closing_ = {};
-    } else if (rest.starts_with("//")) {
+    } else if (is_at_line_comment(text)) {
       // A comment that the lexer rejects stays in the statement, so that it is reported.
       if (base::check_line_comment(text, here_)) {
         advance(text, base::find_line_end(rest));
@@ -63,7 +73,7 @@ void ScriptScanner::scan(std::string_view text) {
       advance(text, 2);
     } else if (const std::size_t blank = blank_bytes(rest); blank > 0) {
       advance(text, blank);
-    } else if (c == ';') {
+    } else if (c == ';' && (depth_ <= 0 || language_ != Language::kSparql)) {
       if (current_.length > 0) finished_.push_back(std::exchange(current_, {}));
       depth_ = 0;
       advance(text, 1);
@@ -85,9 +95,9 @@ std::vector<SourceSpan> ScriptScanner::statements() const {
   return all;
 }
 
-Result<std::vector<SourceSpan>> split_script(std::string_view text) {
+Result<std::vector<SourceSpan>> split_script(std::string_view text, Language language) {
   if (base::utf8_end(text) != text.size()) BRAID_TRY(cypher::tokenize(text));
-  ScriptScanner scanner;
+  ScriptScanner scanner(language);
   scanner.scan(text);
   return scanner.statements();
 }
@@ -124,6 +134,12 @@ Result<StatementShape> inspect_cypher(std::string_view statement) {
     }
   }
   return shape;
+}
+
+Result<bool> statement_writes(std::string_view statement, Language language) {
+  if (engine::uses_front_end(language)) return engine::front_end_writes({statement, {}, language});
+  BRAID_ASSIGN(const StatementShape shape, inspect_cypher(statement));
+  return shape.writes;
 }
 
 }  // namespace braid::cli

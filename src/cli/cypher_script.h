@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Cypher text with any number of statements that are separated by semicolons.
+// Query text with any number of statements that are separated by semicolons.
 // Layer: cli. Threads: one thread.
 #pragma once
 
@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "braid/query_types.h"
 #include "braid/result.h"
 
 namespace braid::cli {
@@ -15,6 +16,8 @@ namespace braid::cli {
 /// brackets, and leaves all errors to the parser.
 class ScriptScanner {
  public:
+  explicit ScriptScanner(Language language = Language::kCypher) : language_(language) {}
+
   /// `text` begins with the text of the previous call.
   void scan(std::string_view text);
 
@@ -26,9 +29,11 @@ class ScriptScanner {
   bool is_terminated() const { return closing_.empty() && current_.length == 0; }
 
  private:
+  bool is_at_line_comment(std::string_view text) const;
   void advance(std::string_view text, std::size_t bytes);
   void extend_statement(std::string_view text, std::size_t bytes);
 
+  Language language_;
   std::vector<SourceSpan> finished_;
   SourceSpan current_;
   SourceSpan here_;
@@ -39,7 +44,8 @@ class ScriptScanner {
 };
 
 /// Fails for a text that is not UTF-8.
-Result<std::vector<SourceSpan>> split_script(std::string_view text);
+Result<std::vector<SourceSpan>> split_script(std::string_view text,
+                                             Language language = Language::kCypher);
 
 /// Moves the position of an error in one statement to its position in the script.
 Error placed_in_script(const Error& error, const SourceSpan& statement);
@@ -53,5 +59,7 @@ struct StatementShape {
 };
 /// Checks the syntax of one statement.
 Result<StatementShape> inspect_cypher(std::string_view statement);
+/// For any language but .gq.
+Result<bool> statement_writes(std::string_view statement, Language language);
 
 }  // namespace braid::cli

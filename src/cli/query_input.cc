@@ -121,6 +121,7 @@ std::optional<Language> stated_language(const Arguments& arguments) {
   for (char& c : path) {
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   }
+  if (path.ends_with(".rq") || path.ends_with(".ru")) return Language::kSparql;
   const std::size_t dot = path.rfind('.');
   return dot == std::string::npos ? std::nullopt : language_named(path.substr(dot + 1));
 }
@@ -136,16 +137,16 @@ std::size_t query_bytes_max(const Arguments& arguments) {
 Status split_query(Context& context, const Graph& graph, QueryInput& input) {
   const Arguments& arguments = context.arguments();
   input.language = choose_language(arguments, graph, input.text);
-  if (input.language == Language::kCypher) {
+  if (input.language == Language::kCypher || input.language == Language::kSql) {
     if (arguments.has(kQueryName)) return unnamed_statement(arguments);
-    BRAID_ASSIGN(input.statements, split_script(input.text));
-  } else if (arguments.has(kQueryText) && !arguments.statement) {
+    BRAID_ASSIGN(input.statements, split_script(input.text, input.language));
+  } else if (input.language == Language::kGq && arguments.has(kQueryText) && !arguments.statement) {
     BRAID_TRY(enclose_statement(context, input.text));
   }
   if (input.statements.empty()) input.statements.push_back({.length = input.text.size()});
   if (input.statements.size() == 1) return Unit{};
   for (std::size_t i = 0; i < input.statements.size(); ++i) {
-    const auto shape = inspect_cypher(input.statement(i));
+    const auto shape = statement_writes(input.statement(i), input.language);
     if (!shape) return statement_error(shape.error(), context, input, i);
   }
   return Unit{};

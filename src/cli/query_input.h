@@ -36,11 +36,11 @@ inline constexpr Option kParametersFile{
     .help = "Read the parameters from FILE; - for standard input",
     .is_input = true};
 /// By the values of Language.
-inline constexpr std::string_view kLanguageNames[] = {"gq", "cypher"};
+inline constexpr std::string_view kLanguageNames[] = {"gq", "cypher", "sql", "graphql", "sparql"};
 inline constexpr Option kLanguage{
     .name = "--lang",
     .value = "LANGUAGE",
-    .help = "gq or cypher (default: cypher for a .cypher file or a schemaless graph)",
+    .help = "gq, cypher, sql, graphql or sparql (default: by file suffix or kind of graph)",
     .choices = kLanguageNames};
 inline constexpr Option kQueryInputOptions[] = {kQueryText, kQueryFile, kLanguage, kParameters,
                                                 kParametersFile};

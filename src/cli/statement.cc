@@ -50,7 +50,7 @@ std::string gq_type_of(const Value& value) {
 std::size_t Statement::scan(std::string_view line, bool stops_at_semicolon) {
   const std::size_t begin = text_.size();
   text_.append(line).append("\n");
-  if (language_ == Language::kCypher) script_.scan(text_);
+  if (language_ != Language::kGq) script_.scan(text_);
   const auto at = [this](std::size_t i) { return i < text_.size() ? text_[i] : '\0'; };
   for (std::size_t i = begin; i < text_.size(); ++i) {
     const char c = text_[i];
@@ -68,7 +68,7 @@ std::size_t Statement::scan(std::string_view line, bool stops_at_semicolon) {
     } else if (c == '/' && at(i + 1) == '*') {
       inside_ = Inside::comment;
       ++i;
-    } else if (c == ';' && stops_at_semicolon && !is_cypher()) {
+    } else if (c == ';' && stops_at_semicolon && !is_script()) {
       text_.resize(i);
       text_ += '\n';
       has_semicolon_ = true;
@@ -97,7 +97,7 @@ std::string_view Statement::first_word() const {
 }
 
 Parameters Statement::bind(const Parameters& available) {
-  if (is_cypher()) return available;
+  if (is_script()) return available;
   Parameters used;
   std::string declarations;
   for (const std::size_t at : variables_) {
@@ -121,7 +121,7 @@ bool Statement::begins_anew() const {
 bool Statement::ends_before(std::string_view line) const {
   if (is_empty()) return false;
   const bool is_command = line.starts_with('.') || line.starts_with('\\');
-  if (is_cypher()) return is_command && !script_.is_nested();
+  if (is_script()) return is_command && !script_.is_nested();
   Statement next(1);
   next.add(line);
   const bool is_blank = line.find_first_not_of(" \t") == std::string_view::npos;
@@ -130,10 +130,15 @@ bool Statement::ends_before(std::string_view line) const {
 }
 
 bool Statement::writes() const {
-  if (is_cypher()) {
+  if (is_document()) {
+    const auto found = statement_writes(query(), language_);
+    return found && *found;
+  }
+  if (is_script()) {
     return std::ranges::any_of(script_.statements(), [this](const SourceSpan& span) {
-      const auto shape = inspect_cypher(std::string_view(text_).substr(span.byte, span.length));
-      return shape && shape->writes;
+      const auto found =
+          statement_writes(std::string_view(text_).substr(span.byte, span.length), language_);
+      return found && *found;
     });
   }
   const auto parsed = gq::syntax::parse(query());
@@ -143,9 +148,9 @@ bool Statement::writes() const {
 }
 
 bool Statement::is_complete() const {
-  if (is_cypher()) {
+  if (is_script()) {
     if (is_terminated()) return true;
-    if (text_.find('\n') + 1 != text_.size()) return false;
+    if (language_ != Language::kCypher || text_.find('\n') + 1 != text_.size()) return false;
     const auto shape = inspect_cypher(text_);
     return shape && shape->ends_in_return;
   }
@@ -156,7 +161,11 @@ bool Statement::is_complete() const {
 }
 
 std::string Statement::query() const {
-  if (is_query() || is_cypher()) return text_;
+  if (is_document() && is_terminated() && !is_empty()) {
+    const SourceSpan last = script_.statements().back();
+    return text_.substr(0, last.byte + last.length);
+  }
+  if (is_query() || is_script()) return text_;
   std::string query = std::string(head_).append(text_);
   // Of one that lacks its end, the parser is to miss that and not to find a bracket of ours.
   return is_complete() ? query.append(kTail) : query;
@@ -165,7 +174,7 @@ std::string Statement::query() const {
 Source Statement::source(std::string name) const {
   Source source{std::move(name), text_};
   source.first_line = first_line_;
-  if (!is_query() && !is_cypher()) {
+  if (!is_query() && !is_script()) {
     source.bytes_before = head_.size();
     source.lines_before = 1;
   }

@@ -21,7 +21,7 @@ class Statement {
  public:
   /// `line` is counted from 1, in what places of errors refer to.
   explicit Statement(std::uint32_t line, Language language = Language::kGq)
-      : first_line_(line), language_(language) {}
+      : first_line_(line), language_(language), script_(language) {}
 
   /// Adds a line without its end.
   void add(std::string_view line) { scan(line, false); }
@@ -33,7 +33,11 @@ class Statement {
   /// All lines of a text.
   void add_all(std::string_view text);
   /// Nothing but blanks and whole comments so far.
-  bool is_empty() const { return !first_token_ && inside_ == Inside::nothing; }
+  bool is_empty() const {
+    if (language_ != Language::kGq && language_ != Language::kCypher)
+      return script_.statements().empty();
+    return !first_token_ && inside_ == Inside::nothing;
+  }
   /// Nothing is missing: it is whole, though more may follow as `limit 5` does, or wrong before its
   /// end. Parses only where all brackets, texts and comments are closed, so that a long one is not
   /// read again and again. Cypher is complete with a semicolon, or as one line that ends in RETURN.
@@ -42,10 +46,13 @@ class Statement {
   bool begins_anew() const;
   /// It brings its own `query name() { … }`, or is a branch statement, which needs none.
   bool is_query() const { return first_word() == "query" || first_word() == "branch"; }
-  /// Text that can only be .gq is .gq, whatever language was chosen.
-  bool is_cypher() const { return language_ == Language::kCypher && !is_query(); }
+  /// It is in the chosen language, which is not .gq. Text that can only be .gq is always .gq.
+  bool is_script() const {
+    return language_ != Language::kGq &&
+           (!is_query() || (language_ == Language::kGraphql && first_word() == "query"));
+  }
   /// It ends in a semicolon.
-  bool is_terminated() const { return is_cypher() ? script_.is_terminated() : has_semicolon_; }
+  bool is_terminated() const { return is_script() ? script_.is_terminated() : has_semicolon_; }
   /// Whether `line` is no part of it, in input that does not pause after each statement.
   bool ends_before(std::string_view line) const;
   /// False if it has a syntax error.
@@ -60,6 +67,10 @@ class Statement {
   enum class Inside : std::uint8_t { nothing, text, comment };
 
   std::size_t scan(std::string_view line, bool stops_at_semicolon);
+  /// The language takes the whole text as one request; its last semicolon only ends the input.
+  bool is_document() const {
+    return is_script() && (language_ == Language::kGraphql || language_ == Language::kSparql);
+  }
   /// Empty if it does not begin with one.
   std::string_view first_word() const;
 

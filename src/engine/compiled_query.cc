@@ -5,6 +5,7 @@
 
 #include "algebra/analysis.h"
 #include "engine/built_in_procedures.h"
+#include "engine/front_end.h"
 #include "lang/cypher/compile.h"
 #include "lang/gq/lower.h"
 
@@ -13,6 +14,10 @@ namespace braid::engine {
 Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
     const QueryText& query, std::shared_ptr<const schema::Catalog> catalog,
     const Procedures& procedures) {
+  if (uses_front_end(query.language)) {
+    return Error(ErrorCode::unsupported,
+                 "only .gq and Cypher statements can be used here; run this statement on its own");
+  }
   auto out = std::make_shared<CompiledQuery>();
   algebra::Statement& statement = out->statement_;
   const schema::Schema& schema = catalog->schema();

@@ -6,6 +6,7 @@
 
 #include "columnar/value_text.h"
 #include "engine/branch_statement.h"
+#include "engine/front_end.h"
 #include "engine/graph_core.h"
 #include "engine/request_vectors.h"
 #include "engine/statement_write.h"
@@ -28,25 +29,6 @@ void put_types(base::ByteWriter& writer, const Value& value) {
   if (const auto* const parts = object != nullptr ? &object->values : value.as<Value::List>()) {
     for (const Value& part : *parts) put_types(writer, part);
   }
-}
-
-// As the client sent it. `all` is consent and no part of it: who was asked for that at the first
-// attempt sends the retry without.
-base::Digest digest_of(const QueryText& query, const Parameters& parameters) {
-  const bool is_cypher = query.language == Language::kCypher;
-  base::ByteWriter writer;
-  writer.bytes(query.text);
-  writer.bytes(query.name);
-  writer.u8(0);  // where `all` stood: keys that earlier builds stored without it still fit
-  writer.varint(parameters.size());
-  for (const auto& [name, value] : parameters) {
-    std::string json;
-    columnar::append_json(json, value);
-    writer.bytes(name);
-    writer.bytes(json);
-    if (is_cypher) put_types(writer, value);
-  }
-  return base::sha256({is_cypher ? "cypher\n" : "mutate\n", writer.view()});
 }
 
 Status check_confirmed(const ir::Mutation& mutation, bool all) {
@@ -120,13 +102,33 @@ Error in_text(const Error& error, const ir::Mutation& mutation,
 
 }  // namespace
 
+// As the client sent it. `all` is consent and no part of it: who was asked for that at the first
+// attempt sends the retry without.
+base::Digest statement_digest(const QueryText& query, const Parameters& parameters) {
+  constexpr std::string_view kPrefixes[] = {"mutate\n", "cypher\n", "sql\n", "graphql\n",
+                                            "sparql\n"};
+  base::ByteWriter writer;
+  writer.bytes(query.text);
+  writer.bytes(query.name);
+  writer.u8(0);  // where `all` stood: keys that earlier builds stored without it still fit
+  writer.varint(parameters.size());
+  for (const auto& [name, value] : parameters) {
+    std::string json;
+    columnar::append_json(json, value);
+    writer.bytes(name);
+    writer.bytes(json);
+    if (query.language != Language::kGq) put_types(writer, value);
+  }
+  return base::sha256({kPrefixes[static_cast<std::size_t>(query.language)], writer.view()});
+}
+
 write::WriteRequest GraphCore::mutation_request(const QueryText& query,
                                                 const Parameters& parameters,
                                                 const MutateOptions& options,
                                                 const std::shared_ptr<QueryResult>& returned) {
   write::WriteRequest request;
   request.method = write::Method::mutate;
-  request.digest = digest_of(query, parameters);
+  request.digest = statement_digest(query, parameters);
   if (embedder_ != nullptr)
     request.vectors = make_vector_table(*this, request_for_write(*this, options).limits);
   request.plan = [&, query, returned,
@@ -171,6 +173,16 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
 
 Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& parameters,
                                   const MutateOptions& options) {
+  if (uses_front_end(options.language)) {
+    const QueryText query{text, options.name, options.language};
+    BRAID_ASSIGN(const bool writes, front_end_writes(query));
+    if (!writes) {
+      return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
+          .with("method", "query");
+    }
+    BRAID_ASSIGN(StatementResult done, front_end_execute(*this, query, parameters, options));
+    return std::move(done.receipt);
+  }
   if (is_branch_statement(text, options.language)) {
     BRAID_ASSIGN(StatementResult done, execute_branch_statement(*this, text, parameters, options));
     return std::move(done.receipt);

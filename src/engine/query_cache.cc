@@ -13,6 +13,12 @@ std::shared_ptr<const CompiledQuery> PreparedCore::latest() const {
   return latest_;
 }
 
+Description PreparedCore::describe() const {
+  const auto compiled = latest();
+  if (compiled == nullptr) return description_;
+  return {compiled->writes(), compiled->columns(), compiled->statement().parameters};
+}
+
 void PreparedCore::keep(std::shared_ptr<const CompiledQuery> compiled) const {
   const env::Lock lock(mutex_);
   latest_ = std::move(compiled);

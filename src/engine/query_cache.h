@@ -34,12 +34,23 @@ struct QueryText {
   const PreparedCore* prepared = nullptr;
 };
 
+struct Description {
+  bool writes = false;
+  std::vector<std::string> columns = {};
+  /// Without '$'.
+  std::vector<std::string> parameters = {};
+};
+
 class PreparedCore {
  public:
-  explicit PreparedCore(const QueryText& source)
-      : text_(source.text), name_(source.name), language_(source.language) {}
+  explicit PreparedCore(const QueryText& source, Description description = {})
+      : text_(source.text),
+        name_(source.name),
+        language_(source.language),
+        description_(std::move(description)) {}
 
   QueryText query() const { return {text_, name_, language_, this}; }
+  Description describe() const;
   /// As it was last compiled; nullptr before that.
   std::shared_ptr<const CompiledQuery> latest() const BRAID_EXCLUDES(mutex_);
   void keep(std::shared_ptr<const CompiledQuery> compiled) const BRAID_EXCLUDES(mutex_);
@@ -48,6 +59,8 @@ class PreparedCore {
   const std::string text_;
   const std::string name_;
   const Language language_;
+  /// For a language with a FrontEnd.
+  const Description description_;
   mutable env::Mutex mutex_;
   mutable std::shared_ptr<const CompiledQuery> latest_ BRAID_GUARDED_BY(mutex_);
 };

@@ -23,6 +23,10 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   BRAID_TRY(snapshot.check(Action::kRead));
   GraphCore& core = *snapshot.core();
   auto run = std::make_unique<QueryRun>(core);
+  if (uses_front_end(query.language)) {
+    BRAID_TRY(run->open_stream(snapshot, query, parameters, options));
+    return run;
+  }
   if (is_branch_statement(query.text, query.language)) {
     BRAID_ASSIGN(run->result_,
                  query_branch_statement(Handles::graph(snapshot.core(), snapshot.caller()),
@@ -75,6 +79,33 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   return run;
 }
 
+Status QueryRun::open_stream(const SnapshotCore& snapshot, const QueryText& query,
+                             const Parameters& parameters, const QueryOptions& options) {
+  BRAID_ASSIGN(const FrontEnd front_end, front_end_of(query.language));
+  BRAID_ASSIGN(const bool writes, front_end.writes(query));
+  if (writes) {
+    return Error(ErrorCode::bad_request, "this query changes the graph; run it as a mutation")
+        .with("method", "mutate");
+  }
+  BRAID_ASSIGN(stream_, front_end.read(snapshot, query, parameters, options));
+  result_.columns = stream_->columns();
+  rows_max_ = options.rows_max;
+  return Unit{};
+}
+
+Result<runtime::Rows> QueryRun::next_streamed() {
+  BRAID_ASSIGN(runtime::Rows rows, stream_->next());
+  rows_streamed_ += rows.size();
+  if (rows_max_ != 0 && rows_streamed_ > rows_max_) {
+    return Error(ErrorCode::resource_limit,
+                 "the result has too many rows; add a limit to the query")
+        .with("resource", "rows")
+        .with("limit", rows_max_);
+  }
+  if (rows.empty()) stream_.reset();
+  return rows;
+}
+
 void QueryRun::note_end(const Result<runtime::Rows>& rows) {
   if (rows) {
     core_.count(execution_->counters());
@@ -84,6 +115,7 @@ void QueryRun::note_end(const Result<runtime::Rows>& rows) {
 }
 
 Result<runtime::Rows> QueryRun::next() {
+  if (stream_) return next_streamed();
   if (!execution_) return std::exchange(result_.rows, {});
   auto rows = execution_->next();
   if (!rows || rows->empty()) note_end(rows);
@@ -91,6 +123,11 @@ Result<runtime::Rows> QueryRun::next() {
 }
 
 Result<QueryResult> QueryRun::collect() {
+  if (stream_) stream_->keep_rows();
+  while (stream_) {
+    BRAID_ASSIGN(runtime::Rows rows, next_streamed());
+    for (auto& row : rows) result_.rows.push_back(std::move(row));
+  }
   if (execution_) {
     auto rows = execution_->collect();
     note_end(rows);

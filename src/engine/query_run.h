@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "engine/compiled_query.h"
+#include "engine/front_end.h"
 #include "engine/snapshot_core.h"
 #include "runtime/execution.h"
 
@@ -30,6 +31,9 @@ class QueryRun {
   Result<QueryResult> collect();
 
  private:
+  Status open_stream(const SnapshotCore& snapshot, const QueryText& query,
+                     const Parameters& parameters, const QueryOptions& options);
+  Result<runtime::Rows> next_streamed();
   /// Reports the end of the execution to the graph.
   void note_end(const Result<runtime::Rows>& rows);
 
@@ -37,6 +41,10 @@ class QueryRun {
   std::shared_ptr<const CompiledQuery> compiled_;
   std::shared_ptr<const algebra::Statement> plan_;
   std::optional<runtime::Execution> execution_;
+  /// In place of the execution, for a language with a FrontEnd.
+  std::unique_ptr<RowStream> stream_;
+  std::uint64_t rows_max_ = 0;
+  std::uint64_t rows_streamed_ = 0;
   /// Has rows only if there is no execution.
   QueryResult result_;
 };

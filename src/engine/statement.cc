@@ -23,13 +23,13 @@ Result<QueryCursor> open_cursor(const std::shared_ptr<const engine::SnapshotCore
 PreparedStatement::PreparedStatement(std::shared_ptr<const engine::PreparedCore> core)
     : core_(std::move(core)) {}
 
-std::vector<std::string> PreparedStatement::columns() const { return core_->latest()->columns(); }
+std::vector<std::string> PreparedStatement::columns() const { return core_->describe().columns; }
 
 std::vector<std::string> PreparedStatement::parameters() const {
-  return core_->latest()->statement().parameters;
+  return core_->describe().parameters;
 }
 
-bool PreparedStatement::writes() const { return core_->latest()->writes(); }
+bool PreparedStatement::writes() const { return core_->describe().writes; }
 
 QueryCursor::QueryCursor(std::unique_ptr<engine::CursorCore> core) : core_(std::move(core)) {}
 QueryCursor::QueryCursor(QueryCursor&& other) noexcept = default;
@@ -44,6 +44,13 @@ Result<PreparedStatement> Snapshot::prepare(std::string_view text, Language lang
                                             std::string_view name) const {
   return engine::guarded([&]() -> Result<PreparedStatement> {
     BRAID_TRY(core_->check(Action::kRead));
+    if (engine::uses_front_end(language)) {
+      const engine::QueryText source{text, name, language};
+      BRAID_ASSIGN(const engine::FrontEnd front_end, engine::front_end_of(language));
+      BRAID_ASSIGN(auto described, front_end.describe(*core_, source));
+      return PreparedStatement(
+          std::make_shared<engine::PreparedCore>(source, std::move(described)));
+    }
     auto prepared =
         std::make_shared<const engine::PreparedCore>(engine::QueryText{text, name, language});
     BRAID_TRY(core_->core()->queries().compile(prepared->query(), core_->catalog()));

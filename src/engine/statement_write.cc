@@ -102,6 +102,7 @@ Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
 
 Result<StatementResult> GraphCore::execute(const QueryText& query, const Parameters& parameters,
                                            const MutateOptions& options) {
+  if (uses_front_end(query.language)) return front_end_execute(*this, query, parameters, options);
   if (is_branch_statement(query.text, query.language)) {
     return execute_branch_statement(*this, query.text, parameters, options);
   }

@@ -25,7 +25,7 @@ class Typed(GraphCase):
         self.assertEqual(len(self.json("query --file q.Cypher")["rows"]), 3)
         self.refused("parse_error", "query --file q.Cypher --lang gq")
         self.refused("not_found", "query --file q.Cypher named")
-        self.refused("usage", "query --lang sql -e", NAMES)
+        self.refused("usage", "query --lang gremlin -e", NAMES)
 
     def test_errors_name_the_missing_option_or_command(self):
         for text in NAMES, NAMES.lower():

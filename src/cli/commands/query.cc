@@ -167,7 +167,7 @@ class MutationRun {
 
   Status run_statement(std::size_t i) {
     BRAID_TRY(separate_results(context_, i));
-    if (is_script() && !inspect_cypher(input_.statement(i))->writes) {
+    if (is_script() && !*statement_writes(input_.statement(i), input_.language)) {
       BRAID_ASSIGN(const Snapshot snapshot, graph_.read(options_.branch));
       return read_statement(context_, snapshot, input_, i);
     }
@@ -193,7 +193,7 @@ class MutationRun {
   }
 
   Result<StatementResult> submit(std::string_view text, const MutateOptions& mutate) {
-    if (input_.language == Language::kCypher || gq::syntax::is_branch_statement(text))
+    if (input_.language != Language::kGq || gq::syntax::is_branch_statement(text))
       return graph_.execute(text, input_.parameters, mutate);
     // Unlike execute(), this rejects a query that only reads.
     BRAID_ASSIGN(Receipt receipt, graph_.mutate(text, input_.parameters, mutate));

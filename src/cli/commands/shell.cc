@@ -45,7 +45,7 @@ constexpr std::string_view kHelp =
     "  .branch NAME      \\c       Switch to another branch\n"
     "  .format FORMAT             Print table, kv, csv, csv-excel, jsonl or json\n"
     "  .expanded         \\x       Switch between the formats table and kv\n"
-    "  .lang LANGUAGE             Set the language: gq or cypher\n"
+    "  .lang LANGUAGE             Set the language: gq, cypher, sql, graphql or sparql\n"
     "  .set [NAME JSON]  \\set     Set one parameter, or list them\n"
     "  .unset NAME       \\unset   Remove a parameter\n"
     "  .params JSON               Replace all parameters\n"
@@ -257,7 +257,8 @@ class Shell {
       supply(kFence, own.texts(kFence));
     }
     if (!arguments.statement) arguments.parameters = parameters_;
-    if (language_ == Language::kCypher && arguments.has(kQueryText)) supply(kLanguage, {"cypher"});
+    if (language_ != Language::kGq && arguments.has(kQueryText))
+      supply(kLanguage, {language_name()});
     const Option* const format = target.find(kFormat.name);
     if (format != nullptr && format->is_row_format) {
       supply(kFormat, {std::string(kFormatNames[static_cast<std::size_t>(format_)])});
@@ -279,7 +280,7 @@ class Shell {
     Arguments arguments(command_named(statement.writes() ? "mutate" : "query"));
     arguments.parameters = statement.bind(parameters_);
     arguments.set(kQueryText, {statement.query()});
-    arguments.set(kLanguage, {statement.is_cypher() ? "cypher" : "gq"});
+    arguments.set(kLanguage, {statement.is_script() ? language_name() : "gq"});
     arguments.statement = statement.source(is_person_ ? "statement" : "standard input");
     // The shell's --yes covers statements only, not commands such as .cleanup.
     if (context_.arguments().has(kYes)) arguments.set(kYes);
@@ -394,9 +395,13 @@ class Shell {
     return 0;
   }
 
+  std::string language_name() const {
+    return std::string(kLanguageNames[static_cast<std::size_t>(language_)]);
+  }
+
   int set_language(const std::string& name) {
     const auto language = language_named(name);
-    if (!language) return refuse("the language must be gq or cypher");
+    if (!language) return refuse("the language must be gq, cypher, sql, graphql or sparql");
     language_ = *language;
     return 0;
   }
@@ -441,7 +446,7 @@ void declare(Commands& commands) {
        .examples = {"braid shell shop.braid"},
        .options = options(
            kGraph, kBranch, kFence,
-           kLanguage.with_help("gq or cypher (default: cypher for a schemaless graph)"),
+           kLanguage.with_help("gq, cypher, sql, graphql or sparql (default: by kind of graph)"),
            kYes.with_help("Allow updates and deletes of all rows of a type"), kActor, kLockOptions),
        .run = run_shell});
 }
