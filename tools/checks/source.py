@@ -13,7 +13,7 @@ SKIPPED_FOLDERS = {"corpus", "__pycache__", "node_modules"}
 CXX_FOLDERS = ("include", "src", "tests", "bench", "examples", "cmake")
 
 
-def root_from_arguments(description):
+def root_from_arguments(description: str) -> pathlib.Path:
     parser = argparse.ArgumentParser(description=description)
     parser.add_argument("--root", type=pathlib.Path,
                         default=pathlib.Path(__file__).resolve().parents[2],
@@ -21,7 +21,7 @@ def root_from_arguments(description):
     return parser.parse_args().root.resolve()
 
 
-def cxx_files(root, folders=CXX_FOLDERS):
+def cxx_files(root: pathlib.Path, folders: tuple[str, ...] = CXX_FOLDERS) -> list[pathlib.Path]:
     """Paths relative to `root`, sorted."""
     found = []
     for folder in folders:
@@ -47,7 +47,7 @@ TOKEN = re.compile(
     re.DOTALL)
 
 
-def code_only(text):
+def code_only(text: str) -> str:
     """`text` with comments and the contents of literals blanked; lines keep their numbers."""
 
     def blank(match):
@@ -58,7 +58,7 @@ def code_only(text):
     return TOKEN.sub(blank, text)
 
 
-def line_of(text, offset):
+def line_of(text: str, offset: int) -> int:
     return text.count("\n", 0, offset) + 1
 
 
@@ -69,7 +69,7 @@ class Findings:
     is itself a finding, so the list cannot grow stale.
     """
 
-    def __init__(self, root, rules):
+    def __init__(self, root: pathlib.Path, rules: set[str]) -> None:
         self.root = root
         self.lines = []
         self.entries = []
@@ -86,14 +86,14 @@ class Findings:
                 self.entries.append({"rule": fields[0], "glob": fields[1], "line": number,
                                      "used": False})
 
-    def add(self, path, line, rule, text):
+    def add(self, path: str | pathlib.Path, line: int, rule: str, text: str) -> None:
         for entry in self.entries:
             if entry["rule"] == rule and fnmatch.fnmatch(str(path), entry["glob"]):
                 entry["used"] = True
                 return
         self.lines.append(f"{path}:{line}: {rule}: {text}")
 
-    def finish(self, name, checked):
+    def finish(self, name: str, checked: str) -> None:
         """Prints what was found and ends the program: 0 clean, 1 findings."""
         for entry in self.entries:
             if not entry["used"]:
