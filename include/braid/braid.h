@@ -19,6 +19,7 @@
 #include "braid/kv.h"
 #include "braid/outbox.h"
 #include "braid/projections.h"
+#include "braid/rdf.h"
 #include "braid/result.h"
 #include "braid/row_security.h"
 #include "braid/schemaless.h"

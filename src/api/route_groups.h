@@ -12,6 +12,8 @@ void add_search_routes(server::Routes& routes);
 void add_transaction_routes(server::Routes& routes);
 void add_load_routes(server::Routes& routes);
 void add_export_routes(server::Routes& routes);
+void add_sparql_routes(server::Routes& routes);
+void add_graph_store_routes(server::Routes& routes);
 void add_graph_routes(server::Routes& routes);
 void add_branch_routes(server::Routes& routes);
 void add_history_routes(server::Routes& routes);

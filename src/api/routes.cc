@@ -16,6 +16,8 @@ server::Routes all_routes() {
   add_transaction_routes(routes);
   add_load_routes(routes);
   add_export_routes(routes);
+  add_sparql_routes(routes);
+  add_graph_store_routes(routes);
   add_graph_routes(routes);
   add_branch_routes(routes);
   add_history_routes(routes);

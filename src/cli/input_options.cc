@@ -14,15 +14,17 @@
 #include "cli/text.h"
 #include "cli/words.h"
 #include "load/ascii.h"
+#include "rdf/formats.h"
 
 namespace braid::cli {
 namespace {
 
-constexpr std::string_view kInputFormatNames[] = {"csv",   "tsv",     "json",
-                                                  "jsonl", "parquet", "arrow"};
-constexpr InputFormat kInputFormats[] = {InputFormat::kCsv,     InputFormat::kCsv,
-                                         InputFormat::kJson,    InputFormat::kJson,
-                                         InputFormat::kParquet, InputFormat::kArrow};
+constexpr std::string_view kInputFormatNames[] = {
+    "csv", "tsv", "json", "jsonl", "parquet", "arrow", "turtle", "ntriples", "nquads", "trig"};
+constexpr InputFormat kInputFormats[] = {
+    InputFormat::kCsv,     InputFormat::kCsv,   InputFormat::kJson,   InputFormat::kJson,
+    InputFormat::kParquet, InputFormat::kArrow, InputFormat::kDetect, InputFormat::kDetect,
+    InputFormat::kDetect,  InputFormat::kDetect};
 constexpr std::string_view kIdStyleNames[] = {"braid", "omnigraph"};
 constexpr std::string_view kOuterSpacesNames[] = {"trim", "keep"};
 constexpr std::string_view kDateOrderNames[] = {"dmy", "mdy"};
@@ -279,7 +281,22 @@ Result<std::vector<InputFile>> input_files(const Context& context, const Option&
     apply_settings(groups.front(), input);
     apply_settings(group, input);
     BRAID_ASSIGN(std::vector<std::string> paths, expand_paths(context, group.files));
-    for (std::string& path : paths) inputs.push_back({std::move(path), input});
+    std::string_view format;
+    for (const FileGroup* each : {&groups.front(), &group}) {
+      for (const FileGroup::Setting& setting : each->settings) {
+        if (setting.name == "--input-format") format = setting.value;
+      }
+    }
+    for (std::string& path : paths) {
+      const auto syntax = format.empty() ? rdf::syntax_of_path(path)
+                                         : rdf::find_format<RdfSyntax>(rdf::kSyntaxNames, format);
+      if (syntax && context.arguments().command().name != "load") {
+        return Error(ErrorCode::unsupported, "this command does not read RDF")
+            .with("file", path)
+            .with("remedy", "use braid init --schemaless, and then braid load");
+      }
+      inputs.push_back({std::move(path), input, syntax});
+    }
   }
   return inputs;
 }

@@ -4,12 +4,14 @@
 // Threads: one thread.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "braid/graph_types.h"
 #include "braid/input.h"
+#include "braid/rdf_formats.h"
 #include "cli/command.h"
 #include "cli/context.h"
 
@@ -26,6 +28,8 @@ struct InputFile {
   /// kStandardInput or the path of one file.
   std::string path;
   InputOptions options = {};
+  /// From --input-format or the suffix. Absent unless the file is RDF.
+  std::optional<RdfSyntax> rdf_syntax = {};
 };
 
 /// The files in the order in which they are loaded, with patterns and directories expanded.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/graph_core.h"
+#include "engine/rdf/sparql_front_end.h"
 #include "engine/snapshot_core.h"
 
 namespace braid::engine {
@@ -33,7 +34,7 @@ Result<FrontEnd> front_end_of(Language language) {
 
     case Language::kGraphql: break;
 
-    case Language::kSparql: break;
+    case Language::kSparql: return sparql_front_end();
 
     default: break;
   }

@@ -30,6 +30,7 @@
 #include "domain/registry.h"
 #include "engine/cursors.h"
 #include "engine/query_cache.h"
+#include "engine/rdf/index_cache.h"
 #include "env/env.h"
 #include "env/failpoints.h"
 #include "exec/views.h"
@@ -174,6 +175,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   QueryCache& queries() { return queries_; }
   /// Null if no embedding endpoint is configured.
   embedding::Client* embedder() const { return embedder_.get(); }
+  RdfIndexCache& rdf_indexes() { return rdf_indexes_; }
   IdleCursors& idle_cursors() { return idle_cursors_; }
   /// Held by cleanup, and while a job pins a commit.
   env::Mutex& pin_mutex() { return pin_mutex_; }
@@ -256,6 +258,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   exec::Views views_;
   QueryCache queries_{options_.open.procedures};
   IdleCursors idle_cursors_{env_};
+  RdfIndexCache rdf_indexes_;
   std::shared_ptr<embedding::Client> embedder_;
   mutable env::Mutex counters_mutex_;
   runtime::Counters counters_ BRAID_GUARDED_BY(counters_mutex_);

@@ -29,6 +29,8 @@ struct Field {
   /// Of an object. Empty: any members.
   std::vector<Field> members = {};
   bool is_nullable = false;
+  /// Another name in the query string, which may be that of a placeholder.
+  std::string query_alias = {};
 };
 
 struct Route {

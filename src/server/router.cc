@@ -47,19 +47,6 @@ Result<std::string> percent_decode(std::string_view text, bool is_query) {
   return decoded;
 }
 
-Result<UrlParameters> parse_query_string(std::string_view text) {
-  UrlParameters parameters;
-  for (const std::string_view part : split(text, '&')) {
-    if (part.empty()) continue;
-    const std::size_t end = std::min(part.find('='), part.size());
-    BRAID_ASSIGN(std::string name, percent_decode(part.substr(0, end), true));
-    BRAID_ASSIGN(std::string value,
-                 percent_decode(part.substr(std::min(end + 1, part.size())), true));
-    parameters.emplace_back(std::move(name), std::move(value));
-  }
-  return parameters;
-}
-
 /// URL libraries remove the segments `.` and `..` even if they are escaped. The segment `-`
 /// therefore stands for the query parameter with the placeholder's name, if there is one.
 Status bind_placeholder(std::string_view name, std::string_view segment, Match& match) {
@@ -75,6 +62,19 @@ Status bind_placeholder(std::string_view name, std::string_view segment, Match& 
 }
 
 }  // namespace
+
+Result<UrlParameters> parse_query_string(std::string_view text) {
+  UrlParameters parameters;
+  for (const std::string_view part : split(text, '&')) {
+    if (part.empty()) continue;
+    const std::size_t end = std::min(part.find('='), part.size());
+    BRAID_ASSIGN(std::string name, percent_decode(part.substr(0, end), true));
+    BRAID_ASSIGN(std::string value,
+                 percent_decode(part.substr(std::min(end + 1, part.size())), true));
+    parameters.emplace_back(std::move(name), std::move(value));
+  }
+  return parameters;
+}
 
 Router::Router(const Routes& routes) {
   for (const Route& route : routes) patterns_.push_back({&route, split(route.path, '/')});
@@ -106,6 +106,10 @@ Result<Match> Router::match(std::string_view method, std::string_view target) co
     Match found{.route = route};
     if (mark != std::string_view::npos) {
       BRAID_ASSIGN(found.query, parse_query_string(target.substr(mark + 1)));
+    }
+    for (auto& parameter : found.query) {
+      const auto field = std::ranges::find(route->request, parameter.first, &Field::query_alias);
+      if (field != route->request.end() && !parameter.first.empty()) parameter.first = field->name;
     }
     for (std::size_t i = 0; i < segments.size(); ++i) {
       if (!is_placeholder(declared[i])) continue;

@@ -16,6 +16,9 @@ namespace braid::server {
 /// Decoded names and values.
 using UrlParameters = std::vector<std::pair<std::string, std::string>>;
 
+/// Also parses a body of type application/x-www-form-urlencoded.
+Result<UrlParameters> parse_query_string(std::string_view text);
+
 struct Match {
   const Route* route = nullptr;
   UrlParameters placeholders = {};

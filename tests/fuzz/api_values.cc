@@ -7,6 +7,7 @@
 
 #include "api/domain_operations.h"
 #include "api/header_values.h"
+#include "api/sparql_messages.h"
 #include "base/assert.h"
 #include "config/document.h"
 
@@ -22,6 +23,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   BRAID_ASSERT(api::preferred_media(&text, kOffers).size() == 3);
   BRAID_ASSERT(api::parse_entity_tags(text, false).size() <=
                api::parse_entity_tags(text, true).size());
+  const auto parts = api::split_multipart("multipart/form-data; boundary=x", text);
+  BRAID_ASSERT(parts || parts.error().code() == ErrorCode::bad_request);
   if (const auto value = braid::config::parse_json(text); value && value->is<Value::Object>()) {
     const auto request = api::parse_domain_operation(*value->as<Value::Object>());
     BRAID_ASSERT(request || request.error().code() == ErrorCode::bad_request);

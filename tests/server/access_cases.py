@@ -121,6 +121,23 @@ WRITES = [
           query=update("f")),
 ]
 
+TRIPLES = "SELECT * { ?s ?p ?o }"
+TURTLE = {"content-type": "text/turtle"}
+WRITES += [
+    rows("sparql_get", query=TRIPLES), rows("rdf_get"), rows("command_export", format="turtle"),
+    rows("sparql_get", query="DESCRIBE node:Doc:guessed node:Doc:open"),
+    rows("query", query=TRIPLES, lang="sparql"),
+    rows("sparql_post", _body=TRIPLES.encode(),
+         _headers={"content-type": "application/sparql-query"}),
+    write("branches_create", name="rdf"),
+    write("sparql_post", branch="rdf", _headers={"content-type": "application/sparql-update"},
+          _body=b"INSERT DATA { node:Doc:r braid:owner 'restricted' }"),
+    *(write(route, branch="rdf", default=True, _headers=TURTLE,
+            _body=f"<urn:braid:node:Doc:{route}> <urn:braid:schema:owner> 'restricted' .".encode())
+      for route in ("rdf_post", "rdf_put")),
+    write("rdf_delete", branch="rdf", default=True),
+]
+
 BRANCHES = [
     write("branches_create", name="a/b"), write("branches_delete", name="a/b"),
     write("mutate", query="branch create c"), write("branches_delete_by_query", name="c"),

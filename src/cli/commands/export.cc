@@ -6,10 +6,12 @@
 
 #include <fmt/core.h>
 
+#include "braid/rdf.h"
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
 #include "cli/text.h"
+#include "rdf/formats.h"
 #include "schema/schema.h"
 
 namespace braid::cli::export_group {
@@ -19,23 +21,33 @@ constexpr Option kType{.name = "--type",
                        .value = "NAME",
                        .help = "Export only this node or edge type; repeatable (default: all)",
                        .repeats = true};
-/// By ExportFormat.
-constexpr std::string_view kFileFormats[] = {"jsonl", "csv",     "csv-excel",
-                                             "arrow", "parquet", "graphml"};
+/// By ExportFormat, and then by RdfSyntax.
+constexpr std::string_view kFileFormats[] = {"jsonl",   "csv",    "csv-excel", "arrow",  "parquet",
+                                             "graphml", "turtle", "ntriples",  "nquads", "trig"};
 constexpr Option kFileFormat{.name = "--format",
                              .value = "FORMAT",
                              .help =
-                                 "jsonl, csv, csv-excel, arrow, parquet or graphml (default: the "
+                                 "jsonl, csv, csv-excel, arrow, parquet, graphml, turtle, "
+                                 "ntriples, nquads or trig (default: the "
                                  "extension of --output, or jsonl)",
                              .choices = kFileFormats};
 constexpr Option kOutput{
     .name = "--output",
     .value = "PATH",
     .help = "The file to write, or a directory for one file per type (default: standard output)"};
+constexpr Option kRdfGraph{
+    .name = "--rdf-graph",
+    .value = "IRI",
+    .help = "Export only the triples of this named graph, or of \"default\""};
+
+std::optional<RdfSyntax> rdf_syntax_of(const Arguments& arguments) {
+  if (!arguments.has(kFileFormat)) return rdf::syntax_of_path(arguments.text(kOutput));
+  return rdf::find_format<RdfSyntax>(rdf::kSyntaxNames, arguments.text(kFileFormat));
+}
 
 std::optional<ExportFormat> file_format_named(std::string_view name) {
   const auto* const found = std::ranges::find(kFileFormats, name);
-  if (found == std::end(kFileFormats)) return std::nullopt;
+  if (found >= std::end(kFileFormats) - std::size(rdf::kSyntaxNames)) return std::nullopt;
   return static_cast<ExportFormat>(found - std::begin(kFileFormats));
 }
 
@@ -63,6 +75,10 @@ std::string check_output(const Arguments& arguments) {
     if (arguments.text(kOutput).ends_with(extension))
       return fmt::format("export does not write {} files; see --format", extension);
   }
+  if (rdf_syntax_of(arguments))
+    return arguments.has(kType) ? "--type cannot be used with RDF; use a CONSTRUCT query" : "";
+  if (arguments.has(kRdfGraph))
+    return "--rdf-graph requires an RDF format, such as --format turtle";
   if (!needs_directory(arguments) || (has_path(arguments) && !format_of_extension(arguments)))
     return {};
   return fmt::format("--format {} requires exactly one --type, or --output with a directory",
@@ -79,8 +95,23 @@ Status print_csv_lines(Context& context, std::string_view lines) {
   return Unit{};
 }
 
+Status write_rdf(Context& context, const Snapshot& snapshot, RdfSyntax syntax) {
+  const Arguments& arguments = context.arguments();
+  RdfExportOptions selected{syntax};
+  if (arguments.has(kRdfGraph))
+    selected.graph = arguments.text(kRdfGraph) == "default" ? "" : arguments.text(kRdfGraph);
+  const auto produce = [&](const ExportSink& sink) { return export_rdf(snapshot, selected, sink); };
+  if (!has_path(arguments)) return produce(context.output_sink());
+  BRAID_TRY(context.output_files().write(arguments.text(kOutput), produce));
+  return context.output_files().publish();
+}
+
 Result<ExportReport> write_export(Context& context, const Snapshot& snapshot) {
   const Arguments& arguments = context.arguments();
+  if (const auto syntax = rdf_syntax_of(arguments)) {
+    BRAID_TRY(write_rdf(context, snapshot, *syntax));
+    return ExportReport{};
+  }
   const ExportFormat format = file_format_of(arguments);
   const ExportOptions selected{arguments.texts(kType)};
   if (has_path(arguments)) {
@@ -115,11 +146,11 @@ Result<int> run_export(Context& context) {
 void declare(Commands& commands) {
   commands.push_back(
       {.name = "export",
-       .summary = "Export rows as JSON Lines, CSV, Arrow, Parquet or GraphML",
+       .summary = "Export rows as JSON Lines, CSV, Arrow, Parquet, GraphML or RDF",
        .examples = {"braid export shop.braid > shop.jsonl",
                     "braid export shop.braid --type Person --format arrow > person.arrow",
                     "braid export shop.braid --format csv --output tables"},
-       .options = options(kGraph, kType, kFileFormat, kOutput, kReadOptions, kUpTo),
+       .options = options(kGraph, kType, kFileFormat, kOutput, kRdfGraph, kReadOptions, kUpTo),
        .check = check_output,
        .run = run_export});
 }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid load
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "braid/rdf.h"
 #include "cli/changes.h"
 #include "cli/context.h"
 #include "cli/groups.h"
@@ -27,7 +29,7 @@ constexpr Option kData{
     .name = "--data",
     .value = "FILE",
     .help =
-        "CSV, JSON, Parquet or Arrow files, a directory, a pattern, or - for standard input; "
+        "CSV, JSON, Parquet, Arrow or RDF files, a directory, a pattern, or - for standard input; "
         "repeatable. The options from --type to --list-delimiter apply to the --data before them, "
         "or to all files if they come first",
     .is_required = true,
@@ -57,6 +59,10 @@ constexpr Option kRejects{
     .name = "--rejects",
     .value = "FILE",
     .help = "Load the good rows; save the others in FILE and the reasons in FILE.errors"};
+constexpr Option kBase{
+    .name = "--base", .value = "IRI", .help = "Resolves the relative IRIs of RDF files"};
+constexpr Option kRdfGraph{
+    .name = "--rdf-graph", .value = "IRI", .help = "Load RDF triples into this named graph"};
 
 std::string check_load(const Arguments& arguments) {
   if (arguments.has(kRejects) && arguments.text(kMode) == "overwrite" && !arguments.has(kDryRun)) {
@@ -116,13 +122,49 @@ Result<Receipt> load_files(Context& context, Graph& graph, std::vector<InputFile
   return second;
 }
 
+Result<int> load_rdf_files(Context& context, const std::vector<InputFile>& files,
+                           const LoadOptions& load) {
+  const Arguments& arguments = context.arguments();
+  std::string unusable = load.mode == LoadMode::kReplace ? "--mode replace" : "";
+  for (const Option& option : options(input_options(), kRejects, kFrom)) {
+    if (arguments.has(option) && option.name != "--input-format") unusable = option.name;
+  }
+  if (!unusable.empty())
+    return Error(ErrorCode::unsupported, unusable + " cannot be used with RDF files");
+  RdfLoadOptions settings{{write_options_of(arguments)},
+                          arguments.text(kRdfGraph),
+                          load.mode == LoadMode::kOverwrite,
+                          load.dry_run};
+  if (arguments.has(kMemory)) settings.memory_bytes_max = load.memory_bytes;
+  settings.cancellation = arguments.cancellation;
+  return context.write_graph([&](Graph& graph) -> Status {
+    std::vector<RdfSource> sources;
+    for (const InputFile& file : files) {
+      if (!file.rdf_syntax) {
+        return Error(ErrorCode::bad_request,
+                     "an RDF load takes only .ttl, .nt, .nq and .trig files")
+            .with("file", file.path)
+            .with("remedy", "load this file separately, or give its syntax with --input-format");
+      }
+      sources.push_back({context.stream_input(file.path), *file.rdf_syntax, arguments.text(kBase)});
+    }
+    BRAID_ASSIGN(const RdfLoadResult result, load_rdf(graph, std::move(sources), settings));
+    return print_outcome(context, result.receipt, nullptr);
+  });
+}
+
 Result<int> run_load(Context& context) {
   LoadOptions load = load_options_of(context.arguments());
-  if (load.mode == LoadMode::kOverwrite && !load.dry_run) {
-    BRAID_TRY(
-        context.confirm("rows of the loaded types that are not in the files will be deleted"));
-  }
   BRAID_ASSIGN(const std::vector<InputFile> files, input_files(context, kData));
+  const bool is_rdf =
+      context.arguments().has(kBase) || context.arguments().has(kRdfGraph) ||
+      std::ranges::any_of(files, [](const InputFile& file) { return file.rdf_syntax.has_value(); });
+  if (load.mode == LoadMode::kOverwrite && !load.dry_run) {
+    BRAID_TRY(context.confirm(
+        is_rdf ? "all triples of the loaded RDF graphs that are not in the files will be deleted"
+               : "rows of the loaded types that are not in the files will be deleted"));
+  }
+  if (is_rdf) return load_rdf_files(context, files, load);
   std::unique_ptr<RejectFiles> rejects;
   if (load.skip_bad_rows && context.served() != nullptr) {
     load.bad_row = [&](const BadRow& row) { return context.served()->reject(row); };
@@ -150,9 +192,10 @@ void declare(Commands& commands) {
            {"braid load shop.braid --data people.jsonl --data orders.jsonl --key import-7",
             "braid load shop.braid --data people.csv --type Person --rejects bad.csv",
             "braid load shop.braid --data knows.csv --type Knows --from-column a --to-column b"},
-       .options = options(kGraph, kData, input_options(), kMode, kDryRun, kRejects, kFrom, kMemory,
-                          kYes.with_help("Allow --mode overwrite to delete rows"),
-                          kBranchWriteOptions, kWriteOptions),
+       .options =
+           options(kGraph, kData, input_options(), kBase, kRdfGraph, kMode, kDryRun, kRejects,
+                   kFrom, kMemory, kYes.with_help("Allow --mode overwrite to delete rows"),
+                   kBranchWriteOptions, kWriteOptions),
        .check = check_load,
        .run = run_load});
 }

@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include "braid/export.h"
+#include "braid/rdf.h"
 #include "braid/statement.h"
 #include "cli/context.h"
 #include "cli/cypher_script.h"
@@ -13,15 +14,18 @@
 #include "cli/query_input.h"
 #include "cli/words.h"
 #include "lang/gq/syntax_parser.h"
+#include "rdf/formats.h"
 
 namespace braid::cli::query_group {
 namespace {
 
-constexpr std::string_view kQueryFormats[] = {"table", "kv",   "csv",   "csv-excel",
-                                              "jsonl", "json", "arrow", "parquet"};
+constexpr std::string_view kQueryFormats[] = {
+    "table",   "kv",          "csv",        "csv-excel",  "jsonl",      "json",   "arrow",
+    "parquet", "sparql-json", "sparql-xml", "sparql-csv", "sparql-tsv", "turtle", "ntriples"};
 constexpr Option kQueryFormat = [] {
-  Option option =
-      kFormat.with_help("Output format: table, kv, csv, csv-excel, jsonl, json, arrow or parquet");
+  Option option = kFormat.with_help(
+      "Output format: table, kv, csv, csv-excel, jsonl, json, arrow or parquet; for SPARQL also "
+      "sparql-json, sparql-xml, sparql-csv, sparql-tsv, turtle or ntriples");
   option.choices = kQueryFormats;
   return option;
 }();
@@ -95,6 +99,23 @@ Status read_statement(Context& context, const Snapshot& snapshot, const QueryInp
   const Arguments& arguments = context.arguments();
   const QueryOptions query = query_options(arguments, input.language);
   const std::string_view text = input.statement(i);
+  const auto results =
+      rdf::find_format<SparqlFormat>(rdf::kResultNames, arguments.text(kQueryFormat));
+  const auto syntax = rdf::find_format<RdfSyntax>(rdf::kSyntaxNames, arguments.text(kQueryFormat));
+  if (results || syntax) {
+    if (input.language != Language::kSparql)
+      return Error(ErrorCode::bad_request, "this --format requires --lang sparql");
+    SparqlQueryOptions standard{query};
+    standard.format = results.value_or(standard.format);
+    standard.syntax = syntax.value_or(standard.syntax);
+    standard.begin = [&](bool is_graph) -> Status {
+      if (is_graph == syntax.has_value()) return Unit{};
+      return Error(ErrorCode::bad_request,
+                   is_graph ? "the result is a graph; use --format turtle or ntriples"
+                            : "the result is not a graph; use a format such as sparql-json");
+    };
+    return query_sparql(snapshot, text, input.parameters, standard, context.output_sink());
+  }
   if (arguments.text(kQueryFormat) == "arrow")
     return snapshot.query_arrow(text, input.parameters, query, context.output_sink());
   if (arguments.text(kQueryFormat) == "parquet")

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/rdf/sparql_context.h"
+
+#include <fmt/format.h>
+
+#include "datum/convert.h"
+#include "engine/rdf/rdf_access.h"
+#include "rdf/formats.h"
+#include "rdf/literals.h"
+#include "rdf/naming.h"
+#include "rdf/property_literals.h"
+#include "rdf/reader.h"
+
+namespace braid::engine {
+namespace {
+
+std::optional<rdf::Term> service_term(const Value& binding, const std::string& blank_prefix) {
+  const auto* const text = rdf::member_or_null(binding, "value").as<std::string>();
+  if (text == nullptr) return std::nullopt;
+  const std::string_view type = rdf::text_member(binding, "type");
+  const std::string_view language = rdf::text_member(binding, "xml:lang");
+  if (type == "uri") return rdf::Term::iri(*text);
+  if (type == "bnode") return rdf::Term::blank(blank_prefix + base::hex(*text));
+  if (!type.ends_with("literal") || !(language.empty() || rdf::is_valid_language(language)))
+    return std::nullopt;
+  return rdf::make_literal(*text, rdf::text_member(binding, "datatype"), language);
+}
+
+Result<std::vector<sparql::Bindings>> service_solutions(const FetchedDocument& response,
+                                                        const std::string& blank_prefix) {
+  const Error malformed(
+      ErrorCode::bad_request,
+      fmt::format("<{}> did not answer with SPARQL results in JSON", response.url));
+  columnar::PropertyType json;
+  json.kind = columnar::ScalarKind::json;
+  const Value document = read_json_literal(response.body, json).value_or(Value());
+  const auto* const rows =
+      rdf::member_or_null(rdf::member_or_null(document, "results"), "bindings").as<Value::List>();
+  if (rows == nullptr) return malformed;
+  std::vector<sparql::Bindings> solutions;
+  for (const Value& row : *rows) {
+    const auto* const members = row.as<Value::Object>();
+    if (members == nullptr) return malformed;
+    sparql::Bindings& solution = solutions.emplace_back();
+    for (std::size_t i = 0; i < members->names.size(); ++i) {
+      auto term = service_term(members->values[i], blank_prefix);
+      if (!term) return malformed;
+      solution.emplace_back(members->names[i], *std::move(term));
+    }
+  }
+  return solutions;
+}
+
+Status read_fetched(const FetchedDocument& document, const rdf::StatementSink& sink) {
+  auto syntax = rdf::syntax_of_media(document.content_type);
+  if (!syntax) syntax = rdf::syntax_of_path(document.url);
+  if (!syntax) {
+    return Error(ErrorCode::unsupported,
+                 fmt::format("<{}> is not Turtle, N-Triples, N-Quads or TriG", document.url));
+  }
+  const Status read = rdf::read_document(document.body, {*syntax, document.url}, sink);
+  return read ? read : read.error().with("url", document.url);
+}
+
+}  // namespace
+
+Result<sparql::Bindings> sparql_bindings(const Parameters& parameters) {
+  sparql::Bindings bindings;
+  for (const auto& [name, value] : parameters) {
+    BRAID_TRY(datum::from_value(value));  // validates text and temporal values
+    if (value.is_null()) continue;
+    const std::string iri(rdf::text_member(value, "iri"));
+    if (!iri.empty() && !rdf::is_valid_iri(iri)) {
+      return Error(ErrorCode::type_error, "the parameter is not a valid absolute IRI")
+          .with("parameter", name);
+    }
+    bindings.emplace_back(name, iri.empty() ? rdf::literal_of(value) : rdf::Term::iri(iri));
+  }
+  return bindings;
+}
+
+Result<const FetchedDocument*> SparqlInputs::fetch(env::HttpRequest request,
+                                                   datum::Budget& budget) {
+  const std::pair key(request.url, std::string(request.body));
+  if (const auto found = fetched_.find(key); found != fetched_.end()) return &found->second;
+  request.poll = [&budget] { return budget.poll(); };
+  BRAID_ASSIGN(FetchedDocument document, fetch_from_allowed_host(std::move(request)));
+  constexpr std::uint64_t kParsedBytesPerByte = 8;
+  BRAID_TRY(budget.check_room(document.body.size() * kParsedBytesPerByte));
+  BRAID_TRY(budget.hold(document.body.size()));
+  return &fetched_.emplace(key, std::move(document)).first->second;
+}
+
+sparql::Context SparqlInputs::context(rdf::QuadStore& store, datum::Budget& budget,
+                                      env::Random& random) {
+  sparql::Context made{
+      store, budget, random, parameters_, dataset_.default_graphs, dataset_.named_graphs};
+  made.load = [this, &budget](const std::string& iri, const rdf::StatementSink& sink) -> Status {
+    const env::HttpRequest request{
+        .url = iri, .headers = {{"Accept", fmt::format("{}", fmt::join(rdf::kSyntaxMedia, ", "))}}};
+    BRAID_ASSIGN(const FetchedDocument* const document, fetch(request, budget));
+    return read_fetched(*document, sink);
+  };
+  made.service = [this, &budget, &random](
+                     const std::string& iri,
+                     const std::string& query) -> Result<std::vector<sparql::Bindings>> {
+    const env::HttpRequest request{.method = "POST",
+                                   .url = iri,
+                                   .headers = {{"Accept", "application/sparql-results+json"},
+                                               {"Content-Type", "application/sparql-query"}},
+                                   .body = query};
+    BRAID_ASSIGN(const FetchedDocument* const response, fetch(request, budget));
+    return service_solutions(*response, fmt::format("s{:x}_", random.u64()));
+  };
+  return made;
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a SPARQL request gets from outside its text: parameters, its dataset, LOAD and SERVICE.
+// Threads: one at a time.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "braid/rdf.h"
+#include "engine/rdf/remote_fetch.h"
+#include "lang/sparql/sparql.h"
+
+namespace braid::engine {
+
+/// A value is a literal, {"iri": TEXT} is an IRI, and null leaves the variable unbound.
+Result<sparql::Bindings> sparql_bindings(const Parameters& parameters);
+
+/// Keeps what it fetches, so that an update that is run again sends no request twice.
+class SparqlInputs {
+ public:
+  SparqlInputs(sparql::Bindings parameters, SparqlDataset dataset)
+      : parameters_(std::move(parameters)), dataset_(std::move(dataset)) {}
+
+  /// The result refers to this object and to the arguments.
+  sparql::Context context(rdf::QuadStore& store, datum::Budget& budget, env::Random& random);
+
+ private:
+  Result<const FetchedDocument*> fetch(env::HttpRequest request, datum::Budget& budget);
+
+  sparql::Bindings parameters_;
+  SparqlDataset dataset_;
+  /// By URL and request body.
+  std::map<std::pair<std::string, std::string>, FetchedDocument> fetched_;
+};
+
+}  // namespace braid::engine

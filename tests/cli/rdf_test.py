@@ -1,0 +1,192 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The RDF view: what Cypher and SPARQL see of each other, and RDF files."""
+
+import gzip
+import json
+import unittest
+import xml.etree.ElementTree as ET
+
+from graph_case import GraphCase
+
+XSD = "http://www.w3.org/2001/XMLSchema#"
+
+
+class RdfCase(GraphCase):
+    def update(self, text, options=""):
+        return self.json(f"mutate --lang sparql {options} -e", text)
+
+    def change(self, text):
+        self.json("mutate --lang cypher -e", text)
+
+    def cypher(self, text):
+        return self.query(text, "--lang cypher")
+
+    def terms(self, text, options=""):
+        return sorted(self.braid(f"query --lang sparql --format sparql-tsv {options} -e", text)
+                      .replace(XSD, "").splitlines()[1:])
+
+
+class Schemaless(RdfCase):
+    def setUp(self):
+        super().setUp()
+        self.create("schemaless", [])
+
+    def test_triples_are_labels_properties_and_edges(self):
+        self.update("INSERT DATA { node:ann a braid:Person ; braid:age 30 ; <x:knows> <x:bob> } ;"
+                    "INSERT DATA { node:ann braid:born '1990-05-01'^^xsd:date }")
+        self.assertEqual(self.cypher("MATCH (a:Person)-[:`x:knows`]->(b) "
+                                     "RETURN id(a), keys(a), a.age, a.born.year, id(b)"),
+                         [("ann", ["age", "born"], 30, 1990, "x:bob")])
+        self.assertEqual(len(self.log()), 1)
+        self.update("DELETE WHERE { node:ann ?p ?o }")
+        self.assertEqual(self.export(), [])
+
+    def test_rows_are_triples(self):
+        self.change("CREATE (a:`Big City` {v: [1.5, 2.5], at: datetime('2020-01-02T03:04+01:00')}),"
+                    "(a)-[:TO]->(b {v: true}), (a)-[:TO]->(b)")
+        text = "SELECT ?o { ?s a braid:Big%20City ; braid:v|braid:at|braid:TO/braid:v ?o }"
+        self.assertEqual(self.terms(text), ['"1.5"^^<double>', '"2.5"^^<double>',
+                                            '"2020-01-02T03:04:00+01:00"^^<dateTime>',
+                                            '"true"^^<boolean>'])
+        self.assertEqual(self.update("DELETE WHERE { ?s braid:TO ?o }")["edges_deleted"], 2)
+
+    def test_no_two_ids_share_an_iri(self):
+        self.load([{"id": name, "labels": ["A"]}
+                   for name in ("a", "urn:braid:node:a", "a b", "_:a")])
+        self.assertEqual(self.terms("SELECT ?s { ?s a braid:A }"), [
+            "<urn:braid:node:a%20b>", "<urn:braid:node:a>",
+            "<urn:braid:node:urn%3Abraid%3Anode%3Aa>", "_:a"])
+
+    def test_cypher_writes_override_the_stored_forms(self):
+        self.update("INSERT DATA { node:a braid:n 'cat'@en, 'Katze'@de-AT ; braid:m 007 }")
+        ((names, number, forms),) = self.cypher(
+            "MATCH (a) RETURN a.n, a.m, a.__rdf_multivalue_literals.n")
+        self.assertEqual((sorted(names), number), (["Katze", "cat"], 7))
+        self.assertIn({"language": "de-AT", "value": "Katze"}, forms)
+        for change, expected in [("SET a.n = ['cat', 'new']", ['"cat"@en', '"new"', "007"]),
+                                 ("SET a.m = 8 REMOVE a.n", ["8"]), ("DELETE a", [])]:
+            self.change(f"MATCH (a) {change}")
+            self.assertEqual(self.terms("SELECT ?o { ?s ?p ?o }"), expected)
+
+    def test_language_tags_match_in_any_case(self):
+        self.braid("load --data - --input-format turtle", data="<x:s> <x:p> 'a'@en-GB .")
+        self.assertEqual(self.terms("SELECT ?o { ?s ?p ?o }"), ['"a"@en-GB'])
+        self.assertEqual(self.update("DELETE DATA { <x:s> <x:p> 'a'@EN-gb }")["nodes_deleted"], 1)
+
+    def test_empty_graph_exists_until_it_is_dropped(self):
+        self.update("CREATE GRAPH <x:e> ; INSERT DATA { GRAPH <x:g> { <x:s> a <x:C> } }")
+        self.update("CLEAR GRAPH <x:g>")
+        self.assertEqual(self.terms("SELECT ?g { GRAPH ?g {} }"), ["<x:e>", "<x:g>"])
+        self.update("DROP NAMED")
+        self.assertEqual(self.export(), [])
+
+    def test_branches_that_add_the_same_triple_merge_to_one_edge(self):
+        self.braid("branch create side")
+        for branch in ("main", "side"):
+            self.update("INSERT DATA { <x:a> <x:p> <x:b> }", f"--branch {branch}")
+        self.merge("side")
+        self.assertEqual(self.edges(), [("x:a", "x:b")])
+
+    def test_files_round_trip(self):
+        text = '\ufeff<a> <p> "x"@en .\r\n<g> { <a> <p> "1."^^<' + XSD + 'decimal> }\r\n'
+        (self.folder / "A.TriG.gz").write_bytes(gzip.compress(text.encode()))
+        self.refused("parse_error", "load --data A.TriG.gz")
+        self.braid("load --data A.TriG.gz --base x:/ --dry-run")
+        self.assertEqual(self.export(), [])
+        self.braid("load --data A.TriG.gz --base x:/")
+        self.braid("export --output all.trig")
+        self.assertEqual(self.start("export --format turtle").stdout, b"")
+        self.create("schemaless", [])
+        self.braid("load --data all.trig")
+        self.assertCountEqual(self.braid("export --format nquads").splitlines(), [
+            '<x:/a> <x:/p> "x"@en .', f'<x:/a> <x:/p> "1."^^<{XSD}decimal> <x:/g> .'])
+        line = "<x:s> <x:p> <x:o> .\n"
+        self.braid("load --data - --input-format ntriples --rdf-graph x:/g --mode overwrite --yes",
+                   data=line)
+        self.assertEqual(self.braid("export --format ntriples --rdf-graph x:/g"), line)
+        self.assertEqual(self.terms("SELECT ?o { ?s ?p ?o }"), ['"x"@en'])
+
+    def test_blank_nodes_belong_to_their_file(self):
+        for name in ("a.nt", "b.nt"):
+            (self.folder / name).write_text("_:x <x:p> _:x .\n")
+        for _ in range(2):
+            self.assertEqual(self.json("load --data a.nt b.nt")["nodes_inserted"], 2)
+
+    def test_bad_file_loads_nothing(self):
+        load = "load --data - --input-format turtle"
+        error = self.refused("parse_error", load, data="<x:s> <x:p> 1 .\n<x:s> no:p 2 .\n")
+        self.assertEqual(int(error["details"]["line"]), 2)
+        for opening in ("(", "[ <x:p> "):
+            self.refused("resource_limit", load, data="<x:s> <x:p> " + opening * 200_000)
+        self.assertEqual(self.export(), [])
+        self.braid(load, data="<x:s> <x:p> " + "[ <x:p> " * 200 + "1" + "]" * 200 + ".")
+
+    def test_result_formats(self):
+        def result(name):
+            return self.braid(f"query --lang sparql --format {name} -e",
+                              """SELECT ?a ?b ?c { VALUES (?a ?c) { ('<,"\\n'@en 1) } }""")
+
+        self.assertEqual(result("sparql-csv"), 'a,b,c\r\n"<,""\n",,1\r\n')
+        self.assertEqual(json.loads(result("sparql-json"))["results"]["bindings"], [{
+            "a": {"type": "literal", "value": '<,"\n', "xml:lang": "en"},
+            "c": {"type": "literal", "value": "1", "datatype": f"{XSD}integer"}}])
+        found = ET.fromstring(result("sparql-xml")).findall(".//{*}literal")
+        self.assertEqual([literal.text for literal in found], ['<,"\n', "1"])
+        self.assertEqual(json.loads(result("jsonl")), {"a": '<,"\n', "b": None, "c": 1})
+
+    def test_graph_larger_than_the_memory_limit_is_still_read(self):
+        self.load([{"id": f"n{i}", "data": {"i": i, "text": f"{i:4000}"}} for i in range(1000)])
+        self.assertEqual(self.terms("SELECT ?s { ?s braid:i 7 }", "--memory 2M"),
+                         ["<urn:braid:node:n7>"])
+
+
+class Typed(RdfCase):
+    def setUp(self):
+        super().setUp()
+        self.schema = """
+            node Person { name: String @key  age: I32?  score: F32?  tags: [String]?
+                          seen: DateTime?  extra: Json?  place: Vector(2)? }
+            node City { code: I64 @key }
+            edge LivesIn: Person -> City"""
+        self.create(self.schema, [])
+        self.update("""INSERT DATA { node:Person:ann braid:LivesIn node:City:7 ; braid:age 30 ;
+            braid:score 1.1 ; braid:tags 'a', 'b' ; braid:extra '{"k": [1]}'^^rdf:JSON ;
+            braid:seen '2020-01-01T01:00:00+01:00'^^xsd:dateTime ; braid:place '[1,2]'^^rdf:JSON .
+            node:City:7 a braid:City }""")
+
+    def test_triples_are_rows(self):
+        self.update("DELETE { ?p braid:age ?a ; braid:tags 'a' } INSERT { ?p braid:age ?b } "
+                    "WHERE { ?p braid:age ?a BIND(?a + 1 AS ?b) }")
+        self.assertEqual(self.cypher("MATCH (p)-[:LivesIn]->(c) RETURN p.name, p.age, p.score, "
+                                     "p.tags, p.seen.hour, p.extra, p.place, c.code"),
+                         [("ann", 31, 1.1, ["b"], 0, {"k": [1]}, [1, 2], 7)])
+        self.update("DELETE WHERE { node:City:7 ?p ?o }")
+        self.assertEqual([row["type"] for row in self.export()], ["Person"])
+        self.verify()
+
+    def test_export_loads_into_the_same_rows(self):
+        rows = self.export()
+        self.braid("export --output all.ttl")
+        self.create(self.schema, [])
+        self.braid("load --data all.ttl")
+        self.assertEqual(self.export(), rows)
+
+    def test_triples_outside_the_schema_are_refused(self):
+        for code, triples in {
+            "type_error": ["<x:s> braid:age 1", "node:Person:b braid:size 1",
+                           "node:Person:b braid:age '1'", "node:Person:b braid:age 1.5",
+                           "node:Person:b braid:age 3000000000", "node:Person:b braid:tags 'a'@en",
+                           "node:Person:b a braid:City", "node:City:7 braid:LivesIn node:City:7",
+                           "GRAPH <x:g> { node:Person:b braid:age 1 }"],
+            "constraint_violation": ["node:Person:ann braid:age 31", "node:Person:b braid:name 'c'",
+                                     "node:Person:ann braid:LivesIn node:City:8"]}.items():
+            for triple in triples:
+                with self.subTest(triple):
+                    self.refused(code, "mutate --lang sparql -e", f"INSERT DATA {{ {triple} }}")
+        self.refused("constraint_violation", "mutate --lang sparql -e",
+                     "DELETE DATA { node:Person:ann a braid:Person }")
+        self.assertEqual(len(self.log()), 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
