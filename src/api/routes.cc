@@ -2,6 +2,7 @@
 #include "api/routes.h"
 
 #include "api/cluster_routes.h"
+#include "api/graphql_routes.h"
 #include "api/knowledge_routes.h"
 #include "api/mcp/local_session.h"
 #include "api/mcp/protocol.h"
@@ -12,6 +13,7 @@ namespace braid::api {
 server::Routes all_routes() {
   server::Routes routes;
   add_query_routes(routes);
+  add_graphql_routes(routes);
   add_search_routes(routes);
   add_transaction_routes(routes);
   add_load_routes(routes);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/graph_core.h"
+#include "engine/graphql/graphql_front_end.h"
 #include "engine/rdf/sparql_front_end.h"
 #include "engine/snapshot_core.h"
 
@@ -32,7 +33,7 @@ Result<FrontEnd> front_end_of(Language language) {
   switch (language) {
     case Language::kSql: break;
 
-    case Language::kGraphql: break;
+    case Language::kGraphql: return graphql_front_end();
 
     case Language::kSparql: return sparql_front_end();
 

@@ -29,6 +29,7 @@
 #include "commit/state_applier.h"
 #include "domain/registry.h"
 #include "engine/cursors.h"
+#include "engine/graphql/shared_state.h"
 #include "engine/query_cache.h"
 #include "engine/rdf/index_cache.h"
 #include "env/env.h"
@@ -176,6 +177,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   /// Null if no embedding endpoint is configured.
   embedding::Client* embedder() const { return embedder_.get(); }
   RdfIndexCache& rdf_indexes() { return rdf_indexes_; }
+  /// A Session replaces it before the first use.
+  std::shared_ptr<GraphqlState>& graphql_state() { return graphql_state_; }
   IdleCursors& idle_cursors() { return idle_cursors_; }
   /// Held by cleanup, and while a job pins a commit.
   env::Mutex& pin_mutex() { return pin_mutex_; }
@@ -257,6 +260,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::shared_ptr<search::SegmentCache> segments_;
   exec::Views views_;
   QueryCache queries_{options_.open.procedures};
+  std::shared_ptr<GraphqlState> graphql_state_ = make_graphql_state();
   IdleCursors idle_cursors_{env_};
   RdfIndexCache rdf_indexes_;
   std::shared_ptr<embedding::Client> embedder_;

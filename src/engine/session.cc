@@ -59,6 +59,10 @@ void Session::reset() {
 Result<Graph> Session::writer(const OpenOptions& options) {
   if (!writer_) {
     BRAID_ASSIGN(writer_, Graph::open(path_, options));
+    GraphCore& core = *Handles::core(*writer_);
+    if (graphql_state_ && written_graph_ == core.graph()) core.graphql_state() = graphql_state_;
+    graphql_state_ = core.graphql_state();
+    written_graph_ = core.graph();
   }
   return *writer_;
 }

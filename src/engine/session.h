@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "braid/graph.h"
+#include "engine/graphql/shared_state.h"
 
 namespace braid::engine {
 
@@ -36,6 +37,9 @@ class Session {
   const std::string path_;
   std::optional<Graph> reader_;
   std::optional<Graph> writer_;
+  /// Staged transactions outlast the writable handle, but not the graph.
+  std::shared_ptr<GraphqlState> graphql_state_;
+  GraphId written_graph_;
 };
 
 }  // namespace braid::engine

@@ -64,12 +64,10 @@ runtime::Request request_for_write(GraphCore& core, const MutateOptions& options
                          {memory_limit_of(options), options.time_ms_max, options.cancellation})};
 }
 
-Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
-                                                 std::shared_ptr<const CompiledQuery> compiled,
-                                                 const Parameters& parameters,
-                                                 const MutateOptions& options,
-                                                 std::shared_ptr<QueryResult> returned,
-                                                 std::shared_ptr<embedding::VectorTable> vectors) {
+Result<write::WriteRequest::Plan> plan_statement(
+    GraphCore& core, std::shared_ptr<const CompiledQuery> compiled, const Parameters& parameters,
+    const MutateOptions& options, std::shared_ptr<QueryResult> returned,
+    std::shared_ptr<embedding::VectorTable> vectors, const Ulid* first_id) {
   if (returned != nullptr && (!compiled->statement().outputs.empty() ||
                               compiled->statement().mode != algebra::Statement::Mode::run)) {
     BRAID_TRY(Permit(core, options.caller).check(need::read(options.branch)));
@@ -78,7 +76,7 @@ Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
   runtime::Request request = request_for_write(core, options);
   BRAID_ASSIGN(request.parameters, compiled->bind(parameters));
   if (compiled->is_volatile()) request.random_seed = env.random.u64();
-  request.first_id = env::make_ulid(env.clock, env.random);
+  request.first_id = first_id != nullptr ? *first_id : env::make_ulid(env.clock, env.random);
   embed_search_text(vectors, request);
   request.wants_profile = compiled->statement().mode == algebra::Statement::Mode::profile;
   BRAID_ASSIGN(const write::Writer* const writer, core.writer());

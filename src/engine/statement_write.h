@@ -17,11 +17,10 @@ class GraphCore;
 runtime::Request request_for_write(GraphCore& core, const MutateOptions& options);
 
 /// Each time the change is built, the statement's rows replace `returned`, unless that is null.
-Result<write::WriteRequest::Plan> plan_statement(GraphCore& core,
-                                                 std::shared_ptr<const CompiledQuery> compiled,
-                                                 const Parameters& parameters,
-                                                 const MutateOptions& options,
-                                                 std::shared_ptr<QueryResult> returned,
-                                                 std::shared_ptr<embedding::VectorTable> vectors);
+/// Generated row ids start at `first_id`, if it is given.
+Result<write::WriteRequest::Plan> plan_statement(
+    GraphCore& core, std::shared_ptr<const CompiledQuery> compiled, const Parameters& parameters,
+    const MutateOptions& options, std::shared_ptr<QueryResult> returned,
+    std::shared_ptr<embedding::VectorTable> vectors, const Ulid* first_id = nullptr);
 
 }  // namespace braid::engine

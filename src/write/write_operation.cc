@@ -191,6 +191,7 @@ Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request
       gateway.make_batch(request.method, history::branch_or_name(*root, options.branch), options));
   batch.request_digest = request.digest;
   if (!request.operations.empty()) BRAID_TRY(gateway.add_operations(batch, request.operations));
+  if (request.digest_covers_operations) batch.request_digest = request.digest;
   if (!options.key.empty()) {
     BRAID_ASSIGN(const auto answered, gateway.find_answer(batch));
     if (answered) return to_receipt(*answered, options.key);

@@ -78,6 +78,8 @@ struct WriteRequest {
   std::shared_ptr<embedding::VectorTable> vectors = {};
   /// If set, the caller has already read this root, and the request is built on no other.
   std::shared_ptr<const manifest::Root> snapshot = {};
+  /// Whether `digest` alone identifies a retry, which then need not know the operations.
+  bool digest_covers_operations = false;
 };
 
 /// Commits what the request's plan builds. Errors: those of Graph::mutate().

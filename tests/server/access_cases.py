@@ -82,6 +82,8 @@ DIGEST = hashlib.sha256(b"bytes").hexdigest()
 READS = [
     public("health"), public("readiness"), public("openapi"), read("metrics"), own("access"),
     rows("query", query=QUERIES, name="docs"), rows("query", query=CYPHER, lang="cypher"),
+    rows("graphql", query="{ docList { name citesEdges { note } } }"),
+    rows("graphql_get", query="{ citesList { to { name } } }"),
     rows("query", query=QUERIES, name="docs",
          _headers={"accept": "application/vnd.apache.arrow.stream"}),
     rows("query", query=QUERIES, name="docs", _headers={"omnigraph-http-api": "0.14"}),
@@ -105,6 +107,7 @@ READS = [
 ]
 
 WRITES = [
+    write("graphql", query="mutation { updateDoc(all: true, set: {score: 2}) { name } }"),
     write("mutate", query=update("a")), write("command_mutate", query=update("b")),
     write("mutate", query="MATCH (d:Doc) SET d.score = 1.0 RETURN d", lang="cypher"),
     write("queries_invoke", name="touch", params={"text": "c"}),

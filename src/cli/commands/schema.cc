@@ -27,6 +27,9 @@ constexpr Option kQueries{.name = "--file",
                           .help = "Queries to check against the schema; - for standard input",
                           .is_input = true};
 
+constexpr Option kGraphqlSchema{.name = "--graphql",
+                                .help = "Print the generated GraphQL schema instead"};
+
 constexpr Option kDataFiles{
     .name = "FILE",
     .help =
@@ -52,7 +55,12 @@ Result<int> run_infer(Context& context) {
 Result<int> run_show(Context& context) {
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
   BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, context.arguments()));
-  const std::string text = snapshot.schema();
+  std::string text = snapshot.schema();
+  if (context.arguments().has(kGraphqlSchema)) {
+    const QueryOptions query{.name = {}, .language = Language::kGraphql};
+    BRAID_ASSIGN(const QueryResult printed, snapshot.query("{ _sdl }", {}, query));
+    text = *printed.rows[0][0].as<std::string>();
+  }
   BRAID_TRY(context.print_either({{"schema"}, {text}}, text));
   return 0;
 }
@@ -174,7 +182,7 @@ void declare(Commands& commands) {
   commands.push_back({.name = "schema show",
                       .summary = "Print the schema in .pg format",
                       .examples = {"braid schema show shop.braid > shop.pg"},
-                      .options = options(kGraph, kReadOptions),
+                      .options = options(kGraph, kReadOptions, kGraphqlSchema),
                       .run = run_show});
   commands.push_back({.name = "schema infer",
                       .summary = "Propose a schema for data files",
