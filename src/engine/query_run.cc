@@ -65,6 +65,7 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   if (compiled.is_volatile()) request.random_seed = core.env().random.u64();
   request.workers = &core.env().workers;
   if (options.threads != 0) request.options.threads = options.threads;
+  request.temporary_bytes_max = options.temporary_bytes_max;
   request.is_search_exact = options.exact_search;
   embed_search_text(core, request);
   request.wants_profile = mode == Mode::profile;

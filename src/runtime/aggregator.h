@@ -60,6 +60,9 @@ class Aggregator {
   Result<Selection> insert(std::span<const ColumnPointer> keys, std::size_t rows) {
     return groups_.insert(keys, rows);
   }
+  Selection find(std::span<const ColumnPointer> keys, std::size_t rows) const {
+    return groups_.find(keys, rows);
+  }
   std::vector<ColumnPointer> keys_of(const Selection& groups) const;
   std::size_t group_count() const { return aggregate_.keys.empty() ? 1 : groups_.size(); }
   /// Of all its hash tables.

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "runtime/eval/evaluator.h"
@@ -39,6 +40,8 @@ struct Request {
       embed = {};
   /// Null: the statement runs on the calling thread alone.
   env::Workers* workers = nullptr;
+  /// Of its spill files at any time. 0: it does not spill.
+  std::uint64_t temporary_bytes_max = 0;
 };
 
 /// What one operator has returned.
@@ -46,6 +49,17 @@ struct Measured {
   std::uint64_t rows = 0;
   std::uint64_t batches = 0;
   std::uint64_t extra_threads = 0;
+  std::uint64_t spilled_bytes = 0;
+};
+
+/// The state of spill/.
+struct Spilling {
+  std::span<const algebra::Operator> plan;
+  /// Whether the statement has run out of memory, so that new pipelines use external stages.
+  bool is_on = false;
+  /// Those of the plan that share the memory; 0 until they are counted.
+  std::size_t operators = 0;
+  std::uint64_t file_bytes = 0;
 };
 
 struct Context {
@@ -59,6 +73,7 @@ struct Context {
         graph({source, request.options, budget, plan.f32_as}),
         evaluator(*this),
         may_skip_errors(plan.may_skip_errors) {
+    spilling.plan = plan.relation;
     if (!request.first_id) return;
     graph.context().reads.emplace();
     writer.emplace(graph, *request.first_id);
@@ -90,6 +105,7 @@ struct Context {
   /// Values pass between threads, so their budgets and contexts last as long as the statement.
   std::vector<std::unique_ptr<datum::Budget>> thread_budgets;
   datum::Budget& budget;
+  Spilling spilling;
   datum::CallContext calls;
   GraphView graph;
   std::optional<GraphWriter> writer;

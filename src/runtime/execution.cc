@@ -100,9 +100,20 @@ Status Execution::fetch(Rows& out) {
   return Unit{};
 }
 
+Status Execution::fetch_or_restart(Rows& out) {
+  Status fetched = fetch(out);
+  if (fetched || has_returned_rows_ || !pipeline_.restart_after(fetched.error())) return fetched;
+  out = Rows();
+  batch_ = {};
+  result_rows_ = batch_row_ = 0;
+  result_memory_.clear();
+  return fetch(out);
+}
+
 Result<Rows> Execution::next() {
   Rows rows;
-  BRAID_TRY(fetch(rows));
+  BRAID_TRY(fetch_or_restart(rows));
+  has_returned_rows_ = true;
   result_memory_.clear();
   return rows;
 }
@@ -110,7 +121,7 @@ Result<Rows> Execution::next() {
 Result<Rows> Execution::collect() {
   Rows rows;
   for (std::uint64_t batches = 1;; ++batches) {
-    BRAID_TRY(fetch(rows));
+    BRAID_TRY(fetch_or_restart(rows));
     if (batch_.size == 0) return rows;
     if (batches % kBatchesBetweenForecasts != 0 || context_.request.rows_max != 0) continue;
     BRAID_TRY(pipeline_.check_room(kRowBytes + plan_.outputs.size() * sizeof(Value)));
@@ -130,8 +141,11 @@ std::vector<std::string> Execution::profile() {
     const std::string threads = measured.extra_threads == 0
                                     ? ""
                                     : fmt::format(" on {} threads", measured.extra_threads + 1);
-    return fmt::format("{} rows in {} batches{} (about {:.3g} rows)", measured.rows,
-                       measured.batches, threads, op.estimated_rows);
+    const std::string spilled = measured.spilled_bytes == 0
+                                    ? ""
+                                    : fmt::format(", {} bytes spilled", measured.spilled_bytes);
+    return fmt::format("{} rows in {} batches{}{} (about {:.3g} rows)", measured.rows,
+                       measured.batches, threads, spilled, op.estimated_rows);
   });
 }
 

@@ -36,6 +36,8 @@ class Execution {
   Result<Batch> next_batch();
   /// Appends some rows; none after the last.
   Status fetch(Rows& out);
+  /// fetch(). If the operators leave no memory for the result, starts again and lets them spill.
+  Status fetch_or_restart(Rows& out);
 
   const algebra::Statement& plan_;
   Context context_;
@@ -43,6 +45,7 @@ class Execution {
   Batch batch_;
   std::size_t batch_row_ = 0;
   std::uint64_t result_rows_ = 0;
+  bool has_returned_rows_ = false;
   datum::Reservation result_memory_;
 };
 

@@ -25,6 +25,11 @@ class GroupTable {
   /// The group of each row, or kAbsent.
   Selection find(std::span<const ColumnPointer> keys, std::size_t rows) const;
   void clear();
+  /// clear(), without keeping capacity for later keys.
+  void release() {
+    clear();
+    entries_.shrink_to_fit();
+  }
 
  private:
   struct Entry {

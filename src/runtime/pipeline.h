@@ -21,7 +21,10 @@ class Pipeline {
   /// Begins a run with these rows, and abandons any earlier one.
   void start(Batch argument);
   /// Stage::restrict_to() for the first operator.
-  void restrict_to(RowRange range) { steps_.front().stage->restrict_to(range); }
+  void restrict_to(RowRange range) {
+    may_restart_ = false;  // the pipeline around the segment does
+    steps_.front().stage->restrict_to(range);
+  }
   /// Stage::counts() for a relation of one operator.
   Result<Counts> count(const Batch& argument);
   /// Stage::rows_ahead() for the operators from `first` on.
@@ -30,6 +33,9 @@ class Pipeline {
   }
   /// An empty batch after the last.
   Result<Batch> next();
+  /// If spilling may avoid this error, begins the run again with external stages and returns true.
+  /// next() does so itself until it has returned a row.
+  bool restart_after(const Error& error);
   /// `resource_limit` if the rows that are certain to come cannot be kept at so many bytes each.
   Status check_room(std::size_t bytes_per_row) { return check_room(steps_.size(), bytes_per_row); }
 
@@ -42,6 +48,8 @@ class Pipeline {
     std::uint64_t batches = 0;
   };
 
+  void make_steps();
+  Result<Batch> advance();
   Status check_room(std::size_t position, std::size_t bytes_per_row);
   double rows_ahead(std::size_t first, std::size_t end, double more_input) const;
   void measure(const Operator& op, std::size_t rows);
@@ -49,6 +57,14 @@ class Pipeline {
   Status count_input(Step& step, std::uint64_t bytes);
 
   Context& context_;
+  const std::span<const Operator> relation_;
+  const bool runs_once_;
+  /// The statement's thread contexts that are older than this pipeline.
+  const std::size_t older_threads_;
+  bool is_external_ = false;
+  bool may_restart_ = false;
+  bool has_returned_rows_ = false;
+  Batch restart_argument_;
   std::vector<Step> steps_;
   Batch argument_;
   /// The last stage whose input has ended. Those before it are done.

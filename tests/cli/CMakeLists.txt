@@ -19,7 +19,7 @@ if(TARGET braid)
       mapping algorithms table_shapes packed_storage
       work work_kill fleet rdf
       branch_statement cypher_commands cypher_functions merge schema_change history
-      series broker schemaless json_property projection blob csv_input edge_pairs load input)
+      series broker schemaless json_property projection blob csv_input edge_pairs load input spill)
     add_test(NAME cli.${name}
       COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900

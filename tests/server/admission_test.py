@@ -82,6 +82,14 @@ class Admission(ServerCase):
         self.post("query", cypher("UNWIND range(1, 2000000) AS n RETURN collect(n)"), status=413)
         self.post("query", READ)
 
+    def test_temporary_space_is_limited_and_returned(self):
+        self.serve("--max-query-memory", "1M", "--max-temp-space", "4M")
+        text = ("UNWIND range(1, {}) AS a UNWIND range(1, 1000) AS b "
+                "WITH a, b ORDER BY b RETURN a SKIP 39999")
+        self.post("query", cypher(text.format(400)), status=413)
+        for _ in range(3):
+            self.post("query", cypher(text.format(40)))
+
     def test_slow_requests_time_out(self):
         self.serve("--client-timeout", 0.5)
         with socket.create_connection(("127.0.0.1", self.server.port), TIMEOUT) as client:

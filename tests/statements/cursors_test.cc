@@ -109,8 +109,9 @@ TEST(CypherLimits, EveryOperatorThatKeepsRowsMeetsTheMemoryLimit) {
         "WITH DISTINCT a, b, c RETURN count(*)", "RETURN count([x IN r | x + c])",
         "RETURN reduce(s = 'x', x IN r | s + s)", "RETURN reduce(l = [], x IN r | [l, l])",
         "RETURN reduce(l = [], x IN r | [l])", "RETURN range(1, 100000000000)"}) {
-    EXPECT_EQ(run(graph, fmt::format("{}{}", kEndless, ending), {}, options), "resource_limit")
-        << ending;
+    // A statement that writes does not spill.
+    const std::string text = fmt::format("CREATE () {}{}", kEndless, ending);
+    EXPECT_EQ(run(graph, text, {}, options), "resource_limit") << ending;
   }
 }
 

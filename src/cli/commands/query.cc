@@ -41,6 +41,13 @@ constexpr Option kMemory{.name = "--memory",
                          .value = "SIZE",
                          .help = "Memory limit (default: half of the system's memory)",
                          .check = check_memory_size};
+constexpr Option kTempSpace{
+    .name = "--temp-space",
+    .value = "SIZE",
+    .help = "Limit on temporary files beyond --memory; 0 disables them (default: 32G)",
+    .check = [](std::string_view value) {
+      return value == "0" ? std::string() : check_memory_size(value);
+    }};
 constexpr Option kQueryThreads{.name = "--threads",
                                .value = "N",
                                .help = "The number of threads to use (default: one for each core)",
@@ -63,6 +70,8 @@ QueryOptions query_options(const Arguments& arguments, Language language) {
   query.idle_ms_max = 0;  // the output may go to a pager
   query.name = arguments.text(kQueryName);
   query.memory_bytes_max = memory_limit(arguments);
+  if (arguments.has(kTempSpace))
+    query.temporary_bytes_max = memory_of(arguments.text(kTempSpace)).value_or(0);
   query.rows_max = arguments.number(kLimitRows).value_or(0);
   // The library takes 0 as no limit, so --timeout 0 becomes the smallest limit.
   if (const auto limit_ms = milliseconds_of(arguments, kTimeout)) {
@@ -247,8 +256,8 @@ void declare(Commands& commands) {
                     "return { $p } }'",
                     "braid query shop.braid --lang cypher -e 'MATCH (p:Person) RETURN p.slug'"},
        .options = options(kGraph, kQueryName, kQueryInputOptions, kReadOptions, kQueryFormat,
-                          kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kQueryThreads, kExplain,
-                          kProfile, kExact),
+                          kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kTempSpace,
+                          kQueryThreads, kExplain, kProfile, kExact),
        .check = require_query,
        .run = run_query});
   commands.push_back(

@@ -10,6 +10,7 @@
 #include "cli/remote/command_routes.h"
 #include "cli/words.h"
 #include "config/document.h"
+#include "env/spill_space.h"
 #include "server/openapi.h"
 #include "server/server.h"
 
@@ -52,6 +53,9 @@ constexpr Option kQueryMemory{
     "--max-query-memory", "SIZE",
     "The memory of all running statements; by default half of the machine's", "",
     check_memory_size};
+constexpr Option kTotalTempSpace{"--max-temp-space", "SIZE",
+                                 "The temporary files of all running statements", "32G",
+                                 check_memory_size};
 constexpr Option kQueryTimeout{"--query-timeout", "SECONDS",
                                "The time limit of a statement; 0 for none", "60", check_seconds};
 constexpr Option kClientTimeout{"--client-timeout", "SECONDS",
@@ -139,6 +143,7 @@ Result<int> run_serve(Context& context) {
     BRAID_TRY(context.print_either(config::object({{"url", url}}), "listening on " + url + "\n"));
     return context.console().flush();
   };
+  env::spill_space().bytes_max = memory_of(context.arguments().text(kTotalTempSpace)).value_or(0);
   BRAID_TRY(server::serve(server_options(context), std::move(routes), announce));
   return 0;
 }
@@ -154,8 +159,9 @@ void declare(Commands& commands) {
                     "braid serve --print-routes"},
        .options = options(kGraphs, kListen, kCluster, kPolicy, kIdentities, kQueries, kCertificate,
                           kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize, kQueryMemory,
-                          kQueryTimeout, kClientTimeout, kGrace, kReads, kWrites, kStreams,
-                          kPerActor, kConnections, kLog, kPrintRoutes, kPrintOpenApi, kLockOptions),
+                          kTotalTempSpace, kQueryTimeout, kClientTimeout, kGrace, kReads, kWrites,
+                          kStreams, kPerActor, kConnections, kLog, kPrintRoutes, kPrintOpenApi,
+                          kLockOptions),
        .check = check_serve,
        .run = run_serve});
 }

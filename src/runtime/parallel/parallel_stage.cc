@@ -133,6 +133,9 @@ class ParallelStage final : public Stage {
     BRAID_ASSIGN(const bool is_ready,
                  number_tables(up_to_sink_, static_cast<std::uint64_t>(work), context_));
     if (!is_ready) return Unit{};
+    // The results that threads compute ahead cannot spill.
+    constexpr std::uint64_t kMemoryBytesMin = std::uint64_t{64} << 20U;
+    if (context_.budget.bytes_max() < kMemoryBytesMin) return Unit{};
     grant_.emplace(context_, has_ended_ ? morsels / 2 : SIZE_MAX);
     if (grant_->count() == 0) return Unit{};
     queue_.set_threads(grant_->count() + 1);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/aggregator.h"
+#include "runtime/spill/external_stages.h"
 #include "runtime/stages/stage.h"
 
 namespace braid::runtime {
@@ -147,6 +148,8 @@ class PartialDistinct final : public Combiner {
       : context_(thread), slots_(slots), seen_(thread.budget) {}
 
   Result<Rest> take(Batch batch) override {
+    // The stage needs the memory to start spilling.
+    if (!context_.budget.check_room(context_.budget.bytes_max() / 4 * 3)) seen_.release();
     if (is_futile(seen_.size(), rows_, context_)) return Rest{std::move(batch)};
     rows_ += batch.size;
     BRAID_ASSIGN(const Selection firsts, unseen_rows(batch, slots_, seen_));
@@ -167,13 +170,25 @@ class DistinctStage final : public Stage {
   void reset(const Batch& argument) override {
     Stage::reset(argument);
     seen_.clear();
+    overflow_ = {};
   }
 
   Status push(Batch batch) override {
+    if (!overflow_.stage()) BRAID_TRY(overflow_.consider(context_, op_, seen_));
+    if (overflow_.stage()) return overflow_.stage()->push(std::move(batch));
     BRAID_ASSIGN(const Selection firsts,
                  unseen_rows(batch, details<algebra::Distinct>().slots, seen_));
     input_ = batch.gather(firsts, op_.dropped);
     return Unit{};
+  }
+  Status finish() override {
+    return overflow_.stage() ? overflow_.stage()->finish() : Status(Unit{});
+  }
+  Result<Batch> next() override {
+    return overflow_.stage() ? overflow_.stage()->next() : Stage::next();
+  }
+  std::size_t bytes_per_row() const override {
+    return overflow_.stage() ? overflow_.stage()->bytes_per_row() : 0;
   }
   std::unique_ptr<Combiner> make_combiner(Context& thread) override {
     return std::make_unique<PartialDistinct>(thread, details<algebra::Distinct>().slots);
@@ -181,6 +196,7 @@ class DistinctStage final : public Stage {
 
  private:
   GroupTable seen_;
+  spill::DistinctOverflow overflow_;
 };
 
 }  // namespace

@@ -65,7 +65,7 @@ class Stage {
   // Lower bounds, with which a query that cannot fit fails before it fills the memory.
   /// The rows that it has yet to return, if at least `more_input` rows are still to come.
   virtual double rows_ahead(double /*more_input*/) const { return 0; }
-  /// The memory that it keeps for each input row.
+  /// The bytes that it keeps for each input row, in memory or in spill files.
   virtual std::size_t bytes_per_row() const { return 0; }
 
  protected:
