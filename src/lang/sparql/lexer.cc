@@ -138,7 +138,9 @@ Token::Kind Lexer::scan_word() {
     scan_name(Name::kLocal);
     return Token::Kind::kPrefixed;
   }
-  // Unlike a prefix, a keyword has no dot or hyphen.
+  // Unlike a prefix, a keyword ends at a dot or hyphen. The limit bounds what is scanned again.
+  constexpr std::size_t kWordBytesMax = 64;
+  if (token_.text.size() > kWordBytesMax) fail_expected("a keyword or a prefixed name");
   token_.text.resize(std::min(token_.text.find_first_of(".-"), token_.text.size()));
   at_ = token_.begin + token_.text.size();
   if (token_.text == "a") return Token::Kind::kSymbol;

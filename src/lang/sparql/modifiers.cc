@@ -10,7 +10,7 @@ namespace braid::sparql {
 namespace {
 
 struct Accumulator {
-  using enum Aggregate::Kind;
+  using Kind = Aggregate::Kind;
   /// For a sum or a concatenation, an error once any input was one.
   Value value = Value::integer(0);
   std::string text;
@@ -19,16 +19,17 @@ struct Accumulator {
   /// Returns the number of bytes by which the state grew.
   std::size_t add(const Aggregate& aggregate, const Value& input) {
     const std::size_t before = text.capacity() + value.owned_bytes();
-    if (aggregate.kind == kSum || aggregate.kind == kAvg) {
+    if (aggregate.kind == Kind::kSum || aggregate.kind == Kind::kAvg) {
       value = arithmetic('+', value, input);
-    } else if (aggregate.kind == kGroupConcat) {
+    } else if (aggregate.kind == Kind::kGroupConcat) {
       if (input.type <= Type::kBlank) value = {};
       if (count != 0) text += aggregate.separator;
       if (!value.is_error()) text += input.text();
     } else if (input.is_error()) {
       return 0;
-    } else if (count == 0 || (aggregate.kind == kMin && std::is_lt(sort_order(input, value))) ||
-               (aggregate.kind == kMax && std::is_gt(sort_order(input, value)))) {
+    } else if (count == 0 ||
+               (aggregate.kind == Kind::kMin && std::is_lt(sort_order(input, value))) ||
+               (aggregate.kind == Kind::kMax && std::is_gt(sort_order(input, value)))) {
       value = input;
     }
     ++count;
@@ -36,10 +37,11 @@ struct Accumulator {
   }
 
   Value finish(Aggregate::Kind kind) {
-    if (kind == kCount) return Value::integer(count);
-    if (kind == kGroupConcat) return value.is_error() ? value : Value::string(std::move(text));
-    if (kind == kAvg && count != 0) return arithmetic('/', value, Value::integer(count));
-    return count != 0 || kind == kSum || kind == kAvg ? value : Value();
+    if (kind == Kind::kCount) return Value::integer(count);
+    if (kind == Kind::kGroupConcat)
+      return value.is_error() ? value : Value::string(std::move(text));
+    if (kind == Kind::kAvg && count != 0) return arithmetic('/', value, Value::integer(count));
+    return count != 0 || kind == Kind::kSum || kind == Kind::kAvg ? value : Value();
   }
 };
 

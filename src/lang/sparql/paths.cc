@@ -10,15 +10,15 @@ namespace {
 bool is_closure(const Path& path) { return path.kind >= Path::Kind::kZeroOrOne; }
 
 struct PathWalker {
-  using enum Path::Kind;
+  using Kind = Path::Kind;
   Runtime& runtime;
   Id graph;
 
   bool walk(const Path& path, Id from, bool is_forward, Callback<Id> visit) const {
     if (is_closure(path)) return walk_closure(path, from, is_forward, visit);
-    if (path.kind == kInverse) return walk(path.parts[0], from, !is_forward, visit);
-    if (path.kind == kSequence) return walk_sequence(path.parts, from, is_forward, visit);
-    if (path.kind == kAlternative)
+    if (path.kind == Kind::kInverse) return walk(path.parts[0], from, !is_forward, visit);
+    if (path.kind == Kind::kSequence) return walk_sequence(path.parts, from, is_forward, visit);
+    if (path.kind == Kind::kAlternative)
       return std::ranges::all_of(
           path.parts, [&](const Path& part) { return walk(part, from, is_forward, visit); });
     const rdf::IdQuad pattern{is_forward ? from : 0, link_of(path), is_forward ? 0 : from, graph};
@@ -41,9 +41,9 @@ struct PathWalker {
   bool walk_closure(const Path& path, Id from, bool is_forward, Callback<Id> visit) const {
     TupleSet seen(runtime, 1);
     const auto reach = [&](Id to) { return runtime.step() && (!seen.add(to) || visit(to)); };
-    if (path.kind != kOneOrMore && !reach(from)) return false;
+    if (path.kind != Kind::kOneOrMore && !reach(from)) return false;
     if (!walk(path.parts[0], from, is_forward, reach)) return false;
-    for (std::size_t i = 0; path.kind != kZeroOrOne && i < seen.size(); ++i) {
+    for (std::size_t i = 0; path.kind != Kind::kZeroOrOne && i < seen.size(); ++i) {
       if (seen[i][0] != from && !walk(path.parts[0], seen[i][0], is_forward, reach)) return false;
     }
     return true;
@@ -51,16 +51,17 @@ struct PathWalker {
 
   /// Visits at least the terms at which the path can start, perhaps several times.
   bool each_start(const Path& path, bool is_forward, Callback<Id> visit) const {
-    if (path.kind == kLink || path.kind == kNegated) return walk(path, 0, !is_forward, visit);
-    if (path.kind == kZeroOrOne || path.kind == kZeroOrMore)
+    if (path.kind == Kind::kLink || path.kind == Kind::kNegated)
+      return walk(path, 0, !is_forward, visit);
+    if (path.kind == Kind::kZeroOrOne || path.kind == Kind::kZeroOrMore)
       return runtime.match({0, 0, 0, graph}, [&](const rdf::IdQuad& quad) {
         return visit(quad[0]) && visit(quad[2]);
       });
-    if (path.kind == kAlternative)
+    if (path.kind == Kind::kAlternative)
       return std::ranges::all_of(
           path.parts, [&](const Path& part) { return each_start(part, is_forward, visit); });
     return each_start(is_forward ? path.parts.front() : path.parts.back(),
-                      is_forward != (path.kind == kInverse), visit);
+                      is_forward != (path.kind == Kind::kInverse), visit);
   }
 
   bool is_in_graph(Id id) const {

@@ -20,24 +20,24 @@ class Updater {
 
   Status run() {
     BRAID_TRY(runtime_.status());
-    if (operation_.kind == kModify) return modify();
-    if (operation_.kind == kLoad) return load();
+    if (operation_.kind == Kind::kModify) return modify();
+    if (operation_.kind == Kind::kLoad) return load();
     if (operation_.scope != Operation::Scope::kOne) return clear_many();
-    const Id graph = operation_.kind >= kAdd ? source_ : target_;
+    const Id graph = operation_.kind >= Kind::kAdd ? source_ : target_;
     BRAID_ASSIGN(const bool exists, store_.has_graph(graph));
-    if (exists == (operation_.kind == kCreate)) {
+    if (exists == (operation_.kind == Kind::kCreate)) {
       if (operation_.is_silent) return Unit{};
       return Error(
           exists ? ErrorCode::already_exists : ErrorCode::not_found,
           fmt::format("the graph <{}> {}; add SILENT to ignore this", runtime_.term(graph).value,
                       exists ? "already exists" : "does not exist"));
     }
-    if (operation_.kind == kCreate) return store_.create_graph(graph);
-    return operation_.kind >= kAdd ? transfer() : clear(graph);
+    if (operation_.kind == Kind::kCreate) return store_.create_graph(graph);
+    return operation_.kind >= Kind::kAdd ? transfer() : clear(graph);
   }
 
  private:
-  using enum Operation::Kind;
+  using Kind = Operation::Kind;
 
   static rdf::IdQuad quad_of(std::span<const Id> ids) { return {ids[0], ids[1], ids[2], ids[3]}; }
 
@@ -84,7 +84,7 @@ class Updater {
   }
 
   Status clear(Id graph) {
-    return operation_.kind == kDrop ? store_.drop_graph(graph) : store_.clear_graph(graph);
+    return operation_.kind == Kind::kDrop ? store_.drop_graph(graph) : store_.clear_graph(graph);
   }
 
   Status clear_many() {
@@ -99,8 +99,8 @@ class Updater {
     BRAID_TRY(store_.match({0, 0, 0, source_}, [&](const rdf::IdQuad& quad) {
       return collect(inserted_, {quad[0], quad[1], quad[2], target_});
     }));
-    if (operation_.kind != kAdd) BRAID_TRY(store_.clear_graph(target_));
-    if (operation_.kind == kMove) BRAID_TRY(store_.drop_graph(source_));
+    if (operation_.kind != Kind::kAdd) BRAID_TRY(store_.clear_graph(target_));
+    if (operation_.kind == Kind::kMove) BRAID_TRY(store_.drop_graph(source_));
     BRAID_TRY(store_.create_graph(target_));
     return insert_collected();
   }
