@@ -91,7 +91,7 @@ def compare(options: argparse.Namespace, scale: int) -> int:
                 line += f"{ours[key]:9.3f}{theirs[key]:9.2f}{column[-1]:9.2f}"
             if not ours["rows"] or not is_same(ours["rows"], theirs["rows"]):
                 failed += 1
-                line += f"\n  DIFFERENT OR EMPTY\n  Braid: {ours['rows']}\n  Kùzu:  {theirs['rows']}"
+                line += f"\n  DIFFERENT OR EMPTY\n  Braid: {ours['rows']}\n  Kùzu: {theirs['rows']}"
             print(line, flush=True)
     print(f"{'geometric mean':36}" + "".join(
         f"{statistics.geometric_mean(column):27.2f}" for column in ratios.values()))

@@ -2,7 +2,7 @@
 """Writes a data set of npm kuzu's package, or a larger graph of its shape, for both databases.
 
 A larger graph has several generations of each person, forum and message, and one of everything
-else. Each edge is repeated in every generation. Four in ten lead into another generation, drawn from
+else. Every generation repeats each edge. Four in ten lead into another generation, drawn from
 a Zipf distribution, so degrees are more skewed than in the original. Times, addresses and texts are
 new in each generation; names, browsers and other categories keep their distribution.
 """
@@ -54,7 +54,8 @@ def columns_of(source: Path, table: Table) -> list[list[str]]:
     copies = (source / "copy.cypher").read_text()
     rows = [line.split("|")
             for file in re.findall(rf'COPY {table.name} FROM ".*/(.*)"', copies, re.IGNORECASE)
-            for line in (source / file).read_text(encoding="utf-8").split("\n") if line[:1].isdigit()]
+            for line in (source / file).read_text(encoding="utf-8").split("\n")
+            if line[:1].isdigit()]
     return [[cell.strip() for cell in column] for column in zip(*rows, strict=True)]
 
 

@@ -208,7 +208,8 @@ class Generator:
     def nearest(self):
         random = self.random
         step = Step("a", "e", "b", random.choice([["S"], ["R"], ["R", "S"]]),
-                    random.choice(["->", "<-", "-"]), (random.choice([0, 1, 1]), random.randint(1, 4)))
+                    random.choice(["->", "<-", "-"]),
+                    (random.choice([0, 1, 1]), random.randint(1, 4)))
         least = {}
         for a in self.graph.nodes:
             for trail, b in self.graph.trails(a, step, ()):
@@ -226,7 +227,8 @@ class Generator:
         names = [self.name()]
         labels = {names[0]: random.choice("NA")}
         text, rows = "", [{}]
-        for kind in ["MATCH", *random.choices(["MATCH", "MATCH", "OPTIONAL MATCH"], k=random.randrange(4))]:
+        more = random.choices(["MATCH", "MATCH", "OPTIONAL MATCH"], k=random.randrange(4))
+        for kind in ["MATCH", *more]:
             if len(rows) > 150:
                 break
             steps = []
@@ -235,7 +237,8 @@ class Generator:
                 if start == end or random.random() < 0.5:
                     names.append(end := self.name())
                     labels[end] = random.choice("NNAAAB")
-                steps.append(Step(start, self.name(), end, random.choice([["R"], ["S"], ["R", "S"]]),
+                steps.append(Step(start, self.name(), end,
+                                  random.choice([["R"], ["S"], ["R", "S"]]),
                                   random.choice(["->", "<-", "-"])))
             pattern = Pattern({name: labels[name] for step in steps
                                for name in (step.start, step.end)}, steps)

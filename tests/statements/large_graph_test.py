@@ -64,7 +64,8 @@ def random_tables():
 
     return {
         "Item": [(100_000 + n, n // 100, chance.choice([None, chance.randrange(100)]),
-                  chance.uniform(-1e6, 1e6), chance.choice([None, "red", "dark green", "dark grey"]),
+                  chance.uniform(-1e6, 1e6),
+                  chance.choice([None, "red", "dark green", "dark grey"]),
                   chance.randrange(20_000)) for n in range(ITEMS)],
         "Owner": [(k, chance.randrange(900)) for k in range(OWNERS)],
         "Owns": [(owner(), 100_000 + chance.randrange(ITEMS), chance.randrange(30))
@@ -82,7 +83,7 @@ class LargeGraph(GraphCase):
         for name, rows in random_tables().items():
             columns = COLUMNS[name].split()
             self.sql.execute(f"CREATE TABLE {name} ({', '.join(columns)})")
-            self.sql.executemany(f"INSERT INTO {name} VALUES ({','.join('?' * len(columns))})", rows)
+            self.sql.executemany(f"INSERT INTO {name} VALUES({','.join('?' * len(columns))})", rows)
             self.sql.execute(f"CREATE INDEX {name}_index ON {name} ({', '.join(columns[:2])})")
             with (self.folder / f"{name}.csv").open("w", newline="") as file:
                 csv.writer(file).writerows([columns, *rows])
@@ -106,7 +107,8 @@ class LargeGraph(GraphCase):
         self.braid("mutate --lang cypher -e", """
             MATCH (i:Item {k: 100005}), (gone:Item {k: 169999}), (a:Owner {k: 0}), (b:Owner {k: 7})
             SET i.day = 999, i.size = 1, i.colour = 'new' DETACH DELETE gone
-            CREATE (a)-[:Knows]->(b)-[:Owns {since: 99}]->(:Item {k: 5, day: 3, price: -2e6, code: 8})
+            CREATE (a)-[:Knows]->(b),
+                   (b)-[:Owns {since: 99}]->(:Item {k: 5, day: 3, price: -2e6, code: 8})
             """)
         self.sql.executescript("""
             UPDATE Item SET day = 999, size = 1, colour = 'new' WHERE k = 100005;
@@ -120,7 +122,8 @@ class LargeGraph(GraphCase):
     def test_order_rounding_and_errors_do_not_depend_on_threads(self):
         match = "MATCH (o:Owner)-[e:Owns]->(i) WHERE i.day > e.since "
         for ending in ("RETURN e.since, sum(i.price), stDev(i.price), collect(i.k)[500..505]",
-                       "RETURN o.k, i.k ORDER BY e.since LIMIT 50", "AND i.size = 3 RETURN o.k, i.k"):
+                       "RETURN o.k, i.k ORDER BY e.since LIMIT 50",
+                       "AND i.size = 3 RETURN o.k, i.k"):
             self.assertGreater(len(self.on_any_threads(match + ending)), 20)
         self.refused("type_error", "query --lang cypher --threads 4 -e",
                      match + "RETURN sum(1 / (i.day - 698))")
@@ -131,9 +134,9 @@ class LargeGraph(GraphCase):
 
         self.assertLess(returned(self.profile(QUERIES[0][0]))[0], ITEMS / 2)  # zone maps
         self.assertIn("intersect with", self.profile(QUERIES[8][0]))
-        # Billions of paths are counted with one pass over each step's edges on each thread.
-        chain = "MATCH (a)-[:Knows]->(b) MATCH (b)-[:Knows]->(c) MATCH (c)-[:Knows]->(d)-[:Owns]->()"
-        self.assertLess(sum(returned(self.profile(f"{chain} RETURN count(*)"))), 200_000)
+        # The paths are counted with one pass over each step's edges on each thread.
+        path = "MATCH (a)-[:Knows]->(b) MATCH (b)-[:Knows]->(c) MATCH (c)-[:Knows]->(d)-[:Owns]->()"
+        self.assertLess(sum(returned(self.profile(f"{path} RETURN count(*)"))), 200_000)
         for condition in ("i.price > 8e5", "i.colour = 'red'", "i.size IS NULL", "i.size = 7"):
             plan = self.profile(f"MATCH (i:Item) WHERE {condition} RETURN count(*)")
             actual, estimate = re.search(r"filter .* (\d+) rows in .*about (\S+)", plan).groups()

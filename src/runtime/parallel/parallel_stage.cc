@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs a segment. It begins on the statement's own thread, and starts others once the morsels so
 // far show that there is enough work.
-#include <new>
+#include <exception>
 
 #include "runtime/parallel/morsel_queue.h"
 #include "runtime/parallel/segment.h"
