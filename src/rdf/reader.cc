@@ -123,8 +123,12 @@ class DocumentReader {
                    "an escape names a surrogate; use \\U with eight digits");
     if (!language.empty() && !is_valid_language(language))
       return Error(ErrorCode::parse_error, "expected a language tag such as en or en-GB");
-    if (datatype == nullptr || datatype->type == SERD_NOTHING)
-      return make_literal(std::move(lexical), {}, language);
+    if (datatype == nullptr || datatype->type == SERD_NOTHING) {
+      // serd omits the datatype of an integer that is directly followed by the statement's dot.
+      const bool is_integer = text_.substr(0, next_ - 1).ends_with('.');
+      return make_literal(std::move(lexical),
+                          is_integer ? "http://www.w3.org/2001/XMLSchema#integer" : "", language);
+    }
     BRAID_ASSIGN(const Term type, resource(datatype));
     return make_literal(std::move(lexical), type.value);
   }

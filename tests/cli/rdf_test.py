@@ -106,6 +106,12 @@ class Schemaless(RdfCase):
         self.assertEqual(self.braid("export --format ntriples --rdf-graph x:/g"), line)
         self.assertEqual(self.terms("SELECT ?o { ?s ?p ?o }"), ['"x"@en'])
 
+    def test_literal_directly_before_the_dot_keeps_its_type(self):
+        objects = ['""', '"2"', '"3."', "-4", "5"]
+        self.braid("load --data - --input-format turtle",
+                   data="".join(f"<x:s> <x:p> {each}." for each in objects))
+        self.assertEqual(self.terms("SELECT ?o { ?s ?p ?o }"), objects)
+
     def test_blank_nodes_belong_to_their_file(self):
         for name in ("a.nt", "b.nt"):
             (self.folder / name).write_text("_:x <x:p> _:x .\n")

@@ -180,6 +180,16 @@ write::WriteRequest sparql_write_request(GraphCore& core, std::string_view text,
   return request;
 }
 
+Result<StatementResult> commit_sparql_update(GraphCore& core, const QueryText& query,
+                                             const Parameters& parameters,
+                                             const MutateOptions& options) {
+  BRAID_TRY(Permit(core, options.caller).check(need::change(options.branch, "mutate")));
+  BRAID_ASSIGN(
+      Receipt receipt,
+      core.write(sparql_write_request(core, query.text, parameters, {}, options), options));
+  return StatementResult{std::move(receipt), {}};
+}
+
 }  // namespace
 
 FrontEnd sparql_front_end() {
@@ -200,14 +210,7 @@ FrontEnd sparql_front_end() {
     BRAID_ASSIGN(QueryResult rows, plain_sparql_rows(snapshot, query.text, parameters, options));
     return stream_of(std::move(rows));
   };
-  made.write = [](GraphCore& core, const QueryText& query, const Parameters& parameters,
-                  const MutateOptions& options) -> Result<StatementResult> {
-    BRAID_TRY(Permit(core, options.caller).check(need::change(options.branch, "mutate")));
-    BRAID_ASSIGN(
-        Receipt receipt,
-        core.write(sparql_write_request(core, query.text, parameters, {}, options), options));
-    return StatementResult{std::move(receipt), {}};
-  };
+  made.write = commit_sparql_update;
   return made;
 }
 }  // namespace braid::engine
