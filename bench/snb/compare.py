@@ -4,6 +4,9 @@
 Each query gets a new process. "First" is its first run after the database is opened, with parsing
 and planning. "Warm" is the median of later runs of the prepared statement. The data and databases
 in DIRECTORY are made on first use. Needs the target cypher_bench and the packages of bench/peers.
+
+Kùzu can take minutes for a count over two labels. It then gets one query for each label, whose
+answers and times are added up; * marks these.
 """
 
 import argparse
@@ -21,12 +24,13 @@ import dataset
 
 HERE = Path(__file__).resolve().parent
 PEERS = HERE.parent / "peers"
+EITHER = ":Post|Comment)"
 Measurement = dict[str, Any]
 
 
-def run(*command: object, given: str = "") -> str:
+def run(*command: object, given: str = "", seconds: float | None = None) -> str:
     return subprocess.run([str(word) for word in command], input=given, check=True,
-                          stdout=subprocess.PIPE, encoding="utf-8").stdout
+                          stdout=subprocess.PIPE, encoding="utf-8", timeout=seconds).stdout
 
 
 def report_load(path: Path, seconds: float) -> None:
@@ -59,13 +63,26 @@ def is_same(ours: object, theirs: object) -> bool:
     return ours == theirs
 
 
+def ask_peer(options: argparse.Namespace, folder: Path, query: str) -> Measurement:
+    def ask(label: str, seconds: float | None) -> Measurement:
+        return dict(json.loads(run("node", PEERS / "kuzu_cypher.js", folder / "kuzu",
+                                   options.warm_ms, given=query.replace(EITHER, label),
+                                   seconds=seconds)))
+
+    can_split = EITHER in query and query.endswith("RETURN count(*) AS n")
+    try:  # with Kùzu's spelling of "either label"
+        return ask(":Post:Comment)", options.peer_seconds if can_split else None)
+    except subprocess.TimeoutExpired:
+        halves = [ask(label, None) for label in (":Post)", ":Comment)")]
+    return {"rows": [[sum(half["rows"][0][0] for half in halves)]], "is_split": True,
+            **{key: sum(half[key] for half in halves) for key in ("first_ms", "warm_ms")}}
+
+
 def measure_peer(options: argparse.Namespace, folder: Path, query: str) -> Measurement:
-    query = query.replace(":Post|Comment)", ":Post:Comment)")  # its spelling of "either label"
     file = folder / "kuzu.json"
     known: dict[str, Measurement] = json.loads(file.read_text()) if file.exists() else {}
     if not options.reuse_peer or query not in known:
-        known[query] = json.loads(run("node", PEERS / "kuzu_cypher.js", folder / "kuzu",
-                                      options.warm_ms, given=query))
+        known[query] = ask_peer(options, folder, query)
         file.write_text(json.dumps(known))
     return known[query]
 
@@ -85,7 +102,7 @@ def compare(options: argparse.Namespace, scale: int) -> int:
             theirs = measure_peer(options, folder, query)
             ours = json.loads(run(options.programs / "cypher_bench", folder / "braid",
                                   options.warm_ms, options.threads, query))
-            line = f"{title:36}"
+            line = f"{title + ' *' * ('is_split' in theirs):36}"
             for key, column in ratios.items():
                 column.append(theirs[key] / ours[key])
                 line += f"{ours[key]:9.3f}{theirs[key]:9.2f}{column[-1]:9.2f}"
@@ -106,6 +123,7 @@ def main() -> int:
     parser.add_argument("--only", default="", help="a regular expression for the queries' titles")
     parser.add_argument("--threads", type=int, default=0, help="for Braid; 0: all cores")
     parser.add_argument("--warm-ms", type=int, default=300, help="time for each query's warm runs")
+    parser.add_argument("--peer-seconds", type=float, default=3, help="before a count is split")
     parser.add_argument("--reuse-peer", action="store_true", help="keep Kùzu's earlier results")
     options = parser.parse_args()
     failed = sum(compare(options, scale) for scale in options.scales)

@@ -100,6 +100,7 @@ class PartialPlan {
   Relation operators_;
   double cost_ = 0;
   std::set<Slot> open_nodes_;
+  std::optional<Slot> last_bound_;
   /// The unplaced edges that have a defined end.
   std::set<std::size_t> frontier_;
   std::vector<std::size_t> placed_edges_;
@@ -133,7 +134,7 @@ void PartialPlan::bind_node(Slot slot, const std::optional<Tables>& source, bool
     for (const Expression& test : node.label_choices) filter(test, 1);
   }
   scope_.slots[slot] = {node.tables, false};
-  open_nodes_.erase(slot);
+  if (open_nodes_.erase(slot) != 0) last_bound_ = slot;
   for (const std::size_t edge : node.edges) {
     if (!is_edge_placed_[edge]) frontier_.insert(edge);
   }
@@ -349,10 +350,13 @@ void PartialPlan::nest(const JoinOrder::Step& step) {
 }
 
 // An edge between two known nodes is searched in the shorter lists, those of the larger table.
+// A path is searched from the node that was found earlier, which consecutive rows tend to share.
 Slot PartialPlan::start_of(const PatternEdge& edge) const {
   const Slot from = edge.pattern.from;
   const Slot to = edge.pattern.to;
   if (!scope_.has(from)) return to;
+  if (scope_.has(to) && edge.pattern.traversal == Traversal::trails)
+    return from == last_bound_ ? to : from;
   const bool has_choice = scope_.has(to) && edge.is_adjacency() && demand_.is_read_only;
   return has_choice && pattern_.nodes.at(to).rows > pattern_.nodes.at(from).rows ? to : from;
 }

@@ -2,6 +2,7 @@
 #include "runtime/group_table.h"
 
 #include <algorithm>
+#include <array>
 
 #include "datum/compare.h"
 #include "runtime/batch.h"
@@ -17,6 +18,44 @@ std::vector<std::uint32_t> hashes_of(std::span<const ColumnPointer> keys, std::s
   for (const ColumnPointer& key : keys) datum::add_hashes(*key, hashes);
   return hashes;
 }
+
+/// The rows of a single key that share their text, as those read from a dictionary do.
+struct SharedTexts {
+  Selection firsts;
+  /// For each row, its position in `firsts`.
+  Selection places;
+
+  /// Leaves `firsts` empty unless there are few texts.
+  SharedTexts(std::span<const ColumnPointer> keys, std::size_t rows) {
+    constexpr std::size_t kPlaces = 256;
+    if (rows < kPlaces || keys.size() != 1 || keys[0]->is_packed() || keys[0]->is_constant())
+      return;
+    const std::span<const Datum> values = keys[0]->datums();
+    std::array<std::pair<const Datum*, std::uint32_t>, kPlaces> seen{};
+    places.resize(rows);
+    for (std::uint32_t row = 0; row < rows; ++row) {
+      const Datum& value = values[row];
+      auto& [known, place] =
+          seen[static_cast<std::uint64_t>(value.bits()) * 0x9E3779B97F4A7C15U >> 56U];
+      if (known == nullptr || known->bits() != value.bits() || !known->is(value.type()) ||
+          known->text().size() != value.text().size()) {
+        if (firsts.size() > 64 + row / 4 || !(value.is(Type::string) || value.is_null())) {
+          firsts.clear();
+          return;
+        }
+        known = &value;
+        place = static_cast<std::uint32_t>(firsts.size());
+        firsts.push_back(row);
+      }
+      places[row] = place;
+    }
+  }
+
+  Selection spread(const Selection& groups) && {
+    for (std::uint32_t& place : places) place = groups[place];
+    return std::move(places);
+  }
+};
 
 bool is_same_key(const Column& stored, std::size_t group, const Column& given, std::size_t row) {
   const Type type = stored.packed_type();
@@ -61,6 +100,11 @@ void GroupTable::grow() {
 
 Result<Selection> GroupTable::insert(std::span<const ColumnPointer> keys, std::size_t rows,
                                      Selection* firsts) {
+  if (SharedTexts texts(keys, firsts == nullptr ? rows : 0); !texts.firsts.empty()) {
+    const std::array few = {datum::share(keys[0]->gather(texts.firsts))};
+    BRAID_ASSIGN(const Selection found, insert(few, texts.firsts.size()));
+    return std::move(texts).spread(found);
+  }
   BRAID_TRY(check_row_count(size_ + rows));
   keys_.resize(keys.size());
   Selection groups = hashes_of(keys, rows);  // each hash is replaced by its group
@@ -83,6 +127,11 @@ Result<Selection> GroupTable::insert(std::span<const ColumnPointer> keys, std::s
 }
 
 Selection GroupTable::find(std::span<const ColumnPointer> keys, std::size_t rows) const {
+  if (SharedTexts texts(keys, rows); !texts.firsts.empty()) {
+    const std::array few = {datum::share(keys[0]->gather(texts.firsts))};
+    const Selection found = find(few, texts.firsts.size());
+    return std::move(texts).spread(found);
+  }
   Selection groups = hashes_of(keys, rows);
   for (std::size_t row = 0; row < rows; ++row) {
     groups[row] = size_ == 0 ? kAbsent : entries_[probe(keys, row, groups[row])].group;

@@ -146,6 +146,20 @@ Result<Column> labels_by_table(const Column& elements, const std::vector<std::st
   return Column(Type::boolean, std::move(bits));
 }
 
+Column have_prefix(std::span<const Datum> texts, std::string_view prefix) {
+  std::vector<std::int64_t> bits(texts.size());
+  std::vector<std::uint8_t> nulls;
+  for (std::size_t row = 0; row < texts.size(); ++row) {
+    if (texts[row].is(Type::string)) {
+      bits[row] = texts[row].text().starts_with(prefix) ? 1 : 0;
+    } else {
+      nulls.resize(texts.size());
+      nulls[row] = 1;
+    }
+  }
+  return {Type::boolean, std::move(bits), std::move(nulls)};
+}
+
 Datum container_of(const Expression& expression, Operands operands, std::size_t row) {
   if (expression.kind == Primitive::list) {
     Datum::List elements;
@@ -187,6 +201,10 @@ Result<Column> primitive(const Expression& expression, Operands operands, std::s
     std::vector<std::int64_t> bits(rows);
     for (std::size_t row = 0; row < rows; ++row) bits[row] = first.is_null(row) ? 1 : 0;
     return Column(Type::boolean, std::move(bits));
+  }
+  if (kind == Primitive::starts_with && !first.is_packed() && !first.is_constant() &&
+      operands[1]->is_constant() && (*operands[1])[0].is(Type::string)) {
+    return have_prefix(first.datums(), operands[1]->datums()[0].text());
   }
   const bool has_elements = first.packed_type() == Type::node || first.packed_type() == Type::edge;
   if (kind == Primitive::property && has_elements)

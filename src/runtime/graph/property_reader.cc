@@ -111,12 +111,22 @@ template <class Stored>
 Result<std::optional<Column>> PropertyReader::read_packed(const Column& elements, Type type) {
   const std::size_t size = elements.size();
   if constexpr (std::is_integral_v<Stored> && !std::is_same_v<Stored, bool>) {
-    const Block& block = entry_of(elements.bits().front());
-    const auto offset = static_cast<std::size_t>(elements.bits().front() - block.first);
-    if (elements.is_sequence() && offset < block.rows && offset + size <= block.rows &&
-        !block.has_nulls && !block.changed) {
-      const Stored* const first = static_cast<const Stored*>(block.values) + offset;
-      return Column(type, std::vector<std::int64_t>(first, first + size));
+    // The rows of a scan are in one block, also after a filter.
+    const std::span<const Element> rows = elements.bits();
+    const Block block = entry_of(rows.front());
+    const auto is_inside = [&](Element row) {
+      return static_cast<std::size_t>(row - block.first) < block.rows;
+    };
+    if (is_inside(rows.front()) && is_inside(rows.back()) && !block.has_nulls && !block.changed &&
+        elements.nulls().empty()) {
+      const auto* const values = static_cast<const Stored*>(block.values);
+      const Stored* const first = values + (rows.front() - block.first);
+      if (elements.is_sequence())
+        return Column(type, std::vector<std::int64_t>(first, first + size));
+      std::vector<std::int64_t> out(size);
+      std::size_t at = 0;
+      for (; at < size && is_inside(rows[at]); ++at) out[at] = values[rows[at] - block.first];
+      if (at == size) return Column(type, std::move(out));
     }
   }
   std::vector<std::int64_t> bits(size);

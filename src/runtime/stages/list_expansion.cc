@@ -74,6 +74,12 @@ bool ListExpansion::read_columns() {
 
 Status ListExpansion::prepare_constraints() {
   usable_.clear();
+  if (expand_.within.empty()) return Unit{};
+  std::size_t entries = 0;
+  for (const AdjacencyList& list : lists_) {
+    for (const Element node : starts_) entries += list.range(node).size;
+  }
+  if (entries <= starts_.size()) return Unit{};  // checking each one later is as fast
   constraints_.reserve(expand_.within.size());
   for (std::size_t i = 0; i < expand_.within.size(); ++i) {
     const algebra::Expand::Neighbors& within = expand_.within[i];

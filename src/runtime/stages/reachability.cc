@@ -38,6 +38,7 @@ class Reachability final : public RowExpander {
   Status prepare() override {
     out_.clear();
     lengths_.clear();
+    queue_.clear();
     if (!has_asked_ && edge_ != nullptr && context_.source.closure_of) {
       BRAID_ASSIGN(closure_, context_.source.closure_of(*edge_));
       has_asked_ = true;
@@ -48,14 +49,21 @@ class Reachability final : public RowExpander {
   Status start(std::size_t row) override {
     found_.clear();
     numbers_.clear();
-    queue_.clear();
-    expanded_ = 0;
-    cycle_length_ = 0;
+    is_row_done_ = true;
     BRAID_ASSIGN(const Element from, node_at(*input_.column(pattern_.from), row));
     if (expand_.is_closing) {
       BRAID_ASSIGN(end_, node_at(*input_.column(pattern_.to), row));
     }
     if (from == kNoElement || (expand_.is_closing && end_ == kNoElement)) return Unit{};
+    if (expand_.is_closing && from != end_ && !queue_.empty() && queue_.front().node == from) {
+      // Rows with the same start share one search.
+      const std::uint32_t place = seen_.find(end_);
+      is_row_done_ = place != ElementMap::kAbsent && report(queue_[place]);
+      return Unit{};
+    }
+    queue_.clear();
+    expanded_ = cycle_length_ = 0;
+    is_row_done_ = false;
     has_found_start_ = pattern_.hops_min == 0;
     if (has_found_start_ && report({from})) return Unit{};
     if (closure_ != nullptr) return look_up(from);
@@ -122,14 +130,13 @@ class Reachability final : public RowExpander {
     const Visit from = queue_[expanded_++];
     hops_.clear();
     BRAID_TRY(reader_.append(from.node, kNoElement, hops_));
-    bool is_done = false;
     for (const Hop& hop : hops_) {
       const auto fresh = static_cast<std::uint32_t>(queue_.size());
       const std::uint32_t place = seen_.insert(hop.node, fresh);
       if (place == fresh) {
         queue_.push_back(
             {hop.node, from.distance + 1, from.distance == 0 ? hop.edge : from.first_edge});
-        is_done = report(queue_.back()) || is_done;
+        is_row_done_ = report(queue_.back()) || is_row_done_;
       } else if (!has_found_start_) {
         note_cycle(from, hop, queue_[place]);
       }
@@ -137,10 +144,9 @@ class Reachability final : public RowExpander {
     const bool ends_level =
         expanded_ == queue_.size() || queue_[expanded_].distance > from.distance;
     if (ends_level && cycle_length_ > 0 && !std::exchange(has_found_start_, true)) {
-      is_done = report({queue_.front().node, cycle_length_}) || is_done;
+      is_row_done_ = report({queue_.front().node, cycle_length_}) || is_row_done_;
     }
-    if (is_done || (ends_level && from.distance + 1 == pattern_.hops_max))
-      expanded_ = queue_.size();
+    if (ends_level && from.distance + 1 == pattern_.hops_max) expanded_ = queue_.size();
     std::reverse(found_.begin(), found_.end());
     BRAID_TRY(check_row_count(queue_.size()));
     return memory_.resize(queue_.size() * 64);
@@ -157,7 +163,7 @@ class Reachability final : public RowExpander {
         BRAID_ASSIGN(const Element node, element_of(numbers_.back()));
         out_.push_back(node);
         numbers_.pop_back();
-      } else if (expanded_ < queue_.size()) {
+      } else if (!is_row_done_ && expanded_ < queue_.size()) {
         BRAID_TRY(expand_next());
       } else {
         break;
@@ -181,6 +187,7 @@ class Reachability final : public RowExpander {
   datum::Reservation memory_;
   Element end_ = kNoElement;
   bool has_found_start_ = false;
+  bool is_row_done_ = false;
   /// Results of the input row that are not in `out_` yet.
   std::vector<Visit> found_;
   std::vector<Element> out_;
