@@ -125,7 +125,9 @@ class DocumentReader {
       return Error(ErrorCode::parse_error, "expected a language tag such as en or en-GB");
     if (datatype == nullptr || datatype->type == SERD_NOTHING) {
       // serd omits the datatype of an integer that is directly followed by the statement's dot.
-      const bool is_integer = text_.substr(0, next_ - 1).ends_with('.');
+      // In N-Quads, which has no bare numbers, it has always read the dot by now.
+      const bool is_integer =
+          options_.syntax != RdfSyntax::kNQuads && text_.substr(0, next_ - 1).ends_with('.');
       return make_literal(std::move(lexical),
                           is_integer ? "http://www.w3.org/2001/XMLSchema#integer" : "", language);
     }

@@ -110,6 +110,8 @@ class Schemaless(RdfCase):
         objects = ['""', '"2"', '"3."', "-4", "5"]
         self.braid("load --data - --input-format turtle",
                    data="".join(f"<x:s> <x:p> {each}." for each in objects))
+        for syntax in ("nquads", "ntriples"):
+            self.braid(f"load --data - --input-format {syntax}", data='<x:s> <x:p> "2".')
         self.assertEqual(self.terms("SELECT ?o { ?s ?p ?o }"), objects)
 
     def test_blank_nodes_belong_to_their_file(self):
