@@ -11,6 +11,7 @@
 #include "domain/merge/merge_domain.h"
 #include "domain/outbox/outbox_domain.h"
 #include "domain/series/series_domain.h"
+#include "domain/sql/sql_domain.h"
 #include "domain/work/work_domain.h"
 
 namespace braid::domain {
@@ -18,7 +19,7 @@ namespace braid::domain {
 commit::DomainSet registered() {
   static const std::array handlers = {
       blob_handler(), job_handler(),    kv_handler(),     merge_handler(),       outbox_handler(),
-      work_handler(), series_handler(), broker_handler(), cross_modal_handler(),
+      work_handler(), series_handler(), broker_handler(), cross_modal_handler(), sql_handler(),
   };
   return commit::DomainSet(handlers);
 }

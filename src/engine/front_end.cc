@@ -7,6 +7,7 @@
 #include "engine/graphql/graphql_front_end.h"
 #include "engine/rdf/sparql_front_end.h"
 #include "engine/snapshot_core.h"
+#include "engine/sql/sql_front_end.h"
 
 namespace braid::engine {
 namespace {
@@ -31,7 +32,7 @@ std::unique_ptr<RowStream> stream_of(QueryResult result) {
 
 Result<FrontEnd> front_end_of(Language language) {
   switch (language) {
-    case Language::kSql: break;
+    case Language::kSql: return sql::front_end();
 
     case Language::kGraphql: return graphql_front_end();
 

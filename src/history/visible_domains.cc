@@ -42,7 +42,8 @@ Status require_all_rows(const Caller* caller, std::string_view what) {
 }
 
 bool is_independent_of_rows(std::string_view domain) {
-  return domain == "kv" || domain == "blob" || domain == "broker" || domain == "work";
+  return domain == "kv" || domain == "blob" || domain == "broker" || domain == "work" ||
+         domain == "sql";
 }
 
 Status check_domain_change(const Store& store, const Caller* caller, const DomainRequest& request) {

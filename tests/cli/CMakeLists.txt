@@ -49,3 +49,8 @@ if(TARGET braid)
     braid_label_tests(cli slow merge_debian)
   endif()
 endif()
+if(TARGET braid-sql)
+  add_test(NAME cli.sql COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/sql_test.py)
+  set_tests_properties(cli.sql PROPERTIES LABELS process TIMEOUT 900 ENVIRONMENT
+    "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SQL_WORKER=$<TARGET_FILE:braid-sql>;PYTHONDONTWRITEBYTECODE=1")
+endif()

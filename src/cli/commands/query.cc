@@ -4,6 +4,7 @@
 
 #include <fmt/core.h>
 
+#include "braid/caller.h"
 #include "braid/export.h"
 #include "braid/rdf.h"
 #include "braid/statement.h"
@@ -52,6 +53,8 @@ constexpr Option kQueryThreads{.name = "--threads",
                                .value = "N",
                                .help = "The number of threads to use (default: one for each core)",
                                .check = check_positive_number};
+constexpr Option kSqlActor =
+    kActor.with_help("Read the SQL user tables of this actor (default: the system user)");
 constexpr Option kExplain{.name = "--explain", .help = "Print the plan without running the query"};
 constexpr Option kExact{.name = "--exact",
                         .help = "Compare all vectors instead of using an approximate index"};
@@ -144,6 +147,13 @@ Status separate_results(Context& context, std::size_t i) {
   return context.print_bytes(is_csv(format_of(context.arguments())) ? "\r\n" : "\n");
 }
 
+/// SQL reads the user tables of an actor. In a server, the handle already has one.
+Graph as_actor(const Graph& graph, const Arguments& arguments) {
+  if (stated_language(arguments) != Language::kSql) return graph;
+  const auto handle = graph.as(std::make_shared<Caller>(Caller{arguments.text(kActor)}));
+  return handle ? *handle : graph;
+}
+
 Result<int> run_query(Context& context) {
   const Arguments& arguments = context.arguments();
   const std::string format = arguments.text(kQueryFormat);
@@ -151,7 +161,7 @@ Result<int> run_query(Context& context) {
   if (is_binary) BRAID_TRY(context.check_binary_output(format));
   BRAID_ASSIGN(QueryInput input, read_query(context));
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
+  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(as_actor(graph, arguments), arguments));
   BRAID_TRY(split_query(context, graph, input));
   if (input.statements.size() > 1 && is_binary) {
     return Error(ErrorCode::bad_request,
@@ -198,7 +208,8 @@ class MutationRun {
   Status run_statement(std::size_t i) {
     BRAID_TRY(separate_results(context_, i));
     if (is_script() && !*statement_writes(input_.statement(i), input_.language)) {
-      BRAID_ASSIGN(const Snapshot snapshot, graph_.read(options_.branch));
+      BRAID_ASSIGN(const Snapshot snapshot,
+                   as_actor(graph_, context_.arguments()).read(options_.branch));
       return read_statement(context_, snapshot, input_, i);
     }
     BRAID_ASSIGN(const StatementResult result, execute(i));
@@ -224,7 +235,7 @@ class MutationRun {
 
   Result<StatementResult> submit(std::string_view text, const MutateOptions& mutate) {
     if (input_.language != Language::kGq || gq::syntax::is_branch_statement(text))
-      return graph_.execute(text, input_.parameters, mutate);
+      return as_actor(graph_, context_.arguments()).execute(text, input_.parameters, mutate);
     // Unlike execute(), this rejects a query that only reads.
     BRAID_ASSIGN(Receipt receipt, graph_.mutate(text, input_.parameters, mutate));
     return StatementResult{std::move(receipt), {}};
@@ -257,7 +268,7 @@ void declare(Commands& commands) {
                     "braid query shop.braid --lang cypher -e 'MATCH (p:Person) RETURN p.slug'"},
        .options = options(kGraph, kQueryName, kQueryInputOptions, kReadOptions, kQueryFormat,
                           kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kTempSpace,
-                          kQueryThreads, kExplain, kProfile, kExact),
+                          kQueryThreads, kExplain, kProfile, kExact, kSqlActor),
        .check = require_query,
        .run = run_query});
   commands.push_back(

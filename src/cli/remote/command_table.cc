@@ -24,7 +24,7 @@ std::vector<CommandRule> graph_rules() {
       {{"mutate"},
        {kChange, kRead, kDomainRead, kDomainChange, kBranchCreate, kBranchDelete, kBranchMerge,
         kSchemaApply},
-       {"mutate", "create_branch", "delete_branch", "merge"}},
+       {"mutate", "create_branch", "delete_branch", "merge", "commit"}},
       {{"embed", "blob put-property"}, {kChange, kRead}, {"mutate", "apply"}},
       {{"branch create"}, {kBranchCreate, kRead}, {"create_branch"}},
       {{"branch delete"}, {kBranchDelete, kRead}, {"delete_branch"}},

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// The worker's DuckDB instance. It holds only views of Braid's tables, and has no function that
+// reaches files, extensions or settings.
+// Threads: one.
+#pragma once
+
+#include "lang/sql/worker/scan.h"
+
+namespace braid::sql {
+
+class Database {
+ public:
+  Database(db::shared_ptr<ScanSource> source, std::size_t threads);
+
+  db::Connection& connection() { return connection_; }
+  const std::vector<TableShape>& tables() const { return source_->tables; }
+  void define_tables(const Value::List& definitions);
+  /// The value of a constant expression as a type, which is given by its name.
+  db::Value evaluate(const std::string& expression, const std::string& type);
+
+ private:
+  db::unique_ptr<db::MaterializedQueryResult> run(const std::string& text);
+
+  db::shared_ptr<ScanSource> source_;
+  db::DuckDB instance_;
+  db::Connection connection_;
+  Value::List definitions_;
+};
+
+}  // namespace braid::sql
