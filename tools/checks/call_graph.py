@@ -14,7 +14,8 @@ from collections.abc import Iterator
 DIRECTIVE = re.compile(r"^[ \t]*#(?:\\\n|[^\n])*", re.MULTILINE)
 TEMPLATE_ARGUMENTS = re.compile(r"<[^<>]*>")
 SCOPE = re.compile(r"\b(namespace|class|struct)\b\s*(?:\[\[\w+\]\]\s*)?([\w:]*)([^()=]*)$")
-CALL = re.compile(r"(?:(\b\w+|[)\]])\s*(?:\.|->))?\b((?:\w+::)*[a-z_]\w*)\(")
+TYPE = r"(?:[\w>][&>]|auto|[A-Z]\w+)"
+CALL = re.compile(r"(?:(\b\w+|[)\]}])\s*(?:\.|->))?\b((?:\w+::)*[a-z_]\w*)\(")
 
 
 @dataclasses.dataclass(eq=False)
@@ -50,7 +51,7 @@ def last_operand(code: str, end: int) -> str:
     at, depth = end - 1, 1
     while at > 0 and depth:
         at -= 1
-        depth += (code[at] in ")]") - (code[at] in "([")
+        depth += (code[at] in ")]}") - (code[at] in "([{")
     name = re.search(r"\w+$", code[max(at - 80, 0):at])
     return name[0] if name else code[at:end]
 
@@ -102,7 +103,7 @@ class CallGraph:
             if receiver and receiver != "this":
                 expression = "" if receiver.isidentifier() else last_operand(body, call.end(1))
                 yield from self._methods(caller, receiver, expression, found)
-            elif not re.search(rf"(?:[&>]|auto|[A-Z]\w+) {name}\b", parameters + body):
+            elif not re.search(rf"{TYPE} {name}\b|\b{name} = ", parameters + body):
                 overloads = self._look_up(caller, name, found)
                 has_gateway = body.startswith("gateway", call.end())
                 yield from [one for one in overloads
