@@ -20,6 +20,7 @@ class Arena:
     def __init__(self, program, folder, answer=None):
         self.program, self.folder = program, folder
         self.answer = answer or folder / "answer"
+        self.trials = {}     # matrix.py
         self.powered = None  # power.py
         (folder / "schema.pg").write_text(families.SCHEMA)
         for family in [*families.FIXTURE, *families.FAMILIES]:

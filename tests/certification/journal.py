@@ -78,7 +78,7 @@ def sections(data):
     for i in range(count):
         tag, flags, size = struct.unpack_from("<HHI", data, 8 + 56 * i)
         if flags == 0:
-            assert tag not in found, "a section twice"  # the families use one domain
+            assert tag == DOMAIN or tag not in found, "a section twice"
             found[tag] = data[body:body + size]
             body += size
     return found
@@ -243,6 +243,13 @@ def read_transaction(record, found):
     record.committed_ms = committed_ms
 
 
+def outline_of(data, _position, digest):
+    """Only the hash and the events, of a record of any domains."""
+    found = sections(data)
+    return Record(struct.unpack_from("<IH", data)[1], digest.hex(),
+                  events=events_of(found[OUTBOX]) if OUTBOX in found else [])
+
+
 def read_survivors(folder):
     """The records before the first that cannot be read: a fault may have torn the log's end."""
     records = {}
@@ -251,7 +258,7 @@ def read_survivors(folder):
     return records
 
 
-def read(folder, records=None):
+def read(folder, records=None, store="graph", decode=record_of):
     """{position: record}, oldest first. AssertionError, ValueError, IndexError or struct.error: the
     log is not what the documents say."""
     specification = importlib.util.spec_from_file_location("log_reader", READER)
@@ -261,13 +268,13 @@ def read(folder, records=None):
 
     def remember(data, position, previous):
         size, digest = read_record(data, position, previous)
-        records[position] = record_of(data[:size], position, digest)
+        records[position] = decode(data[:size], position, digest)
         return size, digest
 
     reader.read_record = remember
     reader.print = lambda *_: None
     end = None
-    for segment in sorted((folder / "graph/log").glob("[0-9]*.seg")):
+    for segment in sorted((folder / store / "log").glob("[0-9]*.seg")):
         end = reader.read_segment(segment, end)
     return dict(sorted(records.items()))
 

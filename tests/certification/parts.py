@@ -9,9 +9,12 @@ import crashes
 import errors
 import flips
 import large
+import matrix
 import power
 import recoveries
+import scenarios
 import selftest
+import steps
 import streams
 import takeover
 from families import FAMILIES
@@ -42,7 +45,7 @@ class Part:
     why_not: typing.Callable = never  # the reason why this machine cannot run it
 
     def subjects_for(self, is_quick):
-        return self.quick if is_quick and self.quick else self.subjects
+        return self.quick if is_quick and self.quick is not None else self.subjects
 
 
 def of_families(module_points, judge, names=tuple(BY_NAME), quick=QUICK, **fields):
@@ -53,6 +56,10 @@ def of_families(module_points, judge, names=tuple(BY_NAME), quick=QUICK, **field
 
 
 PARTS = {
+    "matrix": Part(list(scenarios.MATRIX), crashes.boundaries, matrix.judge, is_sampled=False,
+                   quick=[]),
+    "steps": Part(list(scenarios.STEPPED), steps.points, steps.judge, is_sampled=False, quick=[],
+                  why_not=steps.why_not),
     "boundaries": of_families(crashes.boundaries, crashes.judge_boundary, is_sampled=False),
     "takeover": of_families(takeover.points, takeover.judge, is_sampled=False,
                             names=[f.name for f in FAMILIES if f.route != "inline"],

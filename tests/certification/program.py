@@ -48,7 +48,8 @@ class Answer:
 class Program:
     """Runs the binary. Whatever it is asked, it may not end by a signal."""
 
-    def __init__(self, binary, environment=None):
+    def __init__(self, binary, environment=None, examples=None):
+        self.examples = examples        # the directory with the example programs
         self.binary = str(pathlib.Path(binary).resolve())
         self.environment = environment  # None: that of the harness
 

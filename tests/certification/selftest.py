@@ -13,6 +13,7 @@ import clocks
 import crashes
 import flips
 import journal
+import matrix
 import streams
 import takeover
 import tracing
@@ -244,7 +245,35 @@ def leave_a_file(arena):
 
 
 # Each under the name of the assertion that must be red; behind a colon what sets it apart.
+# The assertion, and the command whose output a sed script falsifies.
+MATRIX_LIARS = {
+    "state": ("kv scan", 's/"v"/"w"/'),
+    "decided": ("kv cas", 's/"replayed":false/"replayed":true/'),
+    "receipt": ("kv cas", 's/"version":2/"version":3/'),
+    "chain": ("log graph", 's/"record_hash":"/&0/'),
+    "outbox": ("outbox status", 's/"cursor":1/"cursor":0/'),
+    "rebuilt": ("projection audit", "s/step-0/'$$'/"),
+}
+
+
+def lie_to_the_matrix(arena, name):
+    trial = matrix.trial_of(arena, "key_value")
+    command, script = MATRIX_LIARS[name]
+
+    def judge_with_wrapper():
+        trial.program = arena.program
+        matrix.judge(arena, "key_value", "refused")
+
+    try:
+        lie(arena, f"""[ "$1 $2" != '{command}' ] || {{ out=$("$BRAID" "$@") || exit; """
+                   f"""printf '%s\\n' "$out" | sed '{script}'; exit; }}""", judge_with_wrapper)
+    finally:
+        trial.program = arena.program
+
+
 FAULTS = {
+    **{f"{name}: the matrix": lambda arena, name=name: lie_to_the_matrix(arena, name)
+       for name in MATRIX_LIARS},
     **{name: lambda arena, name=name: lie_about_a_change(arena, name) for name in LIARS},
     "answered": lose_what_was_answered,
     "answered: another file is synced": lambda arena: sync_amiss(arena, is_late=False),

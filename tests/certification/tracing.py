@@ -27,6 +27,7 @@ VARYING = re.compile(rf"{DRAWN.pattern}|(?<=[/-])\d{{6}}(?=\.|$)")
 KILL = "SIGKILL"
 LIE = "lie+"  # from this sync on, syncs of all kinds say that they are done, and do nothing
 ERRORS = {"EIO": errno.EIO, "ENOSPC": errno.ENOSPC, "lie": 0}
+GROUP = b"BraidFrm\1\0"  # the first bytes of a commit group
 
 striker = None  # prepare()
 order = contextvars.ContextVar("order", default="free")  # each worker has its own
@@ -142,7 +143,7 @@ def is_change(call):
 def is_group(call):
     """Whether it writes a group of records: docs/formats/log.md."""
     return (call.kind == "pwrite64" and call.place.startswith("log/")
-            and call.head.startswith(b"BraidFrm\1\0"))
+            and call.head.startswith(GROUP))
 
 
 class Missed(Exception):
