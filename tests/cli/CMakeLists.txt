@@ -17,7 +17,7 @@ if(TARGET braid)
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   foreach(name IN ITEMS shell_session omnigraph export
       mapping algorithms table_shapes packed_storage
-      work work_kill fleet rdf
+      work work_kill fleet languages rdf
       branch_statement cypher_commands cypher_functions merge schema_change history
       series broker schemaless json_property projection blob csv_input edge_pairs load input spill)
     add_test(NAME cli.${name}
@@ -39,7 +39,7 @@ if(TARGET braid)
       ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   endforeach()
   if(NOT BRAID_DUCKDB_FOUND)
-    set_tests_properties(cli.parquet PROPERTIES DISABLED ON)
+    set_tests_properties(cli.parquet cli.languages PROPERTIES DISABLED ON)
   endif()
   if(NOT BRAID_SANITIZE)  # half a million records: minutes under a sanitizer
     add_test(NAME cli.merge_debian
