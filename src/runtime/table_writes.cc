@@ -16,6 +16,8 @@
 namespace braid::runtime {
 namespace {
 
+using By = algebra::IndexLookup::By;
+
 using algebra::TableWrite;
 
 /// A write that changes more rows than this counts as having read its whole table.
@@ -205,7 +207,6 @@ Status WriteRun::offer_committed(TableReader& reader, Element element) {
 }
 
 Status WriteRun::find_by_identity() {
-  using By = algebra::IndexLookup::By;
   const algebra::IndexLookup lookup{.table = type_.id, .by = write_.id ? By::id : By::key};
   Probe probe;
   for (const Expression& member : write_.id ? std::span(&*write_.id, 1) : std::span(write_.key)) {

@@ -117,6 +117,12 @@ class Mcp(ServerCase):
         stranger = Agent(self, url + "/mcp", "token-bob")
         self.assertNotIn("older", stranger.tools())
         stranger("schema", fails="denied")
+        relay = self.spawn("mcp --as bob")
+        for expected in "denied", "has stopped":
+            relay.stdin.write(json.dumps({"jsonrpc": "2.0", "id": 1, "method": "tools/call",
+                                          "params": {"name": "schema"}}) + "\n")
+            self.assertIn(expected, relay.stdout.readline())
+            self.server.stop()
 
     def test_read_only(self):
         self.serve()

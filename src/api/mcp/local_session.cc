@@ -31,7 +31,8 @@ Status handle_local_session(server::Call& call) {
   }
   BRAID_ASSIGN(const auto answer, session.answer(call.served(), call.routes(), call.text("message"),
                                                  call.exchange().cancellation()));
-  return call.reply(config::object({{"answer", answer}}));
+  return call.reply(
+      config::object({{"answer", answer}, {"has_policy", call.served().policy != nullptr}}));
 }
 
 bool is_used_by_tools(const server::Route& route) {
@@ -92,7 +93,7 @@ server::Route local_session_route() {
           .request = {shape::text("message"), shape::text("actor"), shape::flag("read_only"),
                       shape::object("policy"), shape::list(shape::object("queries")),
                       shape::text("schema")},
-          .response = {shape::text("answer")},
+          .response = {shape::text("answer"), shape::flag("has_policy")},
           .handle = handle_local_session};
 }
 

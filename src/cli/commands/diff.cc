@@ -4,6 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "base/coding.h"
+#include "base/hash.h"
+#include "braid/caller.h"
 #include "cli/changes.h"
 #include "cli/context.h"
 #include "cli/groups.h"
@@ -11,6 +14,7 @@
 #include "cli/reports.h"
 #include "cli/text.h"
 #include "columnar/fields.h"
+#include "engine/handles.h"
 
 namespace braid::cli::diff_group {
 namespace {
@@ -82,16 +86,40 @@ Status print_line(Context& context, Value::Object object) {
   return context.print_bytes(json_line(std::move(object)));
 }
 
+/// Ends each cursor of an actor with row rules. Other rules show other rows without any commit, so
+/// the consumer then needs a new baseline.
+constexpr std::string_view kRulesMark = "+rules-";
+constexpr std::size_t kRulesDigits = 16;
+
+std::string rules_suffix(const Graph& graph) {
+  const auto& caller = engine::Handles::caller(graph);
+  if (caller == nullptr || caller->rows == nullptr) return "";
+  Value::List parts{Value(caller->rows->parameters)};
+  for (const RowPolicy::Rule& rule : caller->rows->rules)
+    parts.insert(parts.end(), {rule.type, rule.condition});
+  return std::string(kRulesMark) +
+         base::hex_of(base::sha256(json_line(parts))).substr(0, kRulesDigits);
+}
+
+Result<std::string> revision_of_cursor(const std::string& cursor, const Graph& graph) {
+  std::size_t end = cursor.size() - std::min(cursor.size(), kRulesMark.size() + kRulesDigits);
+  if (!cursor.substr(end).starts_with(kRulesMark)) end = cursor.size();
+  if (cursor == kFeedBeginning || cursor.substr(end) == rules_suffix(graph))
+    return cursor.substr(0, end);
+  return Error(ErrorCode::feed_gap, "this cursor was not made under the actor's current row rules")
+      .with("remedy", "start again with --baseline");
+}
+
 /// Returns the cursor. It is printed last, so a consumer that has it also has all the rows.
 Result<std::string> print_baseline(Context& context, const Graph& graph,
                                    const std::string& branch) {
   BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
   const std::string cursor =
       snapshot.version() == Version{} ? kFeedBeginning : snapshot.commit().to_string();
-  BRAID_TRY(
-      print_line(context, make_fields({{"baseline", cursor}, {"schema", snapshot.schema()}})));
+  BRAID_TRY(print_line(context, make_fields({{"baseline", cursor + rules_suffix(graph)},
+                                             {"schema", snapshot.schema()}})));
   BRAID_TRY(snapshot.export_jsonl({}, context.output_sink()));
-  BRAID_TRY(print_line(context, make_fields({{"cursor", cursor}})));
+  BRAID_TRY(print_line(context, make_fields({{"cursor", cursor + rules_suffix(graph)}})));
   return cursor;
 }
 
@@ -101,11 +129,11 @@ Status print_commits(Context& context, const Graph& graph, FeedOptions& next, st
     next.limit = std::min(left, kPageCommits);
     BRAID_ASSIGN(const FeedPage page, graph.feed(next));
     for (const FeedPage::Entry& entry : page.entries) {
-      BRAID_TRY(
-          print_line(context, make_fields({{"cursor", entry.commit.id.to_string()},
-                                           {"commit", commit_object(entry.commit)},
-                                           {"schema", schema_changes_value(entry.changes.schema)},
-                                           {"rows", row_diffs_value(entry.changes.rows)}})));
+      BRAID_TRY(print_line(
+          context, make_fields({{"cursor", entry.commit.id.to_string() + rules_suffix(graph)},
+                                {"commit", commit_object(entry.commit)},
+                                {"schema", schema_changes_value(entry.changes.schema)},
+                                {"rows", row_diffs_value(entry.changes.rows)}})));
     }
     BRAID_TRY(context.console().flush());
     next.cursor = page.cursor;
@@ -118,7 +146,8 @@ Status print_commits(Context& context, const Graph& graph, FeedOptions& next, st
 Result<int> run_feed(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(std::optional<Graph> graph, context.open_for_reading());
-  FeedOptions next{.branch = arguments.text(kBranch), .cursor = arguments.text(kCursor)};
+  FeedOptions next{.branch = arguments.text(kBranch)};
+  BRAID_ASSIGN(next.cursor, revision_of_cursor(arguments.text(kCursor), *graph));
   if (arguments.has(kBaseline)) {
     BRAID_ASSIGN(next.cursor, print_baseline(context, *graph, next.branch));
   }

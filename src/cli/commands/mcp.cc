@@ -61,6 +61,8 @@ class Relay {
   api::mcp::LocalSession session_;
   cluster::StoredQueries queries_;
   server::Routes routes_;
+  /// Whether the agent is under the policy of a server, which must not end with that server.
+  bool needs_server_ = false;
 };
 
 Status Relay::prepare() {
@@ -119,6 +121,11 @@ Result<std::string> Relay::ask_url(const std::string& line) const {
 
 Result<std::string> Relay::ask_directory(const std::string& line, bool writes) {
   auto holder = remote::Endpoint::of_directory(path_);
+  if (!holder && needs_server_) {
+    return Error(ErrorCode::unavailable,
+                 "the server whose policy applies to this agent has stopped")
+        .with("remedy", "start the server again, or start `braid mcp` with --policy");
+  }
   if (!holder && !writes) {
     BRAID_ASSIGN(const Graph graph, context_.open_for_reading());
     return run_here(graph, line);
@@ -135,6 +142,7 @@ Result<std::string> Relay::ask_directory(const std::string& line, bool writes) {
   }
   BRAID_ASSIGN(const auto response, holder->exchange_json("/graphs/-/mcp-session",
                                                           config::to_json(session_.request(line))));
+  needs_server_ = session_.policy.path.empty() && config::member<bool>(response, "has_policy");
   return config::member<std::string>(response, "answer");
 }
 
