@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 import time
 
-import duckdb
+import duckdb  # type: ignore[import]
 
 SCHEMA = "node Person { k: I64 @key  age: I32  city: String  score: I64 }"
 QUERIES = (

@@ -46,6 +46,7 @@ static u32 copy_in(Instance* instance, const char* text) {
   return offset;
 }
 
+// NOLINTBEGIN(misc-unused-parameters): the module fixes the signatures of its imports
 u32 IMPORT(__wbg___wbindgen_is_undefined_c0cca72b82b86f4d)(Instance* instance, void* value) {
   return value == NULL;
 }
@@ -73,6 +74,7 @@ void IMPORT(__wbg___wbindgen_throw_81fc77679af83bc6)(Instance* instance, u32 off
 void IMPORT(__wbindgen_init_externref_table)(Instance* instance) {
   wasm_rt_grow_externref_table(Z_cedarZ___wbindgen_externrefs(&instance->module), 4, NULL);
 }
+// NOLINTEND(misc-unused-parameters)
 
 static void instantiate(Instance** out) {
   static bool is_initialised = false;
@@ -100,6 +102,7 @@ static void dispatch(Call* call) {
       answer = Z_cedarZ_preparsePolicySet(module, copy_in(instance, "p"), 1, request);
       break;
     case kAuthorize: answer = Z_cedarZ_statefulIsAuthorized(module, request); break;
+    default: break;
   }
   if (answer == NULL || answer != instance->answer) call->failure = "No answer";
 }

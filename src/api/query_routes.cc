@@ -56,7 +56,8 @@ Status reply_with_write(Call& call, const StatementText& statement, CommitHeader
   } else if (const auto merge = is_branch ? whole_row_merge(call, statement.text) : std::nullopt) {
     options.branch = merge->other.value_or(options.branch);
     BRAID_ASSIGN(const MergeResult merged,
-                 call.graph().merge(merge->name, {options, MergeStrategy::kWholeRows}));
+                 call.graph().merge(merge->name, {static_cast<const WriteOptions&>(options),
+                                                  MergeStrategy::kWholeRows}));
     if (!merged.receipt) return reply_with_conflicts(call, merged);
     result = {*merged.receipt, {{"kind", "source", "target", "merge"}, {}}};
     result.returned.rows.push_back({"merged", merge->name, options.branch, merge_outcome(merged)});

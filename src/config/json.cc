@@ -157,17 +157,18 @@ Result<Value> Reader::value(std::size_t depth) {
 
 Result<Value> Reader::number(const JsonToken& token) const {
   const std::string_view text = cursor_.raw(token);
-  const char* const end = text.data() + text.size();
+  const char* const begin = text.data();
+  const char* const end = begin + text.size();
   if (!token.fractional) {
     std::int64_t integer = 0;
-    if (std::from_chars(text.data(), end, integer).ec == std::errc{}) return Value(integer);
+    if (std::from_chars(begin, end, integer).ec == std::errc{}) return Value(integer);
     std::uint64_t large = 0;
-    if (text.front() != '-' && std::from_chars(text.data(), end, large).ec == std::errc{}) {
+    if (text.front() != '-' && std::from_chars(begin, end, large).ec == std::errc{}) {
       return Value(large);
     }
   }
   double real = 0;
-  if (std::from_chars(text.data(), end, real).ec == std::errc{}) return Value(real);
+  if (std::from_chars(begin, end, real).ec == std::errc{}) return Value(real);
   return error_at(token, ErrorCode::parse_error, "this number is out of range");
 }
 

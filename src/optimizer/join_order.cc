@@ -240,7 +240,7 @@ JoinOrder::Plan JoinOrder::by_nesting(Set part, Set open, double rows) {
     runs = std::min(rows, std::max(node_of(arguments).rows, 1.0));
   }
   const Plan inner = solve(part, runs, false);
-  if (inner.first == nullptr) return inner;  // the search was given up
+  if (inner.first == nullptr) return {};  // the search was given up
   const double kept = std::min(inner.rows / runs, 1.0);
   const bool is_one_count = inner.cost <= runs * kListCost * 1.001;
   return complete({.nested = inner.first, .computed_fraction = runs / rows, .kept_fraction = kept},

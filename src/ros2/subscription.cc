@@ -82,7 +82,7 @@ class DdsSubscription final : public Subscription {
     std::optional<Message> message;
     while (!message) {
       void* sample = nullptr;
-      dds_sample_info_t info{};
+      dds_sample_info_t info;
       BRAID_ASSIGN(const std::int32_t count,
                    checked(dds_take(reader_, &sample, &info, 1, 1), "read"));
       if (count == 0) break;

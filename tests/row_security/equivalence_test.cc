@@ -37,8 +37,8 @@ Lines queries(bool is_typed) {
       "MATCH (a:Doc)-[:Cites*]->(b) RETURN DISTINCT a.name, b.name",
       "MATCH p = shortestPath((a:Doc)-[*]->(t:Tag)) RETURN a.name, length(p)",
       // This fails if it is evaluated for a hidden row.
-      ("MATCH (d:Doc) WHERE 1 / (CASE WHEN d.owner = 'ann' OR d.rank IN [1, 2] THEN 1 ELSE 0 END) "
-       "= 1 RETURN d.name"),
+      R"(MATCH (d:Doc) WHERE 1 / (CASE WHEN d.owner = 'ann' OR d.rank IN [1, 2] THEN 1 ELSE 0 END)
+         = 1 RETURN d.name)",
       "CALL algo.pageRank() YIELD node, score RETURN node.name, score"};
   if (!is_typed) return all;
   all.insert(all.end(),

@@ -41,6 +41,10 @@ def flags_of(root: Path, name: str, known: dict[str, Flags]) -> Flags:
     """A file that no target compiles, such as a header, borrows the flags of its neighbours."""
     if name in known:
         return known[name]
+    if name == "tools/cedar_host.c":  # tools/install_cedar compiles it
+        cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+        folders = [*sorted(cache.glob("braid-cedar/*"), reverse=True), "/usr/share/wabt/wasm2c"]
+        return ("-xc", *(f"-isystem{folder}" for folder in folders))
     neighbours = [other for other in known if Path(other).parent == Path(name).parent]
     if neighbours:
         return known[min(neighbours, key=lambda other: (other.endswith("_test.cc"), other))]

@@ -110,7 +110,11 @@ Result<ExportReport> write_export(Context& context, const Snapshot& snapshot) {
   const Arguments& arguments = context.arguments();
   if (const auto syntax = rdf_syntax_of(arguments)) {
     BRAID_TRY(write_rdf(context, snapshot, *syntax));
-    return ExportReport{};
+    ExportReport written;
+    written.warnings.emplace_back(
+        "RDF has no edge properties, parallel edges, empty lists or repeated list elements; if the "
+        "graph has any, use JSON Lines for an exact copy");
+    return written;
   }
   const ExportFormat format = file_format_of(arguments);
   const ExportOptions selected{arguments.texts(kType)};

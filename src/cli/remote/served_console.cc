@@ -108,7 +108,7 @@ Status ServedConsole::create_directory(const std::string& path) {
 Status ServedConsole::write(const std::string& path,
                             const std::function<Status(const ExportSink&)>& produce) {
   BRAID_TRY(emit({FrameKind::kFile, {path}}));
-  const Status produced =
+  Status produced =
       produce([this](std::string_view piece) { return emit_pieces(FrameKind::kData, piece); });
   BRAID_TRY(emit({FrameKind::kFileEnd}));
   return produced;

@@ -105,7 +105,7 @@ void Upload::add_next_frame() {
     if (data[0].empty()) read_input_ = nullptr;
     // The command reports the error at the point where it would have met it.
     append_frame(pending_, count ? FrameKind::kData : FrameKind::kInputError,
-                 count ? std::move(data) : with_error({}, count.error()));
+                 count ? data : with_error({}, count.error()));
   } else if (next_input_ < inputs_.size()) {
     const Input& input = inputs_[next_input_++];
     read_input_ = LoadSource::from_file(input.copy ? input.copy->path() : input.name).read;

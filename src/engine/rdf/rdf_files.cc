@@ -115,7 +115,7 @@ Result<RdfLoadResult> commit_rdf_load(GraphCore& core, std::vector<RdfSource> so
   request.digest = base::sha256({"rdf load\n", identity.view()});
   if (core.embedder() != nullptr && !options.dry_run)
     request.vectors = make_vector_table(core, limits);
-  const auto plan = plan_rdf_write(
+  auto plan = plan_rdf_write(
       core, options, request.vectors, [&](rdf::QuadStore& store, datum::Budget&) -> Status {
         BRAID_ASSIGN(result.created_graph, insert_documents(store, documents, options));
         return Unit{};

@@ -28,7 +28,7 @@ template <class... Parameters>
 class Callback {
  public:
   template <class Callable>
-  Callback(const Callable& callable)
+  Callback(const Callable& callable)  // NOLINT(google-explicit-constructor)
       : callable_(&callable), call_([](const void* target, Parameters... values) -> bool {
           return (*static_cast<const Callable*>(target))(values...);
         }) {}

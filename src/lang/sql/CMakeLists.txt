@@ -17,7 +17,8 @@ target_link_libraries(braid-sql PRIVATE braid_sql ${duckdb_library})
 # The vptr check opens a pipe, which the worker may not do.
 target_compile_options(braid-sql PRIVATE -fno-sanitize=vptr)
 cmake_path(GET duckdb_relative PARENT_PATH library_directory)
-set_target_properties(braid-sql PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE BATCH UNITY_BUILD_BATCH_SIZE 0
+set_target_properties(braid-sql PROPERTIES UNITY_BUILD ${BRAID_UNITY}
+  UNITY_BUILD_MODE BATCH UNITY_BUILD_BATCH_SIZE 0
   INSTALL_RPATH "$ORIGIN/${library_directory}")
 install(TARGETS braid-sql)
 target_compile_definitions(braid_sql PRIVATE

@@ -54,8 +54,8 @@ Status PropertyReader::consider_block(Element element, std::size_t rows) {
   const table::NumberedRows* const all = table.shared_rows().get();
   if ((element & kLocalBit) != 0 || row_number(element) >= all->base()->end()) return Unit{};
   const table::RowBlock& block = all->base()->block_of(row_number(element));
-  if ((rows_asked_[&block] += rows) < std::min<std::size_t>(kRowsForWholeBlock, block.rows / 1024))
-    return Unit{};
+  const std::size_t asked = rows_asked_[&block] += rows;
+  if (asked < std::min<std::size_t>(kRowsForWholeBlock, block.rows / 1024)) return Unit{};
   if (scalar_kind(table.type(), name_) != kind_) return Unit{};
   BRAID_ASSIGN(const columnar::arrow::Array* const array,
                block.values(*table.type().property_index(name_)));

@@ -30,9 +30,10 @@ class LookupStage final : public RowExpander {
   }
 
   bool is_hashing_due() {
+    ++probes_;
     if (lookup_.by != algebra::IndexLookup::By::properties || lookup_.equal.empty() ||
         lookup_.one_of || lookup_.low || lookup_.high || lookup_.prefix || lookup_.is_ordered ||
-        context_.writer || !context_.switches().hash_joins || !std::has_single_bit(++probes_) ||
+        context_.writer || !context_.switches().hash_joins || !std::has_single_bit(probes_) ||
         probes_ == 1) {
       return false;
     }
