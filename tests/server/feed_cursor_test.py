@@ -16,7 +16,7 @@ class FeedCursor(ServerCase):
                 "rules": [{"id": "r", "allow": {"actors": group, "actions": ["read"]}}],
                 "row_rules": [{"actors": group, "type": "Person", "where": f"row.age > {age}"}]}))
             url = self.serve("--policy", policy, "--identities", identities).url
-            done = self.run_program([BRAID, "feed", url, *options])
+            done = self.run_program([BRAID, "feed", url + "/graphs/g1", *options])
             self.server.stop()
             return done
 
