@@ -196,10 +196,7 @@ JoinOrder::Plan JoinOrder::by_expanding(std::size_t edge, Set open, double rows)
   const double degree = degree_of(known_end(edge));
   const double matches = is_closing ? fan_out.between : degree;
   if (!pattern_.edges[edge].is_adjacency()) {
-    // A search that only filters comes late in a plan, where rows are most often underestimated.
-    const double risk = is_closing ? 8 : 1;
-    return complete({edge}, {rows * (1 + degree) * kPathCost * risk, rows * matches}, defined,
-                    open);
+    return complete({edge}, {rows * (1 + degree) * kPathCost, rows * matches}, defined, open);
   }
   if (is_closing) return complete({edge}, {rows * kSearchCost, rows * matches}, defined, open);
   const bool is_counted = defined == open && (defined & read_) == 0 &&
