@@ -19,6 +19,8 @@ endif()
 # One interface target carries the warnings and the instrumentation.
 add_library(braid_options INTERFACE)
 target_compile_options(braid_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion)
+# The layers are also linked into the shared library and the Python module, which export none of them.
+target_compile_options(braid_options INTERFACE -fPIC -fno-semantic-interposition -fvisibility-inlines-hidden)
 if(BRAID_WERROR)
   target_compile_options(braid_options INTERFACE -Werror)
 endif()

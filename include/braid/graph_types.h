@@ -27,6 +27,8 @@ struct InitOptions {
   bool if_not_exists = false;
   /// Who creates it; a pseudonym of this name goes into the log.
   std::string actor = "unknown";
+  /// For a graph in PostgreSQL: `s3://BUCKET/PREFIX` for its data files. Empty: in PostgreSQL.
+  std::string objects = {};
 };
 
 /// What a change needs leave for.
@@ -55,6 +57,19 @@ struct Access {
 struct Caller;
 struct EmbeddingOptions;
 struct InputOptions;
+
+/// For a graph in S3 or PostgreSQL. An empty or zero member takes the named environment variable,
+/// or else the default.
+struct StorageOptions {
+  /// BRAID_CACHE_DIR; `braid` in the user's cache directory.
+  std::string cache_directory = {};
+  /// Of cached data files and log entries, for each handle. BRAID_CACHE_MIB; 4 GiB.
+  std::uint64_t cache_bytes_max = 0;
+  /// How long a silent writer keeps its lease. BRAID_LEASE_MS; 3,000.
+  std::uint32_t lease_ms = 0;
+  /// Where others can reach this process while it is the writer (WriterLease::address).
+  std::string advertised_address = {};
+};
 
 struct OpenOptions {
   /// Takes no lock, changes no file, follows a live writer: sees a change with the next one, or up
@@ -91,6 +106,7 @@ struct OpenOptions {
   std::shared_ptr<const EmbeddingOptions> embedding = {};
   /// Whether a handle that writes advances projections in the background. optimize() always does.
   bool background_projections = true;
+  StorageOptions storage = {};
 };
 
 /// One input of a load.
@@ -515,6 +531,8 @@ struct VerifyReport {
   std::vector<Error> findings;
   /// There are more than are listed.
   bool findings_truncated = false;
+  /// What could not be checked, and problems that lose no data.
+  std::vector<Error> warnings = {};
 };
 
 struct OptimizeOptions {
@@ -550,6 +568,10 @@ struct CleanupReport {
   std::uint64_t entries_erased = 0;
   std::uint64_t files_removed = 0;
   std::uint64_t bytes_removed = 0;
+  /// Log records that were reduced to their audit data.
+  std::uint64_t records_truncated = 0;
+  /// The position of the oldest reader, if it kept history that would have been removed.
+  std::optional<Position> kept_for_reader = {};
 };
 
 /// What an export takes, and where it goes.

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(backend DEPS base env LIBS fmt::fmt)
+braid_layer(backend DEPS base env log LIBS fmt::fmt)

@@ -29,8 +29,8 @@ inline constexpr std::uint32_t kFirstFormat = 1;
 /// The newest format that this version reads and writes. 2 adds the record type `transaction`.
 /// 3 adds Json, schemaless graphs and edge types with several pairs of endpoints.
 /// 4 adds outbox consumers and fragments that store nullable vectors as variable-size lists.
-/// docs/formats/directory.md lists what 5 adds.
-inline constexpr std::uint32_t kFormat = 5;
+/// docs/formats/directory.md lists what 5 and 6 add.
+inline constexpr std::uint32_t kFormat = 6;
 
 struct FormatStamp {
   std::uint32_t format = kFirstFormat;
@@ -61,6 +61,7 @@ class GraphDirectory {
   std::string state_path() const { return env::join(path_, "state"); }
   std::string checkpoints_path() const { return env::join(path_, "checkpoints"); }
   std::string names_path() const { return env::join(path_, "names"); }
+  std::string archive_path() const { return env::join(path_, "archive"); }
   std::string objects_path() const { return env::join(path_, "objects"); }
 
   /// `not_found` when there is no graph or its init was not finished; the message says which.

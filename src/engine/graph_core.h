@@ -164,6 +164,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Status close();
 
   env::Env& env() { return env_; }
+  /// The directory of the graph's files in env(); empty for a graph in memory.
+  const std::string& path() const { return path_; }
   GraphId graph() const { return graph_; }
   const CoreOptions& options() const { return options_; }
   env::Failpoints& failpoints() { return failpoints_; }

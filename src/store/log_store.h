@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Write-once slots that hold the entries of a shared commit log. Errors: as ObjectStore.
+// Threads: any.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/result.h"
+
+namespace braid::store {
+
+/// Slots are sparse. An entry with n records at {p, s} is followed by {p + n, 0}, and an entry
+/// without records by {p, s + 1}.
+struct Slot {
+  /// Below 2^63.
+  std::uint64_t position = 0;
+  std::uint32_t step = 0;
+  friend auto operator<=>(const Slot&, const Slot&) = default;
+};
+inline constexpr Slot kLastSlot{INT64_MAX, UINT32_MAX};
+
+struct SlotEntry {
+  Slot slot;
+  std::string bytes;
+};
+
+class LogStore {
+ public:
+  virtual ~LogStore() = default;
+
+  /// One request. False if the slot is taken, which a retry of this same call may have caused.
+  virtual Result<bool> put_if_absent(Slot slot, std::string_view bytes) = 0;
+  /// One request.
+  virtual Result<std::optional<std::string>> get(Slot slot) = 0;
+  /// One request.
+  virtual Result<bool> contains(Slot slot) = 0;
+  /// The last taken slot that is not after `slot`. The cost does not grow with the log.
+  virtual Result<std::optional<Slot>> last_up_to(Slot slot) = 0;
+  /// The entries from `first` to `last`, inclusive, in order; fetched in parallel or in one
+  /// statement. Stops after about 16 MiB. Callers ask for a few thousand positions at most.
+  virtual Result<std::vector<SlotEntry>> read(Slot first, Slot last) = 0;
+  /// Removes the entries before `end`, except those in `kept`, oldest first or atomically.
+  virtual Status remove_before(Slot end, const std::vector<Slot>& kept) = 0;
+};
+
+}  // namespace braid::store

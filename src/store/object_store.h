@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Named byte strings in a directory, an S3 bucket or PostgreSQL.
+// A key has parts of [A-Za-z0-9._-] joined by '/'. No key is the directory of another.
+// A write is atomic, and durable when it returns. After `unavailable` it may still take effect.
+// Transient failures are retried with backoff. Errors never contain a secret.
+// Threads: any.
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/result.h"
+#include "env/file_system.h"
+
+namespace braid::store {
+
+struct ObjectInfo {
+  std::string key;
+  std::uint64_t size_bytes = 0;
+};
+
+struct Listing {
+  /// Empty, or ends with '/'.
+  std::string prefix = {};
+  std::string start_after = {};
+  std::size_t count_max = std::numeric_limits<std::size_t>::max();
+};
+
+class ObjectStore {
+ public:
+  virtual ~ObjectStore() = default;
+
+  /// Creates or replaces the object. A large one is sent in parts.
+  virtual Status put(std::string_view key, std::string_view bytes) = 0;
+  /// False if the key exists, which a retry of this same call may have caused.
+  virtual Result<bool> put_if_absent(std::string_view key, std::string_view bytes) = 0;
+  virtual Result<std::optional<std::string>> get(std::string_view key) = 0;
+  /// Writes the object to an empty file with bounded memory, and does not sync. False if absent.
+  virtual Result<bool> download(std::string_view key, env::File& to) = 0;
+  virtual Result<std::optional<std::uint64_t>> size(std::string_view key) = 0;
+  /// Whole keys at any depth, in byte order.
+  virtual Result<std::vector<ObjectInfo>> list(const Listing& listing) = 0;
+  /// Succeeds if the object is absent.
+  virtual Status remove(std::string_view key) = 0;
+};
+
+}  // namespace braid::store

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Connects to the storage that a location names. Credentials come from the standard AWS_* and PG*
+// settings. Threads: any.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "env/env.h"
+#include "store/log_store.h"
+#include "store/object_store.h"
+
+namespace braid::store {
+
+enum class LocationKind : std::uint8_t { kDirectory, kS3, kPostgres };
+
+LocationKind kind_of(std::string_view location);
+/// Without any password.
+std::string printable(std::string_view location);
+
+enum class Creation : std::uint8_t {
+  kNone,    ///< changes nothing; missing tables or directories read as empty
+  kCreate,  ///< creates the tables or the directory; a bucket must exist
+};
+
+struct Stores {
+  /// In S3 or a directory it uses the keys below `log/` of `objects`.
+  std::shared_ptr<LogStore> log;
+  std::shared_ptr<ObjectStore> objects;
+};
+
+/// `location`: a directory, `s3://BUCKET/PREFIX` or `postgresql://HOST/DB?graph=NAME`. The parts of
+/// `env` outlive the result. With kCreate it calls check_conditional_writes().
+Result<Stores> connect(const env::Env& env, std::string_view location, Creation creation);
+
+/// Writes a key below `probe/` twice and removes it. `unsupported` if the second write succeeds.
+Status check_conditional_writes(ObjectStore& objects, env::Random& random);
+
+/// The requests of this process by kind, such as `s3.put` and `postgresql.append`.
+std::map<std::string, std::uint64_t> request_counts();
+
+}  // namespace braid::store
