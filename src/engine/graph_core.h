@@ -54,6 +54,10 @@ namespace braid::projection {
 class Runner;
 }  // namespace braid::projection
 
+namespace braid::shared {
+class Storage;
+}  // namespace braid::shared
+
 namespace braid::engine {
 
 class SnapshotCore;
@@ -166,6 +170,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   env::Env& env() { return env_; }
   /// The directory of the graph's files in env(); empty for a graph in memory.
   const std::string& path() const { return path_; }
+  /// Null unless the graph is in S3 or PostgreSQL.
+  shared::Storage* shared_storage() const { return shared_; }
   GraphId graph() const { return graph_; }
   const CoreOptions& options() const { return options_; }
   env::Failpoints& failpoints() { return failpoints_; }
@@ -215,6 +221,15 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<bool> resume_reading();
 
  private:
+  // For a graph in S3 or PostgreSQL (shared_graph.cc).
+  static Result<std::shared_ptr<GraphCore>> open_shared(env::Env& env, std::string_view location,
+                                                        const CoreOptions& options);
+  Result<std::shared_ptr<state::State>> open_private_state();
+  Status follow_shared();
+  /// Returns once the root has all that a handle of another process may have shown.
+  Status await_shared_appends();
+  void open_files(const backend::GraphDirectory& directory);
+
   /// Writes the index files that the branch lacks, if its last commit changed the schema.
   void index_new_schema(std::string_view branch);
   /// SequencerParts::upgrade_format.
@@ -243,6 +258,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
 
   /// Through the graph's directory itself, should others move it; outlives all that uses it.
   const std::shared_ptr<env::FileSystem> files_;
+  shared::Storage* shared_ = nullptr;  // owned through files_
   env::Env env_;
   CoreOptions options_;
   const GraphId graph_;

@@ -129,6 +129,8 @@ class FileSystem {
   virtual Result<std::shared_ptr<FileSystem>> hold(std::string_view directory);
   /// Of files that hold() gave: `fenced` {path} unless the name still leads to the directory.
   virtual Status check_place() const;
+  /// Whether a new commit may refer to this existing file. If not, it must write the file again.
+  virtual bool is_reusable([[maybe_unused]] std::string_view path) { return true; }
   /// The path by which code that knows the system's files only (RocksDB) reaches the same file.
   virtual std::string system_path(std::string_view path) const;
 };

@@ -102,7 +102,7 @@ bool ChunkStore::is_staged(std::string_view manifest) const {
 
 Status ChunkStore::write_file(const std::string& path, std::string_view bytes) {
   BRAID_TRY(make_parents_(path));
-  if (files_.stat(path)) {
+  if (files_.is_reusable(path) && files_.stat(path)) {
     // A file was synced before it got this name. One that has been damaged since is replaced.
     std::string stored(bytes.size(), '\0');
     if (read_file(path, stored) && stored == bytes) return Unit{};

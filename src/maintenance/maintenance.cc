@@ -94,7 +94,10 @@ void backfill_indexes(const history::Store& store) {
 
 Maintenance::Maintenance(const Parts& parts, const MaintenanceOptions& options)
     : parts_(parts), options_(options) {
-  if (parts_.checkpoints) plan_checkpoint_after((*parts_.checkpoints)->last_attempt());
+  if (parts_.checkpoints) {
+    plan_checkpoint_after(
+        std::max((*parts_.checkpoints)->last_attempt(), options_.shared_checkpoint));
+  }
   job_ = parts_.writer.env().workers.start("maintenance", [this] { return step(); });
   if (options_.in_background) job_->wake();
 }
@@ -213,7 +216,8 @@ Result<Position> Maintenance::checkpoint() {
 }
 
 void Maintenance::plan_checkpoint_after(Position last) {
-  checkpoint_at_ = last.value + std::max(options_.checkpoint_records, last.value / 2);
+  checkpoint_at_ =
+      last.value + std::max(options_.checkpoint_records, last.value / options_.checkpoint_divisor);
 }
 
 bool Maintenance::is_checkpoint_due() const {

@@ -51,6 +51,10 @@ struct MaintenanceOptions {
   /// A checkpoint is due so many records after the last one, or half as many as that one covers:
   /// each copies the whole state, and all together cost no more than a few times the last.
   std::uint64_t checkpoint_records = 500'000;
+  /// The 2 of "half as many" above.
+  std::uint64_t checkpoint_divisor = 2;
+  /// The newest checkpoint in shared storage, which this handle may not have a copy of.
+  Position shared_checkpoint = {};
 };
 
 class Maintenance {
