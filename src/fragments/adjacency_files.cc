@@ -64,6 +64,14 @@ Result<std::shared_ptr<const table::FragmentEdges>> FragmentStore::edges(
       open_indexes_.emplace(pin.object, *std::move(index)).first->second);
 }
 
+Status FragmentStore::ensure_adjacency(const table::Pin& pin,
+                                       const std::shared_ptr<const schema::RecordType>& type) {
+  const std::string path = index_path_of(pin.object);
+  if (files_.stat(path)) return Unit{};
+  static_cast<void>(files_.remove(path + ".tmp").ok());  // left by an interrupted attempt
+  return write_index(pin, type);
+}
+
 Status FragmentStore::write_index(const table::Pin& pin,
                                   const std::shared_ptr<const schema::RecordType>& type) {
   BRAID_ASSIGN(const auto mapped, map(pin));

@@ -58,6 +58,11 @@ Status check_digest(std::string_view bytes, const base::Digest& expected, std::s
 
 }  // namespace
 
+std::string object_path(std::string_view object) {
+  return fmt::format("{}/{}/{}", object.ends_with(kDeletesSuffix) ? "deletes" : "fragments",
+                     shard_of(object), object);
+}
+
 FragmentStore::FragmentStore(env::FileSystem& files, std::string directory,
                              UpgradeFormat upgrade_format)
     : files_(files),

@@ -47,6 +47,9 @@ namespace braid::fragments {
 class ChunkStore;
 class FragmentFile;
 
+/// The path of a fragment or deletion vector below `objects/`.
+std::string object_path(std::string_view object);
+
 inline constexpr std::string_view kTopologySuffix = ".csr";
 
 /// Bytes that an operation cannot keep in memory. No record ever names the file: it goes with this
@@ -192,6 +195,9 @@ class FragmentStore : public table::FragmentSource {
   /// what its rows make it. Reads the fragment, which must have passed verify().
   Status verify_index(const table::Pin& pin,
                       const std::shared_ptr<const schema::RecordType>& type) const;
+  /// Writes the adjacency file of a fragment of edges unless it exists.
+  Status ensure_adjacency(const table::Pin& pin,
+                          const std::shared_ptr<const schema::RecordType>& type);
 
  private:
   friend class FragmentFile;
