@@ -41,6 +41,7 @@ enum class Permission : std::uint8_t {
   kChangeDomain,  ///< commit(), once for each scope that its operations address
   kChangeSchema,  ///< apply_schema(), and a merge, revert or cherry-pick that changes the schema
   kChangeTags,    ///< create_tag() and delete_tag(); Access::branch is the tag's name
+  kErase,         ///< erase()
 };
 
 /// Who wants to do what, and where. The views end with the call that they are given to.

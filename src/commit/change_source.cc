@@ -39,6 +39,13 @@ void LogChangeSource::remember(Position position,
   }
 }
 
+void LogChangeSource::clear() const {
+  const env::Lock lock(mutex_);
+  by_position_.clear();
+  entries_.clear();
+  bytes_ = 0;
+}
+
 Result<std::shared_ptr<const std::string>> LogChangeSource::changes_at(Position position) const {
   if (auto changes = cached(position)) return changes;
   BRAID_ASSIGN(const log::Record record, log::read_one(log_, position));

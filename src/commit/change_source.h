@@ -30,6 +30,7 @@ class LogChangeSource : public table::ChangeSource {
   Position durable_up_to() const override { return log_.tail().last; }
   /// Spares the first reader of a fresh commit the way to the disk.
   void remember(Position position, std::shared_ptr<const std::string> changes) const;
+  void clear() const;
 
  private:
   struct Entry {

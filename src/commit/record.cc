@@ -306,6 +306,7 @@ Result<bool> changes_rows(const log::Record& record) {
     case RecordType::receipt_only:
     case RecordType::branch_changed:
     case RecordType::checkpoint:
+    case RecordType::erasure:
     case RecordType::fold:
     case RecordType::floor_raised:
     case RecordType::intent_armed:

@@ -82,6 +82,7 @@ struct SequencerParts {
 };
 
 class GroupDecision;
+struct ErasureRequest;
 
 class Sequencer {
  public:
@@ -118,6 +119,13 @@ class Sequencer {
   /// staged write reserves the key, `idempotency_conflict`, `fenced`; those of commit() for what
   /// may fail on the way.
   Result<Outcome> take_step(IntentRequest request) BRAID_EXCLUDES(mutex_);
+
+  /// Waits for the queued requests, then runs `work` while new requests wait. `work` may call only
+  /// record_erasure(). Callers must not overlap.
+  Status while_paused(const std::function<Status()>& work) BRAID_EXCLUDES(mutex_);
+  /// Appends the records of an erasure as one group. Transactions that were prepared earlier are
+  /// then refused with `read_set_changed`. Errors: those of commit().
+  Status record_erasure(std::shared_ptr<const ErasureRequest> request) BRAID_EXCLUDES(mutex_);
 
   /// Keeps others from disturbing one change, as long as it lives; before the sequencer's end.
   class Barrier {
@@ -242,6 +250,10 @@ class Sequencer {
   env::CondVar barrier_gone_;
   bool leading_ BRAID_GUARDED_BY(mutex_) = false;
   bool closed_ BRAID_GUARDED_BY(mutex_) = false;
+  bool paused_ BRAID_GUARDED_BY(mutex_) = false;
+  /// Kept until its outcome is known, because replay cannot derive its effects.
+  std::shared_ptr<const ErasureRequest> erasure_ BRAID_GUARDED_BY(mutex_);
+  Position erased_at_ BRAID_GUARDED_BY(mutex_);
 
   // Only the leader changes these; leadership hands over under mutex_.
   std::atomic<bool> must_recover_{false};

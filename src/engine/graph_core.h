@@ -221,6 +221,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<bool> resume_reading();
 
  private:
+  friend class Eraser;
+
   // For a graph in S3 or PostgreSQL (shared_graph.cc).
   static Result<std::shared_ptr<GraphCore>> open_shared(env::Env& env, std::string_view location,
                                                         const CoreOptions& options);

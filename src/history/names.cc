@@ -55,6 +55,22 @@ Status Names::remember(std::string_view principal, std::string_view name) {
   return Unit{};
 }
 
+Status Names::forget(std::string_view principal) {
+  const env::Lock writing(write_mutex_);
+  {
+    const env::Lock lock(mutex_);
+    known_.erase(std::string(principal));
+    principals_.clear();
+  }
+  if (!directory_) return Unit{};
+  const auto unless_absent = [](const Status& status) {
+    return !status && status.error().code() == ErrorCode::not_found ? Status(Unit{}) : status;
+  };
+  BRAID_TRY(unless_absent(files_.remove(path_of(principal) + ".new")));
+  BRAID_TRY(unless_absent(files_.remove(path_of(principal))));
+  return unless_absent(files_.sync_directory(*directory_));
+}
+
 std::optional<std::string> Names::find(std::string_view principal) const {
   if (directory_) {
     auto name = env::read_file(files_, path_of(principal), kNameBytesMax);

@@ -27,6 +27,8 @@ class Names {
   std::string principal_of(const GraphId& graph, std::string_view actor) BRAID_EXCLUDES(mutex_);
   /// Remembers the name of a principal ("principal:sha256:…"), if it is not known yet.
   Status remember(std::string_view principal, std::string_view name) BRAID_EXCLUDES(mutex_);
+  /// Durably removes the name. Succeeds if there is none.
+  Status forget(std::string_view principal) BRAID_EXCLUDES(mutex_);
   /// nullopt once it was erased.
   std::optional<std::string> find(std::string_view principal) const BRAID_EXCLUDES(mutex_);
   /// Reports each file that is not named by the pseudonym, in `graph`, of the name in it.

@@ -45,6 +45,8 @@ struct LogOptions {
   bool accept_clock = false;
   /// Of the database; nullptr: none is ever hit.
   env::Failpoints* failpoints = nullptr;
+  /// The path of the end mark (end_mark.h); empty for none.
+  std::string end_mark = {};
 };
 /// `bad_request` for options that contradict each other.
 Status validate(const LogOptions& options);

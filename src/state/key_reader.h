@@ -88,6 +88,7 @@ class KeyReader {
         skip_id();
         skip_id();
         return skip_id();
+      case KeyFamily::erasure:
       case KeyFamily::catalog:
       case KeyFamily::domain_head:
       case KeyFamily::scope_head:

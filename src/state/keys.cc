@@ -552,6 +552,9 @@ Status check_key(std::string_view key) {
     case KeyFamily::meta:
       if (key == kStampKey || key == kAppliedKey || key == kCoveredKey) return Unit{};
       break;
+    case KeyFamily::erasure:
+      if (key.size() == 1) return Unit{};
+      return Error(ErrorCode::corrupt, "the erasure key of the state has extra bytes");
     case KeyFamily::catalog: return status_of(decode_catalog_key(key));
     case KeyFamily::domain_entry: return status_of(decode_domain_entry_key(key));
     case KeyFamily::domain_head: return status_of(decode_domain_head_key(key));

@@ -34,7 +34,8 @@ inline constexpr std::uint32_t kStateFormat = 8;
   X(9, intent_armed, 5, "a staged write begins: its key is reserved, its files may come")      \
   X(10, intent_confirmed, 5, "all files of a staged write are there, and what it is to be")    \
   X(11, intent_moved, 5, "a staged write was taken over, is rolled back, or was")              \
-  X(12, transaction, 6, "domain operations, a merge or a schema change, with any rows")
+  X(12, transaction, 6, "domain operations, a merge or a schema change, with any rows")        \
+  X(14, erasure, 8, "rows or an actor's name were removed from all earlier history")
 
 #define BRAID_SECTION_TAGS(X)                                                            \
   X(1, batch, 1, "the MutationBatch v2 as MessagePack")                                  \
@@ -53,7 +54,8 @@ inline constexpr std::uint32_t kStateFormat = 8;
   X(14, transaction, 6, "the commit id and time of a transaction")                       \
   X(15, domain, 6, "the effects of a transaction on one domain")                         \
   X(16, merge, 6, "the commit that a merge brings in, and its base")                     \
-  X(17, moved_edges, 6, "the earlier endpoints of edges that were given others")
+  X(17, moved_edges, 6, "the earlier endpoints of edges that were given others")         \
+  X(20, erasure, 8, "what an erasure removed, and the digest of the replacements")
 
 #define BRAID_KEY_FAMILIES(X)                                                  \
   X('a', recovery, 5, "staged writes that were recovered, by operation")       \
@@ -73,7 +75,8 @@ inline constexpr std::uint32_t kStateFormat = 8;
   X('r', row, 1, "rows by id, every version")                                  \
   X('s', intent, 5, "staged writes under way, by operation")                   \
   X('u', unique, 1, "values of unique constraints, every version")             \
-  X('x', index, 7, "indexed values of rows in the log, every version")
+  X('x', index, 7, "indexed values of rows in the log, every version")         \
+  X('y', erasure, 8, "the last erasure of rows that the state reflects")
 
 #define BRAID_REGISTRY_ENUM(number, name, since, text) name = number,
 /// What a log record is.

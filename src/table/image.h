@@ -96,6 +96,8 @@ class VisibilityReads;
 
 class Image {
  public:
+  Position erased_at() const { return pinned_.layers->erased_at(); }
+
   /// `lineage`: newest first, at least one step. `source` must outlive the image.
   Image(state::StateView view, std::vector<LineageStep> lineage,
         std::shared_ptr<const schema::Schema> schema, const ChangeSource& source,

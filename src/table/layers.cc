@@ -228,6 +228,7 @@ std::shared_ptr<const Layers> Layers::above(const Floor& floor) const {
 
 std::shared_ptr<const Layers> Layers::read_by(const Readers& readers) const {
   auto next = std::make_shared<Layers>();
+  next->erased_at_ = erased_at_;
   for (const auto& [key, table] : tables_) {
     const auto reader = readers.find(key.second);
     if (reader == readers.end()) continue;

@@ -204,11 +204,16 @@ class Layers {
   /// Whether a pin or a fold names the fragment. Looks at all of them.
   bool names(std::string_view object) const;
   bool empty() const { return tables_.empty(); }
+  /// The last record that erased rows from earlier history; 0 if there is none. Data that was
+  /// derived from a commit under another value is stale.
+  Position erased_at() const { return erased_at_; }
+  void set_erased_at(Position position) { erased_at_ = position; }
 
  private:
   Table& own(const Key& key);
 
   Tables tables_;
+  Position erased_at_;
 };
 
 }  // namespace braid::table

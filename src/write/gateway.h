@@ -65,7 +65,8 @@ enum class Writes : std::uint8_t {
   X(create_branch, "branch create", branches, kCreateBranch) \
   X(delete_branch, "branch delete", branches, kDeleteBranch) \
   X(optimize, "optimize", layers, kOptimize)                 \
-  X(cleanup, "cleanup", layers, kCleanup)
+  X(cleanup, "cleanup", layers, kCleanup)                    \
+  X(erase, "erase", branches, kErase)
 
 enum class Method : std::uint8_t {
 #define BRAID_METHOD(method, ...) method,

@@ -9,7 +9,7 @@ namespace braid::engine {
 RdfIndexCache::Key RdfIndexCache::key_for(const SnapshotCore& snapshot) {
   const manifest::Branch& branch = snapshot.branch();
   return {branch.incarnation, branch.head ? branch.head->position : Position{},
-          snapshot.image().filter()};
+          snapshot.image().filter(), snapshot.root().layers->erased_at()};
 }
 
 RdfIndexCache::Index RdfIndexCache::find(const SnapshotCore& snapshot) {
@@ -36,7 +36,7 @@ void RdfIndexCache::add(const SnapshotCore& snapshot, Index built) {
   for (const auto& [old, kept] : evicted) {
     const bool is_superseded =
         old.branch == key.branch && old.row_filter == key.row_filter && old.head <= key.head;
-    if (is_superseded) continue;
+    if (is_superseded || old.erased_at < key.erased_at) continue;
     bytes += kept->size_bytes();
     if (bytes <= kCachedBytesMax && entries_.size() < kIndexesMax) entries_.emplace_back(old, kept);
   }

@@ -32,6 +32,7 @@ class RdfIndexCache {
     Position head;
     /// Held so that its address is not reused.
     std::shared_ptr<const void> row_filter;
+    Position erased_at;
     friend bool operator==(const Key&, const Key&) = default;
   };
   static Key key_for(const SnapshotCore& snapshot);
