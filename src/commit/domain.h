@@ -32,6 +32,8 @@ struct DecideContext {
   env::Random& random;
   /// Tells which blobs are staged. Null without a chunk store.
   const table::BlobSource* blobs = nullptr;
+  /// Only for a step of a multi-graph transaction: the encoded receipt of its rows.
+  std::string_view receipt = {};
 };
 
 struct Decision {

@@ -40,6 +40,7 @@ struct DecisionPoint {
   std::int64_t time_ms;
   env::Random& random;
   const table::BlobSource* blobs = nullptr;
+  std::string_view receipt = {};
 };
 
 struct DomainDecision {

@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "commit/branch_change.h"
 #include "commit/conditions.h"
+#include "commit/hold.h"
 #include "commit/intent_change.h"
 #include "commit/own_rows.h"
 #include "commit/predicate_check.h"
@@ -75,6 +76,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(PreparedChan
   if (has_branch(change)) {
     BRAID_TRY(check_conditions(change, heads_.branches));
     BRAID_ASSIGN(attempts, settle(change));
+    if (recent_.may_have_hold()) BRAID_TRY(check_hold(&change, change.token.branch));
     if (change.revision.merge) BRAID_TRY(check_merge(heads_, *change.revision.merge, change.batch));
   }
   std::optional<BoundDomains> bound;
@@ -110,10 +112,11 @@ Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
     const PreparedChange& change) const {
   const Position position = last().next();
   const std::int64_t time_ms = commit_time(change);
+  const std::string receipt = is_multi_graph_step(change) ? encode(expected_receipt(change)) : "";
   BoundDomains bound;
   BRAID_ASSIGN(bound.decision, decide_domains(parts_.domains, change.batch, change.operations,
                                               {domain_state(), position, time_ms, parts_.env.random,
-                                               parts_.fragments.blobs()}));
+                                               parts_.fragments.blobs(), receipt}));
   TransactionPart& part = bound.decision.part;
   part.header.committed_ms = time_ms;
   part.revision = change.revision;
@@ -170,6 +173,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(BranchReques
     const manifest::Branch* const now = heads_.branches.find(branch.name);
     BRAID_ASSERT(now != nullptr);
     BRAID_TRY(check_fence(request.batch, *now));
+    if (recent_.may_have_hold()) BRAID_TRY(check_hold(nullptr, now->incarnation));
     if (request.if_unmoved && now->head != branch.head) {
       return Error(ErrorCode::precondition_failed, "the branch has another head by now")
           .with("branch", branch.name);
@@ -330,6 +334,7 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   if (catalog != nullptr) require_format(schema::required_format(catalog->schema()));
   for (const DomainRequest& request : member.change->operations) {
     require_format((*parts_.domains.requested(request.domain))->format());
+    if (request.domain == kMultiGraphDomain) recent_.set_may_have_hold(true);
   }
   if (!member.transaction_writes.empty()) {
     require_format(2);

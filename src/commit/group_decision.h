@@ -130,6 +130,10 @@ class GroupDecision {
   Result<BoundDomains> bind_domains(const PreparedChange& change) const;
   /// The state with the domain writes of the group.
   PendingState domain_state() const;
+  /// `busy` if a hold (hold.h) stops the change or, without one, the deletion of the branch.
+  Status check_hold(const PreparedChange* change, BranchIncarnation branch);
+  /// What the change will be answered with, apart from its domain operations.
+  StoredReceipt expected_receipt(const PreparedChange& change) const;
   void require_format(std::uint32_t format);
   /// `domains`: nullptr unless the change is a transaction.
   std::optional<Verdict> bind_commit(PreparedChange& change, std::uint32_t attempts,

@@ -88,6 +88,10 @@ class RecentWrites {
   /// `since`.
   bool may_be_written_after(Position since, std::string_view key) const;
 
+  /// False if the graph is known to have no hold (hold.h), which spares commits the lookup.
+  bool may_have_hold() const { return may_have_hold_; }
+  void set_may_have_hold(bool may_have) { may_have_hold_ = may_have; }
+
  private:
   using Table = std::pair<TableId, BranchIncarnation>;
   struct HashOfTable {
@@ -126,6 +130,7 @@ class RecentWrites {
   std::deque<Staged> staged_;  // oldest first
   std::size_t staged_rows_ = 0;
   Position last_staged_;
+  bool may_have_hold_ = true;
 };
 
 /// What of the footprint was written after `since` and up to `up_to`; empty if nothing. Where two

@@ -9,6 +9,7 @@
 #include "base/coding.h"
 #include "commit/conditions.h"
 #include "commit/group_decision.h"
+#include "commit/hold.h"
 #include "commit/own_rows.h"
 #include "commit/past_writes.h"
 #include "commit/predicate_check.h"
@@ -125,11 +126,15 @@ Result<Outcome> Sequencer::commit(PreparedChange&& change) {
   if (!change.pins.empty() && change.built.footprint.keys.size() >= kEarlyKeysMin) {
     look_early(change);
   }
-  std::string touched;
-  for (int looks = 0;; ++looks) {
+  const auto submit = [&] {
     const auto waiter = std::make_shared<Waiter>();
     waiter->change = &change;
-    Result<Outcome> outcome = decide_and_wait(waiter);
+    return decide_and_wait(waiter);
+  };
+  std::string touched;
+  for (int looks = 0;; ++looks) {
+    Result<Outcome> outcome = submit();
+    for (std::int64_t ns = 0; !outcome && wait_for_hold(outcome.error(), ns);) outcome = submit();
     if (outcome || change.built_in_group || !is_forgotten_history(outcome.error())) return outcome;
     const auto root = parts_.roots.get();
     if (!touched.empty()) return read_set_changed(change, touched, root->position);
@@ -194,7 +199,7 @@ Sequencer::Barrier::~Barrier() {
 }
 
 bool Sequencer::Barrier::stops(const PreparedChange& change) const {
-  if (is_for(change)) return false;
+  if (is_for(change) || is_step_under_hold(change)) return false;
   const auto is_kept = [&](const auto& written) {
     return std::find(tables_.begin(), tables_.end(), written.table) != tables_.end();
   };

@@ -187,6 +187,8 @@ class Sequencer {
   // taken back.
 
   Result<Outcome> decide_and_wait(const std::shared_ptr<Waiter>& waiter) BRAID_EXCLUDES(mutex_);
+  /// Pauses if the error is that of a recent hold (hold.h). Returns whether to try again.
+  bool wait_for_hold(const Error& refusal, std::int64_t& waited_ns) BRAID_EXCLUDES(mutex_);
   /// `busy` if the barrier stops the change for too long, but not for the owner of an intent.
   Status wait_at_barrier(const PreparedChange& change) BRAID_REQUIRES(mutex_);
   /// Into the open group, or behind it in line where that is full.

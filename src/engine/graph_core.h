@@ -30,6 +30,7 @@
 #include "domain/registry.h"
 #include "engine/cursors.h"
 #include "engine/graphql/shared_state.h"
+#include "engine/multi_graph/slot.h"
 #include "engine/query_cache.h"
 #include "engine/rdf/index_cache.h"
 #include "env/env.h"
@@ -187,6 +188,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   RdfIndexCache& rdf_indexes() { return rdf_indexes_; }
   /// A Session replaces it before the first use.
   std::shared_ptr<GraphqlState>& graphql_state() { return graphql_state_; }
+  MultiGraphSlot& multi_graph_slot() { return multi_graph_slot_; }
   IdleCursors& idle_cursors() { return idle_cursors_; }
   /// Held by cleanup, and while a job pins a commit.
   env::Mutex& pin_mutex() { return pin_mutex_; }
@@ -283,6 +285,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::shared_ptr<GraphqlState> graphql_state_ = make_graphql_state();
   IdleCursors idle_cursors_{env_};
   RdfIndexCache rdf_indexes_;
+  MultiGraphSlot multi_graph_slot_;
   std::shared_ptr<embedding::Client> embedder_;
   mutable env::Mutex counters_mutex_;
   runtime::Counters counters_ BRAID_GUARDED_BY(counters_mutex_);
