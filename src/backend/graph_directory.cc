@@ -192,28 +192,6 @@ bool GraphDirectory::has_waiting_writer() const {
   return !env_->files.try_share(log_path(), env::Sharing::kShared).ok();
 }
 
-Result<std::unique_ptr<env::FileLock>> GraphDirectory::share(const LockRequest& request) const {
-  auto lock = try_for(env_->clock, request.wait_ms,
-                      [&] { return env_->files.try_share(format_path(), env::Sharing::kShared); });
-  if (lock || lock.error().code() != ErrorCode::locked) return lock;
-  return Error(ErrorCode::locked,
-               fmt::format("the graph at {} is being cleaned up; wait for it to end", path_))
-      .with("path", path_)
-      .with("holder", "a cleanup");
-}
-
-Result<std::unique_ptr<env::FileLock>> GraphDirectory::exclude_readers(
-    const LockRequest& request) const {
-  auto lock = try_for(env_->clock, request.wait_ms, [&] {
-    return env_->files.try_share(format_path(), env::Sharing::kExclusive);
-  });
-  if (lock || lock.error().code() != ErrorCode::locked) return lock;
-  return Error(ErrorCode::locked,
-               fmt::format("the graph at {} is being read; clean up when that has ended", path_))
-      .with("path", path_)
-      .with("holder", "a reader");
-}
-
 // A graph removes, or calls damage, what it does not know in its directory.
 Status GraphDirectory::refuse_inside_graph() const {
   auto above = env_->files.canonical(path_);  // which may be a link, or "."

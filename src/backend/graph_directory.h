@@ -76,11 +76,6 @@ class GraphDirectory {
   Result<std::unique_ptr<env::FileLock>> lock(const LockRequest& request) const;
   /// Whether a call of lock() is waiting, in any process.
   bool has_waiting_writer() const;
-  /// Among those who only read; waits, as above, for a cleanup.
-  Result<std::unique_ptr<env::FileLock>> share(const LockRequest& request) const;
-
-  /// Alone, without any who read; waits for them to end.
-  Result<std::unique_ptr<env::FileLock>> exclude_readers(const LockRequest& request) const;
 
   /// Creates the directory if it is absent. `already_exists` if it holds a finished graph or
   /// anything that is none of ours, `bad_request` if it would be inside another graph.

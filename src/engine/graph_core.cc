@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/graph_core.h"
 
+#include "backend/directory_leases.h"
 #include "backend/lock_wait.h"
 #include "commit/record.h"
 #include "embedding/client.h"
@@ -9,7 +10,7 @@
 #include "index/index_store.h"
 #include "log/file_log.h"
 #include "log/memory_log.h"
-#include "maintenance/chunk_sweep.h"
+#include "maintenance/sweeper.h"
 #include "projection/runner.h"
 #include "recovery/recovery.h"
 #include "schema/difference.h"
@@ -150,17 +151,16 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
     recovered = recovery::recover_root(*log_, state_, into, *fragments_, limits, options_.domains);
   }
   BRAID_ASSIGN(auto root, std::move(recovered));
-  const std::shared_ptr<const table::Layers> layers = root->layers;
   roots_.publish(std::move(root));
   open_projections();
-  if (read_only) return Unit{};  // without applier and sequencer nothing is changed (G1, G2)
+  if (read_only) return start_leasing();  // no applier and no sequencer (G1, G2)
   intents_ = std::make_unique<write::IntentRecovery>(*store_, failpoints_);
-  // Files that cannot be removed now cost space and nothing else; the next open tries again. Who
-  // only reads may still be where they were needed.
-  if (const auto alone = lock_readers_out(0)) {
-    static_cast<void>(fragments_->sweep([&] { return std::vector{layers}; }).ok());
-    static_cast<void>(maintenance::sweep_chunks(*fragments_, [&] { return roots_.held(); }).ok());
-  }
+  // Files that cannot be removed now cost space and nothing else; the next open tries again.
+  const auto sweeper = std::make_shared<maintenance::Sweeper>(*fragments_, env_.files, path_,
+                                                              [this] { return oldest_reader(); });
+  CleanupReport swept;
+  static_cast<void>(sweeper->sweep_fragments([&] { return roots_.held(); }, swept).ok());
+  static_cast<void>(sweeper->sweep_chunks([&] { return roots_.held(); }, swept).ok());
   applier_ = std::make_unique<commit::StateApplier>(
       *state_, roots_, env_.workers, failpoints_,
       [this](const std::vector<state::StateWrite>& writes) {
@@ -181,10 +181,9 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
       write::WriterOptions{options_.open, options_.log.accept_clock, options_.inline_budget,
                            options_.load, options_.confirm_bytes_min, embedder_});
   maintenance_ = std::make_unique<maintenance::Maintenance>(
-      maintenance::Maintenance::Parts{
-          *writer_, roots_, *sequencer_, *applier_, *state_, *log_,
-          checkpoints_for(*state_, checkpoints_.get()),
-          [this] { return lock_readers_out(options_.open.lock_wait_ms); }},
+      maintenance::Maintenance::Parts{*writer_, roots_, *sequencer_, *applier_, *state_, *log_,
+                                      checkpoints_for(*state_, checkpoints_.get()),
+                                      [this] { return oldest_reader(); }, sweeper},
       options_.maintenance);
   fragments_->indexes().set_writable(true);
   intents_->start(*sequencer_);
@@ -290,6 +289,8 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
       [owner = core.get()](std::uint32_t format) { return owner->upgrade_format(format); });
   core->state_directory_ = directory.state_path();
   core->path_ = directory.path();
+  BRAID_ASSIGN(core->readers_,
+               backend::open_directory_leases(core->env_, place, options.open.lock_wait_ms));
   BRAID_ASSIGN(auto state, options.open.read_only ? core->open_to_read(directory)
                                                   : core->open_to_write(directory));
   BRAID_TRY(core->start(std::move(state)));
@@ -298,8 +299,10 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
 
 Result<std::shared_ptr<state::State>> GraphCore::open_to_read(
     const backend::GraphDirectory& directory) {
-  BRAID_ASSIGN(reading_, directory.share({options_.open.lock_wait_ms, {}}));
+  BRAID_TRY(readers_->hold(Position{}));
   BRAID_ASSIGN(log_, log::FileLog::open_read_only(env_, directory.log_path(), graph_));
+  // At once, or short commands that overlap would hold position 0 all the time.
+  if (options_.open.up_to == Position{}) BRAID_TRY(readers_->hold(log_->tail().last));
   if (options_.memory_state || options_.open.up_to != Position{}) {
     return std::make_shared<state::MemoryState>(graph_);
   }
@@ -392,7 +395,7 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::root() {
     return present;
   }
   BRAID_TRY(check_open());
-  return follow();
+  return follow_with_lease();
 }
 
 Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
@@ -449,11 +452,6 @@ Status GraphCore::reopen_state() {
   roots_.publish(std::move(root));
   state_ = std::move(newer);
   return Unit{};
-}
-
-Result<std::unique_ptr<env::FileLock>> GraphCore::lock_readers_out(std::uint32_t wait_ms) {
-  if (path_.empty()) return std::unique_ptr<env::FileLock>();
-  return backend::GraphDirectory(env_, path_).exclude_readers({wait_ms, {}});
 }
 
 Status GraphCore::drain_state() {

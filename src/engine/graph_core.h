@@ -4,8 +4,8 @@
 //
 // Invariants
 //   G1  Every change goes through the sequencer: nothing else appends to the log of an open graph.
-//   G2  A read-only core changes no file, and takes no lock but the shared one on FORMAT, which
-//       keeps nobody but a cleanup of another process waiting.
+//   G2  A read-only core changes no file, and takes no lock but its lease, for which no writer and
+//       no cleanup waits.
 //   G15 Once awaits_recovery() has said no, a core shows all that was acknowledged before it was
 //       asked, up to the position that it was opened for.
 // Threads: any, for every public function.
@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "backend/graph_directory.h"
+#include "backend/reader_leases.h"
 #include "braid/graph_types.h"
 #include "braid/merge.h"
 #include "braid/operations.h"
@@ -61,7 +62,9 @@ class Storage;
 
 namespace braid::engine {
 
+class LeasedRoots;
 class SnapshotCore;
+class SpaceReserve;
 
 /// What tests and the simulator choose besides the public options.
 struct CoreOptions {
@@ -165,7 +168,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Result<bool> awaits_recovery();
   Result<VerifyReport> verify();
   Result<OptimizeReport> optimize(const OptimizeOptions& options);
-  Result<CleanupReport> cleanup(const CleanupOptions& options);
+  Result<CleanupReport> cleanup(const CleanupOptions& options,
+                                const maintenance::ShouldYield& should_yield = {});
   Status close();
 
   env::Env& env() { return env_; }
@@ -209,17 +213,15 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Status drain_state();
   /// Requires: not read-only.
   write::IntentRecovery& intents() { return *intents_; }
-  /// Keeps handles that only read from being opened while it is held; `locked` if there still is
-  /// one after so long.
-  Result<std::unique_ptr<env::FileLock>> lock_readers_out(std::uint32_t wait_ms);
+  /// The oldest root that another handle holds. Seal the log first: a reader that this misses then
+  /// sees every record up to the seal.
+  Result<std::optional<Position>> oldest_reader();
 
   // For Session (session.h), which must be the core's only user.
   /// Whether the path still leads to the directory that was opened.
   bool is_at(std::string_view path);
   bool has_waiting_writer();
-  /// Releases the shared lock of a read-only core.
-  void suspend_reading() { reading_.reset(); }
-  /// Takes the lock again. The core may be read only if the result is true.
+  /// Whether a read-only core that was idle may still be used.
   Result<bool> resume_reading();
 
  private:
@@ -240,6 +242,10 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Status upgrade_format(std::uint32_t format);
   /// Of a handle that only reads: the root up to the log's tail.
   Result<std::shared_ptr<const manifest::Root>> follow();
+  /// The same, protected from cleanup for as long as the returned pointer is held.
+  Result<std::shared_ptr<const manifest::Root>> follow_with_lease();
+  /// Ends the lease that a read-only core holds while it opens.
+  Status start_leasing();
   /// Takes the lock, then opens log and state.
   Result<std::shared_ptr<state::State>> open_to_write(const backend::GraphDirectory& directory);
   Result<std::shared_ptr<state::State>> open_to_read(const backend::GraphDirectory& directory);
@@ -269,9 +275,10 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   env::Failpoints failpoints_;
   std::string state_directory_;
   std::unique_ptr<env::FileLock> lock_;
-  /// Of a handle that only reads, as long as anybody may read through it.
-  std::unique_ptr<env::FileLock> reading_;
-  std::string path_;  // of a graph with a directory
+  std::unique_ptr<backend::ReaderLeases> readers_;  // null for a graph in memory
+  std::shared_ptr<LeasedRoots> leased_roots_;       // of a read-only core that follows the log
+  std::shared_ptr<SpaceReserve> reserve_;           // of a writer in a directory
+  std::string path_;                                // of a graph with a directory
   std::unique_ptr<log::CommitLog> log_;
   std::shared_ptr<state::State> state_;
   std::unique_ptr<const recovery::Checkpoints> checkpoints_;  // of a state in files

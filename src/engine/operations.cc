@@ -2,9 +2,11 @@
 // The operations of GraphCore. Each passes the parts that it needs to the layer that implements it.
 #include <utility>
 
+#include "backend/directory_leases.h"
 #include "domain/blob/blob_domain.h"
 #include "engine/graph_core.h"
 #include "engine/job/job_access.h"
+#include "engine/leased_roots.h"
 #include "engine/snapshot_core.h"
 #include "fragments/chunk_store.h"
 #include "history/branches.h"
@@ -44,7 +46,8 @@ Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
   return report;
 }
 
-Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options) {
+Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options,
+                                         const maintenance::ShouldYield& should_yield) {
   const WriteOptions who = for_whole_graph(options.actor);
   BRAID_ASSIGN(const write::Gateway gateway, enter(write::Method::cleanup, who));
   if (options.keep_commits == 0U || (options.older_than_ms && *options.older_than_ms < 0)) {
@@ -65,7 +68,13 @@ Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options) {
     kept.insert(kept.end(), merge_bases.begin(), merge_bases.end());
   }
   const projection::Runner::Pause pause(*projections_);
-  return maintenance_->cleanup(options, kept);
+  // In an older format every reader holds all history, and overlapping readers would do so for
+  // ever.
+  const bool expires = options.keep_commits || options.older_than_ms;
+  if (expires && lock_ != nullptr && backend::has_leased_reader(env_, path_)) {
+    static_cast<void>(upgrade_format(backend::kLeasesFormat).ok());
+  }
+  return maintenance_->cleanup(options, kept, should_yield);
 }
 
 Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at,
@@ -73,6 +82,7 @@ Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at
   if (!at.commit && !at.time_ms && at.revision.empty()) return snapshot(at.branch, caller);
   BRAID_ASSIGN(const auto present, root());
   BRAID_ASSIGN(history::PastBranch past, history::past_branch(*store_, *present, at));
+  if (leased_roots_ != nullptr) past.root = LeasedRoots::attach(past.root, present);
   return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(past.root),
                                               std::move(past.branch), SnapshotCore::Age::kPast,
                                               caller);
@@ -168,7 +178,7 @@ Result<VerifyReport> GraphCore::verify() {
 }
 
 Result<VerifyReport> GraphCore::verify_still() {
-  BRAID_TRY(root());
+  BRAID_ASSIGN(const auto leased, root());
   // A state that cannot be brought up to date is compared at the position where it stands.
   static_cast<void>(drain_state().ok());
   const auto before = roots_.get();

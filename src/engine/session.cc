@@ -18,7 +18,6 @@ bool GraphCore::has_waiting_writer() {
 
 Result<bool> GraphCore::resume_reading() {
   const backend::GraphDirectory directory(env_, path_);
-  BRAID_ASSIGN(reading_, directory.share({options_.open.lock_wait_ms, {}}));
   BRAID_ASSIGN(const backend::FormatStamp stamp, directory.read_format());
   if (stamp.graph != graph_) return false;
   const std::shared_ptr<const manifest::Root> before = roots_.get();
@@ -45,10 +44,6 @@ Result<Graph> Session::reader(const OpenOptions& options) {
   reader_.reset();
   BRAID_ASSIGN(reader_, Graph::open(path_, options));
   return *reader_;
-}
-
-void Session::unlock_reader() {
-  if (reader_) Handles::core(*reader_)->suspend_reading();
 }
 
 void Session::reset() {

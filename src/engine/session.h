@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps a graph open between statements without keeping it locked (docs/user/shell.md).
 //
-// The read-only handle owns the caches. It gives up its shared lock after each statement, and is
+// The read-only handle owns the caches. It holds no lease between statements, and is
 // reused only if the path still leads to the same directory, log history and set of data files.
 // The writable handle holds the write lock until the caller takes it back and closes it.
 // Threads: one at a time.
@@ -20,10 +20,8 @@ class Session {
  public:
   explicit Session(std::string path) : path_(std::move(path)) {}
 
-  /// The writer if there is one, otherwise the locked reader. Requires: options.read_only.
+  /// The writer if there is one, otherwise the reader. Requires: options.read_only.
   Result<Graph> reader(const OpenOptions& options);
-  /// Requires: no snapshot of the reader is in use.
-  void unlock_reader();
   /// Closes both handles and drops their caches.
   void reset();
 

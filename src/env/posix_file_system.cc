@@ -20,14 +20,15 @@
 
 #include "env/as_owner.h"
 #include "env/mutex.h"
+#include "env/range_locks.h"
 #include "env/real.h"
 #include "env/system_error.h"
 
 namespace braid::env {
 namespace {
 
-constexpr mode_t kFileMode = 0644;
-constexpr mode_t kDirectoryMode = 0755;
+constexpr mode_t kFileMode = 0666;
+constexpr mode_t kDirectoryMode = 0777;
 constexpr std::size_t kHolderSizeMax = 4096;
 constexpr auto kOffsetMax = static_cast<std::uint64_t>(std::numeric_limits<off_t>::max());
 
@@ -55,6 +56,7 @@ class Descriptor {
     if (number_ >= 0) ::close(std::exchange(number_, -1));
   }
   int number() const { return number_; }
+  int release() { return std::exchange(number_, -1); }
 
  private:
   int number_ = -1;
@@ -233,15 +235,6 @@ class PosixLock final : public FileLock {
   Descriptor file_;
 };
 
-// Closing the descriptor lets go of the lock.
-class SharedLock final : public FileLock {
- public:
-  explicit SharedLock(Descriptor file) : file_(std::move(file)) {}
-
- private:
-  Descriptor file_;
-};
-
 std::string read_holder(const Descriptor& file, std::string_view path) {
   std::string holder(kHolderSizeMax, '\0');
   const Result<std::size_t> got = read_fully(file, path, 0, holder.data(), holder.size());
@@ -403,13 +396,20 @@ class PosixFileSystem final : public FileSystem {
   }
 
   Result<std::unique_ptr<FileLock>> try_share(std::string_view path, Sharing sharing) override {
-    BRAID_ASSIGN(Descriptor file, open_descriptor(path, O_RDONLY));
-    const int kind = (sharing == Sharing::kShared ? LOCK_SH : LOCK_EX) | LOCK_NB;
-    if (retried([&] { return ::flock(file.number(), kind); }) != 0) {
-      if (errno == EWOULDBLOCK) return locked_error(path, "");
-      return system_error(errno, "lock", path);
-    }
-    return Result<std::unique_ptr<FileLock>>(std::make_unique<SharedLock>(std::move(file)));
+    BRAID_ASSIGN(const FileInfo info, stat(path));
+    const bool writes = sharing == Sharing::kExclusive && !info.is_directory;
+    auto opened = open_locks(path, writes ? O_RDWR : O_RDONLY);
+    // A local file system locks a write-protected file all the same.
+    if (!opened && opened.error().code() == ErrorCode::permission)
+      opened = open_locks(path, O_RDONLY);
+    BRAID_ASSIGN(auto locks, std::move(opened));
+    BRAID_TRY(info.is_directory ? locks->lock_directory(sharing) : locks->lock_file(sharing));
+    return Result<std::unique_ptr<FileLock>>(std::move(locks));
+  }
+
+  Result<std::unique_ptr<RangeLocks>> open_locks(std::string_view path, int flags) const {
+    BRAID_ASSIGN(Descriptor file, open_descriptor(path, flags));
+    return std::make_unique<RangeLocks>(file.release(), std::string(path));
   }
 
   Result<std::string> canonical(std::string_view path) override {
@@ -499,6 +499,12 @@ class PosixFileSystem final : public FileSystem {
 };
 
 }  // namespace
+
+Result<std::unique_ptr<RangeLocks>> open_range_locks(FileSystem& files, std::string_view path) {
+  const auto* const real = dynamic_cast<const PosixFileSystem*>(&files);
+  if (real == nullptr) return std::unique_ptr<RangeLocks>();
+  return real->open_locks(path, O_RDONLY);
+}
 
 FileSystem& posix_file_system() {
   static auto& files = *std::make_unique<PosixFileSystem>().release();

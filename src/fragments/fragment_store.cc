@@ -411,6 +411,15 @@ std::string object_of(std::string_view name) {
   return is_ours ? std::string(name) : std::string();
 }
 
+FragmentStore::ObjectNames objects_named_by(const table::Layers& layers) {
+  FragmentStore::ObjectNames named;
+  for (const table::PinnedFragment& fragment : layers.all()) {
+    named.insert(fragment.pin->object);
+    if (fragment.deletes != nullptr) named.insert(fragment.deletes->object);
+  }
+  return named;
+}
+
 }  // namespace
 
 Result<std::vector<FragmentStore::FoundFile>> FragmentStore::find_files() {
@@ -471,7 +480,8 @@ Result<FragmentStore::Swept> FragmentStore::remove_files(const std::vector<Found
   return swept;
 }
 
-Result<FragmentStore::Swept> FragmentStore::sweep(const LiveLayers& live) {
+Result<FragmentStore::Swept> FragmentStore::sweep(
+    const LiveLayers& live, const std::function<Status(ObjectNames&)>& spare) {
   // In this order: whoever wrote a file that was found is still under way when that is looked at,
   // or has published it, or never will.
   BRAID_ASSIGN(const std::vector<FoundFile> files, find_files());
@@ -481,13 +491,8 @@ Result<FragmentStore::Swept> FragmentStore::sweep(const LiveLayers& live) {
     under_way = under_way_;
   }
   BRAID_ASSIGN(const auto live_layers, live());
-  std::set<std::string, std::less<>> named;
-  for (const auto& layers : live_layers) {
-    for (const table::PinnedFragment& fragment : layers->all()) {
-      named.insert(fragment.pin->object);
-      if (fragment.deletes != nullptr) named.insert(fragment.deletes->object);
-    }
-  }
+  ObjectNames named;
+  for (const auto& layers : live_layers) named.merge(objects_named_by(*layers));
   std::set<std::string, std::less<>> dead;
   const auto is_dead = [&](const FoundFile& file) {  // G4
     if (under_way.contains(file.object.substr(0, file.object.find('-')))) return false;
@@ -497,7 +502,15 @@ Result<FragmentStore::Swept> FragmentStore::sweep(const LiveLayers& live) {
     if (is_dead(file) && !file.is_unfinished) dead.insert(file.object);
   }
   close_files([&](std::string_view name) { return dead.contains(name); });
-  return remove_files(files, is_dead);
+  if (spare) BRAID_TRY(spare(dead));
+  return remove_files(files, [&](const FoundFile& file) {
+    return is_dead(file) && (file.is_unfinished || dead.contains(file.object));
+  });
+}
+
+void FragmentStore::close_unnamed(const table::Layers& layers) {
+  const ObjectNames named = objects_named_by(layers);
+  close_files([&](std::string_view name) { return !named.contains(name); });
 }
 
 Status FragmentStore::check_whole(const table::Pin& pin) const {

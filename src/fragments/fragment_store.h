@@ -176,12 +176,17 @@ class FragmentStore : public table::FragmentSource {
     std::uint64_t files = 0;
     std::uint64_t bytes = 0;
   };
+  using ObjectNames = std::set<std::string, std::less<>>;
   using LiveLayers = std::function<Result<std::vector<std::shared_ptr<const table::Layers>>>()>;
   /// Removes the files that no live layers name and no operation under way has written: of
   /// operations that did not come to their record, and of history that was given up (G4). `live`
   /// tells, when it is asked, all layers that can still be read through; if it cannot, nothing is
   /// removed.
-  Result<Swept> sweep(const LiveLayers& live) BRAID_EXCLUDES(mutex_);
+  /// `spare` is called after `live`, and takes the objects that must stay out of its argument.
+  Result<Swept> sweep(const LiveLayers& live, const std::function<Status(ObjectNames&)>& spare = {})
+      BRAID_EXCLUDES(mutex_);
+  /// Drops the cached mappings of all other objects, so that deleting them frees their disk space.
+  void close_unnamed(const table::Layers& layers) BRAID_EXCLUDES(mutex_);
   /// `corrupt` {file} unless the fragment's file is there, and that of its deletion vector, in the
   /// sizes that their pins say. Reads neither.
   Status check_there(const table::PinnedFragment& pinned) const;

@@ -7,8 +7,8 @@
 #include "commit/intent_change.h"
 #include "history/history.h"
 #include "history/topologies.h"
-#include "maintenance/chunk_sweep.h"
 #include "maintenance/maintenance.h"
+#include "maintenance/sweeper.h"
 #include "manifest/hidden_branch.h"
 #include "state/keys.h"
 #include "table/effects.h"
@@ -138,14 +138,19 @@ Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOpti
   return floors;
 }
 
-Status Maintenance::check_folds(const std::vector<table::Floor>& floors) {
+Status Maintenance::check_folds(std::vector<table::Floor>& floors) {
   const auto root = parts_.roots.get();
-  for (const table::Floor& floor : floors) {
+  for (std::size_t i = 0; i < floors.size(); ++i) {
+    const table::Floor& floor = floors[i];
     const auto layers = root->layers->tables().find({floor.table, floor.branch});
     if (layers == root->layers->tables().end()) continue;  // its branch was deleted meanwhile
     for (const auto& fold : layers->second->folds) {
       if (fold->up_to != floor.position) continue;
       for (const table::PinnedFragment& fragment : fold->fragments) {
+        if (yields()) {
+          floors.resize(i);
+          return Unit{};
+        }
         BRAID_TRY(parts_.writer.fragments().check_whole(*fragment.pin));
         if (fragment.deletes == nullptr) continue;
         BRAID_TRY(parts_.writer.fragments().verify_deletes(fragment));
@@ -197,11 +202,12 @@ Status Maintenance::give_history_up(const CleanupOptions& options, Confirmed con
 }
 
 Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
-                                           const std::vector<manifest::Fork>& merge_bases) {
+                                           const std::vector<manifest::Fork>& merge_bases,
+                                           const ShouldYield& should_yield) {
   const env::Lock lock(mutex_);
   merge_bases_ = merge_bases;
   BRAID_TRY(check_running());
-  BRAID_ASSIGN(const auto alone, parts_.exclude_readers());
+  should_yield_ = should_yield;
   CleanupReport report;
   // Before any record is written, too: on a full disk that makes the room for the rest; a seal
   // needs none. What stops it, a log that cannot be recovered say, is told by the second one.
@@ -223,27 +229,20 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
 }
 
 Status Maintenance::sweep(CleanupReport& report) {
-  const auto live = [this]() -> fragments::FragmentStore::LiveLayers::result_type {
-    std::vector<std::shared_ptr<const table::Layers>> layers;
-    for (const auto& held : parts_.roots.held()) layers.push_back(held->layers);
-    // After the look: whatever these do not name any more was given up before the seal.
-    BRAID_TRY(show_what_went());
-    return layers;
-  };
-  BRAID_ASSIGN(const fragments::FragmentStore::Swept swept, parts_.writer.fragments().sweep(live));
-  report.files_removed += swept.files;
-  report.bytes_removed += swept.bytes;
-  const auto readable = [this]() -> Result<Roots> {
-    // Waits for the commits that are already decided, and settles any whose outcome is unknown.
-    BRAID_TRY(parts_.sequencer.recover_log());
+  const auto sealed = [this]() -> Result<Roots> {
     Roots held = parts_.roots.held();
+    // After the look: whatever these do not name any more was given up before the seal.
     BRAID_TRY(show_what_went());
     return held;
   };
-  BRAID_ASSIGN(const auto chunks, sweep_chunks(parts_.writer.fragments(), readable));
-  report.files_removed += chunks.files;
-  report.bytes_removed += chunks.bytes;
-  return Unit{};
+  const auto settled = [&]() -> Result<Roots> {
+    // Waits for the commits that are already decided, and settles any whose outcome is unknown.
+    BRAID_TRY(parts_.sequencer.recover_log());
+    return sealed();
+  };
+  report.kept_for_reader.reset();
+  BRAID_TRY(parts_.sweeper->sweep_fragments(sealed, report));
+  return parts_.sweeper->sweep_chunks(settled, report);
 }
 
 Result<std::uint64_t> Maintenance::erase_below_floors() {
@@ -325,6 +324,10 @@ Result<std::uint64_t> Maintenance::erase_domain_history() {  // G17
   // Not beyond the state: both passes must see the same versions up to the horizon.
   Position horizon = parts_.state.applied().position;
   for (const auto& root : parts_.roots.held()) horizon = std::min(horizon, root->position);
+  // Other processes have their own view of the state, but the sweep finds their blobs in this one.
+  BRAID_TRY(show_what_went());
+  BRAID_ASSIGN(const auto oldest, parts_.oldest_reader());
+  if (oldest) horizon = std::min(horizon, *oldest);
   const std::string all(1, static_cast<char>(state::KeyFamily::domain_entry));
   BRAID_ASSIGN(const std::uint64_t superseded, erase_versions(all, {{}, {}, horizon}, true));
   const auto is_tombstone = [&](std::string_view, Position position, std::string_view value) {
@@ -350,7 +353,7 @@ Result<std::uint64_t> Maintenance::erase_versions(const std::string& prefix,
 Result<std::uint64_t> Maintenance::erase_if(const std::string& prefix, const IsDoomed& is_doomed) {
   std::uint64_t erased = 0;
   std::string from = prefix;
-  for (bool more = true; more;) {
+  for (bool more = true; more && !yields();) {
     more = false;
     std::vector<std::string> keys;
     BRAID_TRY(

@@ -57,6 +57,12 @@ struct MaintenanceOptions {
   Position shared_checkpoint = {};
 };
 
+class Sweeper;
+
+/// Asked between the steps of a cleanup. If true, the cleanup returns what it has done so far.
+/// Once true, it must stay true.
+using ShouldYield = std::function<bool()>;
+
 class Maintenance {
  public:
   /// What it works on outlives it.
@@ -69,8 +75,9 @@ class Maintenance {
     log::CommitLog& log;
     /// Or why this state can have none.
     Result<const recovery::Checkpoints*> checkpoints;
-    /// Keeps read-only handles from opening while the lock is held; `locked` if one is open.
-    std::function<Result<std::unique_ptr<env::FileLock>>()> exclude_readers;
+    /// The oldest root that another handle holds. Call show_what_went() first.
+    std::function<Result<std::optional<Position>>()> oldest_reader;
+    std::shared_ptr<Sweeper> sweeper;
   };
 
   Maintenance(const Parts& parts, const MaintenanceOptions& options);
@@ -78,10 +85,10 @@ class Maintenance {
 
   /// Folds every table of every branch that gains by it.
   Result<OptimizeReport> optimize(const OptimizeOptions& options) BRAID_EXCLUDES(mutex_);
-  /// `merge_bases` stay readable. `locked` while another process reads the graph.
+  /// `merge_bases` stay readable, as does everything that readers hold.
   Result<CleanupReport> cleanup(const CleanupOptions& options,
-                                const std::vector<manifest::Fork>& merge_bases)
-      BRAID_EXCLUDES(mutex_);
+                                const std::vector<manifest::Fork>& merge_bases,
+                                const ShouldYield& should_yield = {}) BRAID_EXCLUDES(mutex_);
   /// Runs `work` while nothing is folded or cleaned.
   void while_paused(const std::function<void()>& work) BRAID_EXCLUDES(mutex_);
 
@@ -112,7 +119,8 @@ class Maintenance {
   /// The last position of the branch's history that retention lets go, 0: none.
   Result<Position> horizon_of(const manifest::Branch& branch, const CleanupOptions& options) const;
   /// `corrupt` {file} unless all files of the folds at these floors are what was written (G7).
-  Status check_folds(const std::vector<table::Floor>& floors) BRAID_REQUIRES(mutex_);
+  /// If it yields, it drops the floors that it has not checked.
+  Status check_folds(std::vector<table::Floor>& floors) BRAID_REQUIRES(mutex_);
   Status raise(std::vector<table::Floor> floors) BRAID_REQUIRES(mutex_);
   /// Both; how many tables it was.
   Result<std::uint64_t> raise_floors(const CleanupOptions& options, Confirmed confirmed)
@@ -140,6 +148,7 @@ class Maintenance {
   Result<std::uint64_t> erase_if(const std::string& prefix, const IsDoomed& is_doomed)
       BRAID_REQUIRES(mutex_);
 
+  bool yields() const BRAID_REQUIRES(mutex_) { return should_yield_ && should_yield_(); }
   /// After stop() the state may be gone.
   Status check_running() const BRAID_REQUIRES(mutex_);
   /// Returns the position of its record.
@@ -159,6 +168,7 @@ class Maintenance {
   env::Mutex mutex_;
   /// Of the cleanup that is running.
   std::vector<manifest::Fork> merge_bases_ BRAID_GUARDED_BY(mutex_);
+  ShouldYield should_yield_ BRAID_GUARDED_BY(mutex_);
   std::atomic<bool> stopped_{false};
   /// The position of the state from which on a checkpoint is due.
   std::atomic<std::uint64_t> checkpoint_at_{UINT64_MAX};

@@ -582,7 +582,6 @@ void Universe::keep_house() {
     if (!report) error = report.error();
   }
   tally_["folds and cleanups"] += 1;
-  if (error && error->code() == ErrorCode::locked && has_follower_) return;
   if (error && !visit.was_disturbed()) ledger_.note(Check::answers, "house: " + to_string(*error));
 }
 

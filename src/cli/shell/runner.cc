@@ -49,7 +49,6 @@ bool ShellRunner::take_interrupt() {
 }
 
 Status ShellRunner::unlock() {
-  session_.unlock_reader();
   std::optional<Graph> writer = session_.take_writer();
   return writer ? shell_.close(*writer) : Status(Unit{});
 }
@@ -97,7 +96,6 @@ Result<int> ShellRunner::run_command(Arguments& arguments, bool may_page) {
   const bool pages = may_page && is_pageable(arguments) && env::screen_size().has_value();
   CommandConsole console(terminal, *arguments.cancellation, pages);
   const int status = cli::run(arguments, console);
-  session_.unlock_reader();
   const Status unlocked = status != 0 || terminal.can_ask() ? unlock() : Status(Unit{});
   elapsed_ns_ = terminal.steady_ns() - start_ns;
   BRAID_TRY(console.release(status == 0));

@@ -192,6 +192,30 @@ Error no_such_blob(std::string_view name_space, std::string_view digest) {
       .with("digest", std::string(digest));
 }
 
+Status for_each_blob_since(const manifest::Root& root, Position since,
+                           const std::function<void(const table::BlobManifest&)>& visit) {
+  std::string finished;  // version prefix of the last key whose version at `since` was visited
+  const auto step = [&](std::string_view key) -> Status {
+    if (!finished.empty() && key.starts_with(finished)) return Unit{};
+    BRAID_ASSIGN(const state::DomainEntryKey entry, state::decode_domain_entry_key(key));
+    if (!entry.key.starts_with(blob_rules::kManifestPrefix)) return Unit{};
+    if (entry.position <= since) finished = key.substr(0, key.size() - state::kVersionSuffixBytes);
+    const commit::DomainView view(root.view(), blob_rules::kName, entry.position);
+    BRAID_ASSIGN(const auto value, view.get(entry.scope, entry.key));
+    if (!value) return Unit{};
+    BRAID_ASSIGN(const table::BlobManifest blob, table::decode_blob_manifest(*value));
+    visit(blob);
+    return Unit{};
+  };
+  Status status = Unit{};
+  const std::string prefix = state::domain_prefix(blob_rules::kName);
+  BRAID_TRY(root.view().scan(prefix, prefix, [&](std::string_view key, std::string_view) {
+    status = step(key);
+    return status.ok();
+  }));
+  return status;
+}
+
 Status for_each_blob(const manifest::Root& root,
                      const std::function<void(const table::BlobManifest&)>& visit) {
   const commit::DomainView view(root.view(), blob_rules::kName, root.position);

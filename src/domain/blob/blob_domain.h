@@ -21,5 +21,8 @@ Error no_such_blob(std::string_view name_space, std::string_view digest);
 /// Visits the blobs of all namespaces as of the root.
 Status for_each_blob(const manifest::Root& root,
                      const std::function<void(const table::BlobManifest&)>& visit);
+/// The same for every blob that existed at any position from `since` on.
+Status for_each_blob_since(const manifest::Root& root, Position since,
+                           const std::function<void(const table::BlobManifest&)>& visit);
 
 }  // namespace braid::domain
