@@ -10,14 +10,14 @@ include(CMakePackageConfigHelpers)
 get_property(layers GLOBAL PROPERTY BRAID_LAYERS)
 list(REMOVE_ITEM layers config net identity policy cluster server api cli ros2)
 list(TRANSFORM layers REPLACE "(.+)" "$<TARGET_OBJECTS:braid_\\1>" OUTPUT_VARIABLE objects)
-add_library(braid_archive STATIC ${objects})
-set_target_properties(braid_archive PROPERTIES OUTPUT_NAME braid LINKER_LANGUAGE CXX)
+add_library(braid_library STATIC ${objects})
+set_target_properties(braid_library PROPERTIES OUTPUT_NAME braid LINKER_LANGUAGE CXX)
 
 file(RELATIVE_PATH BRAID_PC_PREFIX /prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig /prefix)
 configure_file(${PROJECT_SOURCE_DIR}/cmake/braid.pc.in braid.pc @ONLY)
 write_basic_package_version_file(braid-config-version.cmake COMPATIBILITY SameMinorVersion)
 
-install(TARGETS braid_archive ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
+install(TARGETS braid_library ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/include/braid DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}
   FILES_MATCHING PATTERN "*.h")
 install(FILES ${PROJECT_SOURCE_DIR}/cmake/braid-config.cmake
@@ -39,7 +39,7 @@ if(TARGET braid)
     DEPENDS braid WORKING_DIRECTORY ${reference} VERBATIM)
   add_custom_target(braid_reference ALL DEPENDS ${reference}/braid.1)
   # All that `cmake --install` wants, and nothing else.
-  add_custom_target(installable DEPENDS braid braid_archive braid_reference)
+  add_custom_target(installable DEPENDS braid braid_library braid_reference)
   install(FILES ${reference}/braid.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
   install(FILES ${reference}/braid DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
   install(FILES ${reference}/braid.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)

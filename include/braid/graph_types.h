@@ -571,6 +571,8 @@ struct CleanupReport {
   std::uint64_t bytes_removed = 0;
   /// Log records that were reduced to their audit data.
   std::uint64_t records_truncated = 0;
+  /// There was no disk space to rewrite files, so expired data may remain. Run cleanup again.
+  bool lacked_space = false;
   /// The position of the oldest reader, if it kept history that would have been removed.
   std::optional<Position> kept_for_reader = {};
 };

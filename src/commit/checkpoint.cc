@@ -4,6 +4,7 @@
 #include "base/coding.h"
 #include "commit/record.h"
 #include "commit/replay.h"
+#include "commit/sequencer.h"
 
 namespace braid::commit {
 
@@ -30,6 +31,10 @@ log::RecordDraft make_checkpoint(const Checkpoint& checkpoint, env::Random& rand
   draft.type = state::number_of(state::RecordType::checkpoint);
   draft.sections.push_back(make_section(state::SectionTag::checkpoint, encode(checkpoint), random));
   return draft;
+}
+
+Result<Position> Sequencer::record_checkpoint(const Checkpoint& checkpoint) {
+  return record_note(make_checkpoint(checkpoint, parts_.env.random));
 }
 
 Result<Checkpoint> checkpoint_of(const log::Record& record) {

@@ -207,11 +207,11 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Intent
   return std::optional(add_bare(request.draft, nullptr));  // reserving a key is no answer to it
 }
 
-Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Checkpoint& checkpoint) {
+Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const log::RecordDraft& note) {
   note_last();
-  log::RecordDraft draft = make_checkpoint(checkpoint, parts_.env.random);
-  if (!fits(draft)) return std::optional<Verdict>();
-  return std::optional(add_bare(std::move(draft), nullptr));
+  if (!fits(note)) return std::optional<Verdict>();
+  if (note.type == state::number_of(state::RecordType::truncation)) require_format(6);
+  return std::optional(add_bare(note, nullptr));
 }
 
 GroupDecision::Verdict GroupDecision::add_bare(log::RecordDraft draft, const MutationBatch* batch) {

@@ -48,8 +48,8 @@ class GroupDecision {
   /// it is to reserve was used before, that answer.
   Result<std::optional<Verdict>> decide(const IntentRequest& request);
 
-  /// Gives a checkpoint its place; nothing can speak against it.
-  Result<std::optional<Verdict>> decide(const Checkpoint& checkpoint);
+  /// Gives a checkpoint or a truncation its place; nothing can speak against it.
+  Result<std::optional<Verdict>> decide(const log::RecordDraft& note);
 
   bool empty() const { return drafts_.empty(); }
   /// The lowest format that allows all records of the group.

@@ -115,6 +115,7 @@ Status decode_section(const log::Record& record, const log::Section& section,
                       CommitRecord& commit) {
   const auto tag = static_cast<SectionTag>(section.tag);
   if (tag == SectionTag::batch || tag == SectionTag::changes) return Unit{};
+  if (tag == SectionTag::moved_edges && section.reduced) return Unit{};
   if (section.erased) {
     return wrong_record(record, fmt::format("no section {}", state::section_tag_name(section.tag)));
   }
@@ -205,7 +206,20 @@ log::Section make_section(SectionTag tag, std::string body, env::Random& random)
   return log::make_section(state::number_of(tag), std::move(body), random);
 }
 
+bool is_reduced(const log::Record& record, SectionTag tag) {
+  return std::ranges::any_of(record.sections, [tag](const log::Section& section) {
+    return section.reduced && section.tag == state::number_of(tag);
+  });
+}
+
+Error reduced_record(Position position) {
+  return Error(ErrorCode::history_reclaimed,
+               "cleanup has removed the data of this log record; only its audit data remains")
+      .with("position", position.value);
+}
+
 Result<const std::string*> section_of(const log::Record& record, std::uint16_t tag) {
+  if (is_reduced(record, static_cast<SectionTag>(tag))) return reduced_record(record.position);
   const std::string* body = record.section(tag);
   if (body == nullptr) {
     return wrong_record(record, fmt::format("no section {}", state::section_tag_name(tag)));
@@ -306,6 +320,7 @@ Result<bool> changes_rows(const log::Record& record) {
     case RecordType::receipt_only:
     case RecordType::branch_changed:
     case RecordType::checkpoint:
+    case RecordType::truncation:
     case RecordType::erasure:
     case RecordType::fold:
     case RecordType::floor_raised:

@@ -132,7 +132,12 @@ log::RecordDraft make_layers_change(const LayersChange& change, env::Random& ran
 Result<LayersChange> decode_layers_change(const log::Record& record);
 
 log::Section make_section(state::SectionTag tag, std::string body, env::Random& random);
-/// The body of a section that the record must have; `corrupt` without it.
+/// Whether cleanup has removed data from a section with this tag.
+bool is_reduced(const log::Record& record, state::SectionTag tag);
+/// `history_reclaimed` {position}.
+Error reduced_record(Position position);
+/// The body of a section that the record must have; `corrupt` without it, `history_reclaimed` if
+/// cleanup has reduced it.
 Result<const std::string*> section_of(const log::Record& record, std::uint16_t tag);
 /// `corrupt` unless the record has exactly these, in this order.
 Status expect_sections(const log::Record& record, std::initializer_list<state::SectionTag> tags);

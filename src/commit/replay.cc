@@ -298,6 +298,7 @@ Status Replay::apply(const log::Record& record, std::vector<state::StateWrite>& 
     case RecordType::intent_confirmed:
     case RecordType::intent_moved: return apply_intent(record, graph_, heads_, writes);
     case RecordType::erasure: return unknown_record_type(record);
+    case RecordType::truncation: return expect_sections(record, {SectionTag::archive});
     case RecordType::checkpoint: BRAID_TRY(checkpoint_of(record)); return Unit{};
   }
   return unknown_record_type(record);

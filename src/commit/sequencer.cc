@@ -75,7 +75,7 @@ struct Sequencer::Waiter {
   const LayersRequest* layers = nullptr;
   BranchRequest* branch = nullptr;
   const IntentRequest* intent = nullptr;
-  const Checkpoint* checkpoint = nullptr;
+  const log::RecordDraft* note = nullptr;
   /// The log is to be recovered.
   bool is_recovery = false;
   std::optional<Result<Outcome>> result;
@@ -88,7 +88,7 @@ struct Sequencer::Waiter {
 
   bool has_nothing() const {
     return change == nullptr && layers == nullptr && branch == nullptr && intent == nullptr &&
-           checkpoint == nullptr;
+           note == nullptr;
   }
   /// Who only waits for others must not be spared that where they are many; an intent was admitted
   /// when it was armed.
@@ -154,9 +154,9 @@ Status Sequencer::publish_layers(LayersRequest request) {
   return outcome ? Status(Unit{}) : Status(outcome.error());
 }
 
-Result<Position> Sequencer::record_checkpoint(const Checkpoint& checkpoint) {
+Result<Position> Sequencer::record_note(const log::RecordDraft& note) {
   const auto waiter = std::make_shared<Waiter>();
-  waiter->checkpoint = &checkpoint;
+  waiter->note = &note;
   BRAID_ASSIGN(const Outcome outcome, decide_and_wait(waiter));
   return outcome.receipt.position;
 }
@@ -344,11 +344,11 @@ bool Sequencer::decide(const std::shared_ptr<Waiter>& waiter) {
   // the end, it says nothing.
   const bool rests_on_others = open_->decision->rests_on_undurable();
   GroupDecision& group = *open_->decision;
-  auto verdict = waiter->layers       ? group.decide(*waiter->layers)
-                 : waiter->branch     ? group.decide(*waiter->branch)
-                 : waiter->intent     ? group.decide(*waiter->intent)
-                 : waiter->checkpoint ? group.decide(*waiter->checkpoint)
-                                      : group.decide(*waiter->change);
+  auto verdict = waiter->layers   ? group.decide(*waiter->layers)
+                 : waiter->branch ? group.decide(*waiter->branch)
+                 : waiter->intent ? group.decide(*waiter->intent)
+                 : waiter->note   ? group.decide(*waiter->note)
+                                  : group.decide(*waiter->change);
   if (!verdict) {
     waiter->needs_append = rests_on_others;
     waiter->result = std::move(verdict).error();

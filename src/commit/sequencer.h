@@ -108,6 +108,8 @@ class Sequencer {
   /// As commit(), of the word that a copy of the state was made; returns where its record is.
   /// Errors: those of commit() for what may fail on the way.
   Result<Position> record_checkpoint(const Checkpoint& checkpoint) BRAID_EXCLUDES(mutex_);
+  /// The same for any record that changes neither heads nor state.
+  Result<Position> record_note(const log::RecordDraft& note) BRAID_EXCLUDES(mutex_);
 
   /// As commit(), of a branch that is to come or go. Errors: `already_exists`, `not_found` for the
   /// branch or what it is to be forked from, `history_reclaimed`, `idempotency_conflict`; those of

@@ -172,6 +172,11 @@ void FileLog::show(Position last) {
 
 Status FileLog::seal() { return writer_ == nullptr ? Status(read_only_error()) : writer_->seal(); }
 
+Result<Position> FileLog::start_segment() {
+  if (writer_ == nullptr) return read_only_error();
+  return writer_->start_segment();
+}
+
 Status FileLog::truncate_below(Position keep_from) {
   return writer_ == nullptr ? Status(read_only_error()) : writer_->truncate_below(keep_from);
 }

@@ -61,6 +61,7 @@ class FileLog final : public CommitLog {
     return reader_.read(first, last, visit);
   }
   std::int64_t clock_ms() const override;
+  Result<Position> start_segment() override;
   Status truncate_below(Position keep_from) override;
   Position first() const override { return reader_.first(); }
   void show(Position last) override;

@@ -109,8 +109,11 @@ class CommitLog {
   /// max(time of the last group, wall clock): never back.
   virtual std::int64_t clock_ms() const = 0;
 
+  /// Returns the last position, after making sure that truncate_below() can later remove exactly
+  /// the records up to it. Errors: those of truncate_below(), and `no_space`.
+  virtual Result<Position> start_segment() { return tail().last; }
   /// Lets go of whole segments below `keep_from`. Positions stay taken. `unavailable` while the
-  /// last group is not shown: beside who appends without a pause, nearly always.
+  /// last group is not shown: it waits a moment for that.
   virtual Status truncate_below(Position keep_from) = 0;
   /// The first position that can still be read. For a follower, a crash of the writer may take back
   /// the truncation that it saw last.

@@ -87,6 +87,10 @@ void LogReader::publish(SegmentTable table, const LogTail& tail) {
   if (is_same(*table_, *shared)) return;
   table_ = std::move(shared);
   held_.reset();
+  // An open file keeps its disk space after it is deleted.
+  open_.remove_if([first = table_->first](const auto& opened) {
+    return opened->segment().header.first < first;
+  });
 }
 
 Status LogReader::hold_open(Position first) {

@@ -305,21 +305,51 @@ Status LogWriter::switch_segment(std::uint64_t bytes_min, Room room) {
   return Unit{};
 }
 
-Status LogWriter::truncate_below(Position keep_from) {
-  const env::Lock lock(mutex_);
+Status LogWriter::wait_until_shown() {
+  constexpr int kWaitsMax = 2'000;
+  constexpr std::int64_t kWaitNs = 100'000;
   BRAID_TRY(check_usable());
+  for (int waits = 0; waits < kWaitsMax && !doubt_ && !is_last_shown(); ++waits) {
+    env::Mutex own;
+    const env::Lock lock(own);
+    env::CondVar().wait_for(own, kWaitNs);
+  }
   if (!is_last_shown()) {
     return Error(ErrorCode::unavailable,
                  "the log's last group is not shown yet; try again");  // L16
   }
-  BRAID_TRY(open_session());
+  return open_session();
+}
+
+Result<Position> LogWriter::start_segment() {
+  const env::Lock lock(mutex_);
+  BRAID_TRY(wait_until_shown());
+  if (table_.segments.back()->header.first != at_.next) {
+    // The log is about to be short again, and its segments follow its size.
+    maker_.drop_spare_above(options_.segment_bytes_min);
+    const std::uint64_t earlier_bytes = std::exchange(bytes_total_, 0);
+    const Status switched = switch_segment(options_.segment_bytes_min, Room::kFree);
+    bytes_total_ += earlier_bytes;
+    BRAID_TRY(switched);
+  }
+  return tail().last;
+}
+
+Status LogWriter::truncate_below(Position keep_from) {
+  BRAID_ASSIGN(const auto names, mark_truncated(keep_from));
+  return remove_leftovers(names);
+}
+
+Result<std::vector<std::string>> LogWriter::mark_truncated(Position keep_from) {
+  const env::Lock lock(mutex_);
+  BRAID_TRY(wait_until_shown());
   auto& segments = table_.segments;
   std::vector<std::string> names;
   for (std::size_t i = 0; i + 1 < segments.size(); ++i) {
     if (segments[i + 1]->header.first > keep_from) break;
     names.push_back(segment_name(segments[i]->header.first));
   }
-  if (names.empty()) return Unit{};
+  if (names.empty()) return names;
   const Position first = segments[names.size()]->header.first;
   BRAID_TRY(make_room(kBlockBytes, Room::kReserve));
   base::ByteWriter payload;
@@ -327,8 +357,10 @@ Status LogWriter::truncate_below(Position keep_from) {
   BRAID_TRY(write_marker(FrameKind::kTruncated, payload.view()));
   table_.first = at_.log_first = first;
   segments.erase(segments.begin(), segments.begin() + static_cast<std::ptrdiff_t>(names.size()));
+  bytes_total_ = 0;
+  for (const auto& segment : segments) bytes_total_ += segment->header.segment_bytes;
   reader_.publish(table_, tail());
-  return remove_leftovers(names);
+  return names;
 }
 
 Status LogWriter::close() {

@@ -82,6 +82,7 @@ class LogWriter {
                       const CommitLog::Work& work);
   Result<LogTail> recover();
   void show(Position last);
+  Result<Position> start_segment();
   Status truncate_below(Position keep_from);
   Status seal();
   Status close();
@@ -100,6 +101,10 @@ class LogWriter {
   /// What proves the last group to followers, if nothing does yet.
   Status prove_last() BRAID_REQUIRES(mutex_);
   bool is_last_shown() const BRAID_REQUIRES(mutex_);
+  /// Keeps the mutex while it waits, so that no further group comes. `unavailable` on a timeout.
+  Status wait_until_shown() BRAID_REQUIRES(mutex_);
+  /// Durably drops the segments below the position, and returns the names of their files.
+  Result<std::vector<std::string>> mark_truncated(Position keep_from) BRAID_EXCLUDES(mutex_);
   Status mark_clean_stop() BRAID_EXCLUDES(mutex_);
   /// After that has failed: once more, if a segment had to be put back.
   Status restore_and_stop(const Error& failure) BRAID_EXCLUDES(mutex_);
@@ -149,7 +154,7 @@ class LogWriter {
   Status rebuild_tail(const Survey& survey, Room room) BRAID_REQUIRES(mutex_);
   Status end_segment(const SegmentFile& segment, const WalkState& place, Position next,
                      const base::Digest& hash) BRAID_REQUIRES(mutex_);
-  Status remove_leftovers(const std::vector<std::string>& names) BRAID_REQUIRES(mutex_);
+  Status remove_leftovers(const std::vector<std::string>& names);
 
   env::Env& env_;
   const std::string directory_;

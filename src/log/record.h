@@ -36,6 +36,10 @@ struct Section {
   bool erased = false;
   /// Size of the body as appended, also after erasure.
   std::uint32_t size_bytes = 0;
+  /// Only in the archive: the body is a substitute of any size, and the salt is zero.
+  bool replaced = false;
+  /// Only in the archive: cleanup erased or replaced the body, so the record cannot be replayed.
+  bool reduced = false;
 };
 
 /// Draws the salt and computes the digest.

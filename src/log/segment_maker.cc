@@ -247,6 +247,14 @@ void SegmentMaker::drop_unfinished() {
   goal_ = Goal::kNone;
 }
 
+void SegmentMaker::drop_spare_above(std::uint64_t size_bytes) {
+  const env::Lock background(background_mutex_);
+  if (goal_ == Goal::kSpare && unfinished_.size_bytes > size_bytes) drop_unfinished();
+  const env::Lock lock(mutex_);
+  if (goal_ != Goal::kSpare) spare_wanted_bytes_ = 0;
+  if (spare_bytes_ > size_bytes && files_.remove(path_of(kSpareName))) spare_bytes_ = 0;
+}
+
 bool SegmentMaker::step() {
   const env::Lock lock(background_mutex_);
   const auto more = go_on();

@@ -73,6 +73,8 @@ class SegmentMaker {
   bool want_spare(std::uint64_t size_bytes, std::uint64_t due_bytes);
   bool want_reserve(std::uint64_t size_bytes);
   std::uint64_t reserve_bytes() const;
+  /// Deletes a spare, finished or not, that is larger than this.
+  void drop_spare_above(std::uint64_t size_bytes);
 
   /// One chunk of background work; false when nothing is due. A failure drops the file and
   /// what was wanted: it is wanted again sooner or later.

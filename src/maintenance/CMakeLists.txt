@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(maintenance DEPS base env columnar log state schema table index fragments manifest commit recovery history write domain LIBS fmt::fmt)
+braid_layer(maintenance DEPS base env columnar log state archive schema table index fragments manifest commit recovery history write domain LIBS fmt::fmt)

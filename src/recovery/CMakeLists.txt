@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(recovery DEPS base env log state schema table manifest commit LIBS fmt::fmt)
+braid_layer(recovery DEPS base env log state archive schema table manifest commit LIBS fmt::fmt)

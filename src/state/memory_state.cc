@@ -28,7 +28,7 @@ Applied MemoryState::applied() const {
 
 Status MemoryState::apply(const std::vector<StateWrite>& writes, const Applied& applied) {
   const env::Lock lock(mutex_);
-  BRAID_ASSERT(applied.position > applied_.position);  // S2
+  BRAID_ASSERT(applied.position > applied_.position || applied == kLoading);  // S2
   for (const StateWrite& write : writes) {
     BRAID_ASSERT(!is_meta_key(write.key));  // S1
     if (write.value) {

@@ -35,6 +35,7 @@ inline constexpr std::uint32_t kStateFormat = 8;
   X(10, intent_confirmed, 5, "all files of a staged write are there, and what it is to be")    \
   X(11, intent_moved, 5, "a staged write was taken over, is rolled back, or was")              \
   X(12, transaction, 6, "domain operations, a merge or a schema change, with any rows")        \
+  X(13, truncation, 8, "archive files replace the log up to a position")                       \
   X(14, erasure, 8, "rows or an actor's name were removed from all earlier history")
 
 #define BRAID_SECTION_TAGS(X)                                                            \
@@ -55,6 +56,7 @@ inline constexpr std::uint32_t kStateFormat = 8;
   X(15, domain, 6, "the effects of a transaction on one domain")                         \
   X(16, merge, 6, "the commit that a merge brings in, and its base")                     \
   X(17, moved_edges, 6, "the earlier endpoints of edges that were given others")         \
+  X(18, archive, 8, "the files of the archive, with their digests")                      \
   X(20, erasure, 8, "what an erasure removed, and the digest of the replacements")
 
 #define BRAID_KEY_FAMILIES(X)                                                  \

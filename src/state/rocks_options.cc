@@ -186,7 +186,7 @@ rocksdb::Options writer_options(const RocksOptions& options) {
   out.stats_persist_period_sec = 0;
   out.max_open_files = static_cast<int>(options.open_files_max);
   out.max_file_opening_threads = 1;
-  out.max_manifest_file_size = 4 * kMebibyte;
+  out.max_manifest_file_size = 128 << 10;      // purge_files() fills it
   out.manifest_preallocation_size = 64 << 10;  // a small graph stays small
   out.write_buffer_size = options.write_buffer_bytes;
   out.max_write_buffer_number = 2;

@@ -14,6 +14,7 @@
 #include "state/keys.h"
 #include "state/range.h"
 #include "state/rocks_options.h"
+#include "state/rocks_purge.h"
 #include "state/state_files.h"
 
 namespace braid::state {
@@ -376,7 +377,7 @@ Error RocksState::remember(const rocksdb::Status& status) {
 Status RocksState::apply(const std::vector<StateWrite>& writes, const Applied& applied) {
   BRAID_TRY(database_->require_writable());
   const Position before = this->applied().position;
-  BRAID_ASSERT(applied.position > before);  // S2
+  BRAID_ASSERT(applied.position > before || applied == kLoading);  // S2
   BRAID_TRY(recover_from_failure());
   rocksdb::WriteBatch batch;
   rocksdb::Status status;
@@ -496,6 +497,14 @@ Status RocksState::flush() {
   BRAID_TRY(database_->require_writable());
   BRAID_TRY(recover_from_failure());
   const rocksdb::Status status = database_->flush();
+  if (status.ok()) return Unit{};
+  const env::Lock lock(mutex_);
+  return remember(status);
+}
+
+Status RocksState::purge() {
+  BRAID_TRY(flush());
+  const rocksdb::Status status = purge_files(*database_->db);
   if (status.ok()) return Unit{};
   const env::Lock lock(mutex_);
   return remember(status);

@@ -91,6 +91,7 @@ class RocksState final : public State {
   Status scan_uncached(std::string_view from, std::string_view prefix,
                        const EntryVisitor& visit) const override;
   Status flush() override;
+  Status purge() override;
   /// Files of its own, also on the file system of the state: damage to one is no damage to both.
   /// `already_exists` if the directory exists.
   Status checkpoint(std::string_view directory) override;

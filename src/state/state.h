@@ -32,6 +32,9 @@ struct Applied {
   friend bool operator==(const Applied&, const Applied&) = default;
 };
 
+/// For the batches that fill a new state, except the last. No record has this hash.
+inline constexpr Applied kLoading{Position{1}, {}};
+
 /// One effect of a record: sets `key` to `value`, or removes it when there is no value.
 struct StateWrite {
   std::string key;
@@ -74,6 +77,8 @@ class State {
   }
   /// Makes what was applied survive a restart. Never needed for correctness.
   virtual Status flush() = 0;
+  /// Flushes, and rewrites the files that may still hold erased entries.
+  virtual Status purge() { return flush(); }
   /// A byte copy at the present position in the new directory `directory`.
   virtual Status checkpoint(std::string_view directory) = 0;
 };

@@ -43,6 +43,10 @@ void choose_rewritten(std::vector<Source>& sources, bool has_deltas, const FoldO
   if (sources.size() == 1 && sources.front().deletes == nullptr && !has_deltas) {
     sources.front().is_rewritten = false;
   }
+  for (Source& source : sources) {
+    if (std::ranges::count(options.rewritten, source.pinned.pin->object) > 0)
+      source.is_rewritten = true;
+  }
 }
 
 /// Writes rows into fragments of limited size.

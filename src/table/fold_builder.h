@@ -13,6 +13,8 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "table/image.h"
 #include "table/layers.h"
@@ -51,6 +53,8 @@ struct FoldOptions {
   std::uint64_t small_rows = std::uint64_t{1} << 16;
   /// Writes everything again, into as few fragments as there can be.
   bool compact_all = false;
+  /// Fragments to write again in any case, by object name.
+  std::vector<std::string> rewritten = {};
 };
 
 /// The fold of `table` on the image's branch as of its position; nullopt if there is nothing to be

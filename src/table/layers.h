@@ -165,8 +165,8 @@ class Layers {
   /// These and the pins of one more record. Requires: `position` is newer than all of the branch.
   std::shared_ptr<const Layers> with(Position position, BranchIncarnation branch,
                                      const std::vector<Pin>& pins) const;
-  /// These and one more fold, which takes the place of one up to the same position. Requires: its
-  /// `up_to` is not older than that of the table's other folds.
+  /// These and one more fold, which takes the place of one up to the same position and of all
+  /// later ones. Requires: its `up_to` is not below the table's floor.
   std::shared_ptr<const Layers> with(std::shared_ptr<const Fold> fold) const;
   /// These without what is read before the floor only (T16). Requires: can_raise(floor).
   std::shared_ptr<const Layers> above(const Floor& floor) const;
