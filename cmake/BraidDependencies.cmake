@@ -6,6 +6,8 @@ find_package(Boost 1.74 CONFIG REQUIRED)  # headers only
 find_package(OpenSSL REQUIRED COMPONENTS Crypto SSL)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(curl REQUIRED libcurl>=7.85)  # headers only: it is loaded at run time
+pkg_check_modules(libpq REQUIRED libpq)  # headers only: it is loaded at run time
+pkg_check_modules(expat REQUIRED IMPORTED_TARGET expat)
 pkg_check_modules(xxhash REQUIRED IMPORTED_TARGET libxxhash)
 pkg_check_modules(re2 REQUIRED IMPORTED_TARGET re2)
 pkg_check_modules(simdjson REQUIRED IMPORTED_TARGET simdjson)

@@ -10,11 +10,13 @@
 
 #include <curl/curl.h>
 
+#include "env/real.h"
+
 namespace braid::env {
 namespace {
 
 constexpr int kHttpPollMs = 20;
-constexpr std::size_t kIdleSessionsMax = 16;
+constexpr std::size_t kIdleSessionsMax = 64;
 
 using CurlLong = long;  // NOLINT(google-runtime-int): the type that libcurl's variadic calls take
 
@@ -197,6 +199,7 @@ class HttpTransfer final : public HttpStream {
 
   /// Returns when the transfer has ended or, unless `to_end`, when there are bytes to read.
   Status wait(bool to_end) {
+    progress_ns_ = system_clock().steady_ns();
     while (!code_ && (to_end || !has_buffered_bytes())) {
       if (request_.poll) BRAID_TRY(request_.poll());
       int count = 0;
@@ -205,9 +208,24 @@ class HttpTransfer final : public HttpStream {
         return curl_setup_failed();
       if (const CURLMsg* const done = curl_.multi_info_read(session_, &count))
         code_ = done->data.result;
+      if (!code_ && has_stalled()) {
+        return Error(ErrorCode::deadline_exceeded, "the server did not respond in time")
+            .with("timeout_ms", request_.stall_ms);
+      }
     }
     if (code_ && *code_ != CURLE_OK && (to_end || !has_buffered_bytes())) return failure(*code_);
     return Unit{};
+  }
+
+  bool has_stalled() {
+    if (request_.stall_ms == 0) return false;
+    curl_off_t sent = 0;
+    curl_off_t received = 0;
+    curl_.easy_getinfo(handle_, CURLINFO_SIZE_UPLOAD_T, &sent);
+    curl_.easy_getinfo(handle_, CURLINFO_SIZE_DOWNLOAD_T, &received);
+    const std::int64_t now_ns = system_clock().steady_ns();
+    if (std::exchange(moved_bytes_, sent + received) != sent + received) progress_ns_ = now_ns;
+    return (now_ns - progress_ns_) / 1'000'000 >= request_.stall_ms;
   }
 
   Error failure(CURLcode code) const {
@@ -236,6 +254,8 @@ class HttpTransfer final : public HttpStream {
   curl_slist* headers_ = nullptr;
   std::size_t received_bytes_ = 0;
   std::size_t read_bytes_ = 0;
+  curl_off_t moved_bytes_ = 0;
+  std::int64_t progress_ns_ = 0;
   std::optional<CURLcode> code_;
   HttpResponse response_;
 };

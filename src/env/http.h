@@ -37,6 +37,8 @@ struct HttpRequest {
   std::string socket_path = {};
   /// A PEM file with the certificate authorities to trust. Empty: those of the system.
   std::string ca_file = {};
+  /// The longest time in which no byte is sent or received. 0: no limit.
+  std::uint32_t stall_ms = 0;
 };
 
 struct HttpResponse {

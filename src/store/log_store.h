@@ -46,6 +46,8 @@ class LogStore {
   virtual Result<std::vector<SlotEntry>> read(Slot first, Slot last) = 0;
   /// Removes the entries before `end`, except those in `kept`, oldest first or atomically.
   virtual Status remove_before(Slot end, const std::vector<Slot>& kept) = 0;
+  /// The server's time in milliseconds since the Unix epoch, if it has a precise clock.
+  virtual Result<std::optional<std::int64_t>> clock_ms() { return std::nullopt; }
 };
 
 }  // namespace braid::store

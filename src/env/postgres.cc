@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "env/postgres.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <charconv>
+#include <dlfcn.h>
+#include <initializer_list>
+#include <map>
+#include <poll.h>
+#include <utility>
+#include <vector>
+
+#include <libpq-fe.h>
+
+#include "env/real.h"
+
+namespace braid::env {
+namespace {
+
+constexpr std::size_t kPostgresValueBytesMax = 1'000'000'000;
+
+// clang-format off
+#define BRAID_LIBPQ_FUNCTIONS(X)                                                                 \
+  X(conninfoParse) X(conninfoFree) X(freemem) X(connectStartParams) X(connectdbParams)           \
+  X(connectPoll) X(status) X(finish) X(socket) X(errorMessage) X(setnonblocking)                 \
+  X(setNoticeProcessor) X(sendQuery) X(sendPrepare) X(sendQueryPrepared) X(setSingleRowMode)     \
+  X(flush) X(consumeInput) X(isBusy) X(getResult) X(clear) X(resultStatus) X(resultErrorField)   \
+  X(cmdTuples) X(nfields) X(getvalue) X(getlength)
+// clang-format on
+
+struct Libpq {
+// NOLINTNEXTLINE(bugprone-macro-parentheses): the argument is the name of a member
+#define BRAID_LIBPQ_MEMBER(name) decltype(&PQ##name) name = nullptr;
+  BRAID_LIBPQ_FUNCTIONS(BRAID_LIBPQ_MEMBER)
+#undef BRAID_LIBPQ_MEMBER
+};
+
+Result<Libpq> load_libpq() {
+  const Error missing =
+      Error(ErrorCode::unsupported, "PostgreSQL storage needs libpq, which could not be loaded")
+          .with("remedy", "install libpq (Debian: libpq5)");
+  void* const library = ::dlopen("libpq.so.5", RTLD_LAZY | RTLD_LOCAL);  // never unloaded
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): the message is thread-local
+  if (library == nullptr) return missing.with("cause", ::dlerror());
+  bool is_complete = true;
+  const auto find = [&](const char* name) {
+    void* const symbol = ::dlsym(library, name);
+    is_complete = is_complete && symbol != nullptr;
+    return symbol;
+  };
+  Libpq pq;
+#define BRAID_LIBPQ_FIND(name) pq.name = reinterpret_cast<decltype(pq.name)>(find("PQ" #name));
+  BRAID_LIBPQ_FUNCTIONS(BRAID_LIBPQ_FIND)
+#undef BRAID_LIBPQ_FIND
+  if (!is_complete) return missing.with("cause", "the installed version is too old");
+  return pq;
+}
+
+ErrorCode code_of_sqlstate(std::string_view state) {
+  if (state == "42501") return ErrorCode::permission;
+  if (state == "53100") return ErrorCode::no_space;
+  if (state == "25006") return ErrorCode::read_only;
+  if (state.starts_with("54")) return ErrorCode::resource_limit;
+  // Connection, rollback, resources, operator intervention, lock and idle timeouts.
+  for (const std::string_view transient : {"08", "40", "53", "57", "55P03", "25P03"})
+    if (state.starts_with(transient)) return ErrorCode::unavailable;
+  return ErrorCode::io_error;
+}
+
+/// libpq reports no SQLSTATE for a failed connection. An unknown message only costs retries.
+ErrorCode code_of_connect_failure(std::string_view text) {
+  for (const char* part : {"authentication failed", "no password", "pg_hba", "permission denied"})
+    if (text.find(part) != std::string_view::npos) return ErrorCode::permission;
+  for (const char* part : {"does not exist", "invalid ", "certificate", "does not support SSL"})
+    if (text.find(part) != std::string_view::npos) return ErrorCode::bad_request;
+  return ErrorCode::unavailable;
+}
+
+/// Also validates the URL. Most of libpq's messages about a URL quote it with its password.
+Result<bool> names_several_hosts(const Libpq& pq, const std::string& url) {
+  char* message = nullptr;
+  const std::unique_ptr<PQconninfoOption, decltype(pq.conninfoFree)> options(
+      pq.conninfoParse(url.c_str(), &message), pq.conninfoFree);
+  if (options == nullptr) {
+    const std::string text = message == nullptr ? "" : message;
+    pq.freemem(message);
+    const bool is_safe = text.starts_with("invalid URI query parameter") &&
+                         url.find("password=") == std::string::npos;
+    return Error(ErrorCode::bad_request,
+                 is_safe ? text.substr(0, text.find('\n')) : "libpq cannot parse the URL")
+        .with("remedy", "check the parameter names, and percent-encode special characters");
+  }
+  for (const PQconninfoOption* option = options.get(); option->keyword != nullptr; ++option) {
+    if (option->val != nullptr && std::string_view(option->keyword).starts_with("host") &&
+        std::string_view(option->val).find(',') != std::string_view::npos)
+      return true;
+  }
+  return false;
+}
+
+class LibpqConnection final : public PostgresConnection {
+ public:
+  LibpqConnection(const Libpq& pq, PGconn* handle) : pq_(pq), handle_(handle) {}
+  ~LibpqConnection() override {
+    if (process_ == process_number()) pq_.finish(handle_);  // not the session of a fork's parent
+  }
+  LibpqConnection(const LibpqConnection&) = delete;
+  LibpqConnection& operator=(const LibpqConnection&) = delete;
+
+  Status establish(std::uint32_t timeout_ms) {
+    pq_.setNoticeProcessor(handle_, [](void*, const char*) {}, nullptr);
+    PostgresPollingStatusType state = PGRES_POLLING_WRITING;
+    while (pq_.status(handle_) != CONNECTION_OK) {
+      if (state == PGRES_POLLING_FAILED || pq_.status(handle_) == CONNECTION_BAD)
+        return Error(code_of_connect_failure(pq_.errorMessage(handle_)), lost().message());
+      BRAID_TRY(wait(state == PGRES_POLLING_READING ? POLLIN : POLLOUT, timeout_ms));
+      state = pq_.connectPoll(handle_);
+    }
+    if (pq_.setnonblocking(handle_, 1) != 0) return lost();
+    return Unit{};
+  }
+
+  Status run_script(const std::string& sql, std::uint32_t stall_ms) override {
+    if (pq_.sendQuery(handle_, sql.c_str()) == 0) return lost();
+    BRAID_TRY(complete(stall_ms, {}));
+    return Unit{};
+  }
+
+  Result<std::uint64_t> run(std::string_view sql, PostgresValues parameters, std::uint32_t stall_ms,
+                            const PostgresRowVisitor& visit) override {
+    auto named = prepared_.find(sql);
+    if (named == prepared_.end()) {
+      named = prepared_.emplace(sql, std::to_string(prepared_.size())).first;
+      if (pq_.sendPrepare(handle_, named->second.c_str(), named->first.c_str(), 0, nullptr) == 0)
+        return lost();
+      BRAID_TRY(complete(stall_ms, {}));
+    }
+    std::vector<const char*> values;
+    std::vector<int> sizes;
+    for (const std::string_view value : parameters) {
+      if (value.size() > kPostgresValueBytesMax)
+        return Error(ErrorCode::resource_limit, "a PostgreSQL value cannot exceed 1 GB");
+      values.push_back(value.empty() ? "" : &value.front());
+      sizes.push_back(static_cast<int>(value.size()));
+    }
+    const std::vector<int> binary(values.size(), 1);
+    if (pq_.sendQueryPrepared(handle_, named->second.c_str(), static_cast<int>(values.size()),
+                              values.data(), sizes.data(), binary.data(), 1) == 0 ||
+        (visit && pq_.setSingleRowMode(handle_) == 0))
+      return lost();
+    return complete(stall_ms, visit);
+  }
+
+ private:
+  Error lost() const {
+    const std::string text = pq_.errorMessage(handle_);
+    return {ErrorCode::unavailable, text.substr(0, text.find('\n'))};
+  }
+
+  Status wait(int events, std::uint32_t timeout_ms) const {
+    pollfd watched{pq_.socket(handle_), static_cast<std::int16_t>(events), 0};
+    if (watched.fd < 0) return lost();
+    const auto now_ms = [] { return system_clock().steady_ns() / 1'000'000; };
+    const std::int64_t end_ms = now_ms() + timeout_ms;
+    while (true) {
+      const int ready =
+          ::poll(&watched, 1, static_cast<int>(std::max<std::int64_t>(end_ms - now_ms(), 0)));
+      if (ready > 0) return Unit{};
+      if (ready == 0 || errno != EINTR)
+        return Error(ErrorCode::unavailable, "the server did not respond in time");
+    }
+  }
+
+  Status wait_for_result(std::uint32_t stall_ms) {
+    while (true) {
+      const int unsent = pq_.flush(handle_);
+      if (unsent < 0) return lost();
+      if (pq_.isBusy(handle_) == 0) return Unit{};
+      BRAID_TRY(wait(unsent == 0 ? POLLIN : POLLIN | POLLOUT, stall_ms));
+      if (pq_.consumeInput(handle_) == 0) return lost();
+    }
+  }
+
+  /// Reads until the server is ready for the next statement, which is after the commit.
+  Result<std::uint64_t> complete(std::uint32_t stall_ms, const PostgresRowVisitor& visit) {
+    std::uint64_t count = 0;
+    std::vector<std::string_view> row;
+    while (true) {
+      BRAID_TRY(wait_for_result(stall_ms));
+      const std::unique_ptr<PGresult, decltype(pq_.clear)> owner(pq_.getResult(handle_), pq_.clear);
+      PGresult* const result = owner.get();
+      if (result == nullptr) break;
+      const ExecStatusType status = pq_.resultStatus(result);
+      if (status == PGRES_SINGLE_TUPLE) {
+        row.clear();
+        for (int i = 0; i < pq_.nfields(result); ++i) {
+          row.emplace_back(pq_.getvalue(result, 0, i),
+                           static_cast<std::size_t>(pq_.getlength(result, 0, i)));
+        }
+        BRAID_TRY(visit(row));
+      } else if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK) {
+        const std::string_view digits = pq_.cmdTuples(result);
+        std::from_chars(digits.data(), digits.data() + digits.size(), count);
+      } else {
+        const char* const state = pq_.resultErrorField(result, PG_DIAG_SQLSTATE);
+        const char* const message = pq_.resultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+        if (state == nullptr || message == nullptr) return lost();
+        return Error(code_of_sqlstate(state), message).with("sqlstate", state);
+      }
+    }
+    if (pq_.status(handle_) != CONNECTION_OK) return lost();
+    return count;
+  }
+
+  const Libpq& pq_;
+  PGconn* handle_;
+  const std::uint64_t process_ = process_number();
+  /// The name of each statement's text.
+  std::map<std::string, std::string, std::less<>> prepared_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<PostgresConnection>> connect_postgres(const std::string& url,
+                                                             std::uint32_t timeout_ms) {
+  static const Result<Libpq> kLibpq = load_libpq();
+  if (!kLibpq) return kLibpq.error();
+  BRAID_ASSIGN(const bool has_several_hosts, names_several_hosts(*kLibpq, url));
+  // The URL overrides the entries before it.
+  const std::array<const char*, 5> names{"fallback_application_name", "connect_timeout", "dbname",
+                                         "client_encoding", nullptr};
+  const std::array<const char*, 5> values{"braid", "2", url.c_str(), "UTF8", nullptr};
+  // Only the blocking call moves on from a silent host to the next, after connect_timeout.
+  const auto start = has_several_hosts ? kLibpq->connectdbParams : kLibpq->connectStartParams;
+  auto connection =
+      std::make_unique<LibpqConnection>(*kLibpq, start(names.data(), values.data(), 1));
+  BRAID_TRY(connection->establish(timeout_ms));
+  return std::unique_ptr<PostgresConnection>(std::move(connection));
+}
+
+}  // namespace braid::env
