@@ -255,7 +255,7 @@ Result<Catalog> decode_catalog(std::string_view bytes) {
   };
   Result<Document> document = parse(text);
   if (!document) return damaged(document.error());
-  Result<Schema> schema = resolve(*std::move(document));
+  Result<Schema> schema = resolve_stored(*std::move(document));
   if (!schema) return damaged(schema.error());
   Result<Catalog> catalog = Catalog::make(*std::move(schema), ids);
   const bool is_too_long = !catalog && catalog.error().code() == ErrorCode::resource_limit;

@@ -17,6 +17,9 @@ class Pattern {
  public:
   /// Errors: type_error, with RE2's own words, when the pattern does not compile.
   static Result<Pattern> compile(std::string_view pattern);
+  /// For a pattern that compile() has accepted before. It is compiled when it is first matched,
+  /// which takes tens of milliseconds for repeated Unicode classes.
+  static Pattern deferred(std::string_view pattern);
 
   /// Whether the pattern is found anywhere in `text`; write ^…$ to match all of it.
   bool matches(std::string_view text) const;

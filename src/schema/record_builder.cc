@@ -72,7 +72,8 @@ Result<Pattern> PatternCache::get(const std::string& pattern) {
         ErrorCode::resource_limit,
         fmt::format("the schema has more than {} different @check patterns", kPatternsMax));
   }
-  BRAID_ASSIGN(Pattern compiled, Pattern::compile(pattern));
+  BRAID_ASSIGN(Pattern compiled,
+               is_stored_ ? Pattern::deferred(pattern) : Pattern::compile(pattern));
   patterns_.emplace(pattern, compiled);
   return compiled;
 }

@@ -24,10 +24,13 @@ namespace braid::schema {
 /// Compiles each different pattern once.
 class PatternCache {
  public:
+  /// The patterns of a stored schema have been checked, and are compiled on first use.
+  explicit PatternCache(bool is_stored) : is_stored_(is_stored) {}
   /// Errors: as Pattern::compile; resource_limit over kPatternsMax. Without a place.
   Result<Pattern> get(const std::string& pattern);
 
  private:
+  bool is_stored_;
   std::unordered_map<std::string, Pattern> patterns_;
 };
 

@@ -61,7 +61,9 @@ bool has_json(const RecordType& type) {
 /// Turns a document into a Schema: names first, then interfaces, then the rest.
 class Resolver {
  public:
-  explicit Resolver(Document document) { schema_.document_ = std::move(document); }
+  explicit Resolver(Document document, bool is_stored = false) : patterns_(is_stored) {
+    schema_.document_ = std::move(document);
+  }
 
   Result<Schema> run() &&;
   static Result<Schema> schemaless();
@@ -277,6 +279,11 @@ Status Resolver::add_tables(const EdgeDeclaration& declaration, EdgeType edge,
     schema_.edge_types_.push_back(edge);
   }
   return Unit{};
+}
+
+Result<Schema> resolve_stored(Document document) {
+  if (document.is_schemaless) return Resolver::schemaless();
+  return Resolver(std::move(document), /*is_stored=*/true).run();
 }
 
 Result<Schema> resolve(Document document) {

@@ -88,6 +88,8 @@ std::string folded_name(std::string_view name);
 /// kInjectedBytesMax, or there are more than kPatternsMax different patterns or kEdgePairsMax
 /// pairs of node types in one edge type.
 Result<Schema> resolve(Document document);
+/// The same for the text of a stored catalog, whose patterns are compiled on first use.
+Result<Schema> resolve_stored(Document document);
 
 /// What all properties that interfaces add may take, about, in memory: a short text can ask for a
 /// thousand interfaces in a thousand types.
