@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
-#include <charconv>
 #include <cstring>
 #include <ctime>
 #include <limits>
@@ -22,16 +21,6 @@ namespace braid::env {
 namespace {
 
 constexpr std::int64_t kNanosecondsPerSecond = 1'000'000'000;
-
-/// Of a file of the kernel's, which has no size; "" if it is not there.
-std::string start_of(FileSystem& files, const std::string& path) {
-  std::string text(4096, '\0');
-  const auto file = files.open(path, OpenMode::kRead);
-  const Result<std::size_t> size =
-      file ? (*file)->read_at(0, text.data(), text.size()) : file.error();
-  text.resize(size ? *size : 0);
-  return text;
-}
 
 timespec time_of(clockid_t id) {
   timespec now{};
@@ -117,27 +106,6 @@ std::uint64_t memory_bytes() {
   const auto pages = static_cast<std::uint64_t>(std::max(1L, ::sysconf(_SC_PHYS_PAGES)));
   const auto page_bytes = static_cast<std::uint64_t>(std::max(1L, ::sysconf(_SC_PAGESIZE)));
   return std::min(pages * page_bytes, group_memory_bytes(posix_file_system()));
-}
-
-std::uint64_t group_memory_bytes(FileSystem& files) {
-  // "0::/system.slice/braid.service"; in a container "0::/", as its own group is all that it sees.
-  const std::string groups = "\n" + start_of(files, "/proc/self/cgroup");
-  constexpr std::string_view kMark = "\n0::";
-  std::string group;
-  if (const std::size_t mark = groups.find(kMark); mark != std::string::npos) {
-    const std::size_t begin = mark + kMark.size();
-    group = groups.substr(begin, groups.find('\n', begin) - begin);
-  }
-  std::uint64_t least_bytes = std::numeric_limits<std::uint64_t>::max();
-  while (true) {  // the groups around it have limits, too
-    const std::string limit = start_of(files, "/sys/fs/cgroup" + group + "/memory.max");
-    std::uint64_t bytes = 0;  // also of the word "max"
-    std::from_chars(limit.data(), limit.data() + limit.size(), bytes);
-    if (bytes > 0) least_bytes = std::min(least_bytes, bytes);
-    if (group.empty()) return least_bytes;
-    const std::size_t slash = group.rfind('/');
-    group.resize(slash == std::string::npos ? 0 : slash);
-  }
 }
 
 Env& real_env() {

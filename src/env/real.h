@@ -29,8 +29,12 @@ Random& system_random();
 Workers& thread_workers();
 /// The number by which the system and its operator know this process.
 std::uint64_t process_number();
-/// The machine's memory, or what the control groups of this process (cgroup v2) may have of it.
+/// The machine's memory, or what the control groups of this process (v1 or v2) may have of it.
 std::uint64_t memory_bytes();
+/// Lowers a memory budget to three quarters of the limit of the control groups, if there is one.
+std::uint64_t within_group_limit(std::uint64_t bytes);
+/// Whether these are posix_file_system(), or what its hold() returned.
+bool is_real(const FileSystem& files);
 /// The least that one of them may have, as the kernel's files say; the most there is if they have
 /// no limit.
 std::uint64_t group_memory_bytes(FileSystem& files);

@@ -357,6 +357,48 @@ TEST(MemoryBytes, AreNoMoreThanAnyGroupAroundTheProcessMayHave) {
   EXPECT_EQ(group_memory_bytes(files), std::uint64_t{1} << 30);
 }
 
+TEST(MemoryBytes, FollowBothVersionsOfControlGroupsWhereverTheyAreMounted) {
+  struct Case {
+    std::string groups;
+    std::string mounts;
+    std::vector<std::pair<std::string, std::string>> files;
+    std::uint64_t expected;
+  };
+  const std::string v1 =
+      "9 1 0:5 / /cpu rw - cgroup none rw,cpu\n8 1 0:4 / /m rw - cgroup none rw,memory\n";
+  const std::string none = "9223372036854771712\n";
+  const std::vector<Case> cases = {
+      {"4:memory:/a\n", v1, {{"/m/a/memory.limit_in_bytes", none}}, UINT64_MAX},
+      {"5:cpu:/x\n4:blkio,memory:/a/b:c\n0::/\n",
+       v1,
+       {{"/m/a/b:c/memory.limit_in_bytes", "900\n"},
+        {"/m/a/memory.limit_in_bytes", "700\n"},
+        {"/m/x/memory.limit_in_bytes", "1\n"}},
+       700},
+      {"4:memory:/pod/c/job\n",
+       "8 1 0:4 /pod/c /m rw shared:1 - cgroup none rw,memory\n",
+       {{"/m/job/memory.limit_in_bytes", none},
+        {"/m/job/memory.stat", "cache 0\nhierarchical_memory_limit 600\n"}},
+       600},
+      {"4:memory:/docker/c\n", "", {{"/sys/fs/cgroup/memory/memory.limit_in_bytes", "500\n"}}, 500},
+      {"0::/a/b/c\n",
+       std::string(20'000, 'x') + "\n8 1 0:4 /a /my\\040groups rw - cgroup2 none rw\n",
+       {{"/my groups/b/c/memory.max", "max\n"}, {"/my groups/b/memory.max", "400\n"}},
+       400},
+      {"0::\n:\n4:memory\n0::x", " - cgroup2 \n", {}, UINT64_MAX}};
+  for (Case each : cases) {
+    MemoryFileSystem files;
+    each.files.emplace_back("/proc/self/cgroup", each.groups);
+    each.files.emplace_back("/proc/self/mountinfo", each.mounts);
+    for (const auto& [path, text] : each.files) {
+      for (std::size_t end = 0; (end = path.find('/', end + 1)) != std::string::npos;)
+        ASSERT_TRUE(ensure_directory(files, path.substr(0, end)));
+      ASSERT_TRUE(replace_file(files, path, text));
+    }
+    EXPECT_EQ(group_memory_bytes(files), each.expected) << each.groups;
+  }
+}
+
 TEST(RealEnv, HoldsThePartsOfTheMachine) {
   EXPECT_EQ(&real_env().files, &posix_file_system());
   EXPECT_EQ(&real_env().clock, &system_clock());

@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "base/line_ends.h"
+#include "load/row_elements.h"
 
 namespace braid::load {
 namespace {
@@ -190,7 +191,7 @@ bool JsonlReader::read_line(LoadRow& row) {
   const bool is_last = newline == std::string_view::npos;
   if (is_last && !ended_) return false;
   const std::string_view line = window().substr(0, newline);
-  if (line.size() > options_.record_bytes_max) return false;
+  if (line.size() > options_.record_bytes_max || line.size() > options_.elements_max) return false;
   if (!options_.is_utf8 && !simdjson::validate_utf8(line.data(), line.size())) return false;
   if (parser_.parse(line, row)) return false;
   record_ = line.substr(0, parser_.end());
@@ -303,6 +304,16 @@ Result<std::string_view> JsonlReader::frame_record(LoadRow& row) {
   JsonFrame frame;
   for (;;) {
     const JsonFrame::Outcome outcome = frame.scan(window());
+    const std::string_view seen =
+        window().substr(0, std::min(frame.position(), options_.record_bytes_max));
+    const bool is_final =
+        outcome != JsonFrame::Outcome::unfinished || ended_ || seen.size() < frame.position();
+    if (is_final && has_more_elements(seen, options_.elements_max)) {
+      return too_many_elements(options_.elements_max)
+          .with("file", options_.file)
+          .with("line", std::uint64_t{place_.line})
+          .with("byte", place_.byte);
+    }
     // The limit binds wherever the source has cut the text (J4).
     if (frame.position() > options_.record_bytes_max) {
       return unframed(JsonFrame::Outcome::unfinished, options_.record_bytes_max, row);
@@ -311,8 +322,8 @@ Result<std::string_view> JsonlReader::frame_record(LoadRow& row) {
     if (outcome != JsonFrame::Outcome::unfinished) {
       return unframed(outcome, frame.position(), row);
     }
-    BRAID_ASSIGN(const bool more, fill());
-    if (!more) return unframed(outcome, window().size(), row);
+    if (ended_) return unframed(outcome, window().size(), row);
+    BRAID_TRY(fill());
   }
 }
 

@@ -52,6 +52,8 @@ struct JsonlOptions {
   /// it again.
   bool names_keyed = true;
   ValueOptions values = {};
+  /// Of the lists and objects of one record.
+  std::uint64_t elements_max = UINT64_MAX;
 };
 
 class JsonlReader {

@@ -11,11 +11,13 @@
 #include <simdjson.h>
 
 #include "base/assert.h"
+#include "load/row_elements.h"
 
 namespace braid::load {
 namespace {
 
 constexpr std::size_t kBlockBytesMax = std::size_t{1} << 20;
+constexpr std::size_t kBlockElementsMax = std::size_t{1} << 16;
 
 // What is read of the rest of a text before it is told.
 constexpr std::size_t kRestBytes = std::size_t{4} << 20;
@@ -56,6 +58,7 @@ JsonlOptions options_for(const Text& text, RowPlace first, std::size_t buffer_by
   JsonlOptions options;
   options.file = text.file;
   options.record_bytes_max = text.record_bytes_max;
+  options.elements_max = text.elements_max;
   options.values = text.values;
   options.first_byte = first.byte;
   options.first_line = static_cast<std::uint32_t>(first.line);
@@ -104,6 +107,7 @@ Error too_many_rows(const std::string& file, std::uint64_t line, const RowLimit&
 
 void BlockBuilder::add(LoadRow& row, std::optional<std::string_view> text) {
   if (blocks_.empty() || blocks_.back().rows.size_bytes() >= kBlockBytesMax ||
+      blocks_.back().elements >= kBlockElementsMax ||
       row.byte - blocks_.back().first.byte > std::numeric_limits<std::uint32_t>::max()) {
     shrink_last();
     blocks_.emplace_back().first = {row.line, row.byte};
@@ -113,6 +117,7 @@ void BlockBuilder::add(LoadRow& row, std::optional<std::string_view> text) {
   if (row.type().is_keyed()) row.id.reset();  // the key determines it
   block.rows.add(row.type(), row.is_edge, row.id, row.from, row.to, row.assigned,
                  row.unknown_endpoints);
+  for (const auto& assigned : row.assigned) block.elements += count_elements(assigned.second);
   block.places.push_back({static_cast<std::uint32_t>(row.line - block.first.line),
                           static_cast<std::uint32_t>(row.byte - block.first.byte)});
   size_bytes_ += block.rows.size_bytes() - before;
@@ -147,13 +152,14 @@ TextReader::TextReader(const schema::Schema& schema, Text text, RowLimit limit,
 
 Status TextReader::fill(std::vector<std::string>& window) {
   window.clear();
-  while (window.size() < window_segments_) {
+  for (std::uint64_t bytes = 0; window.size() < window_segments_ && bytes < text_.window_bytes;) {
     BRAID_ASSIGN(auto segment, text_.segments());
     if (!segment) {
       ended_ = true;
       break;
     }
     const bool follows_a_cut = !window.empty() && window.back().back() != '\n';
+    bytes += segment->size();
     window.push_back(*std::move(segment));
     // Nothing of these is read beside anything else, and they are large.
     if (follows_a_cut) break;

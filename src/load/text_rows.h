@@ -57,6 +57,8 @@ struct RowBlock {
   std::vector<Offset> places;
   /// If the text of the rows is kept, each one after its length (base::ByteWriter::bytes).
   std::string texts;
+  /// Of all lists and objects in the rows.
+  std::size_t elements = 0;
 };
 
 /// Packs rows into blocks of about 1 MiB.
@@ -94,6 +96,9 @@ struct Text {
   /// Receives each faulty record, in order, on the reader's thread. Reading continues unless it
   /// returns an error. Without it, the first fault ends the text.
   std::function<Status(Error error, std::string text)> bad_record = {};
+  std::uint64_t elements_max = UINT64_MAX;
+  /// About this much text is parsed at a time.
+  std::uint64_t window_bytes = UINT64_MAX;
 };
 
 class TextReader {

@@ -35,6 +35,8 @@ struct Input {
   std::size_t record_bytes_max = load::kRecordBytesMax;
   /// What a reader may use for buffers.
   std::uint64_t memory_bytes = std::uint64_t{256} << 20U;
+  /// Of the lists and objects of one row.
+  std::uint64_t elements_max = UINT64_MAX;
 };
 
 /// Reads the first bytes, to recognise compression whatever the name.

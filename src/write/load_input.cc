@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "load/row_elements.h"
 #include "tabular/open_input.h"
 #include "tabular/partitions.h"
 #include "tabular/row_mapper.h"
@@ -159,6 +160,7 @@ class SourceReader {
     HashedBytes bytes(std::move(input.bytes), target_.progress);
     input.bytes = [&bytes](char* out, std::size_t size) { return bytes.read(out, size); };
     input.record_bytes_max = record_bytes_max();
+    input.elements_max = elements_max();
     input.memory_bytes = target_.options.memory_bytes / kReaderParts;
     BRAID_TRY(mapper_.begin(input));
     load::Warnings warnings;
@@ -189,6 +191,10 @@ class SourceReader {
   bool depends_on_paths() const { return depends_on_paths_; }
 
  private:
+  std::uint64_t elements_max() const {
+    return target_.options.memory_bytes / load::kElementPeakBytes;
+  }
+
   std::size_t record_bytes_max() const {
     return std::min<std::uint64_t>(load::kRecordBytesMax,
                                    target_.options.memory_bytes / kRecordParts);
@@ -203,6 +209,8 @@ class SourceReader {
     Segments segments(std::move(records));
     load::Text text{name_, [&segments] { return segments.next(); }, record_bytes_max(),
                     options.values, target_.options.skip_bad_rows};
+    text.elements_max = elements_max();
+    text.window_bytes = target_.options.memory_bytes / kWindowParts;
     if (target_.bad_rows.are_wanted()) {
       text.bad_record = [&](Error error, std::string record) {
         if (target_.options.skip_bad_rows && !target_.schema.is_schemaless()) {

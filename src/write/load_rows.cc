@@ -96,10 +96,13 @@ Status LoadRows::add(std::vector<load::RowBlock> blocks, const env::Crew& crew) 
     block.first_row = size_;
     block.first = from.first;
     block.rows = from.rows.size();
+    const std::uint64_t element_bytes = from.elements * sizeof(Value);
+    element_bytes_ += element_bytes;
     block.edges = counts[i].rows[1];
     block.has_unknown_endpoints = counts[i].has_unknown_endpoints;
     for (const std::size_t kind : {0U, 1U}) {
-      block.built_bytes[kind] = counts[i].built_bytes[kind];
+      block.built_bytes[kind] =
+          counts[i].built_bytes[kind] + element_bytes * counts[i].rows[kind] / block.rows;
       block.named[kind] = counts[i].named[kind];
       named_[kind] += counts[i].named[kind];
     }

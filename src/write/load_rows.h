@@ -58,6 +58,8 @@ class LoadRows {
   bool is_in_memory() const { return run_ == nullptr; }
   /// What the rows take, wherever they are.
   std::uint64_t bytes() const { return bytes_; }
+  /// What the elements of lists and objects take in addition, once the rows are built.
+  std::uint64_t element_bytes() const { return element_bytes_; }
   /// How many nodes, or edges, have ids that the client chose.
   std::size_t named(bool of_edges) const { return named_[of_edges ? 1 : 0]; }
   /// The types of the rows.
@@ -150,6 +152,7 @@ class LoadRows {
   std::set<const schema::RecordType*> types_;
   std::size_t size_ = 0;
   std::uint64_t bytes_ = 0;
+  std::uint64_t element_bytes_ = 0;
   std::uint64_t bytes_in_memory_ = 0;
   /// Nodes and edges.
   std::size_t named_[2] = {0, 0};

@@ -11,6 +11,7 @@
 #include "engine/graph_core.h"
 #include "engine/handles.h"
 #include "engine/snapshot_core.h"
+#include "env/real.h"
 #include "history/ancestry.h"
 #include "history/history.h"
 #include "history/visible_domains.h"
@@ -281,6 +282,7 @@ const schema::Schema& snapshot_schema(const Snapshot& snapshot) {
 Permit permit_of(const Snapshot& snapshot) { return Handles::core(snapshot)->permit(); }
 
 datum::Budget::Limits callers_limits(const CallerPointer& caller, datum::Budget::Limits limits) {
+  limits.memory_bytes = env::within_group_limit(limits.memory_bytes);
   if (caller == nullptr) return limits;
   if (caller->time_ms_max != 0 && (limits.time_ms == 0 || caller->time_ms_max < limits.time_ms))
     limits.time_ms = caller->time_ms_max;

@@ -54,7 +54,7 @@ Result<Datum> GraphView::property(Element element, std::string_view name) {
   }
   TableReader& reader = table_of(element);
   BRAID_ASSIGN(const StoredRow row, reader.row(element));
-  return row.property(reader.type(), name, context_.f32_as);
+  return row.property(reader.type(), name, context_.f32_as, &context_.budget);
 }
 
 Result<Column> GraphView::property(const Column& elements, std::string_view name) {
@@ -85,7 +85,8 @@ Result<Column> GraphView::property(const Column& elements, std::string_view name
       }
       if (position) {
         BRAID_ASSIGN(const StoredRow row, reader->row(bits[i]));
-        BRAID_ASSIGN(value, row.property_at(reader->type(), *position, context_.f32_as));
+        BRAID_ASSIGN(value,
+                     row.property_at(reader->type(), *position, context_.f32_as, &context_.budget));
       }
     }
     BRAID_TRY(value.charge(context_.budget));
@@ -100,7 +101,7 @@ Result<Datum::Map> GraphView::properties(Element element) {
   if (!changes_.is_new(element)) {
     TableReader& reader = table_of(element);
     BRAID_ASSIGN(const StoredRow row, reader.row(element));
-    BRAID_ASSIGN(out, row.properties(reader.type(), context_.f32_as));
+    BRAID_ASSIGN(out, row.properties(reader.type(), context_.f32_as, &context_.budget));
   }
   const Draft* const draft = changes_.find(element);
   if (draft == nullptr) return out;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/graph/stored_row.h"
 
+#include "base/coding.h"
 #include "columnar/arrow/property_column.h"
 #include "columnar/document.h"
 #include "schema/schemaless.h"
@@ -19,7 +20,26 @@ Result<Datum> view_of(const Value& value, datum::F32As f32_as) {
   return datum::from_value(value, f32_as);
 }
 
-Result<Datum> view_of_document(std::string_view bytes) {
+// While a list is converted, each element is both a Value and a Datum.
+constexpr std::uint64_t kDecodedElementBytes = sizeof(Value) + sizeof(Datum);
+// Smaller values are counted only after they are decoded.
+constexpr std::size_t kUncheckedElementsMax = std::size_t{1} << 16;
+
+std::uint64_t count_encoded_values(std::string_view bytes, std::size_t depth) {
+  using Holds = columnar::DocumentView::Kind;
+  const columnar::DocumentView view = columnar::view_document(bytes);
+  std::uint64_t count = 1;
+  if ((view.kind != Holds::kList && view.kind != Holds::kObject) ||
+      depth == columnar::kDocumentDepthMax)
+    return count;
+  for (base::ByteReader reader(view.bytes); reader.remaining() > 0 && !reader.failed();) {
+    if (view.kind == Holds::kObject) reader.bytes();
+    count += count_encoded_values(reader.bytes(), depth + 1);
+  }
+  return count;
+}
+
+Result<Datum> view_of_document(std::string_view bytes, const datum::Budget* budget) {
   using Holds = columnar::DocumentView::Kind;
   const columnar::DocumentView view = columnar::view_document(bytes);
   switch (view.kind) {
@@ -30,6 +50,8 @@ Result<Datum> view_of_document(std::string_view bytes) {
     case Holds::kDate: return Datum::packed(Type::date, view.integer);
     default: break;
   }
+  if (budget != nullptr && bytes.size() > kUncheckedElementsMax)
+    BRAID_TRY(budget->check_room(count_encoded_values(bytes, 0) * kDecodedElementBytes));
   BRAID_ASSIGN(const Value value, columnar::decode_document(bytes));
   return datum::from_value(value);
 }
@@ -44,27 +66,29 @@ Result<const arrow::Array*> checked_array(const StoredRow& row, std::size_t posi
 }  // namespace
 
 Result<Datum> StoredRow::property_at(const schema::RecordType& type, std::size_t position,
-                                     datum::F32As f32_as) const {
+                                     datum::F32As f32_as, const datum::Budget* budget) const {
   if (image != nullptr) return view_of(image->values[position], f32_as);
   BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, position));
   if (array == nullptr) return Datum();
   const columnar::PropertyType& declared = type.properties[position].type;
   if (declared.shape != Shape::list) {
     if (declared.kind == ScalarKind::string) return Datum::view(array->bytes(offset));
-    if (declared.kind == ScalarKind::json) return view_of_document(array->bytes(offset));
+    if (declared.kind == ScalarKind::json) return view_of_document(array->bytes(offset), budget);
     if (declared.kind == ScalarKind::blob) {
       BRAID_ASSIGN(const Value blob, block->source->value({block->batch, offset}, position));
       return datum::from_value(blob, f32_as);
     }
+  } else if (budget != nullptr && array->list(offset).size > kUncheckedElementsMax) {
+    BRAID_TRY(budget->check_room(array->list(offset).size * kDecodedElementBytes));
   }
   return datum::from_value(arrow::value_at(*array, declared, offset), f32_as);
 }
 
 Result<Datum> StoredRow::property(const schema::RecordType& type, std::string_view name,
-                                  datum::F32As f32_as) const {
+                                  datum::F32As f32_as, const datum::Budget* budget) const {
   if (!type.is_schemaless) {
     const auto position = type.property_index(name);
-    return position ? property_at(type, *position, f32_as) : Datum();
+    return position ? property_at(type, *position, f32_as, budget) : Datum();
   }
   if (image != nullptr) {
     const auto* const object = image->values[schema::kPropertiesProperty].as<Value::Object>();
@@ -74,19 +98,19 @@ Result<Datum> StoredRow::property(const schema::RecordType& type, std::string_vi
   BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, schema::kPropertiesProperty));
   if (array == nullptr) return Datum();
   BRAID_ASSIGN(const auto member, columnar::find_member(array->bytes(offset), name));
-  return member ? view_of_document(*member) : Datum();
+  return member ? view_of_document(*member, budget) : Datum();
 }
 
-Result<Datum::Map> StoredRow::properties(const schema::RecordType& type,
-                                         datum::F32As f32_as) const {
+Result<Datum::Map> StoredRow::properties(const schema::RecordType& type, datum::F32As f32_as,
+                                         const datum::Budget* budget) const {
   Datum::Map out;
   if (type.is_schemaless) {
-    BRAID_ASSIGN(const Datum all, property_at(type, schema::kPropertiesProperty, f32_as));
+    BRAID_ASSIGN(const Datum all, property_at(type, schema::kPropertiesProperty, f32_as, budget));
     if (all.is(Type::map)) out = all.entries();
     return out;
   }
   for (std::size_t position = 0; position < type.properties.size(); ++position) {
-    BRAID_ASSIGN(Datum value, property_at(type, position, f32_as));
+    BRAID_ASSIGN(Datum value, property_at(type, position, f32_as, budget));
     if (!value.is_null()) out.emplace_back(type.properties[position].name, std::move(value));
   }
   return out;

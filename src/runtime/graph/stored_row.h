@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "datum/budget.h"
 #include "datum/convert.h"
 #include "runtime/graph/element.h"
 #include "table/row_numbers.h"
@@ -20,14 +21,16 @@ struct StoredRow {
   const table::RowBlock* block = nullptr;
   std::size_t offset = 0;
 
-  /// Null if the row does not have the property.
-  Result<Datum> property(const schema::RecordType& type, std::string_view name,
-                         datum::F32As f32_as) const;
+  /// Null if the row does not have the property. With a budget, a list or document that would not
+  /// fit is refused before it is decoded.
+  Result<Datum> property(const schema::RecordType& type, std::string_view name, datum::F32As f32_as,
+                         const datum::Budget* budget = nullptr) const;
   /// For a typed row.
   Result<Datum> property_at(const schema::RecordType& type, std::size_t position,
-                            datum::F32As f32_as) const;
+                            datum::F32As f32_as, const datum::Budget* budget = nullptr) const;
   /// Those that are not null.
-  Result<datum::Datum::Map> properties(const schema::RecordType& type, datum::F32As f32_as) const;
+  Result<datum::Datum::Map> properties(const schema::RecordType& type, datum::F32As f32_as,
+                                       const datum::Budget* budget = nullptr) const;
   /// Appends the labels of a schemaless node, or the type of a schemaless edge.
   Status labels(bool is_edge, std::vector<std::string_view>& out) const;
   Result<std::string_view> end_id(bool is_source) const;

@@ -9,12 +9,15 @@
 
 #include "columnar/document.h"
 #include "columnar/value_text.h"
+#include "load/row_elements.h"
 #include "tabular/arrow/scalars.h"
 
 namespace braid::tabular::arrow {
 namespace {
 
 constexpr std::uint32_t kInlineBytesMax = 12;
+// A row may take a quarter of the memory of a load.
+constexpr std::uint64_t kElementBytes = load::kElementPeakBytes / 4;
 
 /// Zero if the bytes are too few.
 template <class T>
@@ -266,7 +269,7 @@ Value CellDecoder::fixed_width(const Slot& slot) {
 Value CellDecoder::list_of(const Slot& slot) {
   const Range range = range_of(slot);
   if (range.size > slot.array->children[0].length) fail(Fault::kDamaged);
-  if (fault_ != Fault::kNone || !spend(range.size * 8)) return {};
+  if (fault_ != Fault::kNone || !spend(range.size * kElementBytes)) return {};
   Value::List elements;
   elements.reserve(range.size);
   for (std::uint64_t i = 0; i < range.size && fault_ == Fault::kNone; ++i)
@@ -277,7 +280,7 @@ Value CellDecoder::list_of(const Slot& slot) {
 Value CellDecoder::map_of(const Slot& slot) {
   const Range range = range_of(slot);
   if (range.size > slot.array->children[0].length) fail(Fault::kDamaged);
-  if (fault_ != Fault::kNone || !spend(range.size * 16)) return {};
+  if (fault_ != Fault::kNone || !spend(range.size * 2 * kElementBytes)) return {};
   const Slot entries = child(slot, 0, 0);
   Value::Object object;
   for (std::uint64_t i = 0; i < range.size && fault_ == Fault::kNone; ++i) {
@@ -292,7 +295,7 @@ Value CellDecoder::struct_of(const Slot& slot) {
   Value::Object object;
   for (std::size_t i = 0; i < slot.field->children.size(); ++i) {
     const std::string& name = slot.field->children[i].name;
-    if (!spend(8 + name.size())) return {};
+    if (!spend(kElementBytes + name.size())) return {};
     object.names.push_back(name);
     object.values.push_back(nested(child(slot, i, slot.index)));
   }

@@ -11,6 +11,7 @@
 
 #include "base/line_ends.h"
 #include "load/ascii.h"
+#include "load/row_elements.h"
 #include "tabular/csv/layout.h"
 #include "tabular/csv/spelling.h"
 #include "tabular/csv/splitter.h"
@@ -211,6 +212,7 @@ class CsvSource final : public TableSource {
     BRAID_ASSIGN(const std::size_t size, find_cut());
     if (file_.columns.empty() || (size == 0 && !is_first_)) return std::unique_ptr<Chunk>();
     is_first_ = false;
+    BRAID_TRY(check_elements(in_.text().substr(0, size)));
     std::string text = in_.take(size);
     warn_of_skipped_rows(text);
     if (in_.ended() && in_.text().empty()) warn_of_totals(text);
@@ -224,6 +226,25 @@ class CsvSource final : public TableSource {
     line_ += base::count_line_ends(in_.text().substr(0, size));
     byte_ += size;
     in_.drop(size);
+  }
+
+  /// The types of the columns are not known here, so each separator counts as an element.
+  Status check_elements(std::string_view chunk) const {
+    const auto separates = [this](char byte) {
+      return byte == ',' || byte == '[' || byte == input_.options.values.list_delimiter;
+    };
+    for (std::string_view rest = chunk; rest.size() > input_.elements_max;) {
+      const std::string_view row =
+          rest.substr(0, find_row_end(rest, 0, file_.layout.delimiter, true).value_or(rest.size()));
+      if (std::cmp_greater(std::ranges::count_if(row, separates), input_.elements_max)) {
+        return load::too_many_elements(input_.elements_max)
+            .with("file", input_.name)
+            .with("line",
+                  line_ + base::count_line_ends(chunk.substr(0, chunk.size() - rest.size())));
+      }
+      rest.remove_prefix(std::max<std::size_t>(row.size(), 1));
+    }
+    return Unit{};
   }
 
   Error row_too_large() const {

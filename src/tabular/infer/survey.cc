@@ -6,6 +6,7 @@
 #include <span>
 
 #include "env/env.h"
+#include "load/row_elements.h"
 #include "tabular/json/json_chunk.h"
 #include "tabular/json/json_source.h"
 #include "tabular/mapping/cells.h"
@@ -382,6 +383,7 @@ Status survey_sources(std::vector<LoadSource> sources, const InferOptions& optio
     if (!sources[i].read)
       return Error(ErrorCode::bad_request, "the source has no read function").with("file", file);
     BRAID_ASSIGN(Input input, input_of(std::move(sources[i])));
+    input.elements_max = options.memory_bytes / load::kElementPeakBytes;
     input.memory_bytes = options.memory_bytes / 3;  // sets are copied as they grow
     const Status read =
         survey_input(std::move(input), i, opener, {names.begin(), names.end()}, survey);

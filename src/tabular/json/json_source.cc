@@ -12,6 +12,7 @@
 #include "base/line_ends.h"
 #include "base/similar_name.h"
 #include "load/json_text.h"
+#include "load/row_elements.h"
 #include "tabular/encoding.h"
 #include "tabular/json/json_chunk.h"
 #include "tabular/lookahead.h"
@@ -239,6 +240,11 @@ class JsonSource final : public TableSource {
     BRAID_ASSIGN(const bool found, skip_to_object());
     if (!found) return false;
     BRAID_ASSIGN(const std::size_t size, size_of_object());
+    if (load::has_more_elements(window().substr(0, size), input_.elements_max)) {
+      return load::too_many_elements(input_.elements_max)
+          .with("file", input_.name)
+          .with("line", line_);
+    }
     objects.places.push_back({objects.text.size(), size, line_, byte_});
     objects.text += window().substr(0, size);
     consume(size);
