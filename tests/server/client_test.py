@@ -173,7 +173,7 @@ class Client(ServerCase):
         def is_in_line():
             folder = os.open(self.graph / "log", os.O_RDONLY)
             try:
-                return fcntl.flock(folder, fcntl.LOCK_SH | fcntl.LOCK_NB)
+                return fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 return True
             finally:

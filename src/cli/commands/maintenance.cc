@@ -4,6 +4,7 @@
 #include "cli/groups.h"
 #include "cli/options.h"
 #include "cli/words.h"
+#include "engine/cleanup_turns.h"
 
 namespace braid::cli::maintenance_group {
 namespace {
@@ -35,6 +36,19 @@ Result<int> run_optimize(Context& context) {
   });
 }
 
+Status print_cleanup(Context& context, const CleanupReport& report) {
+  Value::Object object{
+      {"tables_cleaned", "entries_erased", "files_removed", "bytes_removed"},
+      {report.tables_cleaned, report.entries_erased, report.files_removed, report.bytes_removed}};
+  if (report.kept_for_reader) {
+    object.names.emplace_back("kept_for_reader");
+    object.values.emplace_back(report.kept_for_reader->value);
+    context.note(
+        "a running reader still needs some expired data; run cleanup again when it has ended");
+  }
+  return context.print_object(object);
+}
+
 Result<int> run_cleanup(Context& context) {
   CleanupOptions retention;
   retention.keep_commits = context.arguments().number(kKeep);
@@ -42,13 +56,19 @@ Result<int> run_cleanup(Context& context) {
   if (retention.keep_commits || retention.older_than_ms) {
     BRAID_TRY(context.confirm("expired history will be deleted permanently"));
   }
-  return context.write_graph([&](Graph& graph) -> Status {
-    BRAID_ASSIGN(const CleanupReport report, graph.cleanup(retention));
-    return context.print_object(
-        {{"tables_cleaned", "entries_erased", "files_removed", "bytes_removed"},
-         {report.tables_cleaned, report.entries_erased, report.files_removed,
-          report.bytes_removed}});
-  });
+  if (context.served() != nullptr || context.arguments().session != nullptr) {
+    return context.write_graph([&](Graph& graph) -> Status {
+      BRAID_ASSIGN(const CleanupReport report, graph.cleanup(retention));
+      return print_cleanup(context, report);
+    });
+  }
+  for (engine::CleanupTurns turns; !turns.is_finished();) {
+    BRAID_TRY(context.write_graph([&](Graph& graph) -> Status {
+      BRAID_TRY(turns.take_turn(graph, retention));
+      return turns.is_finished() ? print_cleanup(context, turns.report()) : Status(Unit{});
+    }));
+  }
+  return 0;
 }
 
 }  // namespace
