@@ -117,6 +117,7 @@ Status write_source(engine::GraphCore& core, const LoadSource& source,
     BRAID_TRY(check_size(size));
     // If the graph is closed now, the next writer waits until this root is released.
     BRAID_ASSIGN(const auto root, writer->root());
+    BRAID_TRY(writer->claim_space(/*only_deletes=*/false));
     BRAID_TRY(chunks.append(chunk));
     if (chunk.size() < buffer.size()) return Unit{};
   }

@@ -10,6 +10,7 @@
 #include "index/index_store.h"
 #include "log/file_log.h"
 #include "log/memory_log.h"
+#include "maintenance/low_space.h"
 #include "maintenance/sweeper.h"
 #include "projection/runner.h"
 #include "recovery/recovery.h"
@@ -177,7 +178,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
                              [this](std::uint32_t format) { return upgrade_format(format); }},
       options);
   writer_ = std::make_unique<write::Writer>(
-      write::Writer::Parts{*store_, *sequencer_, *intents_, failpoints_, closed_},
+      write::Writer::Parts{*store_, *sequencer_, *intents_, failpoints_, closed_, reserve_.get()},
       write::WriterOptions{options_.open, options_.log.accept_clock, options_.inline_budget,
                            options_.load, options_.confirm_bytes_min, embedder_});
   maintenance_ = std::make_unique<maintenance::Maintenance>(
@@ -322,6 +323,8 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(
   // The stamp may be in the cache only, of an init that died in its last step: were it lost after
   // this session's commits, the next init would delete them (D1).
   BRAID_TRY(env_.files.sync_directory(directory.path()));
+  reserve_ = maintenance::open_space_reserve(env_, directory.path(), roots_);
+  const auto loan = reserve_ == nullptr ? nullptr : reserve_->borrow();
   recovery::FoundState found;
   if (!options_.memory_state) {
     BRAID_ASSIGN(found, wait_for_state(env_, directory, graph_, left_ms));
@@ -472,6 +475,7 @@ Status GraphCore::close() {
   if (close_status_) return *close_status_;
   closed_.store(true);
   close_status_ = finish();
+  if (reserve_ != nullptr) reserve_->close();
   lock_.reset();  // whatever became of the rest
   return *close_status_;
 }
@@ -487,6 +491,7 @@ Status GraphCore::finish() {
   intents_->stop();
   sequencer_->close();
   applier_->stop();
+  writer_->adjust_reserve();
   // The log is the authority. A state that cannot be brought up to date, on a full disk say, costs
   // the next open some replay and nobody a commit: no reason to fail.
   if (applier_->drain()) static_cast<void>(state_->flush().ok());

@@ -64,7 +64,6 @@ namespace braid::engine {
 
 class LeasedRoots;
 class SnapshotCore;
-class SpaceReserve;
 
 /// What tests and the simulator choose besides the public options.
 struct CoreOptions {
@@ -277,7 +276,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<env::FileLock> lock_;
   std::unique_ptr<backend::ReaderLeases> readers_;  // null for a graph in memory
   std::shared_ptr<LeasedRoots> leased_roots_;       // of a read-only core that follows the log
-  std::shared_ptr<SpaceReserve> reserve_;           // of a writer in a directory
+  std::shared_ptr<env::SpaceReserve> reserve_;      // of a writer in a directory
   std::string path_;                                // of a graph with a directory
   std::unique_ptr<log::CommitLog> log_;
   std::shared_ptr<state::State> state_;

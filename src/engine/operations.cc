@@ -55,6 +55,7 @@ Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options,
         .with("option", options.keep_commits == 0U ? "keep_commits" : "older_than_ms")
         .with("min", options.keep_commits == 0U ? 1 : 0);
   }
+  const auto loan = writer_->borrow_space();
   static_cast<void>(intents_->end_all().ok());  // what cannot be ended now keeps its files
   const env::Lock no_new_pins(pin_mutex_);
   std::vector<manifest::Fork> kept;

@@ -506,6 +506,10 @@ Result<std::unique_ptr<RangeLocks>> open_range_locks(FileSystem& files, std::str
   return real->open_locks(path, O_RDONLY);
 }
 
+bool is_real(const FileSystem& files) {
+  return dynamic_cast<const PosixFileSystem*>(&files) != nullptr;
+}
+
 FileSystem& posix_file_system() {
   static auto& files = *std::make_unique<PosixFileSystem>().release();
   return files;

@@ -173,6 +173,8 @@ Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
   table::FoldOptions fold_options = options_.fold;
   fold_options.compact_all = options.compact_all;
   OptimizeReport report;
+  auto loan = parts_.writer.borrow_space();
+  const bool is_low = loan != nullptr;
   std::map<Table, std::uint64_t> metered;
   {
     const env::Lock metering(meter_mutex_);
@@ -186,18 +188,21 @@ Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
     for (const auto& type : schema.node_types()) tables.push_back(type.id);
     for (const auto& type : schema.edge_types()) tables.push_back(type.id);
     for (const TableId table : tables) {
-      BRAID_ASSIGN(const auto folded, fold({table, branch->incarnation}, fold_options));
+      BRAID_ASSIGN(const auto folded,
+                   fold_within_space({table, branch->incarnation}, fold_options, is_low));
       if (!folded) continue;
       report.tables_folded += 1;
       report.fragments_before += folded->fragments_before;
       report.fragments_after += folded->fragments_after;
     }
+    if (is_low) continue;
     auto topologies = topology_options(parts_.writer);
     topologies.repairs = true;
     history::store_topologies(parts_.writer.store(), branch->name, topologies);
   }
   history::prune_topologies(parts_.writer.store());
   forget_metered(metered);
+  loan.reset();  // indexes and checkpoints free nothing
   backfill_indexes(parts_.writer.store());
   if (options.checkpoint) {
     BRAID_TRY(parts_.applier.drain());

@@ -109,6 +109,13 @@ class Maintenance {
   /// nullopt: nothing is gained.
   Result<std::optional<Folded>> fold(const Table& table, const table::FoldOptions& options)
       BRAID_REQUIRES(mutex_);
+  /// Only flushes, if the disk `is_low` on space or the compaction does not fit.
+  Result<std::optional<Folded>> fold_within_space(const Table& table,
+                                                  const table::FoldOptions& options, bool is_low)
+      BRAID_REQUIRES(mutex_);
+  /// Rewrites the files that have deleted rows, and deletes each before it writes the next.
+  Status compact_file_by_file(const CleanupOptions& options, CleanupReport& report)
+      BRAID_REQUIRES(mutex_);
   Status publish(const table::Fold& fold, const manifest::Root& root) BRAID_REQUIRES(mutex_);
 
   /// Whether the history stays that confirmed writes need to be published.

@@ -71,6 +71,8 @@ Result<BranchReceipt> change_branch(const Gateway& gateway, std::string_view nam
     }
   }
   BRAID_ASSIGN(change.change, plan(*present));
+  BRAID_ASSIGN(const auto loan, gateway.writer().claim_space(change.change.kind ==
+                                                             commit::BranchChange::Kind::deleted));
   BRAID_TRY(gateway.writer().store().names.remember(change.batch.context.principal, options.actor));
   BRAID_ASSIGN(const commit::BranchOutcome outcome, gateway->change_branch(std::move(change)));
   return receipt_of(outcome);

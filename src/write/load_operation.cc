@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "commit/conditions.h"
+#include "env/real.h"
 #include "history/branches.h"
 #include "history/topologies.h"
 #include "history/visible_domains.h"
@@ -54,7 +55,7 @@ std::uint64_t share_of(const LoadOptions& options, std::uint64_t shares) {
 
 // A key of the footprint with its memory.
 constexpr std::uint64_t kKeyBytes = 112;
-// So few rows are always built at once.
+// So few rows are built at once, unless they are large.
 constexpr std::size_t kPieceRowsMin = 16'384;
 // More rows are built faster in pieces, however much memory there is.
 constexpr std::size_t kOnePieceRowsMax = 262'144;
@@ -96,8 +97,9 @@ class LoadAttempts {
       BRAID_TRY(resolve_endpoints(image));
       // Under row rules, an edge also depends on the values of its endpoints.
       if (!image.is_restricted()) change.reliance = reliance(image.schema());
-      return is_one_piece(image.schema()) ? commit_whole(change, image)
-                                          : commit_pieces(change, image);
+      if (is_one_piece(image.schema())) return commit_whole(change, image);
+      BRAID_TRY(writer_.claim_space(/*only_deletes=*/false));
+      return commit_pieces(change, image);
     };
     return commit_attempts(gateway_, batch, options_, std::move(root),
                            {when_touched(), commit, catalog_.get()});
@@ -166,6 +168,7 @@ class LoadAttempts {
 
   Status check_size(const schema::Schema& schema, std::uint64_t added_bytes = 0) const {
     if (!is_one_piece(schema)) return check_id_count(rows_, ids_max());
+    added_bytes += rows_.element_bytes();
     const bool fits = (rows_.is_in_memory() && added_bytes == 0) ||
                       rows_.bytes() + added_bytes <= options_.memory_bytes;
     if (!fits || rows_.size() > kWholeRowsMax) {
@@ -207,7 +210,8 @@ class LoadAttempts {
   LoadRows::PieceSize piece_size() const {
     constexpr std::uint64_t kAny = std::numeric_limits<std::uint64_t>::max();
     if (writer_.options().load.piece_rows != 0) return {writer_.options().load.piece_rows, kAny};
-    if (rows_.size() <= kPieceRowsMin) return {kAny, kAny};
+    if (rows_.size() <= kPieceRowsMin && rows_.is_one_piece({kAny, options_.memory_bytes / 2}))
+      return {kAny, kAny};
     return {std::max(rows_.size() / build_.crew.threads(), kOnePieceRowsMax),
             share_of(options_, kPiecesShare) / build_.crew.threads()};
   }
@@ -353,6 +357,13 @@ Result<std::optional<Receipt>> answered(const Gateway& gateway, const commit::Mu
 
 Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> sources,
                             const LoadOptions& options) {
+  const std::uint64_t allowed =
+      std::max(env::within_group_limit(options.memory_bytes), kLoadMemoryBytesMin);
+  if (allowed < options.memory_bytes) {
+    LoadOptions limited = options;
+    limited.memory_bytes = allowed;
+    return commit_load(writer, std::move(sources), limited);
+  }
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::load, options));
   std::optional<Gateway> forking;
   if (!options.from.empty()) {  // whether the branch is there or not (G14)

@@ -56,6 +56,7 @@ Result<commit::Outcome> StagedWrite::commit(commit::PreparedChange& change) {
       change.revision.empty() && !change.has_domain_reads())
     confirmed = confirm(change);
   auto outcome = confirmed ? publish(change) : Result<commit::Outcome>(confirmed.error());
+  if (outcome) writer_.adjust_reserve();
   if (outcome || is_unknown(outcome.error())) return outcome;
   const Status ended = roll_back();
   if (ended) return outcome;

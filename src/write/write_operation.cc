@@ -32,6 +32,31 @@ Status stage(const Writer& writer, commit::PreparedChange& change, const schema:
   return Unit{};
 }
 
+/// Whether the operations delete data, or let cleanup delete it.
+bool only_delete(std::span<const DomainRequest> operations) {
+  return std::ranges::all_of(operations, [](const DomainRequest& request) {
+    constexpr std::string_view kDeleting[] = {"ack",  "cancel", "delete", "discard",
+                                              "drop", "purge",  "unref",  "unsubscribe"};
+    return std::ranges::count(kDeleting, std::string_view(request.operation)) > 0;
+  });
+}
+
+bool only_deletes(const commit::PreparedChange& change) {
+  const table::RowCounts& counts = change.built.counts;
+  return counts.nodes_inserted + counts.nodes_updated + counts.edges_inserted +
+                 counts.edges_updated ==
+             0 &&
+         only_delete(change.operations);
+}
+
+/// It is not yet known whether the write only deletes, so a new actor's name may use the reserve.
+Status remember_actor(const Writer& writer, std::string_view principal, std::string_view actor) {
+  Status stored = writer.store().names.remember(principal, actor);
+  if (stored || stored.error().code() != ErrorCode::no_space) return stored;
+  const auto loan = writer.borrow_space();
+  return loan == nullptr ? stored : writer.store().names.remember(principal, actor);
+}
+
 Status check_without_branch(std::span<const DomainRequest> operations,
                             const WriteOptions& options) {
   if (operations.empty()) {
@@ -100,6 +125,7 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
   BRAID_ASSIGN(const bool is_inline,
                commit::prepare_inline(change, image, env.random, writer.options().inline_budget));
   if (when_touched == WhenTouched::kRefused) change.build = nullptr;
+  BRAID_ASSIGN(const auto loan, writer.claim_space(only_deletes(change)));
   if (is_inline) return gateway->commit(std::move(change));
   StagedWrite staged(gateway);
   BRAID_ASSIGN(auto answered, staged.arm(change.batch));
@@ -159,7 +185,7 @@ Result<commit::Outcome> commit_planned(const Gateway& gateway, const WriteReques
   BRAID_ASSIGN(WriteRequest::Plan plan, request.plan(catalog));
   if (request.vectors != nullptr)
     plan.build = rejecting_placeholders(std::move(plan.build), request.vectors);
-  BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
+  BRAID_TRY(remember_actor(writer, batch.context.principal, options.actor));
   const auto commit = [&](commit::PreparedChange& change, const table::Image& image) {
     change.build = plan.build;
     change.domain_reads = plan.domain_reads;
@@ -240,6 +266,7 @@ Result<std::optional<Receipt>> begin_operations(const Gateway& gateway,
 Result<Receipt> finish_operations(const Gateway& gateway, std::span<const DomainRequest> operations,
                                   const WriteOptions& options, commit::PreparedChange& change) {
   const Writer& writer = gateway.writer();
+  BRAID_ASSIGN(const auto loan, writer.claim_space(only_delete(operations)));
   BRAID_TRY(writer.store().names.remember(change.batch.context.principal, options.actor));
   change.commit_id = CommitId{env::make_ulid(writer.env().clock, writer.env().random)};
   change.operations = operations;

@@ -26,6 +26,20 @@ Status Writer::check_writable() const {
   return log::check_clock(env().clock.now_ms(), store().log.tail());
 }
 
+env::SpaceReserve::Loan Writer::borrow_space() const {
+  return parts_.reserve == nullptr ? nullptr : parts_.reserve->borrow();
+}
+
+Result<env::SpaceReserve::Loan> Writer::claim_space(bool only_deletes) const {
+  if (only_deletes) return borrow_space();
+  if (parts_.reserve != nullptr) BRAID_TRY(parts_.reserve->admit());
+  return env::SpaceReserve::Loan();
+}
+
+void Writer::adjust_reserve() const {
+  if (parts_.reserve != nullptr) parts_.reserve->adjust();
+}
+
 Result<std::shared_ptr<const manifest::Root>> Writer::root() const {
   std::shared_ptr<const manifest::Root> present = store().roots.get();
   BRAID_TRY(check_open());  // checked second: the root of a closed graph is empty

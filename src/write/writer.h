@@ -15,6 +15,7 @@
 #include "braid/graph_types.h"
 #include "commit/sequencer.h"
 #include "env/failpoints.h"
+#include "env/space_reserve.h"
 #include "history/store.h"
 #include "table/row_hash.h"
 #include "write/gateway.h"
@@ -57,6 +58,8 @@ class Writer {
     env::Failpoints& failpoints;
     /// Set when the graph begins to close.
     const std::atomic<bool>& is_closed;
+    /// Null unless the graph is in a directory.
+    env::SpaceReserve* reserve = nullptr;
   };
   Writer(const Parts& parts, WriterOptions options) : parts_(parts), options_(std::move(options)) {}
 
@@ -74,6 +77,12 @@ class Writer {
   Status check_open() const;
   /// Also fails if the graph's directory has moved or the clock is far from the graph's time.
   Status check_writable() const;
+  /// For an operation that frees space. Null unless the disk is nearly full.
+  env::SpaceReserve::Loan borrow_space() const;
+  /// borrow_space() if the write `only_deletes`; otherwise SpaceReserve::admit().
+  Result<env::SpaceReserve::Loan> claim_space(bool only_deletes) const;
+  /// After the graph has grown by much.
+  void adjust_reserve() const;
   /// The current root. Errors: those of check_open().
   Result<std::shared_ptr<const manifest::Root>> root() const;
 
