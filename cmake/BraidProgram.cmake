@@ -14,7 +14,7 @@ if(BRAID_STATIC)
     message(FATAL_ERROR "BRAID_STATIC needs the linker mold or lld")
   endif()
   # The last seven are dependencies of the others.
-  foreach(name IN ITEMS rocksdb edit ssl crypto re2 xxhash utf8proc lzma snappy bz2 gflags zstd lz4 z tinfo yaml-cpp expat)
+  foreach(name IN ITEMS rocksdb expat edit ssl crypto re2 xxhash utf8proc lzma snappy bz2 gflags zstd lz4 z tinfo yaml-cpp)
     find_library(BRAID_ARCHIVE_${name} lib${name}.a REQUIRED)
     list(APPEND BRAID_ARCHIVES ${BRAID_ARCHIVE_${name}})
   endforeach()

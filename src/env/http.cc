@@ -155,6 +155,12 @@ class HttpTransfer final : public HttpStream {
     }
   }
 
+  static int count_send(void* context, char* /*peer*/, char* /*local*/, int /*peer_port*/,
+                        int /*local_port*/) {
+    ++static_cast<HttpTransfer*>(context)->response_.sent_count;
+    return CURL_PREREQFUNC_OK;
+  }
+
   bool configure() {
     if (!request_.socket_path.empty() &&
         !(set(CURLOPT_UNIX_SOCKET_PATH, request_.socket_path.c_str()) && set(CURLOPT_PROXY, "")))
@@ -166,6 +172,7 @@ class HttpTransfer final : public HttpStream {
            set(CURLOPT_USERAGENT, "braid") && set(CURLOPT_HTTPHEADER, headers_) && set_method() &&
            set(CURLOPT_WRITEFUNCTION, &receive<&HttpTransfer::store_body>) &&
            set(CURLOPT_HEADERFUNCTION, &receive<&HttpTransfer::store_header>) &&
+           set(CURLOPT_PREREQFUNCTION, &count_send) && set(CURLOPT_PREREQDATA, this) &&
            set(CURLOPT_WRITEDATA, this) && set(CURLOPT_HEADERDATA, this);
   }
 

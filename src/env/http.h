@@ -48,6 +48,8 @@ struct HttpResponse {
   std::string body;
   /// From Retry-After, which is a number or a date; 0 if it is absent.
   std::int64_t retry_after_seconds = 0;
+  /// Above 1 if a reused connection closed without a reply. Each request may have taken effect.
+  int sent_count = 0;
 };
 
 /// A response whose body is read as it arrives. Threads: one at a time.

@@ -207,7 +207,11 @@ class LibpqConnection final : public PostgresConnection {
         const char* const state = pq_.resultErrorField(result, PG_DIAG_SQLSTATE);
         const char* const message = pq_.resultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
         if (state == nullptr || message == nullptr) return lost();
-        return Error(code_of_sqlstate(state), message).with("sqlstate", state);
+        // A server that ends the session, as after a failed WAL write, may have committed.
+        const char* const severity = pq_.resultErrorField(result, PG_DIAG_SEVERITY_NONLOCALIZED);
+        const bool is_aborted = severity != nullptr && std::string_view(severity) == "ERROR";
+        return Error(is_aborted ? code_of_sqlstate(state) : ErrorCode::unavailable, message)
+            .with("sqlstate", state);
       }
     }
     if (pq_.status(handle_) != CONNECTION_OK) return lost();

@@ -226,6 +226,10 @@ Result<std::unique_ptr<env::HttpStream>> S3Client::open(const S3Request& request
     if (!stream || (*stream)->head().status / 100 == 2) return stream;
     BRAID_ASSIGN(const env::HttpResponse response, read_response(**stream));
     Error error = s3_error(response);
+    // The refusal of a repeated write says nothing about the first.
+    if (request.method != "GET" && (*stream)->head().sent_count > 1 &&
+        error.code() != ErrorCode::precondition_failed)
+      return Error(ErrorCode::unavailable, error.message(), error.details());
     if (!is_first || error.code() != ErrorCode::permission || !reload_credentials(keys))
       return error;
   }

@@ -62,6 +62,7 @@ Result<Words> call(Stores& stores, const Words& in) {
   if (name == "printable") return words(printable(in[1]));
   if (name == "address") return reply(bucket_address(in[1], in[2], in[3]));
   if (name == "count") return words(request_counts()[in[1]]);
+  if (stores.objects == nullptr) return Error(ErrorCode::internal, "not connected");
   if (name == "put") return reply(stores.objects->put(in[1], in[2]));
   if (name == "create") return reply(stores.objects->put_if_absent(in[1], in[2]));
   if (name == "get") return reply(stores.objects->get(in[1]));

@@ -11,6 +11,8 @@ from store_client import LAST, MIB, StoreCase
 
 
 class Contract:
+    listed_count = 2500
+
     def test_absent_data_reads_as_empty(self):
         store = self.connect(create=False)
         for call in [("get", "a"), ("size", "a"), ("remove", "a"), ("list", "", "", 9),
@@ -47,7 +49,7 @@ class Contract:
 
     def test_listing_is_complete_and_in_byte_order(self):
         store = self.connect()
-        many = sorted(f"m/{i}" for i in range(2500))
+        many = sorted(f"m/{i}" for i in range(self.listed_count))
         few = ["B", "a-1", "a.1", "a/b", "a/c/d", "a0", "a_", "m0"]
         store.parallel(("put", key, "") for key in many + few)
         self.assertEqual(store.keys(), sorted(many + few))
@@ -77,7 +79,8 @@ class Contract:
             self.assertEqual(reader("last", LAST), [slot])
         for _ in range(2):
             for i, slot in enumerate(slots):
-                self.assertEqual(reader("last", slot), [s for s in slots[:i + 1] if s in taken][-1:])
+                self.assertEqual(reader("last", slot),
+                                 [s for s in slots[:i + 1] if s in taken][-1:])
                 self.assertEqual(reader("contains", slot), [str(slot in taken).lower()])
                 window = slots[i:i + 9]
                 self.assertEqual(reader("read", slot, window[-1]),
@@ -101,6 +104,7 @@ class Contract:
 
 class InDirectory(Contract, StoreCase):
     test_writes_survive_a_crash_of_the_server = None
+    listed_count = 100  # a directory has no pages, and each write syncs three times
 
     @classmethod
     def setUpClass(cls):
