@@ -135,7 +135,8 @@ Status GraphDirectory::upgrade_format(std::uint32_t format) const {  // D4
 }
 
 Status GraphDirectory::refuse_linked_folders() const {  // D3
-  for (const std::string& folder : {log_path(), objects_path(), names_path(), state_path()}) {
+  for (const std::string& folder :
+       {log_path(), objects_path(), names_path(), state_path(), env::join(path_, "archive")}) {
     BRAID_TRY(env::refuse_link(env_->files, folder));
   }
   return Unit{};

@@ -60,7 +60,7 @@ Result<std::shared_ptr<const std::string>> LogChangeSource::find_changes(Positio
   if (auto changes = cached(position)) return changes;
   BRAID_ASSIGN(log::Record record, log::read_one(log_, position));
   for (log::Section& section : record.sections) {
-    if (section.tag == state::number_of(state::SectionTag::changes))
+    if (section.tag == state::number_of(state::SectionTag::changes) && !section.reduced)
       return std::make_shared<const std::string>(std::move(section.body));
   }
   return std::shared_ptr<const std::string>();

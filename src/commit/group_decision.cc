@@ -147,6 +147,15 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Layers
         .with("expected", text(basis))
         .with("actual", text(now));
   }
+  for (const auto& fold : request.change.folds) {
+    // Older formats have no fold before another one, and none of a dropped table.
+    const auto last = LayersRequest::basis_of(*heads_.layers, fold->table, fold->branch).fold;
+    const schema::Schema& schema =
+        heads_.catalogs->schema_at(heads_.branches.find(fold->branch)->catalog);
+    if ((last != nullptr && last->up_to > fold->up_to) ||
+        table::type_of(schema, fold->table) == nullptr)
+      require_format(6);
+  }
   log::RecordDraft draft = make_layers_change(request.change, parts_.env.random);
   if (!fits(draft)) return std::optional<Verdict>();
   // It changes no content: nothing is noted but that what is older cannot be told any more.

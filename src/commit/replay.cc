@@ -161,6 +161,12 @@ Result<std::optional<Outcome>> find_outcome(const manifest::Root& root, const lo
         .with("position", position.value);
   }
   BRAID_TRY(check_replay_identity(stored.batch, batch));
+  if (is_reduced(record, SectionTag::receipt)) {
+    return Error(ErrorCode::key_expired,
+                 "this request was committed, but its key has expired and cleanup has removed its "
+                 "result")
+        .with("position", position.value);
+  }
   return std::optional(Outcome{std::move(stored.receipt), true, 1});
 }
 
@@ -204,9 +210,14 @@ Status advance_fold(Heads& heads, const std::shared_ptr<const table::Fold>& fold
                     std::vector<state::StateWrite>& writes) {
   if (heads.branches.find(fold->branch) == nullptr) return does_not_follow(position, "branch");
   const auto table = heads.layers->tables().find({fold->table, fold->branch});
-  const bool ascends = table == heads.layers->tables().end() || table->second->folds.empty() ||
-                       table->second->folds.back()->up_to <= fold->up_to;
-  if (!ascends || fold->up_to >= position) return does_not_follow(position, "fold");
+  if (fold->up_to >= position) return does_not_follow(position, "fold");
+  if (table != heads.layers->tables().end()) {
+    if (fold->up_to < table->second->floor) return does_not_follow(position, "fold");
+    for (const auto& later : table->second->folds) {
+      if (later->up_to > fold->up_to)
+        writes.push_back({state::fold_key({fold->table, fold->branch, later->up_to}), {}});
+    }
+  }
   heads.layers = heads.layers->with(fold);
   const table::Layers::Table& now = *heads.layers->tables().at({fold->table, fold->branch});
   writes.push_back({state::fold_key({fold->table, fold->branch, fold->up_to}),
@@ -278,6 +289,9 @@ void append_branch_effects(const manifest::BranchMap& branches, const manifest::
 Status Replay::apply(const log::Record& record, std::vector<state::StateWrite>& writes) {
   const auto type = state::record_type_of(record.type);
   if (!type) return unknown_record_type(record);
+  for (const log::Section& section : record.sections) {
+    if (section.reduced || section.replaced) return reduced_record(record.position);
+  }
   const bool may_be_first = type == RecordType::graph_created || type == RecordType::checkpoint;
   if (heads_.catalogs == nullptr && !may_be_first) return does_not_follow(record.position, "type");
   switch (*type) {
@@ -352,10 +366,7 @@ Status Replay::apply_layers(const log::Record& record, std::vector<state::StateW
     const bool lacks_rows = std::any_of(unread_.begin(), unread_.end(), [&](const auto& entry) {
       return entry.second.branch == fold->branch && entry.second.table == fold->table;
     });
-    // The table may have been dropped while the fold was being written.
-    const schema::Schema& schema =
-        heads_.catalogs->schema_at(heads_.branches.find(fold->branch)->catalog);
-    if (!lacks_rows || table::type_of(schema, fold->table) == nullptr) continue;
+    if (!lacks_rows) continue;
     for (const table::PinnedFragment& fragment : fold->fragments) {
       if (fragment.position.value < fold->branch.value) continue;  // all of it is the parent's
       BRAID_TRY(append_fragment_effects(*fragment.pin, {fold->branch, fragment.position}, writes));
@@ -380,7 +391,9 @@ Status Replay::finish() const {
 
 Status Replay::append_fragment_effects(const table::Pin& pin, table::RecordPlace place,
                                        std::vector<state::StateWrite>& writes) {
-  const auto schema = heads_.catalogs->at(heads_.branches.find(place.branch)->catalog)->schema();
+  const auto schema = heads_.catalogs->at(heads_.branches.find(place.branch)->catalog)
+                          ->as_of(place.position)
+                          .schema();
   const std::shared_ptr<const schema::RecordType> type(schema, table::type_of(*schema, pin.table));
   if (type == nullptr) return does_not_follow(place.position, "pin");
   if (!table::has_index_effects(*type)) return Unit{};

@@ -29,6 +29,7 @@ Status CleanupTurns::take_turn(Graph& graph, const CleanupOptions& options) {
   report_.bytes_removed += turn.bytes_removed;
   report_.records_truncated += turn.records_truncated;
   report_.kept_for_reader = turn.kept_for_reader;
+  report_.lacked_space = turn.lacked_space;
   is_finished_ = !has_yielded;
   // An interrupted step starts again, so turns grow until the longest step fits into one.
   const bool has_advanced = turn.tables_cleaned + turn.entries_erased + turn.files_removed > 0;

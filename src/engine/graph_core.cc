@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/graph_core.h"
 
+#include "archive/archived_log.h"
 #include "backend/directory_leases.h"
 #include "backend/lock_wait.h"
 #include "commit/record.h"
@@ -304,6 +305,7 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_read(
   BRAID_ASSIGN(log_, log::FileLog::open_read_only(env_, directory.log_path(), graph_));
   // At once, or short commands that overlap would hold position 0 all the time.
   if (options_.open.up_to == Position{}) BRAID_TRY(readers_->hold(log_->tail().last));
+  BRAID_ASSIGN(log_, archive::ArchivedLog::open(env_, path_, std::move(log_)));
   if (options_.memory_state || options_.open.up_to != Position{}) {
     return std::make_shared<state::MemoryState>(graph_);
   }
@@ -335,6 +337,7 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(
   // Before the log is written to: a loss is found while it can still be looked into (R3).
   BRAID_ASSIGN(log_,
                log::FileLog::open(env_, directory.log_path(), graph_, options_.log, found.known));
+  BRAID_ASSIGN(log_, archive::ArchivedLog::open(env_, path_, std::move(log_)));
   if (options_.memory_state) return std::make_shared<state::MemoryState>(graph_);
   checkpoints_ = std::make_unique<recovery::Checkpoints>(env_, directory.checkpoints_path(), *log_);
   static_cast<void>(checkpoints_->remove_unfinished().ok());  // it costs space and nothing else
@@ -406,8 +409,16 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
   BRAID_TRY(log_->refresh());
   const std::shared_ptr<const manifest::Root> present = roots_.get();
   if (log_->tail().last <= present->position) return present;
-  BRAID_ASSIGN(commit::Followed followed,
-               commit::follow(*log_, *present, *fragments_, options_.domains));
+  const auto is_overtaken = [&] {
+    return present->state->applied().position < archive::image_position(*log_);
+  };
+  Result<commit::Followed> replayed = commit::Followed{};
+  if (!is_overtaken()) replayed = commit::follow(*log_, *present, *fragments_, options_.domains);
+  if (is_overtaken()) {
+    BRAID_TRY(reopen_state());
+    return roots_.get();
+  }
+  BRAID_ASSIGN(commit::Followed followed, std::move(replayed));
   const std::uint64_t bytes = followed.root->overlay->bytes();
   roots_.publish(std::move(followed.root));
   if (bytes > std::max(reopen_at_bytes_, options_.followed_bytes_max)) {
@@ -447,9 +458,12 @@ Result<std::unique_ptr<state::State>> GraphCore::read_state() {
 }
 
 Status GraphCore::reopen_state() {
-  if (options_.memory_state || options_.open.renew_state) return Unit{};
-  BRAID_ASSIGN(std::shared_ptr<state::State> newer, read_state());
-  if (newer->applied().position <= roots_.get()->state->applied().position) return Unit{};
+  std::shared_ptr<state::State> newer = std::make_shared<state::MemoryState>(graph_);
+  if (!options_.memory_state && !options_.open.renew_state) {
+    BRAID_ASSIGN(newer, read_state());
+  }
+  const Position start = std::max(newer->applied().position, archive::image_position(*log_));
+  if (start <= roots_.get()->state->applied().position) return Unit{};
   BRAID_ASSIGN(auto root, recovery::recover_root(*log_, newer, recovery::ReplayInto::overlay,
                                                  *fragments_, {}, options_.domains));
   roots_.publish(std::move(root));

@@ -2,6 +2,7 @@
 // The operations of GraphCore. Each passes the parts that it needs to the layer that implements it.
 #include <utility>
 
+#include "archive/archived_log.h"
 #include "backend/directory_leases.h"
 #include "domain/blob/blob_domain.h"
 #include "engine/graph_core.h"
@@ -68,14 +69,20 @@ Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options,
     BRAID_ASSIGN(const auto merge_bases, maintenance::release_merge_references(gateway, who));
     kept.insert(kept.end(), merge_bases.begin(), merge_bases.end());
   }
-  const projection::Runner::Pause pause(*projections_);
+  std::optional<projection::Runner::Pause> pause(std::in_place, *projections_);
   // In an older format every reader holds all history, and overlapping readers would do so for
   // ever.
   const bool expires = options.keep_commits || options.older_than_ms;
   if (expires && lock_ != nullptr && backend::has_leased_reader(env_, path_)) {
     static_cast<void>(upgrade_format(backend::kLeasesFormat).ok());
   }
-  return maintenance_->cleanup(options, kept, should_yield);
+  BRAID_ASSIGN(CleanupReport report, maintenance_->cleanup(options, kept, should_yield));
+  pause.reset();
+  if (!expires || (should_yield && should_yield())) return report;
+  // The indexes of the deleted files hold their values. `projection status` reports other errors.
+  const Status advanced = projections_->advance({}, ProjectionEffort::kAll);
+  if (!advanced && advanced.error().code() == ErrorCode::no_space) report.lacked_space = true;
+  return report;
 }
 
 Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at,
@@ -173,7 +180,11 @@ Result<VerifyReport> GraphCore::verify() {
   if (maintenance_ != nullptr) {
     maintenance_->while_paused(work);
   } else {
+    // A truncation by another process invalidates the replay. This root holds back a second one.
+    const auto leased = root();
+    const Position image = archive::image_position(*log_);
     work();
+    if (report && !report->findings.empty() && archive::image_position(*log_) != image) work();
   }
   return report;
 }

@@ -117,6 +117,13 @@ class EventReader {
         return commit::does_not_follow(record.position, "outbox event");
       commit::DomainEffect& cause = *next++;
       if (is_done_ || stored.sequence <= range_.after) continue;
+      if (range_.with_changes && cause.effect && cause.effect->names.empty() &&
+          commit::is_reduced(record, state::SectionTag::domain)) {
+        return commit::reduced_record(record.position)
+            .with("sequence", stored.sequence.value)
+            .with("remedy",
+                  "claim without --changes, or move the cursor with \"outbox rewind --skip\"");
+      }
       outbox::Event event;
       event.operation = cause.operation;
       event.commit = id;

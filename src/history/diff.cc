@@ -63,6 +63,10 @@ Status WrittenRows::add_commit(const Store& store, const manifest::Root& root,
                                const log::Record& record) {
   BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, store.graph));
   if (!commit.meta) return commit::does_not_follow(record.position, "parent");
+  if (commit::is_reduced(record, state::SectionTag::changes)) {
+    for (const manifest::TableCounts& counts : commit.meta->tables) unknown_.insert(counts.table);
+    return Unit{};
+  }
   const auto schema = root.catalogs->at(commit.meta->catalog)->schema();
   BRAID_ASSIGN(table::ChangeSet changes, commit::inline_rows_of(record, *schema));
   for (table::TableChanges& table : changes.tables) {

@@ -12,6 +12,7 @@
 #include "commit/replay.h"
 #include "history/branches.h"
 #include "history/shown_rows.h"
+#include "history/stored_totals.h"
 #include "history/visible_domains.h"
 #include "history/visible_history.h"
 #include "schema/evolution.h"
@@ -200,6 +201,7 @@ std::vector<TypeChange> totals_of(const Store& store, const manifest::Root& root
                                   const ReadCommit& read, const schema::Schema& schema) {
   // Listing a commit neither reads data files nor fails: without labels it counts nodes and edges.
   if (schema.is_schemaless() && read.commit.pins.empty()) {
+    if (auto stored = stored_totals(read.record)) return *std::move(stored);
     if (auto by_label = totals_by_label(store, root, read, schema)) return *std::move(by_label);
   }
   TypeTotals totals;
@@ -435,6 +437,8 @@ Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
     std::erase_if(detail.operations,
                   [](const auto& operation) { return !is_independent_of_rows(operation.domain); });
   }
+  if (!detail.operations.empty() && commit::is_reduced(read.record, state::SectionTag::domain))
+    return commit::reduced_record(read.record.position).with("commit", id.to_string());
   if (!read.commit.meta) return detail;
   const table::SchemaVersion& version = *root.catalogs->at(read.commit.meta->catalog);
   const schema::Schema& schema = version.catalog->schema();

@@ -4,12 +4,15 @@
 #include <string>
 #include <utility>
 
+#include "archive/archived_log.h"
 #include "commit/intent_change.h"
 #include "history/history.h"
 #include "history/topologies.h"
+#include "maintenance/horizon_folds.h"
 #include "maintenance/maintenance.h"
 #include "maintenance/sweeper.h"
 #include "manifest/hidden_branch.h"
+#include "recovery/image.h"
 #include "state/keys.h"
 #include "table/effects.h"
 #include "write/intent_recovery.h"
@@ -47,7 +50,12 @@ namespace {
 
 constexpr std::size_t kEraseKeysMax = 4'096;
 
-using Horizons = std::map<BranchIncarnation, Position>;
+/// A step that needs disk space must not keep the other steps from freeing some.
+Status unless_full(Status status, CleanupReport& report) {
+  if (status || status.error().code() != ErrorCode::no_space) return status;
+  report.lacked_space = true;
+  return Unit{};
+}
 
 void lower(Horizons& horizons, BranchIncarnation branch, Position to) {
   Position& horizon = horizons.try_emplace(branch, to).first->second;
@@ -104,9 +112,8 @@ Result<Position> earliest_confirmed(const history::Store& store, const manifest:
 
 }  // namespace
 
-Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOptions& options,
-                                                               Confirmed confirmed) {
-  const auto held = parts_.roots.held();
+Result<Horizons> Maintenance::horizons_of(const Roots& held, const CleanupOptions& options,
+                                          Confirmed confirmed) {
   const manifest::Root& root = *held.back();
   Horizons own;
   for (const manifest::Branch* const branch : root.branches.list()) {
@@ -119,23 +126,73 @@ Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOpti
   if (confirmed == Confirmed::kKept) {
     BRAID_ASSIGN(for_writes, earliest_confirmed(parts_.writer.store(), root));
   }
-  std::vector<table::Floor> floors;
-  for (const auto& [key, layers] : root.layers->tables()) {
-    if (!own.contains(key.second)) continue;  // its branch is gone
-    const Position horizon =
-        std::min({earliest.at(key.second), held_reads.earliest(key.second), for_writes});
-    table::Floor floor{key.first, key.second, {}};
-    for (const auto& fold : layers->folds) {
-      if (fold->up_to <= horizon) floor.position = fold->up_to;
+  for (auto& [branch, horizon] : own) {
+    const Position limit = std::min(held_reads.earliest(branch), for_writes);
+    for (horizon = earliest.at(branch); horizon > limit;) {
+      BRAID_ASSIGN(const manifest::CommitMeta commit, history::meta_at(parts_.log, horizon));
+      horizon = commit.parents.empty() ? Position{} : commit.parents.front().position;
     }
-    const bool is_higher = floor.position > layers->floor;
-    if (is_higher && std::all_of(held.begin(), held.end(), [&](const auto& other) {
-          return other->layers->can_raise(floor);  // G7
-        })) {
+  }
+  return own;
+}
+
+Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOptions& options,
+                                                               Confirmed confirmed) {
+  const auto held = parts_.roots.held();
+  BRAID_ASSIGN(const Horizons horizons, horizons_of(held, options, confirmed));
+  std::vector<table::Floor> floors;
+  for (const auto& [key, layers] : held.back()->layers->tables()) {
+    if (!horizons.contains(key.second)) continue;  // its branch is gone
+    for (auto fold = layers->folds.rbegin(); fold != layers->folds.rend(); ++fold) {
+      const table::Floor floor{key.first, key.second, (*fold)->up_to};
+      if (floor.position <= layers->floor) break;
+      const auto knows = [&](const auto& other) { return other->layers->can_raise(floor); };  // G7
+      if (floor.position > horizons.at(key.second) || !std::ranges::all_of(held, knows)) continue;
       floors.push_back(floor);
+      break;
     }
   }
   return floors;
+}
+
+Status Maintenance::prepare_floors(const CleanupOptions& options) {
+  if (!options.keep_commits && !options.older_than_ms) return Unit{};
+  BRAID_ASSIGN(const Horizons horizons,
+               horizons_of(parts_.roots.held(), options, Confirmed::kKept));
+  BRAID_TRY(fold_at_horizons(horizons));
+  let_readers_finish();
+  return Unit{};
+}
+
+Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) {
+  if ((!options.keep_commits && !options.older_than_ms) || yields()) return Unit{};
+  const manifest::Root root = *parts_.roots.get();
+  BRAID_ASSIGN(const Position confirmed, earliest_confirmed(parts_.writer.store(), root));
+  BRAID_TRY(truncate_log(options, confirmed, report));
+  // Without an image, verify expects these entries.
+  if (archive::image_position(parts_.log) == Position{}) return Unit{};
+  recovery::ObsoleteEntries obsolete(root, parts_.log, parts_.writer.fragments());
+  Status looked = Unit{};
+  const auto is_dead = [&](std::string_view versions, Position position, std::string_view value) {
+    const auto found =
+        obsolete.contains(std::string(versions) + state::version_suffix(position), value);
+    if (!found) looked = found.error();
+    return found && *found;
+  };
+  const HeldReads held_reads(parts_.roots.held());
+  for (const auto& [key, layers] : root.layers->tables()) {
+    const bool is_read = held_reads.earliest(key.second) < layers->floor;
+    if (layers->floor == Position{} || is_read || root.branch(key.second) == nullptr) continue;
+    const std::string uniques = state::unique_prefix(key.first, key.second, 0);
+    BRAID_ASSIGN(const std::uint64_t count,
+                 erase_if(uniques.substr(0, state::kTablePrefixBytes), is_dead));
+    report.entries_erased += count;
+  }
+  BRAID_TRY(looked);
+  // On a full disk the state store is in memory, and its files are still those of before.
+  if (!parts_.checkpoints && parts_.checkpoints.error().code() == ErrorCode::no_space)
+    return parts_.checkpoints.error();
+  return parts_.state.purge();
 }
 
 Status Maintenance::check_folds(std::vector<table::Floor>& floors) {
@@ -198,6 +255,7 @@ Status Maintenance::give_history_up(const CleanupOptions& options, Confirmed con
                                     CleanupReport& report) {
   BRAID_ASSIGN(const std::uint64_t tables, raise_floors(options, confirmed));
   report.tables_cleaned += tables;
+  if (tables > 0) let_readers_finish();
   return sweep(report);
 }
 
@@ -212,7 +270,13 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
   // Before any record is written, too: on a full disk that makes the room for the rest; a seal
   // needs none. What stops it, a log that cannot be recovered say, is told by the second one.
   static_cast<void>(sweep(report).ok());
+  BRAID_TRY(unless_full(remove_truncated(report), report));
+  BRAID_TRY(unless_full(prepare_floors(options), report));
   BRAID_TRY(give_history_up(options, Confirmed::kKept, report));
+  if (std::exchange(report.lacked_space, false)) {
+    BRAID_TRY(unless_full(prepare_floors(options), report));
+    BRAID_TRY(give_history_up(options, Confirmed::kKept, report));
+  }
   // A write that waits for room must not keep what alone would make it.
   const Status ended = parts_.writer.intents().end_all();
   if (!ended && ended.error().code() == ErrorCode::no_space) {
@@ -227,6 +291,7 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
   BRAID_ASSIGN(const std::uint64_t of_branches, erase_deleted_branches());
   BRAID_ASSIGN(const std::uint64_t of_domains, erase_domain_history());
   report.entries_erased = below_floors + of_branches + of_domains;
+  BRAID_TRY(unless_full(purge(options, report), report));
   return report;
 }
 

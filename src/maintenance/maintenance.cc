@@ -10,6 +10,7 @@
 #include "env/real.h"
 #include "history/topologies.h"
 #include "index/index_store.h"
+#include "maintenance/horizon_folds.h"
 #include "manifest/hidden_branch.h"
 #include "state/keys.h"
 #include "table/effects.h"
@@ -164,6 +165,54 @@ Result<std::optional<Maintenance::Folded>> Maintenance::fold(const Table& table,
                root->layers->at(table.first, table.second, root->position));
   const std::size_t in_fold = before.fold == nullptr ? 0 : before.fold->fragments.size();
   return std::optional(Folded{before.pinned.size() + in_fold, (*built)->fragments.size()});
+}
+
+Result<bool> Maintenance::fold_at_horizon(const Table& table, const Horizons& horizons) {
+  const auto root = parts_.roots.get();
+  const manifest::Branch* const branch = root->branch(table.second);
+  if (branch == nullptr) return false;
+  fragments::FragmentStore& fragments = parts_.writer.fragments();
+  const env::Env& env = parts_.writer.env();
+  fragments::FragmentStore::Operation operation(fragments, env::make_ulid(env.clock, env.random));
+  StoppableFolds sink(fragments, operation.id(), stopped_);
+  const auto folds = HorizonFolds(parts_.writer.store(), *root, *branch, table.first, horizons)
+                         .build(options_.fold, sink);
+  if (folds && folds->empty()) return false;
+  const auto basis = commit::LayersRequest::basis_of(*root->layers, table.first, table.second);
+  const Status published =
+      folds ? parts_.sequencer.publish_layers({{*folds, {}}, {basis}}) : Status(folds.error());
+  if (published) return true;
+  if (published.error().code() == ErrorCode::outcome_unknown) {
+    operation.keep();
+  } else {
+    fragments.discard(operation.id());
+  }
+  if (published.error().code() == ErrorCode::read_set_changed) return false;
+  return published.error();
+}
+
+Status Maintenance::fold_at_horizons(const Horizons& horizons) {
+  const manifest::Root root = *parts_.roots.get();
+  for (const auto& [incarnation, horizon] : horizons) {
+    const manifest::Branch* const branch = root.branch(incarnation);
+    if (branch == nullptr || manifest::is_hidden(branch->name) || horizon == Position{}) continue;
+    std::set<TableId> tables;  // including dropped ones
+    for (const auto* version = &root.catalogs->at(branch->catalog)->as_of(horizon);
+         version != nullptr; version = version->previous.get()) {
+      for (const auto& type : version->catalog->schema().node_types()) tables.insert(type.id);
+      for (const auto& type : version->catalog->schema().edge_types()) tables.insert(type.id);
+    }
+    bool has_folded = false;
+    for (const TableId table : tables) {
+      if (yields()) return Unit{};
+      BRAID_ASSIGN(const bool is_folded, fold_at_horizon({table, incarnation}, horizons));
+      has_folded = has_folded || is_folded;
+    }
+    if (has_folded)
+      history::store_topologies(parts_.writer.store(), branch->name,
+                                topology_options(parts_.writer));
+  }
+  return Unit{};
 }
 
 Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {

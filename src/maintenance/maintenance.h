@@ -48,6 +48,8 @@ struct MaintenanceOptions {
   std::size_t fold_fragments = 16;
   std::size_t fold_fragments_apart = 256;
   table::FoldOptions fold = {};
+  /// TruncationPlan::file_bytes; a quarter of its `sort_bytes`.
+  std::uint64_t archive_file_bytes = std::uint64_t{16} << 20;
   /// A checkpoint is due so many records after the last one, or half as many as that one covers:
   /// each copies the whole state, and all together cost no more than a few times the last.
   std::uint64_t checkpoint_records = 500'000;
@@ -118,8 +120,29 @@ class Maintenance {
       BRAID_REQUIRES(mutex_);
   Status publish(const table::Fold& fold, const manifest::Root& root) BRAID_REQUIRES(mutex_);
 
+  /// Publishes the folds that let floors reach the horizons (horizon_folds.h).
+  Status fold_at_horizons(const std::map<BranchIncarnation, Position>& horizons)
+      BRAID_REQUIRES(mutex_);
+  /// Returns whether it published any.
+  Result<bool> fold_at_horizon(const Table& table,
+                               const std::map<BranchIncarnation, Position>& horizons)
+      BRAID_REQUIRES(mutex_);
+  Status prepare_floors(const CleanupOptions& options) BRAID_REQUIRES(mutex_);
+  /// Gives short reads and writes a moment to release the roots from before this call.
+  void let_readers_finish();
+  /// Moves the log into the archive. No record after `whole_after` is reduced.
+  Status truncate_log(const CleanupOptions& options, Position whole_after, CleanupReport& report)
+      BRAID_REQUIRES(mutex_);
+  Status remove_truncated(CleanupReport& report) BRAID_REQUIRES(mutex_);
+  /// Truncates the log, and removes the remaining expired data from the state store's files.
+  Status purge(const CleanupOptions& options, CleanupReport& report) BRAID_REQUIRES(mutex_);
+
   /// Whether the history stays that confirmed writes need to be published.
   enum class Confirmed : std::uint8_t { kKept, kGivenUp };
+  /// The oldest commit of each branch that must stay readable; 0 keeps all.
+  Result<std::map<BranchIncarnation, Position>> horizons_of(
+      const std::vector<std::shared_ptr<const manifest::Root>>& held, const CleanupOptions& options,
+      Confirmed confirmed) BRAID_REQUIRES(mutex_);
   /// The newest fold of each table up to which nobody reads any more (G7).
   Result<std::vector<table::Floor>> floors_to_raise(const CleanupOptions& options,
                                                     Confirmed confirmed) BRAID_REQUIRES(mutex_);

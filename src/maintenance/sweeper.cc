@@ -8,6 +8,7 @@
 #include "base/coding.h"
 #include "base/hash.h"
 #include "domain/blob/blob_domain.h"
+#include "fragments/chunk_store.h"
 
 namespace braid::maintenance {
 namespace {

@@ -32,6 +32,8 @@ struct TruncationPlan {
   std::function<Status(log::Record&)> rewrite = {};
   /// Whether the image leaves the entry out.
   std::function<Result<bool>(const state::StateWrite&)> is_obsolete = {};
+  /// The image keeps the versions of domain entries that are read at this position or later.
+  Position oldest_read = table::kNoLimit;
   /// If set, it is called after the records are written, and the image reflects these writes too.
   std::function<Result<std::vector<state::StateWrite>>()> amend = {};
   /// Called often; an error ends the work.

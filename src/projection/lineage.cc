@@ -37,6 +37,11 @@ Result<ChangesById> changes_to(const history::Store& store, const manifest::Root
                                const LoggedWrite& write, Position catalog, const RowName& row) {
   const auto schema = root.catalogs->at(catalog)->schema();
   ChangesById changes;
+  if (write.commit.meta && commit::is_reduced(write.record, state::SectionTag::changes)) {
+    for (const manifest::TableCounts& counts : write.commit.meta->tables)
+      changes.try_emplace(counts.table);
+    return changes;
+  }
   for (const table::Pin& pin : write.commit.pins) {
     if (!pin.may_have(row.id) || (schema->edge_type(pin.table) != nullptr) != row.is_edge) continue;
     if (!root.layers->names(pin.object)) {
@@ -110,6 +115,8 @@ Result<LogIndex::Keys> LineageProjection::keys_of(const manifest::Root& root,
   // A schema change may store rows again, to index them, but changes none.
   if (!write.commit.meta || write.commit.batch.operations.front().surface == "schema apply")
     return keys;
+  if (commit::is_reduced(write.record, state::SectionTag::changes))
+    return Keys{number_key(KeyKind::kBulkWrite, 0)};
   if (!write.commit.pins.empty()) keys.push_back(number_key(KeyKind::kBulkWrite, 0));
   const schema::Schema& schema = root.catalogs->schema_at(write.commit.meta->catalog);
   BRAID_ASSIGN(const table::ChangeSet rows, commit::inline_rows_of(write.record, schema));

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "archive/archived_log.h"
 #include "base/coding.h"
 #include "recovery/recovery.h"
 #include "state/rocks_state.h"
@@ -103,7 +104,7 @@ Position Checkpoints::last_attempt() const {
   const auto failed =
       env::read_file(env_.files, env::join(directory_, kFailedAttempt), kPositionDigitsMax);
   if (failed) attempts.push_back(position_named(*failed));
-  Position last;
+  Position last = archive::image_position(log_);  // an image serves the same purpose
   for (const Position attempt : attempts) {
     if (attempt <= log_.tail().last) last = std::max(last, attempt);
   }
@@ -190,6 +191,13 @@ Status Checkpoints::remove_all_but_one() const {
       if (whole.error().code() != ErrorCode::corrupt) return whole;  // it may be good
     }
     BRAID_TRY(remove(record));
+  }
+  return Unit{};
+}
+
+Status Checkpoints::remove_up_to(Position last) const {
+  for (const Position record : list()) {
+    if (record <= last) BRAID_TRY(remove(record));
   }
   return Unit{};
 }

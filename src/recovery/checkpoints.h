@@ -49,6 +49,7 @@ class Checkpoints {
   Status remove_unfinished() const;
   /// Of a state that is not trusted any more, no copy is.
   Status remove_all() const;
+  Status remove_up_to(Position last) const;
 
   /// A state for writing at `state_directory`, from the newest checkpoint that gives one; else
   /// null, and the directory is to be destroyed. Requires: what is there may go.

@@ -3,9 +3,12 @@
 
 #include <map>
 
+#include "archive/archived_log.h"
+#include "archive/entry_file.h"
 #include "base/coding.h"
 #include "commit/replay.h"
 #include "recovery/checkpoints.h"
+#include "recovery/image.h"
 #include "state/keys.h"
 #include "state/memory_state.h"
 #include "state/rocks_state.h"
@@ -195,12 +198,16 @@ class EffectSink {
 
 }  // namespace
 
+Result<commit::Heads> heads_of_state(const state::State& state, const log::CommitLog& log) {
+  return heads_at(state, log);
+}
+
 // R1: the state names a record of this log.
 Result<bool> is_believable(const state::State& state, const log::CommitLog& log) {
   const state::Applied applied = state.applied();
   if (applied.position == Position{}) return true;
   const auto is_in_log = [&](Position at) { return at >= log.first() && at <= log.tail().last; };
-  if (!is_in_log(applied.position)) return false;
+  if (!is_in_log(applied.position) || applied.position < archive::image_position(log)) return false;
   BRAID_ASSIGN(const log::Record record, log::read_one(log, applied.position));
   if (record.hash != applied.hash) return false;
   const auto heads = heads_in(state);
@@ -269,12 +276,14 @@ ReadOnlyState open_state_read_only(env::Env& env, const std::string& directory,
   return out;
 }
 
-Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
-                                                     std::shared_ptr<state::State> state,
-                                                     ReplayInto into,
-                                                     const table::FragmentSource& fragments,
-                                                     const ReplayLimits& limits,
-                                                     const commit::DomainSet& domains) {
+namespace {
+
+Result<std::shared_ptr<manifest::Root>> replay_rest(const log::CommitLog& log,
+                                                    std::shared_ptr<state::State> state,
+                                                    ReplayInto into,
+                                                    const table::FragmentSource& fragments,
+                                                    const ReplayLimits& limits,
+                                                    const commit::DomainSet& domains) {
   BRAID_TRY(domains.check_state(state::StateView(state)));
   BRAID_ASSIGN(const log::LogTail tail, tail_at(log, limits.up_to));
   BRAID_ASSIGN(commit::Heads heads, heads_at(*state, log));
@@ -304,6 +313,33 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
     root->overlay = root->overlay->with({applied.next(), tail.last}, sink.writes());
   }
   root->state = std::move(state);
+  return root;
+}
+
+}  // namespace
+
+Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
+                                                     std::shared_ptr<state::State> state,
+                                                     ReplayInto into,
+                                                     const table::FragmentSource& fragments,
+                                                     const ReplayLimits& limits,
+                                                     const commit::DomainSet& domains) {
+  const archive::ArchivedLog* const archived = archive::archive_of(log);
+  if (archived == nullptr)
+    return replay_rest(log, std::move(state), into, fragments, limits, domains);
+  std::shared_ptr<manifest::Root> root;
+  BRAID_TRY(archived->with_generation([&](const archive::Generation& current) -> Status {
+    const Position image = current.manifest.up_to.last;
+    const bool is_usable = limits.up_to == Position{} || limits.up_to >= image;
+    if (is_usable && state->applied().position < image) {
+      // Only a reader can be overtaken by a truncation.
+      if (into == ReplayInto::overlay || state->applied().position != Position{})
+        state = std::make_shared<state::MemoryState>(log.graph());
+      BRAID_TRY(archive::load_image(archived->folder(), current.manifest, *state));
+    }
+    BRAID_ASSIGN(root, replay_rest(log, state, into, fragments, limits, domains));
+    return Unit{};
+  }));
   return root;
 }
 

@@ -197,8 +197,8 @@ void Layers::add(Position position, BranchIncarnation branch, Pin pin, std::uint
 
 void Layers::add(std::shared_ptr<const Fold> fold) {
   Table& table = own({fold->table, fold->branch});
-  BRAID_ASSERT(table.folds.empty() || table.folds.back()->up_to <= fold->up_to);
-  if (!table.folds.empty() && table.folds.back()->up_to == fold->up_to) table.folds.pop_back();
+  BRAID_ASSERT(table.floor <= fold->up_to);
+  while (!table.folds.empty() && table.folds.back()->up_to >= fold->up_to) table.folds.pop_back();
   table.folds.push_back(std::move(fold));
 }
 

@@ -6,9 +6,13 @@
 
 #include <fmt/format.h>
 
+#include "archive/archived_log.h"
+#include "archive/entry_file.h"
 #include "commit/committed_rows.h"
 #include "commit/replay.h"
+#include "history/history.h"
 #include "log/damage.h"
+#include "recovery/image.h"
 #include "state/keys.h"
 #include "state/registry.h"
 #include "table/row_hash.h"
@@ -56,7 +60,8 @@ class Verifier {
       : log_(verified.log),
         root_(verified.root),
         state_(std::move(state), verified.root, [this](const Error& error) { note(error); }),
-        replay_(verified.log.graph(), {}, verified.fragments, verified.domains),
+        verified_(verified),
+        obsolete_(verified.root, verified.log, verified.fragments),
         rows_(table::content_hash_salt(verified.log.graph()), *verified.root.layers,
               verified.fragments, [this](const Error& error) { note(error); }) {}
 
@@ -64,10 +69,14 @@ class Verifier {
     note(log_.verify());
     note(find_forks());
     compared_ = state_.is_blank();
+    if (const Status started = start(); !started) {
+      note(started);
+      return std::move(report_);
+    }
     const Status read = log_.read(log_.first(), root_.position,
                                   [&](const log::Record& record) { return visit(record); });
     note(read);
-    note(replay_.finish());
+    note(replay_->finish());
     if (!compared_ && report_.findings.empty()) {
       note(Error(ErrorCode::corrupt, "the state is at a position that the log does not have")
                .with("position", state_.applied().position.value)
@@ -85,10 +94,72 @@ class Verifier {
   }
   void note(const Error& error) { add_finding(report_, error); }
 
+  Status start() {
+    commit::Heads heads;
+    if (const archive::ArchivedLog* const files = archive::archive_of(log_)) {
+      files->verify_files([this](const Error& error) { note(error); });
+      const auto current = files->generation();
+      if (!current->manifest.empty() && current->manifest.up_to.last <= root_.position) {
+        BRAID_ASSIGN(heads, recovery::heads_of_image(files->folder(), current->manifest, log_));
+        BRAID_TRY(start_at_image(files->folder(), current->manifest));
+      }
+    }
+    replay_ = std::make_unique<commit::Replay>(log_.graph(), std::move(heads), verified_.fragments,
+                                               verified_.domains);
+    return Unit{};
+  }
+
+  Status start_at_image(const archive::Folder& folder, const archive::Manifest& manifest) {
+    archived_ = manifest.up_to.last;
+    for (const auto& [key, layers] : root_.layers->tables()) {
+      for (const auto& fold : layers->folds) archived_folds_.emplace(fold->up_to, fold.get());
+    }
+    compared_ = state_.applied().position < archived_;  // the next open replaces such a state
+    state_.start_at(archived_, [this](std::string_view key, std::string_view value) {
+      const Result<bool> is_obsolete = obsolete_.contains(key, value);
+      if (!is_obsolete) note(is_obsolete.error());
+      return !is_obsolete || *is_obsolete;
+    });
+    // An image has the newest version of an entry first, and expect() takes the oldest first.
+    std::vector<state::StateWrite> versions;
+    const auto flush = [&] {
+      std::ranges::reverse(versions);
+      note_keys(versions, archived_);
+      if (!compared_) state_.expect(versions);
+      versions.clear();
+    };
+    const auto add = [&](state::StateWrite& entry) -> Status {
+      const auto prefix = state::version_prefix_of(entry.key);
+      if (!versions.empty() && (!prefix || !versions.back().key.starts_with(*prefix))) flush();
+      versions.push_back(std::move(entry));
+      return Unit{};
+    };
+    BRAID_TRY(archive::read_entries(folder, manifest.image, add));
+    for (const archive::FileRef& file : manifest.keys)
+      BRAID_TRY(archive::read_entries(folder, file, add));
+    flush();
+    return Unit{};
+  }
+
+  /// The retained rows are checked against each other and against the folds that still exist.
+  Status visit_archived(const log::Record& record) {
+    report_.records += 1;
+    if (record.type != state::number_of(state::RecordType::fold))
+      BRAID_TRY(check_rows(record, *manifest::Intents::none()));
+    for (auto [at, end] = archived_folds_.equal_range(record.position); at != end; ++at) {
+      BRAID_ASSIGN(const manifest::CommitMeta meta, history::meta_at(log_, record.position));
+      rows_.fold(record.position, *at->second, root_.catalogs->at(meta.catalog)->catalog);
+    }
+    if (record.position == archived_ && state_.applied().position == archived_)
+      compare_state(record);
+    return Unit{};
+  }
+
   Status visit(const log::Record& record) {
+    if (record.position <= archived_) return visit_archived(record);
     std::vector<state::StateWrite> writes;
-    const std::shared_ptr<const manifest::Intents> intents = replay_.heads().intents;
-    BRAID_TRY(replay_.apply(record, writes));
+    const std::shared_ptr<const manifest::Intents> intents = replay_->heads().intents;
+    BRAID_TRY(replay_->apply(record, writes));
     report_.records += 1;
     note_keys(writes, record.position);
     if (record.position <= state_.applied().position) state_.expect(writes);
@@ -131,7 +202,7 @@ class Verifier {
 
   /// `intents`: as they were before it.
   Status check_rows(const log::Record& record, const manifest::Intents& intents) {
-    const commit::Heads& heads = replay_.heads();
+    const commit::Heads& heads = replay_->heads();
     if (record.type == state::number_of(state::RecordType::branch_changed)) {
       BRAID_ASSIGN(const auto request, commit::decode_branch_changed(record, log_.graph()));
       rows_.branch(record.position, request.change);
@@ -140,6 +211,7 @@ class Verifier {
     if (record.type == state::number_of(state::RecordType::fold)) {
       BRAID_ASSIGN(const commit::LayersChange change, commit::decode_layers_change(record));
       for (const auto& fold : change.folds) {
+        if (fold->up_to <= archived_) continue;
         const auto& current = heads.catalogs->at(heads.branches.find(fold->branch)->catalog);
         rows_.fold(record.position, *fold, current->as_of(fold->up_to).catalog);
       }
@@ -151,6 +223,10 @@ class Verifier {
     if (commit.receipt.commit) report_.commits += 1;
     if (is_transaction) note(domains_.add(commit, record.position));
     if (!has_rows) return Unit{};
+    if (commit::is_reduced(record, state::SectionTag::changes)) {
+      rows_.skip(record.position, *commit.meta);
+      return Unit{};
+    }
     note(check_publication(log_, intents, commit, record.position));
     const table::SchemaVersion& version = *heads.catalogs->at(commit.meta->catalog);
     BRAID_ASSIGN(const table::ChangeSet changes,
@@ -160,7 +236,7 @@ class Verifier {
   }
 
   void finish_rows() {
-    const auto& heads = replay_.heads();
+    const auto& heads = replay_->heads();
     if (heads.catalogs == nullptr) return;
     for (const manifest::Branch* const branch : heads.branches.list()) {
       rows_.finish(*branch, heads.catalogs->schema_at(branch->catalog));
@@ -179,14 +255,19 @@ class Verifier {
 
   void expect_branches() {
     std::vector<state::StateWrite> writes;
-    commit::append_branch_effects(replay_.heads(), writes);
+    commit::append_branch_effects(replay_->heads(), writes);
     state_.expect(writes);
   }
 
   const log::CommitLog& log_;
   const manifest::Root& root_;
   VerifiedState state_;
-  commit::Replay replay_;
+  const Verified& verified_;
+  recovery::ObsoleteEntries obsolete_;
+  std::unique_ptr<commit::Replay> replay_;
+  /// The position of the image that the replay starts from, and the folds up to it.
+  Position archived_;
+  std::multimap<Position, const table::Fold*> archived_folds_;
   bool compared_ = false;
   std::vector<UsedKey> keys_;
   VerifyReport report_;

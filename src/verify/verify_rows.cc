@@ -172,7 +172,10 @@ void VerifiedRows::commit(Position position, const commit::CommitRecord& commit,
     const auto type = type_of(pin.table, catalog);
     const bool is_edge = schema.edge_type(pin.table) != nullptr;
     const Scope scope{position, {commit.meta->branch, pin.table}, *type, is_edge, hash};
-    if (!is_live(pin.object)) unknown_.try_emplace(scope.table, position);
+    if (!is_live(pin.object)) {
+      unknown_.try_emplace(scope.table, position);
+      last_unknown_[scope.table] = position;
+    }
     is_known = is_known && !is_unknown(scope.table);
     if (!is_live(pin.object)) continue;
     auto counted = read_fragment(pin, scope, type);
@@ -200,6 +203,16 @@ void VerifiedRows::commit(Position position, const commit::CommitRecord& commit,
   if (!same_counts) {
     note_(Error(ErrorCode::corrupt, "a commit's row counts are not those of its rows")
               .with("position", position.value));
+  }
+}
+
+void VerifiedRows::skip(Position position, const manifest::CommitMeta& meta) {
+  if (const auto points = fork_points_.find(meta.branch); points != fork_points_.end()) {
+    if (points->second.contains(position)) points->second[position] = meta.content_hash;
+  }
+  for (const manifest::TableCounts& counts : meta.tables) {
+    unknown_.try_emplace({meta.branch, counts.table}, position);
+    last_unknown_[{meta.branch, counts.table}] = position;
   }
 }
 
@@ -297,7 +310,12 @@ void VerifiedRows::fold(Position position, const table::Fold& fold,
                           (fragment.deletes == nullptr || is_live(fragment.deletes->object));
     if (!is_there) return;  // given up since
   }
+  if (fold.up_to < last_unknown_[{fold.branch, fold.table}]) return;
   const auto type = type_of(fold.table, catalog);
+  if (type == nullptr && fold.fragments.empty()) {  // it ends the history of a dropped table
+    unknown_.try_emplace({fold.branch, fold.table}, fold.up_to);
+    return compare(position, fold, {});
+  }
   if (type == nullptr) {
     return note_(Error(ErrorCode::corrupt, "a fold names a table that is not there")
                      .with("position", position.value));

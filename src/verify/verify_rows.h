@@ -34,6 +34,8 @@ class VerifiedRows {
 
   void commit(Position position, const commit::CommitRecord& commit,
               const table::ChangeSet& changes, const table::SchemaVersion& version);
+  /// A commit whose rows cleanup has removed.
+  void skip(Position position, const manifest::CommitMeta& meta);
   void fold(Position position, const table::Fold& fold,
             const std::shared_ptr<const schema::Catalog>& catalog);
   /// Before the first commit: what the branch was forked from is needed as it was then.
@@ -139,6 +141,8 @@ class VerifiedRows {
   std::map<BranchIncarnation, std::map<Position, base::Hash128>> fork_points_;
   /// From where on rows may be missing.
   std::map<Table, Position> unknown_;
+  /// The last commit whose rows are missing. No earlier fold stands for them.
+  std::map<Table, Position> last_unknown_;
   /// From where on they were, up to the fold that stands for them.
   std::map<Table, std::vector<std::pair<Position, Position>>> once_unknown_;
   /// From where on nothing of what a branch was forked from counts: rows were unknown there, and a

@@ -66,10 +66,33 @@ void VerifiedState::expect(const state::StateWrite& write) {
       write.key.front() == static_cast<char>(state::KeyFamily::domain_entry);
   const bool is_excused = is_domain_entry && excuse_domain_versions(write);
   if (!at) {
-    if (!is_excused && !may_be_erased(write.key)) differences_[write.key] = Difference::kMissing;
+    if (!is_excused && !may_be_erased(write.key) &&
+        !(is_obsolete_ && is_obsolete_(write.key, *write.value)))
+      differences_[write.key] = Difference::kMissing;
   } else if (image_.entries[*at].value != entry_of({}, *write.value).value) {
     differences_[write.key] = Difference::kOtherValue;
   }
+}
+
+void VerifiedState::start_at(Position archived, IsObsolete is_obsolete) {
+  archived_ = archived;
+  is_obsolete_ = std::move(is_obsolete);
+}
+
+bool VerifiedState::is_left_out_of_archive(std::string_view key, std::string_view value) const {
+  if (!is_obsolete_) return false;
+  const auto entry = state::decode_domain_entry_key(key);
+  if (!entry) return is_obsolete_(key, value);
+  if (entry->position > archived_) return false;
+  const std::string versions(key.substr(0, key.size() - state::kVersionSuffixBytes));
+  const auto newest = image_.source->seek(versions + state::version_suffix(archived_), versions);
+  if (!newest) note_(newest.error());
+  if (!newest || !*newest || (*newest)->first != key) return true;
+  if (!commit::is_domain_tombstone(value)) return false;
+  // A tombstone must not hide a version that the image has.
+  const auto hidden = image_.source->seek(std::string(key) + '\0', versions);
+  const auto at = hidden && *hidden ? find((*hidden)->first) : std::nullopt;
+  return !at || !is_expected_[*at];
 }
 
 void VerifiedState::compare() {
@@ -85,13 +108,14 @@ void VerifiedState::compare() {
 
 // One that a later record has removed meanwhile is not found again, and is no fault any more.
 void VerifiedState::note_unexpected() {
-  const Status scanned = image_.source->scan_uncached("", "", [&](std::string_view key, auto) {
-    const std::optional<std::size_t> at = find(key);
-    if (at && !is_expected_[*at] && !may_be_left(key)) {
-      note_entry(key, "the state has an entry that the log does not make");
-    }
-    return true;
-  });
+  const Status scanned =
+      image_.source->scan_uncached("", "", [&](std::string_view key, auto value) {
+        const std::optional<std::size_t> at = find(key);
+        if (at && !is_expected_[*at] && !may_be_left(key) && !is_left_out_of_archive(key, value)) {
+          note_entry(key, "the state has an entry that the log does not make");
+        }
+        return true;
+      });
   if (!scanned) note_(scanned.error());
 }
 

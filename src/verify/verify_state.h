@@ -47,6 +47,10 @@ class VerifiedState {
 
   /// The effects of the records up to the image's position, in their order.
   void expect(const std::vector<state::StateWrite>& writes);
+  using IsObsolete = std::function<bool(std::string_view key, std::string_view value)>;
+  /// The expected entries start with an archive's image at this position. Obsolete entries may then
+  /// be missing from either side.
+  void start_at(Position archived, IsObsolete is_obsolete);
   /// After the last of them: notes each entry that is missing, has another value or is too many.
   void compare();
 
@@ -57,6 +61,7 @@ class VerifiedState {
   /// Where the key is in the image, if it is.
   std::optional<std::size_t> find(std::string_view key) const;
   void note_unexpected();
+  bool is_left_out_of_archive(std::string_view key, std::string_view value) const;
   void note_entry(std::string_view key, std::string message) const;
 
   /// G17: accounts for what cleanup may have erased. True if this write may be missing.
@@ -76,6 +81,8 @@ class VerifiedState {
   const manifest::Root& root_;
   const table::Readers readers_;
   const Note note_;
+  Position archived_;
+  IsObsolete is_obsolete_;
   /// For each entry of the image, whether the log has made its key so far.
   std::vector<bool> is_expected_;
   /// So far: a later record may write the key again, or remove it.

@@ -68,9 +68,10 @@ class Churn {
         last_[static_cast<std::size_t>(writer)][slug] = count;
     }
   }
-  void read() {
+  void read() { read(core_); }
+  void read(engine::GraphCore& handle) {
     while (!done_) {
-      const auto snapshot = core_.snapshot("main");
+      const auto snapshot = handle.snapshot("main");
       ASSERT_GOOD(snapshot);
       const std::string before = export_of(**snapshot);
       expect_edges_agree(**snapshot);
@@ -131,6 +132,48 @@ TEST(MaintenanceThreads, NoSnapshotChangesAndNothingIsLost) {
   churn.expect_last_writes();
   expect_edges_agree(**core.snapshot("main"));
   EXPECT_EQ(findings_of(core.verify()), "");
+}
+
+TEST(MaintenanceThreads, WritersAndOtherHandlesContinueAcrossTruncations) {
+  const ScratchDirectory scratch;
+  engine::CoreOptions options = options_of_test();
+  options.memory_state = false;
+  options.open.lock_wait_ms = 60'000;
+  options.maintenance.archive_file_bytes = 4'000;
+  const auto made =
+      engine::GraphCore::init(env::real_env(), scratch.path("g"), kSchema, {}, options);
+  ASSERT_GOOD(made);
+  options.open.read_only = true;
+  const auto open = [&] {
+    return engine::GraphCore::open(env::real_env(), scratch.path("g"), options);
+  };
+  const auto idle = open();
+  const auto follower = open();
+  ASSERT_TRUE(idle && follower);
+  Churn churn(**made);
+  const auto goes_on = [&] { return churn.cleanups() < 8 && !HasFailure(); };
+  std::thread reader([&] { churn.read(**follower); });
+  std::thread cleaner([&] { churn.maintain(); });
+  std::thread verifier([&] {
+    while (goes_on()) {
+      const auto handle = open();
+      ASSERT_GOOD(handle);
+      EXPECT_EQ(findings_of((*handle)->verify()), "");
+    }
+  });
+  int commits = 0;
+  for (; goes_on(); ++commits) {
+    EXPECT_GOOD((*made)->load(rows_of(item(slug_of(0, commits % kItems), commits)),
+                              keyed(std::to_string(commits), LoadMode::kMerge)));
+  }
+  churn.finish();
+  for (std::thread* const thread : {&reader, &cleaner, &verifier}) thread->join();
+
+  ASSERT_GOOD((*made)->cleanup({.keep_commits = 1, .older_than_ms = {}}));
+  for (int i = std::max(0, commits - kItems); i < commits; ++i)
+    EXPECT_EQ(count_of(**idle, slug_of(0, i % kItems)), i);
+  EXPECT_EQ((*follower)->history("main", 0)->size(), static_cast<std::size_t>(commits));
+  EXPECT_EQ(findings_of((*made)->verify()), "");
 }
 
 std::string items(int count, int value) {

@@ -48,7 +48,7 @@ Result<int> run_doctor(Context& context) {
       {"graph", "program", "commit", "version", "branches"},
       {graph, BRAID_VERSION, head.ulid.is_zero() ? Value() : Value(head.to_string()),
        snapshot.version().value, static_cast<std::uint64_t>(branches.size())}};
-  for (const char* part : {"log", "state", "objects", "names", "checkpoints"}) {
+  for (const char* part : {"log", "state", "objects", "names", "checkpoints", "archive"}) {
     report.names.push_back(std::string(part) + "_bytes");
     BRAID_ASSIGN(const std::uint64_t bytes, context.served() != nullptr
                                                 ? context.served()->folder_bytes(part)

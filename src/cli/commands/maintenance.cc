@@ -40,6 +40,17 @@ Status print_cleanup(Context& context, const CleanupReport& report) {
   Value::Object object{
       {"tables_cleaned", "entries_erased", "files_removed", "bytes_removed"},
       {report.tables_cleaned, report.entries_erased, report.files_removed, report.bytes_removed}};
+  if (report.records_truncated > 0) {
+    object.names.emplace_back("records_truncated");
+    object.values.emplace_back(report.records_truncated);
+  }
+  if (report.lacked_space) {
+    object.names.emplace_back("lacked_space");
+    object.values.emplace_back(true);
+    context.note(
+        "there was no disk space to rewrite files, so some expired data remains; free space and "
+        "run cleanup again");
+  }
   if (report.kept_for_reader) {
     object.names.emplace_back("kept_for_reader");
     object.values.emplace_back(report.kept_for_reader->value);

@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Kills cleanup before each of its syncs, renames and deletions."""
+
+import collections
+import os
+import pathlib
+import platform
+import shutil
+import subprocess
+import unittest
+
+from graph_case import node
+from truncation_case import TruncationCase, secret
+
+STRIKER = pathlib.Path(__file__).resolve().parents[1] / "certification" / "striker.cc"
+KEY, MAIL, VALUE = map(secret, range(3))
+
+
+@unittest.skipUnless(platform.machine() == "x86_64", "the fault injector needs x86-64")
+class Kills(TruncationCase):
+    def traced_cleanup(self, original, *fault):
+        shutil.rmtree(self.graph)
+        shutil.copytree(original, self.graph)
+        done = self.run_program(["./striker", "trace", "free", *fault, "--",
+                                 *self.command_line("cleanup --keep 1 --yes")])
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return [line.split("\t") for line in (self.folder / "trace").read_text().splitlines()]
+
+    def kill_at_each_step(self, is_truncated):
+        self.create(rows=[node(KEY, email=MAIL), node("a", age=1)])
+        self.kv("put", "k", VALUE)
+        if is_truncated:
+            self.clean()
+        self.kv("put", "k", "new")
+        self.delete("main", KEY)
+        self.braid("optimize --checkpoint")
+        original = shutil.copytree(self.graph, self.folder / f"original{is_truncated}")
+        steps = collections.Counter(
+            call[1] for call in self.traced_cleanup(original)[:-1]
+            if call[0] == "0" and any(word in call[1] for word in ("sync", "rename", "unlink")))
+        kills = 0
+        for kind, count in steps.items():
+            for number in range(1, count + 1):
+                with self.subTest(is_truncated=is_truncated, kind=kind, number=number):
+                    trace = self.traced_cleanup(original, kind, "*", "first", str(number), "kill", "")
+                    kills += trace[-1] == ["-9"]
+                    if number % 2 == is_truncated:
+                        self.drop_state()
+                    self.verify()
+                    self.clean()
+                    self.assertEqual(self.holders(KEY, MAIL, VALUE), {})
+                    self.drop_state()
+                    self.assertEqual(self.people(), {"a": {"age": 1}})
+                    self.assertEqual(self.entries(), {"k": "new"})
+        self.assertGreater(kills, 25)
+
+    def test_nothing_is_lost_and_the_next_cleanup_finishes(self):
+        subprocess.run([os.environ.get("CXX", "c++"), "-std=c++20", STRIKER, "-o",
+                        self.folder / "striker"], check=True)
+        self.environment["ASAN_OPTIONS"] = "detect_leaks=0"  # the leak check needs ptrace too
+        self.kill_at_each_step(is_truncated=False)
+        self.kill_at_each_step(is_truncated=True)
+
+
+if __name__ == "__main__":
+    unittest.main()
