@@ -7,6 +7,9 @@ find_package(CLI11 REQUIRED)
 braid_layer(cli DEPS base env columnar schema embedding commit load tabular verify datum ir gq rdf cypher domain engine config net identity policy cluster server api LIBS fmt::fmt CLI11::CLI11 PkgConfig::libedit)
 target_compile_definitions(braid_cli PRIVATE BRAID_VERSION="${PROJECT_VERSION}")
 
+include(BraidStudio)
+braid_embed_studio(braid_cli)
+
 add_executable(braid main.cc)
 target_include_directories(braid PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(braid PRIVATE braid_cli)

@@ -35,6 +35,7 @@ X(recovery)                   \
   X(schema)                     \
   X(identity)                   \
   X(serve)                      \
+  X(studio)                     \
   X(cluster)                    \
   X(queries)                    \
   X(mcp)                        \

@@ -31,7 +31,9 @@ Status serve(ServerOptions options, Routes routes,
   BRAID_ASSIGN(net::Address address, net::Address::resolve(options.listen));
   BRAID_ASSIGN(const auto authenticator,
                identity::Authenticator::open(env::real_env(), options.identities_file));
-  options.pipeline.authenticator = authenticator.get();
+  if (options.pipeline.authenticator == nullptr) {
+    options.pipeline.authenticator = authenticator.get();
+  }
   BRAID_TRY(check_exposure(options, address));
   net::TlsContext tls;
   if (!options.certificate_file.empty()) {

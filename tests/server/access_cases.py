@@ -81,6 +81,7 @@ DIGEST = hashlib.sha256(b"bytes").hexdigest()
 
 READS = [
     public("health"), public("readiness"), public("openapi"), read("metrics"), own("access"),
+    public("studio"), public("studio_file", file="index.html"),
     rows("query", query=QUERIES, name="docs"), rows("query", query=CYPHER, lang="cypher"),
     rows("graphql", query="{ docList { name citesEdges { note } } }"),
     rows("graphql_get", query="{ citesList { to { name } } }"),

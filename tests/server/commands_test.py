@@ -8,7 +8,7 @@ import unittest
 from server_case import BRAID, ServerCase
 
 IN_CLIENT = ("init", "shell", "work run", "schema infer", "lint", "version", "completion", "manual",
-             "help", "serve", "mcp", "policy", "identity", "cluster", "queries")
+             "help", "serve", "studio", "mcp", "policy", "identity", "cluster", "queries")
 FRAMES = {"Content-Type": "application/vnd.braid.command"}
 
 

@@ -86,7 +86,7 @@ class Protocol(ServerCase):
         self.call("DELETE", "branches/a%2Fb")
         self.call("DELETE", "branches/-?name=..")
         self.assertEqual(self.get("branches")["branches"], ["main"])
-        for path in ("/", "/graphs/other/schema", "/graphs/x/../g1/schema", "/graphs/-/schema"):
+        for path in ("/x", "/graphs/other/schema", "/graphs/x/../g1/schema", "/graphs/-/schema"):
             self.get(path, status=404)
         for query in ("limit=x", "limit=1&limit=2", "branch=%f", "branch=%ff", "graph=g1", "x=1"):
             self.get(f"commits?{query}", status=400)

@@ -8,6 +8,7 @@
 #include "cli/groups.h"
 #include "cli/options.h"
 #include "cli/remote/command_routes.h"
+#include "cli/studio/page_routes.h"
 #include "cli/words.h"
 #include "config/document.h"
 #include "env/spill_space.h"
@@ -129,6 +130,7 @@ server::ServerOptions server_options(const Context& context) {
 Result<int> run_serve(Context& context) {
   server::Routes routes = api::all_routes();
   for (server::Route& route : command_routes()) routes.push_back(std::move(route));
+  studio::add_page_routes(routes);
   if (context.arguments().has(kPrintRoutes)) {
     BRAID_TRY(context.print_rows(server::route_table(server::complete_routes(std::move(routes)))));
     return 0;

@@ -11,6 +11,7 @@ std::vector<CommandRule> graph_rules() {
   return {
       {{"init", "shell", "work run", "schema infer", "lint", "version", "completion", "manual",
         "help", "serve", "mcp", "policy", "identity", "cluster", "queries"}},
+      {{"studio"}},
       {{"diff", "audit", "branch list", "branch conflicts", "tag list", "schema show",
         "schema plan", "blob get-property", "projection list", "projection status",
         "projection lineage", "projection closure"},

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+// Calls the HTTP API. The compiler checks routes and request fields against the OpenAPI document.
+import { BraidError, connect, type paths } from "braid-client";
+import { parse, stringify, type Row } from "./json";
+
+type GraphRoutes = {
+  [Path in keyof paths as Path extends `/graphs/{graph}/${infer Rest}` ? Rest : never]: paths[Path];
+};
+type Route = keyof GraphRoutes;
+type Body<R extends Route> = GraphRoutes[R] extends {
+  post: { requestBody?: { content: { "application/json": infer Fields } } };
+}
+  ? Fields
+  : never;
+type Query<R extends Route> = GraphRoutes[R] extends {
+  get: { parameters: { query?: infer Fields } };
+}
+  ? Fields
+  : never;
+
+export interface Table<T = Row> {
+  columns: string[];
+  rows: T[];
+}
+export interface Span {
+  line: number;
+  column: number;
+  byte: number;
+  length?: number;
+}
+interface ErrorBody {
+  code?: string;
+  details?: Record<string, string>;
+  span?: Span | null;
+  result?: unknown;
+}
+
+export function errorBody(error: unknown): ErrorBody {
+  return error instanceof BraidError ? (error.body as ErrorBody) : {};
+}
+
+/** crypto.randomUUID() is unavailable on a page that is served over plain HTTP. */
+export function newKey(): string {
+  return `studio-${crypto.getRandomValues(new BigUint64Array(2)).join("-")}`;
+}
+
+interface RequestOptions {
+  params?: object;
+  body?: unknown;
+  key?: string;
+  signal?: AbortSignal;
+}
+
+/** Retries only a request that has an idempotency key. */
+export async function request(
+  token: string,
+  method: "get" | "post",
+  path: string,
+  { key, ...options }: RequestOptions = {},
+): Promise<unknown> {
+  const client = connect(new URL(".", location.href).href, {
+    token: token || undefined,
+    attempts: key ? 4 : 1,
+  });
+  client.use({
+    // The client would round the integers in an error, such as the values of a conflict.
+    async onResponse({ response }) {
+      if (response.ok) return;
+      const isJson = response.headers.get("Content-Type")?.includes("json");
+      throw new BraidError(response.status, isJson ? parse(await response.text()) : {});
+    },
+    onError: ({ error }) =>
+      new Error("the server cannot be reached; check that it is running", { cause: error }),
+  });
+  const send = client.request as (
+    method: string,
+    path: string,
+    options: object,
+  ) => Promise<{ data?: string }>;
+  const { data } = await send(method, path, {
+    ...options,
+    headers: method === "post" ? { "Idempotency-Key": key ?? newKey() } : {},
+    bodySerializer: stringify,
+    parseAs: "text",
+  });
+  return parse(data || "null");
+}
+
+export class GraphApi {
+  constructor(
+    private readonly token: string,
+    readonly graph: string,
+    readonly branch: string,
+  ) {}
+
+  get<R extends Route>(route: R, query?: Query<R>, placeholders: Record<string, string> = {}) {
+    const params = { path: { graph: this.graph, ...placeholders }, query };
+    return request(this.token, "get", `/graphs/{graph}/${route}`, { params });
+  }
+
+  post<R extends Route>(
+    route: R,
+    body: Body<R>,
+    options: Pick<RequestOptions, "key" | "signal"> = {},
+  ) {
+    const params = { path: { graph: this.graph } };
+    return request(this.token, "post", `/graphs/{graph}/${route}`, { params, body, ...options });
+  }
+
+  async cypher<T = Row>(query: string, params: Row = {}) {
+    return (await this.post("query", {
+      lang: "cypher",
+      branch: this.branch,
+      query,
+      params,
+    })) as Table<T>;
+  }
+}
+
+/** Quotes a label or a property name for Cypher. */
+export function identifier(name: string): string {
+  return `\`${name.replaceAll("`", "``")}\``;
+}

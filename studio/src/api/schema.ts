@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// The types of a graph: declared by its schema, or sampled if it is schemaless.
+import { type GraphApi, identifier } from "./client";
+
+export interface Property {
+  name: string;
+  type: string;
+  isKey?: boolean;
+  isFulltext?: boolean;
+}
+export interface GraphType {
+  name: string;
+  count: number;
+  properties: Property[];
+  /** The source and target types of an edge type. */
+  pairs: [string, string][];
+}
+export interface Schema {
+  source: string;
+  isTyped: boolean;
+  nodes: GraphType[];
+  edges: GraphType[];
+}
+interface Snapshot {
+  datasets: { entity_kind: string; type_name: string; entity_count: number }[];
+}
+
+export const SAMPLED_ROWS = 200;
+export const SAMPLED_TYPES = 50;
+
+/** Reads the text as the server prints it, with one declaration or property on each line. */
+function declarations(source: string) {
+  const types = new Map<string, Pick<GraphType, "properties" | "pairs">>();
+  let properties: Property[] = [];
+  for (const line of source.replace(/"(?:[^"\\]|\\.)*"/g, '""').split("\n")) {
+    const [heading] = /^(?:node|edge|interface) \w+/.exec(line) ?? [];
+    if (heading) {
+      const interfaces = / implements ([^{]*)/.exec(line)?.[1]?.match(/\w+/g) ?? [];
+      properties = structuredClone(
+        interfaces.flatMap((name) => types.get(`interface ${name}`)?.properties ?? []),
+      );
+      const pairs = [...line.matchAll(/(\w+) -> (\w+)/g)];
+      types.set(heading, { properties, pairs: pairs.map(([, from = "", to = ""]) => [from, to]) });
+    }
+    const [, name, type] = /^\s+(\w+): ([^@]+)/.exec(line) ?? [];
+    if (name && type) {
+      properties.push({
+        name,
+        type: type.trim(),
+        isKey: /@key\b/.test(line),
+        isFulltext: /@fulltext\b/.test(line),
+      });
+    }
+    const key = /^\s+@key\((.*)\)/.exec(line)?.[1]?.split(", ");
+    for (const property of properties) property.isKey ||= key?.includes(property.name);
+  }
+  for (const type of types.values()) {
+    type.properties = [...new Map(type.properties.map((one) => [one.name, one])).values()];
+  }
+  return types;
+}
+
+export async function loadSchema(api: GraphApi): Promise<Schema> {
+  const [{ schema_source: source }, { datasets }] = await Promise.all([
+    api.get("schema", { branch: api.branch }) as Promise<{ schema_source: string }>,
+    api.get("snapshot", { branch: api.branch }) as Promise<Snapshot>,
+  ]);
+  const declared = declarations(source);
+  const typesOf = (kind: string): GraphType[] =>
+    datasets
+      .filter((one) => one.entity_kind === kind && one.type_name !== "")
+      .map((one) => ({
+        name: one.type_name,
+        count: one.entity_count,
+        properties: [],
+        pairs: [],
+        ...declared.get(`${kind} ${one.type_name}`),
+      }));
+  return {
+    source,
+    isTyped: source.trim() !== "schemaless",
+    nodes: typesOf("node"),
+    edges: typesOf("edge"),
+  };
+}
+
+/** Adds the properties and endpoints that a sample of a schemaless graph has. */
+export async function withSamples(api: GraphApi, schema: Schema): Promise<Schema> {
+  if (schema.isTyped) return schema;
+  const sample = async (type: GraphType, query: string): Promise<GraphType> => {
+    const { rows } = await api.cypher<{ names: string[]; sources?: string[]; targets?: string[] }>(
+      `${query}, keys(x) AS names LIMIT ${SAMPLED_ROWS}`,
+    );
+    const names = [...new Set(rows.flatMap((row) => row.names))];
+    const pairs = rows.flatMap(({ sources = [], targets = [] }) =>
+      sources.flatMap((from) => targets.map((to): [string, string] => [from, to])),
+    );
+    return {
+      ...type,
+      properties: names.map((name) => ({ name, type: "" })),
+      pairs: [...new Map(pairs.map((pair) => [JSON.stringify(pair), pair])).values()],
+    };
+  };
+  const sampleAll = (types: GraphType[], query: (name: string) => string) =>
+    Promise.all(
+      types.map((type, index) =>
+        index < SAMPLED_TYPES ? sample(type, query(identifier(type.name))) : type,
+      ),
+    );
+  return {
+    ...schema,
+    nodes: await sampleAll(schema.nodes, (name) => `MATCH (x:${name}) RETURN [] AS sources`),
+    edges: await sampleAll(
+      schema.edges,
+      (name) => `MATCH (a)-[x:${name}]->(b) RETURN labels(a) AS sources, labels(b) AS targets`,
+    ),
+  };
+}

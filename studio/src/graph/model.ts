@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the nodes and edges in query results, and collects them in a graph for drawing.
+import { MultiDirectedGraph } from "graphology";
+import { type GraphApi, identifier } from "../api/client";
+import { isRow, member, type Row, textOf, type Value } from "../api/json";
+import type { Schema } from "../api/schema";
+import { shorten } from "../ui/format";
+import { paletteColor } from "../ui/theme";
+
+export interface GraphNode {
+  kind: "node";
+  /** Unique in the graph. In a typed graph, `id` is unique only within a type. */
+  key: string;
+  id: string;
+  labels: string[];
+  properties: Row;
+}
+export interface GraphEdge {
+  kind: "edge";
+  id: string;
+  type: string;
+  source: string;
+  target: string;
+  properties: Row;
+}
+export type GraphElement = GraphNode | GraphEdge;
+export interface NodeAttributes {
+  element: GraphNode;
+  label: string;
+  x: number;
+  y: number;
+}
+export interface EdgeAttributes {
+  element: GraphEdge;
+  label: string;
+}
+
+export const EXPANDED_EDGES = 100;
+const SYSTEM_MEMBERS = ["@id", "@labels", "@type", "@src", "@dst"];
+
+function makeNode(schema: Schema, id: string, labels: string[], properties: Row = {}): GraphNode {
+  return { kind: "node", key: `${schema.isTyped ? labels[0] : ""}:${id}`, id, labels, properties };
+}
+
+export function elementOf(schema: Schema, value: Value | undefined): GraphElement | undefined {
+  if (!isRow(value) || typeof value["@id"] !== "string") return;
+  const { "@id": id, "@labels": labels, "@type": type, "@src": source, "@dst": target } = value;
+  const properties = Object.fromEntries(
+    Object.entries(value).filter(([name]) => !SYSTEM_MEMBERS.includes(name)),
+  );
+  if (Array.isArray(labels)) return makeNode(schema, id, labels.map(textOf), properties);
+  if (typeof source === "string" && typeof target === "string") {
+    return typeof type === "string"
+      ? { kind: "edge", id, type, source, target, properties }
+      : undefined;
+  }
+  // .gq returns a node without its type, which the names of its properties usually determine.
+  const owners = schema.nodes.filter((owner) =>
+    Object.keys(properties).every((name) => owner.properties.some((one) => one.name === name)),
+  );
+  return schema.isTyped && owners.length === 1
+    ? makeNode(
+        schema,
+        id,
+        owners.map(({ name }) => name),
+        properties,
+      )
+    : undefined;
+}
+
+function elementsIn(schema: Schema, value: Value): GraphElement[] {
+  if (typeof value !== "object" || value === null) return [];
+  const element = elementOf(schema, value);
+  return element ? [element] : Object.values(value).flatMap((item) => elementsIn(schema, item));
+}
+
+export function captionOf({ properties, id }: GraphNode): string {
+  return shorten(textOf(properties.name ?? properties.title ?? properties.label ?? id), 40);
+}
+
+export function labelColor(schema: Schema, label: string | undefined): string {
+  return paletteColor(schema.nodes.findIndex((type) => type.name === label));
+}
+
+/** A Cypher clause that binds `n` to the node, given the parameter `id`. */
+export function matchNode(schema: Schema, node: GraphNode): string {
+  const label = schema.isTyped ? `:${identifier(node.labels[0] ?? "")}` : "";
+  return `MATCH (n${label}) WHERE id(n) = $id`;
+}
+
+export class ResultGraph {
+  readonly graph = new MultiDirectedGraph<NodeAttributes, EdgeAttributes>();
+  /** For each expanded node, the number of edges read and whether it has more. */
+  readonly expansions = new Map<string, { count: number; hasMore: boolean }>();
+
+  constructor(
+    private readonly schema: Schema,
+    rows: Row[],
+  ) {
+    this.add(rows);
+  }
+
+  async expand(api: GraphApi, node: GraphNode) {
+    const { count = 0, hasMore = true } = this.expansions.get(node.key) ?? {};
+    if (!hasMore) return;
+    const { rows } = await api.cypher(
+      `${matchNode(this.schema, node)} MATCH (n)-[r]-(m)
+       RETURN n, r, m ORDER BY elementId(r) SKIP $skip LIMIT ${EXPANDED_EDGES + 1}`,
+      { id: node.id, skip: count },
+    );
+    this.add(rows.slice(0, EXPANDED_EDGES), this.graph.getNodeAttributes(node.key));
+    this.expansions.set(node.key, {
+      count: count + EXPANDED_EDGES,
+      hasMore: rows.length > EXPANDED_EDGES,
+    });
+  }
+
+  /** A new node starts on a spiral around `origin`. */
+  put(element: GraphNode, origin = { x: 0, y: 0 }) {
+    const radius = 10 * Math.sqrt(this.graph.order);
+    const angle = 2.4 * this.graph.order;
+    this.graph.updateNode(element.key, (old) => ({
+      x: old.x ?? origin.x + radius * Math.cos(angle),
+      y: old.y ?? origin.y + radius * Math.sin(angle),
+      element,
+      label: captionOf(element),
+    }));
+  }
+
+  /** Groups the nodes by a property, or by their first label if `property` is empty. */
+  coloring(property: string) {
+    const groupOf = (node: GraphNode) =>
+      property ? textOf(member(node.properties, property)) : (node.labels[0] ?? "No label");
+    const counts = new Map<string, number>();
+    this.graph.forEachNode((_, { element }) => {
+      const name = groupOf(element);
+      counts.set(name, (counts.get(name) ?? 0) + 1);
+    });
+    const groups = [...counts]
+      .sort((a, b) => b[1] - a[1])
+      .map(([name, count], index) => ({
+        name,
+        count,
+        color: property ? paletteColor(Math.min(index, 8)) : labelColor(this.schema, name),
+      }));
+    const colors = new Map(groups.map(({ name, color }) => [name, color]));
+    return { groups, colorOf: (node: GraphNode) => colors.get(groupOf(node)) ?? paletteColor(-1) };
+  }
+
+  private add(rows: Row[], origin?: NodeAttributes) {
+    for (const row of rows) {
+      const elements = elementsIn(this.schema, Object.values(row));
+      const nodes = elements.filter((element) => element.kind === "node");
+      const keys = new Set(nodes.map((node) => node.key));
+      for (const node of nodes) this.put(node, origin);
+      for (const element of elements) if (element.kind === "edge") this.addEdge(element, keys);
+    }
+  }
+
+  private addEdge(edge: GraphEdge, rowKeys: Set<string>) {
+    const ends = this.endpoints(edge, rowKeys);
+    if (!ends) return;
+    for (const node of ends) if (!this.graph.hasNode(node.key)) this.put(node);
+    const [source, target] = [ends[0].key, ends[1].key];
+    const key = JSON.stringify([edge.type, edge.id, source, target]);
+    this.graph.mergeEdgeWithKey(key, source, target, { element: edge, label: edge.type });
+  }
+
+  /** An edge names its endpoints without their types. Undefined if the row does not settle them. */
+  private endpoints(edge: GraphEdge, rowKeys: Set<string>) {
+    const { schema } = this;
+    const between = (from: string[], to: string[]) =>
+      [makeNode(schema, edge.source, from), makeNode(schema, edge.target, to)] as const;
+    if (!schema.isTyped) return between([], []);
+    const pairs = schema.edges.find((type) => type.name === edge.type)?.pairs ?? [];
+    let candidates = pairs.map(([from, to]) => between([from], [to]));
+    if (candidates.length > 1)
+      candidates = candidates.filter((ends) => ends.every(({ key }) => rowKeys.has(key)));
+    if (candidates.length > 1) candidates = candidates.filter(([from, to]) => from.key !== to.key);
+    return candidates.length === 1 ? candidates[0] : undefined;
+  }
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { LucideIcon } from "lucide-react";
+import { type ComponentProps, type ReactNode, useEffect, useRef } from "react";
+import { heading } from "./format";
+
+export function IconButton({
+  icon: Icon,
+  label,
+  ...rest
+}: { icon: LucideIcon; label: string } & ComponentProps<"button">) {
+  return (
+    <button type="button" className="icon" aria-label={label} title={label} {...rest}>
+      <Icon />
+    </button>
+  );
+}
+
+interface ChoiceProps<T> {
+  label: string;
+  value: T;
+  options: readonly T[];
+  onChange: (value: T) => void;
+  nameOf?: (value: T) => string;
+}
+
+export function Select<T extends string>({
+  label,
+  value,
+  options,
+  onChange,
+  nameOf = String,
+  icon: Icon,
+}: ChoiceProps<T> & { icon?: LucideIcon }) {
+  return (
+    <span className="select">
+      {Icon && <Icon />}
+      <select
+        aria-label={label}
+        title={label}
+        value={value}
+        onChange={(event) => onChange(event.target.value as T)}
+      >
+        {[...new Set([...options, value])].map((option) => (
+          <option key={option} value={option}>
+            {nameOf(option)}
+          </option>
+        ))}
+      </select>
+    </span>
+  );
+}
+
+export function Segments<T extends string>({
+  label,
+  value,
+  options,
+  onChange,
+  nameOf = String,
+}: ChoiceProps<T>) {
+  return (
+    <div className="segments" role="group" aria-label={label}>
+      {options.map((option) => (
+        <button
+          key={option}
+          type="button"
+          aria-pressed={option === value}
+          onClick={() => onChange(option)}
+        >
+          {nameOf(option)}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+export function Badge({ state }: { state: string }) {
+  return (
+    <span className="badge" data-state={state}>
+      {heading(state)}
+    </span>
+  );
+}
+
+export function Dot({ color }: { color: string }) {
+  return <i className="dot" style={{ background: color }} />;
+}
+
+export function Form({
+  onSubmit,
+  ...rest
+}: Omit<ComponentProps<"form">, "onSubmit"> & { onSubmit: () => void }) {
+  return (
+    <form
+      {...rest}
+      onSubmit={(event) => {
+        event.preventDefault();
+        onSubmit();
+      }}
+    />
+  );
+}
+
+interface DialogProps {
+  title: string;
+  action: string;
+  disabled: boolean;
+  onSubmit: () => void;
+  onClose: () => void;
+  children: ReactNode;
+}
+
+export function Dialog({ title, action, disabled, onSubmit, onClose, children }: DialogProps) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useEffect(() => dialog.current?.showModal(), []);
+  return (
+    <dialog ref={dialog} aria-label={title} onClose={onClose}>
+      <Form className="stack" onSubmit={onSubmit}>
+        <h1>{title}</h1>
+        {children}
+        <footer className="row end">
+          <button type="button" onClick={() => dialog.current?.close()}>
+            Close
+          </button>
+          <button className="primary" disabled={disabled}>
+            {action}
+          </button>
+        </footer>
+      </Form>
+    </dialog>
+  );
+}
+
+export function PageHeading({
+  title,
+  hint,
+  children,
+}: {
+  title: string;
+  hint: string;
+  children?: ReactNode;
+}) {
+  return (
+    <header className="row wrap">
+      <div className="grow">
+        <h1>{title}</h1>
+        <p className="muted">{hint}</p>
+      </div>
+      {children}
+    </header>
+  );
+}

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+export function counted(count: number, noun: string): string {
+  return `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+export function shorten(text: string, length: number): string {
+  return text.length > length ? `${text.slice(0, length - 1)}…` : text;
+}
+
+export function sentence(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** Turns "dead_letter" into "Dead letter". */
+export function heading(name: string): string {
+  return sentence(name.replaceAll("_", " "));
+}

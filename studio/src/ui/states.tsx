@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a view shows while it is empty, loading, denied or broken.
+import type { UseQueryResult } from "@tanstack/react-query";
+import { CircleAlert, LoaderCircle, Lock, type LucideIcon } from "lucide-react";
+import { Component, type ReactNode } from "react";
+import { errorBody } from "../api/client";
+import { sentence } from "./format";
+
+export function Empty({
+  icon: Icon,
+  title,
+  children,
+}: {
+  icon: LucideIcon;
+  title: string;
+  children?: ReactNode;
+}) {
+  return (
+    <div className="empty">
+      <Icon />
+      <h2>{title}</h2>
+      {children}
+    </div>
+  );
+}
+
+export function Loading() {
+  return (
+    <div className="empty loading" role="status" aria-label="Loading">
+      <LoaderCircle />
+    </div>
+  );
+}
+
+export function Failure({
+  error,
+  showsPosition,
+}: {
+  error: Error | null;
+  showsPosition?: boolean;
+}) {
+  if (!error) return null;
+  const { code, details, span } = errorBody(error);
+  return (
+    <div className="notice failure" role="alert">
+      {code === "denied" ? <Lock /> : <CircleAlert />}
+      <div>
+        <strong>{sentence(error.message)}</strong>
+        {showsPosition && span && (
+          <p>
+            Line {span.line}, column {span.column}
+          </p>
+        )}
+        {details?.remedy && <p>{sentence(details.remedy)}.</p>}
+      </div>
+    </div>
+  );
+}
+
+export function Loaded<T>({
+  read,
+  children,
+}: {
+  read: Pick<UseQueryResult<T>, "data" | "error">;
+  children: (data: T) => ReactNode;
+}) {
+  if (read.error && errorBody(read.error).code === "denied") {
+    return (
+      <Empty icon={Lock} title="You do not have access">
+        <p>{sentence(read.error.message)}.</p>
+      </Empty>
+    );
+  }
+  // A failed reload keeps the view, which may hold unsaved input.
+  return (
+    <>
+      <Failure error={read.error} />
+      {read.data !== undefined ? children(read.data) : !read.error && <Loading />}
+    </>
+  );
+}
+
+export class ErrorBoundary extends Component<{ children: ReactNode }, { error: Error | null }> {
+  override state = { error: null };
+
+  static getDerivedStateFromError(error: Error) {
+    return { error };
+  }
+
+  override render() {
+    return this.state.error ? <Failure error={this.state.error} /> : this.props.children;
+  }
+}

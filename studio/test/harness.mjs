@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+// Starts Braid and Chromium for the test, the benchmark and the screenshot.
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import fs from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
+import { chromium } from "playwright-core";
+
+export const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const BRAID = path.resolve(process.env.BRAID_BINARY ?? `${ROOT}/build/release/bin/braid`);
+const TIMEOUT_MS = 120_000;
+
+function chromiumPath() {
+  const candidates = process.env.PATH.split(":").map((folder) => path.join(folder, "chromium"));
+  const found = process.env.BRAID_CHROMIUM ?? candidates.find((file) => fs.existsSync(file));
+  if (!found) throw new Error("chromium is not on the PATH; install it or set BRAID_CHROMIUM");
+  return found;
+}
+
+export class Harness {
+  folder = fs.mkdtempSync(path.join(os.tmpdir(), "braid-studio-"));
+  /** Uncaught errors, violations of the security policy, and requests to other hosts. */
+  problems = [];
+  #cleanups = [() => fs.rmSync(this.folder, { recursive: true })];
+
+  /** Splits `command` at spaces, and appends `rest` unchanged. */
+  braid(command, ...rest) {
+    return execFileSync(BRAID, [...command.split(" "), ...rest], {
+      cwd: this.folder,
+      encoding: "utf8",
+      stdio: "pipe",
+    });
+  }
+
+  write(name, text) {
+    fs.writeFileSync(path.join(this.folder, name), text);
+    return name;
+  }
+
+  /** Runs `braid serve` or `braid studio`, and returns its URL. */
+  async start(command) {
+    const server = spawn(BRAID, [...command.split(" "), "--json"], { cwd: this.folder });
+    const closed = once(server, "close");
+    this.#cleanups.push(() => {
+      server.kill();
+      return closed;
+    });
+    let log = "";
+    server.stderr.on("data", (text) => (log += text));
+    const [line] = await Promise.race([once(createInterface(server.stdout), "line"), closed]);
+    if (typeof line !== "string") throw new Error(`the server did not start: ${log}`);
+    return JSON.parse(line).url;
+  }
+
+  async open(url, { headless = true, ...options } = {}) {
+    const browser = await chromium.launch({
+      executablePath: chromiumPath(),
+      headless,
+      args: [
+        "--disable-quic",
+        "--no-first-run",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-sync",
+        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+        ...(headless ? ["--disable-gpu"] : []),
+      ],
+    });
+    this.#cleanups.push(() => browser.close());
+    const page = await browser.newPage({
+      viewport: { width: 1280, height: 800 },
+      reducedMotion: "reduce",
+      ...options,
+    });
+    page.setDefaultTimeout(TIMEOUT_MS);
+    page.on("pageerror", (error) => this.problems.push(error.stack));
+    page.on("console", (message) => {
+      if (/Content.Security.Policy/.test(message.text())) this.problems.push(message.text());
+    });
+    page.on("request", (request) => {
+      if (!request.url().startsWith("http://127.0.0.1:")) this.problems.push(request.url());
+    });
+    await page.goto(url);
+    return page;
+  }
+
+  async close() {
+    for (const cleanup of this.#cleanups.toReversed()) await cleanup();
+  }
+}
+
+export async function enterQuery(page, text) {
+  await page.getByRole("textbox", { name: "Query" }).press("Control+a");
+  // When text replaces a selection, Chromium itself adds an inline style, which the policy blocks.
+  await page.keyboard.press("Backspace");
+  await page.keyboard.insertText(text);
+}
+
+export async function runQuery(page, text) {
+  await enterQuery(page, text);
+  await page.keyboard.press("Control+Enter");
+}
+
+/** Waits for the layout to finish, and returns the graph view. */
+export async function settledGraph(page) {
+  const canvas = page.locator('.canvas[aria-busy="false"]:visible');
+  await canvas.waitFor();
+  return canvas;
+}
