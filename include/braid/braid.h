@@ -17,6 +17,7 @@
 #include "braid/input.h"
 #include "braid/job.h"
 #include "braid/kv.h"
+#include "braid/multi_graph.h"
 #include "braid/outbox.h"
 #include "braid/projections.h"
 #include "braid/rdf.h"

@@ -6,6 +6,7 @@
 #include "api/knowledge_routes.h"
 #include "api/mcp/local_session.h"
 #include "api/mcp/protocol.h"
+#include "api/multi_graph_routes.h"
 #include "api/route_groups.h"
 
 namespace braid::api {
@@ -16,6 +17,7 @@ server::Routes all_routes() {
   add_graphql_routes(routes);
   add_search_routes(routes);
   add_transaction_routes(routes);
+  add_multi_graph_routes(routes);
   add_load_routes(routes);
   add_export_routes(routes);
   add_sparql_routes(routes);

@@ -2,6 +2,7 @@
 // The SPARQL 1.1 Protocol.
 #include <iterator>
 
+#include "api/multi_graph_routes.h"
 #include "api/route_groups.h"
 #include "api/sparql_messages.h"
 #include "braid/rdf.h"
@@ -69,8 +70,14 @@ Status answer_sparql_update(const ProtocolRequest& request, std::string_view tex
   BRAID_ASSIGN(const WriteOptions write, requested_write(call));
   const SparqlDataset dataset{request.values("using-graph-uri"),
                               request.values("using-named-graph-uri")};
-  BRAID_ASSIGN(const Receipt receipt, update_sparql(call.graph(), text, dataset, {write}));
-  return reply_with_receipt(call, receipt, write);
+  const Result<Receipt> receipt = update_sparql(call.graph(), text, dataset, {write});
+  if (receipt) return reply_with_receipt(call, *receipt, write);
+  // Asking afterwards spares an ordinary update a second parse.
+  const multi_graph::Statement update{
+      call.text("graph"), std::string(text), {}, Language::kSparql, {}, dataset};
+  if (receipt.error().kind() == ErrorKind::kDenied || multi_graph::graphs_named_in(update).empty())
+    return receipt.error();
+  return answer_spanning_update(call, update);
 }
 
 Status handle_sparql_get(Call& call) { return answer_sparql_query({call}, call.text("query")); }
@@ -127,11 +134,11 @@ void add_sparql_routes(server::Routes& routes) {
        .path = "/graphs/{graph}/sparql",
        .summary = "Run a SPARQL query or update",
        .actions = {Action::kRead, Action::kChange},
-       .commit_owners = {"mutate"},
+       .commit_owners = {"mutate", "apply"},
        .body = Route::Body::kBytes,
        .request = join(fields, {list(text("using-graph-uri", "Stands for USING")),
                                 list(text("using-named-graph-uri", "Stands for USING NAMED"))}),
-       .response = receipt_shape(),
+       .response = join(receipt_shape(), spanning_update_shape()),
        .request_types = {kSparqlQueryMedia, kSparqlUpdateMedia, kFormMedia},
        .response_types = media,
        .handle = handle_sparql_post});

@@ -109,7 +109,8 @@ void bind_option(CLI::App& app, ParsedOption& slot) {
       is_list
           ? app.add_option(name, slot.values, description)->allow_extra_args(option.is_positional())
           : app.add_option(name, slot.value, description);
-  if (option.value_count > 1) slot.parsed->expected(option.value_count);
+  if (option.value_count > 1 && option.repeats) slot.parsed->type_size(option.value_count);
+  if (option.value_count > 1 && !option.repeats) slot.parsed->expected(option.value_count);
   slot.parsed->type_name(std::string(option.value));
   // GRAPH may be omitted, so positional arguments are assigned and checked after parsing.
   if (option.is_positional()) return;

@@ -12,6 +12,7 @@
   X(init)                       \
   X(load)                       \
   X(query)                      \
+  X(transaction)                \
   X(embed)                      \
   X(history)                    \
   X(diff)                       \

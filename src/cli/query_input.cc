@@ -18,19 +18,6 @@ namespace {
 
 constexpr std::size_t kParametersBytesMax = std::size_t{64} << 20U;
 
-Result<Parameters> read_parameters(Context& context) {
-  const Arguments& arguments = context.arguments();
-  std::string text = arguments.text(kParameters);
-  if (arguments.has(kParameters)) {
-    context.set_source({"--params", text});
-  } else if (arguments.has(kParametersFile)) {
-    BRAID_ASSIGN(text, context.read_source(arguments.text(kParametersFile), kParametersBytesMax));
-  } else {
-    return arguments.parameters;
-  }
-  return parse_parameters(text);
-}
-
 Result<std::string> read_query_text(Context& context) {
   const Arguments& arguments = context.arguments();
   if (!arguments.has(kQueryText)) {
@@ -101,6 +88,19 @@ Error with_parameter_hint(const Error& error, const Arguments& arguments) {
 std::string require_query(const Arguments& arguments) {
   if (arguments.has(kQueryText) || arguments.has(kQueryFile)) return {};
   return "a query is missing: specify -e TEXT or --file FILE";
+}
+
+Result<Parameters> read_parameters(Context& context) {
+  const Arguments& arguments = context.arguments();
+  std::string text = arguments.text(kParameters);
+  if (arguments.has(kParameters)) {
+    context.set_source({"--params", text});
+  } else if (arguments.has(kParametersFile)) {
+    BRAID_ASSIGN(text, context.read_source(arguments.text(kParametersFile), kParametersBytesMax));
+  } else {
+    return arguments.parameters;
+  }
+  return parse_parameters(text);
 }
 
 Result<QueryInput> read_query(Context& context) {

@@ -69,6 +69,8 @@ std::size_t query_bytes_max(const Arguments& arguments);
 /// A Command::check that requires -e or --file.
 std::string require_query(const Arguments& arguments);
 
+/// From --params or --params-file.
+Result<Parameters> read_parameters(Context& context);
 /// Reads the parameters and the text. The positions of later errors refer to the text.
 Result<QueryInput> read_query(Context& context);
 

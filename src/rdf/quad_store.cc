@@ -14,7 +14,9 @@ const QuadStore::Added& QuadStore::added_in(std::size_t order) {
 
 Result<std::vector<std::uint32_t>> QuadStore::named_graphs() {
   BRAID_ASSIGN(std::vector<std::uint32_t> graphs, stored_.named_graphs());
-  std::erase_if(graphs, [&](std::uint32_t graph) { return graphs_.contains(graph); });
+  std::erase_if(graphs,
+                [&](std::uint32_t graph) { return graphs_.contains(graph) || is_mounted(graph); });
+  for (const auto& mounted : mounts_) graphs.push_back(mounted.first);
   for (const auto& [graph, exists] : graphs_) {
     if (exists) graphs.push_back(graph);
   }
@@ -22,7 +24,7 @@ Result<std::vector<std::uint32_t>> QuadStore::named_graphs() {
 }
 
 Result<bool> QuadStore::has_graph(std::uint32_t graph) {
-  if (graph == kDefaultGraphId) return true;
+  if (graph == kDefaultGraphId || is_mounted(graph)) return true;
   if (const auto found = graphs_.find(graph); found != graphs_.end()) return found->second;
   if (stored_.index()) return std::ranges::binary_search(stored_.index()->named_graphs(), graph);
   BRAID_ASSIGN(const bool is_marked, stored_.has_marker(graph));
@@ -53,6 +55,8 @@ Status QuadStore::set_present(const IdQuad& quad, bool is_present) {
 }
 
 Status QuadStore::insert(IdQuad quad) {
+  if (const auto other = mounts_.find(quad[3]); other != mounts_.end())
+    return other->second->insert(quad_in(*other->second, quad, kDefaultGraphId));
   BRAID_TRY(create_graph(quad[3]));
   BRAID_ASSIGN(const auto object, mapping_->check(stored_.statement_of(quad)));
   if (object) quad[2] = stored_.intern(*object);
@@ -60,6 +64,8 @@ Status QuadStore::insert(IdQuad quad) {
 }
 
 Status QuadStore::erase(IdQuad quad) {
+  if (const auto other = mounts_.find(quad[3]); other != mounts_.end())
+    return other->second->erase(quad_in(*other->second, quad, kDefaultGraphId));
   BRAID_ASSIGN(const bool is_stored, stored_.contains(quad));
   if (!is_stored) {
     const auto object = mapping_->check(stored_.statement_of(quad));
@@ -69,7 +75,7 @@ Status QuadStore::erase(IdQuad quad) {
 }
 
 Status QuadStore::create_graph(std::uint32_t graph) {
-  if (graph == kDefaultGraphId) return Unit{};
+  if (graph == kDefaultGraphId || is_mounted(graph)) return Unit{};
   if (const auto found = graphs_.find(graph); found != graphs_.end() && found->second)
     return Unit{};
   BRAID_TRY(mapping_->graph_marker(stored_.term(graph)));
@@ -78,6 +84,7 @@ Status QuadStore::create_graph(std::uint32_t graph) {
 }
 
 Status QuadStore::clear_graph(std::uint32_t graph) {
+  if (is_mounted(graph)) return mounts_[graph]->clear_graph(kDefaultGraphId);
   std::vector<IdQuad> quads;
   BRAID_TRY(match({0, 0, 0, graph}, [&](const IdQuad& quad) {
     quads.push_back(quad);
@@ -88,7 +95,7 @@ Status QuadStore::clear_graph(std::uint32_t graph) {
 }
 
 Status QuadStore::drop_graph(std::uint32_t graph) {
-  if (graph != kDefaultGraphId) graphs_[graph] = false;
+  if (graph != kDefaultGraphId && !is_mounted(graph)) graphs_[graph] = false;
   return clear_graph(graph);
 }
 

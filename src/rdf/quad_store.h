@@ -5,10 +5,12 @@
 #pragma once
 
 #include <array>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "rdf/stored_quads.h"
@@ -31,6 +33,10 @@ class QuadStore {
   /// Calls `visit(quad)` for each match until it returns false. It may match again, but not write.
   template <class Visit>
   Status match(const IdQuad& pattern, const Visit& visit) {
+    if (!mounts_.empty()) {
+      BRAID_ASSIGN(const bool goes_on, match_mounted(pattern, std::cref(visit)));
+      if (!goes_on) return Unit{};
+    }
     BRAID_ASSIGN(const auto quads, stored_.candidates(pattern));
     for (const IdQuad& quad : quads) {
       if (!fits_pattern(pattern, quad) || (!removed_.empty() && removed_.contains(quad))) continue;
@@ -56,7 +62,32 @@ class QuadStore {
   /// Gives the changes to the builder. Call it once, last.
   Status write_rows();
 
+  /// Makes the default graph of another store a named graph of this one, which always exists.
+  void mount(const Term& name, QuadStore& other) { mounts_[stored_.intern(name)] = &other; }
+  bool is_mounted(std::uint32_t graph) const { return mounts_.contains(graph); }
+
+  struct Changes {
+    struct Quad {
+      Term subject;
+      Term predicate;
+      Term object;
+      std::optional<Term> graph;
+      bool is_present = false;
+    };
+    std::vector<Quad> quads;
+    std::vector<std::pair<Term, bool>> graphs;
+  };
+  /// Moves the net change out, for add_changes() of another store of the same image.
+  Changes take_changes();
+  Status add_changes(const Changes& changes);
+
  private:
+  /// The same terms with the numbers of `other`.
+  IdQuad quad_in(QuadStore& other, const IdQuad& quad, std::uint32_t graph) const;
+  /// Returns whether the store's own quads are still to be visited.
+  Result<bool> match_mounted(const IdQuad& pattern,
+                             const std::function<bool(const IdQuad&)>& visit);
+
   using Added = std::set<IdQuad, QuadOrder>;
   const Added& added_in(std::size_t order);
   Status set_present(const IdQuad& quad, bool is_present);
@@ -73,6 +104,7 @@ class QuadStore {
   std::set<IdQuad> removed_;
   /// Whether each created or dropped graph exists now.
   std::map<std::uint32_t, bool> graphs_;
+  std::map<std::uint32_t, QuadStore*> mounts_;
 };
 
 }  // namespace braid::rdf

@@ -46,6 +46,8 @@ class Call {
 
   /// The graph that the path names, under this caller's policy and limits.
   virtual Graph& graph() = 0;
+  /// Another graph of the tenant, under its own policy and row rules. It may be read-only.
+  virtual Result<Graph> other_graph(std::string_view name) = 0;
   /// Its name, stored queries and policy version.
   virtual const cluster::ServedGraph& served() const = 0;
   virtual cluster::Cluster& cluster() = 0;

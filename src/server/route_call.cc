@@ -162,25 +162,40 @@ Status RouteCall::read_fields(const Match& match) {
   return check_fields(*match.route, fields_);
 }
 
+Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permissions) {
+  const auto& target = permissions->graph;
+  auto caller = std::make_shared<Caller>();
+  caller->authorise = [permissions](const ActionRequest& request) {
+    return permissions->authorise(request);
+  };
+  if (permissions == permissions_) caller->nonce = identity().nonce;
+  caller->cancellation = transport_.cancellation();
+  caller->memory = pipeline_.memory();
+  if (!permissions->is_local()) {
+    caller->actor = identity().actor;
+    if (target->policy) caller->rows = target->policy->rows(identity(), target->name);
+    if (permissions->route->admission != Route::Admission::kStream) {
+      caller->time_ms_max = pipeline_.options().limits.time_ms_max;
+    }
+  }
+  return target->graph.as(std::move(caller));
+}
+
+Result<Graph> RouteCall::other_graph(std::string_view name) {
+  if (permissions_->is_confined)
+    return Error(ErrorCode::denied, "a graph's socket gives access only to that graph");
+  const auto permissions = std::make_shared<Permissions>(cluster());
+  permissions->route = permissions_->route;
+  permissions->who = identity();
+  BRAID_ASSIGN(permissions->graph, cluster().find(identity().tenant, name));
+  return handle_under(permissions);
+}
+
 Status RouteCall::run_handler() {
   const Route& route = *permissions_->route;
   if (const auto& target = permissions_->graph) {
     if (permissions_->is_confined) config::set(fields_, "graph", target->name);
-    auto caller = std::make_shared<Caller>();
-    caller->authorise = [permissions = permissions_](const ActionRequest& request) {
-      return permissions->authorise(request);
-    };
-    caller->nonce = identity().nonce;
-    caller->cancellation = transport_.cancellation();
-    caller->memory = pipeline_.memory();
-    if (!permissions_->is_local()) {
-      caller->actor = identity().actor;
-      if (target->policy) caller->rows = target->policy->rows(identity(), target->name);
-      if (route.admission != Route::Admission::kStream) {
-        caller->time_ms_max = pipeline_.options().limits.time_ms_max;
-      }
-    }
-    BRAID_ASSIGN(graph_, target->graph.as(std::move(caller)));
+    BRAID_ASSIGN(graph_, handle_under(permissions_));
   }
   BRAID_TRY(route.handle(*this));
   if (exchange_.status() == 0) return Error(ErrorCode::internal, "the route sent no response");

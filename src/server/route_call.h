@@ -29,6 +29,7 @@ class RouteCall final : public Call, private ResponseChecks {
   const Value::Object& fields() const override { return fields_; }
   net::Exchange& exchange() override { return exchange_; }
   Graph& graph() override;
+  Result<Graph> other_graph(std::string_view name) override;
   const cluster::ServedGraph& served() const override;
   cluster::Cluster& cluster() override { return pipeline_.cluster(); }
   Status authorise(const ActionRequest& request) override {
@@ -52,6 +53,7 @@ class RouteCall final : public Call, private ResponseChecks {
   bool has_raw_body();
   Status read_fields(const Match& match);
   Status run_handler();
+  Result<Graph> handle_under(const std::shared_ptr<Permissions>& permissions);
   Status check_authorised() override;
   Status check_still_allowed() override;
   /// Call it before the body is read: a slow body could outlast the stored nonce.

@@ -6,6 +6,7 @@
 
 #include "net/http_server.h"
 #include "net/process.h"
+#include "server/transaction_recovery.h"
 
 namespace braid::server {
 namespace {
@@ -75,6 +76,7 @@ Status serve(ServerOptions options, Routes routes,
   const std::string url = (tls ? "https://" : "http://") + address.to_string();
   if (status) status = on_ready(url);
   if (status) {
+    const auto recovery = start_transaction_recovery(*graphs, events);
     http->start();
     events.add("info", "listening", url);
     do {

@@ -60,8 +60,10 @@ def check_history(trial, receipt, events):
     records = trial.records()
     demand(own and all(row["record_hash"] == records[row["position"]].hash for row in rows),
            "chain", "the listed hashes are not those of the log")
-    if trial.scenario.store == "graph" and not events[0].domain:
-        demand(int(receipt["version"]) == events[0].version, "receipt",
+    is_multi_graph = trial.scenario is scenarios.MULTI_GRAPH
+    if is_multi_graph or (trial.scenario.store == "graph" and not events[0].domain):
+        version = (receipt["graphs"][0] if is_multi_graph else receipt)["version"]
+        demand(int(version) == events[0].version, "receipt",
                f"{receipt} does not have the version of {events[0]}")
     return own[-1]
 
@@ -134,7 +136,7 @@ def summary(cases):
     """For the evidence. A family is certified if its boundaries and both controls have passed."""
     passed = {(case["subject"], case["point"]) for case in cases
               if case["part"] == "matrix" and case["result"] == "passed"}
-    families = dict.fromkeys(scenarios.NOT_BUILT, "not_built")
+    families = {}
     for family in scenarios.MATRIX:
         is_whole = all((family, point) in passed for point, _ in crashes.boundaries(None, family))
         families[family] = "certified" if is_whole else "not_certified"

@@ -250,6 +250,24 @@ OUTBOX = Scenario(
     [Step("outbox claim graph --consumer c --lease 1h", [[1, 1, 0, 1]], ()),
      Step(f"outbox ack graph --consumer c --epoch 1 {insert(1)}", [[1, 0, 1, 2]], (ROWS,))])
 
-MATRIX = {one.name: one for one in [*GRAPH_WRITES, KEY_VALUE, CROSS_MODAL, *DOMAINS]}
-NOT_BUILT = ["multi_graph"]
+
+def participant(store):
+    """Its items, its versions, its unfinished transactions and the findings of `verify`."""
+    reads = [cells(f"query {store} --lang cypher -e 'MATCH (i:Item) RETURN i.n AS x'", "x"),
+             cells(f"log {store}", "version"), cells(f"transaction list {store}", "state")]
+    return lambda trial: [*(read(trial) for read in reads),
+                          trial.ask(f"verify {store}")["findings"]]
+
+
+PARTICIPANTS = ("graph/a", "graph/b")
+MULTI_GRAPH = Scenario(
+    "multi_graph", [participant(store) for store in PARTICIPANTS], [[[0], [1], [], []]] * 2,
+    [Step("transaction run --lang cypher --on graph/a 'MATCH (i:Item) SET i.n = i.n - 5' "
+          "--on graph/b 'MATCH (i:Item) SET i.n = i.n + 5'",
+          [[[-5], [2, 1], [], []], [[5], [2, 1], [], []]], (ROWS,), intents=1)],
+    setup=tuple(command.replace("graph", store) for store in PARTICIPANTS for command in CREATE),
+    files={"graph/.keep": ""}, store="graph/a", refused=("--if-version b 99", "stale_version"),
+    recover="transaction recover graph/a --with graph/b")
+
+MATRIX = {one.name: one for one in [*GRAPH_WRITES, KEY_VALUE, CROSS_MODAL, MULTI_GRAPH, *DOMAINS]}
 STEPPED = {one.name: one for one in [*DOMAINS, CROSS_MODAL_LIBRARY, OUTBOX]}

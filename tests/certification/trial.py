@@ -40,6 +40,7 @@ class Trial:
 
     def write(self, files):
         for name, text in files.items():
+            (self.folder / name).parent.mkdir(exist_ok=True)
             (self.folder / name).write_text(text)
 
     def select(self, index):

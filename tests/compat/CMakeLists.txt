@@ -26,12 +26,14 @@ if(TARGET braid)
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/work_test.py)
   set_tests_properties(compat.work PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
-  file(GLOB readers CONFIGURE_DEPENDS v5/*/read_test.py)
+  file(GLOB readers CONFIGURE_DEPENDS v[56]/*/read_test.py)
   foreach(reader IN LISTS readers)
     cmake_path(GET reader PARENT_PATH folder)
     cmake_path(GET folder FILENAME feature)
-    add_test(NAME compat.v5_${feature} COMMAND Python3::Interpreter ${reader})
-    set_tests_properties(compat.v5_${feature} PROPERTIES LABELS process ENVIRONMENT
+    cmake_path(GET folder PARENT_PATH folder)
+    cmake_path(GET folder FILENAME format)
+    add_test(NAME compat.${format}_${feature} COMMAND Python3::Interpreter ${reader})
+    set_tests_properties(compat.${format}_${feature} PROPERTIES LABELS process ENVIRONMENT
       "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")
   endforeach()
 endif()

@@ -108,6 +108,10 @@ READS = [
 ]
 
 WRITES = [
+    write("multi_graph", statements=[{"query": update("multi")},
+                                     {"query": CYPHER, "lang": "cypher"}]),
+    write("multi_graph_recover"), inspect("command_transaction_list"),
+    write("command_transaction_settle", transaction="ended", yes=True),
     write("graphql", query="mutation { updateDoc(all: true, set: {score: 2}) { name } }"),
     write("mutate", query=update("a")), write("command_mutate", query=update("b")),
     write("mutate", query="MATCH (d:Doc) SET d.score = 1.0 RETURN d", lang="cypher"),

@@ -8,7 +8,8 @@ import unittest
 from server_case import BRAID, ServerCase
 
 IN_CLIENT = ("init", "shell", "work run", "schema infer", "lint", "version", "completion", "manual",
-             "help", "serve", "studio", "mcp", "policy", "identity", "cluster", "queries")
+             "help", "serve", "studio", "mcp", "policy", "identity", "cluster", "queries",
+             "transaction run", "transaction recover")
 FRAMES = {"Content-Type": "application/vnd.braid.command"}
 
 

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/rdf/sparql_context.h"
 
+#include <set>
+
 #include <fmt/format.h>
 
+#include "braid/multi_graph.h"
 #include "datum/convert.h"
 #include "engine/rdf/rdf_access.h"
+#include "lang/sparql/syntax.h"
 #include "rdf/formats.h"
 #include "rdf/literals.h"
 #include "rdf/naming.h"
@@ -63,6 +67,38 @@ Status read_fetched(const FetchedDocument& document, const rdf::StatementSink& s
 }
 
 }  // namespace
+
+std::vector<std::string> spanned_graphs(const sparql::Request& update,
+                                        const sparql::Bindings& bindings,
+                                        const SparqlDataset& dataset) {
+  std::set<std::string> names;
+  const auto add = [&](const std::string& iri) {
+    if (iri.starts_with(multi_graph::kIriPrefix))
+      names.insert(iri.substr(multi_graph::kIriPrefix.size()));
+  };
+  const auto add_dataset = [&](const auto& lists) {
+    for (const std::string& iri : lists.default_graphs) add(iri);
+    for (const std::string& iri : lists.named_graphs) add(iri);
+  };
+  add_dataset(dataset);
+  for (const auto& [name, term] : bindings) {
+    if (term.is_iri()) add(term.value);
+  }
+  for (const sparql::Operation& operation : update.syntax->operations) {
+    add_dataset(operation);
+    for (const rdf::Term& term : operation.constants) {
+      if (term.is_iri()) add(term.value);
+    }
+  }
+  return {names.begin(), names.end()};
+}
+
+Error not_a_participant(const std::string& name) {
+  return Error(ErrorCode::bad_request,
+               "the update names a Braid graph that is not part of its transaction")
+      .with("participant", name)
+      .with("remedy", "use \"braid transaction run\" with --with, or a server's /sparql route");
+}
 
 Result<sparql::Bindings> sparql_bindings(const Parameters& parameters) {
   sparql::Bindings bindings;

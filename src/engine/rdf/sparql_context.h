@@ -14,6 +14,16 @@
 
 namespace braid::engine {
 
+/// For a request without BASE.
+inline constexpr std::string_view kSparqlBase = "urn:braid:base/";
+
+/// The Braid graphs that an update uses as named graphs (multi_graph::kIriPrefix), sorted.
+std::vector<std::string> spanned_graphs(const sparql::Request& update,
+                                        const sparql::Bindings& bindings,
+                                        const SparqlDataset& dataset);
+/// `bad_request` {participant}.
+Error not_a_participant(const std::string& name);
+
 /// A value is a literal, {"iri": TEXT} is an IRI, and null leaves the variable unbound.
 Result<sparql::Bindings> sparql_bindings(const Parameters& parameters);
 

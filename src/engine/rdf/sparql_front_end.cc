@@ -20,9 +20,6 @@ namespace {
 
 using sparql::Form;
 
-/// For a request without BASE.
-constexpr std::string_view kSparqlBase = "urn:braid:base/";
-
 using SparqlWork = std::function<Status(const sparql::Request&, const sparql::Context&)>;
 
 Status run_sparql_query(const SnapshotCore& snapshot, std::string_view text,
@@ -168,6 +165,8 @@ write::WriteRequest sparql_write_request(GraphCore& core, std::string_view text,
       return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
           .with("method", "query");
     }
+    if (const auto others = spanned_graphs(update, *bindings, dataset); !others.empty())
+      return not_a_participant(others.front());
     const auto inputs = std::make_shared<SparqlInputs>(*bindings, dataset);
     // Every run draws the same blank nodes and random numbers (T6).
     const std::uint64_t seed = core.env().random.u64();

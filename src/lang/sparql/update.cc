@@ -89,6 +89,7 @@ class Updater {
 
   Status clear_many() {
     BRAID_ASSIGN(auto graphs, store_.named_graphs());
+    std::erase_if(graphs, [&](Id graph) { return store_.is_mounted(graph); });
     if (operation_.scope == Operation::Scope::kAll) graphs.push_back(rdf::kDefaultGraphId);
     for (const Id graph : graphs) BRAID_TRY(clear(graph));
     return Unit{};
