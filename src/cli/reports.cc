@@ -377,6 +377,9 @@ Value::Object verify_object(const VerifyReport& report) {
   add(out, "rows", report.rows);
   add(out, "findings", std::move(findings));
   add(out, "findings_truncated", report.findings_truncated);
+  Value::List warnings;
+  for (const Error& warning : report.warnings) warnings.push_back(error_value(warning));
+  if (!warnings.empty()) add(out, "warnings", std::move(warnings));
   return out;
 }
 

@@ -302,7 +302,11 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
 Result<std::shared_ptr<state::State>> GraphCore::open_to_read(
     const backend::GraphDirectory& directory) {
   BRAID_TRY(readers_->hold(Position{}));
+  // The mark is read first, because a writer may advance both.
+  const Position marked = log::marked_end(env_.files, env::join(path_, log::kEndMarkName), graph_);
   BRAID_ASSIGN(log_, log::FileLog::open_read_only(env_, directory.log_path(), graph_));
+  if (options_.open.up_to == Position{} && marked > log_->withheld().value_or(log_->tail().last))
+    return log::lost_records(marked, log_->tail());
   // At once, or short commands that overlap would hold position 0 all the time.
   if (options_.open.up_to == Position{}) BRAID_TRY(readers_->hold(log_->tail().last));
   BRAID_ASSIGN(log_, archive::ArchivedLog::open(env_, path_, std::move(log_)));
@@ -333,6 +337,7 @@ Result<std::shared_ptr<state::State>> GraphCore::open_to_write(
     const auto later =
         recovery::checkpointed_beyond(found.known, env_, directory.checkpoints_path(), graph_);
     if (later) found.known = later->position;
+    options_.log.end_mark = env::join(path_, log::kEndMarkName);
   }
   // Before the log is written to: a loss is found while it can still be looked into (R3).
   BRAID_ASSIGN(log_,

@@ -17,6 +17,7 @@
 #include "projection/runner.h"
 #include "verify/proof.h"
 #include "verify/verify.h"
+#include "verify/verify_files.h"
 #include "write/branch_operation.h"
 #include "write/load_operation.h"
 
@@ -224,6 +225,14 @@ Result<VerifyReport> GraphCore::verify_still() {
   if (!listed && readable) note(listed.error());
   names_->verify(graph_, note);
   if (checkpoints_ != nullptr) checkpoints_->verify(note);
+  if (checkpoints_ == nullptr) return report;  // in memory, or a part of the log
+  verify::verify_names_exist(*store_, *present, report);
+  if (shared_ == nullptr) verify::verify_directory(*store_, *present, path_, report);
+  const auto statuses = projections_->status(present, {});
+  if (!statuses) verify::add_warning(report, statuses.error());
+  for (const ProjectionStatus& status : statuses ? *statuses : std::vector<ProjectionStatus>()) {
+    if (status.error) verify::add_warning(report, *status.error);
+  }
   return report;
 }
 

@@ -83,11 +83,18 @@ Result<std::unique_ptr<FileLog>> FileLog::open(env::Env& env, std::string direct
                                                const LogOptions& options, Position known) {
   BRAID_TRY(validate(options));
   BRAID_ASSIGN(const Survey survey, survey_log(env.files, directory, graph));
-  if (const LogTail end = survey.end.tail(); known > end.last) return lost_records(known, end);
   const GraphId owner = survey.last().header.key.graph;
+  const bool has_mark = !options.end_mark.empty();
+  const Position marked = has_mark ? marked_end(env.files, options.end_mark, owner) : Position{};
+  known = std::max(known, marked);
+  if (const LogTail end = survey.end.tail(); known > end.last) return lost_records(known, end);
   auto log = std::make_unique<FileLog>(Key{}, env, std::move(directory), owner);
   log->writer_ = std::make_unique<LogWriter>(env, log->directory_, owner, options, log->reader_);
   BRAID_TRY(log->writer_->start(survey));
+  if (has_mark) {
+    EndMark& mark = log->end_mark_.emplace(env.files, options.end_mark, owner);
+    if (marked < log->tail().last) mark.advance(log->tail().last);
+  }
   return log;
 }
 
@@ -157,11 +164,17 @@ Result<LogTail> FileLog::refresh() {
 AppendResult FileLog::append(Position first, std::span<const RecordDraft> group,
                              std::int64_t time_ms, const Work& work) {
   if (writer_ == nullptr) return refused(read_only_error());
-  return writer_->append(first, group, time_ms, work);
+  AppendResult result = writer_->append(first, group, time_ms, work);
+  if (end_mark_ && result.outcome == AppendOutcome::kDone)
+    end_mark_->advance(Position{first.value + group.size() - 1});
+  return result;
 }
 
 Result<LogTail> FileLog::recover() {
-  return writer_ == nullptr ? Result<LogTail>(tail()) : writer_->recover();
+  if (writer_ == nullptr) return tail();
+  BRAID_ASSIGN(const LogTail recovered, writer_->recover());
+  if (end_mark_) end_mark_->advance(recovered.last);
+  return recovered;
 }
 
 std::int64_t FileLog::clock_ms() const { return std::max(tail().time_ms, env_.clock.now_ms()); }

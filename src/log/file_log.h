@@ -16,6 +16,7 @@
 
 #include "env/env.h"
 #include "env/mutex.h"
+#include "log/end_mark.h"
 #include "log/log.h"
 #include "log/log_reader.h"
 #include "log/log_writer.h"
@@ -83,6 +84,7 @@ class FileLog final : public CommitLog {
   LogReader reader_;
   /// Null in a read-only handle.
   std::unique_ptr<LogWriter> writer_;
+  std::optional<EndMark> end_mark_;
 
   /// Of what was found, the end that no crash can take.
   LogTail durable_tail(const Survey& survey) const BRAID_REQUIRES(follow_mutex_);

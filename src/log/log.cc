@@ -49,11 +49,10 @@ Error lost_records(Position known, const LogTail& tail) {
                            known.value, tail.last.value))
       .with("position", known.value)
       .with("last", tail.last.value)
-      .with(
-          "remedy",
-          "bring the directory log back from a copy; to go on without what is lost, or if state "
-          "came from another copy of the graph, remove the directory state, and checkpoints if it "
-          "is there");
+      .with("remedy",
+            "restore log/ from a backup, or run \"braid repair\" to salvage the remaining commits "
+            "into a new graph; to continue in place without the lost commits, remove LOG_END, "
+            "state/ and checkpoints/");
 }
 
 Status check_group(std::span<const RecordDraft> group, const GroupLimits& limits) {

@@ -41,6 +41,14 @@ std::optional<std::uint64_t> rows_of(const arrow::Metadata& metadata) {
   return rows;
 }
 
+// Braid wrote the file, so an Arrow feature that it cannot read is damage.
+template <class T>
+Result<T> unsupported_as_damage(Result<T> result) {
+  if (result || result.error().code() != ErrorCode::unsupported) return result;
+  return Error(ErrorCode::corrupt, "the Arrow metadata of a fragment is damaged")
+      .with("cause", std::string(result.error().message()));
+}
+
 // The type without dictionary: readers take both.
 const arrow::DataType& plain(const arrow::DataType& type) {
   return type.id() == arrow::TypeId::dictionary ? type.value() : type;
@@ -99,8 +107,10 @@ Result<std::shared_ptr<const Fragment>> Fragment::open(
     std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file_name,
     const BlobSource* blobs) {
   // The digest of the file is verify's business; a reader must not touch every row.
-  BRAID_ASSIGN(auto file, arrow::FileReader::open(bytes, owner, {.check_rows = false}));
-  BRAID_TRY(file->check_schema());  // T14: a damaged id would pass for a dropped property
+  BRAID_ASSIGN(auto file,
+               unsupported_as_damage(arrow::FileReader::open(bytes, owner, {.check_rows = false})));
+  BRAID_TRY(unsupported_as_damage(
+      file->check_schema()));  // T14: a damaged id would pass for a dropped property
   const auto fragment = std::make_shared<Fragment>(Token{}, std::move(file), std::move(type),
                                                    is_edge, std::move(file_name));
   fragment->blobs_ = blobs;
@@ -248,7 +258,8 @@ Result<std::unique_ptr<const Fragment::Column>> Fragment::open_stored(std::size_
     return Column::open(packed_[batch * column_count_ + index], file_->schema().fields[index].type,
                         batch_ends_[batch] - (batch == 0 ? 0 : batch_ends_[batch - 1]));
   }
-  BRAID_ASSIGN(const arrow::RecordBatch stored, file_->read(batch, std::array{index}));
+  BRAID_ASSIGN(const arrow::RecordBatch stored,
+               unsupported_as_damage(file_->read(batch, std::array{index})));
   if (stored.length() == 0) return not_a_fragment("batches that are not empty");
   BRAID_TRY(check_sum(batch, index, stored.column(0)));  // T14
   return std::make_unique<const Column>(stored.columns().front());
@@ -421,7 +432,7 @@ Result<const std::vector<std::uint64_t>*> Fragment::batch_ends() const {
   batch_ends_.clear();
   std::uint64_t rows = 0;
   for (std::size_t index = 0; index < batch_count(); ++index) {
-    const auto length = file_->length_of(index);
+    const auto length = unsupported_as_damage(file_->length_of(index));
     if (!length) return note_damage(length.error());
     if (*length > rows_ - rows)
       return note_damage(not_a_fragment("as many rows as its footer says"));

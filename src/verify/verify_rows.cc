@@ -9,6 +9,7 @@
 
 #include "commit/replay.h"
 #include "index/index_store.h"
+#include "manifest/hidden_branch.h"
 #include "table/effects.h"
 
 namespace braid::verify {
@@ -428,11 +429,15 @@ void VerifiedRows::compare(Position position, const table::Fold& fold,
   }
 }
 
+void VerifiedRows::count_rows(const Table& table) {
+  for (const LiveRow* const row : shown(table))
+    counted_[{table.second, row->stamp}].insert(row->row.id);
+}
+
 std::uint64_t VerifiedRows::count() const {
-  // A fork that a fold made whole has copies of what is its parent's.
-  return static_cast<std::uint64_t>(std::count_if(rows_.begin(), rows_.end(), [](const auto& row) {
-    return row.second.stamp.value > row.first.table.first.value;
-  }));
+  std::uint64_t rows = 0;
+  for (const auto& [written, ids] : counted_) rows += ids.size();
+  return rows;
 }
 
 std::vector<const VerifiedRows::LiveRow*> VerifiedRows::shown(const Table& table) const {
@@ -458,6 +463,11 @@ void VerifiedRows::finish(const manifest::Branch& branch, const schema::Schema& 
     check_uniques(branch, type);
     check_ends(branch, type, schema);
   }
+  if (manifest::is_hidden(branch.name)) return;
+  for (const schema::NodeType& type : schema.node_types())
+    count_rows({branch.incarnation, type.id});
+  for (const schema::EdgeType& type : schema.edge_types())
+    count_rows({branch.incarnation, type.id});
 }
 
 void VerifiedRows::check_uniques(const manifest::Branch& branch, const schema::RecordType& type) {

@@ -46,7 +46,7 @@ class VerifiedRows {
   /// that follows from its commits'), each edge has both of its ends, and unique values are unique.
   void finish(const manifest::Branch& branch, const schema::Schema& schema);
 
-  /// How many are there, each once, whatever forks show it.
+  /// The rows of the finished branches. A row version that several branches share counts once.
   std::uint64_t count() const;
 
  private:
@@ -112,6 +112,7 @@ class VerifiedRows {
   std::vector<const LiveRow*> shown(const Table& table) const;
   /// Whether the branch has written the table, and all of its rows are known.
   bool can_be_checked(const Table& table) const;
+  void count_rows(const Table& table);
   void check_hash(const manifest::Branch& branch, const schema::Schema& schema);
   void check_ends(const manifest::Branch& branch, const schema::EdgeType& type,
                   const schema::Schema& schema);
@@ -148,6 +149,8 @@ class VerifiedRows {
   /// From where on nothing of what a branch was forked from counts: rows were unknown there, and a
   /// fold told them.
   std::map<Table, Position> whole_;
+  /// Row ids by table and row version.
+  std::map<std::pair<TableId, Position>, std::set<std::string_view>> counted_;
 };
 
 }  // namespace braid::verify

@@ -16,8 +16,8 @@ if(TARGET braid)
   set_tests_properties(cli.terminal cli.kv cli.outbox PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   foreach(name IN ITEMS shell_session omnigraph export
-      mapping algorithms table_shapes packed_storage
       truncation truncation_model truncation_kill
+      damage mapping algorithms table_shapes packed_storage
       work work_kill fleet languages rdf
       branch_statement cypher_commands cypher_functions merge schema_change history
       series broker schemaless json_property projection blob csv_input edge_pairs load input spill)

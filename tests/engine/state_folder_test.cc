@@ -197,6 +197,8 @@ TEST_F(StateFolder, AheadOfTheLogThenTheLossIsSaidUntilTheStateIsRemoved) {  // 
     expect_sound(mended, expected_of(kCommits + 5, 1));
 
     fs::remove_all(path + "/state");
+    EXPECT_EQ(code_of(Graph::open(path)), ErrorCode::corrupt);
+    fs::remove(path + "/LOG_END");
     // What proved the last commit to readers may be lost, too: a writer makes it durable again.
     ASSERT_GOOD(Graph::open(path));
     expect_sound(path, expected_of(kCommits, 1));

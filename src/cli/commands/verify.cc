@@ -29,6 +29,12 @@ Result<int> run_verify(Context& context) {
   for (const Error& finding : report.findings) {
     status = std::max(status, exit_status_of(finding.code()));
   }
+  if (!prints_json(context.arguments())) {
+    for (const Error& warning : report.warnings) {
+      const std::string text = error_text(warning, nullptr);
+      context.console().message("warning" + text.substr(text.find(':')));
+    }
+  }
   BRAID_TRY(context.print_either(verify_object(report), verify_text(report)));
   return status;
 }
