@@ -9,6 +9,7 @@
 #include "braid/domain_snapshot.h"
 #include "braid/elements.h"
 #include "braid/embedding.h"
+#include "braid/erase.h"
 #include "braid/error.h"
 #include "braid/export.h"
 #include "braid/graph.h"

@@ -289,6 +289,8 @@ Result<std::uint32_t> GroupDecision::settle(PreparedChange& change) {
 
 std::string GroupDecision::touched_part(const PreparedChange& change) const {
   if (has_stale_schema(change, heads_.branches, *heads_.catalogs)) return kSchemaMember;
+  // It may hold erased values, so it is planned again as after a schema change.
+  if (change.token.based_on < heads_.layers->erased_at()) return kSchemaMember;
   if (change.built_in_group) return "group";
   const table::Footprint& footprint = change.built.footprint;
   const Position since = change.token.based_on;

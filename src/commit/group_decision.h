@@ -50,6 +50,8 @@ class GroupDecision {
 
   /// Gives a checkpoint or a truncation its place; nothing can speak against it.
   Result<std::optional<Verdict>> decide(const log::RecordDraft& note);
+  /// `busy` if any record has come since the request was made.
+  Result<std::optional<Verdict>> decide(const ErasureRequest& request);
 
   bool empty() const { return drafts_.empty(); }
   /// The lowest format that allows all records of the group.

@@ -192,7 +192,9 @@ bool is_forgotten_history(const Error& refusal) {
 Result<std::string> touched_since(const PreparedChange& change, const log::CommitLog& log,
                                   const manifest::Root& root,
                                   const table::FragmentSource& fragments) {
-  if (has_stale_schema(change, root.branches, *root.catalogs)) return std::string(kSchemaMember);
+  if (has_stale_schema(change, root.branches, *root.catalogs) ||
+      change.token.based_on < root.layers->erased_at())
+    return std::string(kSchemaMember);
   if (root.position <= change.token.based_on) return std::string();
   if (!is_told_by_own_rows(change)) return touched_keys(change, log, root, fragments);
   const Result<std::string> member = touched_own_row(change, log, root, fragments);

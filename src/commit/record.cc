@@ -115,13 +115,15 @@ Status decode_section(const log::Record& record, const log::Section& section,
                       CommitRecord& commit) {
   const auto tag = static_cast<SectionTag>(section.tag);
   if (tag == SectionTag::batch || tag == SectionTag::changes) return Unit{};
-  if (tag == SectionTag::moved_edges && section.reduced) return Unit{};
+  if (tag == SectionTag::moved_edges &&
+      (section.reduced || (section.replaced && section.body.empty())))
+    return Unit{};
   if (section.erased) {
     return wrong_record(record, fmt::format("no section {}", state::section_tag_name(section.tag)));
   }
   if (tag == SectionTag::pins) {
     BRAID_ASSIGN(commit.pins, table::decode_pins(section.body));
-    if (commit.pins.empty()) return wrong_record(record, "it pins nothing");
+    if (commit.pins.empty() && !section.replaced) return wrong_record(record, "it pins nothing");
   } else if (tag == SectionTag::bound) {
     BRAID_ASSIGN(commit.meta, manifest::decode_commit_meta(section.body));
   } else if (tag == SectionTag::transaction) {

@@ -12,6 +12,7 @@
 #include "commit/branch_change.h"
 #include "commit/checkpoint.h"
 #include "commit/conditions.h"
+#include "commit/erasure.h"
 #include "commit/event_index.h"
 #include "commit/intent_change.h"
 #include "state/keys.h"
@@ -311,7 +312,7 @@ Status Replay::apply(const log::Record& record, std::vector<state::StateWrite>& 
     case RecordType::intent_armed:
     case RecordType::intent_confirmed:
     case RecordType::intent_moved: return apply_intent(record, graph_, heads_, writes);
-    case RecordType::erasure: return unknown_record_type(record);
+    case RecordType::erasure: return check_erasure_applied(record, *heads_.layers);
     case RecordType::truncation: return expect_sections(record, {SectionTag::archive});
     case RecordType::checkpoint: BRAID_TRY(checkpoint_of(record)); return Unit{};
   }

@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/coding.h"
 #include "commit/conditions.h"
+#include "commit/erasure.h"
 #include "commit/group_decision.h"
 #include "commit/hold.h"
 #include "commit/own_rows.h"
@@ -36,13 +37,6 @@ constexpr int kOwnRowsLooksMax = 8;
 
 // Each further one takes another group that failed meanwhile.
 constexpr int kPastLooksMax = 3;
-
-std::vector<std::uint64_t> hashes_of(const std::vector<std::string>& keys) {
-  std::vector<std::uint64_t> hashes;
-  hashes.reserve(keys.size());
-  for (const std::string& key : keys) hashes.push_back(KeySet::hash_of(key));
-  return hashes;
-}
 
 Error too_many_wait(std::uint64_t limit) {
   return Error(ErrorCode::busy, "too many changes are waiting; try again").with("limit", limit);
@@ -86,6 +80,9 @@ struct Sequencer::Waiter {
   std::uint32_t number = 0;
   env::Message told;
 
+  bool is_erasure() const {
+    return note != nullptr && note->type == state::number_of(state::RecordType::erasure);
+  }
   bool has_nothing() const {
     return change == nullptr && layers == nullptr && branch == nullptr && intent == nullptr &&
            note == nullptr;
@@ -184,36 +181,6 @@ Status Sequencer::recover_log() {
   return outcome ? Status(Unit{}) : Status(outcome.error());
 }
 
-Sequencer::Barrier::Barrier(Sequencer& sequencer, const PreparedChange& owner)
-    : sequencer_(sequencer),
-      owner_(owner.batch.batch_id),
-      branch_(owner.token.branch),
-      keys_(hashes_of(owner.built.footprint.keys)),
-      tables_(owner.built.footprint.tables) {}
-
-Sequencer::Barrier::~Barrier() {
-  const env::Lock lock(sequencer_.mutex_);
-  if (sequencer_.barrier_ != this) return;
-  sequencer_.barrier_ = nullptr;
-  sequencer_.barrier_gone_.notify_all();
-}
-
-bool Sequencer::Barrier::stops(const PreparedChange& change) const {
-  if (is_for(change) || is_step_under_hold(change)) return false;
-  const auto is_kept = [&](const auto& written) {
-    return std::find(tables_.begin(), tables_.end(), written.table) != tables_.end();
-  };
-  const std::vector<table::TableChanges>& inlined = change.built.changes.tables;
-  const std::vector<manifest::TableCounts>& staged = change.staged_tables;
-  if (change.token.branch == branch_ && (std::any_of(inlined.begin(), inlined.end(), is_kept) ||
-                                         std::any_of(staged.begin(), staged.end(), is_kept))) {
-    return true;
-  }
-  const std::vector<std::string>& keys = change.built.footprint.keys;
-  return std::any_of(keys.begin(), keys.end(),
-                     [&](const std::string& key) { return keys_.may_have(KeySet::hash_of(key)); });
-}
-
 std::unique_ptr<Sequencer::Barrier> Sequencer::hold(const PreparedChange& change) {
   auto barrier = std::make_unique<Barrier>(*this, change);
   {
@@ -248,7 +215,11 @@ Result<Outcome> Sequencer::decide_and_wait(const std::shared_ptr<Waiter>& waiter
   bool leads = false;
   {
     const env::Lock lock(mutex_);
-    if (waiter->change != nullptr) BRAID_TRY(wait_at_barrier(*waiter->change));
+    for (;;) {
+      if (waiter->change != nullptr) BRAID_TRY(wait_at_barrier(*waiter->change));
+      if (!paused_ || closed_ || waiter->has_nothing() || waiter->is_erasure()) break;
+      barrier_gone_.wait(mutex_);
+    }
     if (closed_) return Error(ErrorCode::unavailable, "the graph is closed");
     if (in_line() >= options_.queue_batches_max && waiter->may_be_turned_away()) {
       return too_many_wait(options_.queue_batches_max);
@@ -278,7 +249,8 @@ void Sequencer::look_early(PreparedChange& change) {
       root = parts_.roots.get();  // what it shows has been noted
     }
     const Position since = change.token.based_on;
-    if (root->position == since || has_stale_schema(change, root->branches, *root->catalogs))
+    if (root->position == since || since < root->layers->erased_at() ||
+        has_stale_schema(change, root->branches, *root->catalogs))
       return;
     const std::string member = touched_part(*recent, change.built.footprint, change.token.branch,
                                             since, root->position, [&] { return root->view(); });
@@ -344,11 +316,12 @@ bool Sequencer::decide(const std::shared_ptr<Waiter>& waiter) {
   // the end, it says nothing.
   const bool rests_on_others = open_->decision->rests_on_undurable();
   GroupDecision& group = *open_->decision;
-  auto verdict = waiter->layers   ? group.decide(*waiter->layers)
-                 : waiter->branch ? group.decide(*waiter->branch)
-                 : waiter->intent ? group.decide(*waiter->intent)
-                 : waiter->note   ? group.decide(*waiter->note)
-                                  : group.decide(*waiter->change);
+  auto verdict = waiter->layers         ? group.decide(*waiter->layers)
+                 : waiter->branch       ? group.decide(*waiter->branch)
+                 : waiter->intent       ? group.decide(*waiter->intent)
+                 : waiter->is_erasure() ? group.decide(*erasure_)
+                 : waiter->note         ? group.decide(*waiter->note)
+                                        : group.decide(*waiter->change);
   if (!verdict) {
     waiter->needs_append = rests_on_others;
     waiter->result = std::move(verdict).error();
@@ -572,7 +545,12 @@ Status Sequencer::catch_up() {
   BRAID_ASSIGN(const log::LogTail tail, parts_.log.recover());
   const std::shared_ptr<const manifest::Root> root = parts_.roots.get();
   if (tail.last > root->position) {
-    BRAID_ASSIGN(Followed followed, follow(parts_.log, *root, parts_.fragments, parts_.domains));
+    std::shared_ptr<const ErasureRequest> erasure;
+    {
+      const env::Lock lock(mutex_);
+      erasure = erasure_;
+    }
+    BRAID_ASSIGN(Followed followed, follow_own_log(parts_, *root, erasure.get()));
     PublishedGroup group{tail.last,
                          tail.hash,
                          followed.records,

@@ -257,7 +257,6 @@ class Sequencer {
   bool paused_ BRAID_GUARDED_BY(mutex_) = false;
   /// Kept until its outcome is known, because replay cannot derive its effects.
   std::shared_ptr<const ErasureRequest> erasure_ BRAID_GUARDED_BY(mutex_);
-  Position erased_at_ BRAID_GUARDED_BY(mutex_);
 
   // Only the leader changes these; leadership hands over under mutex_.
   std::atomic<bool> must_recover_{false};

@@ -6,6 +6,7 @@
 #include "backend/lock_wait.h"
 #include "commit/record.h"
 #include "embedding/client.h"
+#include "engine/erase/eraser.h"
 #include "engine/row_security/row_filters.h"
 #include "env/memory_file_system.h"
 #include "index/index_store.h"
@@ -414,12 +415,12 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
   BRAID_TRY(log_->refresh());
   const std::shared_ptr<const manifest::Root> present = roots_.get();
   if (log_->tail().last <= present->position) return present;
-  const auto is_overtaken = [&] {
-    return present->state->applied().position < archive::image_position(*log_);
-  };
+  const auto is_overtaken = [&] { return recovery::is_behind_image(*present->state, *log_); };
   Result<commit::Followed> replayed = commit::Followed{};
   if (!is_overtaken()) replayed = commit::follow(*log_, *present, *fragments_, options_.domains);
+  if (!replayed) BRAID_TRY(adopt_erasure(*log_, replayed.error()));
   if (is_overtaken()) {
+    changes_->clear();
     BRAID_TRY(reopen_state());
     return roots_.get();
   }
@@ -468,7 +469,9 @@ Status GraphCore::reopen_state() {
     BRAID_ASSIGN(newer, read_state());
   }
   const Position start = std::max(newer->applied().position, archive::image_position(*log_));
-  if (start <= roots_.get()->state->applied().position) return Unit{};
+  const auto present = roots_.get()->state;
+  if (start <= present->applied().position && !recovery::is_behind_image(*present, *log_))
+    return Unit{};
   BRAID_ASSIGN(auto root, recovery::recover_root(*log_, newer, recovery::ReplayInto::overlay,
                                                  *fragments_, {}, options_.domains));
   roots_.publish(std::move(root));

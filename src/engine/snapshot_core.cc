@@ -37,6 +37,10 @@ SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
 }
 
 Status SnapshotCore::check(Action action) const {
+  if (image_.erased_at() < core_->store().roots.get()->layers->erased_at()) {
+    return Error(ErrorCode::history_reclaimed, "rows were erased after this snapshot was taken")
+        .with("remedy", "take a new snapshot");
+  }
   if (age_ == Age::kPast) return permit().check_commit(action, branch_.head);
   return permit().check(need::action({action, branch_.name}));
 }

@@ -106,7 +106,8 @@ Result<state::StateView> UnflushedCache::entries(const table::Image& image,
                                                  const schema::RecordType& type,
                                                  const table::IndexDefinition& index,
                                                  const LogWindow& window) {
-  UnflushedEntries known = find({type.id, index.id, window, {}});
+  // Entries from before an erasure belong to another identity.
+  UnflushedEntries known = find({type.id, index.id + image.erased_at().value, window, {}});
   const auto lacks = [&](Position position) {
     return known.entries == nullptr || known.window.up_to < position;
   };

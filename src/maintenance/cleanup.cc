@@ -165,10 +165,13 @@ Status Maintenance::prepare_floors(const CleanupOptions& options) {
 }
 
 Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) {
-  if ((!options.keep_commits && !options.older_than_ms) || yields()) return Unit{};
+  const bool expires = options.keep_commits || options.older_than_ms;
   const manifest::Root root = *parts_.roots.get();
+  // The erasure that wrote the newest image may have been interrupted.
+  const bool follows_erasure = root.layers->erased_at() > archive::image_position(parts_.log);
+  if ((!expires && !follows_erasure) || yields()) return Unit{};
   BRAID_ASSIGN(const Position confirmed, earliest_confirmed(parts_.writer.store(), root));
-  BRAID_TRY(truncate_log(options, confirmed, report));
+  if (expires) BRAID_TRY(truncate_log(options, confirmed, report));
   // Without an image, verify expects these entries.
   if (archive::image_position(parts_.log) == Position{}) return Unit{};
   recovery::ObsoleteEntries obsolete(root, parts_.log, parts_.writer.fragments());

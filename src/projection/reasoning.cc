@@ -42,11 +42,15 @@ bool ReasoningProjection::applies_to(const schema::Schema& schema) const {
   return std::ranges::any_of(schema.edge_types(), schema::is_transitive);
 }
 
-ReasoningProjection::Target ReasoningProjection::target_of(
-    const manifest::Branch& branch, std::span<const schema::EdgeType> tables) {
+ReasoningProjection::Target ReasoningProjection::target_of(const manifest::Branch& branch,
+                                                           std::span<const schema::EdgeType> tables,
+                                                           Position erased_at) {
+  // An erasure changes the edges of existing commits, so earlier files must not match.
+  const std::string suffix = erased_at == Position{} ? "" : fmt::format("-{}", erased_at.value);
   Target target{branch, branch.head ? branch.head->position : Position{}, tables, {}};
   const auto add = [&](std::string_view owner, std::uint64_t number) {
-    target.files.push_back(fmt::format("{}-{}-{}.closure", tables.front().id.value, owner, number));
+    target.files.push_back(
+        fmt::format("{}-{}-{}{}.closure", tables.front().id.value, owner, number, suffix));
   };
   // Branches without commits of their own share the file of the commit where they start.
   if (branch.forks.empty() || target.head > branch.forks.front().position) {
@@ -67,7 +71,7 @@ std::vector<ReasoningProjection::Target> ReasoningProjection::targets_of(
     for (const schema::EdgeType& edge : schema.edge_types()) {
       const auto tables = schema.tables_of(edge);
       if (&edge == tables.data() && schema::is_transitive(edge))
-        targets.push_back(target_of(*branch, tables));
+        targets.push_back(target_of(*branch, tables, root.layers->erased_at()));
     }
   }
   return targets;
@@ -156,7 +160,8 @@ Result<ReasoningProjection::ClosurePointer> ReasoningProjection::load(
 Result<ReasoningProjection::ClosurePointer> ReasoningProjection::stored(
     const manifest::Branch& branch, const schema::Schema& schema,
     const schema::EdgeType& edge) const {
-  const Target target = target_of(branch, schema.tables_of(edge));
+  const Target target =
+      target_of(branch, schema.tables_of(edge), store_.roots.get()->layers->erased_at());
   for (const std::string& file : target.files) {
     BRAID_ASSIGN(ClosurePointer closure, load(target, file));
     if (closure == nullptr) continue;

@@ -64,7 +64,8 @@ class ReasoningProjection final : public Projection {
     ClosurePointer closure;
   };
 
-  static Target target_of(const manifest::Branch& branch, std::span<const schema::EdgeType> tables);
+  static Target target_of(const manifest::Branch& branch, std::span<const schema::EdgeType> tables,
+                          Position erased_at);
   static std::vector<Target> targets_of(const manifest::Root& root);
   /// The number of commits between `commit` and the head. Nullopt if the closures may differ.
   Result<std::optional<std::uint64_t>> distance_to(const Target& target, Position commit) const;

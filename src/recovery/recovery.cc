@@ -6,6 +6,7 @@
 #include "archive/archived_log.h"
 #include "archive/entry_file.h"
 #include "base/coding.h"
+#include "commit/erasure.h"
 #include "commit/replay.h"
 #include "recovery/checkpoints.h"
 #include "recovery/image.h"
@@ -18,6 +19,8 @@ namespace {
 
 Result<std::shared_ptr<const table::Layers>> layers_of(const state::State& state) {
   auto layers = std::make_shared<table::Layers>();
+  BRAID_ASSIGN(const Position erased_at, commit::erased_at(state));
+  layers->set_erased_at(erased_at);
   Status status = Unit{};
   const std::string prefix = state::pin_prefix();
   BRAID_TRY(state.scan(prefix, prefix, [&](std::string_view key, std::string_view value) {
@@ -155,6 +158,17 @@ Result<log::LogTail> tail_at(const log::CommitLog& log, Position up_to) {
       .last = up_to, .hash = record.hash, .epoch = record.epoch, .time_ms = record.time_ms};
 }
 
+// An erasure directly follows its image, which differs from the state at the same position.
+bool lacks_erasure(const state::State& state, const archive::Generation& current,
+                   const log::CommitLog& log) {
+  const Position image = current.manifest.up_to.last;
+  if (state.applied().position != image || current.record != image.next().next()) return false;
+  const auto next = log::read_one(log, image.next());
+  if (!next || next->type != state::number_of(state::RecordType::erasure)) return false;
+  const Result<Position> erased_at = commit::erased_at(state);
+  return !erased_at || *erased_at != image.next();
+}
+
 Error with_way_out(const Error& error, Position refused) {
   const bool has_none = error.code() == ErrorCode::corrupt && error.detail("remedy") == nullptr;
   if (!has_none || refused == Position{1}) return error;
@@ -202,12 +216,20 @@ Result<commit::Heads> heads_of_state(const state::State& state, const log::Commi
   return heads_at(state, log);
 }
 
+bool is_behind_image(const state::State& state, const log::CommitLog& log) {
+  const archive::ArchivedLog* const archived = archive::archive_of(log);
+  if (archived == nullptr) return false;
+  const auto current = archived->generation();
+  return state.applied().position < current->manifest.up_to.last ||
+         lacks_erasure(state, *current, log);
+}
+
 // R1: the state names a record of this log.
 Result<bool> is_believable(const state::State& state, const log::CommitLog& log) {
   const state::Applied applied = state.applied();
   if (applied.position == Position{}) return true;
   const auto is_in_log = [&](Position at) { return at >= log.first() && at <= log.tail().last; };
-  if (!is_in_log(applied.position) || applied.position < archive::image_position(log)) return false;
+  if (!is_in_log(applied.position) || is_behind_image(state, log)) return false;
   BRAID_ASSIGN(const log::Record record, log::read_one(log, applied.position));
   if (record.hash != applied.hash) return false;
   const auto heads = heads_in(state);
@@ -331,7 +353,7 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
   BRAID_TRY(archived->with_generation([&](const archive::Generation& current) -> Status {
     const Position image = current.manifest.up_to.last;
     const bool is_usable = limits.up_to == Position{} || limits.up_to >= image;
-    if (is_usable && state->applied().position < image) {
+    if (is_usable && (state->applied().position < image || lacks_erasure(*state, current, log))) {
       // Only a reader can be overtaken by a truncation.
       if (into == ReplayInto::overlay || state->applied().position != Position{})
         state = std::make_shared<state::MemoryState>(log.graph());
@@ -340,6 +362,9 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
     BRAID_ASSIGN(root, replay_rest(log, state, into, fragments, limits, domains));
     return Unit{};
   }));
+  // The state may be newer than the archive that this reader has opened.
+  if (root->layers->erased_at() > archived->generation()->record)
+    BRAID_TRY(archived->adopt_newest());
   return root;
 }
 

@@ -35,6 +35,9 @@ enum class ReplayInto : std::uint8_t {
   overlay,  ///< kept in memory: the handle only reads
 };
 
+/// Whether the state must be replaced by the archive's image.
+bool is_behind_image(const state::State& state, const log::CommitLog& log);
+
 /// Whether a replay may go on from the state (R1, R2). Errors: of reading the log, which is for the
 /// log to report.
 Result<bool> is_believable(const state::State& state, const log::CommitLog& log);

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "columnar/value_codec.h"
+#include "table/erased_rows.h"
 
 namespace braid::table {
 namespace {
@@ -78,7 +79,9 @@ Result<TableChanges> read_table(base::ByteReader& reader, const schema::Schema& 
   }
   const bool is_edge = schema.edge_type(changes.table) != nullptr;
   for (std::uint64_t i = 0; i < row_count && !reader.failed(); ++i) {
-    base::ByteReader row(reader.bytes());
+    const std::string_view bytes = reader.bytes();
+    if (is_erased_row(bytes)) continue;
+    base::ByteReader row(bytes);
     BRAID_ASSIGN(RowChange change, read_row(row, *type, is_edge));
     BRAID_TRY(row.finish("row of a change set"));
     // By id, none twice (T2).
@@ -160,7 +163,7 @@ Result<ChangeSet> decode_change_set(std::string_view bytes, const schema::Schema
   for (std::uint64_t i = 0; i < table_count && !reader.failed(); ++i) {
     BRAID_ASSIGN(TableChanges table, read_table(reader, schema));
     if (!changes.tables.empty() && table.table <= changes.tables.back().table) reader.fail();
-    changes.tables.push_back(std::move(table));
+    if (!table.rows.empty()) changes.tables.push_back(std::move(table));
   }
   const std::uint64_t part_count = reader.varint();
   for (std::uint64_t i = 0; i < part_count && !reader.failed(); ++i) {
@@ -186,7 +189,10 @@ Result<RowChange> decode_row_at(std::string_view change_set, RowPlace place,
     return Error(ErrorCode::corrupt, "a row lies outside its change set")
         .with("offset", place.offset);
   }
-  base::ByteReader reader(change_set.substr(place.offset, place.size_bytes));
+  const std::string_view bytes = change_set.substr(place.offset, place.size_bytes);
+  if (is_erased_row(bytes))
+    return Error(ErrorCode::history_reclaimed, "the row was erased; read a new snapshot");
+  base::ByteReader reader(bytes);
   BRAID_ASSIGN(RowChange change, read_row(reader, type, is_edge));
   BRAID_TRY(reader.finish("row of a change set"));
   return change;

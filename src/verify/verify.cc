@@ -9,9 +9,11 @@
 #include "archive/archived_log.h"
 #include "archive/entry_file.h"
 #include "commit/committed_rows.h"
+#include "commit/erasure.h"
 #include "commit/replay.h"
 #include "history/history.h"
 #include "log/damage.h"
+#include "log/survey.h"
 #include "recovery/image.h"
 #include "state/keys.h"
 #include "state/registry.h"
@@ -208,6 +210,10 @@ class Verifier {
       rows_.branch(record.position, request.change);
       return Unit{};
     }
+    if (record.type == state::number_of(state::RecordType::erasure)) {
+      BRAID_ASSIGN(const commit::Erasure erasure, commit::erasure_of(record));
+      rows_.add_erased(erasure.hash_of_rows);
+    }
     if (record.type == state::number_of(state::RecordType::fold)) {
       BRAID_ASSIGN(const commit::LayersChange change, commit::decode_layers_change(record));
       for (const auto& fold : change.folds) {
@@ -231,6 +237,10 @@ class Verifier {
     const table::SchemaVersion& version = *heads.catalogs->at(commit.meta->catalog);
     BRAID_ASSIGN(const table::ChangeSet changes,
                  commit::inline_rows_of(record, version.catalog->schema()));
+    // Without a later erasure, other rows than the original ones must fail the checks.
+    if (record.sections[commit::kChangesSection].replaced &&
+        record.position < heads.layers->erased_at())
+      rows_.expect_erased_rows(record.position);
     rows_.commit(record.position, commit, changes, version);
     return Unit{};
   }
@@ -305,6 +315,12 @@ VerifyReport verify_unopened(env::FileSystem& files, const std::string& path, co
   const auto resolved = files.canonical(path);  // as open() names its files
   add_log_damage(report, files, resolved ? *resolved : path);
   add_finding(report, why);
+  const auto survey = log::survey_log(files, env::join(path, "log"), std::nullopt);
+  const std::string* const actual = why.detail("actual");
+  if (survey && actual != nullptr && *actual == survey->last().header.key.graph.to_string()) {
+    add_finding(report, Error(ErrorCode::corrupt, "FORMAT names a different graph than the log")
+                            .with("file", env::join(path, "FORMAT")));
+  }
   return report;
 }
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "commit/erasure.h"
 #include "commit/record.h"
 #include "log/end_mark.h"
 #include "log/file_log.h"
@@ -123,6 +124,10 @@ void verify_names_exist(const history::Store& store, const manifest::Root& root,
                         VerifyReport& report) {
   std::set<std::string> principals;
   const auto collect = [&](const log::Record& record) -> Status {
+    if (record.type == state::number_of(state::RecordType::erasure)) {
+      BRAID_ASSIGN(const commit::Erasure erasure, commit::erasure_of(record));
+      principals.erase(erasure.erased_principal);
+    }
     const auto* const body = record.section(state::number_of(state::SectionTag::batch));
     // The record of a nonce stores no name.
     if (body == nullptr || record.type == state::number_of(state::RecordType::receipt_only))

@@ -192,7 +192,7 @@ void VerifiedRows::commit(Position position, const commit::CommitRecord& commit,
     sum.updated += counted->updated;
     sum.removed += counted->removed;
   }
-  if (!is_known) return;
+  if (!is_known || position == with_erased_rows_) return;
   if (hash.parts() != changes.hash_parts) {
     note_(Error(ErrorCode::corrupt, "a commit's content hash is not that of its rows")
               .with("position", position.value)
@@ -527,7 +527,10 @@ void VerifiedRows::check_hash(const manifest::Branch& branch, const schema::Sche
   }
   table::ChangeSet all;
   all.hash_parts = hash.parts();
-  const base::Hash128 actual = all.hash_delta();
+  base::Hash128 actual = all.hash_delta();
+  actual += erased_hash_;
+  // An erasure logs the sum for main only. Another branch has no forks if main was still empty.
+  if (branch.name != manifest::kMainBranch && has_erasure_) return;
   if (actual == branch.content_hash) return;
   note_(Error(ErrorCode::corrupt, "the content hash of a branch is not that of its rows")
             .with("branch", branch.name));

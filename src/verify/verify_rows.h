@@ -38,6 +38,13 @@ class VerifiedRows {
   void skip(Position position, const manifest::CommitMeta& meta);
   void fold(Position position, const table::Fold& fold,
             const std::shared_ptr<const schema::Catalog>& catalog);
+  /// The hash and the counts of the next commit include rows that were erased from it.
+  void expect_erased_rows(Position commit) { with_erased_rows_ = commit; }
+  /// What erased rows contribute to the content hash of main.
+  void add_erased(const base::Hash128& hash) {
+    erased_hash_ += hash;
+    has_erasure_ = true;
+  }
   /// Before the first commit: what the branch was forked from is needed as it was then.
   void expect_forks(const manifest::Branch& branch);
   /// A branch came or went. One that comes has the content hash of the commit where it begins.
@@ -149,6 +156,9 @@ class VerifiedRows {
   /// From where on nothing of what a branch was forked from counts: rows were unknown there, and a
   /// fold told them.
   std::map<Table, Position> whole_;
+  Position with_erased_rows_;
+  base::Hash128 erased_hash_;
+  bool has_erasure_ = false;
   /// Row ids by table and row version.
   std::map<std::pair<TableId, Position>, std::set<std::string_view>> counted_;
 };

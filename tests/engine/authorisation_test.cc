@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "braid/kv.h"
+#include "engine/erase/eraser.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -81,6 +82,8 @@ class Authorisation : public testing::Test {
         return code_of(core_->delete_branch("x", by_ada<BranchOptions>()));
       case Method::optimize: return code_of(core_->optimize(by_ada<OptimizeOptions>()));
       case Method::cleanup: return code_of(core_->cleanup(by_ada<CleanupOptions>()));
+      case Method::erase:
+        return code_of(engine::Eraser::erase_from(*core_, {.actor_name = "bob", .actor = "ada"}));
     }
     return ErrorCode::internal;
   }
@@ -111,7 +114,8 @@ TEST_F(Authorisation, EachMethodAsksOnceForItsPermission) {
                                            {"ada", Permission::kCreateBranch, "x"},
                                            {"ada", Permission::kDeleteBranch, "x"},
                                            {"ada", Permission::kOptimize, ""},
-                                           {"ada", Permission::kCleanup, ""}}));
+                                           {"ada", Permission::kCleanup, ""},
+                                           {"ada", Permission::kErase, ""}}));
 }
 
 // G14

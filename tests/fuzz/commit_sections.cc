@@ -20,6 +20,7 @@
 #include "schema/catalog.h"
 #include "table/change_set.h"
 #include "table/effects.h"
+#include "table/erased_rows.h"
 
 namespace braid {
 namespace {
@@ -52,7 +53,7 @@ void check_batch(std::string_view bytes) {
 void check_change_set(std::string_view bytes) {
   const schema::Schema& schema = small_schema();
   const auto changes = table::decode_change_set(bytes, schema);
-  if (!changes) return;
+  if (!changes || table::layout_of(bytes).has_erased_rows) return;
   const table::EncodedChangeSet encoded = table::encode(*changes, schema);
   require(encoded.bytes == bytes);
   for (std::size_t t = 0; t < changes->tables.size(); ++t) {

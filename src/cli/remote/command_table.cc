@@ -47,6 +47,8 @@ std::vector<CommandRule> graph_rules() {
        {kMaintain, kRead},
        {"optimize"}},
       {{"cleanup"}, {kReclaim}, {"cleanup"}},
+      {{"erase"}, {kReclaim, kAdmin}, {"erase"}},
+      {{"erasures"}, {kAdmin}},
   };
 }
 

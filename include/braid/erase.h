@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Removes a node, an edge or an actor's name from all retained history (docs/user/erasure.md).
+// Layer: engine.
+// Threads: any. Writes wait while rows are erased.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "braid/graph.h"
+
+namespace braid {
+
+/// Set exactly one of `row` and `actor_name`.
+struct EraseOptions {
+  /// An edge, or a node with every edge that ever had it as an endpoint.
+  std::optional<RowName> row = {};
+  /// The actor's commits keep their pseudonym.
+  std::optional<std::string> actor_name = {};
+  /// Only counts what would be erased.
+  bool dry_run = false;
+  /// Who erases, and why. Both are logged.
+  std::string actor = "unknown";
+  std::string purpose = {};
+};
+
+struct EraseCounts {
+  std::uint64_t nodes = 0;
+  std::uint64_t edges = 0;
+  std::uint64_t names = 0;
+};
+
+struct EraseReport {
+  /// The log record of the erasure. Absent for a dry run, and if nothing was found.
+  std::optional<Position> position = {};
+  EraseCounts erased = {};
+  std::uint64_t records_rewritten = 0;
+  std::uint64_t data_files_rewritten = 0;
+  /// Why files with erased values may remain. The next cleanup or erase deletes them.
+  std::optional<Error> unfinished = {};
+};
+
+/// A logged erasure. The log does not identify an erased row.
+struct ErasureInfo {
+  Position position;
+  std::int64_t time_ms = 0;
+  /// The pseudonym if the name is not known.
+  std::string actor;
+  std::string purpose;
+  EraseCounts erased;
+};
+
+/// Succeeds if there is nothing to erase, and then finishes an interrupted erasure. Snapshots from
+/// before an erasure of rows fail with `history_reclaimed`. Needs the actions `reclaim` and
+/// `admin`. Errors: `bad_request` for an unknown type; `busy` during a bulk write or a multi-graph
+/// transaction; `unsupported` for rows of a graph in memory; those of a commit.
+Result<EraseReport> erase(Graph& graph, const EraseOptions& options);
+
+/// Oldest first. Reads the whole log.
+Result<std::vector<ErasureInfo>> list_erasures(const Graph& graph);
+
+}  // namespace braid

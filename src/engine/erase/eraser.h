@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs one erasure (docs/decisions/0045-erasure-rewrites-the-archive.md).
+// Threads: one Eraser for each call.
+#pragma once
+
+#include "braid/erase.h"
+#include "commit/erasure.h"
+#include "write/gateway.h"
+
+namespace braid::engine {
+
+class GraphCore;
+struct ErasedEntity;
+
+class Eraser {
+ public:
+  static Result<EraseReport> erase_from(GraphCore& core, const EraseOptions& options);
+
+ private:
+  Eraser(GraphCore& core, const EraseOptions& options) : core_(core), options_(options) {}
+
+  Result<EraseReport> run_erasure();
+
+  // These run while nothing else is committed.
+  Status erase_name(const write::Gateway& gateway, const std::string& name);
+  Status erase_row(const write::Gateway& gateway, const RowName& row);
+  Status replace_history(const write::Gateway& gateway, const manifest::Root& root,
+                         const ErasedEntity& entity);
+  Status drop_projection_files(const table::Layers& kept) const;
+
+  /// Deletes what the last erasure has replaced.
+  Status delete_old_files();
+
+  GraphCore& core_;
+  const EraseOptions& options_;
+  commit::Erasure erasure_;
+  EraseReport report_;
+};
+
+/// For a follower whose replay has failed: an erasure comes with a new archive.
+Status adopt_erasure(const log::CommitLog& log, const Error& failure);
+
+}  // namespace braid::engine
