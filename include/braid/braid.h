@@ -2,6 +2,7 @@
 // Everything a user of the library includes. Layer: engine.
 #pragma once
 
+#include "braid/backup.h"
 #include "braid/blob.h"
 #include "braid/broker.h"
 #include "braid/caller.h"

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "backend/lock_wait.h"
+#include "backend/new_directory.h"
 
 namespace braid::backend {
 namespace {
@@ -94,6 +95,12 @@ Result<FormatStamp> GraphDirectory::read_format() const {
   auto text = read_stamp();
   if (!text) {
     if (text.error().code() != ErrorCode::not_found) return std::move(text).error();
+    if (env_->files.stat(env::join(path_, kPartialFormatName))) {
+      return Error(ErrorCode::not_found,
+                   fmt::format("the copy or restore to {} has not finished", path_))
+          .with("path", path_)
+          .with("remedy", "if it was interrupted, run it again");
+    }
     if (env_->files.stat(log_path())) {
       return Error(ErrorCode::not_found,
                    fmt::format("FORMAT is missing at {}, where a log is: bring it back", path_))

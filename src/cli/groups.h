@@ -16,6 +16,7 @@
   X(embed)                      \
   X(history)                    \
   X(diff)                       \
+  X(backup)                     \
   X(verify)                     \
   X(maintenance)                \
   X(projection)                 \

@@ -9,6 +9,7 @@
 #include "commit/erasure.h"
 #include "commit/replay.h"
 #include "recovery/checkpoints.h"
+#include "recovery/heads.h"
 #include "recovery/image.h"
 #include "state/keys.h"
 #include "state/memory_state.h"
@@ -123,12 +124,12 @@ Result<std::map<Position, Position>> schema_changes_in(const state::State& state
 }
 
 Result<std::shared_ptr<const manifest::Catalogs>> catalogs_of(
-    const std::map<Position, Position>& changes, const log::CommitLog& log) {
-  BRAID_ASSIGN(const log::Record first, log::read_one(log, manifest::kFirstCatalog));
-  BRAID_ASSIGN(auto created, commit::decode_graph_created(first, log.graph()));
+    const std::map<Position, Position>& changes, const GraphId& graph, const RecordReader& read) {
+  BRAID_ASSIGN(const log::Record first, read(manifest::kFirstCatalog));
+  BRAID_ASSIGN(auto created, commit::decode_graph_created(first, graph));
   auto catalogs = std::make_shared<manifest::Catalogs>(std::move(created.catalog));
   for (const auto& [position, previous] : changes) {
-    BRAID_ASSIGN(const log::Record record, log::read_one(log, position));
+    BRAID_ASSIGN(const log::Record record, read(position));
     BRAID_ASSIGN(const std::string* const body,
                  commit::section_of(record, state::number_of(state::SectionTag::schema)));
     BRAID_ASSIGN(schema::Catalog catalog, schema::decode_catalog(*body));
@@ -138,11 +139,7 @@ Result<std::shared_ptr<const manifest::Catalogs>> catalogs_of(
 }
 
 Result<commit::Heads> heads_at(const state::State& state, const log::CommitLog& log) {
-  if (state.applied().position == Position{}) return commit::Heads{};
-  BRAID_ASSIGN(commit::Heads heads, heads_in(state));
-  BRAID_ASSIGN(const auto changes, schema_changes_in(state, heads));
-  BRAID_ASSIGN(heads.catalogs, catalogs_of(changes, log));
-  return heads;
+  return read_heads(state, log.graph(), [&](Position at) { return log::read_one(log, at); });
 }
 
 Result<log::LogTail> tail_at(const log::CommitLog& log, Position up_to) {
@@ -222,6 +219,15 @@ bool is_behind_image(const state::State& state, const log::CommitLog& log) {
   const auto current = archived->generation();
   return state.applied().position < current->manifest.up_to.last ||
          lacks_erasure(state, *current, log);
+}
+
+Result<commit::Heads> read_heads(const state::State& state, const GraphId& graph,
+                                 const RecordReader& read) {
+  if (state.applied().position == Position{}) return commit::Heads{};
+  BRAID_ASSIGN(commit::Heads heads, heads_in(state));
+  BRAID_ASSIGN(const auto changes, schema_changes_in(state, heads));
+  BRAID_ASSIGN(heads.catalogs, catalogs_of(changes, graph, read));
+  return heads;
 }
 
 // R1: the state names a record of this log.

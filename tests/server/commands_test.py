@@ -9,6 +9,7 @@ from server_case import BRAID, ServerCase
 
 IN_CLIENT = ("init", "shell", "work run", "schema infer", "lint", "version", "completion", "manual",
              "help", "serve", "studio", "mcp", "policy", "identity", "cluster", "queries",
+             "copy", "backup", "backups", "restore", "repair",
              "transaction run", "transaction recover")
 FRAMES = {"Content-Type": "application/vnd.braid.command"}
 

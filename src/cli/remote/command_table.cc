@@ -18,6 +18,7 @@ std::vector<CommandRule> graph_rules() {
        {kRead}},
       {{"query", "log", "projection changes", "projection audit"}, {kRead, kDomainRead}},
       {{"show"}, {kRead, kDomainRead, kAdmin}},
+      {{"copy", "backup", "backups", "restore", "repair"}},
       {{"feed"}, {kRead, kExport}},
       {{"export"}, {kExport, kRead}},
       {{"verify", "doctor", "recovery list"}, {kAdmin, kRead}},

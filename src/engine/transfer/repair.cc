@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+// repair_graph()
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "backend/new_directory.h"
+#include "braid/backup.h"
+#include "engine/graph_core.h"
+#include "engine/guarded.h"
+#include "engine/transfer/destination.h"
+#include "engine/transfer/salvage.h"
+#include "projection/runner.h"
+#include "store/stores.h"
+#include "verify/verify.h"
+
+namespace braid {
+namespace engine::transfer {
+namespace {
+
+struct Diagnosis {
+  std::vector<Error> findings;
+  /// Some of them concern authoritative data.
+  bool has_loss = false;
+  /// The damaged derived files, by their path in the graph.
+  std::vector<std::string> derived;
+};
+
+std::optional<std::string> derived_file_of(const Error& finding, const std::string& graph_path) {
+  for (const auto& [name, value] : finding.details()) {
+    if (name != "file" && name != "directory" && name != "path") continue;
+    const bool is_absolute = value.starts_with(graph_path + "/");
+    std::string path = value.substr(is_absolute ? graph_path.size() + 1 : 0);
+    for (const char* const folder : {"objects/index/", "checkpoints", "projections", "state"}) {
+      if (path.starts_with(folder)) return path;
+    }
+  }
+  return std::nullopt;
+}
+
+/// Ignores the content of the state store, which a repair always rebuilds.
+Result<Diagnosis> diagnose(const std::string& location, OpenOptions open) {
+  open.read_only = open.renew_state = true;
+  const auto core = open_idle(location, open);
+  if (!core) {
+    const Error& cause = core.error();
+    const std::string* const file = cause.detail("file");
+    const bool lacks_format =
+        cause.code() == ErrorCode::not_found && file != nullptr && *file == "FORMAT";
+    if (!is_damage(cause) && !lacks_format) return cause;
+    Diagnosis unopened{{cause}, true, {}};
+    if (store::kind_of(location) == store::LocationKind::kDirectory)
+      unopened.findings = verify::verify_unopened(env::real_env().files, location, cause).findings;
+    return unopened;
+  }
+  BRAID_ASSIGN(const VerifyReport verified, (*core)->verify());
+  Diagnosis diagnosis{verified.findings, false, {}};
+  for (const Error& finding : verified.findings) {
+    if (const auto path = derived_file_of(finding, (*core)->path())) {
+      diagnosis.derived.push_back(*path);
+    } else if (is_damage(finding)) {
+      diagnosis.has_loss = true;
+    } else {
+      return finding;  // such as a file that this user may not read
+    }
+  }
+  return diagnosis;
+}
+
+Status rebuild_in_place(const std::string& location, OpenOptions open, const Diagnosis& diagnosis,
+                        RepairReport& report) {
+  open.renew_state = true;  // also deletes the checkpoints
+  BRAID_ASSIGN(const auto core, open_idle(location, open));
+  for (const std::string& path : diagnosis.derived) {
+    if (path.starts_with("objects/"))
+      BRAID_TRY(backend::remove_tree(core->env().files, env::join(core->path(), path)));
+  }
+  {
+    BRAID_ASSIGN(const auto root, core->root());
+    BRAID_ASSIGN(const auto statuses, core->projections().status(root, {}));
+    for (const ProjectionStatus& status : statuses) {
+      if (!status.error) continue;
+      const auto is_same = [&](const Error& known) {
+        return to_string(known) == to_string(*status.error);
+      };
+      if (std::ranges::none_of(report.findings, is_same)) report.findings.push_back(*status.error);
+      BRAID_TRY(core->projections().rebuild(status.info.name));
+    }
+  }
+  BRAID_TRY(build_derived_files(*core));
+  return core->close();
+}
+
+Status salvage_graph(const std::string& location, const RepairOptions& options,
+                     RepairReport& report) {
+  report.outcome = RepairReport::Outcome::kDamaged;
+  // The usual check for a destination inside a graph needs that graph's FORMAT.
+  env::FileSystem& files = env::real_env().files;
+  const auto original = files.canonical(location);
+  const auto parent = files.canonical(env::parent_of(options.into));
+  if (!options.into.empty() && original && parent && (*parent + "/").starts_with(*original + "/"))
+    return Error(ErrorCode::bad_request, "the new graph cannot be inside the damaged one");
+  bool has_history = false;
+  if (options.rows_of.empty()) {
+    BRAID_ASSIGN(has_history, salvage_history(location, options, report));
+  }
+  if (!has_history) BRAID_TRY(salvage_rows(location, options, report));
+  if (options.into.empty()) return Unit{};
+  report.outcome = RepairReport::Outcome::kSalvaged;
+  BRAID_ASSIGN(const Diagnosis salvaged, diagnose(options.into, options.open));
+  if (salvaged.findings.empty()) return Unit{};
+  return Error(ErrorCode::corrupt, "the salvaged graph was created, but it fails verification")
+      .with("cause", to_string(salvaged.findings.front()))
+      .with("remedy", "repair the new graph in turn, or salvage only the rows with --rows-of");
+}
+
+Result<RepairReport> repair_location(const std::string& location, const RepairOptions& options) {
+  RepairReport report;
+  BRAID_ASSIGN(Diagnosis diagnosis, diagnose(location, options.open));
+  report.findings = diagnosis.findings;
+  // Verification limits its findings, and one damaged index can hide another.
+  while (!diagnosis.has_loss) {
+    BRAID_TRY(rebuild_in_place(location, options.open, diagnosis, report));
+    if (diagnosis.findings.empty()) return report;
+    const std::vector<std::string> before = diagnosis.derived;
+    BRAID_ASSIGN(diagnosis, diagnose(location, options.open));
+    if (diagnosis.findings.empty()) return report;
+    if (!diagnosis.has_loss && diagnosis.derived == before) return diagnosis.findings.front();
+    report.findings.insert(report.findings.end(), diagnosis.findings.begin(),
+                           diagnosis.findings.end());
+  }
+  BRAID_TRY(salvage_graph(location, options, report));
+  return report;
+}
+
+}  // namespace
+}  // namespace engine::transfer
+
+Result<RepairReport> repair_graph(std::string_view location, const RepairOptions& options) {
+  if (options.open.read_only)
+    return Error(ErrorCode::bad_request, "a repair cannot be read-only")
+        .with("option", "read_only");
+  return engine::guarded(
+      [&] { return engine::transfer::repair_location(std::string(location), options); });
+}
+
+}  // namespace braid
