@@ -228,7 +228,7 @@ MAINTENANCE = [
     rows("query", query=CYPHER, lang="cypher"), rows("export"),
     rows("search", type="Doc", text_property="text", text="common"),
     write("command_cleanup", keep=1, yes=True),
-    write("command_erase", node=["Doc", "guessed"], yes=True), read("command_erasures"),
+    write("command_erase", node=["Doc", "guessed"], yes=True), inspect("command_erasures"),
 ]
 
 DEPLOYMENT = {"files": {"cluster.yaml": "version: 1\ngraphs: {declared: {schema: s.pg}}",
