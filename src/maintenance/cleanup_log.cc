@@ -27,6 +27,8 @@ void Maintenance::let_readers_finish() {
 Status Maintenance::remove_truncated(CleanupReport& report) {
   archive::ArchivedLog* const log = archive::archive_of(parts_.log);
   if (log == nullptr) return Unit{};
+  BRAID_ASSIGN(const auto names, log->folder().list());
+  if (names.empty()) return Unit{};
   BRAID_TRY(parts_.sequencer.recover_log());  // a truncation record may have an unknown outcome
   BRAID_TRY(show_what_went());
   BRAID_ASSIGN(const archive::Removed removed,

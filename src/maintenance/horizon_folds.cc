@@ -45,12 +45,13 @@ Result<bool> HorizonFolds::has_unflushed_rows(const table::LayersAt& layers) con
   if (layers.folded_up_to == horizon_ || horizon_.value < branch_.incarnation.value) return false;
   bool found = false;
   const std::string prefix = state::row_prefix(table_, branch_.incarnation);
-  BRAID_TRY(root_.view().scan(prefix, prefix, [&](std::string_view key, std::string_view) {
-    const Position written =
-        state::position_of_suffix(key.substr(key.size() - state::kVersionSuffixBytes));
-    found = written > layers.folded_up_to && written <= horizon_;
-    return !found;
-  }));
+  BRAID_TRY(
+      root_.view().uncached().scan(prefix, prefix, [&](std::string_view key, std::string_view) {
+        const Position written =
+            state::position_of_suffix(key.substr(key.size() - state::kVersionSuffixBytes));
+        found = written > layers.folded_up_to && written <= horizon_;
+        return !found;
+      }));
   return found;
 }
 

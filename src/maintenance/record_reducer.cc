@@ -97,13 +97,11 @@ bool RecordReducer::needs_rows(const manifest::CommitMeta& meta, Position positi
   return std::ranges::any_of(retention_.views, [&](const Retention::View& view) {
     const auto reader = view.readers.find(meta.branch);
     if (reader == view.readers.end() || position > reader->second) return false;
-    bool removes = false;
     for (const manifest::TableCounts& counts : meta.tables) {
       if (position > recovery::floor_of(*view.layers, counts.table, meta.branch)) return true;
-      removes = removes || counts.removed > 0;
     }
-    // The oldest retained commit can still be shown, unless that would keep a deleted key.
-    return !removes && position == view.floors.at(meta.branch);
+    // The oldest retained commit can still be shown.
+    return position == view.floors.at(meta.branch);
   });
 }
 

@@ -505,6 +505,7 @@ Status RocksState::flush() {
 Status RocksState::purge() {
   BRAID_TRY(flush());
   const rocksdb::Status status = purge_files(*database_->db);
+  block_cache_of(database_->settings).EraseUnRefEntries();  // S14
   if (status.ok()) return Unit{};
   const env::Lock lock(mutex_);
   return remember(status);

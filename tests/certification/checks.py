@@ -151,7 +151,12 @@ def check_journal(folder, model):
     except (AssertionError, ValueError, IndexError, KeyError, struct.error) as error:
         raise Failed("chain", f"the independent reader says: {error}") from None
     check_records(records, model)
-    demand(format_of(folder) == model.format, "format", f"{format_of(folder)}, not {model.format}")
+    allowed = {model.format}
+    if any(record.kind == journal.TRUNCATION for record in records.values()):
+        allowed = {6}
+    elif (folder / "graph/archive").exists():
+        allowed.add(6)  # the format is raised before the record is written
+    demand(format_of(folder) in allowed, "format", f"{format_of(folder)}, not {allowed}")
     return records
 
 
@@ -237,6 +242,9 @@ def inventory(folder):
             continue
         if re.match(r"checkpoints/\d+/", name):  # a repeated command makes a second one
             counts["checkpoints/*"] = 1
+        elif name.startswith("archive/"):  # only the number of images is fixed
+            kind = f"archive/*{path.suffix}"
+            counts[kind] = counts[kind] + 1 if path.suffix == ".image" else 1
         elif name.startswith("log/"):
             name = "log/*" if LOG_FILE.fullmatch(path.name) else name
             counts[name] = 1

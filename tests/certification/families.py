@@ -378,7 +378,7 @@ FAMILIES = [
     Family("checkpoint", ["optimize", "graph", "--checkpoint"], nothing, refused=None,
            has_key=False, commits=False, record=journal.CHECKPOINT),
     Family("cleanup", ["cleanup", "graph", "--keep", "1", "--yes"], nothing, refused=WITHOUT_YES,
-           has_key=False, commits=False, record=journal.FLOOR_RAISED),
+           has_key=False, commits=False, record=journal.TRUNCATION),
     Family("init", ["init", "graph", "--schema", "schema.pg"], nothing, refused=None,
            has_key=False, commits=False),
     key_write("kv_put", ["put", "theme", "dark"], lambda m: m.set_key("theme", "dark")),

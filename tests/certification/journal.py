@@ -2,7 +2,9 @@
 """A graph's log, read by docs/formats/ alone: hashes of records, events and times of commits."""
 
 import contextlib
+import ctypes
 import dataclasses
+import hashlib
 import importlib.util
 import pathlib
 import re
@@ -11,7 +13,8 @@ import struct
 READER = pathlib.Path(__file__).resolve().parent.parent / "compat/v1/log/check.py"
 COMMITS = {2, 6}               # docs/formats/records.md: types of records, tags of sections
 BRANCH_CHANGED, CHECKPOINT, FOLD, FLOOR_RAISED = 4, 5, 7, 8
-INTENT_ARMED, TRANSACTION = 9, 12
+INTENT_ARMED, TRANSACTION, TRUNCATION = 9, 12, 13
+ARCHIVE = 18
 BATCH, BOUND, OUTBOX, HEADER, DOMAIN = 1, 3, 5, 14, 15
 SCHEMA, BRANCH, MERGE, MOVED_EDGES = 6, 10, 16, 17
 HIDDEN, TAG = "\x01", "\x01tag/"  # beginnings of the names of branches
@@ -265,10 +268,13 @@ def read(folder, records=None, store="graph", decode=record_of):
     reader = importlib.util.module_from_spec(specification)
     specification.loader.exec_module(reader)
     records, read_record = {} if records is None else records, reader.read_record
+    manifests = []
 
     def remember(data, position, previous):
         size, digest = read_record(data, position, previous)
         records[position] = decode(data[:size], position, digest)
+        if records[position].kind == TRUNCATION:
+            manifests.append(sections(data)[ARCHIVE])
         return size, digest
 
     reader.read_record = remember
@@ -276,7 +282,66 @@ def read(folder, records=None, store="graph", decode=record_of):
     end = None
     for segment in sorted((folder / store / "log").glob("[0-9]*.seg")):
         end = reader.read_segment(segment, end)
+    if manifests:
+        for position, (data, digest) in enumerate(archived(folder / store, manifests[-1]), 1):
+            records[position] = decode(data, position, digest)
     return dict(sorted(records.items()))
+
+
+def blocks_of(data):
+    """The decompressed blocks of an archive file (docs/formats/archive.md)."""
+    zstd, at = ctypes.CDLL("libzstd.so.1"), 0
+    index, _, magic = struct.unpack("<QI8s", data[-20:])
+    assert magic == b"BRAIDAR1", "end of an archive file"
+    for _, size, _ in struct.iter_unpack("<QII", data[index:-20]):
+        frame = data[at:at + size], ctypes.c_size_t(size)
+        block = ctypes.create_string_buffer(zstd.ZSTD_getFrameContentSize(*frame))
+        assert zstd.ZSTD_decompress(block, ctypes.c_size_t(len(block)), *frame) == len(block)
+        yield block.raw
+        at += size
+
+
+def archived_record(block, at):
+    """The record as a segment would store it, what the chain covers of it, and its end."""
+    kind = chained = block[at:at + 2]
+    _, at = varint(block, at + 2)
+    count, = struct.unpack_from("<H", block, at + 8)
+    at, headers, bodies = at + 10, b"", b""
+    for _ in range(count):
+        tag, flags = struct.unpack_from("<HB", block, at)
+        proof = block[at + 3:at + (39 if flags else 19)]
+        at += 3 + len(proof)
+        size, at = (0, at) if flags & 1 else varint(block, at)
+        body, at = block[at:at + size], at + size
+        if not flags:
+            proof = struct.pack("<I", size) + hashlib.sha256(proof + body).digest()
+        chained += struct.pack("<H", tag) + proof
+        headers += struct.pack("<HHI48x", tag, flags & 1, size)
+        bodies += body
+    return struct.pack("<4x2sH", kind, count) + headers + bodies, chained, at
+
+
+def archived(graph, manifest):
+    """Each archived record with its chain hash."""
+    count, offset = varint(manifest, 61)
+    position, digest = 0, None
+    for _ in range(count):
+        name, offset = text(manifest, offset)
+        _, offset = varint(manifest, offset)
+        data = (graph / "archive" / name).read_bytes()
+        assert hashlib.sha256(data).digest() == manifest[offset:offset + 32], "digest of a file"
+        _, offset = varint(manifest, offset + 32)
+        witnesses, offset = varint(manifest, offset)
+        for _ in range(witnesses):
+            _, offset = varint(manifest, offset)
+        for block in blocks_of(data):
+            digest, at = digest or block[:32], 32
+            while at < len(block) - 32:
+                record, chained, at = archived_record(block, at)
+                position += 1
+                digest = hashlib.sha256(digest + struct.pack("<Q", position) + chained).digest()
+                yield record, digest
+    assert struct.pack("<Q", position) + digest == manifest[1:41], "end of the archive"
 
 
 def fault_of_events(records, commits):

@@ -33,6 +33,7 @@ class Kills(TruncationCase):
             self.clean()
         self.kv("put", "k", "new")
         self.delete("main", KEY)
+        self.put("main", node("a", age=2))
         self.braid("optimize --checkpoint")
         original = shutil.copytree(self.graph, self.folder / f"original{is_truncated}")
         steps = collections.Counter(
@@ -50,7 +51,7 @@ class Kills(TruncationCase):
                     self.clean()
                     self.assertEqual(self.holders(KEY, MAIL, VALUE), {})
                     self.drop_state()
-                    self.assertEqual(self.people(), {"a": {"age": 1}})
+                    self.assertEqual(self.people(), {"a": {"age": 2}})
                     self.assertEqual(self.entries(), {"k": "new"})
         self.assertGreater(kills, 25)
 

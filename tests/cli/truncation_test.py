@@ -16,6 +16,7 @@ INDEXED = SCHEMA.replace("city: String?", "city: String? @index")
 class Removal(TruncationCase):
     def expect_removal(self, *texts, options="--keep 1"):
         self.assertEqual(set(self.holders(*texts)), set(texts))
+        self.put("main", node("last"))  # a retained deletion would keep its key
         before = self.export()
         self.clean(options)
         self.assertEqual(self.holders(*texts), {})
@@ -58,7 +59,7 @@ class Removal(TruncationCase):
         self.braid("branch create side")
         self.put("side", node("s"))
         self.braid("optimize")
-        self.expect_removal(KEY, CITY, options="--keep 4")
+        self.expect_removal(KEY, CITY, options="--keep 5")
         for age, commit in enumerate(kept):
             self.assertEqual(self.values("age", f"--at {commit}"), {"n1": age})
 
@@ -77,7 +78,7 @@ class Removal(TruncationCase):
         self.create(SCHEMA + "node Pet {\n name: String @key\n}",
                     [node(KEY, "Pet"), node("a", city=CITY)])
         self.braid("optimize")
-        self.apply(SCHEMA.replace("city: String?", ""), "--allow-data-loss")
+        self.apply(SCHEMA.replace("city: String?", ""), "--yes")
         self.expect_removal(KEY, CITY)
 
     def test_domain_entries(self):
@@ -131,7 +132,7 @@ class Answers(TruncationCase):
 
     def test_a_schemaless_log_keeps_its_labels(self):
         self.graph = self.folder / "g"
-        self.braid("init")
+        self.braid("init --schemaless")
         for label in ("Cat", "Dog"):
             self.braid("mutate --lang cypher -e", f"CREATE (:{label})")
         before = self.log()

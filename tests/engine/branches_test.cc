@@ -522,7 +522,7 @@ TEST_F(UniqueBranchesTest, AreWholeWhenAForkAndThenItsParentsFragmentsAreGone) {
   keep_one.keep_commits = 1;
   ASSERT_GOOD(core_->cleanup(keep_one));
 
-  ASSERT_EQ(fragments(), 1U);
+  ASSERT_EQ(fragments(), 2U);  // cleanup has flushed the last row
   EXPECT_EQ(findings_of(core_->verify()), "");
   reopen();
   EXPECT_EQ(count_of(*core_, "m00"), 1'000);

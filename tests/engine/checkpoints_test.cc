@@ -275,7 +275,7 @@ TEST_F(Checkpointed, FilesOfItsTimeAreCleanedUpThenUniqueValuesAreStillKnown) {
   CleanupOptions cleanup;
   cleanup.keep_commits = 1;
   ASSERT_GT(core_->cleanup(cleanup)->files_removed, 0U);
-  ASSERT_EQ(restored_position() + 1, std::stoull(made));
+  ASSERT_FALSE(fs::exists(folder_ + made));
 
   lose_state_and_open();
 

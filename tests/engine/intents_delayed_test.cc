@@ -64,7 +64,7 @@ class DelayedIntent : public testing::Test {
 TEST_F(DelayedIntent, KeepsTheHistorySinceItWasPreparedFromCleanup) {
   graph_.core->failpoints().arm(Failpoint::recovery_after_takeover,
                                 [] { return Status(Error(ErrorCode::io_error, "not now")); });
-  EXPECT_EQ(write_and_clean_up(others(0, 5) + many_items(10, 15)), 0U);
+  EXPECT_EQ(write_and_clean_up(others(0, 5) + many_items(10, 15)), 1U);  // before the write
   graph_.core->failpoints().disarm(Failpoint::recovery_after_takeover);
 
   expect_published();
@@ -75,7 +75,7 @@ TEST_F(DelayedIntent, KeepsTheHistorySinceItWasPreparedFromCleanup) {
 TEST_F(DelayedIntent, IsGivenUpWhereNothingElseMakesRoomForIt) {
   graph_.core->failpoints().arm(Failpoint::recovery_after_takeover,
                                 [] { return Status(Error(ErrorCode::no_space, "no room")); });
-  EXPECT_EQ(write_and_clean_up(others(0, 5) + many_items(10, 15)), 2U);
+  EXPECT_EQ(write_and_clean_up(others(0, 5) + many_items(10, 15)), 3U);
   graph_.core->failpoints().disarm(Failpoint::recovery_after_takeover);
 
   expect_applied_once();
@@ -103,7 +103,7 @@ TEST(TwoDelayedIntents, AreGivenUpIfEitherWaitsForRoom) {
 
     graph.core->failpoints().disarm(Failpoint::recovery_after_takeover);
     ASSERT_GOOD(cleaned);
-    EXPECT_EQ(cleaned->tables_cleaned, 1U) << first_lacks_room;
+    EXPECT_EQ(cleaned->tables_cleaned, 2U) << first_lacks_room;
   }
 }
 
@@ -112,7 +112,7 @@ TEST_F(DelayedIntent, IsPublishedByACleanupThatMadeRoomWithoutItsHistory) {
     graph_.core->failpoints().disarm(Failpoint::recovery_after_takeover);
     return Status(Error(ErrorCode::no_space, "no room yet"));
   });
-  EXPECT_EQ(write_and_clean_up(others(0, 5)), 0U);
+  EXPECT_EQ(write_and_clean_up(others(0, 5)), 1U);  // before the write
 
   EXPECT_TRUE(graph_.intents().empty());
   expect_published();
@@ -133,8 +133,15 @@ TEST_F(DelayedIntent, ThatWaitsForRoomSaysSoToWhoSendsItsKey) {
 
 TEST_F(DelayedIntent, WhoseConfirmationIsDamagedKeepsNoHistory) {
   graph_.damage_log_at(".arrow");
-  EXPECT_EQ(write_and_clean_up(others(0, 5)), 2U);  // of the first item, too
-  graph_.damage_log_at(",arrow");                   // the same bit
+  ASSERT_GOOD(graph_.core->load(rows_of(others(0, 5)), {}));
+  ASSERT_GOOD(graph_.core->load(rows_of(others(5, 6)), {}));
+  // History expires, but a damaged log is not truncated.
+  EXPECT_EQ(code_of(graph_.core->cleanup({.keep_commits = 1, .older_than_ms = {}})),
+            ErrorCode::corrupt);
+  ReadAt earlier;
+  earlier.revision = "main~1";
+  EXPECT_EQ(export_of(*graph_.core, earlier), "history_reclaimed");
+  graph_.damage_log_at(",arrow");  // the same bit
 
   expect_applied_once();
 }

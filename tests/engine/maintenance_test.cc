@@ -240,7 +240,11 @@ TEST_F(MaintenanceTest, RetentionKeepsTheCommitsThatItNames) {
   load(item("i00", 500), "later");
   const auto kept = core_->cleanup(keeping(3));
   ASSERT_GOOD(kept);
-  EXPECT_EQ(kept->tables_cleaned, 0U);  // the fold is as of the second of them
+  ReadAt at;
+  at.revision = "main~2";
+  EXPECT_GOOD(core_->snapshot(at));
+  at.revision = "main~3";
+  EXPECT_EQ(code_of(core_->snapshot(at)), ErrorCode::history_reclaimed);
   const auto raised = core_->cleanup(keeping(2));
   ASSERT_GOOD(raised);
   EXPECT_EQ(raised->tables_cleaned, 2U);
