@@ -11,6 +11,7 @@
 #include <rocksdb/system_clock.h>
 
 #include "env/as_owner.h"
+#include "env/real.h"
 
 namespace braid::state {
 namespace {
@@ -29,6 +30,12 @@ class ClockFrom1970 final : public rocksdb::SystemClockWrapper {
 
 constexpr auto kIsRefused = [](const rocksdb::Status& status) { return !status.ok(); };
 
+// RocksDB creates files with the mode 0644, but keeps the mode of one that exists. If this fails,
+// RocksDB's own attempt reports why.
+void create_with_umask(const std::string& name) {
+  static_cast<void>(env::posix_file_system().open(name, env::OpenMode::kCreateNew).ok());
+}
+
 class OwnedFiles final : public rocksdb::FileSystemWrapper {
  public:
   using FileSystemWrapper::FileSystemWrapper;
@@ -37,6 +44,7 @@ class OwnedFiles final : public rocksdb::FileSystemWrapper {
   rocksdb::IOStatus NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                                     std::unique_ptr<rocksdb::FSWritableFile>* made,
                                     rocksdb::IODebugContext* debug) override {
+    create_with_umask(name);
     return env::as_owner(
         name, [&] { return FileSystemWrapper::NewWritableFile(name, options, made, debug); },
         kIsRefused);
@@ -51,6 +59,7 @@ class RocksEnv final : public rocksdb::EnvWrapper {
   }
   /// RocksDB asks the environment for this file, not its file system.
   rocksdb::Status LockFile(const std::string& name, rocksdb::FileLock** lock) override {
+    create_with_umask(name);
     return env::as_owner(name, [&] { return EnvWrapper::LockFile(name, lock); }, kIsRefused);
   }
 };

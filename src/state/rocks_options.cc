@@ -102,6 +102,18 @@ class CacheSweeper final : public rocksdb::EventListener {
   const std::shared_ptr<rocksdb::Cache> blocks_;
 };
 
+// After a flush has failed, RocksDB would wait until the disk has space for a whole write buffer,
+// and refuse Resume() meanwhile. The cleanup that frees that space needs the state.
+class ManualResume final : public rocksdb::EventListener {
+ public:
+  const char* Name() const override { return "braid.manual_resume"; }
+  void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason, rocksdb::Status error,
+                            bool* auto_recovery) override {
+    if (error.IsNoSpace() && error.severity() >= rocksdb::Status::kHardError)
+      *auto_recovery = false;
+  }
+};
+
 rocksdb::BlockBasedTableOptions table_options(const RocksOptions& options) {
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = rocksdb::NewLRUCache(options.cache_bytes, 4);
@@ -203,6 +215,8 @@ rocksdb::Options writer_options(const RocksOptions& options) {
   out.merge_operator = std::make_shared<PositionSum>();
   const rocksdb::BlockBasedTableOptions table = table_options(options);
   out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  out.listeners.push_back(std::make_shared<ManualResume>());
+  out.allow_fallocate = false;  // a flush would take the size of the write buffer from a full disk
   out.listeners.push_back(std::make_shared<CacheSweeper>(table.block_cache));
   return out;
 }

@@ -89,9 +89,10 @@ struct RocksState::Database {
 
   rocksdb::Status open() {
     rocksdb::DB* opened = nullptr;
+    // A secondary instance needs a directory only for its messages, which are not written.
     rocksdb::Status status = writable
                                  ? rocksdb::DB::Open(settings, system_path, &opened)
-                                 : rocksdb::DB::OpenForReadOnly(settings, system_path, &opened);
+                                 : rocksdb::DB::OpenAsSecondary(settings, system_path, "", &opened);
     db.reset(opened);
     return status;
   }
@@ -304,15 +305,14 @@ Result<std::unique_ptr<RocksState>> RocksState::open_read_only(env::Env& env,
   BRAID_TRY(check_state_directory(env.files, directory));
   auto database =
       std::make_unique<Database>(env.files, directory, options, Database::Access::kRead);
-  rocksdb::Status status;
   // Without a lock (S11), what the writer does meanwhile is met by trying again.
-  for (int attempt = 0; attempt < kReaderAttemptsMax; ++attempt) {
-    status = database->open();
-    if (status.ok()) break;
+  for (int attempt = 1;; ++attempt) {
+    const rocksdb::Status status = database->open();
+    const Result<Applied> applied =
+        status.ok() ? database->check_stamp(graph) : database->error(status);
+    if (applied) return std::make_unique<RocksState>(Token{}, env, std::move(database), *applied);
+    if (attempt == kReaderAttemptsMax) return applied.error();
   }
-  if (!status.ok()) return database->error(status);
-  BRAID_ASSIGN(const Applied applied, database->check_stamp(graph));
-  return std::make_unique<RocksState>(Token{}, env, std::move(database), applied);
 }
 
 Status RocksState::destroy(env::Env& env, std::string_view directory) {
