@@ -177,10 +177,8 @@ Result<Graph> Context::wait_for_lock() const {
   constexpr std::uint32_t kServerCheckMs = 1'000;
   const std::string path = graph_of(arguments_);
   OpenOptions open = open_options();
-  // Cleanup uses the same option to wait for readers.
-  const bool checks = can_move_to_server_ && arguments_.command().name != "cleanup";
   for (std::uint32_t left_ms = open.lock_wait_ms;;) {
-    open.lock_wait_ms = checks ? std::min(left_ms, kServerCheckMs) : left_ms;
+    open.lock_wait_ms = can_move_to_server_ ? std::min(left_ms, kServerCheckMs) : left_ms;
     left_ms -= open.lock_wait_ms;
     Result<Graph> graph =
         arguments_.session != nullptr ? arguments_.session->writer(open) : Graph::open(path, open);

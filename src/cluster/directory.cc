@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "env/env.h"
+#include "env/permissions.h"
 
 namespace braid::cluster {
 namespace {
@@ -105,7 +106,13 @@ std::string cursor_secret_of(const std::string& graph_path, bool may_write) {
   if (stored && stored->size() == kCursorSecretBytes) return *std::move(stored);
   std::string secret(kCursorSecretBytes, '\0');
   env::real_env().random.fill(secret.data(), secret.size());
-  if (may_write) std::ignore = env::replace_file(disk(), path, secret);
+  if (!may_write) return secret;
+  const std::string unfinished = path + ".new";
+  std::ignore = disk().remove(unfinished);
+  if (env::write_private_file(unfinished, secret)) {
+    env::copy_owner(graph_path, unfinished);
+    if (disk().rename(unfinished, path)) std::ignore = disk().sync_directory(graph_path);
+  }
   return secret;
 }
 
