@@ -106,7 +106,8 @@ class Store(BlobCase):
                               stdout=subprocess.PIPE) as reader:
             first = reader.stdout.read(1)
             self.braid(f"blob unref {sha(A)}")
-            self.refused("locked", "cleanup --yes --wait 0")
+            for _ in range(2):
+                self.assertIn("kept_for_reader", self.json("cleanup --keep 1 --yes --wait 0"))
             self.assertEqual(sha(first + reader.stdout.read()), sha(A))
         self.braid("cleanup --yes")
         self.assert_chunks()

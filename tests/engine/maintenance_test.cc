@@ -321,14 +321,15 @@ TEST_F(MaintenanceTest, CleanupGoesOnWhereAFileCannotBeRemovedAtFirst) {
 }
 
 // G2
-TEST_F(MaintenanceTest, HandleThatOnlyReadsKeepsCleanupWaiting) {
+TEST_F(MaintenanceTest, ReadOnlyHandleRetainsFilesOnlyWhileItHasASnapshot) {
   make_history();
   ASSERT_GOOD(core_->optimize({}));
   engine::CoreOptions reading = manual_options();
   reading.open.read_only = true;
   auto reader = *engine::GraphCore::open(machine_.env, kPath, reading);
   const std::string before = export_of(*reader);
-  EXPECT_EQ(code_of(core_->cleanup(keeping(1))), ErrorCode::locked);
+  EXPECT_FALSE(core_->cleanup(keeping(1))->kept_for_reader);
+  EXPECT_EQ(export_of(*reader), before);
   load(item("i00", 500), "later");
   ASSERT_GOOD(core_->optimize({.compact_all = true}));
   EXPECT_EQ(export_of(*reader), exported());  // it follows folds, too
@@ -336,9 +337,25 @@ TEST_F(MaintenanceTest, HandleThatOnlyReadsKeepsCleanupWaiting) {
   auto snapshot = *reader->snapshot("main");
   ASSERT_GOOD(reader->close());
   reader.reset();
-  EXPECT_EQ(code_of(core_->cleanup(keeping(1))), ErrorCode::locked);
+  EXPECT_TRUE(core_->cleanup(keeping(1))->kept_for_reader);
   snapshot.reset();
-  EXPECT_GOOD(core_->cleanup(keeping(1)));
+  EXPECT_GT(core_->cleanup(keeping(1))->files_removed, 0U);
+}
+
+TEST_F(MaintenanceTest, CleanupThatYieldsAtAnyStepIsFinishedByALaterOne) {
+  make_history();
+  ASSERT_GOOD(core_->optimize({.compact_all = true}));
+  const std::string before = exported();
+  int turns = 0;
+  for (int steps_left = -1; steps_left < 0; ++turns) {
+    steps_left = turns;
+    ASSERT_GOOD(core_->cleanup(keeping(1), [&] { return --steps_left < 0; }));
+    ASSERT_EQ(exported(), before);
+    ASSERT_EQ(findings_of(core_->verify()), "") << turns;
+  }
+  EXPECT_GT(turns, 2);
+  const CleanupReport rest = *core_->cleanup(keeping(1));
+  EXPECT_EQ(rest.tables_cleaned + rest.entries_erased, 0U);
 }
 
 // The state is made again from the log although fragments of the log's commits are gone.

@@ -49,9 +49,7 @@ void maintain_for_ever(braid::Graph& graph) {
     retention.keep_commits = 1 + i % 7;
     const auto optimized = graph.optimize({.compact_all = i % 3 == 0});
     const auto cleaned = graph.cleanup(retention);
-    // A cleanup does not wait for ever until others stop reading.
-    const bool is_read = !cleaned && cleaned.error().code() == braid::ErrorCode::locked;
-    if (optimized && (cleaned || is_read)) continue;
+    if (optimized && cleaned) continue;
     const braid::Error& error = optimized ? cleaned.error() : optimized.error();
     static_cast<void>(write_line(2, to_string(error) + "\n"));
     std::_Exit(3);
