@@ -31,7 +31,7 @@ Status CleanupTurns::take_turn(Graph& graph, const CleanupOptions& options) {
   report_.kept_for_reader = turn.kept_for_reader;
   report_.lacked_space = turn.lacked_space;
   is_finished_ = !has_yielded;
-  // An interrupted step starts again, so turns grow until the longest step fits into one.
+  // Each turn repeats some checks and scans, so turns grow until these fit into one.
   const bool has_advanced = turn.tables_cleaned + turn.entries_erased + turn.files_removed > 0;
   turn_ns_ += has_advanced ? kFirstTurnNs : turn_ns_;
   return Unit{};

@@ -277,6 +277,7 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
   BRAID_TRY(unless_full(prepare_floors(options), report));
   BRAID_TRY(give_history_up(options, Confirmed::kKept, report));
   if (std::exchange(report.lacked_space, false)) {
+    BRAID_TRY(compact_file_by_file(options, report));
     BRAID_TRY(unless_full(prepare_floors(options), report));
     BRAID_TRY(give_history_up(options, Confirmed::kKept, report));
   }
@@ -285,8 +286,6 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
   if (!ended && ended.error().code() == ErrorCode::no_space) {
     BRAID_TRY(give_history_up(options, Confirmed::kGivenUp, report));
   }
-  if (const auto loan = parts_.writer.borrow_space())
-    BRAID_TRY(compact_file_by_file(options, report));
   history::prune_topologies(parts_.writer.store());
   // Before this, entries may still come that are to be erased.
   BRAID_TRY(parts_.applier.drain());
