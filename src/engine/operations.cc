@@ -31,6 +31,11 @@ WriteOptions for_whole_graph(const std::string& actor) {
   return who;
 }
 
+/// Cached views keep their files mapped, and a deleted file takes space until it is unmapped.
+void drop_views(exec::Views& views) {
+  views.note_failure(Error(ErrorCode::corrupt, "the views may refer to deleted files"));
+}
+
 }  // namespace
 
 Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view branch,
@@ -77,7 +82,15 @@ Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options,
   if (expires && lock_ != nullptr && backend::has_leased_reader(env_, path_)) {
     static_cast<void>(upgrade_format(backend::kLeasesFormat).ok());
   }
-  BRAID_ASSIGN(CleanupReport report, maintenance_->cleanup(options, kept, should_yield));
+  auto layers = roots_.get()->layers;
+  if (loan != nullptr) drop_views(views_);
+  const auto between_steps = [&] {
+    const auto current = roots_.get()->layers;
+    if (std::exchange(layers, current) != current) drop_views(views_);
+    return should_yield && should_yield();
+  };
+  BRAID_ASSIGN(CleanupReport report, maintenance_->cleanup(options, kept, between_steps));
+  if (report.files_removed > 0) drop_views(views_);
   pause.reset();
   if (!expires || (should_yield && should_yield())) return report;
   // The indexes of the deleted files hold their values. `projection status` reports other errors.

@@ -269,6 +269,8 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
   merge_bases_ = merge_bases;
   BRAID_TRY(check_running());
   should_yield_ = should_yield;
+  const auto forget = [](ShouldYield* callback) { *callback = nullptr; };
+  const std::unique_ptr<ShouldYield, decltype(forget)> until_return(&should_yield_, forget);
   CleanupReport report;
   // Before any record is written, too: on a full disk that makes the room for the rest; a seal
   // needs none. What stops it, a log that cannot be recovered say, is told by the second one.

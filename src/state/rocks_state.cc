@@ -94,6 +94,8 @@ struct RocksState::Database {
                                  ? rocksdb::DB::Open(settings, system_path, &opened)
                                  : rocksdb::DB::OpenAsSecondary(settings, system_path, "", &opened);
     db.reset(opened);
+    // If the writer has just replaced the manifest, the next attempt succeeds.
+    if (status.IsTryAgain()) return rocksdb::Status::Corruption("the manifest is missing");
     return status;
   }
 

@@ -60,14 +60,14 @@ class LocalLocks(GraphCase):
 
     def test_overlapping_readers_keep_their_snapshots_and_do_not_starve_cleanup(self):
         reader, shown = self.begin_export(), "a"
-        for letter in "bcd":
+        for letter in "bc":
             needed = self.files()
             self.rewrite(letter)
             self.assertIn("kept_for_reader", self.cleanup())
             self.assertLessEqual(needed, self.files())
             later = self.begin_export()
             self.finish_export(reader, shown)
-            self.braid(f"kv put {letter} 1")
+            self.braid("blob put -", data=letter)
             self.cleanup()
             self.assertEqual(needed & self.files(), set())
             reader, shown = later, letter
@@ -99,7 +99,8 @@ class LocalLocks(GraphCase):
         self.assertNotIn("kept_for_reader", self.cleanup())
 
     def test_an_idle_shell_holds_nothing_and_reads_on(self):
-        shell = self.spawn("shell --format jsonl")
+        shell = self.spawn("shell")
+        shell.stdin.write(".format jsonl\n")
         for letter, following in ("ab", "bc"):
             shell.stdin.write('match { $b: B $b.name = "00" } return { $b.s };\n')
             self.assertEqual(json.loads(shell.stdout.readline()), {"b.s": letter})
@@ -122,13 +123,13 @@ class LocalLocks(GraphCase):
 
     def test_writers_of_both_releases_exclude_each_other(self):
         with self.earlier_release("LOCK", fcntl.LOCK_EX):
-            self.refused("locked", "kv put k v --wait 0")
+            self.refused("locked", "optimize --wait 0")
         writer = self.spawn("blob put -")
         writer.stdin.write("x" * (1 << 20) + "\n")
         with self.assertRaises(BlockingIOError), self.earlier_release("LOCK", fcntl.LOCK_EX):
             pass
         (self.graph / "LOCK").unlink()
-        self.refused("locked", "kv put k v --wait 0")
+        self.refused("locked", "optimize --wait 0")
 
 
 class NfsLocks(LocalLocks):

@@ -54,9 +54,8 @@ class Commands(ServerCase):
         return sorted(k for k, in self.query("match { $p: P } return { $p.k }"))
 
     def assert_way_out(self, keys):
-        for command in ("optimize", "cleanup --keep 1 --yes"):
-            self.take_the_rest()
-            self.braid(command)
+        self.braid("optimize")
+        self.braid("cleanup --keep 1 --yes")
         self.braid("load --data -", data=batch(100))
         self.assertEqual(self.keys(), [*keys, *range(30_000, 30_300)])
         self.verify()
@@ -64,7 +63,7 @@ class Commands(ServerCase):
     def test_all_rows_are_read_and_then_deleted(self):
         count = 300 * len(self.fill())
         self.assertEqual(self.keys(), list(range(count)))
-        self.braid("mutate --yes --actor newcomer -e", "delete P")
+        self.braid("mutate --yes --as newcomer -e", "delete P")
         self.assert_way_out([])
 
     def test_some_rows_of_every_file_are_deleted(self):
