@@ -317,6 +317,15 @@ Result<std::unique_ptr<RocksState>> RocksState::open_read_only(env::Env& env,
   }
 }
 
+Status check_table_files(env::FileSystem& files, std::string_view directory) {
+  const std::string path = files.system_path(directory);
+  rocksdb::DB* opened = nullptr;
+  const rocksdb::Status status = rocksdb::DB::OpenForReadOnly(reader_options({}), path, &opened);
+  const std::unique_ptr<rocksdb::DB> owned(opened);
+  if (status.ok()) return Unit{};
+  return error_of(status, directory, path);
+}
+
 Status RocksState::destroy(env::Env& env, std::string_view directory) {
   const auto names = list_state(env.files, directory);
   if (!names) {

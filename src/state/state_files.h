@@ -35,4 +35,8 @@ Status check_file_to_copy(env::FileSystem& files, const std::string& path);
 /// The names in a copy of a state, ascending. Errors: those of listing, and check_file_to_copy().
 Result<std::vector<std::string>> files_to_copy(env::FileSystem& files, std::string_view directory);
 
+/// `corrupt` if a table file that the manifest names is missing or has another size. A reader does
+/// not notice that: it shows an earlier flush. Meaningless while a writer has the directory open.
+Status check_table_files(env::FileSystem& files, std::string_view directory);
+
 }  // namespace braid::state

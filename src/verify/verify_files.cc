@@ -13,6 +13,7 @@
 #include "state/memory_state.h"
 #include "state/registry.h"
 #include "state/rocks_state.h"
+#include "state/state_files.h"
 #include "verify/verify.h"
 
 namespace braid::verify {
@@ -110,6 +111,9 @@ void verify_directory(const history::Store& store, const manifest::Root& root,
                                             "the state store is missing or damaged", directory)
                               .with("cause", to_string(opened.error())));
     }
+  } else if (store.env.files.try_share(path, env::Sharing::kShared).ok()) {  // no writer
+    const Status whole = state::check_table_files(store.env.files, env::join(path, "state"));
+    if (!whole) add_warning(report, whole.error());
   }
   // Earlier releases write no mark. Their state store shows where the log ended.
   if (marked || (has_state && marked.error().code() == ErrorCode::not_found)) return;

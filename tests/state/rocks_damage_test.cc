@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/coding.h"
+#include "state/state_files.h"
 #include "state/state_fixture.h"
 
 namespace braid::state {
@@ -54,6 +55,8 @@ class RocksDamage : public ::testing::Test {
   void open_and_read(const std::string& directory, bool read_only) {
     const auto opened = read_only ? RocksState::open_read_only(machine_, directory, graph_of(1))
                                   : RocksState::open(machine_, directory, graph_of(1));
+    // A reader falls back to an earlier flush, and verify reports the missing file.
+    if (opened && read_only && !check_table_files(machine_.files, directory)) ++refused_;
     if (opened) return expect_a_known_position(**opened);
     ++refused_;
     refusals_ += to_string(opened.error());
