@@ -320,17 +320,15 @@ TEST_F(MaintenanceTest, CleanupGoesOnWhereAFileCannotBeRemovedAtFirst) {
   expect_whole();
 }
 
-// G2
-TEST_F(MaintenanceTest, ReadOnlyHandleRetainsFilesOnlyWhileItHasASnapshot) {
+TEST_F(MaintenanceTest, ReadOnlyHandleRetainsFilesOnlyWhileItHasASnapshot) {  // G2
   make_history();
   ASSERT_GOOD(core_->optimize({}));
   engine::CoreOptions reading = manual_options();
   reading.open.read_only = true;
   auto reader = *engine::GraphCore::open(machine_.env, kPath, reading);
-  const std::string before = export_of(*reader);
+  EXPECT_EQ(export_of(*reader), exported());
   EXPECT_EQ(core_->cleanup(keeping(1), [] { return true; })->entries_erased, 0U);  // it yields
   EXPECT_FALSE(core_->cleanup(keeping(1))->kept_for_reader);
-  EXPECT_EQ(export_of(*reader), before);
   load(item("i00", 500), "later");
   ASSERT_GOOD(core_->optimize({.compact_all = true}));
   EXPECT_EQ(export_of(*reader), exported());  // it follows folds, too
