@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "braid/outbox.h"
 #include "domain/outbox/consumer.h"
 #include "history/history.h"
 #include "history/stored_totals.h"

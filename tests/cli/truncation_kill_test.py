@@ -43,7 +43,8 @@ class Kills(TruncationCase):
         for kind, count in steps.items():
             for number in range(1, count + 1):
                 with self.subTest(is_truncated=is_truncated, kind=kind, number=number):
-                    trace = self.traced_cleanup(original, kind, "*", "first", str(number), "kill", "")
+                    fault = kind, "*", "first", str(number), "kill", ""
+                    trace = self.traced_cleanup(original, *fault)
                     kills += trace[-1] == ["-9"]
                     if number % 2 == is_truncated:
                         self.drop_state()

@@ -13,8 +13,9 @@
 #include "history/stored_totals.h"
 #include "state/registry.h"
 
+namespace braid {
+
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace braid;
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const auto manifest = archive::decode_manifest(bytes);
   if (manifest && archive::encode(*manifest) != bytes) std::abort();
@@ -39,3 +40,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(archive::check_records(folder, {file, Position{1}, Position{2}}, {}).ok());
   return 0;
 }
+
+}  // namespace braid
