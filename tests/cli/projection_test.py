@@ -366,7 +366,7 @@ class Operation(ProjectionCase):
         self.assertEqual(len(self.json("projection changes --after 1 --limit 1")["rows"]), 5000)
         self.expire()
         self.assertIn(b"incomplete", self.start(lineage).stderr)
-        self.assertEqual(self.refused("feed_gap", READS["changes"])["details"]["sequence"], "2")
+        self.assertEqual(self.refused("feed_gap", READS["changes"])["details"]["sequence"], "1")
         self.assertEqual(len(self.json("projection changes --after 2")["rows"]), 1000)
         self.refused("feed_gap", "projection changes --after 4")
 
