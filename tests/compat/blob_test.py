@@ -33,8 +33,8 @@ class Blobs(StoredGraph):
             self.write("mutate", "g", "-e", statement)
         self.assert_format(1)
         self.write("optimize", "g", "--all")
-        self.write("cleanup", "g", "--keep", "1", "--yes")
         self.assert_format(4)
+        self.write("cleanup", "g", "--keep", "1", "--yes")
         self.assert_property(2)
 
 

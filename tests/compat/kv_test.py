@@ -105,9 +105,11 @@ class Format1(StoredGraph):
                 self.assertIsNotNone(receipt["commit"])
                 self.assert_format(1)
                 self.write("optimize", "g", "--checkpoint")
-                self.write("cleanup", "g", "--keep", "1", "--yes")
+                self.write("cleanup", "g")
                 # Only this store has a nullable vector, whose new data files need format 4.
                 self.assert_format(4 if packed.parent.name == "graph" else 1)
+                self.write("cleanup", "g", "--keep", "1", "--yes")
+                self.assert_format(6)
                 self.assert_verifies()
 
 

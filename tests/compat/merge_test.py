@@ -75,8 +75,8 @@ class Format2(Revisions):
         self.assertEqual(pending["merging"], "rival")
         return {one["property"]: one for one in pending["conflicts"]}
 
-    def assert_as_made(self):
-        self.assert_format(2)
+    def assert_as_made(self, disk_format=2):
+        self.assert_format(disk_format)
         self.assertCountEqual(self.column("branch", "branch", "list", "g"), make.ITEMS)
         for branch, items in make.ITEMS.items():
             self.assert_rows(items, "d", "--branch", branch)
@@ -123,7 +123,7 @@ class Format2(Revisions):
     def test_maintenance_keeps_everything(self):
         self.write("optimize", "g", "--all")
         self.write("cleanup", "g", "--keep", "1", "--yes")
-        self.assert_as_made()
+        self.assert_as_made(disk_format=6)
 
 
 class Format2FromCheckpoint(Format2):
