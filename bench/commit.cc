@@ -16,6 +16,7 @@
 #include "env/env.h"
 #include "raw_log.h"
 #include "statistics.h"
+#include "store/stores.h"
 
 namespace braid::bench {
 namespace {
@@ -316,8 +317,27 @@ class Contest {
   Figures figures_;
 };
 
+Status measure_conditional_writes(const CommitBenchOptions& options) {
+  const env::Env& machine = env::real_env();
+  BRAID_ASSIGN(const auto stores,
+               store::connect(machine, options.location + "-raw", store::Creation::kCreate));
+  const std::string body(200, 'x');
+  const std::int64_t start_ns = machine.clock.steady_ns();
+  std::uint64_t count = 0;
+  double seconds = 0;
+  while (seconds * 1e3 < static_cast<double>(options.duration_ms * options.repetitions)) {
+    BRAID_TRY(stores.objects->put_if_absent(std::to_string(count++), body));
+    seconds = static_cast<double>(machine.clock.steady_ns() - start_ns) / 1e9;
+  }
+  print_limit("serial conditional writes", {count, seconds});
+  return Unit{};
+}
+
 Status run_for_profiler(const CommitBenchOptions& options) {
-  BRAID_ASSIGN(auto graph, Graph::init(env::join(options.directory, "graph"), kSchema));
+  if (options.location.starts_with("s3:")) BRAID_TRY(measure_conditional_writes(options));
+  const std::string location =
+      options.location.empty() ? env::join(options.directory, "graph") : options.location;
+  BRAID_ASSIGN(auto graph, Graph::init(location, kSchema));
   for (std::uint32_t i = 0; i < options.branches; ++i) {
     BRAID_TRY(graph.create_branch(branch_of(i)));
   }

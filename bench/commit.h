@@ -23,6 +23,8 @@ struct CommitBenchOptions {
   std::uint32_t only_clients = 0;
   /// So many branches, the first ones with a client each: of `only_clients` alone.
   std::uint32_t branches = 0;
+  /// With `only_clients`: a new location in S3 or PostgreSQL for the graph.
+  std::string location = {};
 };
 
 /// Durable single-row commits with the full batch (state, receipt, version, fence, audit, outbox),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid_bench: our figure, the machine's limit, the ratio; all measured in one run.
 //   braid_bench commit [--directory D] [--repetitions N] [--duration-ms N]
-//                      [--only-clients N [--branches N]]
+//                      [--only-clients N [--branches N] [--location URL]]
 //   braid_bench adjacency [--repetitions N] [--edges N]
 //   braid_bench churn [--directory D] [--duration-ms N] [--writers N] [--per-second N] [--items N]
 //   braid_bench query [--directory D] [--repetitions N] [--duration-ms N] [--items N] [--links N]
@@ -34,7 +34,7 @@ namespace {
 int usage() {
   fmt::print(stderr,
              "usage: braid_bench commit [--directory D] [--repetitions N] [--duration-ms N]\n"
-             "                          [--only-clients N [--branches N]]\n"
+             "                          [--only-clients N [--branches N] [--location URL]]\n"
              "       braid_bench adjacency [--repetitions N] [--edges N]\n"
              "       braid_bench churn [--directory D] [--duration-ms N] [--writers N]\n"
              "                         [--per-second N] [--items N]\n"
@@ -225,6 +225,8 @@ int main(int argc, char** argv) {
     const std::string value(arguments[i + 1]);
     if (arguments[i] == "--directory") {
       parent = value;
+    } else if (arguments[i] == "--location") {
+      options.location = value;
     } else if (arguments[i] == "--repetitions") {
       options.repetitions = static_cast<std::uint32_t>(std::strtoul(value.c_str(), nullptr, 10));
     } else if (arguments[i] == "--only-clients") {

@@ -27,6 +27,7 @@
 #include "braid/row_security.h"
 #include "braid/schemaless.h"
 #include "braid/series.h"
+#include "braid/storage.h"
 #include "braid/temporal.h"
 #include "braid/value.h"
 #include "braid/work.h"

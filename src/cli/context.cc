@@ -132,7 +132,8 @@ void Context::rebuild_state() {
   note("the state store is damaged and is being rebuilt from the log; no data is lost");
   if (arguments_.session != nullptr) arguments_.session->reset();
   OpenOptions open = open_options();
-  open.process_name = fmt::format("braid, rebuilding the state store of {}", graph_of(arguments_));
+  open.process_name =
+      fmt::format("braid, rebuilding the state store of {}", printable_graph_of(arguments_));
   open.renew_state = true;
   open.lock_wait_ms = 0;  // another writer may hold the lock for a long time
   auto graph = Graph::open(graph_of(arguments_), open);
@@ -145,7 +146,8 @@ OpenOptions Context::open_options() const {
   open.background_projections = arguments_.session != nullptr;  // otherwise close() advances them
   open.accept_clock = arguments_.has(kAcceptClock);
   if (auto configured = embedding_from_environment()) open.embedding = *std::move(configured);
-  open.process_name = fmt::format("braid {} {}", arguments_.command().name, graph_of(arguments_));
+  open.process_name =
+      fmt::format("braid {} {}", arguments_.command().name, printable_graph_of(arguments_));
   return open;
 }
 

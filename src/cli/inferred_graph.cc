@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "braid/storage.h"
 #include "cli/changes.h"
 #include "cli/input_options.h"
 #include "cli/load_report.h"
@@ -84,12 +85,15 @@ Result<Value::Object> create_and_load(Context& context, const std::string& schem
   InitOptions init;
   LoadOptions load;
   init.actor = load.actor = arguments.text(kActor);
+  init.objects = arguments.text(kInitObjects);
   load.memory_bytes = infer_options_of(arguments).memory_bytes;
   BRAID_ASSIGN(Graph graph, Graph::init(path, schema, init, context.open_options()));
   Result<Receipt> receipt = load_and_report(context, graph, std::move(sources), load);
   const Status closed = context.close(graph);
   if (receipt && closed) return receipt_object(*receipt);
   const Error error = receipt ? closed.error() : receipt.error();
+  if (is_storage_url(path))
+    return error.with("note", "the graph was created without rows; fill it with \"braid load\"");
   if (!is_new && !before) return error;
   Status removed = remove_new_entries(files, path, is_new ? std::vector<std::string>() : *before);
   if (removed && is_new) removed = files.remove_directory(path);
@@ -141,7 +145,7 @@ Result<int> create_inferred_graph(Context& context, const Option& files) {
   BRAID_ASSIGN(Value::Object object,
                create_and_load(context, proposal.schema, replayed_sources(context, inputs, piped)));
   object.names.emplace(object.names.begin(), "graph");
-  object.values.emplace(object.values.begin(), graph_of(arguments));
+  object.values.emplace(object.values.begin(), printable_graph_of(arguments));
   if (prints_json(arguments)) {
     print_warnings();
     append_field(object, "schema", proposal.schema);

@@ -15,6 +15,11 @@
 
 namespace braid::cli {
 
+inline constexpr Option kInitObjects{
+    .name = "--objects",
+    .value = "URL",
+    .help = "For a graph in PostgreSQL: keep its data files at s3://BUCKET/PREFIX"};
+
 std::string check_infer_memory(std::string_view value);
 
 inline constexpr Option kInferMemory{.name = "--memory",

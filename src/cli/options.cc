@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "braid/storage.h"
 #include "cli/words.h"
 
 namespace braid::cli {
@@ -60,6 +61,10 @@ std::string check_fence(std::string_view value) {
 }
 
 std::string graph_of(const Arguments& arguments) { return arguments.text(kGraphArgument); }
+
+std::string printable_graph_of(const Arguments& arguments) {
+  return printable_location(graph_of(arguments));
+}
 
 Format format_of(const Arguments& arguments) {
   if (arguments.has(kJson)) return Format::json;

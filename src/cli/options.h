@@ -114,6 +114,8 @@ inline constexpr Option kYes{.name = "--yes", .help = "Do not ask for confirmati
 
 /// The path of the graph. Empty if the command does not declare kGraph.
 std::string graph_of(const Arguments& arguments);
+/// Without the password of a URL.
+std::string printable_graph_of(const Arguments& arguments);
 /// From --json and --format.
 Format format_of(const Arguments& arguments);
 /// Whether results, notes and errors are printed as JSON.

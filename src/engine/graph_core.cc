@@ -8,6 +8,7 @@
 #include "embedding/client.h"
 #include "engine/erase/eraser.h"
 #include "engine/row_security/row_filters.h"
+#include "engine/shared_graph.h"
 #include "env/memory_file_system.h"
 #include "index/index_store.h"
 #include "log/file_log.h"
@@ -18,6 +19,7 @@
 #include "recovery/recovery.h"
 #include "schema/difference.h"
 #include "schema/required_format.h"
+#include "shared/storage.h"
 #include "state/memory_state.h"
 
 namespace braid::engine {
@@ -144,7 +146,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
                                 options_.domains});
   store_->row_filter = make_row_filter_source(views_);
   const recovery::ReplayInto into =
-      read_only ? recovery::ReplayInto::overlay : recovery::ReplayInto::state;
+      read_only && shared_ == nullptr ? recovery::ReplayInto::overlay : recovery::ReplayInto::state;
   const recovery::ReplayLimits limits{.up_to = options_.open.up_to};
   auto recovered =
       recovery::recover_root(*log_, state_, into, *fragments_, limits, options_.domains);
@@ -161,9 +163,11 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   // Files that cannot be removed now cost space and nothing else; the next open tries again.
   const auto sweeper = std::make_shared<maintenance::Sweeper>(*fragments_, env_.files, path_,
                                                               [this] { return oldest_reader(); });
-  CleanupReport swept;
-  static_cast<void>(sweeper->sweep_fragments([&] { return roots_.held(); }, swept).ok());
-  static_cast<void>(sweeper->sweep_chunks([&] { return roots_.held(); }, swept).ok());
+  // Shared storage is swept only by cleanup: listing it is slow, and needs a check of the lease.
+  if (CleanupReport swept; shared_ == nullptr) {
+    static_cast<void>(sweeper->sweep_fragments([&] { return roots_.held(); }, swept).ok());
+    static_cast<void>(sweeper->sweep_chunks([&] { return roots_.held(); }, swept).ok());
+  }
   applier_ = std::make_unique<commit::StateApplier>(
       *state_, roots_, env_.workers, failpoints_,
       [this](const std::vector<state::StateWrite>& writes) {
@@ -224,6 +228,10 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
                                                    const CoreOptions& options) {
   BRAID_TRY(check_options(options.open));
   BRAID_ASSIGN(const auto checked_schema, schema::make_catalog(schema));
+  if (is_storage_url(path) || !init_options.objects.empty()) {
+    BRAID_TRY(create_shared_graph(env, path, checked_schema, init_options, options.open));
+    return with_schema(open(env, path, options), checked_schema);
+  }
   const backend::GraphDirectory directory(env, std::string(path));
   Status prepared = directory.prepare_for_init();
   if (!prepared) {
@@ -272,6 +280,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
 Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_view path,
                                                    const CoreOptions& options) {
   BRAID_TRY(check_options(options.open));
+  if (is_storage_url(path)) return open_shared(env, path, options);
   // Resolved once: a link that is turned elsewhere later must not split the graph. Nor must whoever
   // moves the directory: it is held.
   const auto resolved = env.files.canonical(path);
@@ -286,18 +295,22 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open(env::Env& env, std::string_vi
                backend::GraphDirectory(held, place).read_format());
   auto core = std::make_shared<GraphCore>(Token{}, env, *std::move(files), options, stamp.graph);
   const backend::GraphDirectory directory(core->env_, place);
-  core->names_ = std::make_unique<history::Names>(core->env_.files, directory.names_path());
-  core->fragments_ = std::make_unique<fragments::FragmentStore>(
-      core->env_.files, directory.objects_path(),
-      [owner = core.get()](std::uint32_t format) { return owner->upgrade_format(format); });
-  core->state_directory_ = directory.state_path();
-  core->path_ = directory.path();
+  core->open_files(directory);
   BRAID_ASSIGN(core->readers_,
                backend::open_directory_leases(core->env_, place, options.open.lock_wait_ms));
   BRAID_ASSIGN(auto state, options.open.read_only ? core->open_to_read(directory)
                                                   : core->open_to_write(directory));
   BRAID_TRY(core->start(std::move(state)));
   return core;
+}
+
+void GraphCore::open_files(const backend::GraphDirectory& directory) {
+  names_ = std::make_unique<history::Names>(env_.files, directory.names_path());
+  fragments_ = std::make_unique<fragments::FragmentStore>(
+      env_.files, directory.objects_path(),
+      [this](std::uint32_t format) { return upgrade_format(format); });
+  state_directory_ = directory.state_path();
+  path_ = directory.path();
 }
 
 Result<std::shared_ptr<state::State>> GraphCore::open_to_read(
@@ -385,7 +398,11 @@ Status GraphCore::upgrade_format(std::uint32_t format) {
   if (durable_format_ >= format || path_.empty()) return Unit{};
   const env::Lock lock(format_mutex_);
   if (durable_format_ >= format) return Unit{};
-  BRAID_TRY(backend::GraphDirectory(env_, path_).upgrade_format(format));
+  if (shared_ != nullptr) {
+    shared_->log().raise_format(format);
+  } else {
+    BRAID_TRY(backend::GraphDirectory(env_, path_).upgrade_format(format));
+  }
   durable_format_ = format;
   return Unit{};
 }
@@ -404,6 +421,7 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::root() {
   if (!options_.open.read_only || options_.open.up_to != Position{}) {
     std::shared_ptr<const manifest::Root> present = roots_.get();
     BRAID_TRY(check_open());  // after the look: the root of a closed graph is empty
+    if (shared_ != nullptr) BRAID_TRY(env_.files.check_place());
     return present;
   }
   BRAID_TRY(check_open());
@@ -411,6 +429,10 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::root() {
 }
 
 Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
+  if (shared_ != nullptr) {
+    BRAID_TRY(shared_->refreshes().run([this] { return follow_shared(); }));
+    return roots_.get();
+  }
   const env::Lock lock(follow_mutex_);
   BRAID_TRY(log_->refresh());
   const std::shared_ptr<const manifest::Root> present = roots_.get();

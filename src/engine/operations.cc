@@ -15,6 +15,7 @@
 #include "maintenance/merge_bases.h"
 #include "manifest/hidden_branch.h"
 #include "projection/runner.h"
+#include "shared/storage.h"
 #include "verify/proof.h"
 #include "verify/verify.h"
 #include "verify/verify_files.h"
@@ -40,6 +41,7 @@ void drop_views(exec::Views& views) {
 
 Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view branch,
                                                                 const CallerPointer& caller) {
+  if (shared_ != nullptr) BRAID_TRY(await_shared_appends());
   BRAID_ASSIGN(auto present, root());
   BRAID_ASSIGN(const manifest::Branch* found, history::find_branch(*present, branch));
   return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(present), *found,
@@ -205,6 +207,7 @@ Result<VerifyReport> GraphCore::verify() {
 
 Result<VerifyReport> GraphCore::verify_still() {
   BRAID_ASSIGN(const auto leased, root());
+  if (shared_ != nullptr) shared_->files().drop_copies();
   // A state that cannot be brought up to date is compared at the position where it stands.
   static_cast<void>(drain_state().ok());
   const auto before = roots_.get();
@@ -223,7 +226,8 @@ Result<VerifyReport> GraphCore::verify_still() {
     verify::add_finding(
         report, readable.error().with("remedy", "close the graph and delete its state directory"));
   }
-  if (!report.findings.empty() && !path_.empty()) verify::add_log_damage(report, env_.files, path_);
+  if (!report.findings.empty() && !path_.empty() && shared_ == nullptr)
+    verify::add_log_damage(report, env_.files, path_);
   const auto note = [&report](const Error& found) { verify::add_finding(report, found); };
   if (!path_.empty()) {
     const Status own = backend::GraphDirectory(env_, path_).refuse_linked_folders();

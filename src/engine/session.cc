@@ -4,15 +4,18 @@
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
 #include "engine/handles.h"
+#include "shared/storage.h"
 
 namespace braid::engine {
 
 bool GraphCore::is_at(std::string_view path) {
+  if (shared_ != nullptr) return env_.files.check_place().ok();
   const auto resolved = env_.files.canonical(path);
   return resolved && *resolved == path_ && env_.files.check_place().ok();
 }
 
 bool GraphCore::has_waiting_writer() {
+  if (shared_ != nullptr) return shared_->log().has_waiting_writer();
   return !path_.empty() && backend::GraphDirectory(env_, path_).has_waiting_writer();
 }
 

@@ -24,6 +24,10 @@ void copy_owner(const std::string& from, const std::string& to) {
   }
 }
 
+void make_directory_private(const std::string& path) {
+  static_cast<void>(::chmod(path.c_str(), S_IRWXU));
+}
+
 bool is_world_readable(const std::string& path) {
   struct stat found = {};
   return ::stat(path.c_str(), &found) == 0 && (found.st_mode & S_IROTH) != 0;

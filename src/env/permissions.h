@@ -17,5 +17,7 @@ void copy_owner(const std::string& from, const std::string& to);
 bool is_world_readable(const std::string& path);
 /// Creates and syncs a file that only its owner can ever open. `already_exists`.
 Status write_private_file(const std::string& path, std::string_view bytes);
+/// Takes all permissions from the group and from others.
+void make_directory_private(const std::string& path);
 
 }  // namespace braid::env

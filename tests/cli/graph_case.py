@@ -52,6 +52,8 @@ class GraphCase(unittest.TestCase):
 
     maxDiff = 2000
     timeout = 120
+    # The beginning of the graphs' URLs, to run a test on S3 or PostgreSQL.
+    location = os.environ.get("BRAID_TEST_LOCATION")
 
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
@@ -66,6 +68,8 @@ class GraphCase(unittest.TestCase):
         """Makes a new graph the current one, and returns the commit that loaded the rows."""
         self.graph_count += 1
         self.graph = self.folder / f"g{self.graph_count}"
+        if self.location:
+            self.graph = f"{self.location}{self.folder.name}-{self.graph_count}"
         self.braid("init --schema -", data=schema)
         commit = self.load(rows) if rows else None
         for branch in branches:

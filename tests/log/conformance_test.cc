@@ -6,10 +6,12 @@
 #include <gtest/gtest.h>
 
 #include "env/memory_file_system.h"
+#include "env/terminal.h"
 #include "log/file_log.h"
 #include "log/memory_log.h"
 #include "log/sim_log.h"
 #include "log_test_support.h"
+#include "shared_log_fixture.h"
 
 namespace braid::log {
 namespace {
@@ -81,6 +83,16 @@ class SimLogMaker final : public LogMaker {
 
  private:
   std::shared_ptr<MemoryLogStore> store_;
+};
+
+class SharedLogMaker final : public LogMaker {
+ public:
+  explicit SharedLogMaker(const std::string& prefix) : place_(prefix, clock_, workers_) {}
+  std::unique_ptr<CommitLog> create() override { return place_.create(); }
+  std::unique_ptr<CommitLog> reopen() override { return place_.take_over(); }
+
+ private:
+  SharedLogPlace place_;
 };
 
 struct Kind {
@@ -316,6 +328,19 @@ INSTANTIATE_TEST_SUITE_P(
                     Kind{"Memory", [] { return std::make_unique<MemoryLogMaker>(); }},
                     Kind{"Simulated", [] { return std::make_unique<SimLogMaker>(); }}),
     [](const auto& kind) { return kind.param.name; });
+
+/// The servers are there when tests/storage/services.py runs this program.
+std::vector<Kind> shared_kinds() {
+  std::vector<Kind> kinds = {{"Directory", [] { return std::make_unique<SharedLogMaker>(""); }}};
+  for (const char* const name : {"BRAID_TEST_S3", "BRAID_TEST_POSTGRES"}) {
+    if (const auto prefix = env::environment_variable(name))
+      kinds.push_back({name, [prefix] { return std::make_unique<SharedLogMaker>(*prefix); }});
+  }
+  return kinds;
+}
+
+INSTANTIATE_TEST_SUITE_P(SharedLogs, LogConformance, testing::ValuesIn(shared_kinds()),
+                         [](const auto& kind) { return kind.param.name; });
 
 }  // namespace
 }  // namespace braid::log

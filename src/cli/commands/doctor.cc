@@ -13,6 +13,8 @@
 #include "commit/prepared_change.h"
 #include "commit/receipt.h"
 #include "engine/access/permit.h"
+#include "engine/graph_core.h"
+#include "engine/shared_graph.h"
 #include "ir/expression.h"
 #include "lang/gq/lexer.h"
 #include "load/json_text.h"
@@ -37,10 +39,12 @@ Value limits() {
 }
 
 Result<int> run_doctor(Context& context) {
-  const std::string graph = graph_of(context.arguments());
+  const std::string graph = printable_graph_of(context.arguments());
   env::FileSystem& files = context.console().files();
   BRAID_ASSIGN(const Graph opened, context.open_for_reading());
-  BRAID_TRY(engine::Permit(opened).check(engine::need::all_rows()));  // sizes include hidden rows
+  // Sizes include hidden rows.
+  BRAID_ASSIGN(engine::GraphCore* const core,
+               engine::Permit(opened).core({engine::need::all_rows()}));
   BRAID_ASSIGN(const Snapshot snapshot, opened.read());
   BRAID_ASSIGN(const std::vector<BranchInfo> branches, opened.branches());
   const CommitId head = snapshot.commit();
@@ -54,6 +58,9 @@ Result<int> run_doctor(Context& context) {
                                                 ? context.served()->folder_bytes(part)
                                                 : bytes_below(files, env::join(graph, part)));
     report.values.emplace_back(bytes);
+    if (core->shared_storage() == nullptr) continue;
+    BRAID_ASSIGN(const auto stored, engine::shared_folder_bytes(*core, part));
+    report.values.back() = stored ? Value(*stored) : Value();
   }
   report.names.emplace_back("limits");
   report.values.push_back(limits());

@@ -42,6 +42,8 @@ std::string check_init(const Arguments& arguments) {
     return "specify one of --schema FILE, --schemaless and --infer FILE";
   if (infers && arguments.has(kIfNotExists)) return "--infer cannot be used with --if-not-exists";
   if (!infers && arguments.has(kInferMemory)) return "--memory requires --infer";
+  if (arguments.has(kInitObjects) && !graph_of(arguments).starts_with("postgres"))
+    return "--objects requires a postgresql:// graph";
   return check_input_options(arguments, kInfer);
 }
 
@@ -58,6 +60,7 @@ Status create_in_directory(Context& context, const std::string& schema) {
   InitOptions init;
   init.if_not_exists = arguments.has(kIfNotExists);
   init.actor = arguments.text(kActor);
+  init.objects = arguments.text(kInitObjects);
   OpenOptions open = context.open_options();
   open.read_only = true;  // an existing graph may have a writer
   BRAID_ASSIGN(Graph graph, Graph::init(graph_of(arguments), schema, init, open));
@@ -65,8 +68,9 @@ Status create_in_directory(Context& context, const std::string& schema) {
   BRAID_ASSIGN(const Snapshot snapshot, graph.read());
   const CommitId head = snapshot.commit();
   const Value commit = head.ulid.is_zero() ? Value() : Value(head.to_string());
-  BRAID_TRY(context.print_object(
-      {{"graph", "commit", "version"}, {graph_of(arguments), commit, snapshot.version().value}}));
+  BRAID_TRY(
+      context.print_object({{"graph", "commit", "version"},
+                            {printable_graph_of(arguments), commit, snapshot.version().value}}));
   return context.close(graph);
 }
 
@@ -106,7 +110,7 @@ void declare(Commands& commands) {
        .examples = {"braid init shop.braid --schema shop.pg", "braid init notes.braid --schemaless",
                     "braid init social.braid --infer people.csv knows.csv"},
        .options = options(kGraph, kSchema, kWithoutSchema, kInfer, input_options(), kInferMemory,
-                          kIfNotExists, kActor, kLockOptions),
+                          kIfNotExists, kInitObjects, kActor, kLockOptions),
        .check = check_init,
        .run = run_init});
 }

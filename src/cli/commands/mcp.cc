@@ -9,6 +9,7 @@
 #include "api/mcp/protocol.h"
 #include "api/routes.h"
 #include "base/hash.h"
+#include "braid/storage.h"
 #include "cli/context.h"
 #include "cli/embedding_environment.h"
 #include "cli/groups.h"
@@ -75,7 +76,9 @@ Status Relay::prepare() {
   BRAID_TRY(embedding_from_environment());
   BRAID_ASSIGN(const Graph graph, context_.open_for_reading());
   BRAID_ASSIGN(const Snapshot snapshot, graph.read());
-  BRAID_ASSIGN(path_, context_.console().files().canonical(path_));
+  if (!is_storage_url(path_)) {
+    BRAID_ASSIGN(path_, context_.console().files().canonical(path_));
+  }
   name_ = path_.substr(path_.rfind('/') + 1);
   auto files = cluster::SourceFiles::on_disk();
   for (const std::string& path : arguments.texts(kQueries)) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "braid/storage.h"
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
@@ -20,6 +21,7 @@ Result<VerifyReport> verify_graph(const Context& context) {
   if (graph) return graph->verify();
   const Error& cause = graph.error();
   if (cause.code() != ErrorCode::corrupt || is_state_damage(cause)) return cause;
+  if (is_storage_url(graph_of(context.arguments()))) return VerifyReport{.findings = {cause}};
   return verify::verify_unopened(context.console().files(), graph_of(context.arguments()), cause);
 }
 

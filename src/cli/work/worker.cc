@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "braid/storage.h"
 #include "cli/groups.h"
 #include "cli/options.h"
 #include "cli/remote/client.h"
@@ -215,8 +216,9 @@ class QueueWorker {
     attempt.is_deferred = true;
     if (is_stopping()) return Unit{};
     const std::string graph = graph_of(context_.arguments());
-    BRAID_ASSIGN(const std::string path,
-                 remote::is_url(graph) ? graph : context_.console().files().canonical(graph));
+    BRAID_ASSIGN(const std::string path, remote::is_url(graph) || is_storage_url(graph)
+                                             ? graph
+                                             : context_.console().files().canonical(graph));
     env::ChildProcess::Options how{options_.command};
     how.environment = {{"BRAID_GRAPH", path},
                        {"BRAID_WORK_BRANCH", attempt.branch},

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "shared/cache_budget.h"
+
+#include <tuple>
+
+namespace braid::shared {
+
+void CacheBudget::add(const std::string& path, std::uint64_t size_bytes) {
+  const env::Lock lock(mutex_);
+  forget(path);
+  while (bytes_ + size_bytes > bytes_max_ && !by_use_.empty()) {
+    const std::string oldest = by_use_.front().path;
+    std::ignore = files_.remove(oldest);
+    forget(oldest);
+  }
+  by_path_[path] = by_use_.insert(by_use_.end(), {path, size_bytes});
+  bytes_ += size_bytes;
+}
+
+bool CacheBudget::use(std::string_view path) {
+  const env::Lock lock(mutex_);
+  const auto found = by_path_.find(path);
+  if (found == by_path_.end()) return false;
+  by_use_.splice(by_use_.end(), by_use_, found->second);
+  return true;
+}
+
+void CacheBudget::remove(std::string_view path) {
+  const env::Lock lock(mutex_);
+  std::ignore = files_.remove(path);
+  forget(path);
+}
+
+std::vector<std::string> CacheBudget::paths() const {
+  const env::Lock lock(mutex_);
+  std::vector<std::string> all;
+  all.reserve(by_path_.size());
+  for (const auto& [path, item] : by_path_) all.push_back(path);
+  return all;
+}
+
+void CacheBudget::forget(std::string_view path) {
+  const auto found = by_path_.find(path);
+  if (found == by_path_.end()) return;
+  bytes_ -= found->second->size_bytes;
+  by_use_.erase(found->second);
+  by_path_.erase(found);
+}
+
+}  // namespace braid::shared

@@ -1,0 +1,377 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "shared/shared_log.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "log/append_result.h"
+
+namespace braid::shared {
+namespace {
+
+constexpr std::uint32_t kRenewalsPerPeriod = 3;
+/// A tenth of the period allows for clocks that run at different rates.
+constexpr std::int64_t kValidNsPerMs = 900'000;
+constexpr std::int64_t kWaiterCheckNs = 250'000'000;
+
+Status status_of(const log::AppendResult& result) {
+  if (!result.error) return Unit{};
+  return *result.error;
+}
+
+}  // namespace
+
+SharedLog::SharedLog(Parts parts, EntryHeader head)
+    : parts_(std::move(parts)),
+      graph_(head.stamp.graph),
+      history_(*parts_.stores.log, parts_.mirror, head.storage),
+      head_(std::move(head)) {
+  parts_.mirror.remove_before(head_.first);
+  read_store_clock();
+}
+
+SharedLog::SharedLog(Parts parts, const HeldLease& lease)
+    : SharedLog(std::move(parts), lease.head) {
+  own_ = lease.head.lease;
+  extend_lease(lease.since_ns);
+  waiter_check_ns_ = lease.since_ns + kWaiterCheckNs;
+  const std::int64_t interval_ms = own_->period_ms / kRenewalsPerPeriod;
+  renewer_ = parts_.env.workers.start("lease", [this, interval_ms, is_first = true]() mutable {
+    if (!check_writer()) return env::NextStep::when_woken();
+    if (!std::exchange(is_first, false) && !renew())
+      return env::NextStep::after_ms(interval_ms / 4);
+    return env::NextStep::after_ms(interval_ms);
+  });
+  renewer_->wake();
+}
+
+EntryHeader SharedLog::head() const {
+  const env::Lock lock(mutex_);
+  return head_;
+}
+
+log::LogTail SharedLog::tail() const {
+  const env::Lock lock(mutex_);
+  return head_.tail();
+}
+
+Position SharedLog::first() const {
+  const env::Lock lock(mutex_);
+  return head_.first;
+}
+
+std::int64_t SharedLog::clock_ms() const {
+  return std::max(tail().time_ms, parts_.env.clock.now_ms() + clock_offset_ms_);
+}
+
+void SharedLog::read_store_clock() {
+  if (!parts_.uses_store_clock) return;
+  const std::int64_t before_ms = parts_.env.clock.now_ms();
+  const auto store_ms = parts_.stores.log->clock_ms();
+  const std::int64_t after_ms = parts_.env.clock.now_ms();
+  // The smallest offset that agrees with the measurement.
+  if (store_ms && *store_ms && before_ms <= after_ms)
+    clock_offset_ms_ = **store_ms - std::clamp(**store_ms, before_ms - 1, after_ms + 1);
+}
+
+Status SharedLog::read(Position first, Position last, const log::RecordVisitor& visit) const {
+  if (const Position kept = this->first(); first < kept) return log::reclaimed(first, kept);
+  return history_.read(first, std::min(last, tail().last), visit);
+}
+
+Result<log::LogTail> SharedLog::refresh() {
+  if (own_) return tail();
+  const EntryHeader known = head();
+  BRAID_ASSIGN(EntryHeader latest, read_head_after(*parts_.stores.log, known));
+  if (latest.first > known.first) parts_.mirror.remove_before(latest.first);
+  const Position next = known.tail().last.next();
+  if (next >= latest.first) {
+    base::Digest continued = latest.hash_after;
+    const Status found =
+        history_.read(next, std::min(next, latest.tail().last), [&](const log::Record& record) {
+          continued = record.previous_hash;
+          return Status(Unit{});
+        });
+    if (!found && found.error().code() != ErrorCode::history_reclaimed) return found.error();
+    if (found && continued != known.hash_after)
+      return damaged_entry(known.slot, "was lost by the back end");
+  }
+  const env::Lock lock(mutex_);
+  if (latest.slot > head_.slot) head_ = std::move(latest);
+  return head_.tail();
+}
+
+// ---- Appending ----------------------------------------------------------------------------------
+
+Status SharedLog::check_writer() const {
+  if (!own_) return log::read_only_error();
+  const env::Lock lock(mutex_);
+  if (ended_) return *ended_;
+  return Unit{};
+}
+
+void SharedLog::raise_format(std::uint32_t format) {
+  const env::Lock lock(mutex_);
+  format_ = std::max(format_, format);
+}
+
+EntryHeader SharedLog::next_header() const {
+  const env::Lock lock(mutex_);
+  EntryHeader header = head_.next();
+  header.stamp.format = std::max(header.stamp.format, format_);
+  return header;
+}
+
+void SharedLog::advance(EntryHeader header, std::string_view bytes) {
+  parts_.mirror.add(header, bytes);
+  const env::Lock lock(mutex_);
+  head_ = std::move(header);
+}
+
+Result<bool> SharedLog::adopt_next(store::Slot slot) {
+  BRAID_ASSIGN(const auto bytes, parts_.stores.log->get(slot));
+  if (!bytes) return Error(ErrorCode::unavailable, "the log entry is no longer in the back end");
+  BRAID_ASSIGN(EntryHeader header, decode_entry_header(slot, *bytes));
+  if (header.lease.session != own_->session) {
+    std::ignore = depose(header.lease);
+    return false;
+  }
+  advance(std::move(header), *bytes);
+  return true;
+}
+
+log::AppendResult SharedLog::put(EntryHeader header, std::span<const log::RecordDraft> records,
+                                 std::span<const std::int64_t> times_ms) {
+  const std::string bytes = encode_entry(header, records, times_ms);
+  {
+    const env::Lock lock(mutex_);
+    if (doubt_) return log::unknown(log::outcome_unknown_error(*doubt_));
+    if (!records.empty()) sent_ = header.tail().last;
+  }
+  Result<bool> is_written = parts_.stores.log->put_if_absent(header.slot, bytes);
+  if (is_written && *is_written) {
+    advance(std::move(header), bytes);
+  } else if (is_written) {
+    is_written = adopt_next(header.slot);  // a retry may have met its own first attempt
+  }
+  const env::Lock lock(mutex_);
+  if (is_written && *is_written) return log::done(head_.tail());
+  if (is_written) return {log::AppendOutcome::kLost, ended_, {}, 0};
+  doubt_ = is_written.error();
+  settled_.notify_all();
+  return log::unknown(log::outcome_unknown_error(*doubt_));
+}
+
+log::AppendResult SharedLog::append(Position first, std::span<const log::RecordDraft> group,
+                                    std::int64_t time_ms, const Work& work) {
+  work();
+  const env::Lock appending(append_mutex_);
+  Status allowed = log::check_group(group, {.records_max = kEntryRecordsMax});
+  if (allowed) allowed = check_lease();
+  if (!allowed && allowed.error().code() == ErrorCode::fenced)
+    return {log::AppendOutcome::kLost, allowed.error(), {}, 0};
+  if (!allowed) return log::refused(allowed.error());
+  EntryHeader header = next_header();
+  if (first.value != header.slot.position) return log::lost(Position{header.slot.position}, first);
+  header.time_ms = std::max(header.time_ms, time_ms);
+  return put(std::move(header), group);
+}
+
+// A marker in the slot makes sure that the attempt can never arrive. If the slot is taken, its
+// entry tells the outcome.
+Status SharedLog::settle() {
+  {
+    const env::Lock lock(mutex_);
+    if (!doubt_) return Unit{};
+  }
+  EntryHeader marker = next_header();
+  const std::string bytes = encode_entry(marker);
+  BRAID_ASSIGN(const bool is_written, parts_.stores.log->put_if_absent(marker.slot, bytes));
+  // The attempt may have arrived, and a later writer may have truncated it since.
+  BRAID_ASSIGN(const EntryHeader latest, read_head_after(*parts_.stores.log, head()));
+  if (latest.first.value > marker.slot.position) return depose(latest.lease);
+  if (is_written) {
+    advance(std::move(marker), bytes);
+  } else {
+    BRAID_TRY(adopt_next(marker.slot));
+  }
+  const env::Lock lock(mutex_);
+  doubt_.reset();
+  sent_ = std::min(sent_, head_.tail().last);
+  settled_.notify_all();
+  return Unit{};
+}
+
+Result<log::LogTail> SharedLog::recover() {
+  const env::Lock appending(append_mutex_);
+  BRAID_TRY(settle());
+  return tail();
+}
+
+void SharedLog::show(Position last) {
+  const env::Lock lock(mutex_);
+  shown_ = std::max(shown_, last);
+  settled_.notify_all();
+}
+
+bool SharedLog::await_shown() {
+  const env::Lock lock(mutex_);
+  const Position awaited = sent_;
+  while (shown_ < std::min(awaited, sent_) && !doubt_ && !ended_) {
+    if (!settled_.wait_for(mutex_, own_->period_ms * kValidNsPerMs)) return false;
+  }
+  return !doubt_;
+}
+
+Status SharedLog::seal() {
+  BRAID_TRY(check_writer());
+  BRAID_TRY(check_no_successor());
+  const env::Lock lock(mutex_);
+  if (doubt_) return log::outcome_unknown_error(*doubt_);
+  return Unit{};
+}
+
+Status SharedLog::truncate_below(Position keep_from) {
+  BRAID_TRY(check_lease());
+  const Position end = tail().last.next();
+  Position kept = std::clamp(keep_from, first(), end);
+  if (kept < end) {
+    BRAID_ASSIGN(const auto slot, parts_.stores.log->last_up_to({kept.value, UINT32_MAX}));
+    if (!slot) return damaged_entry({kept.value, 0}, "is missing");
+    kept.value = slot->position;
+  }
+  {
+    const env::Lock appending(append_mutex_);
+    EntryHeader marker = next_header();
+    if (std::exchange(marker.first, kept) < kept) BRAID_TRY(status_of(put(std::move(marker))));
+  }
+  parts_.mirror.remove_before(kept);
+  // The markers of takeovers stay: each blocks a deposed writer that may still be running.
+  BRAID_TRY(parts_.stores.log->remove_before({kept.value, 0}, head().takeovers));
+  return parts_.on_truncated ? parts_.on_truncated(kept) : Status(Unit{});
+}
+
+Status SharedLog::append_copies(std::span<const log::Record> records) {
+  std::vector<log::RecordDraft> drafts;
+  std::vector<std::int64_t> times_ms;
+  const env::Lock appending(append_mutex_);
+  BRAID_TRY(check_lease());
+  EntryHeader header = next_header();
+  base::Digest hash = header.hash_before;
+  for (const log::Record& record : records) {
+    const Position position{header.slot.position + drafts.size()};
+    hash = log::chain_hash(hash, position, record.type, record.sections);
+    if (hash != record.hash) {
+      return Error(ErrorCode::corrupt, "a copied record does not continue the hash chain")
+          .with("position", position.value);
+    }
+    drafts.push_back({record.type, record.sections});
+    times_ms.push_back(record.time_ms);
+    header.time_ms = std::max(header.time_ms, record.time_ms);
+  }
+  return status_of(put(std::move(header), drafts, times_ms));
+}
+
+Status SharedLog::finish_creation() {
+  {
+    const env::Lock appending(append_mutex_);
+    BRAID_TRY(check_lease());
+    EntryHeader marker = next_header();
+    marker.stamp.ready = marker.lease.is_released = true;
+    BRAID_TRY(status_of(put(std::move(marker))));
+  }
+  return close();
+}
+
+// A lease that cannot be released expires, and every commit is durable already.
+Status SharedLog::close() {
+  if (!own_) return Unit{};
+  renewer_->stop();
+  const env::Lock appending(append_mutex_);
+  {
+    const env::Lock lock(mutex_);
+    if (ended_) return Unit{};
+    ended_ = log::closed_error();
+    settled_.notify_all();
+  }
+  if (!settle()) return Unit{};
+  EntryHeader marker = next_header();
+  if (!std::exchange(marker.lease.is_released, true) && put(std::move(marker)).error) return Unit{};
+  if (renewal_count_ > 0) std::ignore = parts_.stores.objects->remove(renewal_key(own_->epoch));
+  return Unit{};
+}
+
+// ---- The lease ----------------------------------------------------------------------------------
+
+Error SharedLog::depose(const Lease& successor) {
+  const env::Lock lock(mutex_);
+  ended_ = Error(ErrorCode::fenced, "another writer has taken over the graph")
+               .with("holder", successor.holder)
+               .with("placement_epoch", successor.epoch.value)
+               .with("remedy", "open the graph again");
+  settled_.notify_all();
+  return *ended_;
+}
+
+Status SharedLog::check_no_successor() {
+  const auto latest = read_head_after(*parts_.stores.log, head());
+  if (latest && latest->lease.session != own_->session) return depose(latest->lease);
+  if (latest) return Unit{};
+  if (latest.error().code() == ErrorCode::corrupt) {
+    const env::Lock lock(mutex_);
+    ended_ = latest.error();  // further entries would follow a gap
+  }
+  return latest.error();
+}
+
+void SharedLog::extend_lease(std::int64_t from_ns) {
+  valid_until_ns_ = from_ns + own_->period_ms * kValidNsPerMs;
+}
+
+Status SharedLog::renew() {
+  return renewals_.run([this]() -> Status {
+    const std::int64_t start_ns = parts_.env.clock.steady_ns();
+    // In this order; see take_lease().
+    BRAID_TRY(
+        parts_.stores.objects->put(renewal_key(own_->epoch), std::to_string(++renewal_count_)));
+    BRAID_TRY(check_no_successor());
+    extend_lease(start_ns);
+    read_store_clock();
+    return Unit{};
+  });
+}
+
+Status SharedLog::check_lease() {
+  BRAID_TRY(check_writer());
+  return parts_.env.clock.steady_ns() < valid_until_ns_ ? Status(Unit{}) : renew();
+}
+
+Result<WriterLease> SharedLog::describe_lease() {
+  using State = WriterLease::State;
+  const auto described = [](const Lease& lease, State state) {
+    return WriterLease{state, lease.epoch.value, lease.holder, lease.address, lease.period_ms};
+  };
+  if (own_) {
+    const Status held = check_lease();
+    if (held) return described(*own_, State::kOwn);
+    if (held.error().code() != ErrorCode::fenced) return held.error();
+  }
+  BRAID_ASSIGN(const EntryHeader latest, read_head_after(*parts_.stores.log, head()));
+  if (latest.lease.is_released) return described(latest.lease, State::kReleased);
+  BRAID_ASSIGN(const bool is_expired,
+               has_expired(parts_.env.clock, *parts_.stores.objects, latest));
+  return described(latest.lease, is_expired ? State::kExpired : State::kHeld);
+}
+
+bool SharedLog::has_waiting_writer() {
+  const std::int64_t now_ns = parts_.env.clock.steady_ns();
+  if (own_ && own_->address.empty() && !has_waiter_ && now_ns >= waiter_check_ns_) {
+    waiter_check_ns_ = now_ns + kWaiterCheckNs;
+    const auto found = parts_.stores.objects->size(waiter_key(own_->epoch));
+    has_waiter_ = found && found->has_value();
+  }
+  return has_waiter_;
+}
+
+}  // namespace braid::shared

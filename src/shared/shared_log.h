@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commit log in S3 or PostgreSQL. Each group is one conditional write.
+// Threads: as CommitLog.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "braid/storage.h"
+#include "shared/log_history.h"
+#include "shared/single_flight.h"
+#include "shared/writer_lease.h"
+
+namespace braid::shared {
+
+class SharedLog final : public log::CommitLog {
+ public:
+  struct Parts {
+    env::Env env;
+    store::Stores stores;
+    LogMirror& mirror;
+    /// Whether commits are dated by the back end's clock, if it has one.
+    bool uses_store_clock = true;
+    /// Called by truncate_below() with the new first position.
+    std::function<Status(Position)> on_truncated = {};
+  };
+
+  /// A follower.
+  SharedLog(Parts parts, EntryHeader head);
+  /// The writer. It renews the lease in the background.
+  SharedLog(Parts parts, const HeldLease& lease);
+
+  GraphId graph() const override { return graph_; }
+  log::LogTail tail() const override;
+  using CommitLog::append;
+  log::AppendResult append(Position first, std::span<const log::RecordDraft> group,
+                           std::int64_t time_ms, const Work& work) override;
+  Result<log::LogTail> recover() override;
+  void show(Position last) override;
+  Status read(Position first, Position last, const log::RecordVisitor& visit) const override;
+  std::int64_t clock_ms() const override;
+  Status truncate_below(Position keep_from) override;
+  Position first() const override;
+  /// Asks the back end whether this is still the writer.
+  Status seal() override;
+  Result<log::LogTail> refresh() override;
+  Status verify() const override { return history_.verify(head()); }
+  Status close() override;
+
+  EntryHeader head() const;
+  /// Succeeds while no other writer can have committed. Sends a request only if renewals are late.
+  Status check_lease();
+  Result<WriterLease> describe_lease();
+  bool has_waiting_writer();
+  /// Waits until the group in flight is shown, because followers may already see it. False if the
+  /// outcome of an append is unknown.
+  bool await_shown();
+  /// The next entry carries it.
+  void raise_format(std::uint32_t format);
+
+  /// For a new graph: appends at most kEntryRecordsMax records of another log.
+  Status append_copies(std::span<const log::Record> records);
+  /// Marks a new graph as ready and releases the lease.
+  Status finish_creation();
+
+ private:
+  Status check_writer() const;
+  EntryHeader next_header() const;
+  log::AppendResult put(EntryHeader header, std::span<const log::RecordDraft> records = {},
+                        std::span<const std::int64_t> times_ms = {}) BRAID_REQUIRES(append_mutex_);
+  /// Reads the entry that is in the next slot, and adopts it if this writer sent it.
+  Result<bool> adopt_next(store::Slot slot) BRAID_REQUIRES(append_mutex_);
+  void advance(EntryHeader header, std::string_view bytes);
+  Status settle() BRAID_REQUIRES(append_mutex_);
+  Error depose(const Lease& successor);
+  Status check_no_successor();
+  Status renew();
+  void extend_lease(std::int64_t from_ns);
+  void read_store_clock();
+
+  const Parts parts_;
+  const GraphId graph_;
+  /// Absent in a follower.
+  std::optional<Lease> own_;
+  mutable LogHistory history_;
+  SingleFlight renewals_;
+  std::atomic<std::uint64_t> renewal_count_{0};
+  std::atomic<std::int64_t> valid_until_ns_{0};
+  std::atomic<std::int64_t> clock_offset_ms_{0};
+  std::atomic<std::int64_t> waiter_check_ns_{0};
+  std::atomic<bool> has_waiter_{false};
+
+  env::Mutex append_mutex_;  // held across requests, and taken before mutex_
+  mutable env::Mutex mutex_;
+  env::CondVar settled_;
+  EntryHeader head_ BRAID_GUARDED_BY(mutex_);
+  std::uint32_t format_ BRAID_GUARDED_BY(mutex_) = 0;
+  Position sent_ BRAID_GUARDED_BY(mutex_);
+  Position shown_ BRAID_GUARDED_BY(mutex_);
+  /// Why the outcome of the last write is unknown.
+  std::optional<Error> doubt_ BRAID_GUARDED_BY(mutex_);
+  /// Why this writer will never append again.
+  std::optional<Error> ended_ BRAID_GUARDED_BY(mutex_);
+  std::unique_ptr<env::Job> renewer_;
+};
+
+}  // namespace braid::shared

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "shared/shared_reader_leases.h"
+
+#include <algorithm>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "base/coding.h"
+#include "env/mutex.h"
+
+namespace braid::shared {
+namespace {
+
+constexpr std::int64_t kReaderLifePeriods = 20;
+constexpr std::int64_t kReaderRenewalPeriods = 5;
+constexpr std::int64_t kRaisesPerPeriod = 3;
+
+class SharedReaderLeases final : public backend::ReaderLeases {
+ public:
+  SharedReaderLeases(const env::Env& env, std::shared_ptr<store::ObjectStore> objects,
+                     std::uint32_t period_ms)
+      : env_(env),
+        objects_(std::move(objects)),
+        period_ms_(period_ms),
+        key_("readers/" + env::make_ulid(env.clock, env.random).to_string()) {}
+  ~SharedReaderLeases() override {
+    job_.reset();
+    if (stored_) std::ignore = objects_->remove(key_);
+  }
+
+  Status hold(Position oldest) override {
+    {
+      const env::Lock lock(mutex_);
+      wanted_ = oldest;
+      idle_steps_.reset();
+      if (covered_ && *covered_ <= oldest) return Unit{};
+      if (job_ == nullptr) {
+        job_ = env_.workers.start("reader lease", [this] { return step(); });
+        job_->wake();
+      }
+    }
+    Status published = publish();
+    if (!published) release();
+    return published;
+  }
+
+  /// The object stays for a period, because the next query usually follows soon.
+  void release() override {
+    const env::Lock lock(mutex_);
+    idle_steps_ = 0;
+  }
+
+  Result<std::optional<Position>> oldest() override {
+    BRAID_ASSIGN(const auto leases, objects_->list({.prefix = "readers/"}));
+    std::optional<Position> found;
+    for (const store::ObjectInfo& lease : leases) {
+      if (lease.key == key_) continue;
+      const std::int64_t now_ms = env_.clock.now_ms();
+      BRAID_ASSIGN(const auto bytes, objects_->get(lease.key));
+      if (!bytes) continue;
+      base::ByteReader in(*bytes);
+      const Position position{in.u64()};
+      if (static_cast<std::int64_t>(in.u64()) > now_ms) {
+        found = std::min(found.value_or(position), position);
+      } else {
+        BRAID_TRY(objects_->remove(lease.key));
+      }
+    }
+    return found;
+  }
+
+ private:
+  env::NextStep step() {
+    {
+      const env::Lock lock(mutex_);
+      if (idle_steps_ && wanted_ && ++*idle_steps_ > kRaisesPerPeriod) wanted_.reset();
+    }
+    std::ignore = publish();
+    return env::NextStep::after_ms(period_ms_ / kRaisesPerPeriod);
+  }
+
+  Status publish() {
+    const env::Lock publishing(publish_mutex_);
+    std::optional<Position> wanted;
+    {
+      const env::Lock lock(mutex_);
+      wanted = wanted_;
+      if (!wanted || (covered_ && *covered_ < *wanted)) covered_ = wanted;
+    }
+    if (is_denied_) return Unit{};
+    if (!wanted) return std::exchange(stored_, {}) ? objects_->remove(key_) : Status(Unit{});
+    const std::int64_t now_ms = env_.clock.now_ms();
+    if (wanted == stored_ && now_ms < renew_at_ms_) return Unit{};
+    base::ByteWriter out;
+    out.u64(wanted->value);
+    out.u64(static_cast<std::uint64_t>(now_ms + kReaderLifePeriods * period_ms_));
+    Status written = objects_->put(key_, out.view());
+    if (written) {
+      stored_ = wanted;
+      renew_at_ms_ = now_ms + kReaderRenewalPeriods * period_ms_;
+      const env::Lock lock(mutex_);
+      covered_ = wanted;
+      return written;
+    }
+    // Reads go on with read-only credentials, and when the store is full.
+    is_denied_ = !stored_ && written.error().kind() == ErrorKind::kDenied;
+    return written.error().kind() == ErrorKind::kUnavailable ? written : Status(Unit{});
+  }
+
+  const env::Env env_;
+  const std::shared_ptr<store::ObjectStore> objects_;
+  const std::int64_t period_ms_;
+  const std::string key_;
+  env::Mutex publish_mutex_;  // held across the request, and taken before mutex_
+  std::optional<Position> stored_ BRAID_GUARDED_BY(publish_mutex_);
+  std::int64_t renew_at_ms_ BRAID_GUARDED_BY(publish_mutex_) = 0;
+  bool is_denied_ BRAID_GUARDED_BY(publish_mutex_) = false;
+  env::Mutex mutex_;
+  std::optional<Position> wanted_ BRAID_GUARDED_BY(mutex_);
+  /// What the stored lease protects, whatever becomes of a request in flight.
+  std::optional<Position> covered_ BRAID_GUARDED_BY(mutex_);
+  std::optional<std::int64_t> idle_steps_ BRAID_GUARDED_BY(mutex_);
+  std::unique_ptr<env::Job> job_ BRAID_GUARDED_BY(mutex_);
+};
+
+}  // namespace
+
+std::unique_ptr<backend::ReaderLeases> make_reader_leases(
+    const env::Env& env, std::shared_ptr<store::ObjectStore> objects, std::uint32_t period_ms) {
+  return std::make_unique<SharedReaderLeases>(env, std::move(objects), period_ms);
+}
+
+}  // namespace braid::shared

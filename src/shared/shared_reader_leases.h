@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reader leases as objects `readers/ID`, each with a position and the time at which it expires.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "backend/reader_leases.h"
+#include "env/env.h"
+#include "store/object_store.h"
+
+namespace braid::shared {
+
+/// A reader's lease lasts 20 periods. A reader that may not write to the store has none.
+std::unique_ptr<backend::ReaderLeases> make_reader_leases(
+    const env::Env& env, std::shared_ptr<store::ObjectStore> objects, std::uint32_t period_ms);
+
+}  // namespace braid::shared

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "shared/storage.h"
+
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "env/real.h"
+#include "shared/shared_checkpoints.h"
+#include "shared/shared_reader_leases.h"
+
+namespace braid::shared {
+namespace {
+
+/// The log mirror gets a quarter of the cache.
+constexpr std::uint64_t kMirrorShare = 4;
+
+Status check_owner(store::ObjectStore& objects, const EntryHeader& head) {
+  if (head.objects.empty()) return Unit{};
+  BRAID_ASSIGN(const auto owner, objects.get(kOwnerKey));
+  if (owner == head.storage.to_string()) return Unit{};
+  return Error(ErrorCode::corrupt, fmt::format("{} does not hold this graph's files", head.objects))
+      .with("remedy",
+            "check that the AWS_* settings name the store that the graph was created with");
+}
+
+}  // namespace
+
+Result<std::shared_ptr<store::ObjectStore>> connect_objects(const env::Env& env,
+                                                            const store::Stores& stores,
+                                                            const std::string& location,
+                                                            store::Creation creation) {
+  if (location.empty()) return stores.objects;
+  if (store::kind_of(location) != store::LocationKind::kS3) {
+    return Error(ErrorCode::bad_request, "the location of the objects must be s3://BUCKET/PREFIX")
+        .with("objects", store::printable(location));
+  }
+  BRAID_ASSIGN(const store::Stores separate, store::connect(env, location, creation));
+  return separate.objects;
+}
+
+Result<std::shared_ptr<Storage>> Storage::prepare(const env::Env& env, store::Stores stores,
+                                                  std::shared_ptr<store::ObjectStore> objects,
+                                                  const Ulid& storage, const OpenOptions& options) {
+  auto self = std::make_shared<Storage>(env);
+  self->stores_ = std::move(stores);
+  self->objects_ = std::move(objects);
+  BRAID_ASSIGN(self->options_, with_defaults(options.storage));
+  BRAID_ASSIGN(self->cache_, lock_cache_directory(env, self->options_.cache_directory, storage));
+  self->mirror_ = std::make_unique<LogMirror>(env.files, env::join(self->cache_.path, "mirror"),
+                                              self->options_.cache_bytes_max / kMirrorShare);
+  self->candidate_ = {
+      .cache = self->cache_.id,
+      .period_ms = self->options_.lease_ms,
+      .holder = fmt::format("{} (process {})", options.process_name, env::process_number()),
+      .address = self->options_.advertised_address};
+  return self;
+}
+
+Result<std::shared_ptr<Storage>> Storage::open(const env::Env& env, std::string_view location,
+                                               const OpenOptions& options) {
+  BRAID_ASSIGN(const store::Stores stores, store::connect(env, location, store::Creation::kNone));
+  BRAID_ASSIGN(auto head, read_head(*stores.log));
+  if (!head || !head->stamp.ready) {
+    const std::string shown = store::printable(location);
+    return Error(ErrorCode::not_found,
+                 head ? fmt::format("the creation of the graph at {} has not finished; if it was "
+                                    "interrupted, repeat that command",
+                                    shown)
+                      : fmt::format("there is no graph at {}; make one with init", shown))
+        .with("path", shown);
+  }
+  BRAID_ASSIGN(auto objects, connect_objects(env, stores, head->objects, store::Creation::kNone));
+  BRAID_TRY(check_owner(*objects, *head));
+  BRAID_ASSIGN(auto self, prepare(env, stores, std::move(objects), head->storage, options));
+  if (const Status whole = check_mirror(*self->mirror_, *stores.log); !whole) {
+    if (whole.error().code() != ErrorCode::corrupt || whole.error().detail("remedy") != nullptr)
+      return whole.error();
+    return whole.error().with(
+        "remedy", "if the back end was restored on purpose, remove " + self->cache_.graph_path);
+  }
+  if (options.read_only) {
+    self->start(std::make_unique<SharedLog>(self->log_parts(), *std::move(head)), false);
+    return self;
+  }
+  BRAID_ASSIGN(const HeldLease lease,
+               take_lease(env, stores, *std::move(head), self->candidate_, options.lock_wait_ms));
+  self->start_writer(lease);
+  return self;
+}
+
+Storage::~Storage() {
+  if (owned_log_ != nullptr) std::ignore = owned_log_->close();
+}
+
+SharedLog::Parts Storage::log_parts() {
+  // Older checkpoints and idle caches may hold values that are now deleted.
+  const auto remove_copies = [this](Position first) {
+    clear_unused_directories(env_.files, cache_);
+    return remove_checkpoints_before(*objects_, first);
+  };
+  return {.env = env_, .stores = stores_, .mirror = *mirror_, .on_truncated = remove_copies};
+}
+
+void Storage::start_writer(const HeldLease& lease) {
+  start(std::make_unique<SharedLog>(log_parts(), lease), true);
+}
+
+void Storage::start(std::unique_ptr<SharedLog> log, bool is_writer) {
+  log_ = log.get();
+  owned_log_ = std::move(log);
+  const std::uint64_t bytes_max = options_.cache_bytes_max;
+  files_ = std::make_unique<SharedFiles>(env_, cache_.path, *objects_, *log_, is_writer,
+                                         bytes_max - bytes_max / kMirrorShare);
+}
+
+std::unique_ptr<backend::ReaderLeases> Storage::reader_leases() const {
+  return make_reader_leases(env_, stores_.objects, options_.lease_ms);
+}
+
+}  // namespace braid::shared
