@@ -8,15 +8,18 @@
 #include <fmt/format.h>
 
 #include "cluster/administration.h"
+#include "cluster/shared_graph.h"
 #include "env/real.h"
 
 namespace braid::cluster {
 namespace {
 
-/// Splits `[NAME=]PATH`. A path that exists is taken whole, even if it contains '='.
+/// Splits `[NAME=]PATH`. A URL or a path that exists is taken whole, even if it contains '='.
 std::pair<std::string, std::string> split_named_path(const std::string& text) {
   const std::size_t equals = text.find('=');
-  if (equals == std::string::npos || env::posix_file_system().stat(text)) return {"", text};
+  if (equals == std::string::npos || text.find("://") < equals ||
+      env::posix_file_system().stat(text))
+    return {"", text};
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
@@ -25,12 +28,27 @@ std::string last_component(std::string path) {
   return path.substr(path.rfind('/') + 1);
 }
 
+/// The parameter `graph` of a URL, or else the end of its path.
+std::string name_in_url(const std::string& url) {
+  const std::size_t parameter = std::min(url.find("?graph="), url.find("&graph="));
+  if (parameter == std::string::npos) return last_component(url.substr(0, url.find('?')));
+  const std::string rest = url.substr(url.find('=', parameter) + 1);
+  return rest.substr(0, rest.find('&'));
+}
+
 Result<GraphStatus> parse_graph_argument(const std::string& argument) {
   const auto [name, path] = split_named_path(argument);
   const auto canonical = env::posix_file_system().canonical(path);
   GraphStatus graph{std::string(identity::kDefaultTenant), last_component(path),
                     canonical ? *canonical : path};
   if (graph.name == "." || graph.name == "..") graph.name = last_component(graph.path);
+  if (is_storage_url(path)) {
+    graph.path = printable_location(path);
+    graph.name = name_in_url(graph.path);
+  } else if (!canonical && path.find("://") != std::string::npos) {
+    return Error(ErrorCode::bad_request,
+                 "the URL of a graph must begin with s3:// or postgresql://");
+  }
   if (name.empty()) return graph;
   const std::size_t slash = name.find('/');
   if (slash != std::string::npos) graph.tenant = name.substr(0, slash);
@@ -76,12 +94,17 @@ Result<std::optional<Directory>> choose_directory(const ClusterOptions& options,
                                                   const std::vector<GraphStatus>& graphs) {
   std::optional<Directory> chosen;
   if (options.open.read_only) return chosen;
+  if (is_storage_url(options.directory)) {
+    return Error(ErrorCode::unsupported, "a cluster's catalog cannot be in shared storage")
+        .with("remedy", "create each graph with `braid init URL`, and serve it as NAME=URL");
+  }
   if (!options.directory.empty()) {
     BRAID_ASSIGN(const std::string path, storage_directory(options.directory, kClusterFile));
     BRAID_ASSIGN(chosen, Directory::locate(path));
     return chosen;
   }
   for (const GraphStatus& graph : graphs) {
+    if (is_storage_url(graph.path)) continue;
     const auto beside = Directory::locate(graph.path + ".cluster");
     if (beside && (!chosen || (beside->exists() && !chosen->exists()))) chosen = *beside;
   }
@@ -121,7 +144,8 @@ class OpenCluster final : public Cluster {
   Status close() override;
 
  private:
-  Status serve_fixed(const GraphStatus& graph, const OpenGraph& opened);
+  Result<ServedGraph> open_fixed(const GraphStatus& graph, const std::string& argument);
+  Status serve_fixed(const GraphStatus& graph, ServedGraph served);
 
   ClusterOptions options_;
   std::shared_ptr<const policy::Policy> policy_;
@@ -129,9 +153,21 @@ class OpenCluster final : public Cluster {
   Registry registry_;
   Administration administration_;
   std::vector<OpenGraph> fixed_;
+  std::vector<std::unique_ptr<SharedGraph>> shared_;
 };
 
-Status OpenCluster::serve_fixed(const GraphStatus& graph, const OpenGraph& opened) {
+Result<ServedGraph> OpenCluster::open_fixed(const GraphStatus& graph, const std::string& argument) {
+  if (is_storage_url(graph.path)) {
+    shared_.push_back(std::make_unique<SharedGraph>(options_, registry_, graph,
+                                                    split_named_path(argument).second));
+    return shared_.back()->open();
+  }
+  BRAID_ASSIGN(auto opened,
+               OpenGraph::announce(options_, graph.path, Graph::open(graph.path, options_.open)));
+  return fixed_.emplace_back(std::move(opened)).served(options_, {graph.tenant, graph.name});
+}
+
+Status OpenCluster::serve_fixed(const GraphStatus& graph, ServedGraph served) {
   SourceFiles files = SourceFiles::on_disk();
   std::vector<SourceFile> queries;
   for (const std::string& argument : options_.query_paths) {
@@ -140,26 +176,30 @@ Status OpenCluster::serve_fixed(const GraphStatus& graph, const OpenGraph& opene
     BRAID_ASSIGN(const auto found, files.read_queries(path));
     queries.insert(queries.end(), found.begin(), found.end());
   }
-  ServedGraph served = opened.served(options_, {graph.tenant, graph.name});
   BRAID_ASSIGN(const Snapshot snapshot, served.graph.read());
   BRAID_ASSIGN(served.queries, compile_queries(queries, snapshot.schema()));
   served.policy = policy_;
   if (policy_ != nullptr) BRAID_TRY(policy_->check_schema(graph.name, snapshot.schema()));
-  registry_.publish(graph, std::make_shared<const ServedGraph>(std::move(served)));
+  if (SharedGraph* const shared = served.shared) {
+    shared->start(std::move(served));
+  } else {
+    registry_.publish(graph, std::make_shared<const ServedGraph>(std::move(served)));
+  }
   return Unit{};
 }
 
 Status OpenCluster::start(const std::vector<GraphStatus>& fixed) {
   Status damage = Unit{};
-  for (const GraphStatus& graph : fixed) {
-    auto handle = Graph::open(graph.path, options_.open);
+  for (std::size_t i = 0; i < fixed.size(); ++i) {
+    const GraphStatus& graph = fixed[i];
+    auto handle = open_fixed(graph, options_.graphs[i]);
     if (!handle && handle.error().kind() == ErrorKind::kCorrupt) {
       registry_.publish(graph, handle.error());
       damage = handle.error();
       continue;
     }
-    BRAID_ASSIGN(auto opened, OpenGraph::announce(options_, graph.path, std::move(handle)));
-    const Status served = serve_fixed(graph, fixed_.emplace_back(std::move(opened)));
+    BRAID_ASSIGN(auto opened, std::move(handle));
+    const Status served = serve_fixed(graph, std::move(opened));
     if (!served) return served.error().with("graph", graph.name);
   }
   // A server needs its catalog at once, because `braid cluster apply` finds it by that socket.
@@ -169,6 +209,7 @@ Status OpenCluster::start(const std::vector<GraphStatus>& fixed) {
 
 Status OpenCluster::close() {
   Status outcome = administration_.close();
+  for (const auto& graph : shared_) graph->close();
   for (OpenGraph& graph : std::exchange(fixed_, {})) {
     if (Status closed = graph.close(options_); !closed) outcome = std::move(closed);
   }
@@ -176,6 +217,12 @@ Status OpenCluster::close() {
 }
 
 }  // namespace
+
+bool ClusterOptions::has_shared_graphs() const {
+  return std::any_of(graphs.begin(), graphs.end(), [](const std::string& argument) {
+    return is_storage_url(split_named_path(argument).second);
+  });
+}
 
 std::unique_ptr<Cluster> Cluster::borrowing(ServedGraph graph) {
   auto cluster = std::make_unique<OpenCluster>(ClusterOptions(), graph.policy, std::nullopt);

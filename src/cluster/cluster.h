@@ -17,11 +17,13 @@
 namespace braid::cluster {
 
 class Administration;
+class SharedGraph;
 
 /// Immutable. A change of configuration replaces it, and running requests keep the old one.
 struct ServedGraph {
   std::string tenant;
   std::string name;
+  /// A directory, or a storage URL without its password.
   std::string path;
   /// Without restrictions. Route handlers use server::Call::graph() instead.
   Graph graph;
@@ -29,10 +31,16 @@ struct ServedGraph {
   StoredQueries queries = {};
   /// The key of cursor MACs. It survives a restart.
   std::string cursor_secret = {};
+  /// Null for a directory. It lives as long as the cluster.
+  SharedGraph* shared = nullptr;
+  /// If false, `graph` only reads, and writes go to another server.
+  bool is_writer = true;
+  /// `graph` is closed, and Cluster::find() waits for its successor.
+  bool is_reopening = false;
 };
 
 struct ClusterOptions {
-  /// Graph directories, each as `[[TENANT/]NAME=]PATH`.
+  /// Graph directories or storage URLs, each as `[[TENANT/]NAME=]PATH`.
   std::vector<std::string> graphs = {};
   /// Holds the catalog and the graphs that are created through it. Empty: `PATH.cluster` beside
   /// one of `graphs`, which is made when the first graph is created.
@@ -46,6 +54,11 @@ struct ClusterOptions {
   /// called for the catalog.
   std::function<Status(const std::string& path)> on_open = {};
   std::function<void(const std::string& path)> on_close = {};
+  /// Reports what happens to a graph in shared storage. Called on any thread.
+  std::function<void(std::string_view level, std::string_view event, std::string_view message)>
+      on_event = {};
+
+  bool has_shared_graphs() const;
 };
 
 struct GraphStatus {

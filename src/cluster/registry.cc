@@ -25,7 +25,7 @@ Result<std::shared_ptr<const ServedGraph>> Registry::find(const GraphName& name)
   for (;;) {
     const Entry* entry = lookup(name);
     if (entry == nullptr) return no_such_graph(name.second);
-    if (entry->served != nullptr) return entry->served;
+    if (entry->served != nullptr && !entry->served->is_reopening) return entry->served;
     if (entry->status.failure) {
       return Error(ErrorCode::unavailable,
                    fmt::format("the graph {} could not be opened; GET /graphs gives the cause",
@@ -33,7 +33,8 @@ Result<std::shared_ptr<const ServedGraph>> Registry::find(const GraphName& name)
           .with("graph", name.second);
     }
     if (!changed_.wait_for(mutex_, kSuspensionWaitNs)) {
-      return Error(ErrorCode::unavailable, "a deployment is changing this graph; retry the request")
+      return Error(ErrorCode::unavailable,
+                   "a deployment or a failover is changing this graph; retry the request")
           .with("graph", name.second);
     }
   }

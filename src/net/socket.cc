@@ -97,6 +97,11 @@ std::string Address::to_string() const {
                                        : fmt::format("{}:{}", host.data(), port.data());
 }
 
+std::string machine_name() {
+  std::array<char, NI_MAXHOST> name = {};
+  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
+}
+
 Result<Descriptor> listen_tcp(Address& address) {
   const std::string action = "listen on " + address.to_string();
   Descriptor socket(::socket(address.storage.ss_family, kListenerType, 0));

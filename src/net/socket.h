@@ -45,6 +45,8 @@ Result<Descriptor> listen_tcp(Address& address);
 /// Replaces an existing file. Only users who may write the socket's directory can connect.
 Result<Descriptor> listen_unix(const std::string& path);
 
+std::string machine_name();
+
 /// "cannot ACTION", with the text of errno.
 Error errno_error(std::string_view action, ErrorCode code = ErrorCode::unavailable);
 

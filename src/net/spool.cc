@@ -12,6 +12,7 @@ namespace braid::net {
 
 Status Spool::append(std::string_view bytes) {
   constexpr std::size_t kMemoryBytesMax = std::size_t{256} << 10U;
+  size_bytes_ += bytes.size();
   if (!file_.is_open()) {
     if (memory_.size() + bytes.size() <= kMemoryBytesMax) {
       memory_ += bytes;

@@ -17,12 +17,15 @@ class Spool {
   Status append(std::string_view bytes);
   /// The next bytes; 0 at the end.
   Result<std::size_t> read(char* out, std::size_t size);
+  void rewind() { offset_ = 0; }
+  std::size_t size_bytes() const { return size_bytes_; }
 
  private:
   /// The first bytes. The file has the rest.
   std::string memory_;
   Descriptor file_;
   std::size_t offset_ = 0;
+  std::size_t size_bytes_ = 0;
 };
 
 }  // namespace braid::net

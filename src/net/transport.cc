@@ -52,6 +52,21 @@ Result<TlsContext> load_tls(const std::string& certificate_file, const std::stri
   return context;
 }
 
+Result<TlsContext> load_client_tls(const std::string& authorities_file) {
+  TlsContext context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
+  SSL_CTX* const tls = context.get();
+  if (tls == nullptr ||
+      (authorities_file.empty() ? SSL_CTX_set_default_verify_paths(tls)
+                                : SSL_CTX_load_verify_file(tls, authorities_file.c_str())) != 1) {
+    return Error(ErrorCode::unavailable,
+                 "cannot load the certificate authorities; check BRAID_CA_FILE");
+  }
+  SSL_CTX_set_verify(tls, SSL_VERIFY_PEER, nullptr);
+  SSL_CTX_set_min_proto_version(tls, TLS1_2_VERSION);
+  SSL_CTX_set_mode(tls, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_RELEASE_BUFFERS);
+  return context;
+}
+
 Transport::Transport(Descriptor socket, const TlsContext& tls) : socket_(std::move(socket)) {
   const int on = 1;
   ::setsockopt(descriptor(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -70,6 +85,30 @@ Transport::Transport(Descriptor socket, const TlsContext& tls) : socket_(std::mo
   } else {
     socket_ = Descriptor();
   }
+}
+
+Status Transport::connect_tls(std::string host, const std::function<Status()>& keep_waiting) {
+  SSL* const tls = tls_.get();
+  const Error failed(ErrorCode::unavailable, "the TLS handshake failed");
+  if (tls == nullptr) return failed;
+  SSL_set_connect_state(tls);
+  const bool is_address = X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls), host.c_str()) == 1;
+  if (!is_address &&
+      (SSL_set1_host(tls, host.c_str()) != 1 ||
+       SSL_ctrl(tls, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data()) != 1)) {
+    return failed;
+  }
+  for (;;) {
+    ERR_clear_error();
+    const int result = SSL_do_handshake(tls);
+    if (result == 1) return Unit{};
+    if (await_tls(result, true) == Io::kClosed) break;
+    BRAID_TRY(keep_waiting());
+  }
+  const auto verdict = SSL_get_verify_result(tls);
+  if (verdict == X509_V_OK) return failed;
+  return Error(ErrorCode::unavailable, fmt::format("the certificate is not trusted: {}",
+                                                   X509_verify_cert_error_string(verdict)));
 }
 
 Transport::Io Transport::await_tls(int result, bool may_wait) {

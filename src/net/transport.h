@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -20,6 +21,8 @@ inline constexpr int kTickMs = 100;
 using TlsContext = std::shared_ptr<SSL_CTX>;
 /// From a certificate chain and its private key, both in PEM format.
 Result<TlsContext> load_tls(const std::string& certificate_file, const std::string& key_file);
+/// Trusts the certificate authorities in this PEM file, or those of the system if it is empty.
+Result<TlsContext> load_client_tls(const std::string& authorities_file);
 
 class Transport {
  public:
@@ -28,6 +31,8 @@ class Transport {
   /// `tls` may be null.
   Transport(Descriptor socket, const TlsContext& tls);
   int descriptor() const { return socket_.get(); }
+  /// Does the handshake as a client, and verifies the certificate. Calls `keep_waiting` each tick.
+  Status connect_tls(std::string host, const std::function<Status()>& keep_waiting);
 
   /// Appends what has arrived. Also advances the TLS handshake.
   Io receive(std::string& input, bool may_wait);

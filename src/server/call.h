@@ -29,6 +29,9 @@ struct InnerRequest {
 struct InnerResponse {
   int status = 0;
   std::string body;
+  bool may_have_written = false;
+  /// Set if the request was refused because another server is this graph's writer.
+  cluster::SharedGraph* needs_writer_of = nullptr;
 };
 
 class Call {
@@ -56,6 +59,7 @@ class Call {
   /// Asks the policy about any action, without performing it.
   virtual bool is_allowed(const ActionRequest& request) = 0;
   /// For a route that is admitted as a read, and finds that this request writes.
+  /// After a failure, the handler must end without an effect: the request may be forwarded.
   virtual Status admit_write() = 0;
   /// The actor, the field `branch`, and the headers Idempotency-Key, Braid-If-Commit,
   /// Braid-If-Version, Braid-Fence and Braid-Purpose.

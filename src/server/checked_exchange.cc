@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/hash.h"
+#include "server/forwarder.h"
 #include "server/header_checks.h"
 
 namespace braid::server {
@@ -47,6 +48,9 @@ Result<std::size_t> CheckedExchange::read(char* out, std::size_t size) {
   Result<std::size_t> count = inner_.read(out, size);
   if (count) bytes_read_ += *count;
   if (bytes_read_ > bytes_max_) count = too_large(bytes_read_);
+  if (count && recorded_) {
+    if (const Status kept = recorded_->append({out, *count}); !kept) count = kept.error();
+  }
   if (!count) failure_ = count.error();
   return count;
 }
@@ -68,6 +72,21 @@ Status CheckedExchange::verify_body(std::string_view digest) {
   return Unit{};
 }
 
+void CheckedExchange::record_body() {
+  if (!verified_) recorded_.emplace();
+}
+
+Result<net::Spool*> CheckedExchange::rewind_body() {
+  std::array<char, kPieceBytes> piece;
+  while (recorded_) {
+    BRAID_ASSIGN(const std::size_t count, read(piece.data(), piece.size()));
+    if (count == 0) verified_ = std::exchange(recorded_, std::nullopt);
+  }
+  if (!verified_) return not_the_writer();
+  verified_->rewind();
+  return &*verified_;
+}
+
 Result<std::string> CheckedExchange::read_all() {
   std::string body;
   std::array<char, kPieceBytes> piece;
@@ -82,6 +101,7 @@ Result<std::string> CheckedExchange::read_all() {
 }
 
 Status CheckedExchange::send(int status, const net::Headers& headers, std::string_view body) {
+  if (is_muted_) return not_the_writer();
   if (status < 400) BRAID_TRY(checks_.check_authorised());
   checks_.store_nonce();
   // Otherwise the client's next request could find this one still counted.
@@ -92,6 +112,7 @@ Status CheckedExchange::send(int status, const net::Headers& headers, std::strin
 }
 
 Status CheckedExchange::begin(int status, const net::Headers& headers) {
+  if (is_muted_) return not_the_writer();
   if (status < 400) BRAID_TRY(checks_.check_authorised());
   BRAID_TRY(inner_.begin(status, with_common_headers(headers)));
   status_ = status;

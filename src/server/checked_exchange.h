@@ -36,6 +36,15 @@ class CheckedExchange final : public net::Exchange {
   /// Receives the whole body and compares its SHA-256. read() then returns the stored copy.
   Status verify_body(std::string_view digest);
   Result<std::string> read_all();
+  /// Keeps a copy of what is read from now on.
+  void record_body();
+  /// Requires: record_body() before the first read. Receives the rest of the body, and makes read()
+  /// start again.
+  Result<net::Spool*> rewind_body();
+  /// While it is set, a response cannot begin.
+  void set_muted(bool is_muted) { is_muted_ = is_muted; }
+  /// For a response that was sent directly on the inner exchange.
+  void set_status(int sent) { status_ = sent; }
   /// 0 until the response begins.
   int status() const { return status_; }
   /// Why the body could not be read, or why the stream was stopped.
@@ -59,11 +68,13 @@ class CheckedExchange final : public net::Exchange {
   ResponseChecks& checks_;
   Admission::Ticket& ticket_;
   std::optional<net::Spool> verified_;
+  std::optional<net::Spool> recorded_;
   std::optional<Error> failure_;
   std::uint64_t bytes_max_ = kUnlimited;
   std::uint64_t bytes_read_ = 0;
   int status_ = 0;
   bool is_revoked_ = false;
+  bool is_muted_ = false;
 };
 
 }  // namespace braid::server

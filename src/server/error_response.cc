@@ -203,6 +203,10 @@ bool is_server_fault(const Error& error) {
          code == ErrorCode::no_space || code == ErrorCode::locked;
 }
 
+bool is_deposed(const Error& error) {
+  return error.code() == ErrorCode::fenced && error.detail("placement_epoch") != nullptr;
+}
+
 Error without_server_paths(const Error& error, const std::string& graph_path) {
   if (is_server_fault(error)) {
     return {error.code(), "the server could not complete the request; its log has the cause"};

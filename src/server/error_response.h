@@ -26,6 +26,8 @@ Error with_omnigraph_code(const Error& error, std::string code);
 
 /// Whether the error concerns the server's files or state, so that its text is for the operator.
 bool is_server_fault(const Error& error);
+/// Whether it says that this server has lost the lease of a graph in shared storage.
+bool is_deposed(const Error& error);
 /// The error as a network client may see it. `graph_path` may be empty.
 Error without_server_paths(const Error& error, const std::string& graph_path);
 

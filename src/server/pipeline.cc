@@ -67,7 +67,10 @@ InnerResponse Pipeline::dispatch(const identity::Identity& who, InnerRequest req
   MemoryExchange exchange(std::move(head), request, cancellation);
   RouteCall call(*this, exchange);
   call.conclude(call.run_inner(route, who, std::move(request.fields)));
-  return exchange.take_response();
+  InnerResponse response = exchange.take_response();
+  response.may_have_written = call.may_have_written();
+  response.needs_writer_of = call.needs_writer_of();
+  return response;
 }
 
 void Pipeline::record(const RequestRecord& request) {

@@ -12,7 +12,9 @@
 #include "server/admission.h"
 #include "server/call.h"
 #include "server/event_log.h"
+#include "server/forwarder.h"
 #include "server/metrics.h"
+#include "server/retention.h"
 #include "server/router.h"
 
 namespace braid::server {
@@ -28,6 +30,8 @@ struct PipelineOptions {
   std::uint32_t shutdown_grace_ms = 10'000;
   std::function<std::size_t()> connection_count = {};
   const env::Clock* clock = &env::real_env().clock;
+  /// May be null.
+  const Retention::Totals* retention = nullptr;
 };
 
 class Pipeline {
@@ -50,6 +54,7 @@ class Pipeline {
   const Router& router() const { return router_; }
   const std::string& openapi_text() const { return openapi_text_; }
   Admission& admission() { return admission_; }
+  Forwarder& forwarder() { return forwarder_; }
   const std::shared_ptr<MemoryPool>& memory() const { return memory_; }
   const Metrics& metrics() const { return metrics_; }
   void record(const RequestRecord& request);
@@ -63,6 +68,7 @@ class Pipeline {
   Admission admission_;
   std::shared_ptr<MemoryPool> memory_;
   Metrics metrics_;
+  Forwarder forwarder_{cluster_};
 };
 
 /// Adds the server's own routes, and declares each placeholder as a required field. Without a

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "cluster/shared_graph.h"
 #include "config/document.h"
 #include "engine/signed_write.h"
 #include "net/status.h"
@@ -58,9 +59,57 @@ Status RouteCall::run_http() {
   BRAID_TRY(check_api_version(head.headers));
   BRAID_TRY(check_asserted_actor(head.headers, identity().actor));
   BRAID_TRY(find_graph(net::find_header(match.placeholders, "graph")));
+  BRAID_TRY(pipeline_.forwarder().check_recipient(head, permissions_->graph.get()));
   BRAID_TRY(admit());
   BRAID_TRY(check_nonce());
   if (const auto& digest = identity().body_digest) BRAID_TRY(exchange_.verify_body(*digest));
+  const bool may_need_writer = permissions_->graph
+                                   ? !served().is_writer && !match.route->commit_owners.empty()
+                                   : match.route->admission == Route::Admission::kAdapter;
+  return may_need_writer ? run_or_forward(match) : run_here(match);
+}
+
+Status RouteCall::run_or_forward(const Match& match) {
+  exchange_.record_body();
+  for (;;) {
+    Status outcome = run_here(match);
+    cluster::SharedGraph* const target = std::exchange(needs_writer_of_, nullptr);
+    if (target == nullptr) return outcome;
+    exchange_.set_muted(false);
+    error_.reset();
+    // A promotion waits for the users of the read-only handle.
+    graph_.reset();
+    permissions_->graph.reset();
+    forwarded_graph_ = target->status().name;
+    BRAID_ASSIGN(net::Spool* const body, exchange_.rewind_body());
+    BRAID_TRY(ticket_.enter(Lane::kWrite, identity()));
+    BRAID_ASSIGN(const auto status, pipeline_.forwarder().forward(*target, transport_, *body));
+    if (status) {
+      exchange_.set_status(*status);
+      return Unit{};
+    }
+    BRAID_TRY(find_graph(net::find_header(match.placeholders, "graph")));
+    BRAID_TRY(check_nonce());  // only the writer knows the stored nonces
+  }
+}
+
+Status RouteCall::require_writer() {
+  if (!permissions_->graph || served().is_writer) {
+    may_have_written_ = true;
+    return Unit{};
+  }
+  needs_writer_of_ = served().shared;
+  exchange_.set_muted(!is_inner_);
+  return not_the_writer();
+}
+
+Status RouteCall::admit_write() {
+  BRAID_TRY(require_writer());
+  return ticket_.enter(Lane::kWrite, identity());
+}
+
+Status RouteCall::run_here(const Match& match) {
+  if (match.route->admission == Route::Admission::kWrite) BRAID_TRY(require_writer());
   BRAID_TRY(read_fields(match));
   BRAID_TRY(admit());  // a slow body has moved the request out of its lane
   return run_handler();
@@ -77,6 +126,7 @@ Status RouteCall::run_inner(const Route* route, const identity::Identity& who,
   const std::string name = text("graph");
   BRAID_TRY(find_graph(route->path.find("{graph}") == std::string::npos ? nullptr : &name));
   BRAID_TRY(admit());
+  if (route->admission == Route::Admission::kWrite) BRAID_TRY(require_writer());
   BRAID_TRY(check_nonce());
   return run_handler();
 }
@@ -203,6 +253,7 @@ Status RouteCall::run_handler() {
 }
 
 void RouteCall::conclude(const Status& outcome) {
+  exchange_.set_muted(false);
   store_nonce();
   if (!outcome) {
     // A handler may have rewrapped the failure of its exchange.
@@ -217,13 +268,19 @@ void RouteCall::conclude(const Status& outcome) {
                     .duration_ns = pipeline_.options().clock->steady_ns() - started_ns_,
                     .peer = transport_.head().peer,
                     .who = is_identified_ ? &identity() : nullptr,
-                    .graph = permissions_->graph ? served().name : std::string_view(),
+                    .graph = permissions_->graph ? served().name : forwarded_graph_,
                     .error = error_ ? &*error_ : nullptr});
 }
 
 Error RouteCall::report(const Error& error) {
   error_ = error;
   if (permissions_->is_local()) return error;
+  if (is_deposed(error) && permissions_->graph && served().shared != nullptr) {
+    served().shared->poll_soon();
+    // To a client, `fenced` would mean that its own fence or lease is outdated.
+    return without_server_paths(
+        {ErrorCode::unavailable, not_the_writer().message(), error.details()}, served().path);
+  }
   return without_server_paths(error, permissions_->graph ? served().path : "");
 }
 
@@ -290,8 +347,16 @@ Result<WriteOptions> RouteCall::write_options() const {
 }
 
 InnerResponse RouteCall::dispatch(InnerRequest request) {
-  return pipeline_.dispatch(identity(), std::move(request), transport_.cancellation(),
-                            &transport_.head());
+  if (needs_writer_of_ != nullptr) return {503, ""};  // the writer runs the whole batch
+  InnerResponse response = pipeline_.dispatch(identity(), std::move(request),
+                                              transport_.cancellation(), &transport_.head());
+  // Forwarding would repeat the earlier writes of a batch.
+  if (response.needs_writer_of != nullptr && !may_have_written_ && !is_inner_) {
+    needs_writer_of_ = response.needs_writer_of;
+    exchange_.set_muted(true);
+  }
+  may_have_written_ = may_have_written_ || response.may_have_written;
+  return response;
 }
 
 }  // namespace braid::server

@@ -23,6 +23,8 @@ class RouteCall final : public Call, private ResponseChecks {
   Status run_inner(const Route* route, const identity::Identity& who, Value::Object given);
   /// Sends the error, if there is one, and counts and logs the request.
   void conclude(const Status& outcome);
+  bool may_have_written() const { return may_have_written_; }
+  cluster::SharedGraph* needs_writer_of() const { return needs_writer_of_; }
 
   const identity::Identity& identity() const override { return permissions_->who; }
   bool is_omnigraph() const override { return is_omnigraph_; }
@@ -38,7 +40,7 @@ class RouteCall final : public Call, private ResponseChecks {
   bool is_allowed(const ActionRequest& request) override {
     return permissions_->check_policy(request).ok();
   }
-  Status admit_write() override { return ticket_.enter(Lane::kWrite, identity()); }
+  Status admit_write() override;
   Result<WriteOptions> write_options() const override;
   const Routes& routes() const override { return pipeline_.routes(); }
   InnerResponse dispatch(InnerRequest request) override;
@@ -52,6 +54,11 @@ class RouteCall final : public Call, private ResponseChecks {
   /// Whether the handler reads the body itself.
   bool has_raw_body();
   Status read_fields(const Match& match);
+  Status run_here(const Match& match);
+  /// Forwards the request if it turns out to need the writer.
+  Status run_or_forward(const Match& match);
+  /// Fails, and marks the request for forwarding, unless this server is the graph's writer.
+  Status require_writer();
   Status run_handler();
   Result<Graph> handle_under(const std::shared_ptr<Permissions>& permissions);
   Status check_authorised() override;
@@ -66,6 +73,9 @@ class RouteCall final : public Call, private ResponseChecks {
   const bool is_omnigraph_;
   bool is_inner_ = false;
   bool is_identified_ = false;
+  bool may_have_written_ = false;
+  cluster::SharedGraph* needs_writer_of_ = nullptr;
+  std::string_view forwarded_graph_;
   std::shared_ptr<Permissions> permissions_;
   Admission::Ticket ticket_;
   CheckedExchange exchange_;

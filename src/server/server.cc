@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "cluster/shared_graph.h"
 #include "net/http_server.h"
 #include "net/process.h"
 #include "server/transaction_recovery.h"
@@ -23,6 +24,53 @@ Status check_exposure(const ServerOptions& options, const net::Address& address)
         .with("remedy", "add --tls-cert and --tls-key, or --no-tls if a proxy provides TLS");
   }
   return Unit{};
+}
+
+/// Keeps the host as it was given, because a certificate may name it.
+std::string default_advertised_url(const ServerOptions& options, const net::Address& bound) {
+  const std::string numeric = bound.to_string();
+  const bool is_wildcard = numeric.starts_with("0.0.0.0:") || numeric.starts_with("[::]:");
+  return (options.certificate_file.empty() ? "http://" : "https://") +
+         (is_wildcard ? net::machine_name() : options.listen.substr(0, options.listen.rfind(':'))) +
+         numeric.substr(numeric.rfind(':'));
+}
+
+Result<std::unique_ptr<cluster::Cluster>> open_cluster(cluster::ClusterOptions options,
+                                                       net::HttpServer& http, EventLog& events) {
+  // The graph's lock is held by then, so an existing socket is stale.
+  options.on_open = [&](const std::string& path) -> Status {
+    const Status added = http.add_socket(socket_path_of(path));
+    if (!added) events.add("warning", "no_local_socket", added.error().message());
+    return Unit{};
+  };
+  options.on_close = [&](const std::string& path) { http.remove_socket(socket_path_of(path)); };
+  options.on_event = [&](std::string_view level, std::string_view event, std::string_view message) {
+    events.add(level, event, message);
+  };
+  BRAID_ASSIGN(auto graphs, cluster::Cluster::open(std::move(options)));
+  for (const cluster::GraphStatus& graph : graphs->statuses()) {
+    if (graph.failure)
+      events.add("error", "graph_blocked", graph.name + ": " + to_string(*graph.failure));
+  }
+  return graphs;
+}
+
+/// For a server that is stopping. Releases its leases when the running writes have ended, so that
+/// a long read does not keep the other servers from writing.
+std::unique_ptr<env::Job> start_handover(Pipeline& pipeline) {
+  for (const auto& graph : pipeline.cluster().graphs()) {
+    if (graph->shared != nullptr) graph->shared->stop_promoting();
+  }
+  auto job = env::real_env().workers.start("handover", [&pipeline, is_first = true]() mutable {
+    const auto writes = pipeline.admission().running()[static_cast<std::size_t>(Lane::kWrite)];
+    if (std::exchange(is_first, false) || writes > 0) return env::NextStep::after_ms(100);
+    for (const auto& graph : pipeline.cluster().graphs()) {
+      if (graph->shared != nullptr) graph->shared->close();
+    }
+    return env::NextStep::when_woken();
+  });
+  job->wake();
+  return job;
 }
 
 }  // namespace
@@ -49,43 +97,42 @@ Status serve(ServerOptions options, Routes routes,
       .handle = [&](net::Exchange& exchange) { handler->handle(exchange); },
       .refuse = [&](net::Exchange& exchange, const Error& why) { handler->refuse(exchange, why); }};
   BRAID_ASSIGN(const auto http, net::HttpServer::create(std::move(http_options)));
-  // The graph's lock is held by then, so an existing socket is stale.
-  options.cluster.on_open = [&](const std::string& path) -> Status {
-    const Status added = http->add_socket(socket_path_of(path));
-    if (!added) events.add("warning", "no_local_socket", added.error().message());
-    return Unit{};
-  };
-  options.cluster.on_close = [&](const std::string& path) {
-    http->remove_socket(socket_path_of(path));
-  };
-  BRAID_ASSIGN(const auto graphs, cluster::Cluster::open(std::move(options.cluster)));
-  for (const cluster::GraphStatus& graph : graphs->statuses()) {
-    if (graph.failure)
-      events.add("error", "graph_blocked", graph.name + ": " + to_string(*graph.failure));
+  const bool is_shared = options.cluster.has_shared_graphs();
+  if (is_shared) {
+    BRAID_TRY(http->listen(address, tls));  // a lease includes the port
+    std::string& advertised = options.cluster.open.storage.advertised_address;
+    if (advertised.empty()) advertised = default_advertised_url(options, address);
   }
+  BRAID_ASSIGN(const auto graphs, open_cluster(std::move(options.cluster), *http, events));
   if (authenticator && !graphs->has_policies()) {
     events.add("warning", "no_policy", "every action is denied until a policy allows it");
   }
   options.pipeline.log = &events;
   options.pipeline.connection_count = [&] { return http->connection_count(); };
+  Retention retention(*graphs, options.retention, events);
+  if (options.retention.interval_ms > 0) options.pipeline.retention = &retention.totals();
   Pipeline pipeline(*graphs, std::move(routes), options.pipeline);
   handler = &pipeline;
 
   net::catch_stop_signals();
-  Status status = http->listen(address, tls);
+  Status status = is_shared ? Unit{} : http->listen(address, tls);
   const std::string url = (tls ? "https://" : "http://") + address.to_string();
   if (status) status = on_ready(url);
   if (status) {
     const auto recovery = start_transaction_recovery(*graphs, events);
     http->start();
     events.add("info", "listening", url);
+    retention.start();
     do {
       events.flush();
     } while (!net::wait_for_stop_signal(50));
     events.add("info", "stopping", "");
     events.flush();
   }
+  auto handover = is_shared ? start_handover(pipeline) : nullptr;
   http->stop(options.pipeline.shutdown_grace_ms);
+  retention.stop();
+  handover.reset();
   Status closed = graphs->close();
   if (!status) return status;
   events.add("info", "stopped", "");

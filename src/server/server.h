@@ -25,6 +25,7 @@ struct ServerOptions {
   /// The server supplies the callbacks and pointers of these two.
   cluster::ClusterOptions cluster;
   PipelineOptions pipeline;
+  RetentionPolicy retention = {};
 };
 
 /// Calls `on_ready` once requests are accepted. Returns after the graphs are closed.

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/service_routes.h"
 
+#include <algorithm>
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "backend/graph_directory.h"
+#include "cluster/shared_graph.h"
 #include "config/document.h"
 #include "server/pipeline.h"
+#include "server/storage_metrics.h"
 
 namespace braid::server {
 namespace {
@@ -16,23 +21,55 @@ Status send_health(Call& call) {
                                     {"internal_schema_version", backend::kFormat}}));
 }
 
-/// The server listens only after it has opened its graphs, so none is loading.
+/// Of the graphs in shared storage. Readiness is public, so it names none of them.
+struct PlacementSummary {
+  std::uint64_t writers = 0;
+  std::uint64_t readers = 0;
+  std::uint64_t unreachable = 0;
+  std::uint64_t epoch_max = 0;
+
+  explicit PlacementSummary(const cluster::Cluster& graphs) {
+    for (const auto& graph : graphs.graphs()) {
+      if (graph->shared == nullptr) continue;
+      const cluster::Placement now = graph->shared->placement();
+      ++(graph->is_writer ? writers : readers);
+      if (!now.is_reachable) ++unreachable;
+      epoch_max = std::max(epoch_max, now.lease.placement_epoch);
+    }
+  }
+
+  Value::Object added_to(Value::Object body) const {
+    if (writers + readers == 0) return body;
+    const char* const role = writers > 0 ? "writer" : "reader";
+    config::set(body, "role", writers > 0 && readers > 0 ? "mixed" : role);
+    config::set(body, "placement_epoch", epoch_max);
+    Value::Object requests;
+    for (const auto& [kind, count] : storage_requests()) config::set(requests, kind, count);
+    config::set(body, "storage_requests", std::move(requests));
+    return body;
+  }
+};
+
+/// The server answers only after it has opened its graphs, so none is loading.
 Status send_readiness(const Pipeline& pipeline, Call& call) {
   std::uint64_t ready = 0;
   std::uint64_t blocked = 0;
   for (const cluster::GraphStatus& graph : call.cluster().statuses())
     ++(graph.failure ? blocked : ready);
+  const PlacementSummary shared(call.cluster());
+  ready -= shared.unreachable;
+  blocked += shared.unreachable;
   const bool is_ready = ready > 0 || blocked == 0;
   const char* const status = blocked == 0 ? "serving" : "degraded";
-  return call.reply(
-      config::object({{"ready", is_ready},
-                      {"status", is_ready ? status : "blocked"},
-                      {"shutdown_grace_seconds", pipeline.options().shutdown_grace_ms / 1000},
-                      {"served_graph_count", ready + blocked},
-                      {"ready_graph_count", ready},
-                      {"loading_graph_count", 0},
-                      {"blocked_graph_count", blocked}}),
-      is_ready ? 200 : 503);
+  return call.reply(shared.added_to(config::object(
+                        {{"ready", is_ready},
+                         {"status", is_ready ? status : "blocked"},
+                         {"shutdown_grace_seconds", pipeline.options().shutdown_grace_ms / 1000},
+                         {"served_graph_count", ready + blocked},
+                         {"ready_graph_count", ready},
+                         {"loading_graph_count", 0},
+                         {"blocked_graph_count", blocked}})),
+                    is_ready ? 200 : 503);
 }
 
 Status send_metrics(Pipeline& pipeline, Call& call) {
@@ -52,6 +89,7 @@ Status send_metrics(Pipeline& pipeline, Call& call) {
   gauge("graphs", "Served graphs", call.cluster().graphs().size());
   gauge("query_memory_bytes", "Memory of running statements", pipeline.memory()->bytes_used);
   gauge("query_memory_limit_bytes", "The limit of that memory", pipeline.memory()->bytes_max);
+  text += storage_metrics(pipeline, call.identity().tenant);
   return call.exchange().send(200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}},
                               text);
 }
@@ -78,7 +116,10 @@ Routes service_routes(Pipeline* pipeline) {
                         {"served_graph_count", Type::kInteger},
                         {"ready_graph_count", Type::kInteger},
                         {"loading_graph_count", Type::kInteger},
-                        {"blocked_graph_count", Type::kInteger}},
+                        {"blocked_graph_count", Type::kInteger},
+                        {"role", Type::kString, "With shared storage: writer, reader or mixed"},
+                        {"placement_epoch", Type::kInteger},
+                        {"storage_requests", Type::kObject}},
            .handle = [pipeline](Call& call) { return send_readiness(*pipeline, call); }},
           {.name = "openapi",
            .method = "GET",

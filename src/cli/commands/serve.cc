@@ -23,11 +23,21 @@ constexpr Option count_option(std::string_view name, std::string_view help,
   return {name, "N", help, fallback, check_positive_number};
 }
 
-constexpr Option kGraphs{.name = "GRAPHS",
-                         .help = "The graph directories, each as [[TENANT/]NAME=]PATH",
-                         .repeats = true};
+constexpr Option kGraphs{
+    .name = "GRAPHS",
+    .help = "The graph directories or storage URLs, each as [[TENANT/]NAME=]PATH",
+    .repeats = true};
 constexpr Option kListen{"--listen", "HOST:PORT", "The address; port 0 picks a free port",
                          "127.0.0.1:8080"};
+constexpr Option kAdvertise{"--advertise", "URL",
+                            "Where other servers reach this one; by default the listen address"};
+constexpr Option kKeep{"--keep", "N", "Expire history beyond the last N commits of each branch", "",
+                       check_positive_number};
+constexpr Option kOlderThan{"--older-than", "DURATION",
+                            "Expire history older than this, such as 30d", "", check_duration};
+constexpr Option kCleanupInterval{
+    "--cleanup-interval", "DURATION",
+    "Run optimize and cleanup this often; 1h with --keep or --older-than", "", check_duration};
 constexpr Option kCluster{"--cluster", "DIR", "Serve the graphs of this cluster directory"};
 constexpr Option kPolicy{"--policy", "FILE", "Allow only what this policy allows"};
 constexpr Option kIdentities{"--identities", "FILE",
@@ -82,11 +92,25 @@ constexpr Option kPrintOpenApi{.name = "--print-openapi",
                                .help = "Print the OpenAPI document and exit",
                                .excludes = "--print-routes"};
 
+server::RetentionPolicy retention_of(const Arguments& arguments) {
+  constexpr std::int64_t kHourMs = 3'600'000;
+  const bool expires = arguments.has(kKeep) || arguments.has(kOlderThan);
+  return {duration_of(arguments.text(kCleanupInterval)).value_or(expires ? kHourMs : 0),
+          {arguments.number(kKeep), duration_of(arguments.text(kOlderThan))}};
+}
+
 std::string check_serve(const Arguments& arguments) {
   if (arguments.has(kCertificate) != arguments.has(kPrivateKey)) {
     return "--tls-cert and --tls-key must be given together";
   }
   if (milliseconds_of(arguments, kClientTimeout) == 0U) return "--client-timeout cannot be 0";
+  if (arguments.has(kAdvertise) && !net::Origin::parse(arguments.text(kAdvertise))) {
+    return "--advertise must be http://HOST[:PORT] or https://HOST[:PORT]";
+  }
+  const std::int64_t interval_ms = retention_of(arguments).interval_ms;
+  if (arguments.has(kCleanupInterval) && (interval_ms == 0 || interval_ms > duration_of("365d"))) {
+    return "--cleanup-interval must be more than 0 and at most 365d";
+  }
   const bool has_work = arguments.has(kGraphs) || arguments.has(kCluster) ||
                         arguments.has(kPrintRoutes) || arguments.has(kPrintOpenApi);
   return has_work ? "" : "specify at least one graph directory, or --cluster DIR";
@@ -124,6 +148,10 @@ server::ServerOptions server_options(const Context& context) {
   if (arguments.text(kLog) == "none") settings.logged_requests = Requests::kNone;
   settings.cluster.open.background_projections = true;
   settings.cluster.open.process_name = "braid serve";
+  std::string advertised = arguments.text(kAdvertise);
+  if (advertised.ends_with('/')) advertised.pop_back();
+  settings.cluster.open.storage.advertised_address = std::move(advertised);
+  settings.retention = retention_of(arguments);
   return settings;
 }
 
@@ -158,12 +186,13 @@ void declare(Commands& commands) {
        .summary = "Serve graphs over HTTP",
        .examples = {"braid serve people.braid",
                     "braid serve people.braid --identities identities.yaml --policy policy.yaml",
+                    "braid serve s3://graphs/people --older-than 30d",
                     "braid serve --print-routes"},
-       .options = options(kGraphs, kListen, kCluster, kPolicy, kIdentities, kQueries, kCertificate,
-                          kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize, kQueryMemory,
-                          kTotalTempSpace, kQueryTimeout, kClientTimeout, kGrace, kReads, kWrites,
-                          kStreams, kPerActor, kConnections, kLog, kPrintRoutes, kPrintOpenApi,
-                          kLockOptions),
+       .options = options(kGraphs, kListen, kAdvertise, kCluster, kPolicy, kIdentities, kQueries,
+                          kCertificate, kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize,
+                          kQueryMemory, kTotalTempSpace, kQueryTimeout, kClientTimeout, kGrace,
+                          kReads, kWrites, kStreams, kPerActor, kConnections, kLog, kKeep,
+                          kOlderThan, kCleanupInterval, kPrintRoutes, kPrintOpenApi, kLockOptions),
        .check = check_serve,
        .run = run_serve});
 }

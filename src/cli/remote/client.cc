@@ -146,7 +146,8 @@ class RemoteCommand {
     const auto type = head.headers.find("content-type");
     if (type == head.headers.end() || type->second != kFramesType) {
       const Error refusal = refusal_in(*response_);
-      // Only the failure of a proxy leaves the outcome open.
+      if (refusal.code() == ErrorCode::outcome_unknown) return refusal;
+      // Otherwise only the failure of a proxy leaves the outcome open.
       if (head.status < 500 || refusal.detail("http_status") == nullptr) may_have_run_ = false;
       return refusal;
     }

@@ -15,7 +15,8 @@ Status ServedConsole::run() {
   const Result<int> outcome = context.run();
   if (is_interrupted_)
     return respond(context, Error(ErrorCode::unavailable, "the server has ended the stream"));
-  if (!outcome && server::is_server_fault(outcome.error()) &&
+  if (!outcome &&
+      (server::is_server_fault(outcome.error()) || server::is_deposed(outcome.error())) &&
       call_.exchange().head().socket_path.empty()) {
     // The server logs its own faults and hides their details.
     const std::string* const file = outcome.error().detail("file");

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/retention.h"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "env/env.h"
+
+namespace braid::server {
+
+Retention::Retention(const cluster::Cluster& graphs, RetentionPolicy policy, EventLog& events)
+    : cluster_(graphs), policy_(std::move(policy)), events_(events) {}
+
+void Retention::start() {
+  if (policy_.interval_ms == 0) return;
+  job_ = env::real_env().workers.start("retention", [this] {
+    // Each graph is looked up in its turn, because a round can outlast a handle.
+    for (const cluster::GraphStatus& status : cluster_.statuses()) {
+      const auto served = cluster_.find(status.tenant, status.name);
+      if (served && (*served)->is_writer && !is_stopping_) run(**served);
+    }
+    return env::NextStep::after_ms(policy_.interval_ms);
+  });
+  job_->wake();
+}
+
+void Retention::stop() {
+  is_stopping_ = true;
+  job_.reset();
+}
+
+void Retention::run(const cluster::ServedGraph& served) {
+  Graph graph = served.graph;
+  const auto optimized = graph.optimize();
+  // Also after a failure: on a full disk, only cleanup can make space.
+  const auto cleaned = graph.cleanup(policy_.cleanup);
+  if (cleaned) {
+    totals_.bytes_removed += cleaned->bytes_removed;
+    totals_.records_truncated += cleaned->records_truncated;
+    events_.add(
+        "info", "retention",
+        fmt::format("{}: removed {} files and {} bytes, truncated {} records{}", served.name,
+                    cleaned->files_removed, cleaned->bytes_removed, cleaned->records_truncated,
+                    cleaned->kept_for_reader ? "; a reader keeps older history" : ""));
+  }
+  if (!optimized || !cleaned) {
+    ++totals_.failures;
+    events_.add("error", "retention_failed",
+                served.name + ": " + to_string(cleaned ? optimized.error() : cleaned.error()));
+  }
+  ++totals_.runs;
+}
+
+}  // namespace braid::server

@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A server runs optimize and cleanup by itself."""
+
+import re
+import unittest
+
+from server_case import BRAID, ServerCase
+
+
+class Retention(ServerCase):
+    def metric(self, name):
+        text = self.request("GET", "/metrics").body.decode()
+        return int(re.search(rf"^braid_retention_{name}_total (\d+)", text, re.MULTILINE)[1])
+
+    def write_and_await_cleanup(self, *options):
+        first = self.create()
+        self.serve("--cleanup-interval", "1s", *options)
+        for age in (1, 2, 3):
+            self.mutate("main", f'update Person set {{ age: {age} }} where name = "Alice"')
+        runs = self.metric("runs")
+        self.wait_until(lambda: self.metric("runs") >= runs + 2)
+        self.assertEqual(self.metric("failures"), 0)
+        self.server.stop()
+        self.assertIn("retention", [event["event"] for event in self.server.events()])
+        self.verify()
+        return first
+
+    def test_history_beyond_the_policy_expires(self):
+        first = self.write_and_await_cleanup("--keep", "1")
+        self.refused("history_reclaimed", "query --lang cypher -e",
+                     "MATCH (p:Person) RETURN p.age", "--at", first)
+        self.assertEqual(self.values("age")["Alice"], 3)
+
+    def test_history_within_the_policy_stays(self):
+        for options in ([], ["--keep", "1", "--older-than", "1d"]):
+            first = self.write_and_await_cleanup(*options)
+            self.assertEqual(self.values("age", f"--at {first}")["Alice"], 30)
+
+    def test_invalid_settings_are_usage_errors(self):
+        for option in ("--cleanup-interval=0s", "--cleanup-interval=999d", "--keep=0"):
+            self.assertEqual(self.run_program([BRAID, "serve", "g", option]).returncode, 2)
+
+
+if __name__ == "__main__":
+    unittest.main()
