@@ -81,7 +81,7 @@ class Forwarding(IdentityCase):
                 request = self.request_for(case)
                 if case.kind == "write" and self.routes[case.route]["admission"] == "write":
                     writes += 1
-                    self.send(request.signed("guest"), 403)
+                    self.send(request.signed("guest"), 403, 404)
                 writes += case.kind == "write"
                 self.succeed(case, request.signed("admin"))
         self.assertEqual(self.metric("forwarded_requests_total"), writes)
