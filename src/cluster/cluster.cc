@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "base/coding.h"
+#include "base/hash.h"
 #include "cluster/administration.h"
 #include "cluster/shared_graph.h"
 #include "env/real.h"
@@ -111,6 +113,15 @@ Result<std::optional<Directory>> choose_directory(const ClusterOptions& options,
   return chosen;
 }
 
+/// Part of a lease holder's name, by which servers with the same graphs recognise each other.
+std::string group_suffix(const std::vector<GraphStatus>& graphs) {
+  std::string names;
+  for (const GraphStatus& graph : graphs) {
+    if (is_storage_url(graph.path)) names += fmt::format("{}/{}\n", graph.tenant, graph.name);
+  }
+  return names.empty() ? "" : fmt::format(" (group {:.8})", base::hex_of(base::sha256(names)));
+}
+
 class OpenCluster final : public Cluster {
  public:
   OpenCluster(ClusterOptions options, std::shared_ptr<const policy::Policy> policy,
@@ -158,8 +169,9 @@ class OpenCluster final : public Cluster {
 
 Result<ServedGraph> OpenCluster::open_fixed(const GraphStatus& graph, const std::string& argument) {
   if (is_storage_url(graph.path)) {
-    shared_.push_back(std::make_unique<SharedGraph>(options_, registry_, graph,
-                                                    split_named_path(argument).second));
+    shared_.push_back(
+        std::make_unique<SharedGraph>(options_, registry_, graph, split_named_path(argument).second,
+                                      shared_.empty() ? nullptr : shared_.front().get()));
     return shared_.back()->open();
   }
   BRAID_ASSIGN(auto opened,
@@ -233,6 +245,7 @@ std::unique_ptr<Cluster> Cluster::borrowing(ServedGraph graph) {
 Result<std::unique_ptr<Cluster>> Cluster::open(ClusterOptions options) {
   BRAID_ASSIGN(const auto fixed, parse_graph_arguments(options));
   BRAID_ASSIGN(const auto directory, choose_directory(options, fixed));
+  options.open.process_name += group_suffix(fixed);
   SourceFile policy_file;
   if (!options.policy_file.empty()) {
     BRAID_ASSIGN(policy_file, SourceFiles::on_disk().read(options.policy_file));

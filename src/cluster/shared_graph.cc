@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::int64_t kPollGapMsMin = 50;
 constexpr std::int64_t kReleaseWaitMs = 200;
+constexpr std::int64_t kLeasesBetweenYields = 10;
 constexpr std::int64_t kStaleMsMin = 10'000;
 /// Failover takes a lease period and up to two of a reader's polls.
 constexpr std::int64_t kReaderPollsPerLease = 8;
@@ -40,8 +41,12 @@ Result<std::string> shared_cursor_secret(const std::string& url) {
 }  // namespace
 
 SharedGraph::SharedGraph(const ClusterOptions& options, Registry& registry, GraphStatus status,
-                         std::string url)
-    : options_(options), registry_(registry), status_(std::move(status)), url_(std::move(url)) {}
+                         std::string url, SharedGraph* anchor)
+    : options_(options),
+      registry_(registry),
+      status_(std::move(status)),
+      url_(std::move(url)),
+      anchor_(anchor) {}
 
 Result<Graph> SharedGraph::open_handle(bool as_writer) const {
   OpenOptions settings = options_.open;
@@ -124,12 +129,37 @@ Result<WriterLease> SharedGraph::read_lease(const Graph& graph) {
   return placement_.lease;
 }
 
+bool SharedGraph::belongs_elsewhere() const {
+  if (anchor_ == nullptr) return false;
+  const Placement first = anchor_->placement();
+  return first.is_reachable && !first.is_promoting &&
+         first.lease.state != WriterLease::State::kOwn &&
+         first.lease.holder.starts_with(options_.open.process_name);
+}
+
+bool SharedGraph::should_promote(const WriterLease& lease) {
+  const bool is_free = lease.state != WriterLease::State::kHeld;
+  if (!std::exchange(was_free_, is_free)) free_since_ms_ = monotonic_ms();
+  if (!is_free || !may_promote_ || monotonic_ms() < next_promotion_ms_) return false;
+  if (belongs_elsewhere() && monotonic_ms() - free_since_ms_ < lease.lease_ms) {
+    anchor_->poll_soon();
+    return false;
+  }
+  was_free_ = false;
+  return true;
+}
+
 Status SharedGraph::poll() {
   using State = WriterLease::State;
   if (needs_new_handle_) BRAID_TRY(reopen_as_reader());
   BRAID_ASSIGN(const WriterLease lease, read_lease(served_->graph));
-  if (served_->is_writer) return lease.state == State::kOwn ? Unit{} : reopen_as_reader();
-  if (lease.state != State::kHeld && may_promote_ && monotonic_ms() >= next_promotion_ms_) {
+  if (served_->is_writer) {
+    if (lease.state != State::kOwn) return reopen_as_reader();
+    if (!belongs_elsewhere() || monotonic_ms() < next_yield_ms_) return Unit{};
+    next_yield_ms_ = monotonic_ms() + (kLeasesBetweenYields * lease.lease_ms);
+    return reopen_as_reader();
+  }
+  if (should_promote(lease)) {
     const Status promoted = promote();
     if (promoted) return Unit{};
     if (promoted.error().code() != ErrorCode::locked) {
@@ -186,7 +216,7 @@ Status SharedGraph::reopen_as_reader() {
   needs_new_handle_ = true;
   if (served_->is_writer) {
     std::ignore = Graph(served_->graph).close();  // a deposed writer cannot close cleanly
-    log_event("warning", "demoted", "this server has lost the lease");
+    log_event("warning", "demoted", "this server is no longer the writer");
     const env::Lock lock(mutex_);
     ++placement_.demotions;
   }

@@ -33,8 +33,10 @@ struct Placement {
 class SharedGraph {
  public:
   /// `url` may contain a password. The path of `status` does not.
+  /// Leases follow that of `anchor`, the first graph of this server, because a transaction over
+  /// several graphs needs one writer for all of them. It is null for the first graph.
   SharedGraph(const ClusterOptions& options, Registry& registry, GraphStatus status,
-              std::string url);
+              std::string url, SharedGraph* anchor);
 
   /// Opens the graph, for writing if its lease is free.
   Result<ServedGraph> open();
@@ -47,7 +49,9 @@ class SharedGraph {
   const std::string& fingerprint() const { return fingerprint_; }
   const std::string& own_address() const { return options_.open.storage.advertised_address; }
   /// For a request that found the placement outdated.
-  void poll_soon() { job_->wake(); }
+  void poll_soon() {
+    if (job_ != nullptr) job_->wake();
+  }
   void stop_promoting() { may_promote_ = false; }
   /// Stops the job, and releases the lease if this server holds it. A failure loses no commit,
   /// and is only logged.
@@ -56,6 +60,9 @@ class SharedGraph {
  private:
   env::NextStep step();
   Status poll();
+  /// Whether another server with the same graphs is, or may soon be, the anchor's writer.
+  bool belongs_elsewhere() const;
+  bool should_promote(const WriterLease& lease);
   Result<WriterLease> read_lease(const Graph& graph) BRAID_EXCLUDES(mutex_);
   Result<Graph> open_handle(bool as_writer) const;
   Status promote() BRAID_EXCLUDES(mutex_);
@@ -70,6 +77,7 @@ class SharedGraph {
   Registry& registry_;
   const GraphStatus status_;
   const std::string url_;
+  SharedGraph* const anchor_;
   std::string fingerprint_;
   std::atomic<bool> may_promote_ = true;
 
@@ -79,6 +87,9 @@ class SharedGraph {
   std::int64_t polled_ms_ = 0;
   std::int64_t caught_up_ms_ = 0;
   std::int64_t next_promotion_ms_ = 0;
+  std::int64_t next_yield_ms_ = 0;
+  bool was_free_ = false;
+  std::int64_t free_since_ms_ = 0;
 
   mutable env::Mutex mutex_;
   Placement placement_ BRAID_GUARDED_BY(mutex_);

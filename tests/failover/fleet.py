@@ -74,14 +74,14 @@ class Fleet:
 
     def await_exit(self, host, expected):
         status = self.processes[host].wait(WAIT_SECONDS)
-        assert status == expected, f"exit status {status}: {self.log_file(host).read_text()[-2000:]}"
+        assert status == expected, f"status {status}: {self.log_file(host).read_text()[-2000:]}"
 
     def await_writer(self):
         """Waits until all servers are ready and agree on one writer, and returns it."""
         deadline = time.monotonic() + WAIT_SECONDS
         while True:
             for host, process in self.processes.items():
-                assert process.poll() is None, f"it ended: {self.log_file(host).read_text()[-2000:]}"
+                assert process.poll() is None, f"ended: {self.log_file(host).read_text()[-2000:]}"
             states = [send(self.addresses[host], "/readyz")[1] for host in range(SERVERS)]
             writers = [host for host, state in enumerate(states) if state.get("role") == "writer"]
             if (len(writers) == 1 and all(state.get("ready") for state in states)

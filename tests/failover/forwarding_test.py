@@ -9,8 +9,8 @@ import socket
 import sys
 import unittest
 
-TESTS = pathlib.Path(__file__).resolve().parent.parent
-sys.path += [str(TESTS / "server"), str(TESTS / "storage")]
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "server"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "storage"))
 import access_cases
 import access_test
 from identity_case import IdentityCase
@@ -105,7 +105,7 @@ class Forwarding(IdentityCase):
         writer, reader = self.pair()
         for self.server, text in (
                 (reader, 'mutation { beginTransaction(id: "t") { id } }'),
-                (writer, 'mutation @transaction(id: "t") { createPerson(input: {name: "a"}) {_id}}'),
+                (writer, 'mutation @transaction(id: "t") {createPerson(input: {name: "a"}) {_id}}'),
                 (reader, 'query @transaction(id: "t") { person(name: "a") { name } }'),
                 (reader, 'mutation { commitTransaction(id: "t") { commit } }')):
             self.assertTrue(all(self.post("graphql", {"query": text})["data"].values()))
@@ -170,6 +170,27 @@ class Forwarding(IdentityCase):
         self.wait_until(retry)
         self.wait_until(lambda: self.metric("demotions_total"))
         self.assertEqual(len(self.log()), 1)
+
+    def test_the_leases_of_several_graphs_move_to_one_server(self):
+        self.environment["BRAID_LEASE_MS"] = "2000"
+        graphs = []
+        for name in "ab":
+            self.create()
+            graphs.append(f"{name}={self.graph}")
+        other = self.serve()
+        first = self.serve(graphs=graphs)
+        second = self.serve(graphs=graphs)
+
+        def role(server):
+            return server.request("GET", "/readyz").json()["role"]
+
+        other.kill()
+        # With the same cache directory, this one takes the lease of b before it expires.
+        third = self.serve(graphs=graphs)
+        self.wait_until(lambda: sorted(map(role, (first, second, third)))
+                        == ["reader", "reader", "writer"])
+        first.kill()
+        self.wait_until(lambda: sorted(map(role, (second, third))) == ["reader", "writer"])
 
     def test_a_lost_reply_is_outcome_unknown_and_is_not_sent_again(self):
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
