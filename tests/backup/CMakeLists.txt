@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 if(TARGET braid)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  set(names backup repair)
+  set(names backup repair back_ends)
   set(environment BRAID_BINARY=$<TARGET_FILE:braid> PYTHONDONTWRITEBYTECODE=1
     PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cli:${PROJECT_SOURCE_DIR}/tests/storage)
   if(TARGET braid-sql)

@@ -14,6 +14,7 @@
 #include "index/index_store.h"
 #include "log/record_codec.h"
 #include "projection/runner.h"
+#include "shared/new_shared_graph.h"
 #include "store/stores.h"
 
 namespace braid::engine::transfer {
@@ -31,7 +32,8 @@ Result<std::unique_ptr<backend::NewGraph>> create_at(const std::string& location
         .with("option", "objects");
   }
   if (kind != store::LocationKind::kDirectory) {
-    return Error(ErrorCode::unsupported, "this version creates graphs only in directories");
+    return shared::create_graph(
+        env::real_env(), {location, options.objects, origin.stamp, origin.start()}, options.open);
   }
   if (location.empty() || location.find("://") != std::string::npos) {
     return Error(ErrorCode::bad_request,
