@@ -64,16 +64,21 @@ class ObjectLog final : public LogStore {
     std::size_t count = 0;
     for (std::uint64_t bytes = 0; count < listed.size() && bytes < kLogReadBytes; ++count)
       bytes += listed[count].size_bytes;
-    std::vector<Result<std::optional<std::string>>> fetched(count, std::nullopt);
+    std::vector<std::optional<std::string>> fetched(count);
+    std::vector<Status> outcomes(count);
     std::atomic<bool> has_failed = false;
+    const auto fetch = [&](std::size_t i) -> Status {
+      BRAID_ASSIGN(fetched[i], get(listed[i].slot));
+      return {};
+    };
     env::Crew(workers_, kLogReadThreads).run(count, [&](std::size_t i) {
-      if (!has_failed) fetched[i] = get(listed[i].slot);
-      if (!fetched[i]) has_failed = true;
+      if (!has_failed) outcomes[i] = fetch(i);
+      if (!outcomes[i]) has_failed = true;
     });
     std::vector<SlotEntry> entries;
     for (std::size_t i = 0; i < count; ++i) {
-      BRAID_ASSIGN(auto bytes, std::move(fetched[i]));
-      if (bytes) entries.push_back({listed[i].slot, std::move(*bytes)});
+      BRAID_TRY(outcomes[i]);
+      if (auto& bytes = fetched[i]) entries.push_back({listed[i].slot, std::move(*bytes)});
     }
     return entries;
   }

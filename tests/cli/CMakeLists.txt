@@ -55,8 +55,8 @@ if(TARGET braid-sql)
   set_tests_properties(cli.sql PROPERTIES LABELS process TIMEOUT 900 ENVIRONMENT
     "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SQL_WORKER=$<TARGET_FILE:braid-sql>;PYTHONDONTWRITEBYTECODE=1")
 endif()
+add_library(nfs_locks MODULE nfs_locks.cc)
 if(TARGET braid AND NOT BRAID_SANITIZE)  # they preload a library and measure memory
-  add_library(nfs_locks MODULE nfs_locks.cc)
   foreach(name IN ITEMS readers resources)
     add_test(NAME cli.${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900 ENVIRONMENT
