@@ -175,8 +175,8 @@ class Client:
         for key, value in self.values.items():
             expect(self.post("commands/kv/get", key=key)["value"] == value, f"{key} differs")
         queues = self.post("commands/work/stats", queue=f"q{self.owner}")["rows"]
-        expect(sum(queue["succeeded"] for queue in queues) == self.counts["work"],
-               "the work items differ")
+        expect(not any(queue["ready"] + queue["leased"] for queue in queues),
+               "a work item has not ended")
 
 
 @dataclasses.dataclass
@@ -266,7 +266,8 @@ def main() -> int:
                    text=True, stdout=subprocess.DEVNULL, check=True)
     with tempfile.TemporaryFile("w+") as log, subprocess.Popen(
             [options.braid, "serve", f"g={options.graph}", "--listen", "127.0.0.1:0", "--json",
-             "--older-than", options.older_than, "--cleanup-interval", options.cleanup_interval],
+             "--older-than", options.older_than, "--keep-work", options.older_than,
+             "--cleanup-interval", options.cleanup_interval],
             stdout=subprocess.PIPE, stderr=log) as server:
         try:
             line = server.stdout.readline() if server.stdout else b""

@@ -59,6 +59,15 @@ struct ListOptions {
   std::uint64_t limit = 0;
 };
 
+struct PruneOptions {
+  /// Only items that ended at least this long ago.
+  std::uint64_t older_than_ms = 0;
+  std::string queue = {};
+  /// A final state; by default all of them.
+  std::optional<State> state = {};
+  std::string actor = "unknown";
+};
+
 struct QueueStats {
   std::string tenant = {};
   std::string queue = {};
@@ -98,6 +107,9 @@ class Queues {
                          const WriteOptions& write = {}) {
     return commit(cancel_request(id, reason, tenant_), write);
   }
+
+  /// Removes final items, in as many commits as it takes, and returns their number.
+  Result<std::uint64_t> prune(const PruneOptions& options);
 
   /// Creates the branch for one attempt, and returns its name.
   Result<std::string> create_branch(const Ticket& ticket, const BranchOptions& options = {});

@@ -137,7 +137,8 @@ Result<Removed> ArchivedLog::remove_replaced() {
     if (unused.erase(file.name) == 0) return damaged(folder_.path_of(file.name), "is missing");
   }
   const Position up_to = current->manifest.up_to.last;
-  if (live_->first() <= up_to) BRAID_TRY(live_->truncate_below(up_to.next()));
+  // Also if it has been done before: that call may have ended before it had deleted everything.
+  if (up_to != Position{}) BRAID_TRY(live_->truncate_below(up_to.next()));
   for (const std::string& name : unused) {
     const auto info = folder_.env.files.stat(folder_.path_of(name));
     if (!name.starts_with('0') || (info && info->is_directory)) continue;  // not written by Braid

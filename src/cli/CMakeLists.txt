@@ -4,7 +4,7 @@ if(NOT TARGET braid_engine)
   return()
 endif()
 find_package(CLI11 REQUIRED)
-braid_layer(cli DEPS base env columnar schema embedding commit load tabular verify datum ir gq rdf cypher domain engine config net identity policy cluster server api LIBS fmt::fmt CLI11::CLI11 PkgConfig::libedit)
+braid_layer(cli DEPS base env columnar backend schema embedding commit load tabular verify datum ir gq rdf cypher domain engine config net identity policy cluster server api LIBS fmt::fmt CLI11::CLI11 PkgConfig::libedit)
 target_compile_definitions(braid_cli PRIVATE BRAID_VERSION="${PROJECT_VERSION}")
 
 include(BraidStudio)

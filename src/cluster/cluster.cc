@@ -25,28 +25,14 @@ std::pair<std::string, std::string> split_named_path(const std::string& text) {
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
-std::string last_component(std::string path) {
-  path.erase(path.find_last_not_of('/') + 1);
-  return path.substr(path.rfind('/') + 1);
-}
-
-/// The parameter `graph` of a URL, or else the end of its path.
-std::string name_in_url(const std::string& url) {
-  const std::size_t parameter = std::min(url.find("?graph="), url.find("&graph="));
-  if (parameter == std::string::npos) return last_component(url.substr(0, url.find('?')));
-  const std::string rest = url.substr(url.find('=', parameter) + 1);
-  return rest.substr(0, rest.find('&'));
-}
-
 Result<GraphStatus> parse_graph_argument(const std::string& argument) {
   const auto [name, path] = split_named_path(argument);
   const auto canonical = env::posix_file_system().canonical(path);
-  GraphStatus graph{std::string(identity::kDefaultTenant), last_component(path),
+  GraphStatus graph{std::string(identity::kDefaultTenant), default_graph_name(path),
                     canonical ? *canonical : path};
-  if (graph.name == "." || graph.name == "..") graph.name = last_component(graph.path);
+  if (graph.name == "." || graph.name == "..") graph.name = default_graph_name(graph.path);
   if (is_storage_url(path)) {
     graph.path = printable_location(path);
-    graph.name = name_in_url(graph.path);
   } else if (!canonical && path.find("://") != std::string::npos) {
     return Error(ErrorCode::bad_request,
                  "the URL of a graph must begin with s3:// or postgresql://");

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cluster/directory.h"
 
+#include <algorithm>
 #include <tuple>
 
+#include "braid/storage.h"
 #include "env/env.h"
 #include "env/permissions.h"
 
@@ -98,6 +100,20 @@ Status Directory::publish(const std::string& incarnation) const {
 
 Status Directory::remove(const std::string& incarnation) const {
   return remove_tree(graph_path(incarnation));
+}
+
+std::string default_graph_name(std::string location) {
+  if (is_storage_url(location)) {
+    location = printable_location(location);
+    const std::size_t parameter = std::min(location.find("?graph="), location.find("&graph="));
+    if (parameter != std::string::npos) {
+      location.erase(0, location.find('=', parameter) + 1);
+      return location.substr(0, location.find('&'));
+    }
+    location = location.substr(0, location.find('?'));
+  }
+  location.erase(location.find_last_not_of('/') + 1);
+  return location.substr(location.rfind('/') + 1);
 }
 
 std::string cursor_secret_of(const std::string& graph_path, bool may_write) {

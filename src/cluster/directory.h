@@ -43,5 +43,7 @@ class Directory {
 /// Reads or creates the key of a graph's cursor MACs. If a new key cannot be stored, as on a full
 /// disk, cursors last only as long as the caller keeps it.
 std::string cursor_secret_of(const std::string& graph_path, bool may_write);
+/// The parameter `graph` of a storage URL, or else the last component of the path.
+std::string default_graph_name(std::string location);
 
 }  // namespace braid::cluster

@@ -10,6 +10,7 @@
 #include "archive/archived_log.h"
 #include "braid/storage.h"
 #include "engine/access/permit.h"
+#include "engine/erase/eraser.h"
 #include "engine/graph_core.h"
 #include "log/memory_log.h"
 #include "recovery/recovery.h"
@@ -158,25 +159,35 @@ Result<std::shared_ptr<state::State>> GraphCore::open_private_state() {
 
 Status GraphCore::follow_shared() {
   const env::Lock lock(follow_mutex_);
-  BRAID_ASSIGN(const log::LogTail tail, log_->refresh());
-  const std::shared_ptr<const manifest::Root> present = roots_.get();
-  if (const std::string before = state_directory_; before != private_state_path(*shared_, *log_)) {
-    BRAID_ASSIGN(state_, open_private_state());
-    std::ignore = env_.files.create_directory(before + ".replaced");
-  }
-  if (present->state == state_) {
-    if (tail.last <= present->position) return Unit{};
-    if (present->overlay->bytes() < kFollowerOverlayBytes &&
-        tail.last.value - present->position.value < kSharedCheckpointRecords) {
-      BRAID_ASSIGN(auto followed, commit::follow(*log_, *present, *fragments_, options_.domains));
-      roots_.publish(std::move(followed.root));
-      return Unit{};
+  const auto replay = [this](Position last) -> Status {
+    const std::shared_ptr<const manifest::Root> present = roots_.get();
+    if (present->state == state_) {
+      if (last <= present->position) return Unit{};
+      if (present->overlay->bytes() < kFollowerOverlayBytes &&
+          last.value - present->position.value < kSharedCheckpointRecords) {
+        BRAID_ASSIGN(auto followed, commit::follow(*log_, *present, *fragments_, options_.domains));
+        roots_.publish(std::move(followed.root));
+        return Unit{};
+      }
     }
+    BRAID_ASSIGN(auto root, recovery::recover_root(*log_, state_, recovery::ReplayInto::state,
+                                                   *fragments_, {}, options_.domains));
+    roots_.publish(std::move(root));
+    return Unit{};
+  };
+  const auto is_outdated = [&] { return state_directory_ != private_state_path(*shared_, *log_); };
+  BRAID_TRY(log_->refresh());
+  // A truncation or an erasure may come to light only during the replay.
+  for (;;) {
+    if (const std::string before = state_directory_; is_outdated()) {
+      BRAID_ASSIGN(state_, open_private_state());
+      std::ignore = env_.files.create_directory(before + ".replaced");
+      changes_->clear();
+    }
+    Status replayed = replay(log_->tail().last);
+    if (!replayed) BRAID_TRY(adopt_erasure(*log_, replayed.error()));
+    if (!is_outdated()) return replayed;
   }
-  BRAID_ASSIGN(auto root, recovery::recover_root(*log_, state_, recovery::ReplayInto::state,
-                                                 *fragments_, {}, options_.domains));
-  roots_.publish(std::move(root));
-  return Unit{};
 }
 
 Status GraphCore::await_shared_appends() {

@@ -14,6 +14,7 @@
 #include "commit/transaction.h"
 #include "domain/work/item_store.h"
 #include "domain/work/work_domain.h"
+#include "domain/work/work_requests.h"
 #include "engine/access/permit.h"
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
@@ -104,10 +105,12 @@ Result<bool> is_dead_attempt(std::string_view branch, std::string_view tenant,
   const std::uint64_t number = number_after('/');
   const std::uint64_t epoch = number_after('-');
   if (branch != attempt_branch(tenant, number, epoch)) return false;
-  const Result<StoredItem> item = ItemStore(at.view, tenant).get(number);
+  ItemStore store(at.view, tenant);
+  const Result<StoredItem> item = store.get(number);
   if (item) return item->lease().refusal(epoch, at.time_ms).has_value();
-  if (item.error().code() == ErrorCode::not_found) return false;
-  return item.error();
+  if (item.error().code() != ErrorCode::not_found) return item.error();
+  BRAID_ASSIGN(const std::uint64_t submitted, store.submitted());
+  return number > 0 && number <= submitted;  // it was pruned
 }
 
 Result<std::vector<QueueStats>> all_queue_stats(const commit::DecideContext& at) {
@@ -167,6 +170,37 @@ Result<Claim> Queues::claim(const ClaimOptions& options, const WriteOptions& wri
     BRAID_ASSIGN(Receipt receipt, commit(claim_request(options, tenant_), write));
     Claim answer = claim_of(std::move(receipt));
     if (answer.outcome != Claim::Outcome::kCatchingUp || write.if_version) return answer;
+  }
+}
+
+Result<std::uint64_t> Queues::prune(const PruneOptions& options) {
+  if (options.state && !is_final(*options.state)) {
+    return Error(ErrorCode::bad_request, "only items that have ended can be pruned")
+        .with("state", std::string(name_of(*options.state)))
+        .with("remedy", "name succeeded, failed, cancelled or dead_letter");
+  }
+  BRAID_TRY(engine::Permit(graph_).check(need::domain_change(kDomain, tenant_)));
+  std::vector<std::uint64_t> numbers;
+  // The scan runs outside of the commit, which is safe because a final item does not change.
+  const auto find_next = [&](const commit::DecideContext& at) {
+    const std::uint64_t after = numbers.empty() ? 0 : numbers.back();
+    numbers.clear();
+    return ItemStore(at.view, tenant_).scan(after, [&](const Item& item) {
+      if (is_final(item.state) && item.state == options.state.value_or(item.state) &&
+          (options.queue.empty() || item.queue == options.queue) &&
+          std::cmp_greater_equal(at.time_ms - item.updated_ms, options.older_than_ms))
+        numbers.push_back(item.number);
+      return numbers.size() < kPruneItemsMax;
+    });
+  };
+  WriteOptions write;
+  write.actor = options.actor;
+  for (std::uint64_t pruned = 0;;) {
+    BRAID_TRY(read_work<Unit>(graph_, need::domain_read(kDomain, tenant_), find_next));
+    if (numbers.empty()) return pruned;
+    BRAID_ASSIGN(const Receipt receipt, commit(prune_request(numbers, tenant_), write));
+    pruned += result_field<std::uint64_t>(receipt, "pruned");
+    if (numbers.size() < kPruneItemsMax) return pruned;
   }
 }
 

@@ -1,13 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/retention.h"
 
+#include <set>
+#include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "braid/work.h"
 #include "env/env.h"
 
 namespace braid::server {
+namespace {
+
+Status prune_work_items(const Graph& graph, std::int64_t older_than_ms) {
+  BRAID_ASSIGN(const auto queues, work::stats(graph));
+  std::set<std::string> tenants;
+  for (const work::QueueStats& queue : queues) tenants.insert(queue.tenant);
+  const work::PruneOptions options{.older_than_ms = static_cast<std::uint64_t>(older_than_ms),
+                                   .actor = "retention"};
+  for (const std::string& tenant : tenants) BRAID_TRY(work::Queues(graph, tenant).prune(options));
+  return Unit{};
+}
+
+}  // namespace
 
 Retention::Retention(const cluster::Cluster& graphs, RetentionPolicy policy, EventLog& events)
     : cluster_(graphs), policy_(std::move(policy)), events_(events) {}
@@ -32,7 +48,8 @@ void Retention::stop() {
 
 void Retention::run(const cluster::ServedGraph& served) {
   Graph graph = served.graph;
-  const auto optimized = graph.optimize();
+  Status status = policy_.work_ms ? prune_work_items(graph, *policy_.work_ms) : Status(Unit{});
+  if (const auto optimized = graph.optimize(); !optimized) status = optimized.error();
   // Also after a failure: on a full disk, only cleanup can make space.
   const auto cleaned = graph.cleanup(policy_.cleanup);
   if (cleaned) {
@@ -43,11 +60,12 @@ void Retention::run(const cluster::ServedGraph& served) {
         fmt::format("{}: removed {} files and {} bytes, truncated {} records{}", served.name,
                     cleaned->files_removed, cleaned->bytes_removed, cleaned->records_truncated,
                     cleaned->kept_for_reader ? "; a reader keeps older history" : ""));
+  } else {
+    status = cleaned.error();
   }
-  if (!optimized || !cleaned) {
+  if (!status) {
     ++totals_.failures;
-    events_.add("error", "retention_failed",
-                served.name + ": " + to_string(cleaned ? optimized.error() : cleaned.error()));
+    events_.add("error", "retention_failed", served.name + ": " + to_string(status.error()));
   }
   ++totals_.runs;
 }

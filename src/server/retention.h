@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 
 #include "cluster/cluster.h"
 #include "env/worker.h"
@@ -17,6 +18,8 @@ struct RetentionPolicy {
   /// From the end of one round to the start of the next. 0: never.
   std::int64_t interval_ms = 0;
   CleanupOptions cleanup = {};
+  /// How long work items are kept after they end; by default for ever.
+  std::optional<std::int64_t> work_ms = {};
 };
 
 class Retention {

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(shared DEPS base env store log backend LIBS fmt::fmt)
+braid_layer(shared DEPS base env columnar store log backend LIBS fmt::fmt)

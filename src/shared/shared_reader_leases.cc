@@ -57,7 +57,9 @@ class SharedReaderLeases final : public backend::ReaderLeases {
     for (const store::ObjectInfo& lease : leases) {
       if (lease.key == key_) continue;
       const std::int64_t now_ms = env_.clock.now_ms();
-      BRAID_ASSIGN(const auto bytes, objects_->get(lease.key));
+      const auto stored = objects_->get(lease.key);
+      if (!stored) return stored.error();
+      const std::optional<std::string>& bytes = *stored;
       if (!bytes) continue;
       base::ByteReader in(*bytes);
       const Position position{in.u64()};

@@ -65,11 +65,11 @@ class ObjectLog final : public LogStore {
     for (std::uint64_t bytes = 0; count < listed.size() && bytes < kLogReadBytes; ++count)
       bytes += listed[count].size_bytes;
     std::vector<std::optional<std::string>> fetched(count);
-    std::vector<Status> outcomes(count);
+    std::vector<Status> outcomes(count, Unit{});
     std::atomic<bool> has_failed = false;
     const auto fetch = [&](std::size_t i) -> Status {
       BRAID_ASSIGN(fetched[i], get(listed[i].slot));
-      return {};
+      return Unit{};
     };
     env::Crew(workers_, kLogReadThreads).run(count, [&](std::size_t i) {
       if (!has_failed) outcomes[i] = fetch(i);

@@ -5,6 +5,8 @@
 #include <set>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "commit/erasure.h"
 #include "commit/record.h"
 #include "log/end_mark.h"
@@ -14,6 +16,7 @@
 #include "state/registry.h"
 #include "state/rocks_state.h"
 #include "state/state_files.h"
+#include "table/index_definition.h"
 #include "verify/verify.h"
 
 namespace braid::verify {
@@ -64,24 +67,43 @@ Error rebuilt_by_writer(ErrorCode code, std::string message, const std::string& 
       .with("remedy", "run \"braid optimize\" to write it again");
 }
 
-void verify_adjacency_exists(const history::Store& store, const manifest::Root& root,
-                             const std::string& path, VerifyReport& report) {
+std::string index_file(const table::Pin& pin, const std::string& suffix) {
+  const std::string object = fragments::object_path(pin.object);
+  const std::size_t shard = object.find('/');
+  return "objects/index" + object.substr(shard, object.rfind('.') - shard) + suffix;
+}
+
+void add_secondary_files(const table::Image& image, const schema::RecordType& type,
+                         std::set<std::string>& files) {
+  const auto fragments = image.fragments(type.id);
+  for (const table::IndexDefinition& definition : table::indexes_of(type)) {
+    if (!fragments || !definition.has_files()) continue;
+    for (const table::PinnedFragment& fragment : *fragments)
+      files.insert(index_file(*fragment.pin, fmt::format(".{:016x}.idx", definition.id)));
+  }
+}
+
+void verify_indexes_exist(const history::Store& store, const manifest::Root& root,
+                          const std::string& path, VerifyReport& report) {
   std::set<TableId> edge_tables;
   for (const auto& [position, version] : root.catalogs->versions()) {
     for (const schema::EdgeType& edge : version->catalog->schema().edge_types())
       edge_tables.insert(edge.id);
   }
-  std::set<std::string> objects;
+  std::set<std::string> files;
   for (const table::PinnedFragment& fragment : root.layers->all()) {
-    if (edge_tables.contains(fragment.pin->table))
-      objects.insert(fragments::object_path(fragment.pin->object));
+    if (edge_tables.contains(fragment.pin->table)) files.insert(index_file(*fragment.pin, ".adj"));
   }
-  for (const std::string& object : objects) {
-    const std::size_t shard = object.find('/');
-    const std::string file =
-        env::join(path, "objects/index" + object.substr(shard, object.rfind('.') - shard) + ".adj");
+  const auto held = std::make_shared<const manifest::Root>(root);
+  for (const manifest::Branch* const branch : held->branches.list()) {
+    const table::Image head = history::image_of(store, held, *branch);
+    for (const auto& type : head.schema().node_types()) add_secondary_files(head, type, files);
+    for (const auto& type : head.schema().edge_types()) add_secondary_files(head, type, files);
+  }
+  for (const std::string& name : files) {
+    const std::string file = env::join(path, name);
     if (store.env.files.stat(file)) continue;
-    add_warning(report, Error(ErrorCode::not_found, "an adjacency index is missing")
+    add_warning(report, Error(ErrorCode::not_found, "an index file is missing")
                             .with("file", file)
                             .with("remedy", "run \"braid repair\" to write it again"));
   }
@@ -98,7 +120,7 @@ void verify_directory(const history::Store& store, const manifest::Root& root,
   // It fails on a damaged log, which is already reported, or beside a writer that switches
   // segments.
   static_cast<void>(verify_last_group(store, root.position, path, report).ok());
-  verify_adjacency_exists(store, root, path, report);
+  verify_indexes_exist(store, root, path, report);
   const std::string mark = env::join(path, log::kEndMarkName);
   const auto marked = log::read_end_mark(store.env.files, mark, store.graph);
   bool has_state = dynamic_cast<const state::MemoryState*>(root.state.get()) == nullptr;

@@ -20,7 +20,7 @@ BLOCK = 4096
 # Their content is never read.
 UNREAD = r"LOCK|log/(spare|reserve)\.seg|state/(LOCK|IDENTITY|OPTIONS.*|\d+\.log)|.*\.enabled"
 # A graph is complete without them.
-OPTIONAL = r"LOG_END|projections/.*|objects/index/.*(?<!\.adj)"
+OPTIONAL = r"LOG_END|projections/.*|objects/index/.*(?<!\.adj|\.idx)"
 
 
 def flipped(data, at):

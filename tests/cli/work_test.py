@@ -25,6 +25,47 @@ class WorkCase(GraphCase):
                 for row in self.json("work list")["rows"]}
 
 
+class Pruning(WorkCase):
+    def prune(self, options="--older-than 0s"):
+        return self.json(f"work prune {options}")["pruned"]
+
+    def test_only_the_chosen_final_items_go(self):
+        for name in "abc":
+            self.submit(name)
+        self.submit("d", "--depends-on c")
+        self.json(CLAIM)
+        self.json("work finish a --epoch 1")
+        self.json("work cancel b")
+        self.json("work cancel d")
+        self.assertEqual(self.prune("--older-than 1h"), 0)
+        self.assertEqual(self.prune("--older-than 0s --queue other"), 0)
+        self.refused("bad_request", "work prune --older-than 0s --state ready")
+        self.assertEqual(self.prune("--older-than 0s --state cancelled"), 1)
+        self.assertEqual(list(self.items()), ["a", "c", "d"])  # c has yet to notify d
+        self.json("work cancel c")
+        self.assertEqual(self.prune(), 3)
+        self.expire()
+        self.assertEqual(self.json("work stats")["rows"], [])
+        self.verify()
+
+    def test_an_old_ticket_does_not_fit_a_new_item_with_the_same_id(self):
+        self.submit("a")
+        self.submit("b", "--delay 1h")
+        self.json(CLAIM)
+        self.json("work finish a --epoch 1")
+        self.prune()
+        self.submit("a")
+        self.assertEqual(list(self.items()), ["b", "a"])
+        self.assertEqual(self.json(CLAIM)["epoch"], 2)
+        self.refused("stale_fence", "work finish a --epoch 1")
+
+    def test_more_items_than_one_commit_takes(self):
+        self.json("work submit --queue q --deadline 2001-01-01 --items -",
+                  data='{"payload": "p"}\n' * 1001)
+        self.assertEqual(self.prune(), 1001)
+        self.assertEqual(self.items(), {})
+
+
 class Commands(WorkCase):
     def test_order_quota_and_each_transition(self):
         self.submit("a")

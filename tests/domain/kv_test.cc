@@ -278,9 +278,8 @@ TEST(KeyValueOnDisk, AScanReturnsAllPagesAndAReaderFollowsTheFormatUpgrade) {
   ASSERT_EQ(entries->size(), 9U);
   EXPECT_TRUE(entries->back().value == std::string(kv::kValueBytesMax, 'i'));
   EXPECT_EQ(kv::Store(reader).scan({.limit = 6})->size(), 6U);
-  // The reader's lock on FORMAT is still seen.
-  EXPECT_EQ(code_of(Graph::open(scratch.path("g"), {.lock_wait_ms = 0})->cleanup()),
-            ErrorCode::locked);
+  ASSERT_GOOD(Graph::open(scratch.path("g"), {.lock_wait_ms = 0})->cleanup());
+  EXPECT_EQ(kv::Store(reader).scan()->size(), 9U);
 }
 
 TEST(KeyValueOnDisk, ConcurrentIncrementsLoseNothingAndSnapshotsShowRowAndKeyTogether) {

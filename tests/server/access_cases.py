@@ -188,6 +188,7 @@ QUEUES = [
     write("command_work_submit", queue="q", payload="p", id="b"),
     write("command_work_step", queue="q", step="commit", lease="1h"),
     write("command_work_finish", id="b", epoch=1),
+    write("command_work_prune", older_than="0s", state="cancelled"),
     read("command_work_list"), read("command_work_show", id="a"), read("command_work_stats"),
     write("command_broker_configure", queue="q", max_attempts=1),
     write("command_broker_subscribe", topic="t", queue="q"), read("command_broker_subscriptions"),

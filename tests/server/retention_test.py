@@ -36,6 +36,18 @@ class Retention(ServerCase):
             first = self.write_and_await_cleanup(*options)
             self.assertEqual(self.values("age", f"--at {first}")["Alice"], 30)
 
+    def test_finished_work_items_are_pruned(self):
+        self.create()
+        for tenant in ("one", "two"):
+            for name in ("ended", "open"):
+                self.json(f"work submit --queue q --payload p --id {name} --tenant {tenant}")
+            self.json(f"work cancel ended --tenant {tenant}")
+        self.serve("--keep-work", "0s")
+        self.wait_until(lambda: self.metric("runs") >= 1)
+        self.server.stop()
+        counts = [(row["ready"], row["cancelled"]) for row in self.json("work stats")["rows"]]
+        self.assertEqual(counts, [(1, 0), (1, 0)])
+
     def test_invalid_settings_are_usage_errors(self):
         for option in ("--cleanup-interval=0s", "--cleanup-interval=999d", "--keep=0"):
             self.assertEqual(self.run_program([BRAID, "serve", "g", option]).returncode, 2)

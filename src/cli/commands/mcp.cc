@@ -49,9 +49,14 @@ class Relay {
   Result<std::string> ask_url(const std::string& line) const;
   Result<std::string> ask_directory(const std::string& line, bool writes);
   Result<std::string> run_here(const Graph& graph, const std::string& line) const {
-    return session_.answer(
-        {std::string(identity::kDefaultTenant), name_, path_, graph, {}, {}, cursor_secret_},
-        routes_, line);
+    return session_.answer({std::string(identity::kDefaultTenant),
+                            name_,
+                            printable_location(path_),
+                            graph,
+                            {},
+                            {},
+                            cursor_secret_},
+                           routes_, line);
   }
 
   Context& context_;
@@ -79,7 +84,7 @@ Status Relay::prepare() {
   if (!is_storage_url(path_)) {
     BRAID_ASSIGN(path_, context_.console().files().canonical(path_));
   }
-  name_ = path_.substr(path_.rfind('/') + 1);
+  name_ = cluster::default_graph_name(path_);
   auto files = cluster::SourceFiles::on_disk();
   for (const std::string& path : arguments.texts(kQueries)) {
     BRAID_ASSIGN(const auto found, files.read_queries(path));
@@ -93,7 +98,8 @@ Status Relay::prepare() {
                  cluster::compile_policy(session_.policy, identity::kDefaultTenant));
     BRAID_TRY(policy->check_schema(name_, snapshot.schema()));
   }
-  cursor_secret_ = cluster::cursor_secret_of(path_, !session_.is_read_only);
+  cursor_secret_ =
+      cluster::cursor_secret_of(path_, !session_.is_read_only && !is_storage_url(path_));
   routes_ = api::all_routes();
   for (server::Route& route : command_routes()) routes_.push_back(std::move(route));
   return Unit{};

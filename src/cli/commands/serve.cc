@@ -35,9 +35,11 @@ constexpr Option kKeep{"--keep", "N", "Expire history beyond the last N commits 
                        check_positive_number};
 constexpr Option kOlderThan{"--older-than", "DURATION",
                             "Expire history older than this, such as 30d", "", check_duration};
-constexpr Option kCleanupInterval{
-    "--cleanup-interval", "DURATION",
-    "Run optimize and cleanup this often; 1h with --keep or --older-than", "", check_duration};
+constexpr Option kKeepWork{"--keep-work", "DURATION", "Prune work items this long after they end",
+                           "", check_duration};
+constexpr Option kCleanupInterval{"--cleanup-interval", "DURATION",
+                                  "Run optimize and cleanup this often; 1h with a retention option",
+                                  "", check_duration};
 constexpr Option kCluster{"--cluster", "DIR", "Serve the graphs of this cluster directory"};
 constexpr Option kPolicy{"--policy", "FILE", "Allow only what this policy allows"};
 constexpr Option kIdentities{"--identities", "FILE",
@@ -94,9 +96,11 @@ constexpr Option kPrintOpenApi{.name = "--print-openapi",
 
 server::RetentionPolicy retention_of(const Arguments& arguments) {
   constexpr std::int64_t kHourMs = 3'600'000;
-  const bool expires = arguments.has(kKeep) || arguments.has(kOlderThan);
+  const bool expires =
+      arguments.has(kKeep) || arguments.has(kOlderThan) || arguments.has(kKeepWork);
   return {duration_of(arguments.text(kCleanupInterval)).value_or(expires ? kHourMs : 0),
-          {arguments.number(kKeep), duration_of(arguments.text(kOlderThan))}};
+          {arguments.number(kKeep), duration_of(arguments.text(kOlderThan))},
+          duration_of(arguments.text(kKeepWork))};
 }
 
 std::string check_serve(const Arguments& arguments) {
@@ -188,11 +192,12 @@ void declare(Commands& commands) {
                     "braid serve people.braid --identities identities.yaml --policy policy.yaml",
                     "braid serve s3://graphs/people --older-than 30d",
                     "braid serve --print-routes"},
-       .options = options(kGraphs, kListen, kAdvertise, kCluster, kPolicy, kIdentities, kQueries,
-                          kCertificate, kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize,
-                          kQueryMemory, kTotalTempSpace, kQueryTimeout, kClientTimeout, kGrace,
-                          kReads, kWrites, kStreams, kPerActor, kConnections, kLog, kKeep,
-                          kOlderThan, kCleanupInterval, kPrintRoutes, kPrintOpenApi, kLockOptions),
+       .options =
+           options(kGraphs, kListen, kAdvertise, kCluster, kPolicy, kIdentities, kQueries,
+                   kCertificate, kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize,
+                   kQueryMemory, kTotalTempSpace, kQueryTimeout, kClientTimeout, kGrace, kReads,
+                   kWrites, kStreams, kPerActor, kConnections, kLog, kKeep, kOlderThan, kKeepWork,
+                   kCleanupInterval, kPrintRoutes, kPrintOpenApi, kLockOptions),
        .check = check_serve,
        .run = run_serve});
 }

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "api/routes.h"
+#include "backend/lock_wait.h"
+#include "braid/storage.h"
 #include "cli/context.h"
 #include "cli/embedding_environment.h"
 #include "cli/groups.h"
@@ -114,6 +116,21 @@ server::Routes session_routes(Session& session) {
   return routes;
 }
 
+/// Other servers would not accept the studio's session, nor the studio their clients.
+Result<bool> has_server(Context& context, const std::string& graph) {
+  if (!is_storage_url(graph)) return remote::is_url(graph) || remote::Endpoint::of_directory(graph);
+  BRAID_ASSIGN(const Graph opened, context.open_for_reading());
+  const auto look = [&] { return writer_lease(opened); };
+  const auto is_held = [](const Result<std::optional<WriterLease>>& found) {
+    const WriterLease lease = found ? found->value_or(WriterLease{}) : WriterLease{};
+    return lease.state == WriterLease::State::kHeld && !lease.address.empty();
+  };
+  BRAID_ASSIGN(const auto first, look());
+  // The lease of a server that was killed expires meanwhile.
+  const std::int64_t wait_ms = first ? first->lease_ms + (first->lease_ms / 4) : 0;
+  return is_held(backend::poll_for(env::real_env().clock, wait_ms, look, is_held));
+}
+
 Result<int> run_studio(Context& context) {
   const Arguments& arguments = context.arguments();
   const std::string graph = graph_of(arguments);
@@ -121,7 +138,8 @@ Result<int> run_studio(Context& context) {
     return Error(ErrorCode::unsupported, "this build of Braid does not include the studio")
         .with("remedy", "run `npm ci --prefix studio` in the source directory, and build again");
   }
-  if (remote::is_url(graph) || remote::Endpoint::of_directory(graph)) {
+  BRAID_ASSIGN(const bool is_served, has_server(context, graph));
+  if (is_served) {
     return Error(ErrorCode::bad_request, "this graph has a server, which provides the studio")
         .with("remedy", "open the server's address in a browser");
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// braid work submit, claim, renew, finish, defer, cancel, list, show, stats, run
+// braid work submit, claim, renew, finish, defer, cancel, prune, list, show, stats, run
 #include "braid/work.h"
 
 #include <algorithm>
@@ -129,6 +129,8 @@ constexpr Option kState{.name = "--state",
                         .value = "STATE",
                         .help = "List only items in this state, such as dead_letter",
                         .choices = work::kStateNames};
+constexpr Option kEndedBefore =
+    required(interval("--older-than", "Remove the items that ended at least this long ago"));
 constexpr Option kAfter{
     .name = "--after", .value = "ID", .help = "List only items submitted after this one"};
 constexpr Option kLimit{.name = "--limit",
@@ -324,6 +326,19 @@ Result<int> run_cancel(Context& context) {
                                                arguments.text(kTenant)));
 }
 
+Result<int> run_prune(Context& context) {
+  const Arguments& arguments = context.arguments();
+  work::PruneOptions filter{interval_in(arguments, kEndedBefore),
+                            arguments.text(kQueue),
+                            {},
+                            write_options_of(arguments).actor};
+  if (arguments.has(kState)) filter.state = choice_in<work::State>(arguments, kState);
+  return context.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const auto pruned, work::Queues(graph, arguments.text(kTenant)).prune(filter));
+    return context.print_committed(columnar::make_fields({{"pruned", pruned}}));
+  });
+}
+
 Value or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
 Value or_null(std::int64_t time_ms) { return time_ms == 0 ? Value() : Value(DateTime{time_ms}); }
 
@@ -451,6 +466,13 @@ void declare_writes(Commands& commands) {
                       .options = options(kGraph, kItem, kReason, common),
                       .check = check_transaction_options,
                       .run = run_cancel});
+  commands.push_back({.name = "work prune",
+                      .summary = "Remove items that have ended",
+                      .examples = {"braid work prune shop.braid --older-than 7d --state succeeded"},
+                      .options = options(kGraph, kEndedBefore, kOneQueue,
+                                         kState.with_help("Remove only items in this final state"),
+                                         kTenant, kActor, kLockOptions),
+                      .run = run_prune});
 }
 
 }  // namespace

@@ -18,6 +18,7 @@ constexpr const char* kIdEntry = "n";
 constexpr const char* kDependenciesEntry = "d";
 constexpr const char* kDependantEntry = "w";
 constexpr const char* kCountsEntry = "c";
+constexpr const char* kPrunedEpochEntry = "p";
 constexpr const char* kReadyIndex = "R";
 constexpr const char* kReadyQueuesIndex = "Q";
 
@@ -148,14 +149,48 @@ Status ItemStore::add(StoredItem& item) {
         .with("tenant", std::string(tenant_))
         .with("id", item.id);
   }
-  BRAID_ASSIGN(const Counts* const all, counter({}));
-  item.number = std::accumulate(all->begin(), all->end(), std::uint64_t{1});
+  BRAID_ASSIGN(item.number, submitted());
+  ++item.number;
+  // A pruned item may have had this id, and its tickets must not become valid again.
+  BRAID_ASSIGN(item.epoch, pruned_epoch());
   entries_.put(kIdEntry + item.id, ordered_key({}, {item.number}));
   if (item.depends_on.empty()) return Unit{};
   base::ByteWriter writer;
   for (const std::string& id : std::exchange(item.depends_on, {})) writer.bytes(id);
   entries_.put(ordered_key(kDependenciesEntry, {item.number}), std::move(writer).take());
   return Unit{};
+}
+
+Result<std::uint64_t> ItemStore::submitted() {
+  BRAID_ASSIGN(const Counts* const all, counter({}));
+  return std::accumulate(all->begin(), all->end(), std::uint64_t{0});
+}
+
+Result<std::uint64_t> ItemStore::pruned_epoch() const {
+  BRAID_ASSIGN(const auto stored, entries_.get(kPrunedEpochEntry));
+  return stored ? last_number(*stored) : 0;
+}
+
+Result<bool> ItemStore::prune(const StoredItem& item) {
+  if (!is_final(item.state) || item.notified < item.dependants) return false;
+  BRAID_ASSIGN(const auto depends_on, dependencies(item.number));
+  for (std::size_t i = 0; item.pending_dependencies > 0 && i < depends_on.size(); ++i) {
+    const Result<StoredItem> dependency = find(depends_on[i]);
+    if (!dependency && dependency.error().code() != ErrorCode::not_found) return dependency.error();
+    if (dependency && dependency->notified < dependency->dependants) return false;
+  }
+  BRAID_ASSIGN(const std::uint64_t epoch, pruned_epoch());
+  if (item.epoch > epoch) entries_.put(kPrunedEpochEntry, ordered_key({}, {item.epoch}));
+  // The tenant's counts stay, because the next item's number follows from them.
+  for (const std::string& selector : selectors_of(item)) {
+    BRAID_ASSIGN(Counts* const current, counter(selector));
+    --count_in(*current, item.state);
+  }
+  if (!depends_on.empty()) entries_.remove(ordered_key(kDependenciesEntry, {item.number}));
+  entries_.remove(kIdEntry + item.id);
+  entries_.remove(ordered_key(kItemEntry, {item.number}));
+  items_.erase(item.number);
+  return true;
 }
 
 Result<std::vector<std::string>> ItemStore::dependencies(std::uint64_t number) const {
@@ -309,6 +344,10 @@ std::optional<Value::Object> ItemStore::effect(Value::Object summary) {
   for (auto& [name, set] : indexes_) set.flush();
   for (const auto& [selector, one] : counters_) {
     if (one.current == one.stored) continue;
+    if (one.current == Counts{}) {
+      entries_.remove(kCountsEntry + selector);
+      continue;
+    }
     base::ByteWriter writer;
     for (const std::uint64_t count : one.current) writer.varint(count);
     entries_.put(kCountsEntry + selector, std::move(writer).take());

@@ -59,6 +59,10 @@ class ItemStore {
   Status add(StoredItem& item);
   /// Requires: the item came from this store.
   Status save(const StoredItem& item);
+  /// Removes a final item, unless a notification from or to it is pending. Returns whether it did.
+  Result<bool> prune(const StoredItem& item);
+  /// The highest number that an item has had.
+  Result<std::uint64_t> submitted();
   Status add_dependant(StoredItem dependency, std::uint64_t number);
   /// Removes and returns the next dependant to notify. The caller saves `dependency`.
   Result<StoredItem> take_dependant(StoredItem& dependency);
@@ -87,6 +91,8 @@ class ItemStore {
 
   domain::OrderedSet& index(const std::string& name);
   Result<Counts*> counter(const std::string& selector);
+  /// The highest epoch of any pruned item.
+  Result<std::uint64_t> pruned_epoch() const;
   Status recount(const StoredItem* before, const StoredItem& item);
 
   const commit::DomainView& view_;

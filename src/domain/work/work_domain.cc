@@ -91,6 +91,7 @@ class WorkDecider {
   Result<Value::Object> dispatch(const Operation& operation) {
     using enum Operation::Kind;
     if (operation.kind == kClaim) return claim(operation.claim);
+    if (operation.kind == kPrune) return prune(operation.numbers);
     StoredItem item;
     if (operation.kind == kSubmit) {
       for (const NewItem& submitted : operation.items) {
@@ -214,6 +215,18 @@ class WorkDecider {
     }
     revoke(item, reason);
     return move_to(item, State::kCancelled);
+  }
+
+  Result<Value::Object> prune(const std::vector<std::uint64_t>& numbers) {
+    std::uint64_t count = 0;
+    for (const std::uint64_t number : numbers) {
+      const Result<StoredItem> item = store_.get(number);
+      if (!item && item.error().code() == ErrorCode::not_found) continue;
+      if (!item) return item.error();
+      BRAID_ASSIGN(const bool is_pruned, store_.prune(*item));
+      count += is_pruned ? 1 : 0;
+    }
+    return columnar::make_fields({{"pruned", count}});
   }
 
   Status refresh_due(Schedule schedule) {

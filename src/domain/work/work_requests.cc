@@ -15,8 +15,8 @@
 namespace braid::work {
 namespace {
 
-constexpr std::array<std::string_view, 6> kOperationNames = {"submit", "claim", "renew",
-                                                             "finish", "defer", "cancel"};
+constexpr std::array<std::string_view, 7> kOperationNames = {"submit", "claim",  "renew", "finish",
+                                                             "defer",  "cancel", "prune"};
 constexpr std::uint64_t kDelayMsMax = std::uint64_t{36'525} * 86'400'000;
 constexpr std::uint64_t kEndOfYear9999Ms = 253'402'300'799'999;
 constexpr std::uint64_t kItemAttemptsMax = 1'000'000;
@@ -44,6 +44,7 @@ template <class OperationType, class Visit>
 void each_argument(OperationType& operation, Visit& visit) {
   using Kind = Operation::Kind;
   if (operation.kind == Kind::kSubmit) return visit("items", operation.items);
+  if (operation.kind == Kind::kPrune) return visit("numbers", operation.numbers);
   if (operation.kind == Kind::kClaim) {
     visit("queue", operation.claim.queue);
     visit("max_tenant_in_flight", operation.claim.max_tenant_in_flight);
@@ -228,6 +229,8 @@ Status validate_operation(const DomainRequest& request) {
   BRAID_ASSIGN(const Operation operation, parse_operation(request));
   BRAID_TRY(check_work_name("tenant", request.scope));
   if (operation.kind == kSubmit) return check_submission(operation.items);
+  if (operation.kind == kPrune)
+    return check_amount("request", "items", operation.numbers.size(), kPruneItemsMax);
   if (operation.kind == kClaim) {
     BRAID_TRY(check_work_names(operation.claim));
     BRAID_TRY(check_between("lease_ms", operation.claim.lease_ms, 1, kLeaseMsMax));
@@ -264,6 +267,10 @@ DomainRequest defer_request(const Ticket& ticket, std::uint64_t delay_ms, std::s
   Operation operation{.kind = Operation::Kind::kDefer, .ticket = ticket, .duration_ms = delay_ms};
   operation.finish.reason = reason;
   return to_request(operation, tenant);
+}
+
+DomainRequest prune_request(std::vector<std::uint64_t> numbers, std::string_view tenant) {
+  return to_request({.kind = Operation::Kind::kPrune, .numbers = std::move(numbers)}, tenant);
 }
 
 DomainRequest cancel_request(std::string_view id, std::string_view reason,

@@ -11,7 +11,7 @@
 namespace braid::work {
 
 struct Operation {
-  enum class Kind : std::uint8_t { kSubmit, kClaim, kRenew, kFinish, kDefer, kCancel };
+  enum class Kind : std::uint8_t { kSubmit, kClaim, kRenew, kFinish, kDefer, kCancel, kPrune };
   Kind kind = Kind::kSubmit;
   std::vector<NewItem> items = {};
   ClaimOptions claim = {};
@@ -20,7 +20,13 @@ struct Operation {
   Finish finish = {};
   /// The lease of a renewal, or the delay of a deferral.
   std::uint64_t duration_ms = 0;
+  /// The items to prune.
+  std::vector<std::uint64_t> numbers = {};
 };
+
+inline constexpr std::size_t kPruneItemsMax = 500;
+/// Removes those of the items that have ended and that no other item still needs.
+DomainRequest prune_request(std::vector<std::uint64_t> numbers, std::string_view tenant);
 
 /// Checks only the names and types of the arguments.
 Result<Operation> parse_operation(const DomainRequest& request);

@@ -77,8 +77,10 @@ Result<Resolver::Part> Resolver::part_of(const multi_graph::Entry& known,
 
 Result<bool> Resolver::apply(multi_graph::Entry& parent, std::size_t member,
                              LazyImages& images) const {
-  BRAID_ASSIGN(Part part, part_of(parent, member));
-  if (part.is_held && part.entry->phase == multi_graph::Phase::kPrepared) {
+  Result<Part> found = part_of(parent, member);
+  if (!found) return found.error();
+  Part& part = *found;
+  if (part.is_held && part.entry && part.entry->phase == multi_graph::Phase::kPrepared) {
     BRAID_ASSIGN(const multi_graph::Images* const own, images.of(member));
     const Status applied = part.site->step("apply", *part.entry, own->after, own->counts);
     if (!applied) {
@@ -95,7 +97,9 @@ Result<bool> Resolver::apply(multi_graph::Entry& parent, std::size_t member,
 
 Result<bool> Resolver::undo(const multi_graph::Entry& parent, std::size_t member,
                             LazyImages& images) const {
-  BRAID_ASSIGN(const Part part, part_of(parent, member));
+  const Result<Part> found = part_of(parent, member);
+  if (!found) return found.error();
+  const Part& part = *found;
   if (!part.is_held) return !part.is_applied();
   if (part.is_applied()) {
     BRAID_ASSIGN(const multi_graph::Images* const own, images.of(member));
