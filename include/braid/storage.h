@@ -10,9 +10,11 @@
 #include <string>
 #include <string_view>
 
-#include "braid/graph.h"
+#include "braid/graph_types.h"
 
 namespace braid {
+
+class Graph;
 
 /// Whether the location begins with `s3://`, `postgresql://` or `postgres://`.
 bool is_storage_url(std::string_view location);

@@ -177,6 +177,7 @@ Status GraphCore::follow_shared() {
   };
   const auto is_outdated = [&] { return state_directory_ != private_state_path(*shared_, *log_); };
   BRAID_TRY(log_->refresh());
+  const Position erased_at = roots_.get()->layers->erased_at();
   // A truncation or an erasure may come to light only during the replay.
   for (;;) {
     if (const std::string before = state_directory_; is_outdated()) {
@@ -186,7 +187,10 @@ Status GraphCore::follow_shared() {
     }
     Status replayed = replay(log_->tail().last);
     if (!replayed) BRAID_TRY(adopt_erasure(*log_, replayed.error()));
-    if (!is_outdated()) return replayed;
+    if (is_outdated()) continue;
+    // The writer deletes the replaced files only after this reader has passed the erasure.
+    if (roots_.get()->layers->erased_at() != erased_at) shared_->files().drop_copies();
+    return replayed;
   }
 }
 

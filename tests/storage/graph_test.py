@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Commands on graphs in MinIO, in PostgreSQL, and in both."""
 
+import gzip
 import json
 import os
 import pathlib
@@ -9,6 +10,7 @@ import shutil
 import signal
 import sys
 import unittest
+import zipfile
 from concurrent.futures import ThreadPoolExecutor
 
 from services import Minio, Postgres
@@ -17,6 +19,7 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(SOURCE / "tests/cli"))
 from graph_case import BRAID, SCHEMA, GraphCase, edge, node  # noqa: E402
 
+FROZEN = SOURCE / "tests/compat/v6/shared"
 COUNT = "match { $p: Person } return { count($p) as n }"
 
 
@@ -51,6 +54,16 @@ class SharedCase(GraphCase):
 
 
 class OnEveryBackEnd:
+    def test_graph_of_format_6_is_read_and_written(self):
+        self.graph = self.restore_frozen()
+        retry = self.json("mutate --as ann --key a --accept-clock -e", 'insert P { k: "a" }')
+        self.assertTrue(retry["replayed"])
+        self.assertIn("dark", self.braid("kv get theme"))
+        self.braid("branch merge draft --accept-clock")
+        keys = [json.loads(line)["data"]["k"] for line in self.braid("export").splitlines()]
+        self.assertEqual(sorted(keys), ["a", "b"])
+        self.verify()
+
     def test_tour(self):
         self.environment["PATH"] = os.path.dirname(BRAID) + os.pathsep + os.environ["PATH"]
         done = self.run_program([SOURCE / "tools/tour", "--installed", "--graph",
@@ -135,6 +148,12 @@ class OnEveryBackEnd:
 
 
 class S3Test(OnEveryBackEnd, SharedCase):
+    def restore_frozen(self):
+        with zipfile.ZipFile(FROZEN / "s3.zip") as objects:
+            for key in objects.namelist():
+                minio.write("frozen", key, objects.read(key))
+        return minio.url("frozen")
+
     def test_new_machine_starts_from_the_checkpoint(self):
         self.create()
         early = self.keys("log/")[1]  # the load; keys sort newest first
@@ -172,6 +191,11 @@ class S3Test(OnEveryBackEnd, SharedCase):
 
 
 class PostgresTest(OnEveryBackEnd, SharedCase):
+    def restore_frozen(self):
+        dump = gzip.decompress((FROZEN / "postgresql.sql.gz").read_bytes()).decode()
+        postgres.sql("CREATE DATABASE frozen;\n\\connect frozen\n" + dump)
+        return postgres.url("frozen").replace("/postgres?", "/frozen?")
+
     def test_objects_in_s3(self):
         self.graph = postgres.url(self.name)
         self.braid(f"init --schema - --objects {minio.url(self.name)}", data=SCHEMA)

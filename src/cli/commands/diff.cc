@@ -22,7 +22,6 @@ namespace {
 using columnar::make_fields;
 
 constexpr std::uint32_t kPollMilliseconds = 100;
-constexpr std::uint64_t kPollsPerOpen = 20;
 /// A page is held in memory with all its rows.
 constexpr std::uint64_t kPageCommits = 16;
 
@@ -145,24 +144,17 @@ Status print_commits(Context& context, const Graph& graph, FeedOptions& next, st
 
 Result<int> run_feed(Context& context) {
   const Arguments& arguments = context.arguments();
-  BRAID_ASSIGN(std::optional<Graph> graph, context.open_for_reading());
+  BRAID_ASSIGN(Graph graph, context.open_for_reading());
   FeedOptions next{.branch = arguments.text(kBranch)};
-  BRAID_ASSIGN(next.cursor, revision_of_cursor(arguments.text(kCursor), *graph));
+  BRAID_ASSIGN(next.cursor, revision_of_cursor(arguments.text(kCursor), graph));
   if (arguments.has(kBaseline)) {
-    BRAID_ASSIGN(next.cursor, print_baseline(context, *graph, next.branch));
+    BRAID_ASSIGN(next.cursor, print_baseline(context, graph, next.branch));
   }
   std::uint64_t left = arguments.number(kLimit).value_or(UINT64_MAX);
-  for (std::uint64_t poll = 1;; ++poll) {
-    if (graph) BRAID_TRY(print_commits(context, *graph, next, left));
-    if (left == 0 || !arguments.has(kFollow)) return 0;
-    // Cleanup waits for all readers, so the graph is closed for one pause now and then.
-    if (poll % kPollsPerOpen == 0) graph.reset();
-    if (!context.console().pause(kPollMilliseconds)) return 0;
-    if (graph) continue;
-    Result<Graph> reopened = context.open_for_reading();
-    if (!reopened && reopened.error().code() != ErrorCode::locked) return reopened.error();
-    if (reopened) graph = *std::move(reopened);
-  }
+  do {
+    BRAID_TRY(print_commits(context, graph, next, left));
+  } while (left > 0 && arguments.has(kFollow) && context.console().pause(kPollMilliseconds));
+  return 0;
 }
 
 }  // namespace
