@@ -47,11 +47,12 @@ include(BraidProgram)
 enable_testing()
 
 # Lowest layer first. A layer may name only those listed before it (docs/architecture.md).
-foreach(layer IN ITEMS base env temporal columnar store log backend shared state archive schema table embedding index search fragments manifest commit load tabular recovery history projection write domain merge maintenance verify datum functions algebra optimizer ir exec runtime algorithms lang/gq lang/cypher lang/sql lang/graphql rdf lang/sparql engine config net identity policy cluster server api cli ros2)
+foreach(layer IN ITEMS base env temporal columnar store log backend shared state archive schema table embedding index search fragments manifest commit load tabular recovery history projection write domain merge maintenance verify datum functions algebra optimizer ir exec runtime algorithms lang/gq lang/cypher lang/sql lang/graphql rdf lang/sparql engine config net identity policy cluster server api cli capi ros2)
   if(EXISTS ${PROJECT_SOURCE_DIR}/src/${layer}/CMakeLists.txt)
     add_subdirectory(src/${layer})
   endif()
 endforeach()
+add_subdirectory(python)
 
 if(BRAID_TESTS AND EXISTS ${PROJECT_SOURCE_DIR}/tests/CMakeLists.txt)
   add_subdirectory(tests)

@@ -8,7 +8,7 @@ include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
 get_property(layers GLOBAL PROPERTY BRAID_LAYERS)
-list(REMOVE_ITEM layers config net identity policy cluster server api cli ros2)
+list(REMOVE_ITEM layers config net identity policy cluster server api cli capi ros2)
 list(TRANSFORM layers REPLACE "(.+)" "$<TARGET_OBJECTS:braid_\\1>" OUTPUT_VARIABLE objects)
 add_library(braid_library STATIC ${objects})
 set_target_properties(braid_library PROPERTIES OUTPUT_NAME braid LINKER_LANGUAGE CXX)

@@ -7,6 +7,7 @@
 #include "api/header_values.h"
 #include "api/omnigraph.h"
 #include "api/response.h"
+#include "api/typed_json.h"
 #include "base/coding.h"
 #include "braid/export.h"
 #include "columnar/value_text.h"
@@ -30,6 +31,7 @@ class RowEncoder {
  public:
   RowEncoder(const ReadRequest& read, const std::vector<std::string>& names)
       : is_omnigraph_(read.call.is_omnigraph()),
+        is_typed_(read.call.flag(kTypedValues)),
         options_{.safe_integers = read.call.flag("safe_integers")} {
     if (is_omnigraph_)
       columns_ = omnigraph::result_columns(read.snapshot, read.statement.text, read.options);
@@ -46,6 +48,10 @@ class RowEncoder {
   }
 
   void append_row(std::string& out, const std::vector<Value>& row) const {
+    if (is_typed_) {
+      append_typed_row(out, row);
+      return;
+    }
     out += '{';
     for (std::size_t i = 0; i < row.size(); ++i) {
       if (is_omnigraph_ && row[i].is_null()) continue;
@@ -66,6 +72,7 @@ class RowEncoder {
 
  private:
   bool is_omnigraph_;
+  bool is_typed_;
   columnar::JsonOptions options_;
   std::vector<omnigraph::ResultColumn> columns_;
 };

@@ -8,6 +8,7 @@
 #include "api/query_response.h"
 #include "api/response.h"
 #include "api/route_groups.h"
+#include "api/typed_json.h"
 #include "engine/branch_statement.h"
 #include "lang/gq/syntax_parser.h"
 
@@ -22,6 +23,7 @@ Result<StatementText> sent_statement(const Call& call) {
   }
   StatementText out{*call.field("query")->as<std::string>(), call.text("name"),
                     requested_language(call), requested_parameters(call)};
+  BRAID_ASSIGN(out.parameters, typed_parameters(call, std::move(out.parameters)));
   const bool is_lenient = call.is_omnigraph() && out.language == Language::kGq;
   out.shown_name =
       is_lenient ? omnigraph::drop_undeclared(out.text, out.name, out.parameters) : out.name;
@@ -72,6 +74,10 @@ Status reply_with_write(Call& call, const StatementText& statement, CommitHeader
        {"affected_edges", receipt.edges_inserted + receipt.edges_updated + receipt.edges_deleted}});
   add_receipt(body, call, receipt, options);
   QueryResult& returned = result.returned;
+  if (call.flag(kTypedValues)) {
+    return call.exchange().send(200, {{"Content-Type", std::string(kJsonMedia)}},
+                                with_typed_rows(body, returned));
+  }
   if (is_branch && !receipt.key.empty() && returned.rows.size() == 1) {
     config::set(body, "outcome", Value::Object{returned.columns, returned.rows.front()});
   } else if (!returned.columns.empty()) {
@@ -177,8 +183,11 @@ void add_query_routes(server::Routes& routes) {
   const Field params = object("params", {}, "The values of the parameters, by name without $");
   const Field all = flag("all", "Allow a .gq update or delete without `where`");
   const Fields statement{required(text("query", "The text of the statement")),
-                         text("name", "The query to run, if a .gq text has several"), params,
-                         language_field(), object("settings", {}, "Must be empty")};
+                         text("name", "The query to run, if a .gq text has several"),
+                         params,
+                         language_field(),
+                         typed_values_field(),
+                         object("settings", {}, "Must be empty")};
   routes.push_back({.name = "query",
                     .method = "POST",
                     .path = "/graphs/{graph}/query",

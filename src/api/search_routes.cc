@@ -9,6 +9,7 @@
 #include "api/query_response.h"
 #include "api/response.h"
 #include "api/route_groups.h"
+#include "api/typed_json.h"
 
 namespace braid::api {
 namespace {
@@ -96,8 +97,8 @@ class SearchStatement {
 Status handle_search(Call& call) {
   SearchStatement statement(call);
   BRAID_ASSIGN(const std::string text, statement.build());
-  const Status sent =
-      reply_with_rows(call, {text, "", Language::kCypher, statement.parameters(), "search"});
+  BRAID_ASSIGN(const Parameters parameters, typed_parameters(call, statement.parameters()));
+  const Status sent = reply_with_rows(call, {text, "", Language::kCypher, parameters, "search"});
   if (sent) return Unit{};
   // A position would refer to a text that the client has never seen.
   return Error(sent.error().code(), sent.error().message(), sent.error().details());
@@ -121,7 +122,8 @@ void add_search_routes(server::Routes& routes) {
       integer("edits", "The edit distance of the fuzzy mode"),
       choice("distance", {"l2", "cosine", "dot"}),
       integer("k", "The constant of rank fusion"),
-      integer("candidates", "The nearest nodes that rank fusion considers")};
+      integer("candidates", "The nearest nodes that rank fusion considers"),
+      typed_values_field()};
   routes.push_back({.name = "search",
                     .method = "POST",
                     .path = "/graphs/{graph}/search",

@@ -9,6 +9,7 @@
 #include "api/query_response.h"
 #include "api/response.h"
 #include "api/route_groups.h"
+#include "api/typed_json.h"
 #include "domain/work/work_requests.h"
 #include "engine/work_branch.h"
 
@@ -27,7 +28,7 @@ Status handle_transaction(Call& call) {
   BRAID_ASSIGN(const MutateOptions options, requested_mutation(call));
   Transaction transaction;
   if (call.field("query") != nullptr) transaction.mutation = call.text("query");
-  transaction.parameters = requested_parameters(call);
+  BRAID_ASSIGN(transaction.parameters, typed_parameters(call, requested_parameters(call)));
   if (!transaction.mutation && !transaction.parameters.empty())
     return bad_field("params", "needs \"query\"");
   for (const Value& given : *call.field("operations")->as<Value::List>()) {
@@ -65,6 +66,7 @@ void add_transaction_routes(server::Routes& routes) {
                        text("name"),
                        object("params"),
                        language_field(),
+                       typed_values_field(),
                        flag("all"),
                        branch()};
   const Fields result{required(text("op")), required(text("scope")),

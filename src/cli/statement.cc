@@ -35,6 +35,8 @@ std::string gq_type_of(const Value& value) {
   if (value.is<std::int64_t>()) return "I64";
   if (value.is<std::uint64_t>()) return "U64";
   if (value.is<double>()) return "F64";
+  if (value.is<Date>()) return "Date";
+  if (value.is<DateTime>()) return "DateTime";
   const auto* const list = value.as<Value::List>();
   if (list == nullptr) return "Json";
   std::string element = "String";

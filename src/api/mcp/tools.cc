@@ -25,7 +25,8 @@ constexpr std::size_t kReadResultBytesMax = std::size_t{96} << 10U;
 /// Generous, because the write is already committed when its result is refused.
 constexpr std::size_t kWriteResultBytesMax = std::size_t{16} << 20U;
 /// Fields of routes that are of no use to an agent.
-constexpr std::string_view kUnlistedFields[] = {"as", "format", "json_safe_integers", "settings"};
+constexpr std::string_view kUnlistedFields[] = {"as", "format", "json_safe_integers", "settings",
+                                                "typed_values"};
 
 bool has_field(const shape::Fields& fields, std::string_view name) {
   return server::find_field(fields, name) != nullptr;

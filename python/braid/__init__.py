@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Braid, a graph database with branches. Start with `braid.init` or `braid.open`."""
+
+from . import _braid
+from ._braid import Cancellation
+from ._graph import Graph, Statement
+from ._open import init, open
+from ._records import OURS, THEIRS, Branch, Change, Commit, Conflict, Diff, MergeResult, Receipt
+from ._rows import Row, Rows
+from ._transaction import Transaction
+from ._values import Edge, Node, Path, Temporal
+from ._work import PermanentFailure, WorkItem, WorkReport
+from .errors import (
+    AlreadyExistsError,
+    CancelledError,
+    ClosedError,
+    ConflictError,
+    ConstraintViolationError,
+    CorruptError,
+    DeadlineExceededError,
+    DeniedError,
+    Error,
+    ExhaustedError,
+    FencedError,
+    GoneError,
+    IdempotencyConflictError,
+    InvalidError,
+    KeyConflictError,
+    LoadWarning,
+    LockedError,
+    MergeConflictsError,
+    MissingDependencyError,
+    NotFoundError,
+    OutcomeUnknownError,
+    ParseError,
+    PreconditionFailedError,
+    ReadOnlyError,
+    ReadSetChangedError,
+    StaleFenceError,
+    TypeCheckError,
+    UnauthenticatedError,
+    UnavailableError,
+    UnsupportedError,
+)
+
+__version__ = _braid.version
+__all__ = [
+    "AlreadyExistsError", "Branch", "Cancellation", "CancelledError", "Change", "ClosedError",
+    "Commit", "Conflict", "ConflictError", "ConstraintViolationError", "CorruptError",
+    "DeadlineExceededError", "DeniedError", "Diff", "Edge", "Error", "ExhaustedError",
+    "FencedError", "GoneError", "Graph", "IdempotencyConflictError", "InvalidError",
+    "KeyConflictError", "LoadWarning", "LockedError", "MergeConflictsError", "MergeResult",
+    "MissingDependencyError", "Node", "NotFoundError", "OURS", "OutcomeUnknownError", "ParseError",
+    "Path", "PermanentFailure", "PreconditionFailedError", "ReadOnlyError", "ReadSetChangedError",
+    "Receipt", "Row", "Rows", "StaleFenceError", "Statement", "THEIRS", "Temporal", "Transaction",
+    "TypeCheckError", "UnauthenticatedError", "UnavailableError", "UnsupportedError", "WorkItem",
+    "WorkReport", "init", "open",
+]

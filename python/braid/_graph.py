@@ -1,0 +1,346 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A graph on one branch, and its prepared statements."""
+
+import contextlib
+import datetime as dt
+import functools
+import os
+import threading
+import weakref
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any, Literal
+
+from . import _loading, _records, errors
+from ._backend import Backend, Options, Params, domain_operation, given, milliseconds
+from ._braid import Cancellation, parse_rows
+from ._language import Language, Source
+from ._local import Local
+from ._records import Branch, Commit, Conflict, Diff, MergeResult, Receipt, Side
+from ._rows import Rows
+from ._transaction import Transaction
+from ._work import Worker, WorkItem, WorkReport
+
+
+def _limits(timeout: float | None, max_memory: int | None) -> Options:
+    return {"timeout_ms": None if timeout is None else max(milliseconds(timeout), 1),
+            "max_memory_bytes": max_memory}
+
+
+def _read_schema(reference: Callable[[], Backend | None], branch: str, at: str | None) -> str:
+    backend = reference()
+    if backend is None:
+        raise errors.ClosedError("the graph is closed")
+    return str(backend.call("commands/schema/show", given(branch=branch, at=at)).decoded()["schema"])
+
+
+class Statement:
+    """A statement of `Graph.prepare`. Each run sees the current head of its branch."""
+
+    def __init__(self, graph: "Graph", source: Source, name: str | None) -> None:
+        self._graph, self._source = graph, source
+        self._statements = graph._backend.statements
+        self._options = given(lang=source.lang, name=name, branch=graph.branch, snapshot=graph._at)
+        self._compiled: Any = source.text
+
+    def _prepare(self) -> "Statement":
+        try:
+            self._compiled = self._statements.prepare(self._source.text, self._options)
+        except errors.Error as error:
+            self._source.locate(error)
+            raise
+        return self
+
+    def query(self, params: Params | None = None, *, timeout: float | None = None,
+              max_memory: int | None = None, cancel: Cancellation | None = None) -> Rows:
+        """As `Graph.query`."""
+        options = self._options
+        if timeout is not None or max_memory is not None:
+            options = options | _limits(timeout, max_memory)
+        try:
+            table = self._statements.query(self._compiled, params, options, cancel)
+        except errors.Error as error:
+            self._source.locate(error)
+            raise
+        return Rows(table, self._graph._schema)
+
+    def mutate(self, params: Params | None = None, *, all: bool = False,
+               timeout: float | None = None, max_memory: int | None = None,
+               cancel: Cancellation | None = None, **write: str | int | None) -> Receipt:
+        """As `Graph.mutate`."""
+        options = {**self._options, **_limits(timeout, max_memory), **self._graph._write(write),
+                   "all": all}
+        try:
+            body, table = self._statements.mutate(self._compiled, params, options, cancel)
+        except errors.Error as error:
+            self._source.locate(error)
+            raise
+        return _records.receipt(body, Rows(table, self._graph._schema))
+
+
+class Graph:
+    """A graph on one branch, from `braid.open` or `braid.init`. Threads may share it.
+
+    `**write` stands for the options `key` (the idempotency key), `purpose`, `if_commit`,
+    `if_version` and `fence` ("EPOCH:TOKEN").
+    """
+
+    _WRITE_OPTIONS = frozenset({"key", "purpose", "if_commit", "if_version", "fence"})
+
+    def __init__(self, backend: Backend, branch: str | None = None, at: str | None = None) -> None:
+        self._backend, self._branch, self._at = backend, branch, at
+        # Results keep this, and must not keep the graph open.
+        self._schema = functools.partial(_read_schema, weakref.ref(backend), self.branch, at)
+
+    @property
+    def branch(self) -> str:
+        return "main" if self._branch is None else self._branch
+
+    def close(self) -> None:
+        """Closes the graph and its views. On a view from `on` or `at`, it does nothing."""
+        if self._branch is None:
+            self._backend.close()
+
+    def __enter__(self) -> "Graph":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def __repr__(self) -> str:
+        return f"<braid.Graph on {self.branch!r}{f' at {self._at!r}' if self._at else ''}>"
+
+    def __reduce__(self) -> str:
+        raise errors.UnsupportedError("a graph cannot be copied or pickled; open it again")
+
+    def _write(self, options: Options) -> Options:
+        if self._at is not None:
+            raise errors.ReadOnlyError("a view from at() only reads; create a branch from it")
+        return self._checked(options)
+
+    def _checked(self, options: Options) -> Options:
+        if unknown := options.keys() - self._WRITE_OPTIONS:
+            raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
+        return options
+
+    def _command(self, route: str, write: Options | None, /, **fields: Any) -> Any:
+        return self._backend.call(f"commands/{route}", given(**fields), write).decoded()
+
+    def command(self, name: str, /, **fields: Any) -> Any:
+        """Runs a command such as "tag create", and returns its JSON. It ignores this view's branch.
+
+        The fields are those of the command's HTTP route. Write `from_` for `from`.
+        """
+        fields = {field.removesuffix("_"): value for field, value in fields.items()}
+        write = {"key": fields.get("idempotency_key")}
+        return self._backend.call("/".join(["commands", *name.split()]), fields, write).decoded()
+
+    # Statements
+
+    def query(self, text: str, params: Params | None = None, lang: Language | None = None, *,
+              name: str | None = None, timeout: float | None = None,
+              max_memory: int | None = None, cancel: Cancellation | None = None) -> Rows:
+        """Runs a read. Cypher and .gq are recognised without `lang`. `timeout` is in seconds."""
+        return Statement(self, Source(text, lang, params), name).query(
+            params, timeout=timeout, max_memory=max_memory, cancel=cancel)
+
+    def mutate(self, text: str, params: Params | None = None, lang: Language | None = None, *,
+               name: str | None = None, all: bool = False, timeout: float | None = None,
+               max_memory: int | None = None, cancel: Cancellation | None = None,
+               **write: str | int | None) -> Receipt:
+        """Commits one statement. `all` allows a .gq update or delete without `where`."""
+        return Statement(self, Source(text, lang, params), name).mutate(
+            params, all=all, timeout=timeout, max_memory=max_memory, cancel=cancel, **write)
+
+    def prepare(self, text: str, lang: Language | None = None, *,
+                name: str | None = None) -> Statement:
+        """Compiles a statement once. A .gq statement must declare its parameters."""
+        return Statement(self, Source(text, lang, None), name)._prepare()
+
+    def transaction(self, lang: Literal["cypher", "gq"] = "cypher", *, all: bool = False,
+                    timeout: float | None = None, max_memory: int | None = None,
+                    **write: str | int | None) -> Transaction:
+        """Begins a serializable transaction. The limits apply to each statement."""
+        if not isinstance(self._backend, Local):
+            raise errors.UnsupportedError("a server has no transactions of several statements",
+                                          remedy="use commit(), or write to a branch and merge it")
+        return Transaction(self._backend, {"lang": lang, "branch": self.branch, "all": all,
+                                           **_limits(timeout, max_memory), **self._write(write)})
+
+    def commit(self, operations: Iterable[Params], text: str | None = None,
+               params: Params | None = None, lang: Language | None = None,
+               **write: str | int | None) -> Receipt:
+        """Commits operations such as `{"op": "kv.put", ...}` together with a mutation."""
+        fields = given(operations=list(map(domain_operation, operations)), params=params)
+        if text is not None:
+            source = Source(text, lang, params)
+            fields.update(query=source.text, lang=source.lang, branch=self.branch,
+                          typed_values=True)
+        response = self._backend.call("transaction", fields, self._write(write))
+        return _records.receipt(response.decoded())
+
+    def load(self, data: Any, type: str | None = None, *,
+             mode: Literal["append", "merge", "replace", "overwrite"] = "append",
+             **options: Any) -> Receipt:
+        """Commits a file, a data frame, dictionaries, or a mapping from types to any of these.
+
+        The options are those of `**write` and of the route /load/file, such as `from_column`.
+        """
+        write = self._write({name: options.pop(name, None) for name in self._WRITE_OPTIONS})
+        fields = dict(type=type, mode=mode, branch=self.branch, **options)
+        if isinstance(data, Mapping):
+            return _loading.load_many(self._backend, data, fields, write)
+        return _loading.load_one(self._backend, data, fields, write)
+
+    def search(self, type: str, text: str | None = None, *, text_property: str | None = None,
+               vector: Iterable[float] | None = None, vector_property: str | None = None,
+               limit: int = 10, where: Params | None = None, **options: Any) -> Rows:
+        """Ranks nodes by text, by vector or by both. A row has `node`, and `score` or `distance`."""
+        fields = given(type=type, text=text, text_property=text_property, limit=limit, where=where,
+                       vector=None if vector is None else list(map(float, vector)),
+                       vector_property=vector_property, branch=self.branch, snapshot=self._at,
+                       typed_values=True, **options)
+        return Rows(parse_rows(self._backend.call("search", fields).body))
+
+    def schema(self) -> str:
+        return self._schema()
+
+    def apply_schema(self, schema: str | os.PathLike[str], *, allow_drop: bool = False,
+                     **write: str | int | None) -> Receipt:
+        """Replaces the schema. `allow_drop` allows it to drop types or properties with data."""
+        return _records.receipt(self._command(
+            "schema/apply", self._write(write), schema=_loading.schema_text(schema),
+            yes=allow_drop, branch=self.branch))
+
+    # Branches and history
+
+    def on(self, branch: str) -> "Graph":
+        """This graph on another branch."""
+        return Graph(self._backend, branch)
+
+    def at(self, revision: str | dt.datetime) -> "Graph":
+        """A view of one commit: that of a revision such as "HEAD~2", or of a point in time."""
+        if not revision:
+            raise errors.InvalidError("at() needs a revision or a time")
+        if isinstance(revision, dt.datetime):
+            revision = revision.astimezone(dt.UTC).isoformat(timespec="milliseconds")
+        probe = {"query": "RETURN 1", "lang": "cypher", "branch": self.branch, "snapshot": revision}
+        commit = self._backend.call("query", probe).decoded()["graph_commit_id"]
+        if commit is None:
+            raise errors.NotFoundError("there is no commit at this revision", revision=revision)
+        return Graph(self._backend, self.branch, commit)
+
+    def _revision(self) -> str:
+        return self._at or self.branch
+
+    def branches(self) -> list[Branch]:
+        return [Branch(row["branch"], row["commit"], row["version"])
+                for row in self._command("branch/list", None)["rows"]]
+
+    def create_branch(self, name: str, **write: str | int | None) -> "Graph":
+        """Creates a branch at the state of this view, and returns the graph on it."""
+        self._command("branch/create", self._checked(write), name=name, **{"from": self._revision()})
+        return self.on(name)
+
+    def delete_branch(self, name: str, **write: str | int | None) -> None:
+        self._command("branch/delete", self._write(write), name=name, yes=True)
+
+    def log(self, limit: int | None = None) -> list[Commit]:
+        """The commits of this branch along first parents, newest first."""
+        body = self._command("log", None, branch=self.branch, at=self._at, limit=limit or 0)
+        return [_records.commit(row) for row in body["rows"]]
+
+    def diff(self, before: str, after: str | None = None, *, merge_base: bool = False,
+             types: Iterable[str] | None = None) -> Diff:
+        """The changes between two revisions. `after` is this view by default.
+
+        With `merge_base`, only what `after` has changed since their common ancestor.
+        """
+        return _records.diff(self._command(
+            "diff", None, a=before, b=after or self._revision(), merge_base=merge_base,
+            type=None if types is None else list(types), branch=self.branch))
+
+    def merge(self, source: "str | Graph", *,
+              strategy: Literal["ours", "theirs", "manual"] | None = None,
+              resolve: Callable[[Conflict], Any] | None = None, delete_source: bool = False,
+              dry_run: bool = False, **write: str | int | None) -> MergeResult:
+        """Merges a revision into this branch, or raises MergeConflictsError.
+
+        `resolve` returns OURS, THEIRS or a value for each conflict.
+        """
+        if resolve is not None:
+            if strategy or dry_run:
+                raise errors.InvalidError("resolve cannot be combined with strategy or dry_run")
+            return self._merge_resolving(resolve, functools.partial(
+                self.merge, source, strategy="manual", delete_source=delete_source, **write),
+                write.get("fence"))
+        fields = given(source=source._revision() if isinstance(source, Graph) else source,
+                       target=self.branch, strategy=strategy, delete_branch=delete_source,
+                       dry_run=dry_run)
+        try:
+            response = self._backend.call("branches/merge", fields, self._write(write))
+            return _records.merge_result(response.decoded())
+        except errors.MergeConflictsError as error:
+            result = _records.merge_result({"outcome": "conflicts", **error.response})
+            if dry_run:
+                return result
+            error.conflicts = tuple(each for each in result.conflicts if not each.resolved)
+            error.details["remedy"] = 'pass resolve=..., or strategy="ours" or "theirs"'
+            raise
+
+    def _merge_resolving(self, resolve: Callable[[Conflict], Any],
+                         merge: Callable[[], MergeResult], fence: str | int | None) -> MergeResult:
+        answered: set[str] = set()
+        try:
+            while True:  # a resolution or a concurrent commit can cause further conflicts
+                try:
+                    return merge()
+                except errors.MergeConflictsError as error:
+                    conflicts = [each for each in error.conflicts if each.id not in answered]
+                    if not conflicts:
+                        raise
+                answered.update(each.id for each in conflicts)
+                for conflict in conflicts:
+                    self.resolve(conflict, resolve(conflict), fence=fence)
+        except BaseException:
+            if answered:  # a pending merge would block every other merge into this branch
+                with contextlib.suppress(errors.Error):
+                    self.abort_merge(fence=fence)
+            raise
+
+    def conflicts(self) -> list[Conflict]:
+        """The conflicts of the merge that is pending on this branch."""
+        return _records.conflicts(self._command("branch/conflicts", None, into=self.branch))
+
+    def resolve(self, conflict: Conflict | str, choice: Any, **write: str | int | None) -> None:
+        """Answers a conflict of the pending merge with OURS, THEIRS or a value."""
+        fields: Options = {choice.value: True} if isinstance(choice, Side) else {"value": choice}
+        fields.update(conflict=getattr(conflict, "id", conflict), into=self.branch)
+        self._backend.call("commands/branch/resolve", fields, self._write(write))
+
+    def abort_merge(self, **write: str | int | None) -> None:
+        self._command("branch/abort", self._write(write), into=self.branch)
+
+    # Work queues
+
+    def submit(self, queue: str, payload: str, *, id: str | None = None, priority: int = 0,
+               depends_on: Iterable[str] = (), delay: float = 0, max_attempts: int = 5,
+               backoff: float = 1, tenant: str = "default", key: str | None = None,
+               **options: Any) -> str:
+        """Adds a work item and returns its id. Lower priorities run first; times are in seconds."""
+        return str(self._command(
+            "work/submit", self._write({"key": key}), queue=queue, payload=payload, id=id,
+            priority=priority, depends_on=list(depends_on), delay=f"{milliseconds(delay)}ms",
+            max_attempts=max_attempts, backoff=f"{milliseconds(backoff)}ms", tenant=tenant,
+            **options)["id"])
+
+    def work(self, queue: str, handler: Callable[[WorkItem], object], *, drain: bool = False,
+             stop: threading.Event | None = None, on_branch: bool = False, lease: float = 30,
+             tenant: str = "default", **options: Any) -> WorkReport:
+        """Calls the handler for each item until `stop` is set or, with `drain`, all are final.
+
+        The other options are `max_tenant_in_flight`, `resource_class` and `fairness_group`.
+        """
+        self._write({})
+        fields = given(queue=queue, drain=drain, on_branch=on_branch, branch=self.branch,
+                       tenant=tenant, **options)
+        return Worker(self, self._backend, fields, lease, stop or threading.Event()).run(handler)

@@ -1,0 +1,129 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Turns frames, records and paths into input for the engine's loader."""
+
+import base64
+import contextlib
+import io
+import os
+import pathlib
+import warnings
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from . import _records, errors
+from ._backend import Backend, Body, Options, given
+from ._braid import to_json
+from ._frames import require_pyarrow
+from ._rows import Rows
+
+
+def _readable(name: str | os.PathLike[str]) -> pathlib.Path:
+    path = pathlib.Path(name)
+    if not os.path.exists(path):
+        raise errors.NotFoundError("the file does not exist", file=str(path)[:1000])
+    if path.is_dir() or not os.access(path, os.R_OK):
+        raise errors.InvalidError("the path is not a readable file", file=str(path))
+    return path
+
+
+def schema_text(schema: str | os.PathLike[str]) -> str:
+    if isinstance(schema, str) and ("{" in schema or not schema.endswith(".pg")):
+        return schema
+    try:
+        return _readable(schema).read_text("utf-8-sig")
+    except UnicodeError as error:
+        raise errors.ParseError("the schema is not UTF-8", file=str(schema)) from error
+
+
+def _json_lines(records: Iterable[Any]) -> bytes:
+    lines = []
+    for record in records:
+        if not hasattr(record, "keys"):
+            raise errors.TypeCheckError(
+                f"a row must be a mapping, but got {type(record).__name__}", row=len(lines) + 1)
+        lines.append(to_json({
+            name: "base64:" + base64.b64encode(value).decode() if isinstance(value, bytes)
+            else value for name, value in dict(record).items()}, False))
+    return b"\n".join(lines)
+
+
+def _arrow_stream(data: Any) -> bytes:
+    pyarrow = require_pyarrow()
+    reader, sink = pyarrow.RecordBatchReader.from_stream(data), io.BytesIO()
+    with pyarrow.ipc.new_stream(sink, reader.schema) as writer:
+        for batch in reader:
+            writer.write_batch(batch)
+    return sink.getvalue()
+
+
+def _from_pandas(frame: Any) -> bytes:
+    if not frame.columns.is_unique:
+        raise errors.InvalidError("the frame has several columns with the same name")
+    named = [name for name in frame.index.names if name is not None and name not in frame.columns]
+    frame = frame.reset_index(named) if named else frame
+    # Arrow refuses a column of mixed types, and gives all dictionaries of a column the same keys.
+    with contextlib.suppress(errors.MissingDependencyError, ValueError, TypeError, OverflowError):
+        table = require_pyarrow().Table.from_pandas(frame, preserve_index=False)
+        if not any("struct<" in str(each) for each in table.schema.types):
+            return _arrow_stream(table)
+    return _json_lines(frame.astype(object).where(frame.notna(), None).to_dict("records"))
+
+
+def _input(data: Any) -> Body:
+    classes = {(each.__module__.partition(".")[0], each.__name__) for each in type(data).__mro__}
+    if isinstance(data, (str, os.PathLike)):
+        return _readable(data)
+    if isinstance(data, bytes):
+        return data
+    if isinstance(data, io.IOBase):
+        content = data.read()
+        return content.encode() if isinstance(content, str) else bytes(content)
+    if ("pandas", "DataFrame") in classes:
+        return _from_pandas(data)
+    if classes & {("polars", "DataFrame"), ("polars", "LazyFrame")}:
+        return bytes(data.lazy().collect().write_ipc_stream(None).getvalue())
+    if hasattr(data, "__arrow_c_stream__") and not isinstance(data, Rows):
+        return _arrow_stream(data)
+    if isinstance(data, Iterable):
+        return _json_lines(data)
+    raise errors.TypeCheckError(f"cannot load a value of type {type(data).__name__}",
+                                remedy="pass a path, a data frame or a list of dictionaries")
+
+
+def _warn(messages: Iterable[str]) -> None:
+    for message in messages:
+        warnings.warn(message, errors.LoadWarning, stacklevel=4)
+
+
+def load_one(backend: Backend, data: Any, fields: Options, write: Options) -> _records.Receipt:
+    if isinstance(fields.get("rename"), Mapping):
+        fields["rename"] = [f"{column}={name}" for column, name in fields["rename"].items()]
+    source = _input(data)
+    try:
+        body = backend.call("load/file", given(**fields), write, source).decoded()
+    except errors.Error as error:
+        name = str(source) if isinstance(source, pathlib.Path) else f"<{type(data).__name__}>"
+        error.message = error.message.replace("<body>", name)
+        if error.details.get("file") == "<body>":
+            error.details["file"] = name
+        raise
+    if source:  # the loader cannot tell the format of an empty input, and warns of the options
+        _warn(f"{one['column']}: {one['message']}".removeprefix(": ") for one in body["warnings"])
+    if body["rows_skipped"]:
+        _warn([f"bad rows skipped: {body['rows_skipped']}; the first: {body['bad_rows'][0]}"])
+    return _records.receipt(body)
+
+
+def load_many(backend: Backend, inputs: Mapping[str, Any], fields: Options,
+              write: Options) -> _records.Receipt:
+    if fields["type"] is not None:
+        raise errors.InvalidError("a dictionary maps types to their data, so it takes no type",
+                                  remedy="put a single row in a list")
+    files = []
+    for name, data in inputs.items():
+        source = _input(data)
+        content = source if isinstance(source, bytes) else source.read_bytes()
+        files.append({"name": name, "type": name, "base64": base64.b64encode(content).decode()})
+    response = backend.call("commands/load", given(data=files, yes=True, **fields), write)
+    _warn(response.notices)
+    return _records.receipt(response.decoded())

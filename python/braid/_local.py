@@ -1,0 +1,129 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A graph that is open in this process."""
+
+import contextlib
+import os
+import pathlib
+import queue
+import threading
+import weakref
+from collections.abc import Callable
+from typing import Any, TypeVar, cast
+
+from . import _braid
+from ._backend import Backend, Body, Options, Response, fields_json
+from .errors import AlreadyExistsError, ClosedError, from_response
+
+T = TypeVar("T")
+_CANCEL_GRACE_SECONDS = 1
+_SIGNAL_POLL_SECONDS = 0.1
+_LOCKED_PATHS = ("", "/LOCK", "/FORMAT", "/log")
+_BUNDLED = {"BRAID_SQL_WORKER": "bin/braid-sql", "BRAID_DUCKDB_LIBRARY": "lib/braid/libduckdb.so"}
+
+_open_graphs: "weakref.WeakValueDictionary[int, Local]" = weakref.WeakValueDictionary()
+
+
+def _interruptibly(work: Callable[[], T], cancel: _braid.Cancellation | None = None) -> T:
+    """Keeps the main thread free for signals, because the engine cannot cancel every step."""
+    if threading.current_thread() is not threading.main_thread():
+        return work()
+    done: queue.SimpleQueue[Any] = queue.SimpleQueue()
+
+    def run(outcomes: "queue.SimpleQueue[Any]") -> None:
+        try:
+            outcomes.put(work())
+        except BaseException as error:
+            outcomes.put(error)
+
+    try:
+        threading.Thread(target=run, args=[done], name="braid", daemon=True).start()
+    except RuntimeError:  # the interpreter is exiting
+        return work()
+    try:
+        while True:
+            with contextlib.suppress(queue.Empty):
+                outcome = done.get(timeout=_SIGNAL_POLL_SECONDS)
+                break
+    except BaseException:
+        if cancel is not None:
+            cancel.cancel()
+            with contextlib.suppress(queue.Empty):
+                done.get(timeout=_CANCEL_GRACE_SECONDS)
+        del done  # the traceback must not keep a graph that opens later
+        raise
+    if isinstance(outcome, BaseException):
+        raise outcome
+    return cast(T, outcome)
+
+
+def _identity(path: str | int) -> tuple[int, int] | None:
+    try:
+        status = os.stat(path)
+    except (OSError, ValueError):
+        return None
+    return status.st_dev, status.st_ino
+
+
+def _opened() -> "list[Local]":
+    return [graph for reference in _open_graphs.valuerefs() if (graph := reference())]
+
+
+def _connect(location: str, schema: str | None, options: Options) -> _braid.Connection:
+    directory = None if options.get("read_only") else _identity(location)
+    for other in _opened():
+        if directory is not None and other.written_directory == directory:
+            with contextlib.suppress(ClosedError):
+                if schema is not None:
+                    check_existing(other, schema, options["if_not_exists"])
+                return other.statements.share(options)
+    for variable, name in _BUNDLED.items():
+        if (path := pathlib.Path(__file__).parent / name).exists():
+            os.environ.setdefault(variable, str(path))
+    return _interruptibly(lambda: _braid.connect(os.fsencode(location), schema, options))
+
+
+class Local:
+    def __init__(self, location: str, schema: str | None, options: Options) -> None:
+        self.statements = _connect(location, schema, options)
+        self.written_directory = None if options.get("read_only") else _identity(location)
+        self.locked_files = {_identity(location + name) for name in _LOCKED_PATHS} - {None}
+        weakref.finalize(self, self.statements.close)  # also runs at exit
+        _open_graphs[id(self)] = self
+
+    def call(self, route: str, fields: Options, write: Options | None = None,
+             body: Body | None = None) -> Response:
+        cancel, text = _braid.Cancellation(), fields_json(fields)
+        data, file = (b"", bytes(body)) if isinstance(body, pathlib.Path) else (body or b"", b"")
+        response = Response(*_interruptibly(
+            lambda: self.statements.call(route, text, write or {}, data, file, cancel), cancel))
+        if response.status >= 400:
+            raise from_response(response.body)
+        return response
+
+    def close(self) -> None:
+        _open_graphs.pop(id(self), None)
+        self.statements.close()
+
+
+def check_existing(backend: Backend, schema: str, exist_ok: bool) -> None:
+    """Applies the rule of `init` to a graph that is already open."""
+    if not exist_ok:
+        raise AlreadyExistsError("the graph exists", remedy="open it, or pass exist_ok=True")
+    if backend.call("commands/schema/plan", {"schema": schema}).decoded()["schema"]:
+        raise AlreadyExistsError("the graph exists with another schema",
+                                 remedy="open it and call apply_schema()")
+
+
+def _after_fork() -> None:
+    """Inherited descriptors would hold the parent's locks for as long as the child lives."""
+    _braid.skip_static_destructors()
+    locked = {file for graph in _opened() for file in graph.locked_files}
+    _open_graphs.clear()
+    if locked:
+        with open(os.devnull, "rb") as null:
+            for descriptor in map(int, os.listdir("/proc/self/fd")):
+                if _identity(descriptor) in locked:
+                    os.dup2(null.fileno(), descriptor, inheritable=False)
+
+
+os.register_at_fork(after_in_child=_after_fork)

@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Opens and creates graphs."""
+
+import os
+import pwd
+
+from ._backend import fields_json, milliseconds
+from ._graph import Graph
+from ._loading import schema_text
+from ._local import Local, check_existing
+from ._remote import Remote
+from .errors import AlreadyExistsError, DeniedError, InvalidError, UnsupportedError
+
+
+def _server(location: str, token: str | None, ca_file: str | os.PathLike[str] | None,
+            actor: str | None, wait: float) -> Remote | None:
+    if not location.lower().startswith(("http://", "https://")):
+        if token or ca_file:
+            raise InvalidError("token and ca_file apply only to the URL of a server")
+        return None
+    authority = os.fspath(ca_file or os.environ.get("BRAID_CA_FILE", "")) or None
+    return Remote.of_url(location, token or os.environ.get("BRAID_TOKEN"), authority, actor, wait)
+
+
+def _user() -> str:
+    try:
+        return pwd.getpwuid(os.geteuid()).pw_name
+    except KeyError:
+        return f"uid-{os.geteuid()}"
+
+
+def open(location: str | os.PathLike[str], *, read_only: bool = False, wait: float = 10,
+         actor: str | None = None, token: str | None = None,
+         ca_file: str | os.PathLike[str] | None = None) -> Graph:
+    """Opens a directory, an s3:// or postgresql:// URL, or a server's http(s):// URL."""
+    path = os.fsdecode(location)
+    server = _server(path, token, ca_file, actor, wait)
+    if server is None:
+        served = None if read_only else Remote.of_directory(path, actor or _user(), wait)
+        options = {"read_only": bool(read_only), "wait_ms": milliseconds(wait), "actor": actor}
+        return Graph(served or Local(path, None, options))
+    if read_only:
+        raise UnsupportedError("read_only does not apply to a server; its policy decides")
+    if "/graphs/" not in server.path:
+        listing = server.request(server.path + "/graphs").decoded()
+        names = [graph["graph_id"] for graph in listing["graphs"]]
+        if len(names) != 1:
+            raise InvalidError(f"the server has {len(names)} graphs", graphs=names,
+                               remedy="append /graphs/NAME to the URL")
+        server.path += f"/graphs/{names[0]}"
+    try:
+        server.request(server.path + "/access")
+    except DeniedError as error:
+        if error.code != "denied":  # a caller may be allowed only other branches or actions
+            raise
+    return Graph(server)
+
+
+def init(location: str | os.PathLike[str], schema: str | os.PathLike[str] | None = None, *,
+         exist_ok: bool = False, wait: float = 10, actor: str | None = None,
+         token: str | None = None, ca_file: str | os.PathLike[str] | None = None) -> Graph:
+    """Creates a graph from .pg text or a .pg file. Without a schema, the graph is schemaless."""
+    path = os.fsdecode(location)
+    text = "schemaless" if schema is None else schema_text(schema)
+    if server := _server(path, token, ca_file, actor, wait):
+        prefix, found, name = server.path.rpartition("/graphs/")
+        if not found:
+            raise InvalidError("the URL does not name the new graph", remedy="append /graphs/NAME")
+        try:
+            server.request(prefix + "/graphs", fields_json({"graph_id": name, "schema": text}))
+        except AlreadyExistsError:
+            check_existing(server, text, exist_ok)
+        return Graph(server)
+    if served := Remote.of_directory(path, actor or _user(), wait):
+        check_existing(served, text, exist_ok)
+        return Graph(served)
+    options = {"if_not_exists": bool(exist_ok), "wait_ms": milliseconds(wait), "actor": actor}
+    return Graph(Local(path, text, options))

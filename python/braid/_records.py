@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Receipts and history, as read from the JSON of the routes."""
+
+import dataclasses
+import datetime as dt
+import enum
+from dataclasses import dataclass, field
+from typing import Any
+
+from ._braid import parse_rows
+from ._rows import Rows
+
+Json = dict[str, Any]
+_NO_ROWS = Rows(parse_rows(b"{}"))
+
+
+class Side(enum.Enum):
+    """OURS is the target of a merge, and THEIRS its source."""
+
+    OURS = "ours"
+    THEIRS = "theirs"
+
+
+OURS, THEIRS = Side.OURS, Side.THEIRS
+
+
+@dataclass(frozen=True)
+class Receipt:
+    """`commit` is None if nothing changed. A replayed receipt has no `rows`."""
+
+    commit: str | None = None
+    version: int = 0
+    key: str = ""
+    replayed: bool = False
+    nodes_inserted: int = 0
+    nodes_updated: int = 0
+    nodes_deleted: int = 0
+    edges_inserted: int = 0
+    edges_updated: int = 0
+    edges_deleted: int = 0
+    rows: Rows = field(default=_NO_ROWS, repr=False, compare=False)
+    results: list[Json] = field(default_factory=list, repr=False)
+    """One for each domain operation."""
+
+
+@dataclass(frozen=True)
+class Branch:
+    name: str
+    commit: str | None
+    version: int
+
+
+@dataclass(frozen=True)
+class Commit:
+    id: str
+    parents: list[str]
+    version: int
+    branch: str
+    actor: str | None
+    purpose: str | None
+    committed: dt.datetime
+    changes: list[Json]
+
+
+@dataclass(frozen=True)
+class Change:
+    """A row that was "inserted", "updated" or "deleted". An edge has `source` and `target`."""
+
+    kind: str
+    type: str
+    id: str
+    before: Json | None
+    after: Json | None
+    changed: list[str]
+    source: str | None
+    target: str | None
+
+
+class Diff(list[Change]):
+    """The changed rows. `schema` lists the changes to the schema."""
+
+    schema: list[Json]
+
+
+@dataclass(frozen=True)
+class Conflict:
+    """`row` is the id of a node or edge. `property` is None if the whole row is in conflict."""
+
+    id: str
+    kind: str
+    type: str
+    row: str | None
+    property: str | None
+    base: Any
+    ours: Any
+    theirs: Any
+    message: str
+    resolved: bool
+
+
+@dataclass(frozen=True)
+class MergeResult:
+    """`outcome` is "merged", "fast_forward", "already_up_to_date" or, in a dry run, "conflicts"."""
+
+    outcome: str
+    receipt: Receipt
+    conflicts: list[Conflict]
+
+    @property
+    def commit(self) -> str | None:
+        return self.receipt.commit
+
+
+_RECEIPT_FIELDS = {each.name for each in dataclasses.fields(Receipt)} - {"rows"}
+
+
+def receipt(body: Json, rows: Rows = _NO_ROWS) -> Receipt:
+    if "receipt" in body:  # a command has these members at the top level
+        commit_id = body["commit"] and body["commit"]["graph_commit_id"]
+        body = {**body, **body["receipt"], "commit": commit_id}
+    return Receipt(rows=rows, **{name: body[name] for name in _RECEIPT_FIELDS & body.keys()})
+
+
+def commit(row: Json) -> Commit:
+    return Commit(row["commit"], row["parents"], row["version"], row["branch"], row["actor"],
+                  row["purpose"] or None, dt.datetime.fromisoformat(row["committed"]),
+                  row["changes"])
+
+
+def diff(body: Json) -> Diff:
+    changes = Diff(
+        Change(row["change"], row.get("type", row.get("edge")), row["id"], row["before"],
+               row["after"], row.get("changed") or [], row.get("from"), row.get("to"))
+        for row in body["rows"])
+    changes.schema = body["schema"]
+    return changes
+
+
+def conflicts(body: Json) -> list[Conflict]:
+    return [Conflict(row["conflict"], row["kind"], row.get("type", row.get("edge")), row["id"],
+                     row["property"], row["base"], row["ours"], row["theirs"], row["message"],
+                     row["resolution"] is not None) for row in body["conflicts"]]
+
+
+def merge_result(body: Json) -> MergeResult:
+    return MergeResult(body["outcome"], receipt(body), [
+        Conflict(row["conflict"], row["kind"], row["type_name"], row["entity_id"], row["property"],
+                 row["base"], row["ours"], row["theirs"], row["message"], row["resolved"])
+        for row in body["merge_conflicts"]])

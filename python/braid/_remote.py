@@ -1,0 +1,228 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A graph in a server, reached over HTTP."""
+
+import contextlib
+import http.client
+import json
+import os
+import pathlib
+import select
+import socket
+import ssl
+import time
+import urllib.parse
+import uuid
+import weakref
+from collections.abc import Callable
+from typing import Any
+
+from . import errors
+from ._backend import Body, Options, Params, Response, fields_json, given
+from ._braid import Cancellation, Table, parse_rows
+
+_CONNECT_SECONDS = 30
+_BLOCK_BYTES = 1 << 20
+_WRITE_HEADERS = {"key": "Idempotency-Key", "purpose": "Braid-Purpose", "fence": "Braid-Fence",
+                  "if_commit": "Braid-If-Commit", "if_version": "Braid-If-Version"}
+_Connection = http.client.HTTPConnection
+
+
+class _SocketConnection(_Connection):
+    def __init__(self, directory: str) -> None:
+        super().__init__("localhost", blocksize=_BLOCK_BYTES)
+        self._directory = directory
+
+    def connect(self) -> None:
+        descriptor = os.open(self._directory, os.O_PATH)  # a socket's path has at most 107 bytes
+        try:
+            self.sock = socket.socket(socket.AF_UNIX)
+            self.sock.connect(f"/proc/self/fd/{descriptor}/server.sock")
+        finally:
+            os.close(descriptor)
+
+
+def _close_all(connections: list[_Connection]) -> None:
+    with contextlib.suppress(IndexError):
+        while True:
+            connections.pop().close()
+
+
+def _header_value(name: str, value: Any) -> bytes:
+    if not str(value).isprintable():
+        raise errors.InvalidError(f"the header {name} cannot hold control characters")
+    return str(value).encode()
+
+
+def _exchange(connection: _Connection, path: str, headers: Options, body: Body | None) -> Response:
+    with contextlib.ExitStack() as stack:
+        data = stack.enter_context(body.open("rb")) if isinstance(body, pathlib.Path) else body
+        with contextlib.suppress(ConnectionError, ssl.SSLError):  # a server may refuse a body early
+            connection.request("GET" if body is None else "POST", path, data, headers)
+    response = connection.getresponse()
+    return Response(response.status, response.headers.get_content_type(), response.read(),
+                    response.headers.get_all("Braid-Notice") or [])
+
+
+def _lost(cause: object, write: Options | None) -> errors.Error:
+    if write is None:
+        return errors.UnavailableError(f"the server did not answer: {cause}")
+    return errors.OutcomeUnknownError(f"the server did not answer: {cause}", key=write["key"],
+                                      remedy="repeat the write with this key")
+
+
+class Remote:
+    def __init__(self, connect: Callable[[], _Connection], path: str, headers: Options,
+                 wait: float) -> None:
+        self.path = path
+        self._connect, self._headers, self._wait = connect, headers, wait
+        self._idle: list[_Connection] = []
+        self._busy: set[_Connection] = set()
+        self._process = os.getpid()
+        self._is_closed = False
+        weakref.finalize(self, _close_all, self._idle)
+
+    @classmethod
+    def of_url(cls, url: str, token: str | None, ca_file: str | None, actor: str | None,
+               wait: float) -> "Remote":
+        try:
+            parts = urllib.parse.urlsplit(url)
+            host, port = parts.hostname or "", parts.port or (80 if parts.scheme == "http" else 443)
+            tls = ssl.create_default_context(cafile=ca_file) if parts.scheme == "https" else None
+        except (OSError, ValueError) as error:
+            raise errors.InvalidError(f"the URL or ca_file is invalid: {error}") from error
+        if not host or "@" in parts.netloc or parts.query:
+            raise errors.InvalidError("the URL must have the form https://HOST:PORT/graphs/NAME",
+                                      remedy="pass credentials as token")
+
+        def connect() -> _Connection:
+            settings: Options = {"timeout": _CONNECT_SECONDS, "blocksize": _BLOCK_BYTES}
+            if tls:
+                return http.client.HTTPSConnection(host, port, context=tls, **settings)
+            return _Connection(host, port, **settings)
+
+        headers = {"Authorization": f"Bearer {token.strip()}" if token else None,
+                   "Braid-If-Actor": actor}
+        return cls(connect, urllib.parse.quote(parts.path.rstrip("/"), "/%"), headers, wait)
+
+    @classmethod
+    def of_directory(cls, path: str, actor: str, wait: float) -> "Remote | None":
+        """None unless a server answers on the directory's socket."""
+        if not os.path.exists(os.path.join(path, "server.sock")):
+            return None
+        directory = os.path.abspath(path)
+        remote = cls(lambda: _SocketConnection(directory), "/graphs/local",
+                     {"Braid-Actor": actor}, wait)
+        with contextlib.suppress(errors.UnavailableError):
+            remote._idle.append(remote._take())
+            return remote
+        return None
+
+    def _own_connections(self) -> None:
+        if self._process != os.getpid():  # they belong to the parent
+            _close_all(self._idle)
+            self._busy, self._process = set(), os.getpid()
+
+    def _take(self) -> _Connection:
+        if self._is_closed:
+            raise errors.ClosedError("the graph is closed")
+        self._own_connections()
+        with contextlib.suppress(IndexError):
+            while True:
+                connection, poll = self._idle.pop(), select.poll()
+                poll.register(connection.sock, select.POLLIN)
+                if not poll.poll(0):  # otherwise the server has closed it
+                    return connection
+                connection.close()
+        connection = self._connect()
+        try:
+            connection.connect()
+        except OSError as error:
+            connection.close()
+            raise errors.UnavailableError(
+                f"cannot connect to {connection.host}:{connection.port}: {error}") from error
+        connection.sock.settimeout(None)
+        connection.sock.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+        return connection
+
+    def _send(self, path: str, headers: Options, body: Body | None,
+              write: Options | None) -> Response:
+        connection, is_reusable = self._take(), False
+        self._busy.add(connection)
+        try:
+            response = _exchange(connection, path, headers, body)
+            is_reusable = response.status < 300 and connection.sock is not None
+            return response
+        except (OSError, http.client.HTTPException) as error:
+            if self._is_closed and write is None:
+                raise errors.CancelledError("the graph was closed") from None
+            raise _lost(error, write) from error
+        finally:
+            self._busy.discard(connection)
+            if is_reusable and not self._is_closed:
+                self._idle.append(connection)
+            else:
+                connection.close()  # the server then cancels the statement
+
+    def request(self, path: str, body: Body | None = None, write: Options | None = None,
+                media_type: str = "application/json") -> Response:
+        headers = {**self._headers, "Content-Type": media_type}
+        if write is not None:
+            write = {**write, "key": write.get("key") or uuid.uuid4().hex}
+            headers |= {header: write.get(name) for name, header in _WRITE_HEADERS.items()}
+        headers = {name: _header_value(name, value) for name, value in given(**headers).items()}
+        can_repeat = not isinstance(body, pathlib.Path) or body.is_file()
+        deadline = time.monotonic() + self._wait
+        while (response := self._send(path, headers, body, write)).status >= 300:
+            try:
+                error = errors.from_response(response.body)
+            except (ValueError, LookupError, AttributeError, TypeError):
+                error = _lost(f"HTTP status {response.status} from another program", write)
+            if error.code != "busy" or not can_repeat or time.monotonic() >= deadline:
+                raise error
+            time.sleep(0.1)
+        return response
+
+    def call(self, route: str, fields: Options, write: Options | None = None,
+             body: Body | None = None) -> Response:
+        path = f"{self.path}/{urllib.parse.quote(route)}"
+        if body is None:
+            return self.request(path, fields_json(fields), write)
+        query = urllib.parse.urlencode({name: int(value) if isinstance(value, bool) else value
+                                        for name, value in fields.items()}, doseq=True)
+        return self.request(f"{path}?{query}", body, write, "application/octet-stream")
+
+    def close(self) -> None:
+        self._is_closed = True
+        self._own_connections()
+        _close_all(self._idle)
+        for connection in self._busy.copy():
+            with contextlib.suppress(OSError):
+                if stream := connection.sock:
+                    socket.socket.shutdown(stream, socket.SHUT_RDWR)
+
+    @property
+    def statements(self) -> "Remote":
+        return self
+
+    def prepare(self, text: str, options: Options) -> str:
+        return text  # the server caches plans by their text
+
+    def _run(self, route: str, text: str, params: Params | None, options: Options,
+             cancel: Cancellation | None) -> bytes:
+        if cancel is not None:
+            raise errors.UnsupportedError("cancel does not work through a server; use timeout")
+        if params is not None and not hasattr(params, "keys"):
+            raise errors.TypeCheckError("the parameters must be a mapping from names to values")
+        fields = given(query=text, params=None if params is None else dict(params),
+                       typed_values=True, **options)
+        write = {name: fields.pop(name, None) for name in _WRITE_HEADERS}
+        return self.call(route, fields, write if route == "mutate" else None).body
+
+    def query(self, text: str, params: Params | None, options: Options,
+              cancel: Cancellation | None) -> Table:
+        return parse_rows(self._run("query", text, params, options, cancel))
+
+    def mutate(self, text: str, params: Params | None, options: Options,
+               cancel: Cancellation | None) -> tuple[dict[str, Any], Table]:
+        body = self._run("mutate", text, params, options, cancel)
+        return json.loads(body), parse_rows(body)

@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The result of a query."""
+
+import functools
+import operator
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any, overload
+
+from . import _frames, _network
+from ._braid import Table
+from .errors import InvalidError
+
+_BATCH_ROWS = 1024
+_SHOWN_ROWS = 10
+_SHOWN_WIDTH = 40
+
+
+def _position(columns: tuple[str, ...], name: str) -> int:
+    if name not in columns:
+        raise KeyError(f"there is no column {name!r}; the columns are {', '.join(columns)}")
+    return columns.index(name)
+
+
+class Row(tuple[Any, ...]):
+    """A tuple whose values also have names: `row[0]`, `row["name"]`, `row.name`, `dict(row)`."""
+
+    __slots__ = ()
+    _fields: tuple[str, ...] = ()
+
+    def __getitem__(self, key: Any) -> Any:
+        return tuple.__getitem__(self, _position(self._fields, key) if type(key) is str else key)
+
+    def __getattr__(self, name: str) -> Any:
+        raise AttributeError(f"there is no column {name!r} among {', '.join(self._fields)}")
+
+    def keys(self) -> tuple[str, ...]:
+        return self._fields
+
+    def __repr__(self) -> str:
+        return f"Row({', '.join(f'{n}={v!r}' for n, v in zip(self._fields, self, strict=True))})"
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _make_row, (self._fields, tuple(self))
+
+
+@functools.lru_cache(maxsize=1024)
+def _row_class(columns: tuple[str, ...]) -> type[Row]:
+    members = {name: property(operator.itemgetter(columns.index(name))) for name in columns
+               if name != "keys" and not name.startswith("__")}
+    return type("Row", (Row,), {**members, "__slots__": (), "_fields": columns})
+
+
+def _make_row(columns: tuple[str, ...], values: tuple[Any, ...]) -> Row:
+    return _row_class(columns)(values)
+
+
+class Rows(Sequence[Row]):
+    """An immutable sequence of rows. They become Python objects as they are read."""
+
+    __slots__ = ("_schema", "_table")
+
+    def __init__(self, table: Table, schema: Callable[[], str] = str) -> None:
+        self._table = table
+        self._schema = schema
+
+    @property
+    def columns(self) -> tuple[str, ...]:
+        return self._table.names()
+
+    def __len__(self) -> int:
+        return self._table.size()
+
+    def __iter__(self) -> Iterator[Row]:
+        row_class = _row_class(self._table.names())
+        for begin in range(0, self._table.size(), _BATCH_ROWS):
+            yield from self._table.rows(begin, begin + _BATCH_ROWS, row_class)
+
+    @overload
+    def __getitem__(self, index: int) -> Row: ...
+    @overload
+    def __getitem__(self, index: slice) -> list[Row]: ...
+    def __getitem__(self, index: int | slice) -> Row | list[Row]:
+        table = self._table
+        size = table.size()
+        if isinstance(index, slice):
+            return [self[each] for each in range(size)[index]]
+        if not -size <= operator.index(index) < size:
+            raise IndexError(f"the result has {size} rows")
+        return table.rows(index % size, index % size + 1, _row_class(table.names()))[0]
+
+    def first(self) -> Row | None:
+        return self[0] if self else None
+
+    def scalar(self) -> Any:
+        """The first value of the first row, or None if there is no row."""
+        rows: list[tuple[Any, ...]] = self._table.rows(0, 1, tuple)
+        return rows[0][0] if rows else None
+
+    def column(self, name: str | int = 0) -> list[Any]:
+        columns = self.columns
+        return self._table.column(
+            _position(columns, name) if isinstance(name, str) else range(len(columns))[name])
+
+    def to_dicts(self) -> list[dict[str, Any]]:
+        columns = self.columns
+        return [dict(zip(columns, row, strict=True)) for row in self]
+
+    def __arrow_c_stream__(self, requested_schema: object = None) -> object:
+        return self._table.stream(range(len(self.columns)))
+
+    def to_arrow(self) -> Any:
+        """A pyarrow.Table. Nodes, edges, paths and maps are JSON text."""
+        return _frames.to_arrow(self._table, range(len(self.columns)))
+
+    def to_polars(self) -> Any:
+        """A polars.DataFrame with the types of `to_arrow`."""
+        return _frames.to_polars(self._table)
+
+    def to_pandas(self) -> Any:
+        """A pandas.DataFrame. Values other than scalars are Python objects."""
+        return _frames.to_pandas(self._table)
+
+    def to_networkx(self, source: str | None = None, target: str | None = None) -> Any:
+        """A MultiDiGraph of the returned elements, or with an edge per row between two columns."""
+        if source is None and target is None:
+            return _network.from_elements(self, self._schema)
+        if source is None or target is None or len({source, target} & set(self.columns)) != 2:
+            raise InvalidError(f"source and target must be two of {', '.join(self.columns)}")
+        return _network.from_columns(self.to_dicts(), source, target)
+
+    def __repr__(self) -> str:
+        def shown(value: Any) -> str:
+            text = str(value) if str(value).isprintable() else repr(value)
+            return text if len(text) <= _SHOWN_WIDTH else text[:_SHOWN_WIDTH - 3] + "..."
+
+        cells = [list(map(shown, row)) for row in (self.columns, *self[:_SHOWN_ROWS])]
+        widths = [max(map(len, column)) for column in zip(*cells, strict=True)]
+        lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in cells]
+        return "\n".join([*lines, f"({len(self)} row{'s' * (len(self) != 1)})"])

@@ -1,0 +1,183 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The values that are not built into Python, and their conversions for the extension module."""
+
+import contextlib
+import datetime as dt
+import enum
+import re
+import uuid
+import zoneinfo
+from collections.abc import Mapping, Set
+from dataclasses import dataclass, field
+from typing import Any
+
+from .errors import TypeCheckError
+
+# The index of a name is its Value::Tag.
+_TAGS = ("", "date", "localtime", "time", "localdatetime", "datetime", "duration",
+         "node", "edge", "path")
+_EPOCH = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
+_DURATION = re.compile(r"P(?:(-?\d+)D)?T?(?:(-?\d+)H)?(?:(?<=[TH])(-?\d+)M)?(?:(-?[\d.]+)S)?")
+_NANOSECONDS = re.compile(r"\.\d{7}")
+
+
+@dataclass(frozen=True, slots=True)
+class Node:
+    """In a typed graph, `id` is unique among the nodes of one type."""
+
+    id: str
+    labels: tuple[str, ...]
+    properties: dict[str, Any] = field(hash=False)
+
+    def __getitem__(self, name: str) -> Any:
+        return self.properties[name]
+
+    def __contains__(self, name: str) -> bool:
+        return name in self.properties
+
+
+@dataclass(frozen=True, slots=True)
+class Edge:
+    """`source` and `target` are node ids."""
+
+    id: str
+    type: str
+    source: str
+    target: str
+    properties: dict[str, Any] = field(hash=False)
+
+    def __getitem__(self, name: str) -> Any:
+        return self.properties[name]
+
+    def __contains__(self, name: str) -> bool:
+        return name in self.properties
+
+
+@dataclass(frozen=True, slots=True)
+class Path:
+    """`edges[i]` joins `nodes[i]` and `nodes[i + 1]`, in either direction."""
+
+    nodes: tuple[Node, ...]
+    edges: tuple[Edge, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Temporal:
+    """A value that the datetime module cannot hold, such as `Temporal("duration", "P1M")`."""
+
+    kind: str
+    text: str
+
+    def __post_init__(self) -> None:
+        if self.kind not in _TAGS[1:7]:
+            raise TypeCheckError(f"the kind must be one of {', '.join(_TAGS[1:7])}")
+
+    def __str__(self) -> str:
+        return self.text
+
+
+def from_days(days: int) -> dt.date | None:
+    ordinal = days + _EPOCH.toordinal()
+    return dt.date.fromordinal(ordinal) if 1 <= ordinal <= dt.date.max.toordinal() else None
+
+
+def from_ms(ms: int) -> dt.datetime | None:
+    try:
+        return _EPOCH + dt.timedelta(0, 0, 0, ms)
+    except OverflowError:
+        return None
+
+
+def element(members: dict[str, Any]) -> Node | Edge:
+    properties = {name.removeprefix("@"): value for name, value in members.items()
+                  if name[:1] != "@" or name[:2] == "@@"}
+    if "@src" in members:
+        return Edge(members["@id"], members.get("@type", ""), members["@src"], members["@dst"],
+                    properties)
+    labels = [members["@type"]] if "@type" in members else members.get("@labels", ())
+    return Node(members["@id"], tuple(labels), properties)
+
+
+def _parse_temporal(kind: str, text: str) -> Any:
+    if kind in ("localtime", "time"):
+        return dt.time.fromisoformat(text)
+    if kind in ("localdatetime", "datetime"):
+        instant, _, zone = text.partition("[")
+        value = dt.datetime.fromisoformat(instant)
+        return value.astimezone(zoneinfo.ZoneInfo(zone[:-1])) if zone else value
+    if match := _DURATION.fullmatch(text):
+        days, hours, minutes, seconds = match.groups("0")
+        return dt.timedelta(int(days), float(seconds), hours=int(hours), minutes=int(minutes))
+    return Temporal(kind, text)
+
+
+def from_tagged(tag: int, content: Any) -> Any:
+    kind = _TAGS[tag]
+    if kind in ("node", "edge"):
+        return element(content)
+    if kind == "path":
+        return Path(tuple(content["nodes"]), tuple(content["edges"]))
+    if not _NANOSECONDS.search(content):
+        with contextlib.suppress(ValueError, OverflowError, zoneinfo.ZoneInfoNotFoundError):
+            return _parse_temporal(kind, content)
+    return Temporal(kind, content)
+
+
+def _as_temporal(value: Any) -> Temporal | None:
+    if isinstance(value, dt.datetime):
+        if value.utcoffset() is None:
+            return Temporal("localdatetime", value.isoformat())
+        zone = getattr(value.tzinfo, "key", None) or "UTC"
+        return Temporal("datetime", value.isoformat() + ("" if zone == "UTC" else f"[{zone}]"))
+    if isinstance(value, dt.date):
+        return Temporal("date", value.isoformat())
+    if isinstance(value, dt.time):
+        return Temporal("localtime" if value.utcoffset() is None else "time", value.isoformat())
+    if isinstance(value, dt.timedelta):
+        sign, size = "-" * (value.days < 0), abs(value)
+        fraction = size.microseconds * 1000 + getattr(size, "nanoseconds", 0)
+        return Temporal("duration", f"P{sign}{size.days}DT{sign}{size.seconds}.{fraction:09}S")
+    return value if isinstance(value, Temporal) else None
+
+
+def _from_array(value: Any) -> Any:
+    """NumPy turns times in nanoseconds into plain integers."""
+    dtype = str(getattr(value, "dtype", ""))
+    if dtype not in ("datetime64[ns]", "timedelta64[ns]"):
+        return value.tolist()
+    if value.ndim:
+        return list(value)
+    if (count := value.tolist()) is None:
+        return None
+    if dtype.startswith("datetime"):
+        return Temporal("localdatetime", str(value))
+    seconds, fraction = divmod(abs(count), 10**9)
+    return Temporal("duration", f"PT{'-' * (count < 0)}{seconds}.{fraction:09}S")
+
+
+def simplify(value: Any) -> tuple[int, Any]:
+    """A temporal tag with ISO 8601 text, or 0 with a simpler value."""
+    if type(value).__name__ in ("NAType", "NaTType"):
+        return 0, None
+    if temporal := _as_temporal(value):
+        return _TAGS.index(temporal.kind), temporal.text
+    if isinstance(value, (Node, Edge)):
+        return 0, value.properties
+    if isinstance(value, Path):
+        return 0, {"nodes": value.nodes, "edges": value.edges}
+    if isinstance(value, (bytearray, memoryview)):
+        return 0, bytes(value)
+    if isinstance(value, Mapping):
+        return 0, dict(value)
+    if isinstance(value, (Set, range)):
+        return 0, list(value)
+    if isinstance(value, uuid.UUID):
+        return 0, str(value)
+    if isinstance(value, enum.Enum):
+        return 0, value.value
+    if hasattr(value, "tolist"):
+        return 0, _from_array(value)
+    if hasattr(value, "to_list"):
+        return 0, value.to_list()
+    raise TypeCheckError(f"Braid has no type for a {type(value).__name__}",
+                         remedy="convert it to a number, str, bytes, date, list or dict")

@@ -1,0 +1,215 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The exceptions: one class for each kind of error, and subclasses for the common codes."""
+
+import json
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from ._records import Conflict
+
+
+class Error(Exception):
+    """`code` and the names in `details` are stable. `response` is the whole error as JSON."""
+
+    code = "internal"
+
+    def __init__(self, message: str, **details: Any) -> None:
+        super().__init__(message)
+        self.message = message
+        self.details = details
+        self.line: int | None = None
+        self.column: int | None = None
+        self.response: dict[str, Any] = {}
+
+    def __str__(self) -> str:
+        place = "" if self.line is None else f" (line {self.line}, column {self.column})"
+        details = "".join(f"\n  {name}: {value}" for name, value in self.details.items())
+        return self.message + place + details
+
+
+class InvalidError(Error):
+    """The request is wrong."""
+
+    code = "bad_request"
+
+
+class ParseError(InvalidError):
+    """A statement, schema or input file has a syntax error."""
+
+    code = "parse_error"
+
+
+class TypeCheckError(InvalidError):
+    """A value or an expression has the wrong type."""
+
+    code = "type_error"
+
+
+class ConstraintViolationError(InvalidError):
+    """The change would violate the schema."""
+
+    code = "constraint_violation"
+
+
+class UnsupportedError(InvalidError):
+    """The feature is not available here."""
+
+    code = "unsupported"
+
+
+class ClosedError(InvalidError):
+    """The graph has been closed."""
+
+
+class MissingDependencyError(UnsupportedError, ImportError):
+    """An optional package is not installed."""
+
+
+class DeniedError(Error):
+    """The caller lacks a permission."""
+
+    code = "denied"
+
+
+class UnauthenticatedError(DeniedError):
+    """The token is missing or invalid."""
+
+    code = "unauthenticated"
+
+
+class NotFoundError(Error):
+    """The graph, branch, revision or item does not exist."""
+
+    code = "not_found"
+
+
+class ConflictError(Error):
+    """The request conflicts with the current state of the graph."""
+
+
+class ReadSetChangedError(ConflictError):
+    """A concurrent commit changed what the transaction read. Run it again."""
+
+    code = "read_set_changed"
+
+
+class KeyConflictError(ConflictError):
+    """A row with this key exists."""
+
+    code = "key_conflict"
+
+
+class MergeConflictsError(ConflictError):
+    """The merge has unresolved conflicts, and the target is unchanged."""
+
+    code = "merge_conflicts"
+    conflicts: "tuple[Conflict, ...]" = ()
+
+
+class IdempotencyConflictError(ConflictError):
+    """The idempotency key was used for a different request."""
+
+    code = "idempotency_conflict"
+
+
+class AlreadyExistsError(ConflictError):
+    """The graph, branch or item exists."""
+
+    code = "already_exists"
+
+
+class PreconditionFailedError(ConflictError):
+    """A condition such as `if_commit` or `if_version` does not hold."""
+
+    code = "precondition_failed"
+
+
+class FencedError(Error):
+    """Another writer has taken over."""
+
+    code = "fenced"
+
+
+class StaleFenceError(FencedError):
+    """The fence or the lease is outdated."""
+
+    code = "stale_fence"
+
+
+class UnavailableError(Error):
+    """The same call may succeed later."""
+
+    code = "unavailable"
+
+
+class LockedError(UnavailableError):
+    """Another process holds the write lock."""
+
+    code = "locked"
+
+
+class DeadlineExceededError(UnavailableError):
+    """The time limit has passed."""
+
+    code = "deadline_exceeded"
+
+
+class CancelledError(UnavailableError):
+    """The call was cancelled."""
+
+    code = "cancelled"
+
+
+class OutcomeUnknownError(UnavailableError):
+    """The write may have committed. Repeat it with the same key."""
+
+    code = "outcome_unknown"
+
+
+class ExhaustedError(Error):
+    """A limit was reached."""
+
+    code = "resource_limit"
+
+
+class ReadOnlyError(ExhaustedError):
+    """The graph or the view cannot be written."""
+
+    code = "read_only"
+
+
+class GoneError(Error):
+    """Cleanup has removed the history or the receipt."""
+
+
+class CorruptError(Error):
+    """Stored data is damaged, or the machine has failed."""
+
+    code = "corrupt"
+
+
+class LoadWarning(UserWarning):
+    """A loaded value was ambiguous or lost precision, or rows were skipped."""
+
+
+_KINDS: dict[str, type[Error]] = {
+    "invalid": InvalidError, "denied": DeniedError, "not_found": NotFoundError,
+    "conflict": ConflictError, "fenced": FencedError, "unavailable": UnavailableError,
+    "exhausted": ExhaustedError, "gone": GoneError, "corrupt": CorruptError,
+}
+_CODES = {each.code: each for kind in _KINDS.values() for each in kind.__subclasses__()
+          if "code" in vars(each)}
+_CODES["stale_version"] = PreconditionFailedError
+
+
+def from_response(body: bytes) -> Error:
+    """The exception for an error in the JSON form of the HTTP API."""
+    response = json.loads(body)
+    details = response.get("details") or {}
+    if details == {"reason": "closed"}:
+        return ClosedError(response["error"])
+    error = _CODES.get(response["code"], _KINDS.get(response["kind"], Error))(response["error"])
+    error.code, error.details, error.response = response["code"], details, response
+    if span := response.get("span"):
+        error.line, error.column = span["line"], span["column"]
+    return error

@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+// The extension module braid._braid. braid/_braid.pyi describes it.
+#include <cstdio>
+#include <cstdlib>
+
+#include "api/typed_json.h"
+#include "blocking.h"
+#include "cli/statement.h"
+#include "config/document.h"
+#include "values.h"
+
+namespace braid::python {
+namespace {
+
+using capi::Connection;
+using capi::Options;
+using capi::Table;
+using capi::TransactionId;
+using TablePointer = std::shared_ptr<Table>;
+
+constexpr const char* kStreamCapsule = "arrow_array_stream";
+
+TablePointer share(Table table) { return std::make_shared<Table>(std::move(table)); }
+
+Options to_options(const py::dict& given) {
+  Options options;
+  for (const auto& [name, value] : given) {
+    if (value.is_none()) continue;
+    if (PyBool_Check(value.ptr())) {
+      unwrap(options.set(view_of(name), value.ptr() == Py_True ? "true" : "false"));
+    } else {
+      unwrap(options.set(view_of(name), view_of(py::str(value))));
+    }
+  }
+  return options;
+}
+
+Options with_token(Options options, const Cancellation& token) {
+  options.statement.cancellation = token;
+  return options;
+}
+
+// pybind11 is slow to convert None to a pointer.
+const Cancellation* token_of(py::handle given) {
+  if (given.is_none()) return nullptr;
+  if (py::isinstance<Cancellation>(given)) return given.cast<const Cancellation*>();
+  throw py::type_error("cancel must be a braid.Cancellation");
+}
+
+capi::Statement statement_of(py::handle given) {
+  return PyUnicode_Check(given.ptr()) ? capi::Statement{view_of(given)}
+                                      : given.cast<capi::Statement>();
+}
+
+Value::Object object_of(std::string_view json) {
+  const Value value = unwrap(without_gil([&] { return config::parse_json(json); }));
+  if (!value.is<Value::Object>()) throw py::type_error("expected a JSON object");
+  return *value.as<Value::Object>();
+}
+
+void check_column(const Table& table, std::size_t column) {
+  if (column >= table.columns.size()) throw py::index_error("column index out of range");
+}
+
+py::list table_rows(const Table& table, std::size_t begin, std::size_t end,
+                    const py::type& row_class) {
+  auto* const type = reinterpret_cast<PyTypeObject*>(row_class.ptr());
+  if (PyType_IsSubtype(type, &PyTuple_Type) == 0) throw py::type_error("expected a tuple class");
+  py::list rows;
+  for (std::size_t row = begin; row < std::min(end, table.size()); ++row) {
+    const py::tuple cells(table.columns.size());
+    for (std::size_t column = 0; column < table.columns.size(); ++column)
+      cells[column] = to_python(table.cell(row, column));
+    const auto made = py::reinterpret_steal<py::object>(
+        PyTuple_Type.tp_new(type, py::make_tuple(cells).ptr(), nullptr));
+    if (!made) throw py::error_already_set();
+    rows.append(made);
+  }
+  return rows;
+}
+
+py::list table_column(const Table& table, std::size_t column) {
+  check_column(table, column);
+  py::list values;
+  for (const Table::Chunk& chunk : table.chunks) {
+    check_signals();
+    for (std::size_t row = 0; row < chunk.rows; ++row)
+      values.append(to_python(chunk.parts[column][row]));
+  }
+  return values;
+}
+
+void release_capsule(PyObject* capsule) {
+  const std::unique_ptr<ArrowArrayStream> stream(
+      static_cast<ArrowArrayStream*>(PyCapsule_GetPointer(capsule, kStreamCapsule)));
+  if (stream->release != nullptr) stream->release(stream.get());
+}
+
+py::capsule table_stream(const TablePointer& table, const py::iterable& wanted) {
+  std::vector<std::size_t> columns;
+  for (const py::handle column : wanted)
+    check_column(*table, columns.emplace_back(column.cast<std::size_t>()));
+  py::capsule capsule(std::make_unique<ArrowArrayStream>().release(), kStreamCapsule,
+                      release_capsule);
+  auto* const stream = capsule.get_pointer<ArrowArrayStream>();
+  without_gil([&] { capi::export_stream(table, std::move(columns), *stream); });
+  return capsule;
+}
+
+void bind_table(py::module_& scope) {
+  py::class_<Table, TablePointer>(scope, "Table")
+      .def("size", &Table::size)
+      .def("names", [](const Table& table) { return py::tuple(ToPython()(table.columns)); })
+      .def("rows", table_rows)
+      .def("column", table_column)
+      .def("stream", table_stream)
+      .def("is_scalar", [](const Table& table, std::size_t column) {
+        check_column(table, column);
+        return capi::is_arrow_scalar(table, column);
+      });
+  scope.def("parse_rows", [](const py::bytes& json) {
+    const std::string_view text = json;
+    return share(Table::of(unwrap(without_gil([&] { return api::parse_typed_rows(text); }))));
+  });
+}
+
+TablePointer run_query(Connection& connection, py::handle text, py::handle params,
+                       const py::dict& given, py::handle cancel) {
+  const capi::Statement statement = statement_of(text);
+  const Parameters parameters = to_parameters(params);
+  const Options options = to_options(given);
+  return share(unwrap(interruptible(token_of(cancel), [&](const Cancellation& token) {
+    return connection.query(statement, parameters, with_token(options, token));
+  })));
+}
+
+py::tuple run_mutation(Connection& connection, py::handle text, py::handle params,
+                       const py::dict& given, py::handle cancel) {
+  const capi::Statement statement = statement_of(text);
+  const Parameters parameters = to_parameters(params);
+  const Options options = to_options(given);
+  capi::Written written = unwrap(interruptible(token_of(cancel), [&](const Cancellation& token) {
+    return connection.execute(statement, parameters, with_token(options, token));
+  }));
+  return py::make_tuple(to_python(capi::receipt_fields(written.receipt)),
+                        share(std::move(written.rows)));
+}
+
+py::tuple run_route(Connection& connection, const std::string& path, const py::bytes& fields,
+                    const py::dict& given, const py::bytes& body, const std::string& file,
+                    const Cancellation& token) {
+  capi::RouteRequest request{path, object_of(fields)};
+  std::string_view unread = body;
+  request.body.read = [&unread](char* out, std::size_t size) -> Result<std::size_t> {
+    const std::size_t count = unread.copy(out, size);
+    unread.remove_prefix(count);
+    return count;
+  };
+  if (!file.empty()) request.body = LoadSource::from_file(file);
+  const Options options = with_token(to_options(given), token);
+  const auto response =
+      unwrap(without_gil([&] { return connection.call(std::move(request), options); }));
+  return py::make_tuple(response.status, response.media_type, py::bytes(response.body),
+                        ToPython()(response.notices));
+}
+
+using ConnectionClass = py::class_<Connection, std::shared_ptr<Connection>>;
+
+void bind_transactions(ConnectionClass& type) {
+  type.def("begin", [](Connection& self, const py::dict& given, const Cancellation& token) {
+    const Options options = with_token(to_options(given), token);
+    const TransactionId id = unwrap(without_gil([&] { return self.begin(options); }));
+    return std::pair(id.value, unwrap(self.is_replay(id)));
+  });
+  type.def("execute", [](Connection& self, std::uint64_t id, py::handle statement,
+                         py::handle params, const Cancellation& token) {
+    const std::string_view text = view_of(statement);
+    const Parameters parameters = to_parameters(params);
+    return share(unwrap(interruptible(&token, [&](const Cancellation&) {
+      return self.execute(TransactionId{id}, text, parameters);
+    })));
+  });
+  type.def("stage", [](Connection& self, std::uint64_t id, const py::bytes& json) {
+    const Value::Object operation = object_of(json);
+    unwrap(without_gil([&] { return self.stage({id}, operation); }));
+  });
+  type.def("commit", [](Connection& self, std::uint64_t id) {
+    return to_python(capi::receipt_fields(unwrap(without_gil([&] { return self.commit({id}); }))));
+  });
+  type.def("rollback",
+           [](Connection& self, std::uint64_t id) { without_gil([&] { self.rollback({id}); }); });
+}
+
+void bind_connection(py::module_& scope) {
+  const py::class_<capi::Statement> statement(scope, "Statement");
+  ConnectionClass type(scope, "Connection");
+  type.def("query", run_query).def("mutate", run_mutation).def("call", run_route);
+  type.def("close", [](Connection& self) { unwrap(without_gil([&] { return self.close(); })); });
+  type.def("share", [](Connection& self, const py::dict& given) {
+    return unwrap(self.share(to_options(given)));
+  });
+  type.def("prepare", [](Connection& self, py::handle source, const py::dict& given) {
+    const std::string_view text = view_of(source);
+    const Options options = to_options(given);
+    return unwrap(without_gil([&] { return self.prepare(text, options); }));
+  });
+  bind_transactions(type);
+  scope.def("connect", [](const std::string& location, py::handle text, const py::dict& given) {
+    std::optional<std::string> schema;
+    if (!text.is_none()) schema = view_of(text);
+    const Options options = to_options(given);
+    return unwrap(without_gil([&] { return Connection::open(location, schema, options); }));
+  });
+}
+
+py::bytes json_of(py::handle given, bool is_typed) {
+  std::string out;
+  (is_typed ? columnar::append_extended_json : columnar::append_plain_json)(out, to_value(given));
+  return out;
+}
+
+std::string declare_gq(py::handle text, py::handle params) {
+  cli::Statement statement(1);
+  statement.add_all(view_of(text));
+  statement.bind(to_parameters(params));
+  return statement.query();
+}
+
+/// In a forked child, static destructors would join threads that do not exist, and stop the SQL
+/// workers of the parent. This handler runs after Python has finalised, and before them.
+void skip_static_destructors() {
+  if (!capi::is_forked_child()) return;
+  ::on_exit(
+      [](int status, void* /*unused*/) {
+        static_cast<void>(std::fflush(nullptr));
+        std::_Exit(status);
+      },
+      nullptr);
+}
+
+py::handle find_hook(const char* module_name, const char* name) {
+  return py::object(py::module_::import(module_name).attr(name)).release();
+}
+
+}  // namespace
+
+PYBIND11_MODULE(_braid, scope) {
+  hooks = {find_hook("braid.errors", "from_response"), find_hook("braid._values", "simplify"),
+           find_hook("braid._values", "from_tagged"), find_hook("braid._values", "from_days"),
+           find_hook("braid._values", "from_ms")};
+  InterruptScope::initialise(
+      find_hook("threading", "main_thread")().attr("ident").cast<pthread_t>());
+  scope.attr("version") = braid_version();
+  py::class_<Cancellation>(scope, "Cancellation", "Cancels the calls that were given it.")
+      .def(py::init<>())
+      .def("cancel", &Cancellation::cancel)
+      .def_property_readonly("cancelled", &Cancellation::is_cancelled);
+  bind_table(scope);
+  bind_connection(scope);
+  scope.def("to_json", json_of);
+  scope.def("declare_gq", declare_gq);
+  scope.def("skip_static_destructors", skip_static_destructors);
+}
+
+}  // namespace braid::python

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "api/typed_json.h"
+
+#include <utility>
+
+#include "api/response.h"
+#include "columnar/document_text.h"
+#include "columnar/value_text.h"
+#include "datum/convert.h"
+
+namespace braid::api {
+namespace {
+
+constexpr std::pair<std::string_view, Value::Tag> kObjectWrappers[] = {
+    {"$object", Value::Tag::kNone},
+    {"$node", Value::Tag::kNode},
+    {"$edge", Value::Tag::kEdge},
+    {"$path", Value::Tag::kPath}};
+
+void append_typed(std::string& out, const Value& value);
+
+template <class List>
+void append_typed_list(std::string& out, const List& list) {
+  out += '[';
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    if (i > 0) out += ',';
+    append_typed(out, list[i]);
+  }
+  out += ']';
+}
+
+void append_typed(std::string& out, const Value& value) {
+  if (const auto* list = value.as<Value::List>()) {
+    append_typed_list(out, *list);
+  } else if (const auto* vector = value.as<Value::Vector>()) {
+    append_typed_list(out, *vector);
+  } else if (const auto* single = value.as<float>()) {
+    columnar::append_extended_json(out, datum::widen(*single, datum::F32As::decimal));
+  } else if (const auto* object = value.as<Value::Object>()) {
+    for (const auto& [key, tag] : kObjectWrappers) {
+      if (tag == value.tag()) out.append("{\"").append(key).append("\":{");
+    }
+    for (std::size_t i = 0; i < object->names.size(); ++i) {
+      if (i > 0) out += ',';
+      columnar::append_json_string(out, object->names[i]);
+      out += ':';
+      append_typed(out, object->values[i]);
+    }
+    out += "}}";
+  } else {
+    columnar::append_extended_json(out, value);
+  }
+}
+
+Result<Value> decode_typed(const Value& value);
+
+Result<Value::List> decode_typed_list(const Value::List& list) {
+  Value::List out;
+  out.reserve(list.size());
+  for (const Value& item : list) {
+    BRAID_ASSIGN(out.emplace_back(), decode_typed(item));
+  }
+  return out;
+}
+
+Result<Value> decode_typed(const Value& value) {
+  if (const auto* list = value.as<Value::List>()) {
+    BRAID_ASSIGN(Value::List items, decode_typed_list(*list));
+    return Value(std::move(items));
+  }
+  const auto* const wrapper = value.as<Value::Object>();
+  if (wrapper == nullptr) return value;
+  for (const auto& [key, tag] : kObjectWrappers) {
+    if (config::find(*wrapper, key) == nullptr) continue;
+    const auto& object = config::member<Value::Object>(*wrapper, key);
+    BRAID_ASSIGN(Value::List members, decode_typed_list(object.values));
+    return Value::tagged(tag, Value::Object{object.names, std::move(members)});
+  }
+  return columnar::from_extended_json(value);
+}
+
+}  // namespace
+
+shape::Field typed_values_field() {
+  return shape::flag(kTypedValues,
+                     "Parameters and JSON rows mark the types that JSON lacks, such as dates");
+}
+
+Result<Parameters> typed_parameters(const Call& call, Parameters parameters) {
+  if (!call.flag(kTypedValues)) return parameters;
+  for (auto& [name, value] : parameters) {
+    Result<Value> decoded = columnar::from_extended_json(value);
+    if (!decoded) return decoded.error().with("parameter", name);
+    value = *std::move(decoded);
+  }
+  return parameters;
+}
+
+void append_typed_row(std::string& out, const Value::List& row) {
+  out += "{\"values\":";
+  append_typed_list(out, row);
+  out += '}';
+}
+
+std::string with_typed_rows(const Value::Object& body, const QueryResult& result) {
+  std::string out = config::to_json(body);
+  out.pop_back();
+  out.append(",\"row_count\":").append(std::to_string(result.rows.size()));
+  out.append(",\"columns\":").append(config::to_json(text_list(result.columns)));
+  out += ",\"rows\":[";
+  for (const Value::List& row : result.rows) {
+    if (out.back() != '[') out += ',';
+    append_typed_row(out, row);
+  }
+  return out + "]}\n";
+}
+
+Result<QueryResult> parse_typed_rows(std::string_view json) {
+  const Error malformed(ErrorCode::parse_error, "the response does not hold columns and rows");
+  BRAID_ASSIGN(const Value document, config::parse_json(json));
+  const auto* const body = document.as<Value::Object>();
+  if (body == nullptr) return malformed;
+  QueryResult result;
+  for (const Value& name : config::member<Value::List>(*body, "columns")) {
+    if (!name.is<std::string>()) return malformed;
+    result.columns.push_back(*name.as<std::string>());
+  }
+  for (const Value& row : config::member<Value::List>(*body, "rows")) {
+    if (!row.is<Value::Object>()) return malformed;
+    const auto& cells = config::member<Value::List>(*row.as<Value::Object>(), "values");
+    if (cells.size() != result.columns.size()) return malformed;
+    BRAID_ASSIGN(result.rows.emplace_back(), decode_typed_list(cells));
+  }
+  return result;
+}
+
+}  // namespace braid::api

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// The options of a call, set by name (docs/user/c-api.md).
+// Layer: capi. Threads: values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "braid/graph_types.h"
+
+namespace braid::capi {
+
+struct Options {
+  Options() {
+    statement.language = Language::kCypher;
+    statement.actor.clear();
+  }
+  /// `bad_request` {option}.
+  Status set(std::string_view name, std::string_view value);
+  /// `bad_request` if the options name an earlier state.
+  Status check_writable() const;
+
+  /// An empty actor stands for that of the connection.
+  MutateOptions statement;
+  /// A revision or a time.
+  std::string at;
+  bool read_only = false;
+  bool if_not_exists = false;
+  std::uint32_t wait_ms = 10'000;
+};
+
+}  // namespace braid::capi
