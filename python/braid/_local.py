@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A graph that is open in this process."""
 
+import atexit
 import contextlib
 import os
 import pathlib
@@ -12,7 +13,7 @@ from typing import Any, TypeVar, cast
 
 from . import _braid
 from ._backend import Backend, Body, Options, Response, fields_json
-from .errors import AlreadyExistsError, ClosedError, from_response
+from .errors import AlreadyExistsError, ClosedError, ConstraintViolationError, UnsupportedError, from_response
 
 T = TypeVar("T")
 _CANCEL_GRACE_SECONDS = 1
@@ -109,14 +110,15 @@ def check_existing(backend: Backend, schema: str, exist_ok: bool) -> None:
     """Applies the rule of `init` to a graph that is already open."""
     if not exist_ok:
         raise AlreadyExistsError("the graph exists", remedy="open it, or pass exist_ok=True")
-    if backend.call("commands/schema/plan", {"schema": schema}).decoded()["schema"]:
-        raise AlreadyExistsError("the graph exists with another schema",
-                                 remedy="open it and call apply_schema()")
+    with contextlib.suppress(UnsupportedError, ConstraintViolationError):
+        if not backend.call("commands/schema/plan", {"schema": schema}).decoded()["schema"]:
+            return
+    raise AlreadyExistsError("the graph exists with another schema",
+                             remedy="open it and call apply_schema()")
 
 
 def _after_fork() -> None:
     """Inherited descriptors would hold the parent's locks for as long as the child lives."""
-    _braid.skip_static_destructors()
     locked = {file for graph in _opened() for file in graph.locked_files}
     _open_graphs.clear()
     if locked:
@@ -126,4 +128,5 @@ def _after_fork() -> None:
                     os.dup2(null.fileno(), descriptor, inheritable=False)
 
 
+atexit.register(_braid.guard_exit)
 os.register_at_fork(after_in_child=_after_fork)

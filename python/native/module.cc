@@ -226,12 +226,13 @@ std::string declare_gq(py::handle text, py::handle params) {
   return statement.query();
 }
 
-/// In a forked child, static destructors would join threads that do not exist, and stop the SQL
-/// workers of the parent. This handler runs after Python has finalised, and before them.
-void skip_static_destructors() {
-  if (!capi::is_forked_child()) return;
+/// Skips the static destructors where they are unsafe, after Python has finalised. In a forked
+/// child they would join threads that do not exist, and a daemon thread may still be opening a
+/// graph.
+void guard_exit() {
   ::on_exit(
       [](int status, void* /*unused*/) {
+        if (!capi::is_forked_child() && !capi::has_open_graphs()) return;
         static_cast<void>(std::fflush(nullptr));
         std::_Exit(status);
       },
@@ -259,7 +260,7 @@ PYBIND11_MODULE(_braid, scope) {
   bind_connection(scope);
   scope.def("to_json", json_of);
   scope.def("declare_gq", declare_gq);
-  scope.def("skip_static_destructors", skip_static_destructors);
+  scope.def("guard_exit", guard_exit);
 }
 
 }  // namespace braid::python

@@ -19,6 +19,18 @@
 #include "env/terminal.h"
 
 namespace braid::capi {
+namespace {
+
+std::atomic<std::size_t> open_graphs{0};
+
+struct CountedGraph {
+  CountedGraph() { ++open_graphs; }
+  CountedGraph(const CountedGraph&) = delete;
+  CountedGraph& operator=(const CountedGraph&) = delete;
+  ~CountedGraph() { --open_graphs; }
+};
+
+}  // namespace
 
 struct Connection::Shared {
   Shared(Graph opened, std::string place) : graph(std::move(opened)), location(std::move(place)) {}
@@ -29,6 +41,7 @@ struct Connection::Shared {
     return *made_routes;
   }
 
+  const CountedGraph counted;
   Graph graph;
   const std::string location;
   std::atomic<std::size_t> connections{0};
@@ -124,6 +137,8 @@ Result<Snapshot> snapshot_of(const Graph& graph, const Options& options) {
 
 bool is_forked_child() { return was_forked.load(std::memory_order_relaxed); }
 
+bool has_open_graphs() { return open_graphs > 0; }
+
 Value::Object receipt_fields(const Receipt& receipt) {
   Value::List results;
   for (const DomainResult& result : receipt.results) {
@@ -189,6 +204,7 @@ Result<std::shared_ptr<Connection>> Connection::open(const std::string& location
   [[maybe_unused]] static const int kForkHandler =
       ::pthread_atfork(nullptr, nullptr, [] { was_forked = true; });
   if (is_forked_child()) return forked_error();
+  const CountedGraph opening;
   BRAID_ASSIGN(Graph graph, open_graph(location, schema, options));
   if (options.read_only) BRAID_TRY(graph.awaits_recovery());  // waits for acknowledged commits
   return connect(std::make_shared<Shared>(std::move(graph), printable_location(location)), options);

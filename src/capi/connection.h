@@ -36,6 +36,8 @@ Value::Object receipt_fields(const Receipt& receipt);
 /// Whether this process was forked from one that had opened a graph. It then lacks the engine's
 /// threads, and must not touch the files and locks that it shares with its parent.
 bool is_forked_child();
+/// Includes those that are being opened or closed.
+bool has_open_graphs();
 
 class Connection {
  public:

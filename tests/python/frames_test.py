@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Exchanges data with the real pandas, Polars, pyarrow, DuckDB and NetworkX."""
+# ruff: noqa: E402, I001
+
+import datetime as dt
+import json
+import sys
+import unittest
+from unittest import mock
+
+import braid
+from python_case import LocalCase, Served, names
+from graph_test import ITEM
+import data_tools
+
+data_tools.restart()
+
+import duckdb
+import numpy as np
+import pandas as pd
+import polars as pl
+import pyarrow as pa
+
+ROW = {name: value for name, value in ITEM.items() if name != "doc"}
+ROWS = [ROW, dict.fromkeys(ROW) | {"n": 2}]
+ITEMS = f"MATCH (i:Item) RETURN {', '.join(f'i.{name} AS {name}' for name in ROW)} ORDER BY n"
+
+
+class FramesTest(LocalCase):
+    def test_every_type_passes_through_every_library(self):
+        empty = self.graph.create_branch("empty")
+        self.graph.load(ROWS, "Item")
+        rows = self.graph.query(ITEMS)
+        table, frame = rows.to_arrow(), rows.to_pandas()
+        table.validate(full=True)
+        self.assertEqual(table.to_pylist(), ROWS)
+        self.assertEqual(rows.to_polars().to_dicts(), ROWS)
+        self.assertEqual([str(frame[name].dtype) for name in ("n", "big", "huge", "flag")],
+                         ["int64", "Int64", "UInt64", "boolean"])
+        self.assertEqual(duckdb.sql("SELECT sum(n) FROM rows").fetchall(), [(3,)])
+        file = self.folder / "items.parquet"
+        rows.to_polars().write_parquet(file)
+        for number, data in enumerate([table, table.to_reader(), frame, frame.set_index("n"), file,
+                                       frame.iloc[[1, 0]], rows.to_polars().lazy(), rows]):
+            with self.subTest(number):
+                branch = empty.create_branch(f"b{number}")
+                branch.load(data, "Item")
+                self.assertEqual(branch.query(ITEMS).to_dicts(), ROWS)
+
+    def test_frames_as_people_have_them(self):
+        self.graph.load(pd.DataFrame({"name": pd.Categorical(["Cy", "Di"]), "age": [1, np.nan],
+                                      "place": list(np.eye(2))}), "Person")
+        self.graph.load(pl.DataFrame({"a": ["Cy"], "b": ["Ed"]}), "Knows", from_column="a",
+                        to_column="b", create_nodes=True)
+        self.assertIsNone(self.graph.load(pd.DataFrame({"name": ["x"]})[:0], "Person").commit)
+        mixed = pd.DataFrame({"name": ["F", "G"], "age": [1, "old"]})
+        self.assertEqual(self.fails(braid.TypeCheckError, self.graph.load, mixed, "Person")
+                         .details["field"], "age")
+        rows = self.graph.query("MATCH (p:Person) RETURN p.age, p.place ORDER BY p.name SKIP 2")
+        self.assertEqual(list(rows), [(1, [1, 0]), (None, [0, 1]), (None, None)])
+        documents = [{"a": 1}, {"b": 2.5, "a": 1.5}]
+        self.graph.load(pd.DataFrame({"n": [1, 2], "doc": documents}), "Item")
+        self.assertEqual(self.graph.query("MATCH (i:Item) RETURN i.doc ORDER BY i.n").column(),
+                         documents)
+
+    def test_a_column_changes_its_type_in_a_later_chunk(self):
+        rows = self.graph.query("""UNWIND range(0, 69999) AS n RETURN n, toString(n) AS s,
+            CASE WHEN n > 69000 THEN n END AS late, CASE n WHEN 69999 THEN 0.5 ELSE n END AS real,
+            CASE n WHEN 69999 THEN 'x' ELSE n END AS mixed""")
+        table, frame = rows.to_arrow(), rows.to_pandas()
+        table.validate(full=True)
+        self.assertEqual(table["s"].to_pylist(), list(map(str, range(70000))))
+        self.assertEqual(table.take([1, 69999]).select([2, 3, 4]).to_pydict(),
+                         {"late": [None, 69999], "real": [1, 0.5], "mixed": ["1", '"x"']})
+        self.assertEqual(list(frame["mixed"][-2:]), [69998, "x"])
+        frame.loc[0, "n"] = 5
+        self.assertEqual((frame["n"][0], rows.scalar()), (5, 0))
+
+    def test_elements_empty_results_and_writable_frames(self):
+        rows = self.graph.query("MATCH (p:Person {name: 'Ada'}) "
+                                "RETURN p, p.age AS age, localdatetime('2020-01-02T03:04') AS t")
+        frame = rows.to_pandas()
+        frame.loc[0, "age"] = 1
+        self.assertEqual((frame["p"][0].id, rows[0].age, frame["t"].dt.hour[0]), ("Ada", 36, 3))
+        self.assertEqual(json.loads(rows.to_polars()["p"][0])["@labels"], ["Person"])
+        rows = self.graph.query("MATCH (i:Item) RETURN i.n, i")
+        for empty in (rows.to_pandas(), rows.to_polars(), rows.to_arrow()):
+            self.assertEqual(empty.shape, (0, 2))
+        self.assertEqual(self.graph.query("MATCH (p:Person) RETURN p").to_pandas().shape, (2, 1))
+        rows = self.graph.query("SELECT 1::INT a, 1.5::FLOAT b, [1, NULL] c", lang="sql")
+        self.assertEqual(rows.to_arrow().to_pylist(), [{"a": 1, "b": 1.5, "c": [1, None]}])
+
+    def test_numpy_and_pandas_parameters(self):
+        day = dt.datetime(2020, 1, 2)
+        given = [np.int32(1), np.float32(0.5), np.True_, np.arange(2), pd.NA, pd.NaT, pl.Series([3]),
+                 pd.Timestamp(day), np.array([day], "datetime64[ns]"), np.timedelta64(-1000, "ns")]
+        self.assertEqual(self.graph.query("RETURN $v", {"v": given}).scalar(), [
+            1, 0.5, True, [0, 1], None, None, [3], day, [day], dt.timedelta(microseconds=-1)])
+
+    def test_networkx(self):
+        for text in ("MATCH p = ()<-[:Knows]-() RETURN p, p AS again",
+                     "match { $a: Person $a $e:knows $b } return { $a, $e, $b }"):
+            network = self.graph.query(text).to_networkx()
+            self.assertEqual(list(network.edges(data="since")), [("Ada", "Bob", 2020)])
+            self.assertEqual(dict(network.nodes(data="age")), {"Ada": 36, "Bob": 41})
+        rows = self.graph.query("RETURN 1 AS a, 2 AS b, 3 AS key")
+        self.assertEqual(list(rows.to_networkx("a", "b").edges(data="key")), [(1, 2, 3)])
+        self.fails(braid.InvalidError, rows.to_networkx)
+        rows = self.graph.mutate("CREATE p = (:Person {name: '1'})-[:Owns]->(:Item {n: 1}) RETURN p")
+        self.assertEqual(list(rows.rows.to_networkx().edges()), [(("Person", "1"), ("Item", "1"))])
+
+
+class ServedFramesTest(Served, FramesTest):
+    pass
+
+
+class LocalFramesTest(LocalCase):
+    def test_gq_declares_the_types_even_without_rows(self):
+        text = "match { $i: Item } return { $i.small, $i.single, $i.huge, $i.vec, $i.tags, $i.doc }"
+        types = "uint32 float uint64 fixed_size_list list string"
+        for _ in range(2):
+            table = self.graph.query(text).to_arrow()
+            table.validate(full=True)
+            self.assertEqual(" ".join(str(t).split("<")[0] for t in table.schema.types), types)
+            self.graph.load([ITEM, {"n": 2, "huge": 1, "doc": 5}], "Item", mode="merge")
+        self.assertEqual(table[2].sort(), pa.chunked_array([[1, 2**64 - 1]], pa.uint64()))
+
+    def test_missing_libraries(self):
+        rows = self.graph.query("UNWIND [9007199254740993, null] AS n RETURN n")
+        for package, call in [("pandas", rows.to_pandas), ("polars", rows.to_polars),
+                              ("pyarrow", rows.to_arrow), ("networkx", rows.to_networkx)]:
+            with mock.patch.dict(sys.modules, {package: None}):
+                error = self.fails(braid.MissingDependencyError, call)
+            self.assertIn(f"pip install {package}", str(error))
+        with pd.option_context("mode.string_storage", "python"), \
+                mock.patch.dict(sys.modules, pyarrow=None):
+            self.assertEqual(rows.to_pandas()["n"][0], 2**53 + 1)
+            self.graph.load(pd.DataFrame({"name": ["Cy", "Di"], "age": [1, None]}), "Person")
+        self.assertEqual(names(self.graph), ["Ada", "Bob", "Cy", "Di"])
+
+
+if __name__ == "__main__":
+    unittest.main()
