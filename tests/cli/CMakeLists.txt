@@ -5,10 +5,6 @@ if(TARGET braid)
     ENVIRONMENT BRAID_BINARY=$<TARGET_FILE:braid>)
   add_dependencies(cli_program_test braid)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  add_test(NAME cli.documentation
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/documentation_test.py)
-  set_tests_properties(cli.documentation PROPERTIES LABELS process
-    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
   add_test(NAME cli.terminal
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/terminal_test.py)
   add_test(NAME cli.kv COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/kv_test.py)

@@ -129,9 +129,10 @@ class DebianPackages(unittest.TestCase):
             if found := [(r.dst, r.src, *r[2:]) for r in relations if r.dst in NAMES]:
                 self.ask_relations(f"$other $e: {kind} $p", kind, found)
 
-    def test_the_search_of_the_readme(self):
-        readme = (pathlib.Path(__file__).resolve().parents[2] / "README.md").read_text("utf-8")
-        rows = query(self.path, re.search(r"-e '([^']*libssl3[^']*)'", readme).group(1))
+    def test_the_search_of_the_tutorial(self):
+        page = pathlib.Path(__file__).resolve().parents[2] / "docs/user/tutorial.md"
+        tutorial = page.read_text("utf-8")
+        rows = query(self.path, re.search(r"-e '([^']*libssl3[^']*)'", tutorial).group(1))
         words = re.compile(r"(?<![a-z0-9])(clients?|secur(e|e[sd]|ely|ing|ity))(?![a-z0-9])")
         expected = [name for name in self.packages.behind["libssl3"]
                     if words.search(self.packages.summary[name].lower())]

@@ -43,6 +43,7 @@ TREE = {
     "src/lang/gq/parser.h": SPDX + '// Parser.\n#pragma once\n#include "base/text.h"\n',
     "tools/allow.txt": "",
     "README.md": "See `src/log/log.h` and [invariants](docs/invariants.md).\n",
+    "docs/README.md": "# The `.gq` manual\n[Invariants](invariants.md)\n",
     "docs/invariants.md": "| number | text | checked in | tests |\n|---|---|---|---|\n"
                           "| L1 | Appends are ordered. | src/log/log.cc | Log.AppendsInOrder |\n",
     "tests/situations/README.md": "| 1 | a hole | `Log.IsEmptyAtFirst`, `tests/log/a.test` |\n",
@@ -364,6 +365,26 @@ class Docs(CheckTest):
     def test_a_broken_link_is_red(self):
         self.append("README.md", "See [this](docs/gone.md#part).\n")
         self.red("README.md:2", "docs/gone.md")
+
+    def test_a_link_needs_its_heading(self):
+        self.append("README.md", "See [this](docs/README.md#the-gq-manual).\n")
+        self.assert_green("check_docs")
+        self.replace("docs/README.md", "manual", "guide")
+        self.red("README.md:2", "no such heading")
+
+    def test_a_page_outside_the_index_is_red(self):
+        self.write("docs/user/new.md", "")
+        self.red("docs/user/new.md", "does not link")
+
+    def test_a_named_test_that_is_gone_is_red(self):
+        self.write("tests/a_test.py", "    def test_a(self):\n")
+        self.append("README.md", "`src/log/log_test.cc::AppendsInOrder` `tests/a_test.py::test_a`")
+        self.assert_green("check_docs")
+        self.replace("tests/a_test.py", "test_a", "test_ab")
+        self.red("no test test_a")
+        self.replace("tests/a_test.py", "test_ab", "test_a")
+        self.replace("src/log/log_test.cc", "TEST(Log, Appends", "// TEST(Log, Appends")
+        self.red("no test AppendsInOrder")
 
     def test_a_glob_matches_something_or_is_red(self):
         self.append("README.md", "See `src/*/log.h`.\n")
