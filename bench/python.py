@@ -31,7 +31,7 @@ def medians(calls: list[Callable[[], object]], runs: int) -> list[float]:
             start = time.perf_counter()
             call()
             taken.append(time.perf_counter() - start)
-    return list(map(statistics.median, seconds))
+    return [statistics.median(taken) for taken in seconds]
 
 
 def frames(graph: Any, duck: Any, expected: Any, runs: int) -> None:

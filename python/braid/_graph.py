@@ -30,7 +30,8 @@ def _read_schema(reference: Callable[[], Backend | None], branch: str, at: str |
     backend = reference()
     if backend is None:
         raise errors.ClosedError("the graph is closed")
-    return str(backend.call("commands/schema/show", given(branch=branch, at=at)).decoded()["schema"])
+    response = backend.call("commands/schema/show", given(branch=branch, at=at))
+    return str(response.decoded()["schema"])
 
 
 class Statement:
@@ -194,7 +195,7 @@ class Graph:
     def search(self, type: str, text: str | None = None, *, text_property: str | None = None,
                vector: Iterable[float] | None = None, vector_property: str | None = None,
                limit: int = 10, where: Params | None = None, **options: Any) -> Rows:
-        """Ranks nodes by text, by vector or by both. A row has `node`, and `score` or `distance`."""
+        """Ranks nodes by text, vector or both. A row has `node`, and `score` or `distance`."""
         fields = given(type=type, text=text, text_property=text_property, limit=limit, where=where,
                        vector=None if vector is None else list(map(float, vector)),
                        vector_property=vector_property, branch=self.branch, snapshot=self._at,
@@ -238,7 +239,8 @@ class Graph:
 
     def create_branch(self, name: str, **write: str | int | None) -> "Graph":
         """Creates a branch at the state of this view, and returns the graph on it."""
-        self._command("branch/create", self._checked(write), name=name, **{"from": self._revision()})
+        self._command("branch/create", self._checked(write), name=name,
+                      **{"from": self._revision()})
         return self.on(name)
 
     def delete_branch(self, name: str, **write: str | int | None) -> None:

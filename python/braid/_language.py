@@ -14,6 +14,7 @@ _SPACE = r"(?:[\s\ufeff]|//[^\n]*|/\*.*?\*/)*+"
 _START = rf"{_SPACE}(?:(?:explain|profile)\s{_SPACE})?"
 _GQ = re.compile(
     rf"{_START}(?:query\b|branch\b|(match{_SPACE}\{{|(?:insert|update|delete)\s))", re.S)
+_OTHER_LANGUAGE = re.compile(r"\s*(select|prefix|ask|construct|mutation|\{)", re.I)
 
 
 class Source:
@@ -29,6 +30,8 @@ class Source:
         """Refers the error to the caller's text, and shows the line in the traceback."""
         if error.line is None or error.column is None:
             return
+        if self.lang == "cypher" and _OTHER_LANGUAGE.match(self.text):
+            error.details["remedy"] = 'pass lang="sql", "sparql" or "graphql"'
         for line in self.text.split("\n")[error.line - 1:error.line]:
             start = max(error.column - 60, 0)
             error.add_note(f"  {line[start:start + 100]}\n  {'^':>{error.column - start}}")

@@ -13,7 +13,13 @@ from typing import Any, TypeVar, cast
 
 from . import _braid
 from ._backend import Backend, Body, Options, Response, fields_json
-from .errors import AlreadyExistsError, ClosedError, ConstraintViolationError, UnsupportedError, from_response
+from .errors import (
+    AlreadyExistsError,
+    ClosedError,
+    ConstraintViolationError,
+    UnsupportedError,
+    from_response,
+)
 
 T = TypeVar("T")
 _CANCEL_GRACE_SECONDS = 1

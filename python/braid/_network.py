@@ -16,7 +16,8 @@ def _elements(value: Any) -> Iterator[Node | Edge]:
     if isinstance(value, (Node, Edge)):
         yield value
     elif isinstance(value, Path):
-        yield from (*value.nodes, *value.edges)
+        yield from value.nodes
+        yield from value.edges
     elif isinstance(value, dict):  # .gq returns elements as maps
         yield from [element(value)] if "@id" in value else _elements(list(value.values()))
     elif isinstance(value, (list, tuple)):

@@ -18,7 +18,7 @@ def _server(location: str, token: str | None, ca_file: str | os.PathLike[str] | 
         if token or ca_file:
             raise InvalidError("token and ca_file apply only to the URL of a server")
         return None
-    authority = os.fspath(ca_file or os.environ.get("BRAID_CA_FILE", "")) or None
+    authority = os.fspath(ca_file) if ca_file else os.environ.get("BRAID_CA_FILE") or None
     return Remote.of_url(location, token or os.environ.get("BRAID_TOKEN"), authority, actor, wait)
 
 

@@ -165,7 +165,7 @@ class Remote:
 
     def request(self, path: str, body: Body | None = None, write: Options | None = None,
                 media_type: str = "application/json") -> Response:
-        headers = {**self._headers, "Content-Type": media_type}
+        headers: Options = {**self._headers, "Content-Type": media_type}
         if write is not None:
             write = {**write, "key": write.get("key") or uuid.uuid4().hex}
             headers |= {header: write.get(name) for name, header in _WRITE_HEADERS.items()}

@@ -12,7 +12,7 @@ from .errors import InvalidError
 
 _BATCH_ROWS = 1024
 _SHOWN_ROWS = 10
-_SHOWN_WIDTH = 40
+_LINE_WIDTH, _CELL_WIDTH_MIN = 160, 30
 
 
 def _position(columns: tuple[str, ...], name: str) -> int:
@@ -45,8 +45,8 @@ class Row(tuple[Any, ...]):
 
 @functools.lru_cache(maxsize=1024)
 def _row_class(columns: tuple[str, ...]) -> type[Row]:
-    members = {name: property(operator.itemgetter(columns.index(name))) for name in columns
-               if name != "keys" and not name.startswith("__")}
+    members: dict[str, Any] = {name: property(operator.itemgetter(columns.index(name)))
+                               for name in columns if name != "keys" and not name.startswith("__")}
     return type("Row", (Row,), {**members, "__slots__": (), "_fields": columns})
 
 
@@ -131,7 +131,8 @@ class Rows(Sequence[Row]):
     def __repr__(self) -> str:
         def shown(value: Any) -> str:
             text = str(value) if str(value).isprintable() else repr(value)
-            return text if len(text) <= _SHOWN_WIDTH else text[:_SHOWN_WIDTH - 3] + "..."
+            width = max(_LINE_WIDTH // len(self.columns), _CELL_WIDTH_MIN)
+            return text if len(text) <= width else text[:width - 3] + "..."
 
         cells = [list(map(shown, row)) for row in (self.columns, *self[:_SHOWN_ROWS])]
         widths = [max(map(len, column)) for column in zip(*cells, strict=True)]

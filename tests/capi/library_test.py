@@ -40,8 +40,8 @@ class LibraryTest(unittest.TestCase):
         return subprocess.check_output(words, cwd=self.folder, text=True, timeout=300, **options)
 
     def compile_and_run(self, source):
-        self.output(os.environ["CC"], "-std=c99", "-Wall", "-Wextra", "-Wpedantic", "-Werror", "-xc",
-                    "-", f"-I{ROOT}/include", f"-L{LIBRARY.parent}", "-lbraid_c",
+        self.output(os.environ["CC"], "-std=c99", "-Wall", "-Wextra", "-Wpedantic", "-Werror",
+                    "-xc", "-", f"-I{ROOT}/include", f"-L{LIBRARY.parent}", "-lbraid_c",
                     f"-Wl,-rpath,{LIBRARY.parent}", input=source)
         return self.output("./a.out")
 

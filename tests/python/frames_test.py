@@ -92,8 +92,9 @@ class FramesTest(LocalCase):
 
     def test_numpy_and_pandas_parameters(self):
         day = dt.datetime(2020, 1, 2)
-        given = [np.int32(1), np.float32(0.5), np.True_, np.arange(2), pd.NA, pd.NaT, pl.Series([3]),
-                 pd.Timestamp(day), np.array([day], "datetime64[ns]"), np.timedelta64(-1000, "ns")]
+        given = [np.int32(1), np.float32(0.5), np.True_, np.arange(2), pd.NA, pd.NaT,
+                 pl.Series([3]), pd.Timestamp(day), np.array([day], "datetime64[ns]"),
+                 np.timedelta64(-1000, "ns")]
         self.assertEqual(self.graph.query("RETURN $v", {"v": given}).scalar(), [
             1, 0.5, True, [0, 1], None, None, [3], day, [day], dt.timedelta(microseconds=-1)])
 
@@ -106,8 +107,8 @@ class FramesTest(LocalCase):
         rows = self.graph.query("RETURN 1 AS a, 2 AS b, 3 AS key")
         self.assertEqual(list(rows.to_networkx("a", "b").edges(data="key")), [(1, 2, 3)])
         self.fails(braid.InvalidError, rows.to_networkx)
-        rows = self.graph.mutate("CREATE p = (:Person {name: '1'})-[:Owns]->(:Item {n: 1}) RETURN p")
-        self.assertEqual(list(rows.rows.to_networkx().edges()), [(("Person", "1"), ("Item", "1"))])
+        made = self.graph.mutate("CREATE p=(:Person {name: '1'})-[:Owns]->(:Item {n: 1}) RETURN p")
+        self.assertEqual(list(made.rows.to_networkx().edges()), [(("Person", "1"), ("Item", "1"))])
 
 
 class ServedFramesTest(Served, FramesTest):

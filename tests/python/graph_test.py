@@ -123,7 +123,8 @@ class GraphTest(LocalCase):
         first = write(params, key="clé", purpose="fête")
         self.assertEqual((first.nodes_updated, first.version, first.rows.scalar()), (1, 3, 37))
         again = write(params, key="clé", purpose="fête")
-        self.assertEqual((first.replayed, again.replayed, again.commit), (False, True, first.commit))
+        self.assertEqual((first.replayed, again.replayed, again.commit),
+                         (False, True, first.commit))
         newest, older = self.graph.log(2)
         self.assertEqual((newest.id, newest.purpose, newest.parents),
                          (first.commit, "fête", [older.id]))
@@ -149,7 +150,8 @@ class GraphTest(LocalCase):
         with self.assertWarns(braid.LoadWarning):
             load(file, "Person", rename={"who": "name"}, skip_bad_rows=True)
         self.fails(braid.KeyConflictError, load, [{"name": "Cy"}], "Person")
-        self.assertEqual(load(io.StringIO("name,age\nCy,2"), "Person", mode="merge").nodes_updated, 1)
+        merged = load(io.StringIO("name,age\nCy,2"), "Person", mode="merge")
+        self.assertEqual(merged.nodes_updated, 1)
         self.fails(braid.NotFoundError, load, self.folder / "none.csv")
         self.fails(braid.TypeCheckError, load, [1], "Person")
         self.assertIsNone(load([], "Person").commit)
@@ -193,7 +195,7 @@ class GraphTest(LocalCase):
         self.fails(ZeroDivisionError, merge, "draft", resolve=lambda _: 1 / 0)
         self.fails(braid.NotFoundError, self.graph.conflicts)
         for is_replay in (False, True):
-            done = merge("draft", resolve=lambda c: braid.THEIRS if c.row == "Ada" else None, key="m")
+            done = merge("draft", resolve=lambda c: {"Ada": braid.THEIRS}.get(c.row), key="m")
             self.assertEqual((done.outcome, done.receipt.replayed), ("merged", is_replay))
         self.assertEqual(self.graph.query(AGES).column(), [1, None])
 
@@ -218,6 +220,24 @@ class GraphTest(LocalCase):
 
 class ServedGraphTest(Served, GraphTest):
     pass
+
+
+class SchemalessTest(unittest.TestCase):
+    def test_loaded_values_keep_their_types(self):
+        with braid.init(":memory:") as graph:
+            graph.load(({"n": n, "v": value} for n, value in enumerate(VALUES)), "Row")
+            stored = graph.query("MATCH (r:Row) RETURN r.v ORDER BY r.n").column()
+        self.assertEqual(list(map(repr, stored)), list(map(repr, VALUES)))
+
+    def test_dates_do_not_change_how_rows_are_mapped(self):
+        for value in (1, dt.date(2020, 1, 2)):
+            with braid.init(":memory:") as graph:
+                graph.load({"A": [{"id": 1, "v": value}], "E": [{"src": 1, "dst": 1, "v": value}]})
+                graph.load([{"k": "x", "v": value}], "A", id_column="k")
+                graph.load([{"a": "x", "b": 1, "v": value}], "E", from_column="a", to_column="b")
+                rows = graph.query("MATCH (a:A)-[e:E]->(:A) RETURN properties(a), properties(e)")
+            self.assertCountEqual(rows, [({"id": 1, "v": value}, {"v": value}),
+                                         ({"k": "x", "v": value}, {"v": value})])
 
 
 class TransactionTest(LocalCase):

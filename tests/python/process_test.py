@@ -30,7 +30,7 @@ def ctrl_c(after=until_busy):
 
 class ProcessTest(FolderCase):
     def run_script(self, script, *arguments):
-        done = subprocess.run([sys.executable, "-X", "dev", "-W", "ignore::DeprecationWarning", "-c",
+        done = subprocess.run([sys.executable, "-Xdev", "-W", "ignore::DeprecationWarning", "-c",
                                PRELUDE + textwrap.dedent(script), *arguments], cwd=self.folder,
                               text=True, capture_output=True, timeout=TIMEOUT, check=False)
         self.assertEqual((done.returncode, done.stderr), (0, ""), done.stderr)

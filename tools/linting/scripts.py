@@ -33,7 +33,7 @@ def mypy(root: Path, names: list[str]) -> bool:
         together = [name for name in names if Path(name).parent == folder]
         # A script imports from its own folder, unless that folder is a package.
         search = folder.parent if (root / folder / "__init__.py").exists() else folder
-        mypy_command = ["env", f"MYPYPATH={search}", "mypy", "--cache-dir=build/mypy"]
+        mypy_command = ["env", f"MYPYPATH={search}:python", "mypy", "--cache-dir=build/mypy"]
         results.append(passes(root, *mypy_command, *options, *together))
     return all(results)
 
