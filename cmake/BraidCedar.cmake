@@ -19,4 +19,3 @@ set(cedar_installed ${CMAKE_INSTALL_FULL_LIBDIR}/braid/libbraid_cedar.so)
 file(RELATIVE_PATH cedar_relative ${CMAKE_INSTALL_FULL_BINDIR} ${cedar_installed})
 # Where to look at run time, in order. The first path is relative to the program.
 set(BRAID_CEDAR_PATHS "\"${cedar_relative}\",\"${cedar_installed}\",\"${cedar_library}\"")
-install(FILES ${cedar_library} DESTINATION ${CMAKE_INSTALL_LIBDIR}/braid OPTIONAL)

@@ -31,5 +31,3 @@ set(duckdb_installed ${CMAKE_INSTALL_FULL_LIBDIR}/braid/libduckdb.so)
 file(RELATIVE_PATH duckdb_relative ${CMAKE_INSTALL_FULL_BINDIR} ${duckdb_installed})
 # Where to look at run time, in order. The first path is relative to the program.
 set(BRAID_DUCKDB_PATHS "\"${duckdb_relative}\",\"${duckdb_installed}\",\"${duckdb_library}\"")
-install(FILES ${duckdb_library} DESTINATION ${CMAKE_INSTALL_LIBDIR}/braid RENAME libduckdb.so)
-install(FILES ${duckdb_dir}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME LICENSE.duckdb OPTIONAL)

@@ -1,46 +1,89 @@
 # SPDX-License-Identifier: Apache-2.0
-# Installs the public headers, one static library of all layers up to the engine, the program
-# if it exists, a CMake package (braid::braid) and a pkg-config module (braid).
+# Installs the programs, the C and C++ libraries, their headers and their package files.
 if(BRAID_SANITIZE OR BRAID_FUZZ OR BRAID_COVERAGE)
   return()  # instrumented libraries are of no use elsewhere
 endif()
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
-get_property(layers GLOBAL PROPERTY BRAID_LAYERS)
-list(REMOVE_ITEM layers config net identity policy cluster server api cli capi ros2)
-list(TRANSFORM layers REPLACE "(.+)" "$<TARGET_OBJECTS:braid_\\1>" OUTPUT_VARIABLE objects)
+# braid_install_runtime(BIN LIB DOC [OPTION…]): installs the program, what it loads or starts, and
+# the licences in these directories. The options go to install().
+function(braid_install_runtime bin lib doc)
+  install(TARGETS braid RUNTIME DESTINATION ${bin} ${ARGN})
+  install(FILES LICENSE NOTICE DESTINATION ${doc} ${ARGN})
+  install(FILES ${cedar_library} DESTINATION ${lib}/braid OPTIONAL ${ARGN})
+  install(FILES ${PROJECT_BINARY_DIR}/studio/files/licenses.txt DESTINATION ${doc}
+    RENAME LICENSE.studio OPTIONAL ${ARGN})
+  if(BRAID_DUCKDB_FOUND)
+    install(FILES ${duckdb_library} DESTINATION ${lib}/braid RENAME libduckdb.so ${ARGN})
+    install(FILES ${duckdb_dir}/LICENSE DESTINATION ${doc} RENAME LICENSE.duckdb OPTIONAL ${ARGN})
+  endif()
+  if(TARGET braid-sql)
+    install(TARGETS braid-sql RUNTIME DESTINATION ${bin} ${ARGN})
+  endif()
+  # These libraries are compiled in from their headers.
+  foreach(package IN ITEMS libcli11 libflatbuffers libhnswlib libmsgpack-cxx pybind11)
+    install(FILES /usr/share/doc/${package}-dev/copyright DESTINATION ${doc}
+      RENAME LICENSE.${package} OPTIONAL ${ARGN})
+  endforeach()
+  if(BRAID_BUNDLE)
+    install(CODE "include(\"${PROJECT_SOURCE_DIR}/cmake/bundle_libraries.cmake\")
+      braid_bundle(\"$<TARGET_FILE:braid>\" \"${lib}/braid\" \"${doc}\" \"${BRAID_PATCHELF}\")" ${ARGN})
+  endif()
+endfunction()
+
+# A wheel consists of the components `python` and `wheel` (pyproject.toml).
+braid_install_runtime(braid/bin braid/${CMAKE_INSTALL_LIBDIR} braid/licenses
+  COMPONENT wheel EXCLUDE_FROM_ALL)
+install(FILES python/braid_command.py DESTINATION . COMPONENT wheel EXCLUDE_FROM_ALL)
+if(SKBUILD)
+  return()
+endif()
+
+braid_install_runtime(${CMAKE_INSTALL_BINDIR} ${CMAKE_INSTALL_LIBDIR} ${CMAKE_INSTALL_DOCDIR})
+install(PROGRAMS tools/braid-lay-out tools/braid-verify-proof TYPE BIN)
+if(TARGET braid-ros2)
+  install(TARGETS braid-ros2 RUNTIME OPTIONAL)
+endif()
+if(BRAID_BUNDLE)
+  foreach(program IN ITEMS braid braid-ros2)
+    if(TARGET ${program})
+      set_property(TARGET ${program} PROPERTY INSTALL_RPATH $ORIGIN/../${CMAKE_INSTALL_LIBDIR}/braid)
+    endif()
+  endforeach()
+  set_property(TARGET braid_shared PROPERTY INSTALL_RPATH $ORIGIN/braid)
+endif()
+
+list(TRANSFORM library_layers REPLACE "(.+)" "$<TARGET_OBJECTS:braid_\\1>" OUTPUT_VARIABLE objects)
 add_library(braid_library STATIC ${objects})
 set_target_properties(braid_library PROPERTIES OUTPUT_NAME braid LINKER_LANGUAGE CXX)
+install(TARGETS braid_library braid_shared)
+install(DIRECTORY include/braid TYPE INCLUDE FILES_MATCHING PATTERN "*.h")
 
-file(RELATIVE_PATH BRAID_PC_PREFIX /prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig /prefix)
-configure_file(${PROJECT_SOURCE_DIR}/cmake/braid.pc.in braid.pc @ONLY)
 write_basic_package_version_file(braid-config-version.cmake COMPATIBILITY SameMinorVersion)
-
-install(TARGETS braid_library ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/include/braid DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}
-  FILES_MATCHING PATTERN "*.h")
-install(FILES ${PROJECT_SOURCE_DIR}/cmake/braid-config.cmake
-  ${CMAKE_CURRENT_BINARY_DIR}/braid-config-version.cmake
+install(FILES cmake/braid-config.cmake ${PROJECT_BINARY_DIR}/braid-config-version.cmake
   DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/braid)
-install(FILES ${CMAKE_CURRENT_BINARY_DIR}/braid.pc
-  DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
-install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR})
-install(PROGRAMS ${PROJECT_SOURCE_DIR}/tools/braid-lay-out DESTINATION ${CMAKE_INSTALL_BINDIR})
-if(TARGET braid)
-  install(TARGETS braid RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
-  install(PROGRAMS ${PROJECT_SOURCE_DIR}/tools/braid-verify-proof DESTINATION ${CMAKE_INSTALL_BINDIR})
-  # The manual and the completions are what the program says of itself (src/cli/reference.h).
-  set(reference ${PROJECT_BINARY_DIR}/reference)
-  file(MAKE_DIRECTORY ${reference})
-  add_custom_command(OUTPUT ${reference}/braid.1 ${reference}/braid ${reference}/braid.fish
-    COMMAND sh -ec "\"$0\" manual >braid.1; \"$0\" completion bash >braid; \"$0\" completion fish >braid.fish"
-            $<TARGET_FILE:braid>
-    DEPENDS braid WORKING_DIRECTORY ${reference} VERBATIM)
-  add_custom_target(braid_reference ALL DEPENDS ${reference}/braid.1)
-  # All that `cmake --install` wants, and nothing else.
-  add_custom_target(installable DEPENDS braid braid_library braid_reference)
-  install(FILES ${reference}/braid.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
-  install(FILES ${reference}/braid DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
-  install(FILES ${reference}/braid.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
+file(RELATIVE_PATH BRAID_PC_PREFIX /prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig /prefix)
+foreach(module IN ITEMS braid braid-c)
+  configure_file(cmake/${module}.pc.in ${module}.pc @ONLY)
+  install(FILES ${PROJECT_BINARY_DIR}/${module}.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
+endforeach()
+
+# The program generates its manual page and completions (src/cli/reference.h).
+set(reference ${PROJECT_BINARY_DIR}/reference)
+file(MAKE_DIRECTORY ${reference})
+add_custom_command(OUTPUT ${reference}/braid.1 ${reference}/braid ${reference}/braid.fish
+  COMMAND sh -ec "\"$0\" manual >braid.1; \"$0\" completion bash >braid; \"$0\" completion fish >braid.fish"
+          $<TARGET_FILE:braid>
+  DEPENDS braid WORKING_DIRECTORY ${reference} VERBATIM)
+add_custom_target(braid_reference ALL DEPENDS ${reference}/braid.1)
+install(FILES ${reference}/braid.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+install(FILES ${reference}/braid DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
+install(FILES ${reference}/braid.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
+install(FILES deploy/braid.service DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
+
+if(PROJECT_IS_TOP_LEVEL)
+  # Exactly what `cmake --install` needs.
+  add_custom_target(installable DEPENDS braid braid_library braid_shared braid_reference)
+  include(BraidPackage)
 endif()

@@ -1,5 +1,31 @@
 # SPDX-License-Identifier: Apache-2.0
-# find_package(braid) gives the target braid::braid, with the system libraries that it needs.
+# find_package(braid) gives the targets braid::braid (component cxx) and braid::c (component c).
+# Only the first needs the development packages of the system libraries.
+get_filename_component(braid_prefix "${CMAKE_CURRENT_LIST_DIR}" DIRECTORY)  # lib/cmake
+get_filename_component(braid_library_dir "${braid_prefix}" DIRECTORY)       # lib
+find_path(braid_INCLUDE_DIR braid/result.h REQUIRED
+  HINTS ${braid_library_dir}/../include ${braid_library_dir}/../../include NO_DEFAULT_PATH)
+
+foreach(braid_component IN LISTS braid_FIND_COMPONENTS)
+  if(braid_component MATCHES "^(c|cxx)$")
+    set(braid_${braid_component}_FOUND TRUE)
+  elseif(braid_FIND_REQUIRED_${braid_component})
+    set(braid_FOUND FALSE)
+    set(braid_NOT_FOUND_MESSAGE "Braid has no component ${braid_component}. Use c or cxx.")
+    return()
+  endif()
+endforeach()
+
+if(NOT TARGET braid::c)
+  add_library(braid::c SHARED IMPORTED)
+  set_target_properties(braid::c PROPERTIES
+    IMPORTED_LOCATION ${braid_library_dir}/libbraid_c.so
+    INTERFACE_INCLUDE_DIRECTORIES ${braid_INCLUDE_DIR})
+endif()
+if("${braid_FIND_COMPONENTS}" MATCHES "^c$" OR NOT CMAKE_CXX_COMPILER_LOADED)
+  return()
+endif()
+
 include(CMakeFindDependencyMacro)
 find_dependency(Threads)
 find_dependency(fmt)
@@ -15,11 +41,6 @@ pkg_check_modules(braid_zlib REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(braid_lzma REQUIRED IMPORTED_TARGET liblzma)
 find_library(braid_BZ2_LIBRARY bz2 REQUIRED)
 pkg_check_modules(braid_utf8proc REQUIRED IMPORTED_TARGET libutf8proc)
-
-get_filename_component(braid_prefix "${CMAKE_CURRENT_LIST_DIR}" DIRECTORY)  # lib/cmake
-get_filename_component(braid_library_dir "${braid_prefix}" DIRECTORY)       # lib
-find_path(braid_INCLUDE_DIR braid/result.h REQUIRED
-  HINTS ${braid_library_dir}/../include ${braid_library_dir}/../../include NO_DEFAULT_PATH)
 find_library(braid_CCTZ_LIBRARY cctz REQUIRED)
 find_library(braid_STEMMER_LIBRARY stemmer REQUIRED)
 find_library(braid_EXPAT_LIBRARY expat REQUIRED)

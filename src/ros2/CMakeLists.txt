@@ -10,4 +10,3 @@ braid_layer(ros2 DEPS base env columnar config net identity LIBS fmt::fmt PkgCon
 add_executable(braid-ros2 main.cc)
 target_include_directories(braid-ros2 PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(braid-ros2 PRIVATE braid_ros2 CLI11::CLI11)
-install(TARGETS braid-ros2 RUNTIME OPTIONAL)

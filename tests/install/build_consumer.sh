@@ -6,11 +6,11 @@ here=$(cd "$(dirname "$0")" && pwd)
 build=$1 scratch=$2 compiler=$3 has_duckdb=$4
 
 rm -rf "$scratch"
-# What README.md says to build is enough for an installation.
-readme=$here/../../README.md
-target=$(sed -n 's/^    cmake .* --target \([a-z]*\) && cmake --install .*/\1/p' "$readme")
+# What the manual says to build is enough for an installation.
+manual=$here/../../docs/user/install.md
+target=$(sed -n 's/^    cmake .* --target \([a-z]*\)$/\1/p' "$manual")
 rm -f "$build/reference/braid.1"
-cmake --build "$build" --target "${target:?README.md no longer says what to build}" >/dev/null
+cmake --build "$build" --target "${target:?install.md no longer says what to build}" >/dev/null
 cmake --install "$build" --prefix "$scratch/prefix" >/dev/null
 grep -q '^\.SS "braid load"' "$scratch/prefix/share/man/man1/braid.1"
 "$scratch/prefix/bin/braid-verify-proof" --help | grep -q '^usage: braid-verify-proof'

@@ -20,6 +20,5 @@ cmake_path(GET duckdb_relative PARENT_PATH library_directory)
 set_target_properties(braid-sql PROPERTIES UNITY_BUILD ${BRAID_UNITY}
   UNITY_BUILD_MODE BATCH UNITY_BUILD_BATCH_SIZE 0
   INSTALL_RPATH "$ORIGIN/${library_directory}")
-install(TARGETS braid-sql)
 target_compile_definitions(braid_sql PRIVATE
   "BRAID_SQL_PATHS=\"braid-sql\",\"${CMAKE_INSTALL_FULL_BINDIR}/braid-sql\",\"${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/braid-sql\"")
