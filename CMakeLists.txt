@@ -70,6 +70,9 @@ foreach(layer IN ITEMS base env temporal columnar store log backend shared state
     add_subdirectory(src/${layer} ${layer_exclusion})
   endif()
 endforeach()
+if(PROJECT_IS_TOP_LEVEL OR BRAID_PYTHON)
+  add_subdirectory(python)
+endif()
 include(BraidTargets)
 
 if(BRAID_TESTS AND EXISTS ${PROJECT_SOURCE_DIR}/tests/CMakeLists.txt)

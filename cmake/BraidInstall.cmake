@@ -51,13 +51,13 @@ if(BRAID_BUNDLE)
       set_property(TARGET ${program} PROPERTY INSTALL_RPATH $ORIGIN/../${CMAKE_INSTALL_LIBDIR}/braid)
     endif()
   endforeach()
-  set_property(TARGET braid_shared PROPERTY INSTALL_RPATH $ORIGIN/braid)
+  set_property(TARGET braid_c PROPERTY INSTALL_RPATH $ORIGIN/braid)
 endif()
 
 list(TRANSFORM library_layers REPLACE "(.+)" "$<TARGET_OBJECTS:braid_\\1>" OUTPUT_VARIABLE objects)
 add_library(braid_library STATIC ${objects})
 set_target_properties(braid_library PROPERTIES OUTPUT_NAME braid LINKER_LANGUAGE CXX)
-install(TARGETS braid_library braid_shared)
+install(TARGETS braid_library braid_c)
 install(DIRECTORY include/braid TYPE INCLUDE FILES_MATCHING PATTERN "*.h")
 
 write_basic_package_version_file(braid-config-version.cmake COMPATIBILITY SameMinorVersion)
@@ -84,6 +84,6 @@ install(FILES deploy/braid.service DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 
 if(PROJECT_IS_TOP_LEVEL)
   # Exactly what `cmake --install` needs.
-  add_custom_target(installable DEPENDS braid braid_library braid_shared braid_reference)
+  add_custom_target(installable DEPENDS braid braid_library braid_c braid_reference)
   include(BraidPackage)
 endif()
