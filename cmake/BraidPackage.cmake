@@ -25,7 +25,5 @@ string(JOIN ", " CPACK_DEBIAN_PACKAGE_SUGGESTS pkg-config libbz2-dev libcctz-dev
   libfmt-dev libicu-dev libisal-dev liblz4-dev liblzma-dev libre2-dev libroaring-dev librocksdb-dev
   libserd-dev libsimdjson-dev libssl-dev libstemmer-dev libutf8proc-dev libxxhash-dev libzstd-dev
   zlib1g-dev)
-file(CONFIGURE OUTPUT debian/triggers CONTENT "activate-noawait ldconfig\n")
-set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${PROJECT_BINARY_DIR}/debian/triggers)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 include(CPack)
