@@ -33,6 +33,6 @@ LD_LIBRARY_PATH=$scratch/usr/lib ./by_pkg_config second.braid
 
 cmake --install "$build" --component wheel --prefix "$scratch/site" >/dev/null
 ls site/braid/{bin/braid-sql,lib/braid/lib{duckdb,braid_cedar}.so,licenses/NOTICE} >/dev/null
-PYTHONPATH=site python3 -c 'import braid_command; braid_command.main()' init third.braid --schema - \
-  <<<'node Item { size: I64 @key }'
+PYTHONPATH=site python3 -c 'import braid_command; braid_command.main()' init third.braid \
+  --schema - <<<'node Item { size: I64 @key }'
 [[ -f third.braid/FORMAT ]]

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates a graph with the installed C library, and runs SQL, which starts braid-sql.
+#include <braid/braid_c.h>
 #include <stdio.h>
 
-#include <braid/braid_c.h>
-
+// NOLINTBEGIN(modernize-use-nullptr): this is C
 int main(int argc, char** argv) {
   if (argc != 2) return 2;
   braid_graph* graph = NULL;
@@ -21,3 +21,4 @@ int main(int argc, char** argv) {
   braid_error_free(braid_close(graph));
   return product == 42 ? 0 : 1;
 }
+// NOLINTEND(modernize-use-nullptr)
