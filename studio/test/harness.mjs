@@ -88,7 +88,7 @@ export class Harness {
   }
 
   async close() {
-    for (const cleanup of this.#cleanups.toReversed()) await cleanup();
+    for (const cleanup of [...this.#cleanups].reverse()) await cleanup();
   }
 }
 

@@ -2,7 +2,7 @@
 // Independent clients for the identity tests. Each line of input is {action, ...arguments}, and is
 // answered by one line of JSON.
 import { Buffer } from "node:buffer";
-import { createPrivateKey, randomUUID } from "node:crypto";
+import { createPrivateKey, randomUUID, webcrypto } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import process from "node:process";
@@ -12,6 +12,7 @@ import { createSigner, httpbis } from "http-message-signatures";
 import * as jose from "jose";
 
 console.info = console.error; // the provider prints notices
+globalThis.crypto ??= webcrypto; // for Node.js 18
 
 const actions = {
   async key({ alg, kid }) {
