@@ -39,6 +39,10 @@ Result<Receipt> ack(Graph& graph, std::string_view consumer, const Ack& options,
 Result<Receipt> release(Graph& graph, std::string_view consumer, const Release& options,
                         const WriteOptions& write = {});
 
+/// Deletes the consumer with its lease and dead letters. Errors: `not_found`.
+Result<Receipt> delete_consumer(Graph& graph, std::string_view consumer,
+                                const WriteOptions& write = {});
+
 /// Sets the cursor, ends any lease and removes the dead letters after the cursor. The result has
 /// the field `cursor`. Errors: `outbox_order_gap`, `not_found`.
 Result<Receipt> rewind(Graph& graph, std::string_view consumer, const Rewind& options = {},

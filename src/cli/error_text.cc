@@ -66,7 +66,7 @@ std::string_view hint_for(const Error& error) {
     case ErrorCode::already_exists:
       if (error.detail("branch") != nullptr) return "\"braid branch list\" shows the names in use";
       if (error.detail("tag") != nullptr) return "\"braid tag list\" shows the names in use";
-      return "choose another directory, or use --if-not-exists to keep an existing graph";
+      return "choose another location; \"braid init --if-not-exists\" keeps an existing graph";
     case ErrorCode::key_conflict:
       return "\"--mode merge\" updates existing rows, but duplicates edges without a key; to "
              "retry a load that had a --key, use the same key and actor";
@@ -80,6 +80,7 @@ std::string_view hint_for(const Error& error) {
     case ErrorCode::outcome_unknown:
       return "retry the same request with the same --key; the receipt shows the outcome";
     case ErrorCode::permission:
+      if (error.detail("file") == nullptr && error.detail("path") == nullptr) return {};
       return "run as the user who owns the directory; if the graph's files have different owners, "
              "change them to one owner";
     case ErrorCode::no_space: return "free some disk space, then try again";

@@ -125,7 +125,12 @@ class OpenCluster final : public Cluster {
 
   Result<std::shared_ptr<const ServedGraph>> find(std::string_view tenant,
                                                   std::string_view name) const override {
-    return registry_.find({std::string(tenant), std::string(name)});
+    BRAID_ASSIGN(auto served, registry_.find({std::string(tenant), std::string(name)}));
+    if (served->shared == nullptr || served->is_writer) return served;
+    const std::optional<Error> failure = served->shared->placement().failure;
+    if (!failure || failure->kind() == ErrorKind::kUnavailable) return served;
+    return Error(ErrorCode::unavailable, "the server cannot open the graph; its log has details")
+        .with("cause", std::string(name_of(failure->code())));
   }
   std::vector<std::shared_ptr<const ServedGraph>> graphs() const override {
     return registry_.graphs();

@@ -112,7 +112,9 @@ env::NextStep SharedGraph::step() {
   // Other failures do not pass by themselves, such as that of a reader behind a truncated log.
   if (!polled && polled.error().kind() != ErrorKind::kUnavailable) needs_new_handle_ = true;
   const env::Lock lock(mutex_);
-  if (std::exchange(placement_.is_reachable, polled.ok()) != polled.ok()) {
+  placement_.is_reachable = polled.ok();
+  const auto failure = polled ? std::nullopt : std::optional(polled.error().code());
+  if (std::exchange(logged_failure_, failure) != failure) {
     if (polled) log_event("info", "storage_available", "the back end answers again");
     if (!polled) log_event("error", "storage_unavailable", to_string(polled.error()));
   }
@@ -222,6 +224,11 @@ Status SharedGraph::reopen_as_reader() {
   }
   BRAID_TRY(release_handle());
   const Result<Graph> reader = open_handle(false);
+  {
+    const env::Lock lock(mutex_);
+    placement_.failure.reset();
+    if (!reader) placement_.failure = reader.error();
+  }
   publish(reader ? *reader : served_->graph, false);
   if (!reader) return reader.error();
   needs_new_handle_ = false;

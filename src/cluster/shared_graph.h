@@ -8,6 +8,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -28,6 +29,8 @@ struct Placement {
   bool is_promoting = false;
   std::uint64_t promotions = 0;
   std::uint64_t demotions = 0;
+  /// Why this server has no handle of the graph.
+  std::optional<Error> failure = {};
 };
 
 class SharedGraph {
@@ -88,6 +91,7 @@ class SharedGraph {
   std::int64_t caught_up_ms_ = 0;
   std::int64_t next_promotion_ms_ = 0;
   std::int64_t next_yield_ms_ = 0;
+  std::optional<ErrorCode> logged_failure_;
   bool was_free_ = false;
   std::int64_t free_since_ms_ = 0;
 

@@ -51,7 +51,9 @@ Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view
 Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
   BRAID_TRY(enter(write::Method::optimize, for_whole_graph(options.actor)));
   BRAID_ASSIGN(const OptimizeReport report, maintenance_->optimize(options));
-  BRAID_TRY(projections_->advance({}, ProjectionEffort::kAll));
+  // On a full disk the flush is what lets cleanup make room, and the projections follow then.
+  const Status advanced = projections_->advance({}, ProjectionEffort::kAll);
+  if (!advanced && advanced.error().code() != ErrorCode::no_space) return advanced.error();
   return report;
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "commit/transaction.h"
 #include "domain/outbox/outbox_domain.h"
 #include "engine/access/permit.h"
 #include "engine/graph_core.h"
@@ -62,6 +63,9 @@ Result<Consumer> consumer_for(const history::Store& store, const manifest::Root&
   }
   Consumer consumer;
   consumer.stream = stream;
+  // The scope's version exceeds every epoch of a deleted consumer with this name.
+  BRAID_ASSIGN(const auto head, commit::scope_head(root.view(), kDomain, name));
+  consumer.lease.epoch = head.version;
   if (!stream.domain.empty()) BRAID_TRY(store.domains.requested(stream.domain));
   if (!stream.branch.empty()) {
     BRAID_ASSIGN(const manifest::Branch* const branch, history::find_branch(root, stream.branch));
@@ -192,6 +196,12 @@ Result<Receipt> ack(Graph& graph, std::string_view consumer, const Ack& options,
 Result<Receipt> release(Graph& graph, std::string_view consumer, const Release& options,
                         const WriteOptions& write) {
   return graph.commit({.operations = {release_request(consumer, options)}}, MutateOptions{write});
+}
+
+Result<Receipt> delete_consumer(Graph& graph, std::string_view consumer,
+                                const WriteOptions& write) {
+  const DomainRequest request{std::string(kDomain), "delete", std::string(consumer), {}};
+  return graph.commit({.operations = {request}}, MutateOptions{write});
 }
 
 Result<Receipt> rewind(Graph& graph, std::string_view consumer, const Rewind& options,

@@ -74,22 +74,31 @@ Status ChunkStore::read(const table::BlobManifest& manifest, std::uint64_t offse
   return Unit{};
 }
 
+Status ChunkStore::unless_lost(const Status& failure, const table::BlobManifest& manifest) const {
+  if (!report_lost_ || failure.error().code() != ErrorCode::corrupt) return failure;
+  report_lost_(manifest.digest);
+  return Unit{};
+}
+
 Result<std::string> ChunkStore::read_all(const table::BlobManifest& manifest) const {
   std::string bytes;
   bytes.reserve(manifest.size_bytes);
-  BRAID_TRY(read(manifest, 0, UINT64_MAX, [&](std::string_view piece) -> Status {
+  const Status whole = read(manifest, 0, UINT64_MAX, [&](std::string_view piece) -> Status {
     bytes += piece;
     return Unit{};
-  }));
-  return bytes;
+  });
+  if (whole) return bytes;
+  BRAID_TRY(unless_lost(whole, manifest));
+  return std::string();
 }
 
 Status ChunkStore::verify(const table::BlobManifest& manifest) const {
   base::Sha256 sum;
-  BRAID_TRY(read(manifest, 0, UINT64_MAX, [&](std::string_view piece) -> Status {
+  const Status whole = read(manifest, 0, UINT64_MAX, [&](std::string_view piece) -> Status {
     sum.update(piece);
     return Unit{};
-  }));
+  });
+  if (!whole) return unless_lost(whole, manifest);
   if (sum.finish() == manifest.digest) return Unit{};
   return Error(ErrorCode::corrupt, "the chunks of a blob do not match its digest")
       .with("digest", base::hex_of(manifest.digest));

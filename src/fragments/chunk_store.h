@@ -16,6 +16,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/hash.h"
@@ -47,6 +48,12 @@ class ChunkStore final : public table::BlobSource {
   Status verify(const table::BlobManifest& manifest) const;
   bool is_staged(std::string_view manifest) const override BRAID_EXCLUDES(staged_mutex_);
 
+  /// For salvage from a read-only handle: from now on a damaged blob passes verify(), read_all()
+  /// returns it empty, and both call `report` with its digest. Requires: no read is running.
+  void read_lost_as_empty(std::function<void(const base::Digest&)> report) {
+    report_lost_ = std::move(report);
+  }
+
   struct Swept {
     std::uint64_t files = 0;
     std::uint64_t bytes = 0;
@@ -61,6 +68,7 @@ class ChunkStore final : public table::BlobSource {
  private:
   friend class StagedChunks;
 
+  Status unless_lost(const Status& failure, const table::BlobManifest& manifest) const;
   std::string path_of(std::string_view name) const;
   /// Reads the file into `bytes`, which has the expected size.
   Status read_file(const std::string& path, std::string& bytes) const;
@@ -73,6 +81,7 @@ class ChunkStore final : public table::BlobSource {
   env::FileSystem& files_;
   const std::string directory_;
   const MakeParents make_parents_;
+  std::function<void(const base::Digest&)> report_lost_;
   std::atomic<std::uint64_t> next_temporary_{0};
   env::Mutex mutex_;
   std::multiset<std::string> held_ BRAID_GUARDED_BY(mutex_);

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "braid/backup.h"
 #include "braid/work.h"
 #include "env/env.h"
 
@@ -50,8 +51,18 @@ void Retention::run(const cluster::ServedGraph& served) {
   Graph graph = served.graph;
   Status status = policy_.work_ms ? prune_work_items(graph, *policy_.work_ms) : Status(Unit{});
   if (const auto optimized = graph.optimize(); !optimized) status = optimized.error();
+  CleanupOptions cleanup = policy_.cleanup;
+  if (!policy_.backups.empty()) {
+    const auto saved = backup_graph(
+        graph, fmt::format("{}{}{}/{}", policy_.backups, policy_.backups.ends_with('/') ? "" : "/",
+                           served.tenant, served.name));
+    if (!saved) {
+      status = saved.error();
+      cleanup = {};
+    }
+  }
   // Also after a failure: on a full disk, only cleanup can make space.
-  const auto cleaned = graph.cleanup(policy_.cleanup);
+  const auto cleaned = graph.cleanup(cleanup);
   if (cleaned) {
     totals_.bytes_removed += cleaned->bytes_removed;
     totals_.records_truncated += cleaned->records_truncated;

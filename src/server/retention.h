@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "cluster/cluster.h"
 #include "env/worker.h"
@@ -20,6 +21,8 @@ struct RetentionPolicy {
   CleanupOptions cleanup = {};
   /// How long work items are kept after they end; by default for ever.
   std::optional<std::int64_t> work_ms = {};
+  /// Empty, or the directory or S3 prefix below which each graph is backed up before its cleanup.
+  std::string backups = {};
 };
 
 class Retention {

@@ -34,6 +34,7 @@ SharedLog::SharedLog(Parts parts, EntryHeader head)
 SharedLog::SharedLog(Parts parts, const HeldLease& lease)
     : SharedLog(std::move(parts), lease.head) {
   own_ = lease.head.lease;
+  checked_ = lease.head.slot;
   extend_lease(lease.since_ns);
   waiter_check_ns_ = lease.since_ns + kWaiterCheckNs;
   const std::int64_t interval_ms = own_->period_ms / kRenewalsPerPeriod;
@@ -185,6 +186,9 @@ Status SharedLog::settle() {
     const env::Lock lock(mutex_);
     if (!doubt_) return Unit{};
   }
+  // The back end may have come back without its last entries, and a marker would follow a gap.
+  BRAID_ASSIGN(const bool has_head, parts_.stores.log->contains(head().slot));
+  if (!has_head) BRAID_TRY(check_no_successor());
   EntryHeader marker = next_header();
   const std::string bytes = encode_entry(marker);
   BRAID_ASSIGN(const bool is_written, parts_.stores.log->put_if_absent(marker.slot, bytes));
@@ -317,12 +321,27 @@ Error SharedLog::depose(const Lease& successor) {
 Status SharedLog::check_no_successor() {
   const auto latest = read_head_after(*parts_.stores.log, head());
   if (latest && latest->lease.session != own_->session) return depose(latest->lease);
-  if (latest) return Unit{};
-  if (latest.error().code() == ErrorCode::corrupt) {
-    const env::Lock lock(mutex_);
-    ended_ = latest.error();  // further entries would follow a gap
+  return latest ? Status(Unit{}) : end_if_lost(latest.error());
+}
+
+// This writer's own appends would hide that the entries before them have gone.
+Status SharedLog::check_nothing_lost() {
+  const store::Slot now = head().slot;
+  if (checked_ == now) return Unit{};
+  BRAID_ASSIGN(const bool is_there, parts_.stores.log->contains(checked_));
+  if (!is_there && checked_.position >= first().value) {
+    BRAID_TRY(check_no_successor());  // which may have truncated the log
+    return end_if_lost(damaged_entry(checked_, "was lost by the back end"));
   }
-  return latest.error();
+  checked_ = now;
+  return Unit{};
+}
+
+Error SharedLog::end_if_lost(const Error& error) {
+  const env::Lock lock(mutex_);
+  // Further entries would follow a gap.
+  if (error.code() == ErrorCode::corrupt || error.code() == ErrorCode::not_found) ended_ = error;
+  return error;
 }
 
 void SharedLog::extend_lease(std::int64_t from_ns) {
@@ -336,6 +355,7 @@ Status SharedLog::renew() {
     BRAID_TRY(
         parts_.stores.objects->put(renewal_key(own_->epoch), std::to_string(++renewal_count_)));
     BRAID_TRY(check_no_successor());
+    BRAID_TRY(check_nothing_lost());
     extend_lease(start_ns);
     read_store_clock();
     return Unit{};

@@ -76,6 +76,8 @@ class SharedLog final : public log::CommitLog {
   Status settle() BRAID_REQUIRES(append_mutex_);
   Error depose(const Lease& successor);
   Status check_no_successor();
+  Status check_nothing_lost();
+  Error end_if_lost(const Error& error);
   Status renew();
   void extend_lease(std::int64_t from_ns);
   void read_store_clock();
@@ -101,6 +103,8 @@ class SharedLog final : public log::CommitLog {
   Position shown_ BRAID_GUARDED_BY(mutex_);
   /// Why the outcome of the last write is unknown.
   std::optional<Error> doubt_ BRAID_GUARDED_BY(mutex_);
+  /// The last entry at the previous renewal. Only renewals use it.
+  store::Slot checked_;
   /// Why this writer will never append again.
   std::optional<Error> ended_ BRAID_GUARDED_BY(mutex_);
   std::unique_ptr<env::Job> renewer_;

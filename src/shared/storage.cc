@@ -50,11 +50,10 @@ Result<std::shared_ptr<Storage>> Storage::prepare(const env::Env& env, store::St
   BRAID_ASSIGN(self->cache_, lock_cache_directory(env, self->options_.cache_directory, storage));
   self->mirror_ = std::make_unique<LogMirror>(env.files, env::join(self->cache_.path, "mirror"),
                                               self->options_.cache_bytes_max / kMirrorShare);
-  self->candidate_ = {
-      .cache = self->cache_.id,
-      .period_ms = self->options_.lease_ms,
-      .holder = fmt::format("{} (process {})", options.process_name, env::process_number()),
-      .address = self->options_.advertised_address};
+  self->candidate_ = {.cache = self->cache_.id,
+                      .period_ms = self->options_.lease_ms,
+                      .holder = options.process_name,
+                      .address = self->options_.advertised_address};
   return self;
 }
 
@@ -64,6 +63,10 @@ Result<std::shared_ptr<Storage>> Storage::open(const env::Env& env, std::string_
   BRAID_ASSIGN(auto head, read_head(*stores.log));
   if (!head || !head->stamp.ready) {
     const std::string shown = store::printable(location);
+    if (const auto owner = stores.objects->size(kOwnerKey); owner && owner->has_value()) {
+      return Error(ErrorCode::bad_request, shown + " holds only the objects of a graph")
+          .with("remedy", "open the graph by its postgresql:// URL");
+    }
     return Error(ErrorCode::not_found,
                  head ? fmt::format("the creation of the graph at {} has not finished; if it was "
                                     "interrupted, repeat that command",

@@ -109,6 +109,25 @@ class Repair(BackupCase):
         self.assertIn("names/", name)
         self.assertEqual(self.column("blob list s", "digest"), [digest("kept")])
 
+    def test_the_archive_outlives_the_log(self):
+        self.ask("kv put g theme dark")
+        self.truncate()
+        self.add(4)
+        shutil.rmtree(self.folder / "g/log")
+        self.assertGreaterEqual(self.salvage([1, 2, 3])["records_lost"], 2)
+        self.assertEqual(self.ask("kv get s theme")["value"], "dark")
+
+    def test_a_lost_blob_property_costs_no_row(self):
+        (self.folder / "b.pg").write_text("node P {\n k: String @key\n f: Blob?\n}")
+        (self.folder / "big").write_bytes(b"x" * 300_000)
+        for command in ("init b --schema b.pg", """mutate b -e 'insert P { k: "a" }'""",
+                        "blob put-property b node P a f big", "optimize b",
+                        "cleanup b --keep 1 --yes"):
+            self.ask(command)
+        self.file("b/objects/blobs/*/*").unlink()
+        self.assertIn(digest(b"x" * 300_000), self.ask("repair b --into s")["lost"][0])
+        self.assertEqual(self.text("blob get-property s node P a f"), "")
+
     def test_a_truncated_graph(self):
         self.truncate()
         kept = self.add(4)

@@ -43,6 +43,16 @@ class Outbox(GraphCase):
         self.assertEqual(self.json("outbox ack --epoch 1")["cursor"], 4)
         self.assertEqual(self.claim()["events"], [])
 
+    def test_a_deleted_consumer_starts_again_and_its_old_lease_stays_invalid(self):
+        self.claim()
+        self.json("outbox ack --epoch 1 --through 2")
+        self.json("outbox delete")
+        self.refused("not_found", "outbox delete")
+        self.expire()
+        self.assertEqual(sequences(self.claim()), [1, 2, 3, 4])
+        self.refused("stale_outbox_lease", "outbox ack --epoch 1")
+        self.verify()
+
     def test_a_retry_returns_the_same_events_after_later_commits(self):
         first = self.claim("--key k")
         self.put("main", node("Fay"))

@@ -68,6 +68,15 @@ class Forwarding(IdentityCase):
         lines = self.request("GET", "/metrics", token="token-admin").body.decode().splitlines()
         return next(int(line.split()[1]) for line in lines if line.startswith(f"braid_{name}"))
 
+    def test_a_writer_stops_when_the_back_end_loses_its_log(self):
+        self.environment["BRAID_LEASE_MS"] = "1000"
+        self.create()
+        self.serve()
+        self.storage.sql("DELETE FROM braid_log")
+        names = iter(range(10 ** 6))
+        self.wait_until(lambda: b"cannot open the graph" in self.request(
+            "POST", "/graphs/g1/mutate", insert(next(names))).body)
+
     def test_every_route_works_with_a_signature_and_only_writes_are_forwarded(self):
         listed = self.run_program([BRAID, "serve", "--print-routes", "--json"]).stdout
         self.routes = {route["name"]: route for route in json.loads(listed)["rows"]}

@@ -34,6 +34,19 @@ class CommandRoutes(ServerCase):
                   for path in self.get("/openapi.json")["paths"] if "/commands/" in path}
         self.assertEqual(routes, served)
 
+    def test_schema_changes_are_picked_reverted_and_merged(self):
+        schema = self.braid("schema show")
+        for branch in ("picked", "merged"):
+            self.braid(f"branch create {branch}")
+            self.braid(f"schema apply --branch {branch} --schema -",
+                       data=f"{schema}\nnode {branch.title()} {{ k: String @key }}")
+        self.braid("cherry-pick picked")
+        self.assertIn("Picked", self.braid("schema show"))
+        self.braid("revert main")
+        self.braid("branch merge merged")
+        self.assertEqual([name in self.braid("schema show") for name in ("Picked", "Merged")],
+                         [False, True])
+
     def test_fields_are_typed_and_checked(self):
         query = {"query": "RETURN $x / 2 AS half", "lang": "cypher", "params": {"x": 1.0}}
         self.assertEqual(self.post("commands/query", query)["rows"], [{"half": 0.5}])

@@ -36,6 +36,12 @@ class Retention(ServerCase):
             first = self.write_and_await_cleanup(*options)
             self.assertEqual(self.values("age", f"--at {first}")["Alice"], 30)
 
+    def test_a_backup_precedes_each_cleanup(self):
+        first = self.write_and_await_cleanup("--keep", "1", "--backup-to", self.folder / "b")
+        self.graph = self.folder / "restored"
+        self.run_program([BRAID, "restore", "b/default/g1", self.graph, "--at", first])
+        self.assertEqual(self.values("age")["Alice"], 30)
+
     def test_finished_work_items_are_pruned(self):
         self.create()
         for tenant in ("one", "two"):

@@ -217,6 +217,15 @@ Result<int> run_release(Context& context) {
   return commit_operation(context, outbox::release_request(arguments.text(kConsumer), release));
 }
 
+Result<int> run_delete(Context& context) {
+  const Arguments& arguments = context.arguments();
+  return context.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const Receipt receipt, outbox::delete_consumer(graph, arguments.text(kConsumer),
+                                                                without_branch(arguments)));
+    return context.print_committed(transaction_receipt(receipt, false));
+  });
+}
+
 Result<int> run_rewind(Context& context) {
   const Arguments& arguments = context.arguments();
   const outbox::Rewind target{sequence_of(arguments, kTo), arguments.has(kSkip),
@@ -294,6 +303,11 @@ void declare(Commands& commands) {
        .options =
            options(kGraph, kConsumer, kEpoch, kReason, kDeadLetter, kWriteOptions, kConsumerFence),
        .run = run_release});
+  commands.push_back({.name = "outbox delete",
+                      .summary = "Delete a consumer with its cursor and dead letters",
+                      .examples = {"braid outbox delete shop.braid --consumer mailer"},
+                      .options = options(kGraph, kConsumer, kWriteOptions, kConsumerFence),
+                      .run = run_delete});
   commands.push_back({.name = "outbox status",
                       .summary = "List the consumers with their cursors and leases",
                       .examples = {"braid outbox status shop.braid"},

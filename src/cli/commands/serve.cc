@@ -37,6 +37,8 @@ constexpr Option kOlderThan{"--older-than", "DURATION",
                             "Expire history older than this, such as 30d", "", check_duration};
 constexpr Option kKeepWork{"--keep-work", "DURATION", "Prune work items this long after they end",
                            "", check_duration};
+constexpr Option kBackupTo{"--backup-to", "DESTINATION",
+                           "Back up each graph to DESTINATION/TENANT/NAME before each cleanup"};
 constexpr Option kCleanupInterval{"--cleanup-interval", "DURATION",
                                   "Run optimize and cleanup this often; 1h with a retention option",
                                   "", check_duration};
@@ -96,11 +98,12 @@ constexpr Option kPrintOpenApi{.name = "--print-openapi",
 
 server::RetentionPolicy retention_of(const Arguments& arguments) {
   constexpr std::int64_t kHourMs = 3'600'000;
-  const bool expires =
-      arguments.has(kKeep) || arguments.has(kOlderThan) || arguments.has(kKeepWork);
-  return {duration_of(arguments.text(kCleanupInterval)).value_or(expires ? kHourMs : 0),
+  const bool has_rounds = arguments.has(kKeep) || arguments.has(kOlderThan) ||
+                          arguments.has(kKeepWork) || arguments.has(kBackupTo);
+  return {duration_of(arguments.text(kCleanupInterval)).value_or(has_rounds ? kHourMs : 0),
           {arguments.number(kKeep), duration_of(arguments.text(kOlderThan))},
-          duration_of(arguments.text(kKeepWork))};
+          duration_of(arguments.text(kKeepWork)),
+          arguments.text(kBackupTo)};
 }
 
 std::string check_serve(const Arguments& arguments) {
@@ -197,7 +200,7 @@ void declare(Commands& commands) {
                    kCertificate, kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize,
                    kQueryMemory, kTotalTempSpace, kQueryTimeout, kClientTimeout, kGrace, kReads,
                    kWrites, kStreams, kPerActor, kConnections, kLog, kKeep, kOlderThan, kKeepWork,
-                   kCleanupInterval, kPrintRoutes, kPrintOpenApi, kLockOptions),
+                   kBackupTo, kCleanupInterval, kPrintRoutes, kPrintOpenApi, kLockOptions),
        .check = check_serve,
        .run = run_serve});
 }

@@ -123,6 +123,15 @@ class ConsumerDecider {
     return finish();
   }
 
+  Result<commit::Decision> drop() {
+    BRAID_ASSIGN(consumer_, get_consumer(context_.view, request_.scope));
+    BRAID_TRY(context_.view.scan(request_.scope, {}, [this](std::string_view entry, auto) {
+      set(entry, Value());
+      return true;
+    }));
+    return commit::Decision{std::move(effect_), result(), false};
+  }
+
  private:
   std::uint64_t epoch() const { return argument<std::uint64_t>(request_, "epoch"); }
 
@@ -224,6 +233,7 @@ class OutboxHandler final : public commit::DomainHandler {
       return check_arguments(
           request, {kEpoch, {"reason", kText, outbox::kReasonBytesMax}, {"dead_letter", kFlag}});
     }
+    if (request.operation == "delete") return check_arguments(request, {});
     if (request.operation != "rewind") return unknown_operation(request);
     BRAID_TRY(
         check_arguments(request, {kBranch, kDomain, {"to", kCount, 0, true}, {"skip", kFlag}}));
@@ -235,6 +245,7 @@ class OutboxHandler final : public commit::DomainHandler {
     ConsumerDecider decider(request, context);
     if (request.operation == "claim") return decider.claim();
     if (request.operation == "ack") return decider.ack();
+    if (request.operation == "delete") return decider.drop();
     return request.operation == "release" ? decider.release() : decider.rewind();
   }
 

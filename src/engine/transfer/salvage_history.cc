@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "archive/found_manifest.h"
 #include "braid/blob.h"
 #include "engine/graph_core.h"
 #include "engine/transfer/destination.h"
@@ -40,7 +41,7 @@ Result<DamagedGraph> open_damaged_directory(const std::string& path) {
   BRAID_ASSIGN(const auto owner,
                log::find_log_owner(files, directory.log_path(),
                                    stored ? std::optional(stored->graph) : std::nullopt));
-  const GraphId graph = owner.value_or(GraphId{});
+  const GraphId graph = owner.value_or(stored ? stored->graph : GraphId{});
   const auto read_log = [&files, directory, graph](Position first, Position last,
                                                    const log::RecordVisitor& visit) {
     return log::read_intact_records(files, directory.log_path(), graph, [&](const auto& record) {
@@ -147,6 +148,34 @@ Status salvage_up_to_point(GraphSource& source, const RepairOptions& options,
   return prepare_graph(options.into, options);
 }
 
+/// Without its truncation record, the archive gets a new one, which ends the salvaged log.
+Result<bool> salvage_archive(DamagedGraph& graph, const RepairOptions& options,
+                             RepairReport& report) {
+  env::Env& machine = env::real_env();
+  env::Env own{*graph.files, machine.clock, machine.random, machine.workers};
+  const auto found = archive::manifest_from_files({own, env::join(graph.path, archive::kFolder)});
+  if (!found) return is_damage(found.error()) ? Result<bool>(false) : found.error();
+  const log::LogTail end = found->up_to;
+  const log::RecordDraft draft = archive::make_record(*found, machine.random);
+  log::Record record{end.last.next(), draft.type, end.epoch,     end.time_ms,
+                     end.hash,        {},         draft.sections};
+  record.hash = log::chain_hash(end.hash, record.position, record.type, record.sections);
+  GraphSource source(*graph.files, graph.path, {graph.stamp, *found, record.position, {}},
+                     [&](Position, Position, const auto& visit) { return visit(record); });
+  bool is_whole = false;
+  const auto walked = walk_timeline(source, record.position,
+                                    [&](const Moment& moment) { is_whole = moment.has_rows; });
+  if (!walked && !is_damage(walked.error())) return walked.error();
+  if (!is_whole) return false;
+  graph.known_end = std::max(graph.known_end, record.position);
+  report.point = HistoryPoint{end.last, end.time_ms, {}};
+  report_lost_records(graph, report);
+  report.point->position = record.position;
+  BRAID_TRY(salvage_up_to_point(source, options, report));
+  report.point->position = end.last;
+  return true;
+}
+
 }  // namespace
 
 Result<bool> salvage_history(const std::string& location, const RepairOptions& options,
@@ -168,7 +197,7 @@ Result<bool> salvage_history(const std::string& location, const RepairOptions& o
     BRAID_TRY(salvage_up_to_point(source, options, report));
     return true;
   }
-  return false;
+  return origins.size() == 1 ? salvage_archive(graph, options, report) : Result<bool>(false);
 }
 
 }  // namespace braid::engine::transfer

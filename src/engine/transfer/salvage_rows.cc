@@ -11,6 +11,7 @@
 #include "engine/handles.h"
 #include "engine/transfer/destination.h"
 #include "engine/transfer/salvage.h"
+#include "fragments/chunk_store.h"
 #include "store/stores.h"
 
 namespace braid::engine::transfer {
@@ -113,13 +114,21 @@ Status salvage_rows(const std::string& location, const RepairOptions& options,
                     RepairReport& report) {
   OpenOptions open = options.open;
   open.read_only = true;
+  env::Mutex mutex;
+  std::set<std::string> lost_blobs;
   const auto core = open_idle(location, open);
   if (!core) return nothing_to_salvage(core.error());
+  (*core)->fragments().chunks().read_lost_as_empty([&](const base::Digest& digest) {
+    const env::Lock lock(mutex);
+    lost_blobs.insert(base::hex_of(digest));
+  });
   const std::string branch(options.rows_of.empty() ? manifest::kMainBranch
                                                    : std::string_view(options.rows_of));
   BRAID_ASSIGN(const Snapshot snapshot, Handles::graph(*core).read(branch));
   const auto selected = select_types(**core, snapshot, branch, report);
   if (!selected) return nothing_to_salvage(selected.error());
+  for (const std::string& digest : lost_blobs)
+    report.lost.push_back(fmt::format("the Blob value with the SHA-256 {}, now empty", digest));
   report.lost.push_back(fmt::format(
       "everything except the current rows of {}: the graph id, history, other branches, tags, "
       "receipts, and domains such as keys, blobs and work items",

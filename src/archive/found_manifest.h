@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+// Describes an archive from its files, for salvage when the truncation record is lost.
+// Threads: any.
+#pragma once
+
+#include "archive/block_file.h"
+
+namespace braid::archive {
+
+/// `corrupt` unless the folder has exactly one image, and records from position 1 up to it.
+Result<Manifest> manifest_from_files(const Folder& folder);
+
+}  // namespace braid::archive
