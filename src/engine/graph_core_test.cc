@@ -271,7 +271,7 @@ TEST_F(GraphCoreTest, ReadOnlyHandleThenNoChangeAndNoWritersLock) {  // G2
                                              remove_directory, rename, sync_directory}) {
     EXPECT_EQ(counters.of(operation), 0U) << name_of(operation);
   }
-  EXPECT_EQ(counters.of(lock), 1U);  // that of readers, on a file that is there
+  EXPECT_GT(counters.of(lock), 0U);  // its leases, on a file that is there
   const auto writer = GraphCore::open(machine_.env, kPath, small_options());
   EXPECT_TRUE(writer.ok()) << text_of(writer);
 }
@@ -322,6 +322,7 @@ class ReaderOfAGroupWithoutProof : public GraphCoreTest {
 };
 
 TEST_F(ReaderOfAGroupWithoutProof, WaitsForThatGroupAndNoLaterOne) {  // G15
+  const auto leased = reader_->root();  // taking a lease also reads the clock
   clock_.meanwhile = [&] { EXPECT_GOOD(load(item("b", 2), "k2")); };
 
   EXPECT_FALSE(*reader_->awaits_recovery());

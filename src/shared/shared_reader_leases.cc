@@ -15,6 +15,7 @@ namespace {
 constexpr std::int64_t kReaderLifePeriods = 20;
 constexpr std::int64_t kReaderRenewalPeriods = 5;
 constexpr std::int64_t kRaisesPerPeriod = 3;
+constexpr std::int64_t kStepMsMax = 1'000;
 
 class SharedReaderLeases final : public backend::ReaderLeases {
  public:
@@ -45,7 +46,7 @@ class SharedReaderLeases final : public backend::ReaderLeases {
     return published;
   }
 
-  /// The object stays for a period, because the next query usually follows soon.
+  /// The object stays for a few steps, because the next query usually follows soon.
   void release() override {
     const env::Lock lock(mutex_);
     idle_steps_ = 0;
@@ -79,7 +80,7 @@ class SharedReaderLeases final : public backend::ReaderLeases {
       if (idle_steps_ && wanted_ && ++*idle_steps_ > kRaisesPerPeriod) wanted_.reset();
     }
     std::ignore = publish();
-    return env::NextStep::after_ms(period_ms_ / kRaisesPerPeriod);
+    return env::NextStep::after_ms(std::min(period_ms_ / kRaisesPerPeriod, kStepMsMax));
   }
 
   Status publish() {

@@ -12,6 +12,7 @@
 #include "log/end_mark.h"
 #include "log/file_log.h"
 #include "log/survey.h"
+#include "manifest/hidden_branch.h"
 #include "state/memory_state.h"
 #include "state/registry.h"
 #include "state/rocks_state.h"
@@ -159,7 +160,8 @@ void verify_names_exist(const history::Store& store, const manifest::Root& root,
     if (body == nullptr || record.type == state::number_of(state::RecordType::receipt_only))
       return Unit{};
     BRAID_ASSIGN(const commit::MutationBatch batch, commit::decode_batch(*body));
-    principals.insert(batch.context.principal);
+    // Nor does that of a merge reference that cleanup deletes.
+    if (!manifest::is_hidden(batch.scope.name)) principals.insert(batch.context.principal);
     return Unit{};
   };
   if (!store.log.read(store.log.first(), root.position, collect)) return;  // already reported

@@ -52,6 +52,8 @@ if(TARGET braid-sql)
     "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SQL_WORKER=$<TARGET_FILE:braid-sql>;PYTHONDONTWRITEBYTECODE=1")
 endif()
 add_library(nfs_locks MODULE nfs_locks.cc)
+# tools/ctest_targets finds the files in bin/ that have the name of their target.
+set_target_properties(nfs_locks PROPERTIES PREFIX "" SUFFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 if(TARGET braid AND NOT BRAID_SANITIZE)  # they preload a library and measure memory
   foreach(name IN ITEMS readers resources)
     add_test(NAME cli.${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)

@@ -252,8 +252,7 @@ TEST(Situation27, AfterAnyUseOfAPoolOfReadersAWriterOpensAtOnce) {
     ASSERT_GOOD(writer);
     ASSERT_GOOD(writer->load(rows_of(item("a", round)),
                              keyed(fmt::format("k{}", round), LoadMode::kMerge)));
-    EXPECT_EQ(code_of(writer->cleanup(last_only)),
-              pool.empty() ? std::nullopt : std::optional(ErrorCode::locked));
+    EXPECT_GOOD(writer->cleanup(last_only));
     pool.clear();
     EXPECT_GOOD(writer->cleanup(last_only));
     ASSERT_GOOD(writer->close());

@@ -58,7 +58,7 @@ class OnEveryBackEnd:
         self.graph = self.restore_frozen()
         retry = self.json("mutate --as ann --key a --accept-clock -e", 'insert P { k: "a" }')
         self.assertTrue(retry["replayed"])
-        self.assertIn("dark", self.braid("kv get theme"))
+        self.assertIn(b"dark", self.run_program([BRAID, "kv", "get", self.graph, "theme"]).stdout)
         self.braid("branch merge draft --accept-clock")
         keys = [json.loads(line)["data"]["k"] for line in self.braid("export").splitlines()]
         self.assertEqual(sorted(keys), ["a", "b"])

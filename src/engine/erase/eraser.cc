@@ -13,13 +13,13 @@
 #include "maintenance/truncation.h"
 #include "projection/runner.h"
 #include "recovery/image.h"
-#include "shared/storage.h"
 
 namespace braid::engine {
 namespace {
 
 constexpr std::int64_t kEraseReaderWaitMs = 2'000;
-constexpr std::uint32_t kEraseLeaseMsMax = 10'000;
+/// In shared storage, a reader's lease outlasts its query by up to four seconds.
+constexpr std::int64_t kEraseSharedWaitMs = 8'000;
 /// The name of a search index file starts with this much of its data file's digest.
 constexpr std::size_t kSegmentNameDigits = 32;
 
@@ -196,11 +196,9 @@ Status Eraser::delete_old_files() {
     const auto oldest = core_.oldest_reader();
     return has_old_snapshot() || (oldest && *oldest && **oldest < erased_at);
   };
-  // An idle server in shared storage keeps its position for up to 5/3 of a lease period.
   const std::int64_t wait_ms =
       core_.shared_ != nullptr
-          ? std::int64_t{2} *
-                std::min(core_.shared_->log().head().lease.period_ms, kEraseLeaseMsMax)
+          ? kEraseSharedWaitMs
           : std::min<std::int64_t>(kEraseReaderWaitMs, core_.options().open.lock_wait_ms);
   backend::poll_for(core_.env().clock, wait_ms, has_old_reader,
                     [](bool is_reading) { return is_reading; });
