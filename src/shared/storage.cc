@@ -25,6 +25,15 @@ Status check_owner(store::ObjectStore& objects, const EntryHeader& head) {
             "check that the AWS_* settings name the store that the graph was created with");
 }
 
+/// A writer with a warm cache would not notice that no other machine can read the log.
+Status check_beginning(store::LogStore& log, const EntryHeader& head) {
+  BRAID_ASSIGN(const auto slot, log.last_up_to({head.first.value, UINT32_MAX}));
+  if (slot && slot->position == head.first.value) return Unit{};
+  BRAID_ASSIGN(const EntryHeader latest, read_head_after(log, head));
+  if (latest.first > head.first) return Unit{};  // truncated meanwhile
+  return damaged_entry({head.first.value, 0}, "was lost by the back end");
+}
+
 }  // namespace
 
 Result<std::shared_ptr<store::ObjectStore>> connect_objects(const env::Env& env,
@@ -87,6 +96,7 @@ Result<std::shared_ptr<Storage>> Storage::open(const env::Env& env, std::string_
     self->start(std::make_unique<SharedLog>(self->log_parts(), *std::move(head)), false);
     return self;
   }
+  BRAID_TRY(check_beginning(*stores.log, *head));
   BRAID_ASSIGN(const HeldLease lease,
                take_lease(env, stores, *std::move(head), self->candidate_, options.lock_wait_ms));
   self->start_writer(lease);

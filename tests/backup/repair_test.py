@@ -125,7 +125,7 @@ class Repair(BackupCase):
                         "cleanup b --keep 1 --yes"):
             self.ask(command)
         self.file("b/objects/blobs/*/*").unlink()
-        self.assertIn(digest(b"x" * 300_000), self.ask("repair b --into s")["lost"][0])
+        self.assertIn(digest("x" * 300_000), self.ask("repair b --into s")["lost"][0])
         self.assertEqual(self.text("blob get-property s node P a f"), "")
 
     def test_a_truncated_graph(self):

@@ -74,8 +74,12 @@ class Forwarding(IdentityCase):
         self.serve()
         self.storage.sql("DELETE FROM braid_log")
         names = iter(range(10 ** 6))
-        self.wait_until(lambda: b"cannot open the graph" in self.request(
-            "POST", "/graphs/g1/mutate", insert(next(names))).body)
+
+        def is_refused():
+            return self.request("POST", "/graphs/g1/mutate", insert(next(names))).status >= 400
+
+        self.wait_until(is_refused)
+        self.assertTrue(is_refused() and is_refused())
 
     def test_every_route_works_with_a_signature_and_only_writes_are_forwarded(self):
         listed = self.run_program([BRAID, "serve", "--print-routes", "--json"]).stdout
