@@ -22,6 +22,7 @@ import sys
 import tempfile
 import threading
 import time
+from collections.abc import Callable
 from typing import Any
 
 SCHEMA = """
@@ -149,8 +150,9 @@ class Client:
         expect(all(self.docs[row["k"]]["v"] == row["v"] for row in rows), "a stale nearest row")
 
     def run(self, rate: float, stop: threading.Event) -> None:
-        mix = {self.put: 40, self.delete: 8, self.link: 10, self.load: 1, self.kv: 10,
-               self.merge: 3, self.work: 8, self.search: 12, self.nearest: 8}
+        mix: dict[Callable[[], None], int] = {
+            self.put: 40, self.delete: 8, self.link: 10, self.load: 1, self.kv: 10,
+            self.merge: 3, self.work: 8, self.search: 12, self.nearest: 8}
         due = time.monotonic()
         try:
             while not stop.wait(max(0.0, due - time.monotonic())):

@@ -9,6 +9,7 @@
 
 #include "base/coding.h"
 #include "base/hash.h"
+#include "braid/schemaless.h"
 #include "env/env.h"
 #include "store/stores.h"
 

@@ -169,7 +169,7 @@ static void test_transactions(void) {
 
 static void on_alarm(int number) {
   (void)number;
-  braid_cancel(cancellation);
+  braid_cancel(cancellation);  // NOLINT(bugprone-signal-handler): it only sets an atomic flag
 }
 
 static void test_cancellation(void) {

@@ -20,7 +20,8 @@ void commit_with_failures(env::Failpoint point, int first, int last) {
                                           {.graph = "b", .operations = {AddNode{}}}};
   for (const Participant& one : graphs) {
     engine::Handles::core(one.graph)->failpoints().arm(point, [&]() -> Status {
-      if (++appends < first || appends > last) return Unit{};
+      ++appends;
+      if (appends < first || appends > last) return Unit{};
       return Error(ErrorCode::io_error, "injected");
     });
   }

@@ -45,6 +45,8 @@ def flags_of(root: Path, name: str, known: dict[str, Flags]) -> Flags:
         cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
         folders = [*sorted(cache.glob("braid-cedar/*"), reverse=True), "/usr/share/wabt/wasm2c"]
         return ("-xc", *(f"-isystem{folder}" for folder in folders))
+    if name.endswith(".c"):
+        return ("-std=c99", f"-I{root / 'include'}")
     neighbours = [other for other in known if Path(other).parent == Path(name).parent]
     if neighbours:
         return known[min(neighbours, key=lambda other: (other.endswith("_test.cc"), other))]
@@ -84,7 +86,7 @@ def check_unit(root: Path, unit: Unit) -> list[str]:
     program = shutil.which("clang-tidy-22") or "clang-tidy"
     with tempfile.TemporaryDirectory() as folder:
         scratch = Path(folder)
-        main = scratch / "unit.cc"
+        main = scratch / ("unit.c" if names[0].endswith(".c") else "unit.cc")
         main.write_text("".join(f'#include "{path_to_include(root, n, scratch)}"\n' for n in names))
         options = [f"--config-file={root / '.clang-tidy'}", "--quiet", "--header-filter=.*"]
         compiler_flags = [*flags, "-w", f"-iquote{(root / names[0]).parent}"]
