@@ -45,6 +45,8 @@ def _series_from_arrow(pandas: Any, column: Any) -> Any:
     nullable = {"bool": pandas.BooleanDtype, "int32": pandas.Int32Dtype, "int64": pandas.Int64Dtype,
                 "uint32": pandas.UInt32Dtype, "uint64": pandas.UInt64Dtype}
     name = str(column.type)
+    if column.null_count == len(column) and name.endswith("string"):  # the type is unknown
+        return pandas.Series([None] * len(column), dtype=object)
     if column.null_count and name in nullable:
         return column.to_pandas(types_mapper=lambda _: nullable[name]())
     series = column.to_pandas(date_as_object=False)

@@ -34,6 +34,17 @@ def _read_schema(reference: Callable[[], Backend | None], branch: str, at: str |
     return str(response.decoded()["schema"])
 
 
+def _deliberate(choice: Any, conflict: Conflict) -> Any:
+    """Refuses what a forgotten `return`, or the spelling of `strategy`, would store."""
+    is_doubtful = choice is None or (isinstance(choice, str) and choice in ("ours", "theirs"))
+    if is_doubtful and choice not in (conflict.ours, conflict.theirs):
+        raise errors.InvalidError(
+            f"resolve returned {choice!r}, which neither side has",
+            remedy="return braid.OURS or braid.THEIRS; to store this value, merge with "
+                   'strategy="manual" and call resolve()')
+    return choice
+
+
 class Statement:
     """A statement of `Graph.prepare`. Each run sees the current head of its branch."""
 
@@ -302,7 +313,7 @@ class Graph:
                         raise
                 answered.update(each.id for each in conflicts)
                 for conflict in conflicts:
-                    self.resolve(conflict, resolve(conflict), fence=fence)
+                    self.resolve(conflict, _deliberate(resolve(conflict), conflict), fence=fence)
         except BaseException:
             if answered:  # a pending merge would block every other merge into this branch
                 with contextlib.suppress(errors.Error):

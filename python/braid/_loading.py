@@ -4,6 +4,7 @@
 import base64
 import contextlib
 import io
+import json
 import os
 import pathlib
 import warnings
@@ -130,9 +131,20 @@ def _warn(messages: Iterable[str]) -> None:
         warnings.warn(message, errors.LoadWarning, stacklevel=4)
 
 
+def _notice_text(notice: str) -> str:
+    with contextlib.suppress(ValueError, KeyError, TypeError):
+        return "{file}: {column}: {warning}".format_map(json.loads(notice))
+    return notice
+
+
 def load_one(backend: Backend, data: Any, fields: Options, write: Options) -> _records.Receipt:
     if isinstance(fields.get("rename"), Mapping):
         fields["rename"] = [f"{column}={name}" for column, name in fields["rename"].items()]
+    if "skip_column" in fields:  # the spelling of the command line, which error messages use
+        fields["skip"] = fields.pop("skip_column")
+    for option in ("skip", "rename", "null"):
+        if isinstance(fields.get(option), str):
+            fields[option] = [fields[option]]
     source = _input(data, backend, fields)
     try:
         body = backend.call("load/file", given(**fields), write, source).decoded()
@@ -162,5 +174,5 @@ def load_many(backend: Backend, inputs: Mapping[str, Any], fields: Options,
         encoded = base64.b64encode(content).decode()
         files.append(given(name=name, type=own.get("type"), base64=encoded))
     response = backend.call("commands/load", given(data=files, yes=True, **fields), write)
-    _warn(response.notices)
+    _warn(map(_notice_text, response.notices))
     return _records.receipt(response.decoded())

@@ -55,6 +55,7 @@ shape::Fields file_option_fields() {
           text("list_delimiter"),
           choice("decimal_mark", {".", ","}),
           choice("date_order", date_order_names()),
+          flag("truncate_times", "Drop the part of a time that its property cannot hold"),
           choice("time_unit", time_unit_names())};
 }
 
@@ -77,6 +78,7 @@ Result<InputOptions> file_options(const Call& call) {
   }
   if (call.field("header") != nullptr) input.csv.has_header = call.flag("header");
   input.values.null_values = call.texts("null");
+  input.values.truncate_times = call.flag("truncate_times");
   input.values.date_order = enum_field<DateOrder>(call, "date_order", date_order_names());
   input.values.time_unit = enum_field<TimeUnit>(call, "time_unit", time_unit_names());
   BRAID_TRY(read_character(call, "delimiter", input.csv.delimiter));

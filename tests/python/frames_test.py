@@ -90,6 +90,17 @@ class FramesTest(LocalCase):
         rows = self.graph.query("SELECT 1::INT a, 1.5::FLOAT b, [1, NULL] c", lang="sql")
         self.assertEqual(rows.to_arrow().to_pylist(), [{"a": 1, "b": 1.5, "c": [1, None]}])
 
+    def test_a_naive_timestamp_finds_what_it_loaded(self):
+        day = pd.Timestamp("1960-01-02")
+        tick = pd.Timedelta(microseconds=1)
+        self.graph.load(pd.DataFrame({"n": [1], "day": [day], "moment": [day + tick], "x": [0]}),
+                        "Item", truncate_times=True, skip_column="x")
+        for test, value, count in [("day =", day, 1), ("day >", day, 0), ("moment =", day, 1),
+                                   ("moment <", day + tick, 1), ("moment >=", day + tick, 0)]:
+            rows = self.graph.query(f"MATCH (i:Item) WHERE i.{test} $v RETURN i.n AS n",
+                                    {"v": value})
+            self.assertEqual(rows.to_pandas()["n"].sum(), count, test)
+
     def test_numpy_and_pandas_parameters(self):
         day = dt.datetime(2020, 1, 2)
         given = [np.int32(1), np.float32(0.5), np.True_, np.arange(2), pd.NA, pd.NaT,

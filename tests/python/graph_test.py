@@ -193,19 +193,21 @@ class GraphTest(LocalCase):
                          [("Ada", "age", 36, 2, 1), ("Bob", "age", 41, 2, 1)])
         self.assertEqual(merge("draft", dry_run=True).conflicts, list(found))
         self.fails(ZeroDivisionError, merge, "draft", resolve=lambda _: 1 / 0)
+        self.fails(braid.InvalidError, merge, "draft", resolve=lambda _: None)
+        self.fails(braid.InvalidError, merge, "draft", resolve=lambda _: "theirs")
         self.fails(braid.NotFoundError, self.graph.conflicts)
         for is_replay in (False, True):
-            done = merge("draft", resolve=lambda c: {"Ada": braid.THEIRS}.get(c.row), key="m")
+            done = merge("draft", resolve=lambda c: {"Ada": braid.THEIRS}.get(c.row, 7), key="m")
             self.assertEqual((done.outcome, done.receipt.replayed), ("merged", is_replay))
-        self.assertEqual(self.graph.query(AGES).column(), [1, None])
+        self.assertEqual(self.graph.query(AGES).column(), [1, 7])
 
     def test_a_manual_merge_stays_pending(self):
         self.diverge()
         self.fails(braid.MergeConflictsError, self.graph.merge, "draft", strategy="manual")
-        self.graph.resolve(self.graph.conflicts()[0], 7)
+        self.graph.resolve(self.graph.conflicts()[0], None)
         self.assertEqual([each.resolved for each in self.graph.conflicts()], [True, False])
         self.graph.merge("draft", strategy="ours")
-        self.assertEqual(self.graph.query(AGES).column(), [7, 2])
+        self.assertEqual(self.graph.query(AGES).column(), [None, 2])
 
     def test_search(self):
         def found(*text, **options):
