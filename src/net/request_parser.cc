@@ -52,6 +52,9 @@ class BeastParser final : public RequestParser, private http::basic_parser<true>
   Result<std::size_t> read_body(std::string_view& input, std::span<char> out) override {
     out_ = out;
     while (!is_done() && !input.empty() && !out_.empty()) {
+      // Beast asserts that the shortest chunked body does not arrive in pieces.
+      if (chunked() && !has_chunk_ && input.front() == '0' && input.size() < kEmptyChunkedBytes)
+        break;
       BRAID_ASSIGN(const std::size_t used, feed(input));
       if (used > 0) continue;
       if (input.size() > kHeadBytesMax) return malformed("a chunk header or trailer is too long");
@@ -69,6 +72,7 @@ class BeastParser final : public RequestParser, private http::basic_parser<true>
   using Text = boost::beast::string_view;
   using Code = boost::beast::error_code;
   static constexpr std::size_t kHeadersMax = 200;
+  static constexpr std::size_t kEmptyChunkedBytes = 5;
 
   Result<std::size_t> feed(std::string_view& input) {
     try {
@@ -118,6 +122,7 @@ class BeastParser final : public RequestParser, private http::basic_parser<true>
     return on_body_impl(body, code);
   }
   void on_chunk_header_impl(std::uint64_t, Text extensions, Code&) override {
+    has_chunk_ = true;
     extension_bytes_ += extensions.size();
   }
   void on_response_impl(int, Text, int, Code&) override {}
@@ -129,6 +134,7 @@ class BeastParser final : public RequestParser, private http::basic_parser<true>
   std::span<char> out_;
   std::size_t head_bytes_ = 0;
   std::size_t extension_bytes_ = 0;
+  bool has_chunk_ = false;
   bool has_head_ = false;
   bool is_old_ = false;
 };

@@ -26,6 +26,10 @@ class BeastResponseParser final : public ResponseParser,
 
   Status parse(std::string& input) override {
     for (std::size_t used = 1; used > 0 && !input.empty() && !is_done();) {
+      // Beast asserts that the shortest chunked body does not arrive in pieces.
+      if (response_.is_chunked && !has_chunk_ && input.front() == '0' &&
+          input.size() < kEmptyChunkedBytes)
+        break;
       Code code;
       try {
         used = put(boost::asio::const_buffer(input.data(), input.size()), code);
@@ -47,6 +51,7 @@ class BeastResponseParser final : public ResponseParser,
   using Text = boost::beast::string_view;
   using Code = boost::beast::error_code;
   static constexpr std::size_t kHeadersMax = 200;
+  static constexpr std::size_t kEmptyChunkedBytes = 5;
 
   void on_response_impl(int status, Text, int, Code&) override { response_.status = status; }
   void on_field_impl(boost::beast::http::field, Text name, Text value, Code&) override {
@@ -66,11 +71,12 @@ class BeastResponseParser final : public ResponseParser,
     return on_body_impl(body, code);
   }
   void on_request_impl(boost::beast::http::verb, Text, Text, int, Code&) override {}
-  void on_chunk_header_impl(std::uint64_t, Text, Code&) override {}
+  void on_chunk_header_impl(std::uint64_t, Text, Code&) override { has_chunk_ = true; }
   void on_body_init_impl(const boost::optional<std::uint64_t>&, Code&) override {}
   void on_finish_impl(Code&) override {}
 
   ParsedResponse& response_;
+  bool has_chunk_ = false;
 };
 
 }  // namespace
