@@ -35,6 +35,11 @@ Status SegmentMaker::adopt(const std::vector<std::string>& names) {
       const auto info = files_.stat(path);
       BRAID_ASSIGN(const bool is_link, files_.is_link(path));
       if (!info && !is_link) return info.error();
+      if (!is_link && info->is_directory) {
+        return Error(ErrorCode::corrupt, "a directory has the name of a spare log segment")
+            .with("file", path)
+            .with("remedy", "move it away");
+      }
       if (!info || is_shared(*info, is_link) || info->size_bytes % kBlockBytes != 0) {  // L20
         BRAID_TRY(files_.remove(path));
         continue;

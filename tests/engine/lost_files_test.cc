@@ -153,6 +153,8 @@ TEST(ReplacedFiles, ByDirectoriesAndPipesAreDamageOrMadeAgain) {
     ASSERT_GOOD(made->load(rows_of(rows + link("s1", "s2")), keyed("k")));
     ASSERT_GOOD(made->close());
   }
+  // The writer makes this file in the background, and may have closed before that.
+  ASSERT_GOOD(env::replace_file(env::real_env().files, pristine + "/log/reserve.seg", ""));
   int damaged = 0;
   for (const auto& entry : fs::recursive_directory_iterator(pristine)) {
     const std::string name = fs::relative(entry.path(), pristine);
