@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns the retention options of a cleanup into the oldest commit that a branch keeps.
+#include <optional>
+
+#include "history/history.h"
+#include "maintenance/maintenance.h"
+#include "manifest/hidden_branch.h"
+
+namespace braid::maintenance {
+
+Result<Position> Maintenance::horizon_of(const manifest::Branch& branch,
+                                         const CleanupOptions& options) const {
+  if (!options.keep_commits && !options.older_than_ms) return Position{};
+  // A tag or merge reference keeps its own commit, not the ones before it.
+  if (manifest::is_hidden(branch.name) && branch.head) return branch.head->position;
+  const std::int64_t now_ms = parts_.log.clock_ms();
+  const auto is_kept = [&](std::uint64_t count, std::int64_t committed_ms) {
+    return (options.keep_commits && count <= *options.keep_commits) ||
+           (options.older_than_ms && committed_ms > now_ms - *options.older_than_ms);
+  };
+  // The last commit that must stay readable; what was before it may go.
+  Position horizon;
+  std::optional<manifest::CommitRef> at = branch.head;
+  for (std::uint64_t count = 1; at; ++count) {
+    BRAID_ASSIGN(const manifest::CommitMeta commit, history::meta_at(parts_.log, at->position));
+    horizon = at->position;
+    // Older than everything that is kept, this one shows how the graph was then.
+    if (!is_kept(count, commit.committed_ms)) break;
+    // The last that is asked for: what was before it is needed for nothing.
+    if (!options.older_than_ms && count == options.keep_commits) break;
+    if (commit.parents.empty()) return Position{};
+    at = commit.parents.front();
+  }
+  return horizon;
+}
+
+}  // namespace braid::maintenance
