@@ -4,12 +4,14 @@
 import contextlib
 import importlib
 import io
+import os
 import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tools"))
@@ -129,6 +131,11 @@ class Scripts(Tree):
 
 
 class ClangTidy(Tree):
+    def setUp(self) -> None:
+        super().setUp()
+        cache = self.enterContext(tempfile.TemporaryDirectory())
+        self.enterContext(mock.patch.dict(os.environ, XDG_CACHE_HOME=cache))
+
     def places(self, *names: str) -> list[str]:
         """The `file:line` of each diagnostic."""
         found = tidy.check(self.root, list(names), {})
@@ -150,6 +157,29 @@ class ClangTidy(Tree):
     def test_a_compiler_error_fails_wherever_it_is(self) -> None:
         self.write("src/old.h", "int broken = undeclared;\n")
         self.assertTrue(self.places(self.write("src/new.cc", '#include "old.h"\n')))
+
+    def test_a_clean_unit_is_not_checked_again_even_in_another_clone(self) -> None:
+        self.write("src/old.h", "#include <stddef.h>\n")
+        self.assertEqual(self.places(self.write("src/new.cc", '#include "old.h"\n')), [])
+        clone = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve() / "clone"
+        shutil.copytree(self.root, clone)
+        shutil.rmtree(self.root / "src")
+        with mock.patch.object(tidy, "check_unit", side_effect=AssertionError):
+            self.assertEqual(tidy.check(clone, ["src/new.cc"], {}), [])
+
+    def test_a_changed_header_has_its_unit_checked_again_until_that_is_clean(self) -> None:
+        self.write("src/old.h", "using Number = int;\n")
+        name = self.write("src/new.cc", '#include "old.h"\nNumber zero() { return 0; }\n')
+        self.assertEqual(self.places(name), [])
+        self.write("src/old.h", "using Number = int*;\n")
+        self.assertEqual([self.places(name), self.places(name)], [["src/new.cc:2"]] * 2)
+
+    def test_a_changed_configuration_has_every_unit_checked_again(self) -> None:
+        name = self.write("src/new.cc", FAULTY_CXX.format("f"))
+        self.write(".clang-tidy", "Checks: -*,misc-unused-parameters\n")
+        self.assertEqual(self.places(name), [])
+        self.write(".clang-tidy", "Checks: -*,modernize-use-nullptr\n")
+        self.assertEqual(self.places(name), ["src/new.cc:1"])
 
 
 if __name__ == "__main__":

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs ruff, mypy, eslint and shellcheck. Each function returns whether the files are clean."""
 
-import os
 import shutil
 import subprocess
 from pathlib import Path
+
+from linting.cache import user_cache
 
 
 def passes(root: Path, *command: str) -> bool:
@@ -13,8 +14,7 @@ def passes(root: Path, *command: str) -> bool:
 
 def find_ruff() -> str | None:
     """The ruff that tools/setup installed, or else the one on the PATH."""
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
-    return shutil.which("ruff", path=cache / "braid-tools/bin") or shutil.which("ruff")
+    return shutil.which("ruff", path=user_cache() / "braid-tools/bin") or shutil.which("ruff")
 
 
 def ruff(root: Path, names: list[str]) -> bool:

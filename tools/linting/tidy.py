@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs clang-tidy on groups of files, and reports only what it finds in those files.
 
-Parsing headers takes most of clang-tidy's time, so the files of one folder share a translation
+Parsing headers takes most of clang-tidy's time, so the files of one layer share a translation
 unit, as in the unity build. A test file is included as a copy with a namespace of its own.
+A unit that was clean is skipped until a file that it reads changes.
 """
 
 import json
@@ -15,7 +16,11 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-GROUP_FILES_MAX = 24
+from linting import sources
+from linting.cache import CleanRuns, user_cache
+
+GROUP_FILES_MAX = 80
+PROGRAM = shutil.which("clang-tidy-22") or "clang-tidy"
 BUILD = "build/lint"
 DIAGNOSTIC = re.compile(r"^(?=\S+:\d+:\d+: (?:warning|error): )", re.MULTILINE)
 
@@ -42,8 +47,8 @@ def flags_of(root: Path, name: str, known: dict[str, Flags]) -> Flags:
     if name in known:
         return known[name]
     if name == "tools/cedar_host.c":  # tools/install_cedar compiles it
-        cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
-        folders = [*sorted(cache.glob("braid-cedar/*"), reverse=True), "/usr/share/wabt/wasm2c"]
+        cedars = sorted(user_cache().glob("braid-cedar/*"), reverse=True)
+        folders = [*cedars, "/usr/share/wabt/wasm2c"]
         return ("-xc", *(f"-isystem{folder}" for folder in folders))
     if name.endswith(".c"):
         return ("-std=c99", f"-I{root / 'include'}")
@@ -53,6 +58,14 @@ def flags_of(root: Path, name: str, known: dict[str, Flags]) -> Flags:
     return ("-std=c++20", *(f"-I{root / folder}" for folder in ("include", "src", "tests")))
 
 
+def group_of(name: str) -> str:
+    """The layer of a file in src/, and the folder of any other."""
+    parts = Path(name).parent.parts
+    if parts[:1] == ("src",):
+        parts = parts[:3] if parts[1:2] == ("lang",) else parts[:2]
+    return "/".join(parts)
+
+
 def plan_units(root: Path, names: list[str], known: dict[str, Flags]) -> list[Unit]:
     groups: dict[tuple[Flags, str], list[str]] = {}
     for name in names:
@@ -60,13 +73,14 @@ def plan_units(root: Path, names: list[str], known: dict[str, Flags]) -> list[Un
         shares = name.endswith((".h", "_test.cc")) or (
             name.startswith("src/") and name in known and not name.endswith("/main.cc")
         )
-        key = (flags_of(root, name, known), str(Path(name).parent) if shares else name)
+        key = (flags_of(root, name, known), group_of(name) if shares else name)
         groups.setdefault(key, []).append(name)
-    return [
+    units = [
         (flags, files[first : first + GROUP_FILES_MAX])
         for (flags, _), files in groups.items()
         for first in range(0, len(files), GROUP_FILES_MAX)
     ]
+    return sorted(units, key=lambda unit: -len(unit[1]))  # the last to start end soon
 
 
 def path_to_include(root: Path, name: str, scratch: Path) -> Path:
@@ -80,18 +94,22 @@ def path_to_include(root: Path, name: str, scratch: Path) -> Path:
     return copy
 
 
-def check_unit(root: Path, unit: Unit) -> list[str]:
-    """The diagnostics in the files of the unit, and compiler errors wherever they are."""
+def check_unit(root: Path, unit: Unit) -> tuple[list[str], list[str]]:
+    """The diagnostics in the unit's files with all compiler errors, and the files that it read."""
     flags, names = unit
-    program = shutil.which("clang-tidy-22") or "clang-tidy"
     with tempfile.TemporaryDirectory() as folder:
         scratch = Path(folder)
         main = scratch / ("unit.c" if names[0].endswith(".c") else "unit.cc")
         main.write_text("".join(f'#include "{path_to_include(root, n, scratch)}"\n' for n in names))
+        included = scratch / "included.txt"
+        included.touch()
+        listing = ["-header-include-file", str(included), "-sys-header-deps"]
         options = [f"--config-file={root / '.clang-tidy'}", "--quiet", "--header-filter=.*"]
         compiler_flags = [*flags, "-w", f"-iquote{(root / names[0]).parent}"]
-        command = [program, *options, str(main), "--", *compiler_flags]
+        compiler_flags += [word for option in listing for word in ("-Xclang", option)]
+        command = [PROGRAM, *options, str(main), "--", *compiler_flags]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
+        inputs = included.read_text().replace(f"{scratch}/", "").splitlines()
     output = done.stdout.replace(f"{scratch}/", "").replace(f"{root}/", "")
     found = [
         text
@@ -100,13 +118,26 @@ def check_unit(root: Path, unit: Unit) -> list[str]:
     ]
     if done.returncode != 0 and not found:
         found.append(f"clang-tidy failed on {' '.join(names)}:\n{output}{done.stderr}")
-    return found
+    return found, inputs
 
 
 def check(root: Path, names: list[str], known: dict[str, Flags]) -> list[str]:
+    clean = CleanRuns(root, user_cache() / "braid-lint")
+    clean.read_ahead([*sources.find(root), ".clang-tidy"])
+    version = subprocess.check_output([PROGRAM, "--version"], text=True)
+
+    def check_unless_clean(unit: Unit) -> list[str]:
+        key = [version, *unit[0], *unit[1]]
+        if clean.contains(key):
+            return []
+        found, inputs = check_unit(root, unit)
+        if not found:
+            clean.add(key, [*inputs, *unit[1], ".clang-tidy", __file__])
+        return found
+
     jobs = int(os.environ.get("BRAID_JOBS") or os.cpu_count() or 1)
     with ThreadPoolExecutor(jobs) as pool:
-        results = pool.map(lambda unit: check_unit(root, unit), plan_units(root, names, known))
+        results = pool.map(check_unless_clean, plan_units(root, names, known))
         return [text for found in results for text in found]
 
 
