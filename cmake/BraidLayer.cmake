@@ -1,4 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
+
+# A release build compiles the layers with -O2, except these. Hot layers have loops over columns,
+# which g++ 12 vectorises only with -O3. No commit or query spends much time in a cold layer.
+set(BRAID_HOT_LAYERS base columnar table index search datum runtime)
+set(BRAID_COLD_LAYERS backend store schema embedding maintenance ir gq graphql sql config identity
+  policy cluster cli ros2)
+
 # braid_layer(NAME DEPS lower… [LIBS system…]): one folder, with its subfolders, becomes one static
 # library, one link test, and one test program made of the *_test.cc files (see braid_test).
 # Its tests have the labels `unit` and `layer`.
@@ -23,6 +30,15 @@ function(braid_layer name)
     endif()
     target_link_libraries(braid_${name} PUBLIC braid_${dep})
   endforeach()
+
+  # Flags that the user chose stay as they are.
+  if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_FLAGS_RELEASE STREQUAL "-O3 -DNDEBUG")
+    if(name IN_LIST BRAID_COLD_LAYERS)
+      target_compile_options(braid_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+    elseif(NOT name IN_LIST BRAID_HOT_LAYERS)
+      target_compile_options(braid_${name} PRIVATE $<$<CONFIG:Release>:-O2>)
+    endif()
+  endif()
 
   if(BRAID_FUZZ)
     # Tests are not: outside of a fuzzer the instrumentation finds empty functions of the sanitizer.

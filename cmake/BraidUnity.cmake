@@ -2,6 +2,13 @@
 # Unity builds (docs/decisions/0018-sources-are-compiled-in-groups.md). CMake's own UNITY_BUILD
 # writes absolute paths, so that two clones could not share a compiler cache.
 
+# Large groups shorten a whole build. Small ones shorten the build after an edit.
+if(CMAKE_BUILD_TYPE STREQUAL Debug AND NOT BRAID_SANITIZE)
+  set(BRAID_GROUP_FILES 12)
+else()
+  set(BRAID_GROUP_FILES 40)
+endif()
+
 # braid_assign_groups(SIZE FILE…): sets `groups` to a list of numbers, and `group_<number>` to the
 # files of each. The hash of its name decides a file's group. A new file therefore changes one group,
 # except when the count of files passes a multiple of SIZE.
@@ -28,7 +35,7 @@ function(braid_group_sources name list)
   if(NOT BRAID_UNITY)
     return()
   endif()
-  braid_assign_groups(12 ${${list}})
+  braid_assign_groups(${BRAID_GROUP_FILES} ${${list}})
   set(units)
   foreach(number IN LISTS groups)
     set(text "")
@@ -50,7 +57,7 @@ function(braid_group_tests name list)
   if(NOT BRAID_UNITY)
     return()
   endif()
-  braid_assign_groups(10 ${${list}})
+  braid_assign_groups(${BRAID_GROUP_FILES} ${${list}})
   set(script ${PROJECT_SOURCE_DIR}/cmake/join_tests.cmake)
   set(units)
   foreach(number IN LISTS groups)

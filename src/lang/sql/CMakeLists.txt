@@ -15,7 +15,7 @@ target_include_directories(braid-sql PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_include_directories(braid-sql SYSTEM PRIVATE ${duckdb_dir}/include)
 target_link_libraries(braid-sql PRIVATE braid_sql ${duckdb_library})
 # The vptr check opens a pipe, which the worker may not do.
-target_compile_options(braid-sql PRIVATE -fno-sanitize=vptr)
+target_compile_options(braid-sql PRIVATE -fno-sanitize=vptr $<$<CONFIG:Release>:-O2>)
 cmake_path(GET duckdb_relative PARENT_PATH library_directory)
 set_target_properties(braid-sql PROPERTIES UNITY_BUILD ${BRAID_UNITY}
   UNITY_BUILD_MODE BATCH UNITY_BUILD_BATCH_SIZE 0
