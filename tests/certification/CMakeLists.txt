@@ -8,6 +8,7 @@ if(TARGET braid AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT BRAID_SANITIZE)
   add_test(NAME certification.steps COMMAND ${run} --part steps --evidence steps.json)
   set_tests_properties(certification.quick certification.matrix certification.steps PROPERTIES
     LABELS process PROCESSORS 2 TIMEOUT 900)
+  braid_label_tests(certification long quick steps)
   # Naming the example makes tools/test build it.
   set_tests_properties(certification.steps PROPERTIES
     ENVIRONMENT BRAID_CROSS_MODAL_EXAMPLE=$<TARGET_FILE:braid_example_cross_modal>)

@@ -17,6 +17,6 @@ set_tests_properties(install.configure PROPERTIES LABELS install TIMEOUT 900)
 
 if(TARGET braid-sql AND CMAKE_INSTALL_LIBDIR STREQUAL lib)
   add_test(NAME install.packaging COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_packaging.sh ${PROJECT_BINARY_DIR})
-  set_tests_properties(install.packaging PROPERTIES LABELS "install;slow" TIMEOUT 900
+  set_tests_properties(install.packaging PROPERTIES LABELS "install;slow;long" TIMEOUT 900
     RESOURCE_LOCK build_tree SKIP_RETURN_CODE 77)
 endif()

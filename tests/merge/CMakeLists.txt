@@ -1,3 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
 braid_test(merge_suite LAYERS engine LABELS unit)
 braid_label_tests(merge_suite threads concurrent_merge)
+braid_label_tests(merge_suite sanitize)

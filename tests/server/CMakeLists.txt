@@ -8,4 +8,8 @@ if(TARGET braid)
     set_tests_properties(${name} PROPERTIES LABELS "process;server" TIMEOUT 900 SKIP_RETURN_CODE 77
       ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
   endforeach()
+  braid_label_tests(server sanitize api_data api_history api_omnigraph cluster graphql jwt mcp protocol
+    signature sparql_protocol sql)
+  braid_label_tests(server threads admission api_data api_history cluster feed_cursor graphql jwt mcp protocol
+    restart retention signature sparql_protocol sql token)
 endif()

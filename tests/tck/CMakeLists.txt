@@ -13,3 +13,8 @@ set_tests_properties(tck.conformance tck.language tck.runner PROPERTIES
   LABELS "process;tck" TIMEOUT 1800 SKIP_RETURN_CODE 77
   ENVIRONMENT "BRAID_TCK_DRIVER=$<TARGET_FILE:tck_driver>;PYTHONDONTWRITEBYTECODE=1")
 braid_label_tests(tck slow conformance)
+if(BRAID_SANITIZE)
+  add_test(NAME tck.sample COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/run.py --every 5)
+  set_tests_properties(tck.sample PROPERTIES LABELS "process;tck;sanitize" TIMEOUT 1800 SKIP_RETURN_CODE 77
+    ENVIRONMENT "BRAID_TCK_DRIVER=$<TARGET_FILE:tck_driver>;PYTHONDONTWRITEBYTECODE=1")
+endif()

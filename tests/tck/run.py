@@ -27,6 +27,7 @@ def parse_arguments():
                         default=HERE / "../../../shared/conformance/opencypher-tck.tar.xz")
     parser.add_argument("--failed", action="store_true",
                         help="run only the cases that failed when this driver last ran them")
+    parser.add_argument("--every", type=int, default=1, metavar="N", help="run every Nth case")
     return parser.parse_args()
 
 
@@ -85,6 +86,7 @@ def main():
     if arguments.names:
         wanted = re.compile(f"(^|/)({'|'.join(map(re.escape, arguments.names))})($|[/:])")
         cases = [case for case in cases if wanted.search(case.name)]
+    cases = cases[::arguments.every]
     record = arguments.driver.with_suffix(".failed")
     failed_before = set(record.read_text().splitlines()) if record.exists() else set()
     if arguments.failed:
