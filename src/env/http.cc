@@ -165,6 +165,7 @@ class HttpTransfer final : public HttpStream {
     if (!request_.socket_path.empty() &&
         !(set(CURLOPT_UNIX_SOCKET_PATH, request_.socket_path.c_str()) && set(CURLOPT_PROXY, "")))
       return false;
+    if (request_.is_direct && !set(CURLOPT_PROXY, "")) return false;
     if (!request_.ca_file.empty() && !set(CURLOPT_CAINFO, request_.ca_file.c_str())) return false;
     return set(CURLOPT_URL, request_.url.c_str()) && set(CURLOPT_PROTOCOLS_STR, "http,https") &&
            set(CURLOPT_FOLLOWLOCATION, 0L) && set(CURLOPT_NOSIGNAL, 1L) &&
@@ -289,7 +290,7 @@ Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
 
 Result<std::unique_ptr<HttpStream>> HttpClient::open(HttpRequest request) {
   BRAID_ASSIGN(const Curl* const curl, loaded_curl());
-  Session session = take_idle_session();
+  Session session = request.needs_new_connection ? nullptr : take_idle_session();
   if (session == nullptr) session = Session(curl->multi_init(), curl->multi_cleanup);
   auto transfer = std::make_unique<HttpTransfer>(*curl, session.get(), std::move(request),
                                                  [this, session] { keep_idle_session(session); });

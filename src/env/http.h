@@ -39,6 +39,10 @@ struct HttpRequest {
   std::string ca_file = {};
   /// The longest time in which no byte is sent or received. 0: no limit.
   std::uint32_t stall_ms = 0;
+  /// Ignores the proxy settings of the environment.
+  bool is_direct = false;
+  /// Uses no idle connection.
+  bool needs_new_connection = false;
 };
 
 struct HttpResponse {

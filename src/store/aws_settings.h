@@ -2,6 +2,7 @@
 // The AWS_* environment variables and the shared `credentials` and `config` files. Threads: any.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
@@ -19,8 +20,26 @@ struct AwsCredentials {
   friend bool operator==(const AwsCredentials&, const AwsCredentials&) = default;
 };
 
+/// Where the credentials come from.
+struct CredentialSource {
+  enum class Kind : std::uint8_t { kKeys, kWebIdentity, kProcess, kContainer, kInstance };
+  Kind kind = Kind::kKeys;
+  AwsCredentials keys = {};
+  /// The URL of STS, of the container endpoint or of the metadata service; or the command.
+  std::string address = {};
+  /// The web identity token or the container's authorization token. The file takes precedence.
+  std::string token_file = {};
+  std::string token = {};
+  std::string role_arn = {};
+  std::string session_name = {};
+};
+
+/// The URL that the two AWS_CONTAINER_CREDENTIALS_*_URI variables name. Plain HTTP is accepted only
+/// for loopback and for the addresses of ECS and EKS. Sends no request.
+Result<std::string> container_url(std::string_view relative_uri, std::string_view full_uri);
+
 struct AwsSettings {
-  AwsCredentials credentials;
+  CredentialSource source;
   std::string region;
   /// Empty for AWS itself.
   std::string endpoint;

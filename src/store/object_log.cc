@@ -85,11 +85,13 @@ class ObjectLog final : public LogStore {
 
   Status remove_before(Slot end, const std::vector<Slot>& kept) override {
     BRAID_ASSIGN(const auto listed, list_between({}, end));
+    std::vector<std::string> keys;
     for (const Listed& entry : listed) {
-      if (entry.slot != end && std::ranges::find(kept, entry.slot) == kept.end())
-        BRAID_TRY(objects_->remove(key_of_slot(entry.slot)));
+      if (entry.slot == end || std::ranges::find(kept, entry.slot) != kept.end()) continue;
+      keys.push_back(key_of_slot(entry.slot));
+      if (keys.size() == kRemoveBatchKeys) BRAID_TRY(objects_->remove_all(std::exchange(keys, {})));
     }
-    return Unit{};
+    return objects_->remove_all(keys);
   }
 
  private:

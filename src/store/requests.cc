@@ -19,6 +19,9 @@ namespace {
 
 constexpr std::uint32_t kFirstBackoffMs = 10;
 constexpr std::uint32_t kBackoffMsMax = 1000;
+constexpr std::uint32_t kShortAttemptsMax = 2;
+
+thread_local RequestScope* innermost_scope = nullptr;
 
 struct ProcessState {
   env::Mutex mutex;
@@ -71,12 +74,31 @@ Result<RetryPolicy> retry_policy_from_settings() {
   return policy;
 }
 
+RequestScope::RequestScope(std::uint32_t first_attempt_ms)
+    : outer_(innermost_scope),
+      first_attempt_ms_(first_attempt_ms == 0 && outer_ != nullptr ? outer_->first_attempt_ms_
+                                                                   : first_attempt_ms) {
+  innermost_scope = this;
+}
+
+RequestScope::~RequestScope() { innermost_scope = outer_; }
+
+void RequestScope::note_retry() {
+  for (RequestScope* scope = innermost_scope; scope != nullptr; scope = scope->outer_)
+    scope->has_retried_ = true;
+}
+
 Retry::Retry(RetryPolicy policy, Effect effect) : policy_(policy), effect_(effect) {
   if (effect == Effect::kBulkWrite) policy_.timeout_ms *= 3;
   note_progress();
 }
 
 void Retry::note_progress() {
+  abandoned_count_ = 0;
+  restart_timeout();
+}
+
+void Retry::restart_timeout() {
   deadline_ns_ = env::system_clock().steady_ns() + (std::int64_t{policy_.timeout_ms} * 1'000'000);
 }
 
@@ -85,18 +107,40 @@ std::uint32_t Retry::remaining_ms() const {
   return static_cast<std::uint32_t>(std::max<std::int64_t>(left_ns / 1'000'000, 1));
 }
 
+std::uint32_t Retry::attempt_ms() {
+  const std::uint32_t left_ms = remaining_ms();
+  if (attempts_ >= policy_.attempts_max) return left_ms;
+  if (innermost_scope != nullptr && innermost_scope->first_attempt_ms_ != 0) {
+    const std::uint64_t doubled_ms = std::uint64_t{innermost_scope->first_attempt_ms_}
+                                     << (std::clamp(attempts_, 1U, 32U) - 1);
+    return static_cast<std::uint32_t>(std::min<std::uint64_t>(doubled_ms, left_ms));
+  }
+  is_short_attempt_ = policy_.silence_ms != 0 && policy_.silence_ms < left_ms &&
+                      abandoned_count_ < kShortAttemptsMax;
+  return is_short_attempt_ ? policy_.silence_ms : left_ms;
+}
+
 Status Retry::run(const std::function<Status()>& attempt) {
   std::uint32_t backoff_ms = kFirstBackoffMs;
-  for (std::uint32_t attempts = 1;; ++attempts) {
+  bool has_second_timeout = effect_ == Effect::kBulkWrite;
+  for (attempts_ = 1;; ++attempts_) {
+    if (attempts_ > 1) RequestScope::note_retry();
+    is_short_attempt_ = false;
     Status status = attempt();
     if (status) return status;
     const Error& error = status.error();
     const bool is_transient = error.kind() == ErrorKind::kUnavailable;
-    if (!is_transient && (attempts == 1 || effect_ == Effect::kRead)) return status;
-    if (attempts == 1 && effect_ == Effect::kBulkWrite) note_progress();
-    if (!is_transient || attempts >= policy_.attempts_max || backoff_ms >= remaining_ms()) {
+    if (!is_transient && (attempts_ == 1 || effect_ == Effect::kRead)) return status;
+    follows_silence_ = error.code() == ErrorCode::deadline_exceeded;
+    if (follows_silence_ && is_short_attempt_) {
+      ++abandoned_count_;
+      restart_timeout();
+    } else if (std::exchange(has_second_timeout, false)) {
+      restart_timeout();
+    }
+    if (!is_transient || attempts_ >= policy_.attempts_max || backoff_ms >= remaining_ms()) {
       return Error(ErrorCode::unavailable, error.message(), error.details())
-          .with("attempts", attempts);
+          .with("attempts", attempts_);
     }
     back_off((backoff_ms + (env::system_random().u64() % backoff_ms)) / 2);
     backoff_ms = std::min(backoff_ms * 2, kBackoffMsMax);

@@ -32,6 +32,8 @@ Result<std::uint32_t> parse_setting(std::string_view name, std::string_view text
 struct RetryPolicy {
   std::uint32_t timeout_ms = 5000;
   std::uint32_t attempts_max = 12;
+  /// An attempt that is silent for this long is repeated; see Retry::attempt_ms(). 0: never.
+  std::uint32_t silence_ms = 2000;
 };
 Result<RetryPolicy> retry_policy_from_settings();
 
@@ -45,6 +47,29 @@ inline Effect effect_of_writing(std::string_view bytes) {
   return bytes.size() > kSmallBytesMax ? Effect::kBulkWrite : Effect::kWrite;
 }
 
+/// Applies to the requests of this thread while it exists. Scopes nest. Threads: one.
+class RequestScope {
+ public:
+  /// `first_attempt_ms`: how long a first attempt may be silent. It doubles with each further
+  /// attempt. 0: as outside this scope.
+  explicit RequestScope(std::uint32_t first_attempt_ms = 0);
+  ~RequestScope();
+  RequestScope(const RequestScope&) = delete;
+  RequestScope& operator=(const RequestScope&) = delete;
+
+  /// Whether a request was sent more than once.
+  bool has_retried() const { return has_retried_; }
+  /// Tells all scopes of this thread.
+  static void note_retry();
+
+ private:
+  friend class Retry;
+
+  RequestScope* const outer_;
+  const std::uint32_t first_attempt_ms_;
+  bool has_retried_ = false;
+};
+
 /// The attempts of one request. Threads: one at a time.
 class Retry {
  public:
@@ -55,13 +80,24 @@ class Retry {
   Status run(const std::function<Status()>& attempt);
   /// How long an attempt may wait for the server; at least 1.
   std::uint32_t remaining_ms() const;
+  /// How long this attempt may be silent; at least 1. Two attempts get only `silence_ms`, which
+  /// does not count towards the timeout, so that a slow server still has all of it to reply.
+  std::uint32_t attempt_ms();
+  /// Whether the previous attempt timed out, so that idle connections may be dead too.
+  bool follows_silence() const { return follows_silence_; }
   /// Starts the timeout again.
   void note_progress();
 
  private:
+  void restart_timeout();
+
   RetryPolicy policy_;
   Effect effect_;
   std::int64_t deadline_ns_ = 0;
+  std::uint32_t attempts_ = 0;
+  std::uint32_t abandoned_count_ = 0;
+  bool is_short_attempt_ = false;
+  bool follows_silence_ = false;
 };
 
 /// Receives an object in order. Offset 0 discards what an earlier attempt delivered.

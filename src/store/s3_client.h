@@ -3,6 +3,7 @@
 // Threads: any.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -11,8 +12,7 @@
 #include <string_view>
 
 #include "env/http.h"
-#include "env/mutex.h"
-#include "store/aws_settings.h"
+#include "store/aws_credentials.h"
 #include "store/requests.h"
 
 namespace braid::store {
@@ -37,6 +37,8 @@ struct S3Request {
   /// The names are in lower case.
   env::HttpHeaders headers = {};
   std::string_view body = {};
+  /// The server may work on it for long, and a second attempt would disturb the first.
+  bool is_slow = false;
 };
 
 class S3Client {
@@ -45,24 +47,26 @@ class S3Client {
 
   /// One attempt. A status other than 2xx is an error with the details `status` and `s3_code`.
   /// Only an absent key is `not_found`.
-  Result<std::unique_ptr<env::HttpStream>> open(const S3Request& request, std::uint32_t stall_ms);
-  /// As open(), with the whole body.
-  Result<env::HttpResponse> send(const S3Request& request, std::uint32_t stall_ms);
+  Result<std::unique_ptr<env::HttpStream>> open(const S3Request& request, Retry& retry);
+  /// As open(), with the whole body. An error document with status 200 is an error too.
+  Result<env::HttpResponse> send(const S3Request& request, Retry& retry);
 
-  Retry retry(Effect effect) const { return {settings_.retry, effect}; }
+  Retry retry(Effect effect) const;
   std::string endpoint() const { return address_.scheme + address_.host; }
+  bool has_seen_versions() const { return has_seen_versions_; }
 
  private:
   env::HttpRequest sign(const S3Request& request, const AwsCredentials& keys) const;
-  AwsCredentials credentials() BRAID_EXCLUDES(mutex_);
-  /// Whether the settings now hold other credentials.
-  bool reload_credentials(const AwsCredentials& refused) BRAID_EXCLUDES(mutex_);
+  Result<std::unique_ptr<env::HttpStream>> open_signed(const S3Request& request,
+                                                       const AwsCredentials& keys, Retry& retry);
 
   const AwsSettings settings_;
   const BucketAddress address_;
   const std::shared_ptr<env::HttpClient> http_;
-  env::Mutex mutex_;
-  AwsCredentials credentials_ BRAID_GUARDED_BY(mutex_);
+  const std::shared_ptr<CredentialProvider> credentials_;
+  /// Until then the store counts as slow, and no attempt is given up early.
+  std::atomic<std::int64_t> slow_until_ns_{0};
+  std::atomic<bool> has_seen_versions_{false};
 };
 
 /// Empty if the header is absent.

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -26,6 +27,7 @@ namespace {
 constexpr std::size_t kPartBytes = std::size_t{8} << 20;
 constexpr std::size_t kPartsMax = 10'000;
 constexpr std::size_t kUploadThreads = 4;
+constexpr std::size_t kRemoveThreads = 8;
 constexpr std::size_t kS3PageKeys = 1000;
 /// Identifies a multipart upload's object after the reply to its completion was lost.
 constexpr const char* kUploadHeader = "x-amz-meta-braid-upload";
@@ -33,6 +35,9 @@ constexpr const char* kUploadHeader = "x-amz-meta-braid-upload";
 Error malformed_reply(std::string_view expected) {
   return {ErrorCode::unavailable, fmt::format("the server's reply lacks a valid {}", expected)};
 }
+
+/// An ETag that is too short for a digest may be the same for different contents.
+std::string fingerprint_of(const std::string& etag) { return etag.size() < 32 ? "" : etag; }
 
 class S3Store final : public ObjectStore {
  public:
@@ -101,7 +106,8 @@ class S3Store final : public ObjectStore {
       for (const ObjectInfo& object : page.objects) {
         // Consoles create a key that ends with '/' for a folder.
         if (object.key.starts_with(prefix) && object.key > after && !object.key.ends_with('/'))
-          found.push_back({object.key.substr(location_.prefix.size()), object.size_bytes});
+          found.push_back({object.key.substr(location_.prefix.size()), object.size_bytes,
+                           listing.with_fingerprints ? fingerprint_of(object.fingerprint) : ""});
       }
       if (page.fields["IsTruncated"] != "true") break;
       // MinIO answers a continuation token by building a cache of the whole listing.
@@ -124,11 +130,88 @@ class S3Store final : public ObjectStore {
     return Unit{};
   }
 
+  Status remove_all(std::span<const std::string> keys) override {
+    while (!keys.empty()) {
+      const auto batch = keys.first(std::min(keys.size(), kRemoveBatchKeys));
+      keys = keys.subspan(batch.size());
+      BRAID_TRY(batch.size() == 1 || lacks_batch_delete_ ? remove_each(batch)
+                                                         : remove_batch(batch));
+    }
+    return Unit{};
+  }
+
+  Versioning versioning() override {
+    if (client_.has_seen_versions()) return Versioning::kOn;
+    const auto reply = send({"s3.versioning", "GET", "", {{"versioning", ""}}});
+    auto document = parse_s3_document(reply ? reply->body : "").value_or(S3Document{});
+    if (document.root != "VersioningConfiguration") return Versioning::kUnknown;
+    const std::string& status = document.fields["Status"];
+    return status == "Enabled" || status == "Suspended" ? Versioning::kOn : Versioning::kOff;
+  }
+
+  bool has_seen_versions() const override { return client_.has_seen_versions(); }
+
+  Result<std::vector<ObjectVersion>> list_versions(std::string_view key_prefix,
+                                                   std::size_t count_max) override {
+    const std::string prefix = location_.prefix + std::string(key_prefix);
+    S3Request request{"s3.list_versions", "GET", "", {{"versions", ""}, {"prefix", prefix}}};
+    request.query["max-keys"] = std::to_string(std::min(kS3PageKeys, count_max));
+    BRAID_ASSIGN(S3Document page, request_document(request, Effect::kRead, "ListVersionsResult"));
+    std::erase_if(page.versions, [&](const auto& found) { return !found.key.starts_with(prefix); });
+    for (ObjectVersion& version : page.versions) version.key.erase(0, location_.prefix.size());
+    return std::move(page.versions);
+  }
+
+  Status remove_version(const ObjectVersion& version) override {
+    BRAID_ASSIGN(const std::string path, path_of(version.key));
+    const auto removed = send({"s3.delete_version", "DELETE", path, {{"versionId", version.id}}},
+                              ErrorCode::not_found);
+    if (!removed) return removed.error();
+    return Unit{};
+  }
+
  private:
   struct Received {
     std::uint64_t size_bytes = 0;
     std::string etag;
+    /// The most that any attempt reached.
+    std::uint64_t furthest_bytes = 0;
   };
+
+  Status remove_each(std::span<const std::string> keys) {
+    std::vector<Status> outcomes(keys.size(), Unit{});
+    std::atomic<bool> has_failed = false;
+    env::Crew(workers_, kRemoveThreads).run(keys.size(), [&](std::size_t i) {
+      if (!has_failed) outcomes[i] = remove(keys[i]);
+      if (!outcomes[i]) has_failed = true;
+    });
+    for (const Status& outcome : outcomes) BRAID_TRY(outcome);
+    return Unit{};
+  }
+
+  /// What DeleteObjects leaves is removed by single requests, which retry or report the cause.
+  Status remove_batch(std::span<const std::string> keys) {
+    std::string body = "<Delete><Quiet>true</Quiet>";
+    for (const std::string& key : keys) {
+      BRAID_ASSIGN(const std::string path, path_of(key));
+      body += fmt::format("<Object><Key>{}</Key></Object>", escape_xml(path));
+    }
+    body += "</Delete>";
+    S3Request request{"s3.delete_batch", "POST", "", {{"delete", ""}}, {}, body};
+    request.headers.emplace("content-type", "application/xml");
+    const auto reply = request_document(request, Effect::kBulkWrite, "DeleteResult");
+    if (!reply) {
+      BRAID_TRY(remove_each(keys));
+      if (reply.error().kind() != ErrorKind::kUnavailable) lacks_batch_delete_ = true;
+      return Unit{};
+    }
+    std::vector<std::string> left;
+    for (const std::string& path : reply->refused_keys) {
+      left.push_back(path.substr(std::min(location_.prefix.size(), path.size())));
+      if (std::ranges::find(keys, left.back()) == keys.end()) return remove_each(keys);
+    }
+    return remove_each(left);
+  }
 
   Result<std::string> path_of(std::string_view key) const {
     BRAID_TRY(check_key(key));
@@ -149,7 +232,7 @@ class S3Store final : public ObjectStore {
         client_.retry(request.method == "GET" ? Effect::kRead : effect_of_writing(request.body));
     env::HttpResponse response;
     const Status status = retry.run([&]() -> Status {
-      auto reply = client_.send(request, retry.remaining_ms());
+      auto reply = client_.send(request, retry);
       if (!reply && reply.error().code() == expected) return Unit{};
       BRAID_ASSIGN(response, std::move(reply));
       // A proxy's own page with status 200 must not acknowledge a write.
@@ -161,13 +244,13 @@ class S3Store final : public ObjectStore {
     return response;
   }
 
-  /// With retries, also of an error document that comes with status 200.
+  /// With retries, also of a reply that is not the expected document.
   Result<S3Document> request_document(const S3Request& request, Effect effect,
                                       std::string_view root) {
     Retry retry = client_.retry(effect);
     S3Document document;
     const Status status = retry.run([&]() -> Status {
-      BRAID_ASSIGN(const auto response, client_.send(request, retry.remaining_ms()));
+      BRAID_ASSIGN(const auto response, client_.send(request, retry));
       document = parse_s3_document(response.body).value_or(S3Document{});
       if (document.root == root) return Unit{};
       return malformed_reply(root).with("s3_code", document.fields["Code"].substr(0, 100));
@@ -198,7 +281,7 @@ class S3Store final : public ObjectStore {
       request.headers = {{"range", fmt::format("bytes={}-", received.size_bytes)},
                          {"if-match", received.etag}};
     }
-    const auto opened = client_.open(request, retry.remaining_ms());
+    const auto opened = client_.open(request, retry);
     if (!opened) {
       if (request.headers.empty() || opened.error().kind() == ErrorKind::kUnavailable)
         return opened.error();
@@ -208,7 +291,7 @@ class S3Store final : public ObjectStore {
     env::HttpStream& stream = **opened;
     if (stream.head().status != 206) {
       if (received.size_bytes > 0) BRAID_TRY(visit(0, ""));
-      received = {0, header_of(stream.head(), "etag")};
+      received = {0, header_of(stream.head(), "etag"), received.furthest_bytes};
     }
     std::array<char, 65'536> buffer{};
     while (true) {
@@ -216,6 +299,8 @@ class S3Store final : public ObjectStore {
       if (count == 0) return Unit{};
       BRAID_TRY(visit(received.size_bytes, {buffer.data(), count}));
       received.size_bytes += count;
+      if (received.size_bytes <= received.furthest_bytes) continue;
+      received.furthest_bytes = received.size_bytes;
       retry.note_progress();
     }
   }
@@ -256,6 +341,7 @@ class S3Store final : public ObjectStore {
     parts += "</CompleteMultipartUpload>";
     S3Request complete{"s3.multipart", "POST", path, {{"uploadId", id}}, {}, parts};
     complete.headers.emplace("content-type", "application/xml");
+    complete.is_slow = true;
     const auto completed =
         request_document(complete, Effect::kBulkWrite, "CompleteMultipartUploadResult");
     if (completed) return Unit{};
@@ -267,6 +353,7 @@ class S3Store final : public ObjectStore {
   env::Workers& workers_;
   const S3Location location_;
   S3Client client_;
+  std::atomic<bool> lacks_batch_delete_{false};
 };
 
 }  // namespace

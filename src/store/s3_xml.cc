@@ -53,10 +53,7 @@ class S3DocumentReader {
   bool start(const char* name, const char** /*attributes*/) {
     text_.clear();
     if (depth_ == 0) document_.root = name;
-    if (depth_ == 1) {
-      key_.clear();
-      size_.clear();
-    }
+    if (depth_ == 1) entry_ = {};
     return ++depth_ <= kXmlDepthMax;
   }
 
@@ -67,13 +64,22 @@ class S3DocumentReader {
 
   bool end(std::string_view name) {
     --depth_;
-    if (depth_ == 2 && name == "Key") key_ = text_;
-    if (depth_ == 2 && name == "Size") size_ = text_;
+    if (depth_ == 2 && name == "Key") entry_.key = text_;
+    if (depth_ == 2 && name == "Size") entry_.size = text_;
+    if (depth_ == 2 && name == "ETag") entry_.etag = text_;
+    if (depth_ == 2 && name == "VersionId") entry_.version = text_;
+    if (depth_ == 2 && name == "IsLatest") entry_.is_latest = text_ == "true";
     if (depth_ == 1 && name == "Contents") {
-      const std::optional<std::uint64_t> size = parse_unsigned(size_);
-      if (key_.empty() || !size) return false;
-      document_.objects.push_back({key_, *size});
-    } else if (depth_ == 1) {
+      const std::optional<std::uint64_t> size = parse_unsigned(entry_.size);
+      if (entry_.key.empty() || !size) return false;
+      document_.objects.push_back({entry_.key, *size, entry_.etag});
+    } else if (depth_ == 1 && (name == "Version" || name == "DeleteMarker")) {
+      if (entry_.key.empty() || entry_.version.empty()) return false;
+      document_.versions.push_back(
+          {entry_.key, entry_.version, entry_.is_latest, name == "DeleteMarker"});
+    } else if (depth_ == 1 && name == "Error" && document_.root == "DeleteResult") {
+      document_.refused_keys.push_back(entry_.key);
+    } else if (depth_ == 1 || (depth_ > 1 && document_.root.ends_with("Response"))) {
       document_.fields[std::string(name)] = text_;
     }
     return true;
@@ -84,8 +90,14 @@ class S3DocumentReader {
   S3Document document_;
   int depth_ = 0;
   std::string text_;
-  std::string key_;
-  std::string size_;
+  /// The children of the element that is open below the root.
+  struct Entry {
+    std::string key;
+    std::string size;
+    std::string etag;
+    std::string version;
+    bool is_latest = false;
+  } entry_;
 };
 
 }  // namespace

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// The parsers of src/store: URLs, endpoints, log keys, AWS profiles and S3's XML.
+// The parsers of src/store: URLs, endpoints, log keys, AWS profiles and credentials, S3's XML.
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "base/assert.h"
+#include "base/utf8.h"
+#include "store/aws_credentials.h"
 #include "store/aws_settings.h"
 #include "store/location.h"
 #include "store/object_log.h"
@@ -26,5 +29,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto profile = store::parse_aws_profile(text, "default"); !profile)
     BRAID_ASSERT(profile.error().detail("line") != nullptr);
   if (const auto document = store::parse_s3_document(text)) BRAID_ASSERT(!document->root.empty());
+  if (const auto url = store::container_url("", text)) BRAID_ASSERT(url->starts_with("http"));
+  if (const auto time_ms = store::parse_expiration(text)) BRAID_ASSERT(*time_ms % 1000 == 0);
+  if (const auto issued = store::parse_credentials_json(text, size % 2 == 0))
+    BRAID_ASSERT(!issued->keys.secret_key.empty());
+  const std::string quoted = store::quote_message(std::string(text), {"secret"});
+  BRAID_ASSERT(braid::base::utf8_end(quoted) == quoted.size());
+  BRAID_ASSERT(quoted.find("secret") == std::string::npos);
   return 0;
 }

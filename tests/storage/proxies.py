@@ -42,12 +42,13 @@ class Proxy(socketserver.ThreadingTCPServer):
         return None
 
 
-def s3_error(status, code):
-    return status, f"<Error><Code>{code}</Code></Error>".encode()
+def s3_error(status, code, message=""):
+    return status, f"<Error><Code>{code}</Code><Message>{message}</Message></Error>".encode()
 
 
 class S3Handler(http.server.BaseHTTPRequestHandler):
-    """A fault is (status, body), "silence", "lose reply", "cut reply" or "ignore condition"."""
+    """A fault is (status, body), a delay in seconds, "silence", "lose reply", "cut reply",
+    "stall reply" or "ignore condition"."""
 
     protocol_version = "HTTP/1.1"
 
@@ -69,9 +70,14 @@ class S3Handler(http.server.BaseHTTPRequestHandler):
                 out.request(self.command, self.path, body, dict(self.headers))
                 reply = out.getresponse()
                 data = reply.read()
+            if isinstance(fault, float) and select.select([self.connection], [], [], fault)[0]:
+                return  # the client has given up
             if fault != "lose reply":
+                is_cut = fault in ("cut reply", "stall reply")
                 self.answer(reply.status, reply.getheaders(),
-                            data[:len(data) // 2] if fault == "cut reply" else data)
+                            data[:len(data) // 2] if is_cut else data)
+            if fault == "stall reply":
+                self.rfile.read()
 
     do_GET = do_PUT = do_POST = do_DELETE = relay
 

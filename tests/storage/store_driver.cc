@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <iostream>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -33,6 +34,10 @@ Words words(const std::string& value) { return {value}; }
 Words words(Slot at) { return {std::to_string(at.position) + '.' + std::to_string(at.step)}; }
 Words words(const SlotEntry& entry) { return {words(entry.slot)[0], entry.bytes}; }
 Words words(const ObjectInfo& object) { return {object.key, std::to_string(object.size_bytes)}; }
+Words words(Versioning value) {
+  if (value == Versioning::kUnknown) return {"unknown"};
+  return {value == Versioning::kOn ? "on" : "off"};
+}
 Words words(const BucketAddress& address) { return {address.scheme + address.host + address.path}; }
 template <class T>
 Words words(const std::optional<T>& value) {
@@ -61,6 +66,8 @@ Result<Words> call(Stores& stores, const Words& in) {
   }
   if (name == "printable") return words(printable(in[1]));
   if (name == "address") return reply(bucket_address(in[1], in[2], in[3]));
+  if (name == "container") return reply(container_url(in[1], in[2]));
+  if (name == "expiration") return words(parse_expiration(in[1]));
   if (name == "count") return words(request_counts()[in[1]]);
   if (stores.objects == nullptr) return Error(ErrorCode::internal, "not connected");
   if (name == "put") return reply(stores.objects->put(in[1], in[2]));
@@ -69,6 +76,12 @@ Result<Words> call(Stores& stores, const Words& in) {
   if (name == "size") return reply(stores.objects->size(in[1]));
   if (name == "list") return reply(stores.objects->list({in[1], in[2], number(in[3])}));
   if (name == "remove") return reply(stores.objects->remove(in[1]));
+  if (name == "remove_all") return reply(stores.objects->remove_all(std::span(in).subspan(1)));
+  if (name == "versioning") return words(stores.objects->versioning());
+  if (name == "fingerprint") {
+    BRAID_ASSIGN(const auto all, stores.objects->list({.with_fingerprints = true}));
+    return words(all.at(0).fingerprint);
+  }
   if (name == "download") {
     BRAID_ASSIGN(const auto file, env.files.open(in[2], env::OpenMode::kReadWrite));
     return reply(stores.objects->download(in[1], *file));

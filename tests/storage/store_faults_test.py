@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The storage clients with failing networks, unsafe servers and wrong settings."""
 
+import base64
+import hashlib
 import random
 import ssl
 import subprocess
@@ -67,6 +69,85 @@ class S3Faults(StoreCase):
         self.addCleanup(self.service.start)
         self.fails("unavailable", self.connect(**IMPATIENT), "size", "a")
 
+    def test_silent_request_is_repeated_on_a_new_connection(self):
+        store = self.proxied(BRAID_STORAGE_TIMEOUT_MS="3600000")
+        store.parallel([("put", f"k{i}", "content") for i in range(8)])  # leaves idle connections
+        for fault, call, result in [("silence", ("append", "1.0", "x"), ["true"]),
+                                    ("silence", ("list", "", "k6", 1), ["k7", "7"]),
+                                    ("stall reply", ("get", "k0"), ["content"])]:
+            self.proxy.inject("HTTP", fault)
+            self.assertEqual(store(*call), result)
+            *earlier, last = [peer for peer, _ in self.proxy.seen]
+            self.assertNotIn(last, earlier)
+
+    def test_slow_store_gets_the_whole_timeout(self):
+        store = self.proxied(create=False)
+        self.proxy.inject("PUT", *[2.5] * 4)
+        store("put", "a", "x")  # two attempts are given up
+        store("put", "b", "x")
+        self.assertEqual(store("count", "s3.put"), ["4"])
+
+    def test_uploads_and_batch_deletes_have_checksums(self):
+        store, data = self.proxied(create=False), random.Random(1).randbytes(17 * MIB)
+        self.proxy.inject("PUT", s3_error(400, "BadDigest"))
+        store("append", "1.0", "x")
+        store("put", "a", data)
+        store("remove_all", "a", "b")
+        sums = [headers["content-md5"] for _, headers in self.proxy.seen]
+        for body in [b"x", data[:8 * MIB], data[8 * MIB:16 * MIB], data[16 * MIB:]]:
+            self.assertIn(base64.b64encode(hashlib.md5(body).digest()).decode(), sums)
+        self.assertIsNotNone(sums[-1])
+
+    def test_log_is_truncated_in_batches(self):
+        store = self.connect(self.service.url(f"{self.name}/a&<b"))
+        store.parallel([("append", f"{i}.0", "x") for i in range(1, 1101)])
+        deletes = store("count", "s3.delete")
+        store("truncate", "1100.0", "7.0")
+        self.assertEqual(store("read", "0.0", "1100.0")[::2], ["7.0", "1100.0"])
+        self.assertEqual(store("count", "s3.delete"), deletes)
+        self.assertLess(int(store("count", "s3.delete_batch")[0]), 10)  # two, and any retries
+
+    def test_keys_that_a_batch_leaves_are_deleted_singly(self):
+        store = self.proxied(create=False)
+        store.parallel([("put", key, "x") for key in "abc"])
+        left = 200, (f"<DeleteResult><Error><Key>{self.name}/b</Key><Code>InternalError</Code>"
+                     "</Error></DeleteResult>").encode()
+        self.proxy.inject("?delete", left, left)
+        self.proxy.inject("DELETE", s3_error(403, "AccessDenied", "legal hold"))
+        self.fails("permission(?s:.*)legal hold", store, "remove_all", "a", "b")
+        store("remove_all", "a", "b")
+        self.assertEqual(store.keys(), ["a", "c"])
+
+    def test_store_without_batch_deletes(self):
+        for refusal in [s3_error(501, "NotImplemented"), (405, b""), s3_error(400, "Invalid")]:
+            store = self.proxied(create=False)
+            self.proxy.inject("?delete", refusal)
+            for _ in range(2):
+                store.parallel([("put", key, "x") for key in "abc"])
+                store("remove_all", "a", "b")
+                self.assertEqual(store.keys(), ["c"])
+            self.assertEqual(store("count", "s3.delete_batch"), ["1"])
+
+    def test_errors_keep_the_message_of_the_server(self):
+        store = self.proxied(create=False, AWS_MAX_ATTEMPTS="1")
+        for code, status, name in [
+                ("bad_request", 400, "InvalidRequest"), ("bad_request", 307, "TemporaryRedirect"),
+                ("permission", 403, "AccessDenied"), ("unavailable", 400, "ThrottlingException"),
+                ("resource_limit", 413, "Other"), ("no_space", 507, "XMinioStorageFull")]:
+            self.proxy.inject("PUT", s3_error(status, name, "the reason for testkey"))
+            self.fails(rf"{code}(?s:.*)the reason for \*\*\*", store, "put", "a", "x")
+        self.proxy.inject("?uploads", s3_error(200, "InternalError", "the reason"))
+        self.fails("unavailable(?s:.*)the reason", store, "put", "a", bytes(17 * MIB))
+
+    def test_versioning_is_reported(self):
+        store = self.proxied(create=False)
+        self.assertEqual(store("versioning"), ["off"])
+        state = b"<VersioningConfiguration><Status>%b</Status></VersioningConfiguration>"
+        self.proxy.inject("?versioning", (200, state % b"Enabled"), (200, state % b"Suspended"),
+                          s3_error(403, "AccessDenied"), (200, b"<ListBucketResult/>"))
+        self.assertEqual([store("versioning")[0] for _ in range(4)],
+                         ["on", "on", "unknown", "unknown"])
+
     def test_cut_download_is_resumed_or_restarted(self):
         store, data = self.proxied(), random.randbytes(400_000)
         store("put", "a", data)
@@ -108,7 +189,7 @@ class S3Faults(StoreCase):
                      ("contains", "0.0"), ("last", LAST)]:
             self.fails("bad_request.*bucket does not exist", store, *call)
         self.proxy.inject("GET", (404, b"Not found"))
-        self.fails("io_error", self.proxied(create=False), "get", "a")
+        self.fails("bad_request(?s:.*)Not found", self.proxied(create=False), "get", "a")
 
     def test_wrong_settings_are_named(self):
         for name in ["AWS_SECRET_ACCESS_KEY", "AWS_ACCESS_KEY_ID", "AWS_SESSION_TOKEN"]:
