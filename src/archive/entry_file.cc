@@ -68,7 +68,8 @@ Status check_state_format(const Manifest& manifest) {
       .with("supported", state::kStateFormat);
 }
 
-Status load_image(const Folder& folder, const Manifest& manifest, state::State& state) {
+Status load_image(const Folder& folder, const Manifest& manifest, state::State& state,
+                  const KeyFileReader& read_keys) {
   constexpr std::size_t kBatchBytes = std::size_t{1} << 20;
   BRAID_TRY(check_state_format(manifest));
   std::vector<state::StateWrite> batch;
@@ -81,7 +82,8 @@ Status load_image(const Folder& folder, const Manifest& manifest, state::State& 
     return state.apply(std::exchange(batch, {}), state::kLoading);
   };
   BRAID_TRY(read_entries(folder, manifest.image, add));
-  for (const FileRef& file : manifest.keys) BRAID_TRY(read_entries(folder, file, add));
+  for (const FileRef& file : manifest.keys)
+    BRAID_TRY(read_keys ? read_keys(file, add) : read_entries(folder, file, add));
   return state.apply(batch, {manifest.up_to.last, manifest.up_to.hash});
 }
 

@@ -48,8 +48,10 @@ Status read_entries(const Folder& folder, const FileRef& file, const EntrySink& 
 
 /// `format_mismatch` unless this version reads the entries of the manifest's files.
 Status check_state_format(const Manifest& manifest);
+using KeyFileReader = std::function<Status(const FileRef& file, const EntrySink& visit)>;
 /// Fills an empty state and moves it to the image's position. If this is interrupted, the state
 /// names no record of the log, so recovery discards it.
-Status load_image(const Folder& folder, const Manifest& manifest, state::State& state);
+Status load_image(const Folder& folder, const Manifest& manifest, state::State& state,
+                  const KeyFileReader& read_keys = {});
 
 }  // namespace braid::archive

@@ -8,6 +8,7 @@
 #include "base/coding.h"
 #include "commit/erasure.h"
 #include "commit/replay.h"
+#include "recovery/archive_keys.h"
 #include "recovery/checkpoints.h"
 #include "recovery/heads.h"
 #include "recovery/image.h"
@@ -363,7 +364,10 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
       // Only a reader can be overtaken by a truncation.
       if (into == ReplayInto::overlay || state->applied().position != Position{})
         state = std::make_shared<state::MemoryState>(log.graph());
-      BRAID_TRY(archive::load_image(archived->folder(), current.manifest, *state));
+      const auto read_keys = [&](const archive::FileRef& file, const archive::EntrySink& visit) {
+        return read_key_file(*archived, current.manifest, file, visit);
+      };
+      BRAID_TRY(archive::load_image(archived->folder(), current.manifest, *state, read_keys));
     }
     BRAID_ASSIGN(root, replay_rest(log, state, into, fragments, limits, domains));
     return Unit{};
