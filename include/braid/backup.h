@@ -44,11 +44,17 @@ struct CopyReport {
   TransferCounts copied;
   /// Of copy_graph(): the source has records that the copy lacks.
   bool source_changed = false;
+  /// With RestoreOptions::skip_damaged: the damage that was met, and what the new graph lacks.
+  std::vector<Error> skipped = {};
+  std::vector<std::string> lost = {};
 };
 
 /// Creates a graph with the id, history and content of `source`, which may be written to meanwhile.
 /// `already_exists` unless the destination is empty or holds an interrupted copy or restore;
 /// `corrupt` {file} if the source is damaged; `unsupported` for a graph in memory.
+/// The copy has every commit that was acknowledged before the call. If the source's writer has
+/// crashed, it is opened for writing to recover it; `unavailable` if that fails, or if a stalled
+/// writer does not continue within the source's OpenOptions::lock_wait_ms.
 Result<CopyReport> copy_graph(const Graph& source, std::string_view destination,
                               const CopyOptions& options = {});
 
@@ -61,11 +67,15 @@ struct BackupInfo {
   HistoryPoint point;
   /// Including the objects that it shares with other backups.
   std::uint64_t size_bytes = 0;
+  /// What a partial backup lacks; empty for a whole one.
+  std::vector<std::string> omitted = {};
 };
 
 struct BackupOptions {
   /// Shares no object with earlier backups.
   bool full = false;
+  /// Makes a partial backup instead of failing, if the graph is damaged or cannot be recovered.
+  bool skip_damaged = false;
 };
 
 struct BackupReport {
@@ -73,13 +83,16 @@ struct BackupReport {
   TransferCounts copied;
   /// Files that the previous backup already had.
   std::uint64_t files_reused = 0;
-  /// The last commits may be absent, because their writer has stalled or crashed. See
-  /// Graph::awaits_recovery().
+  /// Only of a partial backup: the last commits may be absent, because their writer has stalled or
+  /// crashed. See Graph::awaits_recovery().
   bool awaits_recovery = false;
+  /// The damage that was found in earlier backups. This backup does not depend on those objects.
+  std::vector<Error> findings = {};
 };
 
-/// Adds a backup to a location. `precondition_failed` if that holds another graph or a history that
-/// `source` does not continue; `locked` or `busy` if another backup writes there.
+/// Adds a backup to a location. `precondition_failed` {graph} if that holds another graph or a
+/// history that `source` does not continue; `locked` or `busy` if another backup writes there.
+/// Otherwise as copy_graph(). It reads every earlier object that the new backup shares.
 Result<BackupReport> backup_graph(const Graph& source, std::string_view location,
                                   const BackupOptions& options = {});
 
@@ -89,15 +102,20 @@ struct RestoreOptions : CopyOptions {
   std::optional<std::int64_t> time_ms = {};
   /// Ignores the backups after this one.
   std::optional<std::uint64_t> backup = {};
+  /// Restores as much as is intact of a damaged or partial backup, instead of failing.
+  bool skip_damaged = false;
 };
 
-/// `not_found` {restorable} for a commit or time that cannot be restored. Otherwise as
-/// copy_graph().
+/// `not_found` {restorable} for a commit or time that cannot be restored; `corrupt` for a damaged
+/// or partial backup; `bad_request` for a destination inside `location`. Otherwise as copy_graph().
 Result<CopyReport> restore_graph(std::string_view location, std::string_view destination,
                                  const RestoreOptions& options = {});
 
 /// Oldest first. `not_found` if there is none.
 Result<std::vector<BackupInfo>> list_backups(std::string_view location);
+/// The same, but a damaged manifest is added to `skipped` instead of failing the call.
+Result<std::vector<BackupInfo>> list_backups(std::string_view location,
+                                             std::vector<Error>& skipped);
 
 struct RestorableRange {
   HistoryPoint first;
@@ -106,18 +124,23 @@ struct RestorableRange {
 };
 /// Oldest first. Reads the log records of the backups.
 Result<std::vector<RestorableRange>> restorable_ranges(std::string_view location);
+/// The same, but damage is added to `skipped` instead of failing the call.
+Result<std::vector<RestorableRange>> restorable_ranges(std::string_view location,
+                                                       std::vector<Error>& skipped);
 
 struct BackupCheck {
   std::uint64_t backups = 0;
   std::uint64_t objects = 0;
   std::uint64_t bytes = 0;
-  /// One for each missing or altered object, with the newest `backup` that needs it.
+  /// One for each missing or altered object, with the newest `backup` that needs it, and one more
+  /// if the newest backup is partial.
   std::vector<Error> findings;
 };
 /// Reads every object of every backup and compares its digest.
 Result<BackupCheck> check_backups(std::string_view location);
 
-/// A backup stays if either option keeps it, or if neither is given. The newest always stays.
+/// A backup stays if either option keeps it, or if neither is given. Partial backups do not count,
+/// and the newest whole one always stays.
 struct PruneOptions {
   std::optional<std::uint64_t> keep_backups = {};
   std::optional<std::int64_t> older_than_ms = {};
@@ -128,6 +151,7 @@ struct PruneReport {
   std::uint64_t bytes_removed = 0;
 };
 /// Deletes backups, then the objects that no other backup needs. Safe beside backup_graph().
+/// It first reads the whole backups that stay, and deletes nothing if one of them is `corrupt`.
 Result<PruneReport> prune_backups(std::string_view location, const PruneOptions& options);
 
 struct RepairOptions : CopyOptions {

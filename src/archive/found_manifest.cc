@@ -52,10 +52,9 @@ Result<Manifest> manifest_from_files(const Folder& folder) {
   manifest.state_format = state::kStateFormat;
   std::vector<Position> images;
   for (const std::string& name : names) {
-    if (!name.starts_with('0')) continue;
+    if (!name.starts_with('0') || name.ends_with(".keys")) continue;
     BRAID_ASSIGN(const FileRef file, measure_file(folder, name));
     if (name.ends_with(".records")) BRAID_TRY(add_record_file(folder, file, manifest));
-    if (name.ends_with(".keys")) manifest.keys.push_back(file);
     if (!name.ends_with(".image")) continue;
     manifest.image = file;
     std::from_chars(name.data(), name.data() + name.size(), images.emplace_back().value);

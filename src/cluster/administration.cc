@@ -120,6 +120,11 @@ Status Administration::close() {
   return graphs;
 }
 
+std::optional<Graph> Administration::catalog_graph() {
+  const env::Lock lock(mutex_);
+  return catalog_ ? std::optional(catalog_->graph) : std::nullopt;
+}
+
 Result<Graph> Administration::open_catalog() {
   if (is_closed_) return Error(ErrorCode::unavailable, "the server is shutting down");
   if (catalog_) return catalog_->graph;

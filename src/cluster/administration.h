@@ -35,6 +35,8 @@ class Administration {
   /// Opens the catalog and its graphs if it exists, or if `create` is set.
   Status start(bool create);
   Status close();
+  /// Nullopt unless the catalog is open.
+  std::optional<Graph> catalog_graph();
 
   Result<Value::Object> create_graph(const Administrator& who, const std::string& graph,
                                      const GraphConfig& wanted, bool if_not_exists);

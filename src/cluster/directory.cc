@@ -102,6 +102,34 @@ Status Directory::remove(const std::string& incarnation) const {
   return remove_tree(graph_path(incarnation));
 }
 
+Result<Directory::Restore> Directory::begin_restore() const {
+  if (exists()) {
+    return Error(ErrorCode::already_exists, data_ + " exists, and a restore overwrites nothing")
+        .with("remedy", "move it away, or restore into another directory");
+  }
+  const std::string root = env::parent_of(data_);
+  const std::string path = data_ + ".restoring";
+  BRAID_TRY(env::ensure_directory(disk(), root));
+  BRAID_TRY(disk().sync_directory(env::parent_of(root)));
+  BRAID_TRY(env::ensure_directory(disk(), path));
+  BRAID_TRY(env::refuse_link(disk(), path));
+  BRAID_ASSIGN(auto lock, disk().try_lock(path + "/LOCK", "another restore"));
+  for (const char* const name : {"/catalog", "/graphs"}) {
+    if (disk().stat(path + name)) BRAID_TRY(remove_tree(path + name));
+  }
+  BRAID_TRY(env::ensure_directory(disk(), path + "/graphs"));
+  return Restore{Directory(path), std::move(lock)};
+}
+
+Status Directory::finish_restore(const Restore& restore) const {
+  const std::string& path = restore.unfinished.data_;
+  BRAID_TRY(disk().sync_directory(path + "/graphs"));
+  BRAID_TRY(disk().sync_directory(path));
+  BRAID_TRY(disk().rename(path, data_));
+  BRAID_TRY(disk().remove(data_ + "/LOCK"));
+  return disk().sync_directory(env::parent_of(data_));
+}
+
 std::string default_graph_name(std::string location) {
   if (is_storage_url(location)) {
     location = printable_location(location);

@@ -5,10 +5,12 @@
 // Layer: cluster. Threads: one at a time.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <utility>
 
 #include "cluster/catalog.h"
+#include "env/file_system.h"
 
 namespace braid::cluster {
 
@@ -33,11 +35,22 @@ class Directory {
   /// Requires: the deletion is committed.
   Status remove(const std::string& incarnation) const;
 
+  struct Restore;
+  /// An empty directory beside this one, to be filled. `already_exists` if this one exists.
+  Result<Restore> begin_restore() const;
+  /// Moves it into place.
+  Status finish_restore(const Restore& restore) const;
+
  private:
   explicit Directory(std::string data) : data_(std::move(data)) {}
   Status remove_leftovers(const Graph& catalog) const;
 
   std::string data_;
+};
+
+struct Directory::Restore {
+  Directory unfinished;
+  std::unique_ptr<env::FileLock> lock;
 };
 
 /// Reads or creates the key of a graph's cursor MACs. If a new key cannot be stored, as on a full

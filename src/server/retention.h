@@ -1,17 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs optimize and cleanup at intervals on each graph of which this server is the writer.
+// Runs optimize, backup and cleanup at intervals on each graph of which this server is the writer.
 // Layer: server. Threads: any.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "cluster/cluster.h"
+#include "env/mutex.h"
 #include "env/worker.h"
 #include "server/event_log.h"
+
+namespace braid::cluster {
+struct PlacedBackup;
+}  // namespace braid::cluster
 
 namespace braid::server {
 
@@ -27,15 +34,26 @@ struct RetentionPolicy {
 
 class Retention {
  public:
+  struct BackupTotals {
+    std::string incarnation;
+    std::uint64_t failures = 0;
+    /// Milliseconds since 1970; 0 if none has succeeded since the server started.
+    std::int64_t last_success_ms = 0;
+  };
+  /// By tenant and graph. Both are empty for the catalog.
+  using Backups = std::map<std::pair<std::string, std::string>, BackupTotals>;
+
   /// A run concerns one graph.
   struct Totals {
     std::atomic<std::uint64_t> runs = 0;
     std::atomic<std::uint64_t> failures = 0;
     std::atomic<std::uint64_t> bytes_removed = 0;
     std::atomic<std::uint64_t> records_truncated = 0;
+    mutable env::Mutex mutex;
+    Backups backups BRAID_GUARDED_BY(mutex);
   };
 
-  Retention(const cluster::Cluster& graphs, RetentionPolicy policy, EventLog& events);
+  Retention(cluster::Cluster& graphs, RetentionPolicy policy, EventLog& events);
   /// The first round begins at once, so that frequent restarts cannot postpone it.
   void start();
   /// Waits for the current run.
@@ -43,9 +61,14 @@ class Retention {
   const Totals& totals() const { return totals_; }
 
  private:
-  void run(const cluster::ServedGraph& served);
+  void run_round();
+  void visit(const cluster::GraphStatus& status);
+  void run(const cluster::GraphStatus& listed, const cluster::ServedGraph& served);
+  /// Updates the metrics and the log. An empty `graph` is the catalog.
+  Status note_backup(const cluster::GraphStatus& graph,
+                     const Result<cluster::PlacedBackup>& outcome);
 
-  const cluster::Cluster& cluster_;
+  cluster::Cluster& cluster_;
   const RetentionPolicy policy_;
   EventLog& events_;
   Totals totals_;

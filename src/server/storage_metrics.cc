@@ -44,6 +44,19 @@ std::string storage_metrics(Pipeline& pipeline, std::string_view tenant) {
     add("retention_removed_bytes_total", "Bytes that they removed", totals->bytes_removed);
     add("retention_truncated_records_total", "Log records that they truncated",
         totals->records_truncated);
+    const env::Lock lock(totals->mutex);
+    for (const auto& [name, backups] : totals->backups) {
+      const auto seconds = static_cast<std::uint64_t>(backups.last_success_ms / 1000);
+      if (name.second.empty()) {
+        add("catalog_backup_failures_total", "Backups of the catalog that failed",
+            backups.failures);
+        add("catalog_backup_last_success_timestamp_seconds", "When one last succeeded", seconds);
+      } else if (name.first == tenant) {
+        const std::string label = fmt::format("{{graph={}}}", config::to_json(name.second));
+        add("backup_failures_total", "Scheduled backups that failed", backups.failures, label);
+        add("backup_last_success_timestamp_seconds", "When one last succeeded", seconds, label);
+      }
+    }
   }
   std::string text;
   for (const auto& family : families) text += family.second;

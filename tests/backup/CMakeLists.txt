@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 if(TARGET braid)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  set(names backup repair back_ends)
+  set(names backup damage repair back_ends scheduled)
   set(environment BRAID_BINARY=$<TARGET_FILE:braid> PYTHONDONTWRITEBYTECODE=1
-    PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cli:${PROJECT_SOURCE_DIR}/tests/storage)
+    PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cli:${PROJECT_SOURCE_DIR}/tests/storage:${PROJECT_SOURCE_DIR}/tests/server)
   if(TARGET braid-sql)
     list(APPEND environment BRAID_SQL_WORKER=$<TARGET_FILE:braid-sql>)
   endif()

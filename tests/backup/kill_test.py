@@ -6,12 +6,15 @@ BRAID_KILL_ALL=1 takes every call.
 """
 
 import collections
+import fcntl
 import os
 import shlex
 import shutil
+import time
 import unittest
 
 from backup_case import BackupCase, digest, insert
+from server_case import Server
 
 
 class Kills(BackupCase):
@@ -97,12 +100,53 @@ class Kills(BackupCase):
                              len(list(self.folder.glob("b/data/*/*"))))
             self.assertEqual(self.restored_head(), self.new)
 
-    def test_a_commit_that_readers_cannot_see_yet_is_reported(self):
-        command = f"mutate g {insert(3)}"
-        self.traced(command, None, ["fdatasync", "*/log/0*.seg", "first", "2", "kill", ""])
-        self.assertTrue(self.ask("copy g r")["source_changed"])
-        self.assertTrue(self.ask("backup g b")["awaits_recovery"])
-        self.assertEqual(self.items("r"), [1, 2])
+    def crash(self, n):
+        """Leaves a durable commit that readers do not show."""
+        self.traced(f"mutate g {insert(n)}", None,
+                    ["fdatasync", "*/log/0*.seg", "first", "2", "kill", ""])
+        self.assertNotIn(n, self.items("g"))
+
+    def test_a_crashed_graph_is_recovered_first(self):
+        self.crash(3)
+        self.assertFalse(self.ask("copy g r")["source_changed"])
+        self.assertEqual(self.items("r"), [1, 2, 3])
+        self.crash(4)
+        self.assertFalse(self.ask("backup g b")["awaits_recovery"])
+        self.ask("restore b r")
+        self.assertEqual(self.items("r"), [1, 2, 3, 4])
+
+    def test_a_stalled_writer_fails_the_backup(self):
+        self.crash(3)
+        with open(self.folder / "g/LOCK", "r+b") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            for command in ("copy g r", "backup g b"):
+                self.fails("unavailable", f"{command} --wait 0")
+            self.fails("not_found", "backups list b")
+            report = self.ask("backup g b --wait 0 --skip-damaged", status=6)
+        self.assertTrue(report["partial"] and report["awaits_recovery"])
+        self.fails("corrupt", "restore b r")
+
+    def test_a_salvage_keeps_the_commit_before_a_crash(self):
+        self.crash(3)
+        self.file("g/archive/*.image").unlink()
+        self.assertEqual(self.ask("repair g --into r")["lost"], [])
+        self.assertEqual(self.items("r"), [1, 2, 3])
+
+    def test_a_cluster_is_restored_whole_or_not_at_all(self):
+        (self.folder / "c").mkdir()
+        (self.folder / "c/cluster.yaml").write_text("version: 1\ngraphs: {a: {schemaless: true}}")
+        self.ask("cluster apply c")
+        server = Server(["--cluster", "c", "--backup-to", "all"], self.folder, self.environment)
+        self.addCleanup(server.stop)
+        while not (self.folder / "all/@cluster/places/catalog").exists():
+            self.assertIsNone(server.process.poll())
+            time.sleep(0.05)
+        server.stop()
+        for path in ("*/catalog/FORMAT*", "*/graphs/*/FORMAT*", "*/braid-data.restoring"):
+            self.traced("restore all r --cluster", None, ["rename", path, "first", "1", "kill", ""])
+            self.assertFalse((self.folder / "r/braid-data").exists())
+            self.assertEqual(self.column("restore all r --cluster", "graph"),
+                             ["catalog", "default/a"])
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@
 import shutil
 import unittest
 
-from backup_case import BackupCase, contents, digest, flip
+from backup_case import PHOTO, BackupCase, contents, digest, flip, insert
 
 BLOCK = 4096
 
@@ -116,17 +116,9 @@ class Repair(BackupCase):
         shutil.rmtree(self.folder / "g/log")
         self.assertGreaterEqual(self.salvage([1, 2, 3])["records_lost"], 2)
         self.assertEqual(self.ask("kv get s theme")["value"], "dark")
-
-    def test_a_lost_blob_property_costs_no_row(self):
-        (self.folder / "b.pg").write_text("node P {\n k: String @key\n f: Blob?\n}")
-        (self.folder / "big").write_bytes(b"x" * 300_000)
-        for command in ("init b --schema b.pg", """mutate b -e 'insert P { k: "a" }'""",
-                        "blob put-property b node P a f big", "optimize b",
-                        "cleanup b --keep 1 --yes"):
-            self.ask(command)
-        self.file("b/objects/blobs/*/*").unlink()
-        self.assertIn(digest("x" * 300_000), self.ask("repair b --into s")["lost"][0])
-        self.assertEqual(self.text("blob get-property s node P a f"), "")
+        self.file("g/archive/*.keys").unlink()
+        self.salvage([1, 2, 3])
+        self.ask(f"show s {self.made[2]}")
 
     def test_a_truncated_graph(self):
         self.truncate()
@@ -138,9 +130,112 @@ class Repair(BackupCase):
         self.assertEqual(self.salvage([1, 2, 3, 4])["commit"], kept)
         flip(segment, offset)
         flip(self.file("g/archive/*.image"))
-        self.assertIn("history", self.salvage([1, 2, 3, 4, 5])["lost"][0])
+        self.assertEqual(self.salvage([1, 2, 3, 4, 5])["lost"], [])
         shutil.rmtree(self.folder / "g/archive")
         self.fails("corrupt", "repair g --into none")
+
+
+class Archives(BackupCase):
+    """The graph has every domain, and two truncations."""
+
+    def setUp(self):
+        super().setUp()
+        self.fill()
+        self.truncate()
+        self.ask("branch create g gone")
+        self.ask("branch delete g gone --yes")
+        self.ask("mutate g -e 'delete Item where n = 77' --key nothing")
+        self.ask("kv put g shape round")
+        self.truncate()
+        self.ask("branch create g late")
+        self.ask(f"mutate g --branch late {insert(4)}")
+
+    def test_a_damaged_index_is_rebuilt(self):
+        archive = contents(self.folder / "g/archive")
+        indexes = sorted(self.folder.glob("g/archive/*.keys"))
+        self.assertEqual(len(indexes), 2)
+        before = self.view("g")
+        for damage in (lambda: flip(indexes[1]), lambda: [path.unlink() for path in indexes]):
+            damage()
+            report = self.ask("repair g")
+            self.assertEqual(report["status"], "rebuilt")
+            self.assertIn(str(indexes[1]), str(report["findings"]))
+            self.assertTrue(contents(self.folder / "g/archive") == archive)
+        self.assertEqual(self.view("g"), before)
+        self.check_filled("g")
+
+    def test_a_damaged_index_stops_no_command(self):
+        for path in self.folder.glob("g/archive/*.keys"):
+            flip(path)
+        shutil.rmtree(self.folder / "g/state")
+        for command in ("copy g c", "backup g b", "restore b r", f"show g {self.first}"):
+            self.ask(command)
+        self.intact("c")
+        self.check_filled("r")
+
+    def test_the_state_store_replaces_a_damaged_image(self):
+        before = self.view("g")
+        self.file("g/archive/*.image").unlink()
+        flip(self.file("g/archive/*.keys"))
+        self.assertEqual(self.ask("repair g", status=6)["lost"], [])
+        report = self.ask("repair g --into s")
+        self.assertEqual((report["lost"], report["records_lost"]), ([], 0))
+        after = self.view("s")
+        self.assertEqual(self.ask(f"audit s --up-to {report['position']}"), before.pop("audit"))
+        self.assertEqual({read: after[read] for read in before}, before)
+        self.assertEqual(self.items("s", "--branch late"), [1, 2, 4])
+        self.check_filled("s")
+        self.truncate("s")
+        self.intact("s")
+
+    def test_a_value_that_the_log_holds_is_stored_again(self):
+        self.file(f"g/objects/blobs/*/{digest(PHOTO)}").unlink()
+        self.assertEqual(self.ask("repair g --into s")["lost"], [])
+        self.assertEqual(self.ask("audit s"), self.ask("audit g"))
+        self.check_filled("s")
+
+
+class BlobProperties(BackupCase):
+    def value(self, name, options=""):
+        return self.text(f"blob get-property s node Item {name} data {options}")
+
+    def test_a_lost_chunk_costs_only_its_value(self):
+        lost, kept = "l" * 1_500_000, "k" * 1_200_000  # too large for a log record
+        for truncates in (False, True):
+            for name in ("g", "s"):
+                shutil.rmtree(self.folder / name, ignore_errors=True)
+            self.init()
+            for n in (1, 2, 3, 9):
+                self.add(n)
+            self.ask("erase g --node Item i9 --yes")
+            for name, value in (("i1", lost), ("i2", kept), ("i3", lost)):
+                self.ask(f"blob put-property g node Item {name} data -", value)
+            self.ask("optimize g")
+            if truncates:
+                self.truncate()
+            for command in ("kv put g theme dark", "tag create g v1", "branch create g side",
+                            "mutate g --branch side -e 'delete Item where n = 1'",
+                            "mutate g -e 'delete Item where n = 3'"):
+                self.ask(command)
+            last = self.add(4)
+            flip(self.file(f"g/objects/blobs/*/{digest(lost[:1 << 20])}"))
+            plan = self.ask("repair g", status=6)
+            report = self.ask("repair g --into s")
+            self.assertEqual(report, plan | {"status": "salvaged"})
+            self.assertEqual(report["lost"], [
+                f"the Blob value with the SHA-256 {digest(lost)} of Item {name}, now empty"
+                for name in ("i1", "i3")])
+            self.assertEqual((report["commit"], report["records_lost"]), (last, 0))
+            self.assertEqual([self.items("s", at) for at in ("", "--at v1", "--branch side")],
+                             [[1, 2, 4], [1, 2, 3], [2, 3]])
+            self.assertEqual((self.value("i1"), self.value("i3", "--at v1")), ("", ""))
+            self.assertEqual(digest(self.value("i2")), digest(kept))
+            self.assertEqual(self.ask("kv get s theme")["value"], "dark")
+            self.ask("blob put-property s node Item i1 data -", "again")
+            self.intact("s")
+            self.ask("tag delete s v1")
+            self.truncate("s")
+            self.intact("s")
 
 
 if __name__ == "__main__":

@@ -15,6 +15,7 @@
 #include "cli/reports.h"
 #include "cli/text.h"
 #include "cli/words.h"
+#include "cluster/backups.h"
 #include "engine/session.h"
 
 namespace braid::cli::backup_group {
@@ -42,6 +43,12 @@ constexpr Option kObjects{
     .value = "URL",
     .help = "For a new graph in PostgreSQL: the s3:// URL for its data files"};
 constexpr Option kFull{.name = "--full", .help = "Copy everything, not only what is new"};
+constexpr Option kSkipDamaged{
+    .name = "--skip-damaged",
+    .help = "Restore what is intact instead of failing; exit status 6 if anything is damaged"};
+constexpr Option kWholeCluster{
+    .name = "--cluster",
+    .help = "Restore a cluster from the destination of serve --backup-to into a directory"};
 constexpr Option kPoint{.name = "--at",
                         .value = "COMMIT|TIME",
                         .help = "Restore the whole graph as of this commit or time",
@@ -97,8 +104,29 @@ Status print_with_findings(Context& context, Value::Object object, const std::st
   return context.print_either(object, lines + text);
 }
 
+std::string check_restore(const Arguments& arguments) {
+  if (!arguments.has(kWholeCluster)) return {};
+  if (!arguments.has(kPoint) && !arguments.has(kNumber) && !arguments.has(kObjects)) return {};
+  return "--cluster restores the newest backups, and cannot be used with --at, --backup or "
+         "--objects";
+}
+
+void note_skipped(const Context& context, const std::vector<Error>& skipped) {
+  for (const Error& error : skipped) context.note("skipped: " + printable(to_string(error)));
+}
+
+/// The options are also those of the recovery that may precede the transfer.
+Result<Graph> open_source(const Context& context) {
+  OpenOptions open = context.open_options();
+  open.background_projections = false;
+  BRAID_ASSIGN(Graph graph, context.open_for_reading(open));
+  if (const auto is_behind = graph.awaits_recovery(); is_behind && *is_behind)
+    context.note("waiting for that writer, or recovering the graph if it has exited");
+  return graph;
+}
+
 Result<int> run_copy(Context& context) {
-  BRAID_ASSIGN(const Graph graph, context.open_for_reading());
+  BRAID_ASSIGN(const Graph graph, open_source(context));
   BRAID_ASSIGN(const CopyReport report,
                copy_graph(graph, context.arguments().text(kDestination), copy_options(context)));
   Value::Object object = copy_object(report);
@@ -114,48 +142,90 @@ Result<int> run_copy(Context& context) {
 
 Result<int> run_backup(Context& context) {
   const Arguments& arguments = context.arguments();
-  const Result<Graph> graph = context.open_for_reading();
+  const Result<Graph> graph = open_source(context);
   if (!graph) {
     const std::string word = graph_of(arguments);
     if (word != "list" && word != "check" && word != "prune") return graph.error();
     return graph.error().with("remedy", fmt::format("did you mean \"braid backups {}\"?", word));
   }
   BRAID_ASSIGN(const BackupReport report,
-               backup_graph(*graph, arguments.text(kLocation), {arguments.has(kFull)}));
+               backup_graph(*graph, arguments.text(kLocation),
+                            {arguments.has(kFull), arguments.has(kSkipDamaged)}));
   Value::Object object;
   append_field(object, "backup", report.backup.number);
   append_fields(object, copy_object({report.backup.graph, report.backup.point, report.copied}));
   append_field(object, "files_reused", report.files_reused);
   append_field(object, "awaits_recovery", report.awaits_recovery);
-  BRAID_TRY(context.print_object(object));
-  return 0;
+  const std::vector<std::string>& omitted = report.backup.omitted;
+  append_field(object, "partial", !omitted.empty());
+  std::string text = object_lines(object);
+  for (const std::string& omission : omitted)
+    text += fmt::format("omitted: {}\n", printable(omission));
+  append_field(object, "omitted", Value::List(omitted.begin(), omitted.end()));
+  BRAID_TRY(context.print_either(object, text));
+  for (const Error& finding : report.findings) {
+    const std::string* const file = finding.detail("file");
+    context.note(fmt::format("an earlier backup is damaged, and this one does not use {}",
+                             printable(file == nullptr ? finding.message() : *file)));
+  }
+  return omitted.empty() ? 0 : exit_status_of(ErrorCode::corrupt);
+}
+
+Result<int> restore_whole_cluster(Context& context, const RestoreOptions& how) {
+  const Arguments& arguments = context.arguments();
+  BRAID_ASSIGN(const auto graphs, cluster::restore_cluster(arguments.text(kLocation),
+                                                           arguments.text(kDestination), how));
+  QueryResult result{{"graph", "commit", "position", "lost"}, {}};
+  bool is_whole = true;
+  for (const auto& [name, report] : graphs) {
+    result.rows.push_back({name.empty() ? std::string("catalog") : name,
+                           commit_value(report.point.commit), report.point.position.value,
+                           Value::List(report.lost.begin(), report.lost.end())});
+    note_skipped(context, report.skipped);
+    is_whole = is_whole && report.skipped.empty() && report.lost.empty();
+  }
+  BRAID_TRY(context.print_rows(result));
+  return is_whole ? 0 : exit_status_of(ErrorCode::corrupt);
 }
 
 Result<int> run_restore(Context& context) {
   const Arguments& arguments = context.arguments();
   const ReadAt at = read_at_of(arguments);
-  BRAID_ASSIGN(
-      const CopyReport report,
-      restore_graph(arguments.text(kLocation), arguments.text(kDestination),
-                    {copy_options(context), at.commit, at.time_ms, arguments.number(kNumber)}));
-  BRAID_TRY(context.print_object(copy_object(report)));
-  return 0;
+  const RestoreOptions how{copy_options(context), at.commit, at.time_ms, arguments.number(kNumber),
+                           arguments.has(kSkipDamaged)};
+  if (arguments.has(kWholeCluster)) return restore_whole_cluster(context, how);
+  BRAID_ASSIGN(const CopyReport report,
+               restore_graph(arguments.text(kLocation), arguments.text(kDestination), how));
+  Value::Object object = copy_object(report);
+  if (!how.skip_damaged) {
+    BRAID_TRY(context.print_object(object));
+    return 0;
+  }
+  std::string text = object_lines(object);
+  for (const std::string& loss : report.lost) text += fmt::format("lost: {}\n", printable(loss));
+  append_field(object, "lost", Value::List(report.lost.begin(), report.lost.end()));
+  BRAID_TRY(print_with_findings(context, object, text, report.skipped));
+  return report.skipped.empty() && report.lost.empty() ? 0 : exit_status_of(ErrorCode::corrupt);
 }
 
 Result<int> run_list(Context& context) {
-  BRAID_ASSIGN(const auto backups, list_backups(context.arguments().text(kLocation)));
-  QueryResult result{{"backup", "taken", "commit", "position", "size_bytes"}, {}};
+  std::vector<Error> skipped;
+  BRAID_ASSIGN(const auto backups, list_backups(context.arguments().text(kLocation), skipped));
+  note_skipped(context, skipped);
+  QueryResult result{{"backup", "taken", "commit", "position", "size_bytes", "partial"}, {}};
   for (const BackupInfo& backup : backups) {
     result.rows.push_back({backup.number, DateTime{backup.taken_ms},
                            commit_value(backup.point.commit), backup.point.position.value,
-                           backup.size_bytes});
+                           backup.size_bytes, !backup.omitted.empty()});
   }
   BRAID_TRY(context.print_rows(result));
   return 0;
 }
 
 Result<int> run_ranges(Context& context) {
-  BRAID_ASSIGN(const auto ranges, restorable_ranges(context.arguments().text(kLocation)));
+  std::vector<Error> skipped;
+  BRAID_ASSIGN(const auto ranges, restorable_ranges(context.arguments().text(kLocation), skipped));
+  note_skipped(context, skipped);
   QueryResult result{{"from", "to", "first_commit", "last_commit"}, {}};
   for (const auto& [first, last] : ranges) {
     result.rows.push_back({DateTime{first.time_ms}, DateTime{last.time_ms},
@@ -234,19 +304,27 @@ void declare(Commands& commands) {
                       .options = options(kGraph, kDestination, kObjects, kLockOptions),
                       .check = check_not_served,
                       .run = run_copy});
-  commands.push_back({.name = "backup",
-                      .summary = "Make an incremental backup while the graph is in use",
-                      .examples = {"braid backup shop.braid /backups/shop",
-                                   "braid backup shop.braid s3://backups/shop"},
-                      .options = options(kGraph, kLocation, kFull),
-                      .check = check_not_served,
-                      .run = run_backup});
+  commands.push_back(
+      {.name = "backup",
+       .summary = "Make an incremental backup while the graph is in use",
+       .examples = {"braid backup shop.braid /backups/shop",
+                    "braid backup shop.braid s3://backups/shop"},
+       .options = options(
+           kGraph, kLocation, kFull,
+           kSkipDamaged.with_help(
+               "Make a partial backup of a damaged graph instead of failing, with exit status 6"),
+           kLockOptions),
+       .check = check_not_served,
+       .run = run_backup});
   commands.push_back(
       {.name = "restore",
        .summary = "Create a graph from a backup",
        .examples = {"braid restore /backups/shop shop.braid",
-                    "braid restore /backups/shop shop.braid --at 2026-12-17T06:00:00Z"},
-       .options = options(kLocation, kDestination, kPoint, kNumber, kObjects, kLockOptions),
+                    "braid restore /backups/shop shop.braid --at 2026-12-17T06:00:00Z",
+                    "braid restore /backups company --cluster"},
+       .options = options(kLocation, kDestination, kPoint, kNumber, kSkipDamaged, kWholeCluster,
+                          kObjects, kLockOptions),
+       .check = check_restore,
        .run = run_restore});
   commands.push_back({.name = "backups",
                       .summary = "List, check and prune backups",

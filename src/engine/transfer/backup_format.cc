@@ -14,6 +14,8 @@ namespace {
 
 constexpr std::string_view kBackupMagic = "BraidBak";
 constexpr std::uint32_t kBackupVersion = 1;
+/// Releases that know no partial backups refuse this version.
+constexpr std::uint32_t kPartialBackupVersion = 2;
 
 void put_object(base::ByteWriter& out, const ObjectRef& object) {
   out.varint(object.backup);
@@ -101,13 +103,14 @@ std::map<std::string, ObjectRef> BackupManifest::objects() const {
 BackupInfo BackupManifest::info() const {
   BackupInfo out{number, origin.stamp.graph, taken_ms, {end().last, end().time_ms, last_commit}};
   for (const auto& [key, object] : objects()) out.size_bytes += object.size_bytes;
+  out.omitted = omitted;
   return out;
 }
 
 std::string encode_backup_manifest(const BackupManifest& backup) {
   base::ByteWriter out;
   out.raw(kBackupMagic);
-  out.u32(kBackupVersion);
+  out.u32(backup.is_partial() ? kPartialBackupVersion : kBackupVersion);
   out.varint(backup.number);
   out.u64(static_cast<std::uint64_t>(backup.taken_ms));
   out.bytes(backend::print(backup.origin.stamp));
@@ -135,6 +138,8 @@ std::string encode_backup_manifest(const BackupManifest& backup) {
     out.varint(file.chunks.size());
     for (const base::Digest& chunk : file.chunks) out.array(chunk);
   }
+  if (backup.is_partial()) out.varint(backup.omitted.size());
+  for (const std::string& omission : backup.omitted) out.bytes(omission);
   out.array(base::sha256(out.view()));
   return std::move(out).take();
 }
@@ -146,10 +151,11 @@ Result<BackupManifest> decode_backup_manifest(std::string_view bytes) {
   if (in.raw(kBackupMagic.size()) != kBackupMagic ||
       bytes.substr(body_bytes) != base::as_view(base::sha256(body)))
     return Error(ErrorCode::corrupt, "a backup manifest does not match its checksum");
-  if (const std::uint32_t version = in.u32(); version != kBackupVersion) {
+  const std::uint32_t version = in.u32();
+  if (version != kBackupVersion && version != kPartialBackupVersion) {
     return Error(ErrorCode::format_mismatch, "the backup was written by a newer version of Braid")
         .with("found", version)
-        .with("supported", kBackupVersion);
+        .with("supported", kPartialBackupVersion);
   }
   BackupManifest backup;
   backup.number = in.varint();
@@ -167,6 +173,11 @@ Result<BackupManifest> decode_backup_manifest(std::string_view bytes) {
   }
   if (backup.records.empty() || backup.end().last < backup.origin.archive_record) in.fail();
   for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) get_file(in, backup);
+  if (version == kPartialBackupVersion) {
+    for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left)
+      backup.omitted.emplace_back(in.bytes());
+    if (!backup.is_partial()) in.fail();
+  }
   BRAID_TRY(in.finish("a backup manifest"));
   return backup;
 }

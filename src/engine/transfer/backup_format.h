@@ -55,7 +55,10 @@ struct BackupManifest {
   /// All records after the origin. Never empty in a stored manifest.
   std::vector<StoredRecords> records;
   std::map<std::string, StoredFile> files;
+  /// As in BackupInfo.
+  std::vector<std::string> omitted;
 
+  bool is_partial() const { return !omitted.empty(); }
   log::LogTail end() const { return records.empty() ? origin.start() : records.back().end; }
   /// By key.
   std::map<std::string, ObjectRef> objects() const;

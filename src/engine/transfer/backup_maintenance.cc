@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // list_backups(), check_backups() and prune_backups()
 #include <cstddef>
+#include <map>
 #include <set>
 #include <string>
 
@@ -22,6 +23,8 @@ Status check_backup(const BackupStore& backups, std::uint64_t number, std::set<s
   report.backups += 1;
   const auto backup = backups.read_manifest(number);
   if (!backup) return note(backup.error());
+  if (backup->is_partial() && number == backups.newest())
+    report.findings.push_back(backups.partial(*backup));
   for (const auto& [key, object] : backup->objects()) {
     if (!seen.insert(key).second) continue;
     report.objects += 1;
@@ -31,39 +34,65 @@ Status check_backup(const BackupStore& backups, std::uint64_t number, std::set<s
   return Unit{};
 }
 
-/// Returns how many of the oldest backups expire, and adds the objects of the others to `needed`.
-Result<std::size_t> count_expired(const BackupStore& backups, const PruneOptions& options,
-                                  std::set<std::string>& needed) {
+/// What a prune keeps.
+struct KeptBackups {
+  /// How many of the oldest backups expire.
+  std::size_t expired_count = 0;
+  std::set<std::string> keys;
+  /// The objects of the whole backups.
+  std::map<std::string, ObjectRef> whole;
+};
+
+Result<KeptBackups> select_kept(const BackupStore& backups, const PruneOptions& options) {
   const std::vector<std::uint64_t>& numbers = backups.numbers();
   const std::uint64_t count_min =
       options.keep_backups.value_or(options.older_than_ms ? 1 : numbers.size());
   const std::int64_t now_ms = env::real_env().clock.now_ms();
-  for (std::size_t left = numbers.size(); left > 0; --left) {
-    const bool has_enough = numbers.size() - left >= count_min;
-    if (has_enough && !options.older_than_ms) return left;
-    BRAID_ASSIGN(const BackupManifest backup, backups.read_manifest(numbers[left - 1]));
-    if (has_enough && backup.taken_ms <= now_ms - *options.older_than_ms) return left;
-    for (const auto& [key, object] : backup.objects()) needed.insert(key);
+  KeptBackups kept{numbers.size(), {}, {}};
+  for (std::uint64_t whole_count = 0; kept.expired_count > 0; --kept.expired_count) {
+    const bool has_enough = whole_count >= count_min;
+    if (has_enough && !options.older_than_ms) break;
+    BRAID_ASSIGN(const BackupManifest backup,
+                 backups.read_manifest(numbers[kept.expired_count - 1]));
+    // The time of a partial backup is that of its last record, which may be much older.
+    if (has_enough && !backup.is_partial() && backup.taken_ms <= now_ms - *options.older_than_ms)
+      break;
+    auto objects = backup.objects();
+    for (const auto& [key, object] : objects) kept.keys.insert(key);
+    if (backup.is_partial()) continue;
+    kept.whole.merge(objects);
+    whole_count += 1;
   }
-  return std::size_t{0};
+  return kept;
+}
+
+Error not_pruned(const Error& cause) {
+  const std::string* const file = cause.detail("file");
+  if (!is_damage(cause) || file == nullptr) return cause;
+  return Error(cause.code(), "nothing was deleted, because a backup that would remain is damaged")
+      .with("file", *file)
+      .with("cause", cause.message())
+      .with("remedy",
+            "make a new backup, then keep only backups that \"braid backups check\" finds intact");
 }
 
 Result<PruneReport> prune_location(std::string_view location, const PruneOptions& options) {
   if (options.keep_backups == 0U || options.older_than_ms.value_or(0) < 0)
     return Error(ErrorCode::bad_request, "keep at least one backup, and use no negative age");
   BRAID_ASSIGN(BackupStore backups, BackupStore::open(location));
-  std::set<std::string> needed;
-  PruneReport report;
-  BRAID_ASSIGN(report.backups_removed, count_expired(backups, options, needed));
+  const auto kept = select_kept(backups, options);
+  if (!kept) return not_pruned(kept.error());
+  for (const auto& [key, object] : kept->whole) {
+    if (const auto bytes = backups.read(object); !bytes) return not_pruned(bytes.error());
+  }
+  PruneReport report{kept->expired_count};
   BRAID_ASSIGN(const auto listed, backups.objects().list({.prefix = "data/"}));
   std::vector<store::ObjectInfo> unused;
   for (const store::ObjectInfo& object : listed) {
     const auto writer = backup_of_key(object.key);
-    if (needed.erase(object.key) == 0 && writer && *writer <= backups.newest())
+    if (!kept->keys.contains(object.key) && writer && *writer <= backups.newest())
       unused.push_back(object);
   }
-  if (!needed.empty())
-    return backups.damaged(*needed.begin(), "a backup that would be kept lacks an object");
   for (std::size_t i = 0; i < report.backups_removed; ++i)
     BRAID_TRY(backups.objects().remove(manifest_key(backups.numbers()[i])));
   for (const store::ObjectInfo& object : unused) {
@@ -78,12 +107,26 @@ Result<PruneReport> prune_location(std::string_view location, const PruneOptions
 }  // namespace engine::transfer
 
 Result<std::vector<BackupInfo>> list_backups(std::string_view location) {
+  std::vector<Error> skipped;
+  auto all = list_backups(location, skipped);
+  if (!skipped.empty()) return skipped.front();
+  return all;
+}
+
+Result<std::vector<BackupInfo>> list_backups(std::string_view location,
+                                             std::vector<Error>& skipped) {
   return engine::guarded([&]() -> Result<std::vector<BackupInfo>> {
     BRAID_ASSIGN(const auto backups, engine::transfer::BackupStore::open(location));
     std::vector<BackupInfo> all;
     for (const std::uint64_t number : backups.numbers()) {
-      BRAID_ASSIGN(const auto backup, backups.read_manifest(number));
-      all.push_back(backup.info());
+      const auto backup = backups.read_manifest(number);
+      if (backup) {
+        all.push_back(backup->info());
+      } else if (engine::transfer::is_damage(backup.error())) {
+        skipped.push_back(backup.error().with("backup", number));
+      } else {
+        return backup.error();
+      }
     }
     return all;
   });

@@ -87,8 +87,16 @@ Error BackupStore::damaged(const std::string& key, std::string message) const {
   return Error(ErrorCode::corrupt, std::move(message))
       .with("file", env::join(store::printable(location_), key))
       .with("remedy",
-            "make a new backup with --full, or restore another one with --backup; "
-            "\"braid backups check\" lists the damage");
+            "make a new backup with --full, restore another one with --backup, or restore what is "
+            "intact with --skip-damaged; \"braid backups check\" lists the damage");
+}
+
+Error BackupStore::partial(const BackupManifest& backup) const {
+  return Error(ErrorCode::corrupt, "the backup is partial")
+      .with("file", env::join(store::printable(location_), manifest_key(backup.number)))
+      .with("backup", backup.number)
+      .with("omitted", backup.omitted.front())
+      .with("remedy", "restore a whole backup with --backup, or this one with --skip-damaged");
 }
 
 Result<BackupManifest> BackupStore::read_manifest(std::uint64_t number) const {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // A location that holds the backups of one graph.
 //
-// Backups and pruning need no lock against each other. Backup n refers only to objects of backup
-// n - 1 and to its own, which have n in their keys. Pruning keeps the newest backup that it sees,
-// and every object with a higher number.
+// Backups and pruning need no lock against each other. Backup n refers only to objects of the last
+// whole backup and to its own, which have n in their keys. Pruning keeps the newest whole backup
+// that it sees, the partial ones after it, and every object with a higher number.
 // Threads: one.
 #pragma once
 
@@ -35,6 +35,8 @@ class BackupStore {
   Result<BackupManifest> read_manifest(std::uint64_t number) const;
   Result<std::string> read(const ObjectRef& object) const;
   Error damaged(const std::string& key, std::string message) const;
+  /// `corrupt` {backup, omitted}.
+  Error partial(const BackupManifest& backup) const;
 
  private:
   static Result<BackupStore> connect(std::string_view location);

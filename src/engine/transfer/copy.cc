@@ -13,13 +13,14 @@ Result<CopyReport> copy_graph(const Graph& source, std::string_view destination,
   namespace transfer = engine::transfer;
   CopyReport report;
   engine::GraphCore* core = nullptr;
-  BRAID_TRY(transfer::with_capture(source, [&](transfer::Capture& capture) -> Status {
+  const auto copy = [&](transfer::Capture& capture) -> Status {
     core = &capture.core;
     transfer::Selection selection{capture.point, capture.files, capture.loose};
     BRAID_TRY(transfer::add_fragment_chunks(capture.source, selection.files));
     BRAID_ASSIGN(report, transfer::fill_graph(capture.source, selection, destination, options));
     return Unit{};
-  }));
+  };
+  BRAID_TRY(transfer::with_capture(source, transfer::OnDamage::kFail, copy));
   return engine::guarded([&]() -> Result<CopyReport> {
     BRAID_TRY(transfer::prepare_graph(destination, options));
     // A source that cannot be read any more counts as changed.

@@ -94,7 +94,30 @@ Status build_adjacency_files(GraphCore& core, const manifest::Root& root) {
   return Unit{};
 }
 
+/// The location without links, '.' and '..', and with one '/' at its end.
+std::string resolved_location(std::string_view location) {
+  std::string path(location.substr(0, location.find_last_not_of('/') + 1));
+  if (store::kind_of(location) != store::LocationKind::kDirectory || path.empty())
+    return path + '/';
+  if (const auto found = env::real_env().files.canonical(path))
+    return *found == "/" ? *found : *found + '/';
+  const std::string parent = env::parent_of(path);
+  const std::string name = path.substr(path.rfind('/') + 1);
+  if (parent == path) return path + '/';
+  std::string above = resolved_location(parent);
+  if (name == ".") return above;
+  if (name != "..") return above + name + '/';
+  return resolved_location(env::parent_of(above.substr(0, above.size() - 1)));
+}
+
 }  // namespace
+
+bool is_inside(std::string_view inner, std::string_view outer) {
+  if (inner.empty() || outer.empty()) return false;
+  const std::string below = resolved_location(inner);
+  const std::string above = resolved_location(outer);
+  return below != above && below.starts_with(above);
+}
 
 Result<CopyReport> fill_graph(Source& source, const Selection& selection,
                               std::string_view destination, const CopyOptions& options) {

@@ -10,6 +10,7 @@
 #include "domain/blob/blob_domain.h"
 #include "engine/access/permit.h"
 #include "engine/graph_core.h"
+#include "engine/transfer/destination.h"
 #include "log/log_builder.h"
 
 namespace braid::engine::transfer {
@@ -32,17 +33,6 @@ bool is_loose(std::string_view folder, std::string_view name) {
          name.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
-Result<LastCommit> last_commit_up_to(const log::CommitLog& from, Position last) {
-  bool is_superseded = false;
-  for (; last >= from.first(); last.value -= 1) {
-    BRAID_ASSIGN(const log::Record record, log::read_one(from, last));
-    LastCommit found;
-    if (found.advance(record)) return LastCommit{found.id, is_superseded};
-    is_superseded = is_superseded || found.is_superseded;
-  }
-  return LastCommit{};
-}
-
 /// Prefers a root without an unfinished multi-graph transaction, which the copy would inherit.
 Result<std::shared_ptr<const manifest::Root>> settled_root(GraphCore& core) {
   return backend::poll_for(
@@ -54,26 +44,45 @@ Result<std::shared_ptr<const manifest::Root>> settled_root(GraphCore& core) {
       });
 }
 
-Result<Origin> origin_of(GraphCore& core) {
-  Origin origin;
-  BRAID_ASSIGN(origin.stamp, backend::GraphDirectory(core.env(), core.path()).read_format());
-  const archive::ArchivedLog* const archived = archive::archive_of(core.log());
-  if (archived == nullptr) return origin;
-  BRAID_TRY(archived->adopt_newest());
-  const auto generation = archived->generation();
-  origin.archived = generation->manifest;
-  origin.archive_record = generation->record;
-  BRAID_ASSIGN(origin.last_commit, last_commit_up_to(core.log(), origin.start().last));
-  return origin;
+/// Makes the last commit group visible to a read-only handle. A live writer confirms the group by
+/// itself. After a crash, only the next writer can (docs/decisions/0029).
+Status await_last_commits(GraphCore& core) {
+  OpenOptions writing;
+  writing.lock_wait_ms = 0;
+  writing.accept_clock = core.options().open.accept_clock;
+  writing.process_name = core.options().open.process_name;
+  const auto attempt = [&]() -> Status {
+    BRAID_ASSIGN(const bool is_behind, core.awaits_recovery());
+    if (!is_behind) return Unit{};
+    BRAID_ASSIGN(const auto writer, open_idle(core.path(), writing));
+    BRAID_TRY(writer->close());
+    BRAID_ASSIGN(const bool is_still_behind, core.awaits_recovery());
+    if (!is_still_behind) return Unit{};
+    return Error(ErrorCode::locked, "another writer has not confirmed its last commits");
+  };
+  return backend::try_for(core.env().clock, core.options().open.lock_wait_ms, attempt);
 }
 
-Status describe_root(const manifest::Root& root, Capture& capture) {
+Error lacks_last_commits(const Error& cause) {
+  const bool is_stalled = cause.code() == ErrorCode::locked;
+  return Error(ErrorCode::unavailable,
+               is_stalled ? "the latest commits cannot be read, because their writer is stalled"
+                          : "the latest commits cannot be read, because recovery has failed")
+      .with("cause", to_string(cause))
+      .with("remedy", is_stalled ? "try again when the writer has continued or exited"
+                                 : "run \"braid optimize\" as a user who can write to the graph");
+}
+
+Status describe_root(const manifest::Root& root, OnDamage on_damage, Capture& capture) {
   std::vector<std::string> damaged;
   BRAID_ASSIGN(capture.loose, capture.source.read_loose_files(damaged));
-  if (!damaged.empty()) {
-    return Error(ErrorCode::corrupt, "the name of an actor does not match its pseudonym")
-        .with("file", damaged.front())
-        .with("remedy", "delete the file; the history then shows the pseudonym");
+  for (const std::string& path : damaged) {
+    const Error altered =
+        Error(ErrorCode::corrupt, "the name of an actor does not match its pseudonym")
+            .with("file", path)
+            .with("remedy", "delete the file; the history then shows the pseudonym");
+    if (on_damage == OnDamage::kFail) return altered;
+    capture.skipped.push_back(altered);
   }
   BRAID_ASSIGN(const log::Record last, log::read_one(capture.core.log(), root.position));
   BRAID_ASSIGN(const LastCommit newest, last_commit_up_to(capture.core.log(), root.position));
@@ -86,9 +95,12 @@ Status describe_root(const manifest::Root& root, Capture& capture) {
 }
 
 /// False if a truncation got in the way.
-Result<bool> try_capture(GraphCore& core, const std::function<Status(Capture&)>& work) {
+Result<bool> try_capture(GraphCore& core, OnDamage on_damage,
+                         const std::function<Status(Capture&)>& work) {
   const std::int64_t now_ms = core.log().clock_ms();
-  BRAID_ASSIGN(const bool is_behind, core.awaits_recovery());
+  BRAID_TRY(core.root());
+  const Status is_current = await_last_commits(core);
+  if (!is_current && on_damage == OnDamage::kFail) return lacks_last_commits(is_current.error());
   BRAID_ASSIGN(const auto root, settled_root(core));
   // After the root, so that the format and the archive are not older than its records.
   BRAID_ASSIGN(const Origin origin, origin_of(core));
@@ -98,8 +110,9 @@ Result<bool> try_capture(GraphCore& core, const std::function<Status(Capture&)>&
   };
   Capture capture{core, GraphSource(core.env().files, core.path(), origin, read_log), root};
   capture.taken_ms = now_ms;
-  capture.awaits_recovery = is_behind;
-  Status done = describe_root(*root, capture);
+  capture.awaits_recovery = !is_current;
+  if (!is_current) capture.skipped.push_back(lacks_last_commits(is_current.error()));
+  Status done = describe_root(*root, on_damage, capture);
   if (done) done = work(capture);
   if (done) return true;
   const bool is_gone = is_damage(done.error()) || done.error().kind() == ErrorKind::kGone;
@@ -121,7 +134,7 @@ Status GraphSource::read_after(log::LogTail before, Position last,
   return before.last == last ? Status(Unit{}) : log::lost_records(last, before);
 }
 
-Status GraphSource::read_file(const DataFile& file, const ByteSink& sink) {
+Status GraphSource::read_stored(const DataFile& file, const ByteSink& sink) {
   base::Sha256 sum;
   Status taken = Unit{};
   const Status read = env::read_pieces(files_, env::join(path_, file.first),
@@ -175,12 +188,37 @@ Result<LooseFiles> GraphSource::read_loose_files(std::vector<std::string>& damag
   return loose;
 }
 
+Result<LastCommit> last_commit_up_to(const log::CommitLog& from, Position last) {
+  bool is_superseded = false;
+  for (; last >= from.first(); last.value -= 1) {
+    BRAID_ASSIGN(const log::Record record, log::read_one(from, last));
+    LastCommit found;
+    if (found.advance(record)) return LastCommit{found.id, is_superseded};
+    is_superseded = is_superseded || found.is_superseded;
+  }
+  return LastCommit{};
+}
+
+Result<Origin> origin_of(GraphCore& core) {
+  Origin origin;
+  BRAID_ASSIGN(origin.stamp, backend::GraphDirectory(core.env(), core.path()).read_format());
+  const archive::ArchivedLog* const archived = archive::archive_of(core.log());
+  if (archived == nullptr) return origin;
+  BRAID_TRY(archived->adopt_newest());
+  const auto generation = archived->generation();
+  origin.archived = generation->manifest;
+  origin.archive_record = generation->record;
+  BRAID_ASSIGN(origin.last_commit, last_commit_up_to(core.log(), origin.start().last));
+  return origin;
+}
+
 const log::CommitLog& live_log(const GraphCore& core) {
   const archive::ArchivedLog* const archived = archive::archive_of(core.log());
   return archived == nullptr ? core.log() : archived->live();
 }
 
-Status with_capture(const Graph& graph, const std::function<Status(Capture&)>& work) {
+Status with_capture(const Graph& graph, OnDamage on_damage,
+                    const std::function<Status(Capture&)>& work) {
   const Permit permit(graph);
   if (permit.is_checked()) {
     return Error(ErrorCode::denied, "a handle with an access policy cannot copy the whole graph")
@@ -193,7 +231,7 @@ Status with_capture(const Graph& graph, const std::function<Status(Capture&)>& w
           .with("remedy", "export its rows");
     }
     for (int attempt = 0; attempt < kCaptureAttemptsMax; ++attempt) {
-      BRAID_ASSIGN(const bool is_done, try_capture(core, work));
+      BRAID_ASSIGN(const bool is_done, try_capture(core, on_damage, work));
       if (is_done) return Unit{};
     }
     return Error(ErrorCode::busy, "the log was truncated repeatedly while it was being copied")

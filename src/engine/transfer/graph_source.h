@@ -30,7 +30,7 @@ class GraphSource final : public Source {
   }
   /// `corrupt` unless the records continue the chain of `before` up to `last`.
   Status read_after(log::LogTail before, Position last, const log::RecordVisitor& visit) const;
-  Status read_file(const DataFile& file, const ByteSink& sink) override;
+  Status read_stored(const DataFile& file, const ByteSink& sink) override;
   /// Reads the whole file, once.
   Result<bool> has(const DataFile& file) override;
   Result<std::vector<base::Digest>> chunks_of(const DataFile& file) override;
@@ -55,12 +55,23 @@ struct Capture {
   FileSet files = {};
   LooseFiles loose = {};
   std::int64_t taken_ms = 0;
+  /// With OnDamage::kSkip: the last commits may be absent, and the actor names that were left out.
   bool awaits_recovery = false;
+  std::vector<Error> skipped = {};
 };
 
+enum class OnDamage : std::uint8_t { kFail, kSkip };
+
 /// Authorises reading the whole graph and calls `work`. If that fails because a truncation has
-/// replaced the log in the meantime, calls it again with a newer capture.
-Status with_capture(const Graph& graph, const std::function<Status(Capture&)>& work);
+/// replaced the log in the meantime, calls it again with a newer capture. The capture has all
+/// acknowledged commits, as copy_graph() describes.
+Status with_capture(const Graph& graph, OnDamage on_damage,
+                    const std::function<Status(Capture&)>& work);
+
+/// As of the newest truncation.
+Result<Origin> origin_of(GraphCore& core);
+/// The last commit up to the position.
+Result<LastCommit> last_commit_up_to(const log::CommitLog& from, Position last);
 
 /// The part of the log that is not archived.
 const log::CommitLog& live_log(const GraphCore& core);

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "archive/archived_log.h"
 #include "backend/new_directory.h"
 #include "braid/backup.h"
 #include "engine/graph_core.h"
@@ -12,6 +13,7 @@
 #include "engine/transfer/destination.h"
 #include "engine/transfer/salvage.h"
 #include "projection/runner.h"
+#include "recovery/archive_keys.h"
 #include "store/stores.h"
 #include "verify/verify.h"
 
@@ -21,8 +23,8 @@ namespace {
 
 struct Diagnosis {
   std::vector<Error> findings;
-  /// Some of them concern authoritative data.
-  bool has_loss = false;
+  /// Those that concern authoritative data or the archive's key files.
+  std::vector<Error> losses;
   /// The damaged derived files, by their path in the graph.
   std::vector<std::string> derived;
 };
@@ -39,9 +41,30 @@ std::optional<std::string> derived_file_of(const Error& finding, const std::stri
   return std::nullopt;
 }
 
+bool is_key_file(const Error& finding) {
+  const std::string* const file = finding.detail("file");
+  return file != nullptr && file->ends_with(".keys");
+}
+
+/// Opening a shared graph with a new state store deletes the cached one, which is the last copy of
+/// a damaged image.
+std::vector<Error> damaged_shared_archive(const std::string& location, const OpenOptions& open) {
+  std::vector<Error> findings;
+  if (store::kind_of(location) == store::LocationKind::kDirectory) return findings;
+  if (const auto core = open_idle(location, open)) {
+    archive::archive_of((*core)->log())->verify_files([&](const Error& found) {
+      if (is_damage(found)) findings.push_back(found);
+    });
+  }
+  return findings;
+}
+
 /// Ignores the content of the state store, which a repair always rebuilds.
 Result<Diagnosis> diagnose(const std::string& location, OpenOptions open) {
-  open.read_only = open.renew_state = true;
+  open.read_only = true;
+  if (const auto found = damaged_shared_archive(location, open); !found.empty())
+    return Diagnosis{found, found, {}};
+  open.renew_state = true;
   const auto core = open_idle(location, open);
   if (!core) {
     const Error& cause = core.error();
@@ -49,23 +72,39 @@ Result<Diagnosis> diagnose(const std::string& location, OpenOptions open) {
     const bool lacks_format =
         cause.code() == ErrorCode::not_found && file != nullptr && *file == "FORMAT";
     if (!is_damage(cause) && !lacks_format) return cause;
-    Diagnosis unopened{{cause}, true, {}};
+    Diagnosis unopened{{cause}, {cause}, {}};
     if (store::kind_of(location) == store::LocationKind::kDirectory)
       unopened.findings = verify::verify_unopened(env::real_env().files, location, cause).findings;
     return unopened;
   }
   BRAID_ASSIGN(const VerifyReport verified, (*core)->verify());
-  Diagnosis diagnosis{verified.findings, false, {}};
+  Diagnosis diagnosis{verified.findings, {}, {}};
   for (const Error& finding : verified.findings) {
     if (const auto path = derived_file_of(finding, (*core)->path())) {
       diagnosis.derived.push_back(*path);
     } else if (is_damage(finding)) {
-      diagnosis.has_loss = true;
+      diagnosis.losses.push_back(finding);
     } else {
       return finding;  // such as a file that this user may not read
     }
   }
   return diagnosis;
+}
+
+/// Writes the damaged files again for which the exact bytes can be had: the archive's key files,
+/// and the files of a shared graph that are intact in the cache.
+Status restore_files(const std::string& location, const OpenOptions& open) {
+  BRAID_ASSIGN(const auto core, open_idle(location, open));
+  BRAID_TRY(recovery::repair_key_files(*archive::archive_of(core->log())));
+  return core->close();
+}
+
+/// Whether restore_files() may help.
+bool may_restore_files(const std::string& location, const std::vector<Error>& findings) {
+  const bool is_shared = store::kind_of(location) != store::LocationKind::kDirectory;
+  return std::ranges::all_of(findings, [&](const Error& finding) {
+    return is_key_file(finding) || (is_shared && finding.detail("file") != nullptr);
+  });
 }
 
 Status rebuild_in_place(const std::string& location, OpenOptions open, const Diagnosis& diagnosis,
@@ -81,10 +120,7 @@ Status rebuild_in_place(const std::string& location, OpenOptions open, const Dia
     BRAID_ASSIGN(const auto statuses, core->projections().status(root, {}));
     for (const ProjectionStatus& status : statuses) {
       if (!status.error) continue;
-      const auto is_same = [&](const Error& known) {
-        return to_string(known) == to_string(*status.error);
-      };
-      if (std::ranges::none_of(report.findings, is_same)) report.findings.push_back(*status.error);
+      add_once(report.findings, *status.error);
       BRAID_TRY(core->projections().rebuild(status.info.name));
     }
   }
@@ -96,13 +132,13 @@ Status salvage_graph(const std::string& location, const RepairOptions& options,
                      RepairReport& report) {
   report.outcome = RepairReport::Outcome::kDamaged;
   // The usual check for a destination inside a graph needs that graph's FORMAT.
-  env::FileSystem& files = env::real_env().files;
-  const auto original = files.canonical(location);
-  const auto parent = files.canonical(env::parent_of(options.into));
-  if (!options.into.empty() && original && parent && (*parent + "/").starts_with(*original + "/"))
+  if (is_inside(options.into, location) || is_inside(options.objects, location))
     return Error(ErrorCode::bad_request, "the new graph cannot be inside the damaged one");
   bool has_history = false;
-  if (options.rows_of.empty()) {
+  if (options.rows_of.empty() && first_bad_record(report.findings) == table::kNoLimit) {
+    BRAID_ASSIGN(has_history, salvage_from_state(location, options, report));
+  }
+  if (options.rows_of.empty() && !has_history) {
     BRAID_ASSIGN(has_history, salvage_history(location, options, report));
   }
   if (!has_history) BRAID_TRY(salvage_rows(location, options, report));
@@ -119,14 +155,21 @@ Result<RepairReport> repair_location(const std::string& location, const RepairOp
   RepairReport report;
   BRAID_ASSIGN(Diagnosis diagnosis, diagnose(location, options.open));
   report.findings = diagnosis.findings;
+  if (!diagnosis.losses.empty() && may_restore_files(location, diagnosis.losses)) {
+    const Status restored = restore_files(location, options.open);
+    // A salvage needs no write access.
+    if (!restored && !is_damage(restored.error()) && options.into.empty()) return restored.error();
+    BRAID_ASSIGN(diagnosis, diagnose(location, options.open));
+    for (const Error& finding : diagnosis.findings) add_once(report.findings, finding);
+  }
   // Verification limits its findings, and one damaged index can hide another.
-  while (!diagnosis.has_loss) {
+  while (diagnosis.losses.empty()) {
     BRAID_TRY(rebuild_in_place(location, options.open, diagnosis, report));
     if (diagnosis.findings.empty()) return report;
     const std::vector<std::string> before = diagnosis.derived;
     BRAID_ASSIGN(diagnosis, diagnose(location, options.open));
     if (diagnosis.findings.empty()) return report;
-    if (!diagnosis.has_loss && diagnosis.derived == before) return diagnosis.findings.front();
+    if (diagnosis.losses.empty() && diagnosis.derived == before) return diagnosis.findings.front();
     report.findings.insert(report.findings.end(), diagnosis.findings.begin(),
                            diagnosis.findings.end());
   }

@@ -14,19 +14,34 @@
 #include "engine/guarded.h"
 #include "engine/transfer/backup_store.h"
 #include "engine/transfer/destination.h"
+#include "engine/transfer/salvage.h"
 #include "engine/transfer/timeline.h"
+#include "store/stores.h"
 
 namespace braid {
 namespace engine::transfer {
 namespace {
 
-using StoredFiles = std::map<std::string, StoredFile>;
+/// The copies of each file in any number of backups, newest first.
+using StoredFiles = std::map<std::string, std::vector<StoredFile>>;
+
+void add_files(StoredFiles& all, const BackupManifest& backup) {
+  for (const auto& [path, file] : backup.files) {
+    std::vector<StoredFile>& copies = all[path];
+    if (copies.empty() || copies.back().digest != file.digest ||
+        !std::ranges::equal(copies.back().parts, file.parts, {}, &ObjectRef::backup,
+                            &ObjectRef::backup))
+      copies.push_back(file);
+  }
+}
 
 /// The records of one backup, with the files of any.
 class BackupSource final : public Source {
  public:
-  BackupSource(const BackupStore& backups, const BackupManifest& backup, const StoredFiles& files)
-      : backups_(backups), backup_(backup), files_(files) {}
+  /// With `skipped`, each file is read before it counts as present, and damage is added there.
+  BackupSource(const BackupStore& backups, const BackupManifest& backup, const StoredFiles& files,
+               std::vector<Error>* skipped = nullptr)
+      : backups_(backups), backup_(backup), files_(files), skipped_(skipped) {}
 
   const Origin& origin() const override { return backup_.origin; }
 
@@ -47,10 +62,39 @@ class BackupSource final : public Source {
     return Unit{};
   }
 
-  Status read_file(const DataFile& file, const ByteSink& sink) override {
+  Status read_stored(const DataFile& file, const ByteSink& sink) override {
     BRAID_ASSIGN(const StoredFile* const stored, find(file));
+    return read_copy(file, *stored, sink);
+  }
+
+  Result<bool> has(const DataFile& file) override {
+    if (skipped_ == nullptr) return files_.contains(file.first);
+    const Status read =
+        file.first.ends_with(".keys") ? read_file(file, discard) : as_status(find(file));
+    if (!read && !is_damage(read.error())) return read.error();
+    return read.ok();
+  }
+
+  Result<std::vector<base::Digest>> chunks_of(const DataFile& file) override {
+    const auto found = files_.find(file.first);
+    if (found != files_.end()) return found->second.front().chunks;
+    if (file.first.ends_with(".keys")) return std::vector<base::Digest>();
+    return lacks(file);
+  }
+
+ private:
+  static Status discard(std::string_view /*piece*/) { return Unit{}; }
+  static Status as_status(const Result<const StoredFile*>& found) {
+    return found ? Status(Unit{}) : found.error();
+  }
+
+  Error lacks(const DataFile& file) const {
+    return backups_.damaged(manifest_key(backup_.number), "the backup lacks " + file.first);
+  }
+
+  Status read_copy(const DataFile& file, const StoredFile& stored, const ByteSink& sink) const {
     base::Sha256 sum;
-    for (const ObjectRef& part : stored->parts) {
+    for (const ObjectRef& part : stored.parts) {
       BRAID_ASSIGN(const std::string bytes, backups_.read(part));
       sum.update(bytes);
       BRAID_TRY(sink(bytes));
@@ -58,43 +102,86 @@ class BackupSource final : public Source {
     return check_file_digest(file, sum.finish());
   }
 
-  Result<bool> has(const DataFile& file) override { return files_.contains(file.first); }
-
-  Result<std::vector<base::Digest>> chunks_of(const DataFile& file) override {
-    BRAID_ASSIGN(const StoredFile* const stored, find(file));
-    return stored->chunks;
-  }
-
- private:
-  Result<const StoredFile*> find(const DataFile& file) const {
+  Result<const StoredFile*> find(const DataFile& file) {
     const auto found = files_.find(file.first);
-    if (found != files_.end()) return &found->second;
-    return backups_.damaged(manifest_key(backup_.number), "the backup lacks " + file.first);
+    if (found == files_.end()) return lacks(file);
+    if (skipped_ == nullptr) return &found->second.front();
+    const auto [intact, is_new] = intact_.try_emplace(file.first, nullptr);
+    for (const StoredFile& copy : found->second) {
+      if (!is_new || intact->second != nullptr) break;
+      if (copy.digest != file.second) continue;
+      const Status read = read_copy(file, copy, discard);
+      if (read) {
+        intact->second = &copy;
+      } else if (is_damage(read.error())) {
+        add_once(*skipped_, read.error().with("holds", file.first));
+      } else {
+        return read.error();
+      }
+    }
+    if (intact->second == nullptr) return lacks(file);
+    return intact->second;
   }
 
   const BackupStore& backups_;
   const BackupManifest& backup_;
   const StoredFiles& files_;
+  std::vector<Error>* const skipped_;
+  /// Null if no copy is intact.
+  std::map<std::string, const StoredFile*> intact_;
 };
 
 /// The backups up to one, combined.
 struct BackupHistory {
-  /// For each origin, the last backup, which has the records of the others. Newest first.
+  /// Those whose record objects no later one has, without their files. Newest first.
   std::vector<BackupManifest> logs;
   StoredFiles files;
+  /// Of the newest backup whose manifest is intact.
+  FileSet loose;
+  HistoryPoint end;
 };
 
-Result<BackupHistory> read_history(const BackupStore& backups, std::uint64_t newest) {
+FileSet files_for(const BackupManifest& backup, StoredFile::Use use) {
+  FileSet files;
+  for (const auto& [path, file] : backup.files) {
+    if (file.use == use) files.emplace(path, file.digest);
+  }
+  return files;
+}
+
+bool has_records_of(const BackupManifest& later, const BackupManifest& earlier) {
+  return later.origin.archive_record == earlier.origin.archive_record &&
+         later.records.size() >= earlier.records.size() &&
+         later.records[earlier.records.size() - 1].object.key() ==
+             earlier.records.back().object.key();
+}
+
+enum class Partial : std::uint8_t { kIgnore, kUse };
+
+/// Adds the damaged manifests to `skipped`.
+Result<BackupHistory> read_history(const BackupStore& backups, std::uint64_t newest,
+                                   Partial partial, std::vector<Error>& skipped) {
   BackupHistory all;
+  bool has_whole = false;
   for (std::size_t left = backups.numbers().size(); left > 0; --left) {
     const std::uint64_t number = backups.numbers()[left - 1];
     if (number > newest) continue;
     auto backup = backups.read_manifest(number);
-    // The loss of an older backup only narrows what can be restored.
-    if (!backup && number < newest && is_damage(backup.error())) continue;
-    if (!backup) return backup.error();
-    all.files.merge(std::exchange(backup->files, {}));
-    if (all.logs.empty() || all.logs.back().origin.archive_record != backup->origin.archive_record)
+    if (!backup && !is_damage(backup.error())) return backup.error();
+    if (!backup) {
+      skipped.push_back(backup.error().with("backup", number));
+      continue;
+    }
+    add_files(all.files, *backup);
+    // A later whole backup may have another history than a partial one.
+    if (backup->is_partial() && (partial == Partial::kIgnore || has_whole)) continue;
+    has_whole = has_whole || !backup->is_partial();
+    if (all.logs.empty()) {
+      all.loose = files_for(*backup, StoredFile::Use::kLoose);
+      all.end = backup->info().point;
+    }
+    backup->files.clear();
+    if (all.logs.empty() || !has_records_of(all.logs.back(), *backup))
       all.logs.push_back(*std::move(backup));
   }
   return all;
@@ -104,6 +191,8 @@ struct LogSearch {
   std::vector<RestorableRange> ranges;
   /// The restorable point that the options select.
   std::optional<Moment> match;
+  /// What ended the search early.
+  std::optional<Error> damage;
 };
 
 Result<LogSearch> search_log(BackupSource& source, const BackupManifest& backup,
@@ -111,9 +200,9 @@ Result<LogSearch> search_log(BackupSource& source, const BackupManifest& backup,
   LogSearch search;
   bool is_in_range = false;
   const bool covers_time = options.time_ms && *options.time_ms <= backup.taken_ms;
-  BRAID_TRY(walk_timeline(source, backup.end().last, [&](const Moment& moment) {
+  const auto walked = walk_timeline(source, backup.end().last, [&](const Moment& moment) {
     const HistoryPoint& point = moment.point;
-    const bool is_whole = moment.has_rows && moment.has_blobs;
+    const bool is_whole = moment.has_rows && (moment.has_blobs || options.skip_damaged);
     if (is_whole) {
       if (!is_in_range) search.ranges.push_back({point, point});
       search.ranges.back().last = point;
@@ -127,8 +216,10 @@ Result<LogSearch> search_log(BackupSource& source, const BackupManifest& backup,
     if (options.commit && point.commit == options.commit && is_whole && !moment.is_superseded &&
         !search.match)
       search.match = moment;
-  }));
-  if (is_in_range) search.ranges.back().last.time_ms = backup.taken_ms;
+  });
+  if (!walked && !is_damage(walked.error())) return walked.error();
+  if (!walked) search.damage = walked.error();
+  if (walked && is_in_range) search.ranges.back().last.time_ms = backup.taken_ms;
   return search;
 }
 
@@ -159,48 +250,141 @@ struct RestorePoint {
   HistoryPoint point;
 };
 
+/// The ranges of all logs, oldest first.
+class RangeList {
+ public:
+  /// Requires: the logs come newest first.
+  void add(const BackupManifest& backup, const LogSearch& search) {
+    if (backup.origin.archive_record != origin_) earlier_ = 0;
+    origin_ = backup.origin.archive_record;
+    // The log of a full backup repeats the earlier ones, unless it is damaged.
+    if (earlier_ > 0) {
+      if (search.ranges.empty() ||
+          search.ranges.back().last.position <= all_[earlier_ - 1].last.position)
+        return;
+      all_.erase(all_.begin(), all_.begin() + static_cast<std::ptrdiff_t>(earlier_));
+    }
+    all_.insert(all_.begin(), search.ranges.begin(), search.ranges.end());
+    earlier_ = search.ranges.size();
+    is_complete_ = !search.damage;
+  }
+  /// Whether a later backup has given the ranges of this one.
+  bool covers(const BackupManifest& backup) const {
+    return is_complete_ && backup.origin.archive_record == origin_;
+  }
+  const std::vector<RestorableRange>& all() const { return all_; }
+
+ private:
+  std::vector<RestorableRange> all_;
+  Position origin_;
+  /// How many of the first ranges are of that origin.
+  std::size_t earlier_ = 0;
+  bool is_complete_ = false;
+};
+
+/// `skipped` is null unless damage may be skipped.
 Result<RestorePoint> find_point(const BackupStore& backups, const BackupHistory& all,
-                                const RestoreOptions& options) {
-  std::vector<RestorableRange> ranges;
+                                const RestoreOptions& options, std::vector<Error>* skipped) {
+  RangeList ranges;
   RestorePoint found;
   for (const BackupManifest& backup : all.logs) {
-    BackupSource source(backups, backup, all.files);
+    if (ranges.covers(backup) && skipped == nullptr) continue;
+    BackupSource source(backups, backup, all.files, skipped);
     BRAID_ASSIGN(const LogSearch search, search_log(source, backup, options));
+    if (search.damage && skipped == nullptr) return *search.damage;
+    if (search.damage) add_once(*skipped, *search.damage);
     if (search.match) found = {&backup, search.match->point};
     // An earlier backup may have the commit's own record.
     const bool is_final = !search.match || options.time_ms || search.match->is_commit;
     if (found.backup != nullptr && is_final) break;
-    ranges.insert(ranges.begin(), search.ranges.begin(), search.ranges.end());
+    ranges.add(backup, search);
   }
-  if (found.backup == nullptr) return not_restorable(ranges, options);
+  if (found.backup == nullptr) return not_restorable(ranges.all(), options);
   return found;
 }
 
-FileSet files_for(const BackupManifest& backup, StoredFile::Use use) {
-  FileSet files;
-  for (const auto& [path, file] : backup.files) {
-    if (file.use == use) files.emplace(path, file.digest);
+/// The latest point whose records and data files are intact.
+Result<RestorePoint> find_last_intact(const BackupStore& backups, const BackupHistory& all,
+                                      std::vector<Error>& skipped) {
+  RestorePoint found;
+  for (const BackupManifest& backup : all.logs) {
+    if (backup.end().last <= found.point.position) continue;
+    BackupSource source(backups, backup, all.files, &skipped);
+    const auto walked = walk_timeline(source, backup.end().last, [&](const Moment& moment) {
+      if (moment.has_rows && moment.point.position > found.point.position)
+        found = {&backup, moment.point};
+    });
+    if (!walked && !is_damage(walked.error())) return walked.error();
+    if (!walked) add_once(skipped, walked.error());
   }
-  return files;
+  if (found.backup != nullptr) return found;
+  const Error nothing(ErrorCode::corrupt, "the damage leaves nothing that can be restored");
+  return skipped.empty() ? nothing : nothing.with("cause", to_string(skipped.front()));
 }
 
-Result<CopyReport> fill_from_backup(const BackupStore& backups, std::string_view destination,
-                                    const RestoreOptions& options) {
-  const std::uint64_t number = options.backup.value_or(backups.newest());
-  if (!std::ranges::binary_search(backups.numbers(), number)) {
-    return Error(ErrorCode::not_found, fmt::format("there is no backup {}", number))
-        .with("remedy", "\"braid backups list\" shows the backups");
+Result<CopyReport> restore_intact_part(const BackupStore& backups, std::uint64_t number,
+                                       std::string_view destination,
+                                       const RestoreOptions& options) {
+  std::vector<Error> skipped;
+  BRAID_ASSIGN(const BackupHistory all, read_history(backups, number, Partial::kUse, skipped));
+  std::vector<std::string> lost;
+  if (!all.logs.empty()) {
+    const BackupManifest& newest = all.logs.front();
+    // An older manifest that is damaged takes nothing from a newer backup.
+    const auto is_newer = [&](std::uint64_t other) {
+      return newest.number < other && other <= number;
+    };
+    skipped.erase(skipped.begin() + std::ranges::count_if(backups.numbers(), is_newer),
+                  skipped.end());
+    if (!skipped.empty()) lost.push_back(fmt::format("the backups after backup {}", newest.number));
+    if (newest.is_partial()) skipped.push_back(backups.partial(newest));
   }
+  const bool has_point = options.commit || options.time_ms;
+  BRAID_ASSIGN(const RestorePoint found, has_point ? find_point(backups, all, options, &skipped)
+                                                   : find_last_intact(backups, all, skipped));
+  if (!has_point && found.point.position < all.end.position) {
+    lost.push_back(fmt::format("the log records {} to {}, on all branches and domains",
+                               found.point.position.next().value, all.end.position.value));
+  }
+  BackupSource source(backups, *found.backup, all.files, &skipped);
+  LooseFiles loose;
+  for (const DataFile& file : all.loose) {
+    BRAID_ASSIGN(const bool is_intact, source.has(file));
+    if (!is_intact) {
+      lost.push_back("the file " + file.first);
+      continue;
+    }
+    std::string& bytes = loose[file.first];
+    BRAID_TRY(source.read_file(file, [&](std::string_view piece) -> Status {
+      bytes += piece;
+      return Unit{};
+    }));
+  }
+  const RepairOptions target{
+      static_cast<const CopyOptions&>(options), std::string(destination), {}, "restore"};
+  BRAID_ASSIGN(CopyReport report,
+               fill_without_lost_blobs(source, found.point, loose, target, lost));
+  report.skipped = std::move(skipped);
+  report.lost = std::move(lost);
+  return report;
+}
+
+Result<CopyReport> fill_from_backup(const BackupStore& backups, std::uint64_t number,
+                                    std::string_view destination, const RestoreOptions& options) {
   BRAID_ASSIGN(const BackupManifest newest, backups.read_manifest(number));
+  if (newest.is_partial()) return backups.partial(newest);
   // Also for an earlier point, so that an erased actor name does not return.
   Selection selection{newest.info().point, files_for(newest, StoredFile::Use::kLoose), {}};
   if (!options.commit && !options.time_ms) {
     selection.files.merge(files_for(newest, StoredFile::Use::kCurrent));
-    BackupSource source(backups, newest, newest.files);
+    StoredFiles files;
+    add_files(files, newest);
+    BackupSource source(backups, newest, files);
     return fill_graph(source, selection, destination, options);
   }
-  BRAID_ASSIGN(const BackupHistory all, read_history(backups, number));
-  BRAID_ASSIGN(const RestorePoint found, find_point(backups, all, options));
+  std::vector<Error> older;  // their loss only narrows what can be restored
+  BRAID_ASSIGN(const BackupHistory all, read_history(backups, number, Partial::kIgnore, older));
+  BRAID_ASSIGN(const RestorePoint found, find_point(backups, all, options, nullptr));
   BackupSource source(backups, *found.backup, all.files);
   BRAID_ASSIGN(NeededFiles needed, walk_timeline(source, found.point.position));
   selection.point = found.point;
@@ -209,34 +393,65 @@ Result<CopyReport> fill_from_backup(const BackupStore& backups, std::string_view
   return fill_graph(source, selection, destination, options);
 }
 
+Result<CopyReport> restore_location(std::string_view location, std::string_view destination,
+                                    const RestoreOptions& options) {
+  if (options.commit && options.time_ms)
+    return Error(ErrorCode::bad_request, "specify either a commit or a time, not both");
+  if (destination.empty() || is_inside(destination, location) ||
+      is_inside(options.objects, location)) {
+    return Error(ErrorCode::bad_request, "the new graph needs a location outside the backup")
+        .with("backup", store::printable(location));
+  }
+  BRAID_ASSIGN(const auto backups, BackupStore::open(location));
+  const std::uint64_t number = options.backup.value_or(backups.newest());
+  if (!std::ranges::binary_search(backups.numbers(), number)) {
+    return Error(ErrorCode::not_found, fmt::format("there is no backup {}", number))
+        .with("remedy", "\"braid backups list\" shows the backups");
+  }
+  if (options.skip_damaged) return restore_intact_part(backups, number, destination, options);
+  BRAID_ASSIGN(const auto report, fill_from_backup(backups, number, destination, options));
+  BRAID_TRY(prepare_graph(destination, options));
+  return report;
+}
+
 }  // namespace
 }  // namespace engine::transfer
 
 Result<CopyReport> restore_graph(std::string_view location, std::string_view destination,
                                  const RestoreOptions& options) {
-  namespace transfer = engine::transfer;
-  if (options.commit && options.time_ms)
-    return Error(ErrorCode::bad_request, "specify either a commit or a time, not both");
-  return engine::guarded([&]() -> Result<CopyReport> {
-    BRAID_ASSIGN(const auto backups, transfer::BackupStore::open(location));
-    BRAID_ASSIGN(const auto report, transfer::fill_from_backup(backups, destination, options));
-    BRAID_TRY(transfer::prepare_graph(destination, options));
-    return report;
-  });
+  return engine::guarded(
+      [&] { return engine::transfer::restore_location(location, destination, options); });
 }
 
 Result<std::vector<RestorableRange>> restorable_ranges(std::string_view location) {
+  std::vector<Error> skipped;
+  auto ranges = restorable_ranges(location, skipped);
+  if (!ranges) return ranges;
+  // The loss of an older manifest only narrows the ranges.
+  BRAID_ASSIGN(const auto backups, engine::transfer::BackupStore::open(location));
+  for (const Error& error : skipped) {
+    const std::string* const number = error.detail("backup");
+    if (number == nullptr || *number == std::to_string(backups.newest())) return error;
+  }
+  return ranges;
+}
+
+Result<std::vector<RestorableRange>> restorable_ranges(std::string_view location,
+                                                       std::vector<Error>& skipped) {
   namespace transfer = engine::transfer;
   return engine::guarded([&]() -> Result<std::vector<RestorableRange>> {
     BRAID_ASSIGN(const auto backups, transfer::BackupStore::open(location));
-    BRAID_ASSIGN(const auto all, transfer::read_history(backups, backups.newest()));
-    std::vector<RestorableRange> ranges;
+    BRAID_ASSIGN(const auto all, transfer::read_history(backups, backups.newest(),
+                                                        transfer::Partial::kIgnore, skipped));
+    transfer::RangeList ranges;
     for (const transfer::BackupManifest& backup : all.logs) {
+      if (ranges.covers(backup)) continue;
       transfer::BackupSource source(backups, backup, all.files);
       BRAID_ASSIGN(const auto search, transfer::search_log(source, backup, {}));
-      ranges.insert(ranges.begin(), search.ranges.begin(), search.ranges.end());
+      if (search.damage) transfer::add_once(skipped, *search.damage);
+      ranges.add(backup, search);
     }
-    return ranges;
+    return ranges.all();
   });
 }
 

@@ -13,9 +13,12 @@
 #include "engine/transfer/destination.h"
 #include "engine/transfer/graph_source.h"
 #include "engine/transfer/salvage.h"
+#include "engine/transfer/scratch_files.h"
 #include "engine/transfer/timeline.h"
 #include "log/end_mark.h"
 #include "log/salvage.h"
+#include "recovery/archive_keys.h"
+#include "shared/salvaged_log.h"
 #include "state/rocks_state.h"
 #include "store/stores.h"
 
@@ -32,6 +35,8 @@ struct DamagedGraph {
   GraphSource::ReadLog read_log;
   /// The log is known to have reached this position.
   Position known_end;
+  /// Null for a directory.
+  std::shared_ptr<shared::SalvagedLog> shared = nullptr;
 };
 
 Result<DamagedGraph> open_damaged_directory(const std::string& path) {
@@ -56,22 +61,11 @@ Result<DamagedGraph> open_damaged_directory(const std::string& path) {
   return DamagedGraph{&files, path, stamp, read_log, known_end};
 }
 
-Result<DamagedGraph> open_damaged_url(const std::string& location, OpenOptions open) {
-  open.read_only = true;
-  const auto opened = open_idle(location, open);
-  if (!opened) {
-    return Error(ErrorCode::unsupported,
-                 "a graph in shared storage can be salvaged only while it still opens")
-        .with("cause", to_string(opened.error()))
-        .with("remedy", "restore a backup");
-  }
-  const std::shared_ptr<GraphCore>& core = *opened;
-  BRAID_ASSIGN(const auto stamp, backend::GraphDirectory(core->env(), core->path()).read_format());
-  const auto read_log = [core](Position first, Position last, const log::RecordVisitor& visit) {
-    const log::CommitLog& live = live_log(*core);
-    return live.read(std::max(first, live.first()), std::min(last, live.tail().last), visit);
-  };
-  return DamagedGraph{&core->env().files, core->path(), stamp, read_log, core->log().tail().last};
+Result<DamagedGraph> open_damaged_url(const std::string& location, const OpenOptions& open) {
+  BRAID_ASSIGN(const auto log, shared::SalvagedLog::open(env::real_env(), location, open.storage));
+  return DamagedGraph{&log->files(),    log->path(),
+                      log->stamp(),     std::bind_front(&shared::SalvagedLog::read, log),
+                      log->known_end(), log};
 }
 
 /// The possible beginnings of the salvaged log, newest first. Also raises `known_end`.
@@ -88,32 +82,32 @@ Result<std::vector<Origin>> find_origins(DamagedGraph& graph) {
   return origins;
 }
 
-/// The first record that verification found to be inconsistent or lost.
-Position first_bad_record(const std::vector<Error>& findings) {
-  Position first = table::kNoLimit;
-  for (const Error& finding : findings) {
-    const std::string* const text = finding.detail("position");
-    if (text == nullptr || finding.detail("file") != nullptr) continue;
-    Position position = table::kNoLimit;
-    std::from_chars(text->data(), text->data() + text->size(), position.value);
-    first = std::min(first, position);
-  }
-  return first;
-}
-
 void report_lost_records(const DamagedGraph& graph, RepairReport& report) {
   const Position kept = report.point->position;
   report.records_lost = graph.known_end.value - kept.value;
-  if (report.records_lost == 0) return;
-  report.lost.push_back(fmt::format("the log records {} to {}, on all branches and domains",
-                                    kept.next().value, graph.known_end.value));
+  if (report.records_lost > 0) {
+    report.lost.push_back(fmt::format("the log records {} to {}, on all branches and domains",
+                                      kept.next().value, graph.known_end.value));
+  }
+  std::uint64_t met = 0;
   const auto note = [&](const log::Record& record) -> Status {
+    met += 1;
     LastCommit found;
     if (report.commits_lost.size() < kLostCommitsMax && found.advance(record))
       report.commits_lost.push_back(*found.id);
     return Unit{};
   };
   static_cast<void>(graph.read_log(kept.next(), graph.known_end, note).ok());
+  if (graph.shared == nullptr) return;
+  met = 0;
+  static_cast<void>(graph.shared->read_displaced(note).ok());
+  if (met > 0) report.lost.push_back(fmt::format("{} log records of a diverged history", met));
+  report.records_lost += met;
+  const std::vector<Position>& unreadable = graph.shared->unreadable();
+  if (!unreadable.empty() && unreadable.back() > graph.known_end) {
+    report.lost.push_back(fmt::format("any records in the unreadable log entry at position {}",
+                                      unreadable.back().value));
+  }
 }
 
 /// No other data depends on a blob, so its loss need not cost the commits after it.
@@ -133,34 +127,40 @@ Status delete_lost_blobs(const std::vector<BlobName>& names, const RepairOptions
   return graph.close();
 }
 
-Status salvage_up_to_point(GraphSource& source, const RepairOptions& options,
-                           RepairReport& report) {
-  BRAID_ASSIGN(NeededFiles needed, walk_timeline(source, report.point->position));
-  for (const auto& [name_space, digest] : needed.missing_blobs)
-    report.lost.push_back(fmt::format("the blob {} in the namespace {}", digest, name_space));
-  std::vector<std::string> names;
-  BRAID_ASSIGN(const LooseFiles loose, source.read_loose_files(names));
-  for (const std::string& path : names) report.lost.push_back("the actor name in " + path);
-  if (options.into.empty()) return Unit{};
-  BRAID_TRY(add_fragment_chunks(source, needed.files));
-  BRAID_TRY(fill_graph(source, {*report.point, needed.files, loose}, options.into, options));
-  BRAID_TRY(delete_lost_blobs(needed.missing_blobs, options));
-  return prepare_graph(options.into, options);
+Result<archive::FileRef> write_key_file(const archive::Folder& folder, GraphSource& source) {
+  const Origin& origin = source.origin();
+  archive::EntryWriter keys(folder, folder.new_name(origin.start().last, "keys"));
+  BRAID_TRY(FetchedArchive(source).read({1}, origin.start().last, [&](const log::Record& record) {
+    return recovery::visit_keys_of(record, origin.stamp.graph,
+                                   [&](const state::StateWrite& entry) { return keys.add(entry); });
+  }));
+  return keys.finish();
 }
 
-/// Without its truncation record, the archive gets a new one, which ends the salvaged log.
-Result<bool> salvage_archive(DamagedGraph& graph, const RepairOptions& options,
-                             RepairReport& report) {
+/// If the log does not lead from the archive to its truncation record, the archive gets a new one,
+/// which ends the salvaged log.
+Result<bool> salvage_archive(DamagedGraph& graph, const std::vector<Origin>& origins,
+                             const RepairOptions& options, RepairReport& report) {
   env::Env& machine = env::real_env();
-  env::Env own{*graph.files, machine.clock, machine.random, machine.workers};
-  const auto found = archive::manifest_from_files({own, env::join(graph.path, archive::kFolder)});
+  ScratchFiles files(*graph.files);
+  env::Env own{files, machine.clock, machine.random, machine.workers};
+  const archive::Folder folder{own, env::join(graph.path, archive::kFolder)};
+  auto found = archive::manifest_from_files(folder);
   if (!found) return is_damage(found.error()) ? Result<bool>(false) : found.error();
+  // A file that differs from what a readable truncation record says is damaged.
+  for (const Origin& origin : origins) {
+    if (origin.archived.up_to.last < found->up_to.last) continue;
+    const auto is_same = [](const auto& a, const auto& b) { return a.file == b.file; };
+    if (origin.archived.image != found->image ||
+        !std::ranges::equal(origin.archived.records, found->records, is_same))
+      return false;
+  }
+  GraphSource archived(files, graph.path, {graph.stamp, *found, {}, {}}, {});
+  BRAID_ASSIGN(found->keys.emplace_back(), write_key_file(folder, archived));
   const log::LogTail end = found->up_to;
-  const log::RecordDraft draft = archive::make_record(*found, machine.random);
-  log::Record record{end.last.next(), draft.type, end.epoch,     end.time_ms,
-                     end.hash,        {},         draft.sections};
-  record.hash = log::chain_hash(end.hash, record.position, record.type, record.sections);
-  GraphSource source(*graph.files, graph.path, {graph.stamp, *found, record.position, {}},
+  log::LogTail tail = end;
+  const log::Record record = chain_record(tail, archive::make_record(*found, machine.random));
+  GraphSource source(files, graph.path, {graph.stamp, *found, record.position, {}},
                      [&](Position, Position, const auto& visit) { return visit(record); });
   bool is_whole = false;
   const auto walked = walk_timeline(source, record.position,
@@ -170,13 +170,59 @@ Result<bool> salvage_archive(DamagedGraph& graph, const RepairOptions& options,
   graph.known_end = std::max(graph.known_end, record.position);
   report.point = HistoryPoint{end.last, end.time_ms, {}};
   report_lost_records(graph, report);
-  report.point->position = record.position;
-  BRAID_TRY(salvage_up_to_point(source, options, report));
-  report.point->position = end.last;
+  BRAID_TRY(salvage_up_to(source, {record.position, end.time_ms, {}}, {}, options, report));
   return true;
 }
 
 }  // namespace
+
+Position first_bad_record(const std::vector<Error>& findings) {
+  Position first = table::kNoLimit;
+  for (const Error& finding : findings) {
+    const std::string* const text = finding.detail("position");
+    if (text == nullptr || finding.detail("file") != nullptr) continue;
+    Position position = table::kNoLimit;
+    std::from_chars(text->data(), text->data() + text->size(), position.value);
+    first = std::min(first, position);
+  }
+  return first;
+}
+
+log::Record chain_record(log::LogTail& before, const log::RecordDraft& draft) {
+  log::Record record{before.last.next(), draft.type, before.epoch,  before.time_ms,
+                     before.hash,        {},         draft.sections};
+  record.hash = log::chain_hash(before.hash, record.position, record.type, record.sections);
+  before.last = record.position;
+  before.hash = record.hash;
+  return record;
+}
+
+Result<CopyReport> fill_without_lost_blobs(Source& source, const HistoryPoint& point,
+                                           const LooseFiles& loose, const RepairOptions& options,
+                                           std::vector<std::string>& lost) {
+  BRAID_ASSIGN(NeededFiles needed, walk_timeline(source, point.position));
+  for (const auto& [name_space, digest] : needed.missing_blobs)
+    lost.push_back(fmt::format("the blob {} in the namespace {}", digest, name_space));
+  if (options.into.empty()) return CopyReport{};
+  BRAID_TRY(add_fragment_chunks(source, needed.files));
+  BRAID_ASSIGN(CopyReport report,
+               fill_graph(source, {point, needed.files, loose}, options.into, options));
+  BRAID_TRY(delete_lost_blobs(needed.missing_blobs, options));
+  BRAID_TRY(prepare_graph(options.into, options));
+  return report;
+}
+
+Status salvage_up_to(GraphSource& source, const HistoryPoint& point, LooseFiles loose,
+                     const RepairOptions& options, RepairReport& report) {
+  std::vector<std::string> names;
+  BRAID_ASSIGN(LooseFiles intact, source.read_loose_files(names));
+  loose.merge(intact);
+  BRAID_TRY(fill_without_lost_blobs(source, point, loose, options, report.lost));
+  for (const std::string& path : names) {
+    if (!loose.contains(path)) report.lost.push_back("the actor name in " + path);
+  }
+  return Unit{};
+}
 
 Result<bool> salvage_history(const std::string& location, const RepairOptions& options,
                              RepairReport& report) {
@@ -184,7 +230,9 @@ Result<bool> salvage_history(const std::string& location, const RepairOptions& o
                                        ? open_damaged_directory(location)
                                        : open_damaged_url(location, options.open));
   BRAID_ASSIGN(const std::vector<Origin> origins, find_origins(graph));
-  const Position bad = first_bad_record(report.findings);
+  // A damaged entry of a shared log may hold no record, or may have an intact copy in a cache.
+  const bool has_damaged_entries = graph.shared != nullptr && !graph.shared->is_intact();
+  const Position bad = has_damaged_entries ? table::kNoLimit : first_bad_record(report.findings);
   if (bad != table::kNoLimit) graph.known_end = std::max(graph.known_end, bad);
   for (const Origin& origin : origins) {
     GraphSource source(*graph.files, graph.path, origin, graph.read_log);
@@ -194,10 +242,10 @@ Result<bool> salvage_history(const std::string& location, const RepairOptions& o
     if (!walked && !is_damage(walked.error())) return walked.error();
     if (!report.point) continue;
     report_lost_records(graph, report);
-    BRAID_TRY(salvage_up_to_point(source, options, report));
+    BRAID_TRY(salvage_up_to(source, *report.point, {}, options, report));
     return true;
   }
-  return origins.size() == 1 ? salvage_archive(graph, options, report) : Result<bool>(false);
+  return salvage_archive(graph, origins, options, report);
 }
 
 }  // namespace braid::engine::transfer

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/transfer/source.h"
 
+#include <algorithm>
+
+#include "archive/record_file.h"
 #include "base/coding.h"
 #include "commit/record.h"
 #include "fragments/fragment_store.h"
 #include "manifest/hidden_branch.h"
+#include "recovery/archive_keys.h"
 
 namespace braid::engine::transfer {
 
@@ -30,6 +34,54 @@ log::LogTail Origin::start() const {
   log::LogTail genesis;
   genesis.hash = log::genesis_hash(stamp.graph);
   return genesis;
+}
+
+Status Source::read_file(const DataFile& file, const ByteSink& sink) {
+  const archive::Manifest& archived = origin().archived;
+  const auto keys = std::ranges::find(archived.keys, file, archive_file);
+  if (keys == archived.keys.end()) return read_stored(file, sink);
+  std::string bytes;
+  const Status read = read_stored(file, [&](std::string_view piece) -> Status {
+    bytes += piece;
+    return Unit{};
+  });
+  if (!read && !is_damage(read.error())) return read.error();
+  if (!read) {
+    FetchedArchive fetched(*this);
+    BRAID_ASSIGN(bytes,
+                 recovery::rebuild_key_file(origin().stamp.graph, archived, *keys,
+                                            std::bind_front(&FetchedArchive::read, &fetched)));
+  }
+  return sink(bytes);
+}
+
+Result<archive::Folder> FetchedArchive::fetch(const archive::FileRef& wanted) {
+  const archive::Folder folder{env_, std::string(archive::kFolder)};
+  if (name_ == wanted.name) return folder;
+  BRAID_TRY(name_.empty() ? files_.create_directory(folder.path)
+                          : files_.remove(folder.path_of(name_)));
+  name_ = wanted.name;
+  BRAID_ASSIGN(const auto file, files_.open(folder.path_of(name_), env::OpenMode::kCreateNew));
+  std::uint64_t offset = 0;
+  BRAID_TRY(source_.read_stored(archive_file(wanted), [&](std::string_view piece) {
+    return file->write_at(std::exchange(offset, offset + piece.size()), piece);
+  }));
+  return folder;
+}
+
+Status FetchedArchive::read(Position first, Position last, const log::RecordVisitor& visit) {
+  const archive::Manifest& archived = source_.origin().archived;
+  for (const archive::RecordFile& part : archived.records) {
+    archive::RecordCache cache;
+    while (part.first <= first && first <= std::min(last, part.last)) {
+      BRAID_ASSIGN(const auto folder, fetch(part.file));
+      BRAID_ASSIGN(const auto block, cache.block_at(folder, archived, first));
+      for (; first <= std::min(last, block->back().position); first = first.next())
+        BRAID_TRY(visit((*block)[first.value - block->front().position.value]));
+    }
+  }
+  if (first > last) return Unit{};
+  return Error(ErrorCode::corrupt, "the archive lacks a record").with("position", first.value);
 }
 
 DataFile chunk_file(const base::Digest& digest) {
@@ -75,6 +127,12 @@ Status add_fragment_chunks(Source& source, FileSet& files) {
 
 bool is_damage(const Error& error) {
   return error.code() == ErrorCode::corrupt || error.code() == ErrorCode::io_error;
+}
+
+void add_once(std::vector<Error>& errors, const Error& error) {
+  const std::string text = to_string(error);
+  if (std::ranges::none_of(errors, [&](const Error& known) { return to_string(known) == text; }))
+    errors.push_back(error);
 }
 
 Status check_file_digest(const DataFile& file, const base::Digest& actual) {

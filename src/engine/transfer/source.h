@@ -12,9 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "archive/manifest.h"
+#include "archive/block_file.h"
 #include "backend/graph_directory.h"
 #include "braid/backup.h"
+#include "env/memory_file_system.h"
 #include "table/layers.h"
 
 namespace braid::engine::transfer {
@@ -56,12 +57,31 @@ class Source {
   virtual const Origin& origin() const = 0;
   /// Visits the records from the origin up to `last`.
   virtual Status read_records(Position last, const log::RecordVisitor& visit) = 0;
-  /// `corrupt` {file} if it is missing or, after the last piece, if it has another digest.
-  virtual Status read_file(const DataFile& file, const ByteSink& sink) = 0;
+  /// `corrupt` {file} if it is missing or, after the last piece, if it has another digest. A
+  /// damaged key file of the archive is derived from the archived records.
+  Status read_file(const DataFile& file, const ByteSink& sink);
+  /// The same, of the file as it is stored.
+  virtual Status read_stored(const DataFile& file, const ByteSink& sink) = 0;
   /// Whether read_file() can be expected to succeed.
   virtual Result<bool> has(const DataFile& file) = 0;
   /// The blob chunks that a fragment names. Other files name none.
   virtual Result<std::vector<base::Digest>> chunks_of(const DataFile& file) = 0;
+};
+
+/// The archive of a source, one file at a time in memory.
+class FetchedArchive {
+ public:
+  explicit FetchedArchive(Source& source) : source_(source) {}
+
+  /// The file is in the returned folder until the next call.
+  Result<archive::Folder> fetch(const archive::FileRef& wanted);
+  Status read(Position first, Position last, const log::RecordVisitor& visit);
+
+ private:
+  Source& source_;
+  env::MemoryFileSystem files_;
+  env::Env env_{files_, env::real_env().clock, env::real_env().random, env::real_env().workers};
+  std::string name_;
 };
 
 DataFile chunk_file(const base::Digest& digest);
@@ -76,6 +96,8 @@ Status add_fragment_chunks(Source& source, FileSet& files);
 
 /// Whether the error says that stored data is missing or altered.
 bool is_damage(const Error& error);
+/// Appends the error unless an equal one is listed.
+void add_once(std::vector<Error>& errors, const Error& error);
 /// `corrupt` {file, expected, actual} unless the file has this digest.
 Status check_file_digest(const DataFile& file, const base::Digest& actual);
 

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "archive/entry_file.h"
-#include "archive/record_file.h"
 #include "commit/replay.h"
 #include "domain/registry.h"
 #include "env/memory_file_system.h"
@@ -18,43 +17,6 @@
 
 namespace braid::engine::transfer {
 namespace {
-
-/// One archive file of a source, in memory.
-class FetchedArchive {
- public:
-  explicit FetchedArchive(Source& source) : source_(source) {}
-
-  Result<archive::Folder> fetch(const archive::FileRef& wanted) {
-    const archive::Folder folder{env_, std::string(archive::kFolder)};
-    if (name_ == wanted.name) return folder;
-    BRAID_TRY(name_.empty() ? files_.create_directory(folder.path)
-                            : files_.remove(folder.path_of(name_)));
-    name_ = wanted.name;
-    BRAID_ASSIGN(const auto file, files_.open(folder.path_of(name_), env::OpenMode::kCreateNew));
-    std::uint64_t offset = 0;
-    BRAID_TRY(source_.read_file(archive_file(wanted), [&](std::string_view piece) {
-      return file->write_at(std::exchange(offset, offset + piece.size()), piece);
-    }));
-    return folder;
-  }
-
-  Result<log::Record> read_record(Position position) {
-    const archive::Manifest& archived = source_.origin().archived;
-    for (const archive::RecordFile& part : archived.records) {
-      if (position < part.first || position > part.last) continue;
-      BRAID_ASSIGN(const auto folder, fetch(part.file));
-      BRAID_ASSIGN(const auto block, archive::RecordCache().block_at(folder, archived, position));
-      return (*block)[position.value - block->front().position.value];
-    }
-    return Error(ErrorCode::corrupt, "the archive lacks a record").with("position", position.value);
-  }
-
- private:
-  Source& source_;
-  env::MemoryFileSystem files_;
-  env::Env env_{files_, env::real_env().clock, env::real_env().random, env::real_env().workers};
-  std::string name_;
-};
 
 bool is_part_of_heads(std::string_view key) {
   using enum state::KeyFamily;
@@ -122,8 +84,15 @@ class Timeline {
     }));
     state::MemoryState image(origin_.stamp.graph);
     BRAID_TRY(image.apply(entries, {archived.up_to.last, archived.up_to.hash}));
-    return recovery::read_heads(image, origin_.stamp.graph,
-                                [&](Position position) { return fetched.read_record(position); });
+    return recovery::read_heads(
+        image, origin_.stamp.graph, [&](Position at) -> Result<log::Record> {
+          log::Record found;
+          BRAID_TRY(fetched.read(at, at, [&](const log::Record& record) -> Status {
+            found = record;
+            return Unit{};
+          }));
+          return found;
+        });
   }
 
   Result<bool> has_all(const FileSet& files) {
