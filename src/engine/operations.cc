@@ -5,7 +5,9 @@
 #include "archive/archived_log.h"
 #include "backend/directory_leases.h"
 #include "domain/blob/blob_domain.h"
+#include "engine/cached_files.h"
 #include "engine/graph_core.h"
+#include "engine/index_repair.h"
 #include "engine/job/job_access.h"
 #include "engine/leased_roots.h"
 #include "engine/snapshot_core.h"
@@ -18,6 +20,7 @@
 #include "shared/storage.h"
 #include "verify/proof.h"
 #include "verify/verify.h"
+#include "verify/verify_back_end.h"
 #include "verify/verify_files.h"
 #include "write/branch_operation.h"
 #include "write/load_operation.h"
@@ -37,12 +40,22 @@ void drop_views(exec::Views& views) {
   views.note_failure(Error(ErrorCode::corrupt, "the views may refer to deleted files"));
 }
 
+/// A finding that only says that cleanup has overtaken this reader; or null.
+const Error* find_lapse(const VerifyReport& report) {
+  for (const Error& finding : report.findings) {
+    if (finding.code() == ErrorCode::history_reclaimed && finding.detail("reader_lease") != nullptr)
+      return &finding;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view branch,
                                                                 const CallerPointer& caller) {
   if (shared_ != nullptr) BRAID_TRY(await_shared_appends());
   BRAID_ASSIGN(auto present, root());
+  if (shared_ != nullptr && writer_ != nullptr) shared_->files().prune_if_due();
   BRAID_ASSIGN(const manifest::Branch* found, history::find_branch(*present, branch));
   return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(present), *found,
                                               SnapshotCore::Age::kLatest, caller);
@@ -51,6 +64,7 @@ Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view
 Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
   BRAID_TRY(enter(write::Method::optimize, for_whole_graph(options.actor)));
   BRAID_ASSIGN(const OptimizeReport report, maintenance_->optimize(options));
+  repair_index_files(*store_, *projections_);
   // On a full disk the flush is what lets cleanup make room, and the projections follow then.
   const Status advanced = projections_->advance({}, ProjectionEffort::kAll);
   if (!advanced && advanced.error().code() != ErrorCode::no_space) return advanced.error();
@@ -202,14 +216,21 @@ Result<VerifyReport> GraphCore::verify() {
     const auto leased = root();
     const Position image = archive::image_position(*log_);
     work();
-    if (report && !report->findings.empty() && archive::image_position(*log_) != image) work();
+    if (report && !report->findings.empty() &&
+        (archive::image_position(*log_) != image || find_lapse(*report) != nullptr))
+      work();
+    if (report && find_lapse(*report) != nullptr) return *find_lapse(*report);
   }
   return report;
 }
 
 Result<VerifyReport> GraphCore::verify_still() {
   BRAID_ASSIGN(const auto leased, root());
-  if (shared_ != nullptr) shared_->files().drop_copies();
+  std::vector<env::DamagedFile> lost;
+  if (shared_ != nullptr) {
+    shared_->files().drop_derived_copies();
+    BRAID_ASSIGN(lost, verify::check_back_end(*store_, *leased, path_));
+  }
   // A state that cannot be brought up to date is compared at the position where it stands.
   static_cast<void>(drain_state().ok());
   const auto before = roots_.get();
@@ -242,6 +263,17 @@ Result<VerifyReport> GraphCore::verify_still() {
     if (!whole && !(is_past && fragments::is_missing_chunk(whole.error()))) note(whole.error());
   });
   if (!listed && readable) note(listed.error());
+  if (!lost.empty()) {
+    // Without a lease, a cleanup may have deleted some of them meanwhile.
+    const auto is_needed = make_file_users(*store_, *log_, path_, false)->needed_files();
+    std::erase_if(lost, [&](const env::DamagedFile& found) {
+      const std::string name = found.file.path.substr(path_.size() + 1);
+      if (options_.open.up_to != Position{}) return name.starts_with("objects/blobs/");
+      const Result<bool> needed = is_needed(name);
+      return needed && !*needed;
+    });
+    verify::add_lost_files(report, lost);
+  }
   names_->verify(graph_, note);
   if (checkpoints_ != nullptr) checkpoints_->verify(note);
   if (checkpoints_ == nullptr) return report;  // in memory, or a part of the log

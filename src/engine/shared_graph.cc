@@ -10,6 +10,7 @@
 #include "archive/archived_log.h"
 #include "braid/storage.h"
 #include "engine/access/permit.h"
+#include "engine/cached_files.h"
 #include "engine/erase/eraser.h"
 #include "engine/graph_core.h"
 #include "log/memory_log.h"
@@ -37,13 +38,12 @@ std::string private_state_path(const shared::Storage& storage, const log::Commit
                      archive::image_position(log).value);
 }
 
-/// Removes the state stores and file copies from before the last truncation.
+/// Removes the checkpoints from before the last truncation.
 Status remove_outdated_copies(shared::Storage& storage, const std::string& state_path) {
   env::FileSystem& files = storage.local_files();
   const std::string current = env::parent_of(state_path);
   if (files.stat(current)) return Unit{};
-  BRAID_TRY(shared::remove_tree(files, env::join(storage.cache().path, "checkpoints")));
-  return storage.files().drop_deleted_copies();
+  return shared::remove_tree(files, env::join(storage.cache().path, "checkpoints"));
 }
 
 Status remove_other_states(env::FileSystem& files, const std::string& state_path) {
@@ -116,6 +116,8 @@ Result<std::shared_ptr<GraphCore>> GraphCore::open_shared(env::Env& env, std::st
   BRAID_TRY(remove_other_states(env.files, private_state_path(*storage, *core->log_)));
   BRAID_ASSIGN(auto state, core->open_private_state());
   BRAID_TRY(core->start(std::move(state)));
+  storage->files().set_users(
+      make_file_users(*core->store_, *core->log_, core->path_, options.open.up_to != Position{}));
   return core;
 }
 
@@ -177,7 +179,6 @@ Status GraphCore::follow_shared() {
   };
   const auto is_outdated = [&] { return state_directory_ != private_state_path(*shared_, *log_); };
   BRAID_TRY(log_->refresh());
-  const Position erased_at = roots_.get()->layers->erased_at();
   // A truncation or an erasure may come to light only during the replay.
   for (;;) {
     if (const std::string before = state_directory_; is_outdated()) {
@@ -188,8 +189,7 @@ Status GraphCore::follow_shared() {
     Status replayed = replay(log_->tail().last);
     if (!replayed) BRAID_TRY(adopt_erasure(*log_, replayed.error()));
     if (is_outdated()) continue;
-    // The writer deletes the replaced files only after this reader has passed the erasure.
-    if (roots_.get()->layers->erased_at() != erased_at) shared_->files().drop_copies();
+    if (replayed) shared_->files().prune_if_due();
     return replayed;
   }
 }

@@ -67,7 +67,16 @@ Result<std::shared_ptr<const table::FragmentEdges>> FragmentStore::edges(
 Status FragmentStore::ensure_adjacency(const table::Pin& pin,
                                        const std::shared_ptr<const schema::RecordType>& type) {
   const std::string path = index_path_of(pin.object);
-  if (files_.stat(path)) return Unit{};
+  if (files_.stat(path)) {
+    BRAID_ASSIGN(const auto rows, fragment(pin, type, true));
+    if (rows->is_packed()) {
+      if (index::PackedAdjacency(rows, pin.digest, map_derived(path)).is_file_intact())
+        return Unit{};
+    } else if (const auto stored = open_index(pin);
+               stored && *stored != nullptr && (*stored)->check()) {
+      return Unit{};
+    }
+  }
   static_cast<void>(files_.remove(path + ".tmp").ok());  // left by an interrupted attempt
   return write_index(pin, type);
 }

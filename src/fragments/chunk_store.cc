@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "base/coding.h"
+#include "env/caching_file_system.h"
 
 namespace braid::fragments {
 namespace {
@@ -13,6 +14,8 @@ namespace {
 using table::kBlobChunkBytes;
 
 constexpr std::size_t kChunkNameBytes = 64;
+/// In shared storage. Writers of blobs wait for one removal.
+constexpr std::size_t kChunksPerRemoval = 250;
 constexpr std::string_view kChunkMissing = "missing";
 
 Error bad_chunk(const std::string& path, std::string_view condition) {
@@ -63,8 +66,17 @@ Status ChunkStore::read(const table::BlobManifest& manifest, std::uint64_t offse
     const base::Digest& digest = manifest.chunks[offset / kBlobChunkBytes];
     const std::string path = path_of(base::hex_of(digest));
     chunk.resize(std::min(kBlobChunkBytes, manifest.size_bytes - (offset - skipped)));
-    Status whole = read_file(path, chunk);
-    if (whole && base::sha256(chunk) != digest) whole = bad_chunk(path, "damaged");  // G32
+    const auto read_whole = [&]() -> Status {
+      BRAID_TRY(read_file(path, chunk));
+      if (base::sha256(chunk) != digest) return bad_chunk(path, "damaged");  // G32
+      return Unit{};
+    };
+    Status whole = read_whole();
+    if (!whole && whole.error().code() == ErrorCode::corrupt) {
+      env::CachingFileSystem* const cache = env::cache_of(files_);
+      if (cache != nullptr && cache->map_expected({path, chunk.size(), digest}))
+        whole = read_whole();
+    }
     if (!whole) return whole.error().with("digest", base::hex_of(manifest.digest));
     const std::string_view piece = std::string_view(chunk).substr(skipped, length);
     BRAID_TRY(sink(piece));
@@ -111,7 +123,13 @@ bool ChunkStore::is_staged(std::string_view manifest) const {
 
 Status ChunkStore::write_file(const std::string& path, std::string_view bytes) {
   BRAID_TRY(make_parents_(path));
-  if (files_.is_reusable(path) && files_.stat(path)) {
+  if (env::CachingFileSystem* const cache = env::cache_of(files_)) {
+    if (cache->is_reusable(path)) {
+      const env::ExpectedFile chunk{path, bytes.size(), base::sha256(bytes)};
+      BRAID_ASSIGN(const auto damaged, cache->check_stored({&chunk, 1}, env::Recheck::kAlways));
+      if (damaged.empty()) return Unit{};
+    }
+  } else if (files_.stat(path)) {
     // A file was synced before it got this name. One that has been damaged since is replaced.
     std::string stored(bytes.size(), '\0');
     if (read_file(path, stored) && stored == bytes) return Unit{};
@@ -157,6 +175,18 @@ Result<ChunkStore::Swept> ChunkStore::delete_unreachable(const EraseReachable& e
   if (names.empty()) return swept;
   ChunkNames unreachable(names.begin(), names.end());
   BRAID_TRY(erase_reachable(unreachable));
+  if (env::CachingFileSystem* const cache = env::cache_of(files_)) {
+    for (auto name = unreachable.begin(); name != unreachable.end();) {
+      const env::Lock lock(mutex_);  // G31, as below
+      std::vector<std::string> paths;
+      for (; name != unreachable.end() && paths.size() < kChunksPerRemoval; ++name) {
+        if (!spared_->contains(name->substr(0, kChunkNameBytes))) paths.push_back(path_of(*name));
+      }
+      BRAID_ASSIGN(const env::RemovedFiles removed, cache->remove_all(paths));
+      swept = {swept.files + removed.count, swept.bytes + removed.bytes};
+    }
+    return swept;
+  }
   for (const std::string& name : unreachable) {
     const std::string path = path_of(name);
     const auto info = files_.stat(path);

@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "base/hash.h"
+#include "env/caching_file_system.h"
 #include "index/index_store.h"
 
 namespace braid::fragments {
@@ -96,7 +97,9 @@ Result<std::shared_ptr<const env::MappedFile>> FragmentStore::map(const table::P
     return wrong_file(pin.object, "named as none is");
   }
   const std::string path = path_of(pin.object);
-  auto mapped = files_.map(path);
+  env::CachingFileSystem* const cache = env::cache_of(files_);
+  auto mapped =
+      cache == nullptr ? files_.map(path) : cache->map_expected({path, pin.size_bytes, pin.digest});
   if (!mapped) {
     const ErrorCode code = mapped.error().code();
     if (code == ErrorCode::not_found) return wrong_file(path, "missing");
@@ -159,6 +162,10 @@ Result<std::string> FragmentStore::read_deletes(const table::DeletesPin& pin) co
     return wrong_file(pin.object, "named as none is");
   }
   const std::string path = deletes_path_of(pin.object);
+  if (env::CachingFileSystem* const cache = env::cache_of(files_)) {
+    const auto copy = cache->map_expected({path, pin.size_bytes, pin.digest});
+    if (!copy && copy.error().code() != ErrorCode::not_found) return copy.error();
+  }
   auto bytes = env::read_file(files_, path, pin.size_bytes);
   if (!bytes) {
     const ErrorCode code = bytes.error().code();
@@ -461,6 +468,16 @@ template <class IsDead>
 Result<FragmentStore::Swept> FragmentStore::remove_files(const std::vector<FoundFile>& files,
                                                          const IsDead& is_dead) {
   Swept swept;
+  if (env::CachingFileSystem* const cache = env::cache_of(files_)) {
+    std::vector<std::string> paths;
+    for (const FoundFile& file : files) {
+      if (!is_dead(file)) continue;
+      paths.push_back(file.path);
+      swept.fragments += file.is_fragment ? 1 : 0;
+    }
+    BRAID_ASSIGN(const env::RemovedFiles removed, cache->remove_all(paths));
+    return Swept{swept.fragments, removed.count, removed.bytes};
+  }
   Status first_failure = Unit{};
   for (const FoundFile& file : files) {
     if (!is_dead(file)) continue;

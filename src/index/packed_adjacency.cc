@@ -168,6 +168,18 @@ PackedAdjacency::PackedAdjacency(std::shared_ptr<const table::Fragment> fragment
     file_ = std::move(file);
 }
 
+bool PackedAdjacency::is_file_intact() const {
+  if (file_.empty()) return false;
+  const auto* const directory =
+      reinterpret_cast<const OrdinalPage*>(file_.data() + kDirectoryOffset);
+  const std::span pages(directory, 2 * pages_per_side(*fragment_));
+  return pages.back().offset + pages.back().size_bytes == file_.size() &&
+         std::ranges::all_of(pages, [this](const OrdinalPage& page) {
+           return page.offset <= file_.size() &&
+                  base::crc32c(file_.bytes().substr(page.offset, page.size_bytes)) == page.sum;
+         });
+}
+
 Result<std::span<const std::uint32_t>> PackedAdjacency::edges_of(
     std::string_view node, state::Direction direction, std::vector<std::uint32_t>& scratch) const {
   const EndpointSearch search{

@@ -29,6 +29,8 @@ class PackedAdjacency final : public table::FragmentEdges {
                   columnar::arrow::Buffer file);
 
   const table::Fragment& fragment() const { return *fragment_; }
+  /// Reads the whole file.
+  bool is_file_intact() const;
   Result<std::span<const std::uint32_t>> edges_of(
       std::string_view node, state::Direction direction,
       std::vector<std::uint32_t>& scratch) const override BRAID_EXCLUDES(mutex_);

@@ -172,28 +172,6 @@ Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) 
   return parts_.state.purge();
 }
 
-Status Maintenance::check_folds(std::vector<table::Floor>& floors) {
-  const auto root = parts_.roots.get();
-  for (std::size_t i = 0; i < floors.size(); ++i) {
-    const table::Floor& floor = floors[i];
-    const auto layers = root->layers->tables().find({floor.table, floor.branch});
-    if (layers == root->layers->tables().end()) continue;  // its branch was deleted meanwhile
-    for (const auto& fold : layers->second->folds) {
-      if (fold->up_to != floor.position) continue;
-      for (const table::PinnedFragment& fragment : fold->fragments) {
-        if (yields()) {
-          floors.resize(i);
-          return Unit{};
-        }
-        BRAID_TRY(parts_.writer.fragments().check_whole(*fragment.pin));
-        if (fragment.deletes == nullptr) continue;
-        BRAID_TRY(parts_.writer.fragments().verify_deletes(fragment));
-      }
-    }
-  }
-  return Unit{};
-}
-
 Status Maintenance::raise(std::vector<table::Floor> floors) {
   if (floors.empty()) return Unit{};
   commit::LayersRequest request;

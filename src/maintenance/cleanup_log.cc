@@ -6,6 +6,7 @@
 
 #include "maintenance/maintenance.h"
 #include "maintenance/record_reducer.h"
+#include "maintenance/sweeper.h"
 #include "maintenance/truncation.h"
 #include "recovery/image.h"
 
@@ -31,10 +32,18 @@ Status Maintenance::remove_truncated(CleanupReport& report) {
   if (names.empty()) return Unit{};
   BRAID_TRY(parts_.sequencer.recover_log());  // a truncation record may have an unknown outcome
   BRAID_TRY(show_what_went());
+  BRAID_TRY(log->adopt_newest());
+  const ExpectedFiles kept = archive_files(*log);
+  env::CachingFileSystem* const cache = env::cache_of(log->folder().env.files);
+  // In shared storage, an interrupted truncation may have left entries before the first position.
+  if (cache != nullptr || names.size() > kept.size() ||
+      log->live().first() <= archive::image_position(*log))
+    BRAID_TRY(parts_.sweeper->ensure_files(kept, env::Recheck::kIfChanged));
   BRAID_ASSIGN(const archive::Removed removed,
                finish_truncation(*log, parts_.checkpoints ? *parts_.checkpoints : nullptr));
   report.files_removed += removed.files;
   report.bytes_removed += removed.bytes;
+  if (cache != nullptr) cache->prune();
   return Unit{};
 }
 
@@ -79,6 +88,7 @@ Status Maintenance::truncate_log(const CleanupOptions& options, Position whole_a
     BRAID_ASSIGN(const bool has_work, can_reduce_archive(*log, plan));
     if (!has_work) return Unit{};
   }
+  BRAID_TRY(parts_.sweeper->ensure_back_end(root));
   BRAID_ASSIGN(plan.up_to, log->start_segment());
   const Status committed = [&]() -> Status {
     BRAID_ASSIGN(const WrittenArchive written, write_archive(store, plan));

@@ -14,6 +14,8 @@ namespace braid::maintenance {
 namespace {
 
 constexpr std::uint64_t kPendingDeletesBytesMax = std::uint64_t{256} << 20;
+constexpr std::size_t kIntactFilesMax = 1'000'000;
+constexpr std::size_t kObjectTimeDigits = 10;
 
 std::vector<std::shared_ptr<const table::Layers>> layers_of_roots(const Roots& roots) {
   std::vector<std::shared_ptr<const table::Layers>> layers;
@@ -49,6 +51,7 @@ Sweeper::Sweeper(fragments::FragmentStore& store, env::FileSystem& files,
                  const std::string& directory, OldestReader oldest_reader)
     : store_(store),
       files_(files),
+      directory_(directory),
       pending_path_(directory.empty() ? "" : env::join(directory, "PENDING_DELETES")),
       oldest_reader_(std::move(oldest_reader)) {}
 
@@ -77,14 +80,61 @@ Status Sweeper::spare_for_readers(fragments::FragmentStore::ObjectNames& dead, P
   return Unit{};
 }
 
+Status Sweeper::ensure_files(const ExpectedFiles& files, env::Recheck recheck) {
+  if (directory_.empty() || files.empty()) return Unit{};
+  if (env::cache_of(files_) != nullptr) return env::ensure_stored(files_, files, recheck);
+  if (intact_.size() > kIntactFilesMax) intact_.clear();
+  for (const env::ExpectedFile& file : files) {
+    if (intact_.erase(file.path) == 0 || recheck == env::Recheck::kAlways ||
+        !files_.stat(file.path))
+      BRAID_TRY(env::check_file(files_, file));
+    intact_.insert(file.path);
+  }
+  return Unit{};
+}
+
+Status Sweeper::ensure_fragments(const manifest::Root& root,
+                                 std::span<const table::PinnedFragment> fragments,
+                                 env::Recheck recheck) {
+  if (directory_.empty() || fragments.empty()) return Unit{};
+  BRAID_TRY(ensure_files(data_files(directory_, fragments), recheck));
+  BRAID_ASSIGN(const ExpectedFiles chunks, value_chunks(files_, directory_, root, fragments));
+  return ensure_files(chunks, recheck);
+}
+
+Status Sweeper::ensure_back_end(const manifest::Root& root) {
+  if (env::cache_of(files_) == nullptr) return Unit{};
+  return check_graph_files(files_, directory_, root, nullptr, [this](const ExpectedFiles& files) {
+    return ensure_files(files, env::Recheck::kIfChanged);
+  });
+}
+
+// A compaction or an erasure replaces files without raising a floor.
+Status Sweeper::ensure_replacements(const manifest::Root& root,
+                                    const fragments::FragmentStore::ObjectNames& dead) {
+  if (env::cache_of(files_) != nullptr) return ensure_back_end(root);
+  // A directory is also swept when it is opened, and the remains of a crash must not make that read
+  // the whole graph. Names begin with the time at which the file was written.
+  const std::string_view oldest = std::string_view(*dead.begin()).substr(0, kObjectTimeDigits);
+  std::vector<table::PinnedFragment> later = root.layers->all();
+  std::erase_if(later, [oldest](const table::PinnedFragment& fragment) {
+    return fragment.pin->object < oldest &&
+           (fragment.deletes == nullptr || fragment.deletes->object < oldest);
+  });
+  return ensure_fragments(root, later, env::Recheck::kIfChanged);
+}
+
 Status Sweeper::sweep_fragments(const Readable& readable, CleanupReport& report) {
-  Position present;
+  manifest::Root present;  // a copy, which does not count as held
   const auto live = [&]() -> fragments::FragmentStore::LiveLayers::result_type {
     BRAID_ASSIGN(const Roots roots, readable());
-    present = roots.back()->position;
+    present = *roots.back();
     return layers_of_roots(roots);
   };
-  const auto spare = [&](auto& dead) { return spare_for_readers(dead, present, report); };
+  const auto spare = [&](fragments::FragmentStore::ObjectNames& dead) -> Status {
+    BRAID_TRY(spare_for_readers(dead, present.position, report));
+    return dead.empty() ? Status(Unit{}) : ensure_replacements(present, dead);
+  };
   BRAID_ASSIGN(const auto swept, store_.sweep(live, spare));
   report.files_removed += swept.files;
   report.bytes_removed += swept.bytes;
@@ -105,11 +155,10 @@ Status Sweeper::sweep_chunks(const Readable& readable, CleanupReport& report) {
     BRAID_TRY(store_.erase_named_chunks(names, layers_of_roots(roots)));
     if (names.empty()) return Unit{};
     BRAID_ASSIGN(const auto oldest, oldest_reader_());
-    if (!oldest) return Unit{};
     const std::size_t unreachable = names.size();
-    BRAID_TRY(domain::for_each_blob_since(*roots.back(), *oldest, keep));
+    if (oldest) BRAID_TRY(domain::for_each_blob_since(*roots.back(), *oldest, keep));
     if (names.size() < unreachable) report.kept_for_reader = oldest;
-    return Unit{};
+    return names.empty() ? Status(Unit{}) : ensure_back_end(*roots.back());
   };
   BRAID_ASSIGN(const auto swept, store_.chunks().sweep(erase_reachable));
   report.files_removed += swept.files;

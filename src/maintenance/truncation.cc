@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "env/caching_file_system.h"
 #include "maintenance/image_writer.h"
 #include "maintenance/record_reducer.h"
 #include "recovery/image.h"
@@ -87,6 +88,19 @@ class RecordFiles {
   std::map<std::string, std::pair<Position, Position>> holds_;
 };
 
+/// Once a record names these files, no reader uses the records that they replace.
+Status ensure_archive_stored(const archive::Folder& folder, const archive::Manifest& manifest,
+                             const archive::Manifest& previous) {
+  const bool is_shared = env::cache_of(folder.env.files) != nullptr;
+  const std::vector<archive::FileRef> earlier = previous.files();
+  std::vector<env::ExpectedFile> files;
+  for (const archive::FileRef& file : manifest.files()) {
+    if (is_shared || std::ranges::find(earlier, file) == earlier.end())
+      files.push_back({folder.path_of(file.name), file.size_bytes, file.digest});
+  }
+  return env::ensure_stored(folder.env.files, files, env::Recheck::kIfChanged);
+}
+
 Result<WrittenArchive> write_files(const history::Store& store, const archive::ArchivedLog& log,
                                    const TruncationPlan& plan) {
   const archive::Folder& folder = log.folder();
@@ -129,6 +143,7 @@ Result<WrittenArchive> write_files(const history::Store& store, const archive::A
   BRAID_TRY(image.finish(out.manifest));
   out.manifest.state_format = state::kStateFormat;
   BRAID_TRY(recovery::heads_of_image(folder, out.manifest, log));
+  BRAID_TRY(ensure_archive_stored(folder, out.manifest, previous));
   return out;
 }
 

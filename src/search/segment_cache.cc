@@ -14,11 +14,19 @@ Result<std::shared_ptr<const T>> shared(Result<T> value) {
   return std::make_shared<const T>(*std::move(value));
 }
 
+/// A damaged file counts as missing. `verify` reports it, and `optimize` replaces it.
+Result<std::optional<SegmentBytes>> read_if_usable(const SegmentFiles& files, const table::Pin& pin,
+                                                   const Field& field) {
+  auto stored = files.read(pin, field);
+  if (stored || stored.error().kind() != ErrorKind::kCorrupt) return stored;
+  return std::optional<SegmentBytes>();
+}
+
 Result<TextSegment> text_of_fragment(const SegmentFiles& files, const table::FragmentRows& rows,
                                      std::size_t fragment, const Field& field,
                                      const MayGoOn& may_go_on) {
   const table::Pin& pin = *rows.fragments()[fragment].pin;
-  BRAID_ASSIGN(const auto stored, files.read(pin, field));
+  BRAID_ASSIGN(const auto stored, read_if_usable(files, pin, field));
   if (stored) return TextSegment::open(*stored, pin.summary.rows);
   BRAID_ASSIGN(std::string built, build_segment(blocks_of(rows, fragment), field, may_go_on));
   return TextSegment::open(SegmentBytes::of(std::move(built)), pin.summary.rows);
@@ -104,7 +112,7 @@ Result<VectorSegments> SegmentCache::vectors(const table::NumberedRows& rows, co
     const table::Pin& pin = *rows.base()->fragments()[i].pin;
     if (pin.summary.rows < kGraphVectorsMin) continue;
     const auto open = [&]() -> Result<std::shared_ptr<const VectorSegment>> {
-      BRAID_ASSIGN(const auto stored, files_.read(pin, field));
+      BRAID_ASSIGN(const auto stored, read_if_usable(files_, pin, field));
       if (!stored) return std::shared_ptr<const VectorSegment>();
       BRAID_ASSIGN(auto values, FragmentVectors::of(blocks_of(*rows.base(), i), field));
       return shared(VectorSegment::open(*stored, std::move(values)));

@@ -2,6 +2,7 @@
 #include "shared/cache_budget.h"
 
 #include <tuple>
+#include <utility>
 
 namespace braid::shared {
 
@@ -15,6 +16,32 @@ void CacheBudget::add(const std::string& path, std::uint64_t size_bytes) {
   }
   by_path_[path] = by_use_.insert(by_use_.end(), {path, size_bytes});
   bytes_ += size_bytes;
+}
+
+void CacheBudget::record(const std::string& path, std::uint64_t size_bytes) {
+  const env::Lock lock(mutex_);
+  forget(path);
+  by_path_[path] = by_use_.insert(by_use_.end(), {path, size_bytes});
+  bytes_ += size_bytes;
+}
+
+std::map<std::string, std::uint64_t> CacheBudget::excess() const {
+  const env::Lock lock(mutex_);
+  std::map<std::string, std::uint64_t> oldest;
+  if (bytes_ <= bytes_max_) return oldest;
+  std::uint64_t left_bytes = bytes_;
+  for (const Item& item : by_use_) {
+    if (left_bytes <= bytes_max_ - (bytes_max_ / 20) || &item == &by_use_.back()) break;
+    if (item.size_bytes > 0) oldest.emplace(item.path, item.size_bytes);
+    left_bytes -= item.size_bytes;
+  }
+  return oldest;
+}
+
+void CacheBudget::exempt(std::string_view path) {
+  const env::Lock lock(mutex_);
+  if (const auto found = by_path_.find(path); found != by_path_.end())
+    bytes_ -= std::exchange(found->second->size_bytes, 0);
 }
 
 bool CacheBudget::use(std::string_view path) {

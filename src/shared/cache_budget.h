@@ -23,6 +23,13 @@ class CacheBudget {
 
   /// Records a new file or a new size. This file stays, even if it alone is over the limit.
   void add(const std::string& path, std::uint64_t size_bytes);
+  /// As add(), but deletes nothing: the caller removes or exempts what excess() returns.
+  void record(const std::string& path, std::uint64_t size_bytes);
+  /// If the limit is exceeded, the least recently used files with their sizes, until a twentieth of
+  /// it is free. Never the file that was used last.
+  std::map<std::string, std::uint64_t> excess() const;
+  /// The file no longer counts towards the limit.
+  void exempt(std::string_view path);
   /// Marks the file as used. False if it is not cached.
   bool use(std::string_view path);
   void remove(std::string_view path);

@@ -2,7 +2,6 @@
 #include "shared/cache_directory.h"
 
 #include <charconv>
-#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,7 +12,6 @@
 namespace braid::shared {
 namespace {
 
-constexpr std::string_view kCacheLockName = "LOCK";
 constexpr std::uint64_t kLeaseMsMin = 100;
 constexpr std::uint64_t kLeaseMsMax = 3'600'000;
 
@@ -102,20 +100,6 @@ Result<CacheDirectory> lock_cache_directory(const env::Env& env, const std::stri
                fmt::format("the cache directory {} cannot be used", root))
       .with("cause", directory.error().message())
       .with("remedy", "set BRAID_CACHE_DIR to a writable local directory");
-}
-
-void clear_unused_directories(env::FileSystem& files, const CacheDirectory& own) {
-  const auto numbers = files.list(own.graph_path);
-  if (!numbers) return;
-  for (const std::string& number : *numbers) {
-    const std::string path = env::join(own.graph_path, number);
-    const auto lock = files.try_lock(env::join(path, kCacheLockName), "braid");
-    const auto names = files.list(path);
-    if (!lock || !names) continue;
-    for (const std::string& name : *names) {
-      if (name != kCacheLockName) std::ignore = remove_tree(files, env::join(path, name));
-    }
-  }
 }
 
 Status create_directories(env::FileSystem& files, const std::string& path) {

@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "braid/graph_types.h"
 #include "env/env.h"
@@ -13,6 +14,8 @@ namespace braid::shared {
 
 /// Fills the unset members from the environment and the defaults, and checks their ranges.
 Result<StorageOptions> with_defaults(StorageOptions options);
+
+inline constexpr std::string_view kCacheLockName = "LOCK";
 
 struct CacheDirectory {
   /// The parent of all directories for this graph.
@@ -26,8 +29,6 @@ struct CacheDirectory {
 /// Takes the first directory below `root` for this graph that no other handle uses.
 Result<CacheDirectory> lock_cache_directory(const env::Env& env, const std::string& root,
                                             const Ulid& storage);
-/// Empties the graph's directories that no handle uses.
-void clear_unused_directories(env::FileSystem& files, const CacheDirectory& own);
 
 Status create_directories(env::FileSystem& files, const std::string& path);
 /// Succeeds if the path is absent. Follows no link.

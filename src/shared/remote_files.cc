@@ -18,6 +18,10 @@ bool is_chunk(std::string_view name) {
   return name.starts_with("objects/blobs/") && std::ranges::count(name, '/') == 3;
 }
 
+std::string name_of_key(const std::string& key) {
+  return is_chunk(key) ? key.substr(0, key.rfind('.')) : key;
+}
+
 FileSizes with_prefix(const FileSizes& files, const std::string& prefix) {
   return {files.lower_bound(prefix), files.lower_bound(prefix + '\x7f')};
 }
@@ -94,15 +98,51 @@ Status RemoteFiles::remove(const std::string& name) {
   return Unit{};
 }
 
+Result<std::vector<store::ObjectInfo>> RemoteFiles::objects_of(std::span<const std::string> names) {
+  std::vector<store::ObjectInfo> found;
+  const std::string& first = names.front();
+  store::Listing listing{first.substr(0, first.find('/') + 1), first.substr(0, first.size() - 1),
+                         store::kRemoveBatchKeys};
+  for (;;) {
+    BRAID_ASSIGN(const auto page, objects_.list(listing));
+    for (const store::ObjectInfo& object : page) {
+      const std::string name = name_of_key(object.key);
+      if (std::ranges::binary_search(names, name) && object.key <= key_of(name))
+        found.push_back(object);
+    }
+    if (page.size() < listing.count_max || page.back().key >= key_of(names.back())) return found;
+    listing.start_after = page.back().key;
+  }
+}
+
+Status RemoteFiles::remove_objects(const std::vector<store::ObjectInfo>& objects) {
+  std::vector<std::string> keys;
+  keys.reserve(objects.size());
+  for (const store::ObjectInfo& object : objects) keys.push_back(object.key);
+  BRAID_TRY(objects_.remove_all(keys));
+  for (const std::string& key : keys) note_change(name_of_key(key), std::nullopt);
+  return Unit{};
+}
+
+Result<std::map<std::string, store::ObjectInfo>> RemoteFiles::inventory() {
+  std::map<std::string, store::ObjectInfo> files;
+  for (const char* const folder : {"archive/", "objects/"}) {
+    BRAID_ASSIGN(const auto objects, objects_.list({.prefix = folder, .with_fingerprints = true}));
+    // Of the copies of a chunk, the last is the one that readers get.
+    for (const store::ObjectInfo& object : objects) files[name_of_key(object.key)] = object;
+  }
+  return files;
+}
+
 Result<FileSizes> RemoteFiles::fetch_listing(const std::string& folder) {
   BRAID_ASSIGN(const auto objects, objects_.list({.prefix = folder}));
   FileSizes files;
-  for (const auto& [key, size_bytes] : objects) {
+  for (const auto& [key, size_bytes, fingerprint] : objects) {
     // Such a key is not ours, and as a path it would lead out of the cache directory.
     if (key.find("/.") != std::string::npos || key.find("//") != std::string::npos ||
         key.ends_with('/'))
       continue;
-    files[is_chunk(key) ? key.substr(0, key.rfind('.')) : key] = size_bytes;
+    files[name_of_key(key)] = size_bytes;
   }
   return files;
 }

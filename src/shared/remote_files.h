@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -33,6 +34,12 @@ class RemoteFiles {
   Result<std::optional<std::uint64_t>> size(const std::string& name);
   bool is_reusable(const std::string& name);
   Status remove(const std::string& name);
+  /// The objects that remove() would delete for these sorted names, all in one top folder.
+  Result<std::vector<store::ObjectInfo>> objects_of(std::span<const std::string> names);
+  /// Deletes what objects_of() has returned.
+  Status remove_objects(const std::vector<store::ObjectInfo>& objects);
+  /// All files in `objects/` and `archive/` by name, with their fingerprints.
+  Result<std::map<std::string, store::ObjectInfo>> inventory();
   /// The files at any depth below `folder`, which ends with '/'. Listing a folder of `objects/`
   /// also answers the listings of its subfolders for a moment.
   Result<FileSizes> list(const std::string& folder);

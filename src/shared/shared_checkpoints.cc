@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -75,11 +76,15 @@ Status download_checkpoint(store::ObjectStore& objects, Position position, env::
 
 Status remove_checkpoints_before(store::ObjectStore& objects, Position end) {
   BRAID_ASSIGN(const auto found, objects.list({.prefix = std::string(kCheckpointsFolder)}));
+  std::vector<std::string> marks;
+  std::vector<std::string> files;
   for (const store::ObjectInfo& object : found) {
     const Position position = position_in(object.key);
-    if (position != Position{} && position < end) BRAID_TRY(objects.remove(object.key));
+    if (position != Position{} && position < end)
+      (object.key.ends_with(kWholeSuffix) ? marks : files).push_back(object.key);
   }
-  return Unit{};
+  BRAID_TRY(objects.remove_all(marks));
+  return objects.remove_all(files);
 }
 
 }  // namespace braid::shared

@@ -3,24 +3,57 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <set>
 #include <tuple>
 #include <utility>
 
+#include "base/hash.h"
 #include "shared/cache_directory.h"
 #include "shared/shared_checkpoints.h"
 
 namespace braid::shared {
 namespace {
 
-constexpr std::array<std::string_view, 4> kSharedFolders = {"archive", "names", "objects",
-                                                            "projections"};
 constexpr std::int64_t kReplaceableLifeNs = 2'000'000'000;
-constexpr std::size_t kFetchTimesMax = 10'000;
+constexpr int kFetchAttemptsMax = 4;
 
-bool is_replaceable(std::string_view name) {
-  return name.starts_with("names/") || name.ends_with(".closure") || name.ends_with(".index");
-}
+/// Sums what a download writes, and passes it on to a file if there is one.
+class SummingFile final : public env::File {
+ public:
+  SummingFile(env::File* file, bool needs_digest) : file_(file) {
+    if (needs_digest) digest_.emplace();
+  }
+
+  /// A download writes in order, and truncates to 0 before it starts again.
+  Status write_at(std::uint64_t offset, std::string_view bytes) override {
+    size_bytes_ += bytes.size();
+    crc_ = base::crc32c(bytes, crc_);
+    if (digest_) digest_->update(bytes);
+    return file_ == nullptr ? Status(Unit{}) : file_->write_at(offset, bytes);
+  }
+  Status truncate(std::uint64_t /*zero*/) override {
+    size_bytes_ = crc_ = 0;
+    if (digest_) digest_.emplace();
+    return file_ == nullptr ? Status(Unit{}) : file_->truncate(0);
+  }
+  Result<std::size_t> read_at(std::uint64_t, char*, std::size_t) const override {
+    return Error(ErrorCode::internal, "a download cannot be read while it is written");
+  }
+  Status sync() override { return Unit{}; }
+  Result<std::uint64_t> size() const override { return size_bytes_; }
+  bool is(const env::FileInfo& /*found*/) const override { return false; }
+
+  CacheCopies::Checksum finish(const env::ExpectedFile* expected) {
+    return {crc_, expected != nullptr && digest_ && digest_->finish() == expected->digest};
+  }
+
+ private:
+  env::File* const file_;
+  std::uint64_t size_bytes_ = 0;
+  std::uint32_t crc_ = 0;
+  std::optional<base::Sha256> digest_;
+};
 
 /// Files have a suffix, or a digest as their name.
 bool may_be_folder(std::string_view name) {
@@ -43,87 +76,106 @@ SharedFiles::SharedFiles(const env::Env& env, std::string root, store::ObjectSto
       log_(log),
       is_writer_(is_writer),
       remote_(objects, env.clock, log.head().takeover_count, is_writer),
-      copies_(env.files, cache_bytes_max) {
-  for (const std::string_view folder : kSharedFolders) adopt_copies(root_ + std::string(folder));
-}
+      copies_(env.files, root_, cache_bytes_max),
+      workers_(env.workers) {}
 
-void SharedFiles::adopt_copies(const std::string& directory) {
-  const auto names = local_.list(directory);
-  if (!names) return;
-  for (const std::string& name : *names) {
-    const std::string path = env::join(directory, name);
-    const auto is_linked = local_.is_link(path);
-    const auto info = local_.stat(path);
-    if (!info || !is_linked || *is_linked || !name_of(path)) {
-      std::ignore = remove_tree(local_, path);  // unfinished
-    } else if (info->is_directory) {
-      adopt_copies(path);
-    } else {
-      copies_.add(path, info->size_bytes);
-    }
-  }
-}
+SharedFiles::~SharedFiles() { std::ignore = remove_tree(local_, root_ + "names"); }
 
 std::optional<std::string> SharedFiles::name_of(std::string_view path) const {
-  if (!path.starts_with(root_) || path.ends_with(".tmp") || path.ends_with(".new"))
-    return std::nullopt;
-  const std::string_view name = path.substr(root_.size());
-  if (std::ranges::count(kSharedFolders, name.substr(0, name.find('/'))) == 0 ||
-      name.starts_with("objects/runs"))
-    return std::nullopt;
-  return std::string(name);
+  if (!path.starts_with(root_) || !is_shared_name(path.substr(root_.size()))) return std::nullopt;
+  return std::string(path.substr(root_.size()));
 }
 
-bool SharedFiles::is_current(const std::string& path, const std::string& name) {
-  if (!copies_.use(path)) return false;
-  if (!is_replaceable(name)) return true;
-  const env::Lock lock(mutex_);
-  const auto fetched = fetched_ns_.find(name);
-  return fetched != fetched_ns_.end() &&
-         (is_writer_ || clock_.steady_ns() - fetched->second < kReplaceableLifeNs);
+env::Mutex& SharedFiles::mutex_of(const std::string& name) {
+  return file_mutexes_[std::hash<std::string>()(name) % file_mutexes_.size()];
 }
 
-void SharedFiles::note_copy(const std::string& path, const std::string& name,
-                            std::uint64_t size_bytes) {
-  copies_.add(path, size_bytes);
-  if (!is_replaceable(name)) return;
-  const env::Lock lock(mutex_);
-  if (fetched_ns_.size() == kFetchTimesMax) fetched_ns_.clear();
-  fetched_ns_[name] = clock_.steady_ns();
+bool SharedFiles::is_usable(const std::string& name, const env::ExpectedFile* expected) {
+  using State = CacheCopies::State;
+  if (is_replaceable(name)) {
+    const auto added_ns = copies_.added_ns(name);
+    if (!added_ns || (!is_writer_ && clock_.steady_ns() - *added_ns >= kReplaceableLifeNs))
+      return false;
+  }
+  const State state = copies_.check(name);
+  if (state == State::kAbsent || state == State::kVerified) return state == State::kVerified;
+  if (expected == nullptr) return state == State::kUnverified;
+  const auto copy = local_.map(root_ + name);
+  if (!copy || base::sha256((*copy)->bytes()) != expected->digest) return false;
+  const std::string_view bytes = (*copy)->bytes();
+  copies_.add(name, bytes.size(), {base::crc32c(bytes), true}, clock_.steady_ns());
+  return true;
 }
 
-Result<std::uint64_t> SharedFiles::download(const std::string& name, const std::string& to) {
-  BRAID_ASSIGN(const auto file, local_.open(to, env::OpenMode::kCreateNew));
-  BRAID_ASSIGN(const bool is_found, remote_.download(name, *file));
+Result<SharedFiles::Download> SharedFiles::download(const std::string& name,
+                                                    const env::ExpectedFile* expected,
+                                                    env::File* to) {
+  SummingFile summed(to, expected != nullptr);
+  BRAID_ASSIGN(const bool is_found, remote_.download(name, summed));
   if (!is_found) return no_object(name);
-  if (!is_replaceable(name)) BRAID_TRY(file->sync());  // the next process trusts the copy
-  return file->size();
+  return Download{*summed.size(), summed.finish(expected)};
+}
+
+Result<SharedFiles::Download> SharedFiles::fetch(const std::string& name,
+                                                 const env::ExpectedFile* expected) {
+  const std::string path = root_ + name;
+  const std::string temporary =
+      root_ + "download-" + std::to_string(&mutex_of(name) - file_mutexes_.data()) + ".tmp";
+  std::ignore = local_.remove(temporary);
+  auto fetched = [&]() -> Result<Download> {
+    BRAID_ASSIGN(const auto file, local_.open(temporary, env::OpenMode::kCreateNew));
+    BRAID_ASSIGN(const Download copy, download(name, expected, file.get()));
+    if (!is_replaceable(name)) BRAID_TRY(file->sync());  // a crash may lose the checksum
+    BRAID_TRY(create_directories(local_, env::parent_of(path)));
+    BRAID_TRY(local_.rename(temporary, path));
+    return copy;
+  }();
+  if (fetched) {
+    copies_.add(name, fetched->size_bytes, fetched->sum, clock_.steady_ns());
+  } else {
+    std::ignore = local_.remove(temporary);
+  }
+  return fetched;
 }
 
 template <class Read>
-auto SharedFiles::with_copy(const std::string& name, const Read& read) -> decltype(read(name)) {
+auto SharedFiles::read_copy(const std::string& name, const env::ExpectedFile* expected,
+                            const Read& read) -> decltype(read(name)) {
   const std::string path = root_ + name;
-  const std::size_t lane = std::hash<std::string>()(name) % file_mutexes_.size();
-  if (is_current(path, name)) {
+  if (is_usable(name, expected)) {
     if (auto opened = read(path)) return opened;
   }
-  const env::Lock lock(file_mutexes_[lane]);
-  if (is_current(path, name)) {
+  const env::Lock lock(mutex_of(name));
+  if (is_usable(name, expected)) {
     if (auto opened = read(path)) return opened;
   }
-  copies_.remove(path);
-  const std::string temporary = root_ + "download-" + std::to_string(lane) + ".tmp";
-  std::ignore = local_.remove(temporary);
-  const auto size = download(name, temporary);
-  if (!size) {
-    std::ignore = local_.remove(temporary);
-    return size.error();
+  if (!is_essential(name)) copies_.drop(name);
+  for (int attempt = 1;; ++attempt) {
+    const auto fetched = fetch(name, expected);
+    if (!fetched && fetched.error().code() != ErrorCode::not_found) return fetched.error();
+    // If the back end has lost the file, the intact parts of a damaged copy are still of use.
+    auto opened = read(path);
+    if (opened) return opened;
+    if (!fetched) return fetched.error();
+    if (attempt == kFetchAttemptsMax) return opened;  // another thread may have evicted it at once
   }
-  BRAID_TRY(create_directories(local_, env::parent_of(path)));
-  BRAID_TRY(local_.rename(temporary, path));
-  auto opened = read(path);  // before it can be evicted
-  note_copy(path, name, *size);
-  return opened;
+}
+
+template <class Read>
+auto SharedFiles::with_copy(const std::string& name, const env::ExpectedFile* expected,
+                            const Read& read) -> decltype(read(name)) {
+  auto opened = read_copy(name, expected, read);
+  if (opened) evict();
+  FileUsers* const users = users_;
+  if (opened || opened.error().code() != ErrorCode::not_found || is_writer_ || users == nullptr ||
+      !name.starts_with("objects/") || !is_essential(name) || !users->may_be_reclaimed(name))
+    return opened;
+  return Error(ErrorCode::history_reclaimed,
+               "cleanup deleted a file that this read still needed, because the reader's lease "
+               "had lapsed or could not be written")
+      .with("file", name)
+      .with("reader_lease", "lapsed")
+      .with("remedy", "repeat the read");
 }
 
 Status SharedFiles::write_format_file() {
@@ -142,13 +194,21 @@ Result<std::unique_ptr<env::File>> SharedFiles::open(std::string_view path, env:
   if (mode != env::OpenMode::kRead)
     return Error(ErrorCode::internal, "a shared file cannot be written in place")
         .with("file", *name);
-  return with_copy(*name, [&](const std::string& copy) { return local_.open(copy, mode); });
+  return with_copy(*name, nullptr,
+                   [&](const std::string& copy) { return local_.open(copy, mode); });
 }
 
 Result<std::shared_ptr<const env::MappedFile>> SharedFiles::map(std::string_view path) {
   const auto name = name_of(path);
   if (!name) return local_.map(path);
-  return with_copy(*name, [this](const std::string& copy) { return local_.map(copy); });
+  return with_copy(*name, nullptr, [this](const std::string& copy) { return local_.map(copy); });
+}
+
+Result<std::shared_ptr<const env::MappedFile>> SharedFiles::map_expected(
+    const env::ExpectedFile& file) {
+  const auto name = name_of(file.path);
+  if (!name) return local_.map(file.path);
+  return with_copy(*name, &file, [this](const std::string& copy) { return local_.map(copy); });
 }
 
 Result<std::vector<std::string>> SharedFiles::list(std::string_view directory) {
@@ -193,16 +253,40 @@ Status SharedFiles::remove(std::string_view path) {
   if (!name) return local_.remove(path);
   BRAID_TRY(log_.check_lease());
   BRAID_TRY(remote_.remove(*name));
-  copies_.remove(path);
+  copies_.drop(*name);
   return Unit{};
+}
+
+Result<env::RemovedFiles> SharedFiles::remove_all(std::span<const std::string> paths) {
+  env::RemovedFiles removed;
+  std::map<std::string, std::vector<std::string>> by_folder;
+  for (const std::string& path : paths) {
+    if (const auto name = name_of(path)) {
+      by_folder[name->substr(0, name->find('/'))].push_back(*name);
+    } else if (const auto info = local_.stat(path); info && local_.remove(path)) {
+      removed = {removed.count + 1, removed.bytes + info->size_bytes};
+    }
+  }
+  for (auto& [folder, names] : by_folder) {
+    std::ranges::sort(names);
+    for (std::span<const std::string> rest = names; !rest.empty();) {
+      const auto batch = rest.first(std::min(rest.size(), store::kRemoveBatchKeys));
+      rest = rest.subspan(batch.size());
+      BRAID_ASSIGN(const auto objects, remote_.objects_of(batch));
+      BRAID_TRY(log_.check_lease());
+      BRAID_TRY(remote_.remove_objects(objects));
+      for (const std::string& name : batch) copies_.drop(name);
+      removed.count += objects.size();
+      for (const store::ObjectInfo& object : objects) removed.bytes += object.size_bytes;
+    }
+  }
+  return removed;
 }
 
 Status SharedFiles::remove_directory(std::string_view path) {
   if (!name_of(path)) return local_.remove_directory(path);
   const std::string prefix = std::string(path) + '/';
-  for (const std::string& copy : copies_.paths()) {
-    if (copy.starts_with(prefix)) copies_.remove(copy);
-  }
+  copies_.drop_if([&](const std::string& name) { return (root_ + name).starts_with(prefix); });
   return local_.remove_directory(path);
 }
 
@@ -220,33 +304,18 @@ Status SharedFiles::rename(std::string_view from, std::string_view to) {
   BRAID_TRY(log_.check_lease());
   BRAID_ASSIGN(const auto file, local_.map(from));
   BRAID_TRY(remote_.put(*name, file->bytes()));
-  const env::Lock lock(file_mutexes_[std::hash<std::string>()(*name) % file_mutexes_.size()]);
-  BRAID_TRY(local_.rename(from, to));
-  note_copy(std::string(to), *name, file->bytes().size());
+  const CacheCopies::Checksum sum{base::crc32c(file->bytes()), true};
+  {
+    const env::Lock lock(mutex_of(*name));
+    BRAID_TRY(local_.rename(from, to));
+    copies_.add(*name, file->bytes().size(), sum, clock_.steady_ns());
+  }
+  evict();
   return Unit{};
 }
 
 Status SharedFiles::sync_directory(std::string_view path) {
   return name_of(path) ? Status(Unit{}) : local_.sync_directory(path);
-}
-
-void SharedFiles::drop_copies() {
-  for (const std::string& path : copies_.paths()) copies_.remove(path);
-}
-
-Status SharedFiles::drop_deleted_copies() {
-  const std::vector<std::string> paths = copies_.paths();
-  if (paths.empty()) return Unit{};
-  FileSizes files;
-  for (const std::string_view folder : kSharedFolders) {
-    BRAID_ASSIGN(FileSizes found, remote_.list(std::string(folder) + '/'));
-    files.merge(found);
-  }
-  for (const std::string& path : paths) {
-    const std::string name = path.substr(root_.size());
-    if (is_replaceable(name) || !files.contains(name)) copies_.remove(path);
-  }
-  return Unit{};
 }
 
 }  // namespace braid::shared

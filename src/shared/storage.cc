@@ -108,9 +108,8 @@ Storage::~Storage() {
 }
 
 SharedLog::Parts Storage::log_parts() {
-  // Older checkpoints and idle caches may hold values that are now deleted.
+  // Older checkpoints may hold values that are now deleted.
   const auto remove_copies = [this](Position first) {
-    clear_unused_directories(env_.files, cache_);
     return remove_checkpoints_before(*objects_, first);
   };
   return {.env = env_, .stores = stores_, .mirror = *mirror_, .on_truncated = remove_copies};

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(verify DEPS base env columnar log state archive schema table index fragments manifest commit recovery history LIBS fmt::fmt)
+braid_layer(verify DEPS base env columnar log state archive schema table index fragments manifest commit recovery history maintenance LIBS fmt::fmt)

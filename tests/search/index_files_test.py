@@ -49,21 +49,15 @@ class IndexFiles(ref.SearchCase):
         self.braid("optimize")
         self.assertEqual(self.files(), self.built)
 
-    def test_damage_fails_the_search_but_not_a_write(self):
+    def test_damage_changes_no_result_and_optimize_repairs_it(self):
         for path, good in self.built.items():
-            name = path.parent.name
-            for code, bad in [("corrupt", b""), ("corrupt", good[:-1]),
-                              ("corrupt", good[:999] + bytes([good[999] ^ 1]) + good[1000:]),
-                              ("format_mismatch", b"BRAIDSG9" + good[8:])]:
+            for bad in [b"", good[:-1], good[:999] + bytes([good[999] ^ 1]) + good[1000:],
+                        b"BRAIDSG9" + good[8:]]:
                 path.write_bytes(bad)
-                error = self.refused(code, "query --lang cypher -e", QUERIES[name])
-                self.assertIn("projection rebuild", str(error))
-            if name == "vector":  # an exact search does not read the file
-                self.check("--exact")
-            self.mutate("main", 'insert Doc { k: -1, body: "cat", v: [1, 2, 3, 4] }')
-            self.mutate("main", "delete Doc where k = -1")
-            self.projection("rebuild", name)
-        self.check()
+                self.check()
+                self.assertIn(path.name, str(self.json("verify")["warnings"]))
+                self.braid("optimize")
+                self.assertEqual(self.files(), self.built)
 
     def test_a_killed_build_is_completed_with_the_same_bytes(self):
         shutil.rmtree(self.graph / "projections")
