@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Removes a node, an edge or an actor's name from all retained history (docs/user/erasure.md).
+// Removes nodes, edges or an actor's name from all retained history (docs/user/erasure.md).
 // Layer: engine.
 // Threads: any. Writes wait while rows are erased.
 #pragma once
@@ -10,12 +10,14 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "braid/job_types.h"
 
 namespace braid {
 
-/// Set exactly one of `row` and `actor_name`.
+/// Set either `actor_name`, or `row`, `rows` or both.
 struct EraseOptions {
-  /// An edge, or a node with every edge that ever had it as an endpoint.
+  /// An edge, or a node with every edge that ever had it as an endpoint. Its `id` is the row's id,
+  /// or its key as written: "2020-01-01" for a Date, a JSON array or object for a composite key.
   std::optional<RowName> row = {};
   /// The actor's commits keep their pseudonym.
   std::optional<std::string> actor_name = {};
@@ -24,6 +26,8 @@ struct EraseOptions {
   /// Who erases, and why. Both are logged.
   std::string actor = "unknown";
   std::string purpose = {};
+  /// More rows, as `row`. All are erased in one pass.
+  std::vector<RowName> rows = {};
 };
 
 struct EraseCounts {
@@ -40,6 +44,14 @@ struct EraseReport {
   std::uint64_t data_files_rewritten = 0;
   /// Why files with erased values may remain. The next cleanup or erase deletes them.
   std::optional<Error> unfinished = {};
+  /// The given rows that are neither in the retained history nor in a job.
+  std::vector<RowName> unmatched = {};
+  /// The jobs that held a key or a value of the rows, ascending. Those that had not ended and held
+  /// it in their definition are cancelled.
+  std::vector<job::JobId> jobs = {};
+  /// Whether the graph is in a bucket that keeps the earlier versions of deleted objects, which
+  /// still hold the data. Absent if the bucket does not tell.
+  std::optional<bool> bucket_keeps_versions = false;
 };
 
 /// A logged erasure. The log does not identify an erased row.
@@ -54,8 +66,9 @@ struct ErasureInfo {
 
 /// Succeeds if there is nothing to erase, and then finishes an interrupted erasure. Snapshots from
 /// before an erasure of rows fail with `history_reclaimed`. Needs the actions `reclaim` and
-/// `admin`. Errors: `bad_request` for an unknown type; `busy` during a bulk write or a multi-graph
-/// transaction; `unsupported` for rows of a graph in memory; those of a commit.
+/// `admin`. Errors: `bad_request` for an unknown type; `type_error` for an invalid key; `busy`
+/// during a bulk write or a multi-graph transaction; `unsupported` for rows of a graph in memory;
+/// those of a commit.
 Result<EraseReport> erase(Graph& graph, const EraseOptions& options);
 
 /// Oldest first. Reads the whole log.

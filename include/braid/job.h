@@ -4,7 +4,7 @@
 //   auto submitted = braid::job::submit(graph, {.algorithm = "pagerank", .write = {"rank"}});
 //   auto finished = braid::job::run(graph, submitted->id);
 //
-// Errors: `not_found` for an unknown job, and those of Graph::commit() for every write.
+// Errors: `not_found` for an unknown or deleted job, and those of Graph::commit() for every write.
 // Layer: engine.
 // Threads: any.
 #pragma once
@@ -49,6 +49,8 @@ Result<Outcome> renew(Graph& graph, const Lease& lease, std::uint64_t lease_ms =
                       const WriteOptions& options = {});
 Result<Outcome> fail(Graph& graph, const Lease& lease, std::string_view reason,
                      const WriteOptions& options = {});
+/// Commits delete_request(). The outcome has the state that the job was in.
+Result<Outcome> remove(Graph& graph, JobId id, const WriteOptions& options = {});
 
 Result<Job> status(const Graph& graph, JobId id);
 

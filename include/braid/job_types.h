@@ -99,5 +99,8 @@ DomainRequest publish_request(const Lease& lease);
 DomainRequest fail_request(const Lease& lease, std::string_view reason);
 /// `precondition_failed` if the job has succeeded or failed.
 DomainRequest cancel_request(JobId id, std::string_view reason = {});
+/// Deletes a job in any state, and revokes its lease. Its number is never used again. The values
+/// that it has published stay in the graph.
+DomainRequest delete_request(JobId id);
 
 }  // namespace braid::job

@@ -19,6 +19,7 @@
   X(backup)                     \
   X(verify)                     \
   X(maintenance)                \
+  X(erase)                      \
   X(projection)                 \
   X(projection_reads)           \
   X(export)                     \

@@ -202,6 +202,10 @@ DOMAINS = [
              between=[[["submitted", state], [0, 0]]
                       for state in ("submitted", "running", "publishing")],
              resume="job resume graph 2 --run"),
+        Step("job delete graph 2 --yes", [["submitted"], [1, 1]], ("job.delete",),
+             {"job": 2, "state": "succeeded", "deleted": True}),
+        Step("job delete graph 1 --yes", [[], [1, 1]], ("job.delete",),
+             {"job": 1, "state": "submitted", "deleted": True}),
     ], setup=(*CREATE, statement("mutate", "cypher",
                                  "MATCH (a) CREATE (a)-[:To]->(:Item {name: 'b', n: 0})")),
         refused=("--branch nowhere", "not_found"), cleans_up=True),

@@ -14,6 +14,7 @@ if(TARGET braid)
   foreach(name IN ITEMS shell_session omnigraph export
       truncation truncation_model truncation_kill
       damage erase erase_kill erase_model mapping algorithms table_shapes packed_storage
+      erase_keys job_removal
       work work_kill fleet languages rdf
       branch_statement cypher_commands cypher_functions merge schema_change history
       series broker schemaless json_property projection blob csv_input edge_pairs load input spill)

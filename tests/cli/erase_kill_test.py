@@ -32,6 +32,7 @@ class Kills(TruncationCase):
                         self.folder / "striker"], check=True)
         self.environment["ASAN_OPTIONS"] = "detect_leaks=0"  # the leak check needs ptrace too
         self.create(rows=[node(KEY, email=MAIL), node("a", age=1), edge("a", KEY)])
+        self.braid(f'job submit --external worker --options {{"seed":"{KEY}"}}')
         self.braid("optimize --checkpoint")
         self.put("main", node(KEY, city=CITY), node("a", age=2))
         before = self.export()
@@ -47,6 +48,10 @@ class Kills(TruncationCase):
                     self.verify()
                     rows = self.export()
                     self.assertIn(rows, (before, [node("a", age=2)]))
+                    job = self.json("job status 1")
+                    self.assertEqual((job["state"], job["options"]["seed"]),
+                                     ("submitted", KEY) if rows == before
+                                     else ("cancelled", "[erased]"))
                     kills[rows == before] += trace[-1] == ["-9"]
                     self.braid(ERASE if rows == before or number % 3 == 0 else "cleanup")
                     self.assertEqual(self.holders(KEY, MAIL, CITY), {})

@@ -5,7 +5,9 @@
 
 #include "braid/caller.h"
 #include "braid/erase.h"
+#include "braid/job.h"
 #include "engine/handles.h"
+#include "engine/job/job_runner.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -91,6 +93,54 @@ TEST_F(Erase, FailureAfterTheAppendIsRecovered) {
 
   ASSERT_GOOD(erase_ada(graph_));
 
+  expect_only_bob(graph_);
+}
+
+TEST_F(Erase, JobThatComputedBeforeTheErasureComputesAgain) {
+  const job::JobId id = job::submit(graph_, {.algorithm = "kcore", .write = {"count"}})->id;
+  job::RunOptions options;
+  options.lease_ms = job::kLeaseMsMax;
+  int writes = 0;
+  const auto write = [&](const auto& body) -> Status {
+    if (++writes == 2) BRAID_TRY(erase_ada(graph_));  // between the claim and the publication
+    return body(graph_);
+  };
+
+  const auto outcome =
+      engine::run_job({[&]() -> Result<Graph> { return graph_; }, write}, id, options);
+
+  ASSERT_GOOD(outcome);
+  EXPECT_EQ(outcome->written, 1U);
+  EXPECT_EQ(count_of(graph_, "bob"), 0);
+}
+
+TEST_F(Erase, JobDeletedWhileItComputesPublishesNothing) {
+  const job::JobId id = job::submit(graph_, {.algorithm = "kcore", .write = {"count"}})->id;
+  const auto read = [&]() -> Result<Graph> {
+    BRAID_TRY(job::remove(graph_, id));
+    return graph_;
+  };
+
+  const auto outcome =
+      engine::run_job({read, [&](const auto& body) { return body(graph_); }}, id, {});
+
+  EXPECT_EQ(code_of(outcome), ErrorCode::fenced);
+  EXPECT_EQ(count_of(graph_, "bob"), 3);
+  EXPECT_EQ(code_of(job::status(graph_, id)), ErrorCode::not_found);
+}
+
+TEST_F(Erase, OpenHandleThenSeesTheJobAsItWasLastWithoutTheKey) {
+  const job::JobId id = job::submit(graph_, {.external = "x"})->id;
+  ASSERT_GOOD(job::cancel(graph_, id, "ada asked for it"));
+  ASSERT_GOOD(job::resume(graph_, id));
+
+  const auto report = erase(graph_, {.rows = {{"Item", "ada"}, {"Item", "eve"}}});
+
+  ASSERT_GOOD(report);
+  EXPECT_EQ(report->jobs, std::vector{id});
+  ASSERT_EQ(report->unmatched.size(), 1U);
+  EXPECT_EQ(report->unmatched.front().id, "eve");
+  EXPECT_EQ(job::status(graph_, id)->state, job::State::kSubmitted);
   expect_only_bob(graph_);
 }
 

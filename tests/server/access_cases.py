@@ -216,6 +216,7 @@ JOBS = [
     write("command_job_fail", job=2, token=1, reason="failed"), write("command_job_resume", job=2),
     write("command_job_cancel", job=2), write("command_job_resume", job=2),
     write("command_job_run", job=2), read("command_job_status", job=2), read("command_job_list"),
+    write("command_job_delete", job=2, yes=True),
 ]
 
 MAINTENANCE = [
@@ -230,7 +231,9 @@ MAINTENANCE = [
     rows("query", query=CYPHER, lang="cypher"), rows("export"),
     rows("search", type="Doc", text_property="text", text="common"),
     write("command_cleanup", keep=1, yes=True),
-    write("command_erase", node=["Doc", "guessed"], yes=True), inspect("command_erasures"),
+    write("command_erase", node=["Doc", "guessed", "Doc", "none"], data="type,id\nDoc,nothing\n",
+          yes=True),
+    inspect("command_erasures"),
 ]
 
 DEPLOYMENT = {"files": {"cluster.yaml": "version: 1\ngraphs: {declared: {schema: s.pg}}",

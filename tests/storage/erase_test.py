@@ -31,6 +31,7 @@ class Erase(TruncationCase):
         self.graph = service.url("g")
         self.braid(f"init --schema - --as {ACTOR}", data=SCHEMA)
         first = self.load([node(KEY, email=MAIL), node("a", age=1), edge("a", KEY)])
+        self.braid(f'job submit --external worker --options {{"seed":"{KEY}"}}')
         self.braid("optimize --checkpoint")
         self.put("main", node(KEY, city=CITY), node("a", age=2))
         follower = self.enterContext(subprocess.Popen(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// braid job submit, run, status, list, cancel, resume, claim, stream, renew, publish, fail
+// braid job submit, run, status, list, cancel, resume, delete, claim, stream, renew, publish, fail
 #include "braid/job.h"
 
 #include <algorithm>
@@ -302,6 +302,13 @@ Result<int> run_cancel(Context& context) {
   return commit_operation(context, job::cancel_request(id_of(arguments), arguments.text(kReason)));
 }
 
+Result<int> run_delete(Context& context) {
+  const job::JobId id = id_of(context.arguments());
+  BRAID_TRY(context.confirm(
+      fmt::format("job {} will be deleted permanently, even if it is running", id.value)));
+  return commit_operation(context, job::delete_request(id));
+}
+
 Result<int> run_claim(Context& context) {
   const Arguments& arguments = context.arguments();
   return commit_operation(context, job::claim_request(id_of(arguments), lease_ms_of(arguments)));
@@ -456,6 +463,11 @@ void declare(Commands& commands) {
                       .examples = {"braid job resume shop.braid 1 --run"},
                       .options = options(kGraph, kJob, kRun, kRunOptions, kWriteOptions),
                       .run = run_resume});
+  commands.push_back({.name = "job delete",
+                      .summary = "Delete a job; the values that it has published stay",
+                      .examples = {"braid job delete shop.braid 1 --yes"},
+                      .options = options(kGraph, kJob, kYes, kWriteOptions, kFence),
+                      .run = run_delete});
   declare_worker_commands(commands);
 }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// braid optimize, braid cleanup, braid erase, braid erasures
-#include "braid/erase.h"
+// braid optimize, braid cleanup
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
@@ -83,74 +82,6 @@ Result<int> run_cleanup(Context& context) {
   return 0;
 }
 
-constexpr Option kNode{.name = "--node",
-                       .value = "TYPE ID",
-                       .help = "Erase a node and its edges",
-                       .excludes = "--edge",
-                       .value_count = 2};
-constexpr Option kEdge{
-    .name = "--edge", .value = "TYPE ID", .help = "Erase an edge", .value_count = 2};
-constexpr Option kActorName{.name = "--actor-name",
-                            .value = "NAME",
-                            .help = "Erase an actor's name; the commits keep their pseudonym"};
-constexpr Option kDryRun{.name = "--dry-run", .help = "Only count what would be erased"};
-
-constexpr const char* kNotReached =
-    "backups, exports and other copies; values repeated in other rows, in domains or in commit "
-    "metadata; readers that are still open";
-
-Result<EraseOptions> erase_options_of(const Arguments& arguments) {
-  const bool has_row = arguments.has(kNode) || arguments.has(kEdge);
-  if (has_row == arguments.has(kActorName))
-    return Error(ErrorCode::bad_request, "give one of --node, --edge and --actor-name");
-  EraseOptions what;
-  if (has_row) {
-    const bool is_edge = arguments.has(kEdge);
-    const std::vector<std::string> words = arguments.texts(is_edge ? kEdge : kNode);
-    what.row = RowName{words.front(), words.back(), is_edge};
-  } else {
-    what.actor_name = arguments.text(kActorName);
-  }
-  const WriteOptions who = write_options_of(arguments);
-  what.actor = who.actor;
-  what.purpose = who.purpose;
-  what.dry_run = arguments.has(kDryRun);
-  return what;
-}
-
-Result<int> run_erase(Context& context) {
-  BRAID_ASSIGN(const EraseOptions what, erase_options_of(context.arguments()));
-  if (!what.dry_run)
-    BRAID_TRY(context.confirm("the data will be erased permanently from all branches and history"));
-  return context.write_graph([&](Graph& graph) -> Status {
-    BRAID_ASSIGN(const EraseReport report, braid::erase(graph, what));
-    const EraseCounts& erased = report.erased;
-    BRAID_TRY(context.print_object(
-        {{"position", "nodes", "edges", "names", "records_rewritten", "data_files_rewritten",
-          "not_reached"},
-         {report.position ? Value(report.position->value) : Value(), erased.nodes, erased.edges,
-          erased.names, report.records_rewritten, report.data_files_rewritten, kNotReached}}));
-    if (report.unfinished) return *report.unfinished;
-    if (erased.nodes + erased.edges + erased.names == 0)
-      context.note(
-          "nothing matched: it does not exist in the retained history, or is already erased");
-    return Unit{};
-  });
-}
-
-Result<int> run_erasures(Context& context) {
-  BRAID_ASSIGN(const Graph graph, context.open_for_reading());
-  BRAID_ASSIGN(const std::vector<ErasureInfo> erasures, list_erasures(graph));
-  QueryResult result;
-  result.columns = {"position", "time", "actor", "purpose", "nodes", "edges", "names"};
-  for (const ErasureInfo& one : erasures) {
-    result.rows.push_back({one.position.value, DateTime{one.time_ms}, one.actor, one.purpose,
-                           one.erased.nodes, one.erased.edges, one.erased.names});
-  }
-  BRAID_TRY(context.print_rows(result));
-  return 0;
-}
-
 }  // namespace
 
 void declare(Commands& commands) {
@@ -166,18 +97,6 @@ void declare(Commands& commands) {
        .options = options(kGraph, kKeep, kOlderThan,
                           kYes.with_help("Allow history to be deleted permanently"), kLockOptions),
        .run = run_cleanup});
-  commands.push_back({.name = "erase",
-                      .summary = "Remove a node, an edge or an actor's name from all history",
-                      .examples = {"braid erase shop.braid --node Person ada --yes"},
-                      .options = options(kGraph, kNode, kEdge, kActorName, kDryRun,
-                                         kYes.with_help("Allow the data to be erased permanently"),
-                                         kActor, kPurpose, kLockOptions),
-                      .run = run_erase});
-  commands.push_back({.name = "erasures",
-                      .summary = "List who erased data, when and why",
-                      .examples = {"braid erasures shop.braid"},
-                      .options = options(kGraph, kRowOptions),
-                      .run = run_erasures});
 }
 
 }  // namespace braid::cli::maintenance_group

@@ -65,7 +65,7 @@ std::vector<CommandRule> domain_rules() {
       {{"kv put", "kv delete", "kv cas", "blob put", "blob ref", "blob unref", "outbox claim",
         "outbox ack", "outbox release", "outbox rewind", "work submit", "work claim", "work renew",
         "work defer", "work cancel", "work prune", "job cancel", "job claim", "job renew",
-        "job fail", "outbox delete",
+        "job fail", "job delete", "outbox delete",
         "broker publish", "broker consume", "broker ack", "broker nack", "broker renew",
         "broker subscribe", "broker unsubscribe", "broker configure", "broker requeue",
         "broker discard", "broker purge", "series append", "series retain", "series delete"},

@@ -67,9 +67,10 @@ Result<commit::Decision> decide_job_step(const DomainRequest& request,
                                          const commit::DecideContext& context) {
   const std::string& operation = request.operation;
   BRAID_ASSIGN(const job::JobId id, job_id_of(request));
-  BRAID_ASSIGN(JobRecord record, find_job(context.view, id));
+  BRAID_ASSIGN(JobRecord record, find_job_or_stub(context.view, id));
   if (const auto* const token = columnar::find_field_as<std::uint64_t>(request.arguments, "token"))
     BRAID_TRY(check_job_token(record, *token));
+  BRAID_TRY(check_not_deleted(record));
   BRAID_ASSIGN(const job::State next, next_job_state(record, operation, context.time_ms));
   if (operation == "claim" || operation == "renew") {
     Lease lease{record.token, record.lease_until_ms};
@@ -96,6 +97,17 @@ Result<commit::Decision> decide_job_step(const DomainRequest& request,
   return commit::Decision{job_fields(record), job_summary(record), operation != "renew"};
 }
 
+Result<commit::Decision> decide_job_deletion(const DomainRequest& request,
+                                             const commit::DecideContext& context) {
+  BRAID_ASSIGN(const job::JobId id, job_id_of(request));
+  BRAID_ASSIGN(JobRecord record, find_job(context.view, id));
+  record.lease_until_ms = 0;
+  Value::Object result = job_summary(record);
+  result.names.emplace_back("deleted");
+  result.values.emplace_back(true);
+  return commit::Decision{job_fields(stub_of(record, context.time_ms)), std::move(result)};
+}
+
 class JobHandler final : public commit::DomainHandler {
  public:
   std::string_view name() const override { return job::kDomain; }
@@ -112,7 +124,7 @@ class JobHandler final : public commit::DomainHandler {
       return check_arguments(request,
                              {{"definition", Parameter::Type::kBytes, job::kDefinitionBytesMax}});
     BRAID_TRY(job_id_of(request));
-    if (operation == "resume") return check_arguments(request, {});
+    if (operation == "resume" || operation == "delete") return check_arguments(request, {});
     if (operation == "cancel") return check_arguments(request, {reason});
     if (operation == "fail") return check_arguments(request, {count("token"), reason});
     if (operation == "prepare") return check_arguments(request, {count("token")});
@@ -129,6 +141,7 @@ class JobHandler final : public commit::DomainHandler {
 
   Result<commit::Decision> decide(const DomainRequest& request,
                                   const commit::DecideContext& context) const override {
+    if (request.operation == "delete") return decide_job_deletion(request, context);
     if (request.operation != "submit" && request.operation != "resume")
       return decide_job_step(request, context);
     const auto* const pinned = columnar::find_field_as<Value::Object>(request.arguments, "pinned");

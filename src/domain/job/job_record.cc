@@ -106,6 +106,22 @@ Result<std::string> job_entry(const commit::DomainView& view, std::string_view p
 
 }  // namespace
 
+JobRecord stub_of(const JobRecord& deleted, std::int64_t time_ms) {
+  JobRecord stub;
+  stub.id = deleted.id;
+  stub.branch = deleted.branch;
+  stub.state = job::State::kCancelled;
+  stub.updated_ms = time_ms;
+  return stub;
+}
+
+Status check_not_deleted(const JobRecord& record) {
+  if (!record.is_stub()) return Unit{};
+  return Error(ErrorCode::not_found, "the job was deleted")
+      .with("job", record.id.value)
+      .with("state", "deleted");
+}
+
 Value::Object job_fields(const JobRecord& record) {
   JobFieldWriter writer;
   visit_job_fields(record, writer);
@@ -170,8 +186,21 @@ Result<job::JobId> last_job_id(const commit::DomainView& view) {
 }
 
 Result<JobRecord> find_job(const commit::DomainView& view, job::JobId id) {
+  BRAID_ASSIGN(JobRecord record, find_job_or_stub(view, id));
+  BRAID_TRY(check_not_deleted(record));
+  return record;
+}
+
+Result<JobRecord> find_job_or_stub(const commit::DomainView& view, job::JobId id) {
   BRAID_ASSIGN(const std::string bytes, job_entry(view, kAllJobs, id));
   return decode_job(bytes);
+}
+
+Result<std::optional<JobRecord>> job_of_entry(std::string_view key, std::string_view value) {
+  if (!key.starts_with(kAllJobs) && !key.starts_with(kActiveJobs))
+    return std::optional<JobRecord>();
+  BRAID_ASSIGN(JobRecord record, decode_job(value));
+  return std::optional(std::move(record));
 }
 
 Result<std::string> find_cursor_key(const commit::DomainView& view, job::JobId id) {
@@ -187,7 +216,7 @@ Status scan_jobs(const commit::DomainView& view, job::JobId after, bool skip_end
       view.scan(kJobsScope, {prefix, last_key}, [&](std::string_view, std::string_view bytes) {
         const auto record = decode_job(bytes);
         if (!record) status = record.error();
-        return record && visit(*record);
+        return record && (record->is_stub() || visit(*record));
       }));
   return status;
 }

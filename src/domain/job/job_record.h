@@ -3,7 +3,9 @@
 // Threads: pure functions.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,7 +25,15 @@ struct JobRecord : job::Job {
   BranchIncarnation incarnation;
   /// Where the pinned commit is.
   manifest::Fork pin;
+
+  /// A deleted job leaves a stub, which is a cancelled job without a definition.
+  bool is_stub() const { return definition.algorithm.empty() && definition.external.empty(); }
 };
+
+/// Keeps the branch, so that a retried publication still finds its receipt.
+JobRecord stub_of(const JobRecord& deleted, std::int64_t time_ms);
+/// `not_found` {job, state} for a stub.
+Status check_not_deleted(const JobRecord& record);
 
 Value::Object job_fields(const JobRecord& record);
 /// Ignores other fields. `corrupt` if one is missing or has another type.
@@ -39,6 +49,9 @@ void put_job(commit::DomainWrites& writes, const JobRecord& record, const Blob* 
 Result<job::JobId> last_job_id(const commit::DomainView& view);
 /// `not_found` {job}.
 Result<JobRecord> find_job(const commit::DomainView& view, job::JobId id);
+Result<JobRecord> find_job_or_stub(const commit::DomainView& view, job::JobId id);
+/// The job in an entry of the domain; nothing if the key is of another kind.
+Result<std::optional<JobRecord>> job_of_entry(std::string_view key, std::string_view value);
 Result<std::string> find_cursor_key(const commit::DomainView& view, job::JobId id);
 /// Visits the jobs after `after` in order, until `visit` returns false.
 Status scan_jobs(const commit::DomainView& view, job::JobId after, bool skip_ended,

@@ -38,6 +38,8 @@ DomainRequest job::cancel_request(JobId id, std::string_view reason) {
   return job_request("cancel", id, columnar::make_fields({{"reason", std::string(reason)}}));
 }
 
+DomainRequest job::delete_request(JobId id) { return job_request("delete", id, {}); }
+
 DomainRequest domain::submit_job_request(const JobRecord& unpinned) {
   base::ByteWriter bytes;
   columnar::put_fields(bytes, job_fields(unpinned));

@@ -6,50 +6,30 @@
 
 #include "commit/record.h"
 #include "manifest/commit_meta.h"
-#include "schema/evolution.h"
 #include "state/keys.h"
 
 namespace braid::engine {
 namespace {
 
-/// A former name selects a type only if no branch or tag has that type any more.
-std::set<TableId> tables_to_erase_from(const manifest::Root& root, const RowName& name) {
-  const auto is_named = [&](const schema::TypeRef& type) {
-    return type.is_edge == name.is_edge && (type->is_schemaless || type->name == name.type);
-  };
-  std::set<TableId> named;
-  std::set<TableId> current;
-  for (const manifest::Branch* const branch : root.branches.list()) {
-    for (const schema::TypeRef type : schema::types_of(root.catalogs->schema_at(branch->catalog))) {
-      current.insert(type->id);
-      if (is_named(type)) named.insert(type->id);
-    }
-  }
-  for (const auto& [position, version] : root.catalogs->versions()) {
-    for (const schema::TypeRef type : schema::types_of(version->catalog->schema())) {
-      if (is_named(type) && !current.contains(type->id)) named.insert(type->id);
-    }
-  }
-  return named;
-}
-
 class EntityFinder {
  public:
-  EntityFinder(const history::Store& store, const manifest::Root& root, const RowName& name,
-               std::set<TableId> named)
-      : store_(store), root_(root), name_(name), entity_{name.id} {
-    entity_.named = std::move(named);
-    for (const TableId table : entity_.named) entity_.rows[table];
+  EntityFinder(const history::Store& store, const manifest::Root& root,
+               std::span<const NamedRow> names)
+      : store_(store), root_(root) {
+    for (const NamedRow& name : names) {
+      for (const auto& [table, id] : name.candidates) {
+        entity_.named[table].insert(id);
+        entity_.rows[table];
+        if (!name.written.is_edge) node_tables_.insert(table);
+      }
+    }
     for (const auto& [position, version] : root.catalogs->versions()) {
       const schema::Schema& schema = version->catalog->schema();
       for (const schema::EdgeType& edge : schema.edge_types()) {
-        if (entity_.named.contains(schema.from_type(edge).id))
-          entity_.incident.emplace(edge.id, state::Direction::kOut);
-        if (entity_.named.contains(schema.to_type(edge).id))
-          entity_.incident.emplace(edge.id, state::Direction::kIn);
+        add_incident(edge.id, state::Direction::kOut, schema.from_type(edge).id);
+        add_incident(edge.id, state::Direction::kIn, schema.to_type(edge).id);
       }
     }
-    for (const auto& [table, direction] : entity_.incident) entity_.rows[table];
   }
 
   Result<ErasedEntity> run() && {
@@ -64,26 +44,33 @@ class EntityFinder {
       if (!file.ordinals.empty()) entity_.files.push_back(std::move(file));
     }
     for (const auto& [table, ids] : entity_.rows)
-      (entity_.named.contains(table) && !name_.is_edge ? entity_.nodes : entity_.edges) +=
-          ids.size();
+      (node_tables_.contains(table) ? entity_.nodes : entity_.edges) += ids.size();
     return std::move(entity_);
   }
 
  private:
-  void note_id(TableId table, std::string_view id) {
-    if (id == name_.id && entity_.named.contains(table)) entity_.rows[table].emplace(id);
+  void add_incident(TableId edges, state::Direction direction, TableId nodes) {
+    if (!node_tables_.contains(nodes)) return;
+    entity_.incident[{edges, direction}].insert(nodes);
+    entity_.rows[edges];
   }
 
-  void note_row(TableId table, const table::RowImage& row) {
-    note_id(table, row.id);
-    if (entity_.is_endpoint(table, state::Direction::kOut, row.src) ||
-        entity_.is_endpoint(table, state::Direction::kIn, row.dst))
-      entity_.rows[table].insert(row.id);
+  void note_id(TableId table, std::string_view id) {
+    if (entity_.is_named(table, id)) entity_.rows[table].emplace(id);
+  }
+
+  void note_end(TableId table, std::string_view edge, state::Direction direction,
+                std::string_view node) {
+    const std::optional<TableId> nodes = entity_.endpoint_table(table, direction, node);
+    if (!nodes) return;
+    entity_.rows[table].emplace(edge);
+    entity_.endpoints.emplace(*nodes, node);
   }
 
   // A unique value outlives the data file of its row.
   Status search_unique_values() {
-    for (const TableId table : entity_.named) {
+    for (const auto& named : entity_.named) {
+      const TableId table = named.first;
       BRAID_TRY(visit_state(*root_.state, table_key_prefix(state::KeyFamily::unique, table),
                             [&](std::string_view, std::string_view holder) -> Status {
                               note_id(table, holder);
@@ -114,16 +101,11 @@ class EntityFinder {
 
   Status search_record(const log::Record& record) {
     BRAID_TRY(search_file_references(record));
-    const auto* const body = record.section(state::number_of(state::SectionTag::changes));
-    if (body == nullptr || commit::is_reduced(record, state::SectionTag::changes) ||
-        body->find(name_.id) == std::string::npos)
-      return Unit{};
-    BRAID_ASSIGN(const schema::Schema* const schema, schema_of_changes(root_, record));
-    BRAID_ASSIGN(const table::ChangeSet changes, table::decode_change_set(*body, *schema));
-    for (const table::TableChanges& changed : changes.tables) {
-      for (const table::RowChange& change : changed.rows) note_row(changed.table, change.row);
-    }
-    return Unit{};
+    return visit_logged_rows(root_, record, [this](TableId table, const table::RowImage& row) {
+      note_id(table, row.id);
+      note_end(table, row.id, state::Direction::kOut, row.src);
+      note_end(table, row.id, state::Direction::kIn, row.dst);
+    });
   }
 
   /// The schema history of each incarnation, from the branch that reads it furthest.
@@ -166,11 +148,16 @@ class EntityFinder {
   Status search_file(const AffectedFile& file) {
     const TableId table = file.pin->table;
     BRAID_ASSIGN(const auto rows, store_.fragments.fragment(*file.pin, file.type, file.is_edge));
-    if (entity_.named.contains(table)) {
-      BRAID_ASSIGN(const auto place, rows->find(name_.id));
-      if (place) entity_.rows[table].insert(name_.id);
-      return Unit{};
+    if (const auto named = entity_.named.find(table); named != entity_.named.end()) {
+      for (const std::string& id : named->second) {
+        if (!file.pin->may_have(id)) continue;
+        BRAID_ASSIGN(const auto place, rows->find(id));
+        if (place) entity_.rows[table].insert(id);
+      }
     }
+    if (!entity_.incident.contains({table, state::Direction::kOut}) &&
+        !entity_.incident.contains({table, state::Direction::kIn}))
+      return Unit{};
     table::FragmentCursor cursor(rows);
     std::string scratch;
     BRAID_TRY(cursor.seek(""));
@@ -179,7 +166,7 @@ class EntityFinder {
            {std::pair(table::IdColumn::src, state::Direction::kOut),
             std::pair(table::IdColumn::dst, state::Direction::kIn)}) {
         BRAID_ASSIGN(const std::string_view node, rows->text(cursor.place(), column, scratch));
-        if (entity_.is_endpoint(table, direction, node)) entity_.rows[table].emplace(cursor.id());
+        note_end(table, cursor.id(), direction, node);
       }
       BRAID_TRY(cursor.next());
     }
@@ -200,20 +187,25 @@ class EntityFinder {
 
   const history::Store& store_;
   const manifest::Root& root_;
-  const RowName& name_;
+  std::set<TableId> node_tables_;
   ErasedEntity entity_;
 };
 
 }  // namespace
 
+std::optional<TableId> ErasedEntity::endpoint_table(TableId table, state::Direction direction,
+                                                    std::string_view node) const {
+  const auto tables = incident.find({table, direction});
+  if (tables == incident.end()) return std::nullopt;
+  for (const TableId candidate : tables->second) {
+    if (is_named(candidate, node)) return candidate;
+  }
+  return std::nullopt;
+}
+
 Result<ErasedEntity> find_entity(const history::Store& store, const manifest::Root& root,
-                                 const RowName& name) {
-  std::set<TableId> named = tables_to_erase_from(root, name);
-  if (!named.empty()) return EntityFinder(store, root, name, std::move(named)).run();
-  return Error(ErrorCode::bad_request, name.is_edge ? "no branch has an edge type with this name"
-                                                    : "no branch has a node type with this name")
-      .with("type", name.type)
-      .with("remedy", "list the types with \"braid schema show\"");
+                                 std::span<const NamedRow> names) {
+  return EntityFinder(store, root, names).run();
 }
 
 Result<const schema::Schema*> schema_of_changes(const manifest::Root& root,
@@ -225,6 +217,20 @@ Result<const schema::Schema*> schema_of_changes(const manifest::Root& root,
   if (root.catalogs->has(meta.catalog)) return &root.catalogs->schema_at(meta.catalog);
   return Error(ErrorCode::corrupt, "a commit names a schema that does not exist")
       .with("position", record.position.value);
+}
+
+Status visit_logged_rows(const manifest::Root& root, const log::Record& record,
+                         const RowVersionVisitor& visit) {
+  const auto* const body = record.section(state::number_of(state::SectionTag::changes));
+  if (body == nullptr || body->empty() || commit::is_reduced(record, state::SectionTag::changes) ||
+      record.type == state::number_of(state::RecordType::intent_confirmed))
+    return Unit{};
+  BRAID_ASSIGN(const schema::Schema* const schema, schema_of_changes(root, record));
+  BRAID_ASSIGN(const table::ChangeSet changes, table::decode_change_set(*body, *schema));
+  for (const table::TableChanges& changed : changes.tables) {
+    for (const table::RowChange& change : changed.rows) visit(changed.table, change.row);
+  }
+  return Unit{};
 }
 
 Status visit_state(const state::State& state, std::string_view prefix,

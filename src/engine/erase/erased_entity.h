@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the rows of one node or edge in the log, the state store and the data files.
+// Finds the rows of the given nodes and edges in the log, the state store and the data files.
 // Threads: one, while nothing is committed.
 #pragma once
 
@@ -7,13 +7,16 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "braid/graph.h"
+#include "engine/erase/written_key.h"
 #include "history/store.h"
 
 namespace braid::engine {
@@ -28,21 +31,30 @@ struct AffectedFile {
   std::vector<std::uint32_t> ordinals = {};
 };
 
+using IdsByTable = std::map<TableId, std::set<std::string, std::less<>>>;
+
 struct ErasedEntity {
-  /// The id that the user gave.
-  std::string id;
+  /// The ids that the user's keys stand for, whether or not they exist.
+  IdsByTable named = {};
   /// The ids that were found, for every table that could have one.
-  std::map<TableId, std::set<std::string, std::less<>>> rows = {};
+  IdsByTable rows = {};
   std::vector<AffectedFile> files = {};
   std::uint64_t nodes = 0;
   std::uint64_t edges = 0;
-  /// The tables of the type that the user gave.
-  std::set<TableId> named = {};
-  /// The edge tables that can have the node as this endpoint.
-  std::set<std::pair<TableId, state::Direction>> incident = {};
+  /// For each end of an edge table, the named node tables that it can refer to.
+  std::map<std::pair<TableId, state::Direction>, std::set<TableId>> incident = {};
+  /// The named nodes that a found edge refers to.
+  std::set<TableRow> endpoints = {};
 
+  bool is_named(TableId table, std::string_view row) const {
+    const auto found = named.find(table);
+    return found != named.end() && found->second.contains(row);
+  }
+  /// The table of `node`, if it is a named node at this end of the edge table.
+  std::optional<TableId> endpoint_table(TableId table, state::Direction direction,
+                                        std::string_view node) const;
   bool is_endpoint(TableId table, state::Direction direction, std::string_view node) const {
-    return node == id && incident.contains({table, direction});
+    return endpoint_table(table, direction, node).has_value();
   }
   bool has(TableId table, std::string_view row) const {
     const auto found = rows.find(table);
@@ -50,13 +62,18 @@ struct ErasedEntity {
   }
 };
 
-/// Requires: the state store has applied the root. `bad_request` for an unknown type.
+/// Requires: the state store has applied the root.
 Result<ErasedEntity> find_entity(const history::Store& store, const manifest::Root& root,
-                                 const RowName& name);
+                                 std::span<const NamedRow> names);
 
 /// The schema that a record's change set was written under.
 Result<const schema::Schema*> schema_of_changes(const manifest::Root& root,
                                                 const log::Record& record);
+
+using RowVersionVisitor = std::function<void(TableId table, const table::RowImage& row)>;
+/// Visits the row versions that a log record holds itself, not those in its data files.
+Status visit_logged_rows(const manifest::Root& root, const log::Record& record,
+                         const RowVersionVisitor& visit);
 
 using StateEntryVisitor = std::function<Status(std::string_view key, std::string_view value)>;
 Status visit_state(const state::State& state, std::string_view prefix,

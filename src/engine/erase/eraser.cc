@@ -59,8 +59,10 @@ Result<EraseReport> Eraser::run_erasure() {
   who.actor = options_.actor;
   who.purpose = options_.purpose;
   BRAID_ASSIGN(const write::Gateway gateway, core_.enter(write::Method::erase, who));
-  if (options_.row.has_value() == options_.actor_name.has_value())
-    return Error(ErrorCode::bad_request, "name either a row or an actor to erase");
+  std::vector<RowName> rows = options_.rows;
+  if (options_.row) rows.insert(rows.begin(), *options_.row);
+  if (rows.empty() != options_.actor_name.has_value())
+    return Error(ErrorCode::bad_request, "name either rows or an actor to erase");
   BRAID_ASSIGN(const commit::MutationBatch batch,
                gateway.make_batch(write::Method::erase,
                                   *core_.roots_.get()->branch(manifest::kMainBranch), who));
@@ -73,12 +75,11 @@ Result<EraseReport> Eraser::run_erasure() {
   core_.maintenance_->while_paused([&] {
     erased = gateway->while_paused([&]() -> Status {
       BRAID_TRY(core_.check_open());
-      return options_.row ? erase_row(gateway, *options_.row)
-                          : erase_name(gateway, *options_.actor_name);
+      return rows.empty() ? erase_name(gateway, *options_.actor_name) : erase_rows(gateway, rows);
     });
   });
   BRAID_TRY(erased);
-  if (options_.dry_run || !options_.row) return report_;
+  if (options_.dry_run || rows.empty()) return report_;
   if (const Status deleted = delete_old_files(); !deleted) {
     report_.unfinished =
         Error(deleted.error().code(), "the data is erased, but files that hold it may remain")
@@ -104,32 +105,42 @@ Status Eraser::erase_name(const write::Gateway& gateway, const std::string& name
   return names.forget(erasure_.erased_principal);
 }
 
-Status Eraser::erase_row(const write::Gateway& gateway, const RowName& row) {
+Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowName>& rows) {
   if (archive::archive_of(*core_.log_) == nullptr)
     return Error(ErrorCode::unsupported, "rows cannot be erased from a graph in memory");
   BRAID_TRY(core_.drain_state());
   const auto root = core_.roots_.get();
   BRAID_TRY(refuse_unfinished_writes(*root));
-  BRAID_ASSIGN(const ErasedEntity entity, find_entity(core_.store(), *root, row));
+  BRAID_ASSIGN(const std::vector<NamedRow> names, resolve_row_names(*root, rows));
+  BRAID_ASSIGN(const ErasedEntity entity, find_entity(core_.store(), *root, names));
+  BRAID_ASSIGN(const ErasedJobs jobs, ErasedJobs::find(core_.store(), *root, entity, names));
+  for (const NamedRow& name : names) {
+    const auto is_found = [&](const TableRow& row) {
+      return entity.has(row.first, row.second) || entity.endpoints.contains(row) ||
+             jobs.mention(row);
+    };
+    if (std::ranges::none_of(name.candidates, is_found)) report_.unmatched.push_back(name.written);
+  }
+  report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
   report_.erased.nodes = erasure_.nodes = entity.nodes;
   report_.erased.edges = erasure_.edges = entity.edges;
-  if (options_.dry_run || entity.nodes + entity.edges == 0) return Unit{};
+  if (options_.dry_run || entity.nodes + entity.edges + jobs.ids().size() == 0) return Unit{};
   BRAID_ASSIGN(erasure_.hash_of_rows, hash_on_main(core_.store(), entity));
   BRAID_TRY(core_.names_->remember(erasure_.principal, options_.actor));
-  BRAID_TRY(replace_history(gateway, *root, entity));
+  BRAID_TRY(replace_history(gateway, *root, entity, jobs));
   report_.position = root->position.next();
   report_.data_files_rewritten = entity.files.size();
   return archive::archive_of(*core_.log_)->adopt_newest();
 }
 
 Status Eraser::replace_history(const write::Gateway& gateway, const manifest::Root& root,
-                               const ErasedEntity& entity) {
+                               const ErasedEntity& entity, const ErasedJobs& jobs) {
   env::Env& env = core_.env();
   fragments::FragmentStore::Operation operation(core_.fragments(),
                                                 env::make_ulid(env.clock, env.random));
   BRAID_ASSIGN(const FileReplacements files,
                FileReplacements::write(core_.fragments(), operation.id(), *root.layers, entity));
-  const Redaction redaction{root, entity, files};
+  const Redaction redaction{root, entity, files, jobs};
   const auto request = std::make_shared<commit::ErasureRequest>();
   const std::shared_ptr<table::Layers> layers = files.replace(*root.layers, request->writes);
   layers->set_erased_at(root.position.next());

@@ -9,6 +9,7 @@
 
 namespace braid::engine {
 
+class ErasedJobs;
 class GraphCore;
 struct ErasedEntity;
 
@@ -23,9 +24,9 @@ class Eraser {
 
   // These run while nothing else is committed.
   Status erase_name(const write::Gateway& gateway, const std::string& name);
-  Status erase_row(const write::Gateway& gateway, const RowName& row);
+  Status erase_rows(const write::Gateway& gateway, const std::vector<RowName>& rows);
   Status replace_history(const write::Gateway& gateway, const manifest::Root& root,
-                         const ErasedEntity& entity);
+                         const ErasedEntity& entity, const ErasedJobs& jobs);
   Status drop_projection_files(const table::Layers& kept) const;
 
   /// Deletes what the last erasure has replaced.

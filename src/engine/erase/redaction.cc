@@ -28,8 +28,12 @@ bool is_chosen_value_entry(std::string_view key, std::string_view value) {
   return std::ranges::any_of(columnar::read_fields(reader).values, is_chosen_value);
 }
 
-Result<std::string> without_chosen_values(const std::string& body) {
+Result<std::string> redacted_effects(const Redaction& redaction, const std::string& body) {
   BRAID_ASSIGN(commit::DomainSection section, commit::decode_domain_section(body));
+  if (section.domain == job::kDomain) {
+    BRAID_TRY(redaction.jobs.redact(section));
+    return commit::encode(section);
+  }
   if (section.domain != kMergeStateName) return body;
   for (commit::DomainEffect& operation : section.operations) {
     if (!operation.effect) continue;
@@ -79,7 +83,7 @@ Result<std::string> redacted_body(const Redaction& redaction, const log::Section
       });
       return edges.empty() ? std::string() : commit::encode(edges);
     }
-    case state::SectionTag::domain: return without_chosen_values(section.body);
+    case state::SectionTag::domain: return redacted_effects(redaction, section.body);
     default: return section.body;
   }
 }
@@ -162,6 +166,7 @@ Status Redaction::append_removals(std::vector<state::StateWrite>& writes) const 
     for (const auto& [table, ids] : entity.rows)
       BRAID_TRY(visit_state(*root.state, table_key_prefix(family, table), remove));
   }
+  BRAID_TRY(jobs.append_writes(*root.state, writes));
   // A tombstone, so that an earlier resolution of the conflict does not apply again.
   const auto withdraw = [&](std::string_view key, std::string_view value) -> Status {
     if (!is_chosen_value_entry(key, value)) return Unit{};

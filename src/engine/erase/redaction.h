@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/erase/erased_jobs.h"
 #include "engine/erase/file_replacements.h"
 
 namespace braid::engine {
@@ -16,6 +17,7 @@ struct Redaction {
   const manifest::Root& root;
   const ErasedEntity& entity;
   const FileReplacements& files;
+  const ErasedJobs& jobs;
 
   /// Replaces section bodies and keeps their digests. Returns whether any has changed.
   Result<bool> rewrite(log::Record& record) const;

@@ -14,6 +14,11 @@ Result<domain::JobRecord> current_job(GraphCore& core, job::JobId id) {
   return domain::find_job(job_view(*root), id);
 }
 
+Result<domain::JobRecord> current_job_or_stub(GraphCore& core, job::JobId id) {
+  BRAID_ASSIGN(const auto root, core.root());
+  return domain::find_job_or_stub(job_view(*root), id);
+}
+
 Result<std::shared_ptr<const SnapshotCore>> job_target(GraphCore& core,
                                                        const domain::JobRecord& record) {
   BRAID_ASSIGN(const auto root, core.root());
@@ -40,7 +45,7 @@ Result<GraphCore*> core_for_job(const Graph& graph, job::JobId id, std::string_v
                permit.core({method.empty() ? need::domain_read(job::kDomain, scope)
                                            : need::domain_change(job::kDomain, scope, method)}));
   if (!permit.is_checked()) return core;
-  BRAID_ASSIGN(const domain::JobRecord record, current_job(*core, id));
+  BRAID_ASSIGN(const domain::JobRecord record, current_job_or_stub(*core, id));
   return permit.core({need::read(record.branch)});
 }
 
@@ -49,7 +54,7 @@ Result<GraphCore*> core_for_job_results(const Graph& graph, job::JobId id,
   BRAID_ASSIGN(GraphCore* const core, core_for_job(graph, id, method));
   const Permit permit(graph);
   if (!permit.is_checked()) return core;
-  BRAID_ASSIGN(const domain::JobRecord record, current_job(*core, id));
+  BRAID_ASSIGN(const domain::JobRecord record, current_job_or_stub(*core, id));
   return permit.core({need::change(record.branch, method)});
 }
 

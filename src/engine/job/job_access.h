@@ -14,6 +14,7 @@ namespace braid::engine {
 
 commit::DomainView job_view(const manifest::Root& root);
 Result<domain::JobRecord> current_job(GraphCore& core, job::JobId id);
+Result<domain::JobRecord> current_job_or_stub(GraphCore& core, job::JobId id);
 /// The head of the job's branch. `not_found` if it was deleted, even if its name is in use again.
 Result<std::shared_ptr<const SnapshotCore>> job_target(GraphCore& core,
                                                        const domain::JobRecord& record);

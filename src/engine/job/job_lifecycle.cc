@@ -121,6 +121,10 @@ Result<Outcome> fail(Graph& graph, const Lease& lease, std::string_view reason,
   return commit_step(graph, fail_request(lease, reason), options);
 }
 
+Result<Outcome> remove(Graph& graph, JobId id, const WriteOptions& options) {
+  return commit_step(graph, delete_request(id), options);
+}
+
 Result<Job> status(const Graph& graph, JobId id) {
   return engine::guarded([&]() -> Result<Job> {
     BRAID_ASSIGN(auto* const core, engine::core_for_job(graph, id));

@@ -43,7 +43,7 @@ class Publication {
 
   Result<Outcome> commit(WriteOptions options) {
     BRAID_ASSIGN(writer_, core_.writer());
-    BRAID_ASSIGN(job_, engine::current_job(core_, lease_.job));
+    BRAID_ASSIGN(job_, engine::current_job_or_stub(core_, lease_.job));
     options.branch = job_.branch;
     vectors_ = engine::make_vector_table(
         core_, engine::callers_limits(options.caller, {default_query_memory_bytes()}));

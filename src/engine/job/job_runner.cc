@@ -21,17 +21,26 @@ class JobRunner {
   Result<job::Outcome> run(job::JobId id) {
     BRAID_TRY(graph_.write([&](Graph& writer) { return claim(writer, id); }));
     if (outcome_.state == job::State::kSucceeded) return outcome_;
-    const Status finished = guarded([this] { return compute_and_publish(); });
-    if (finished) return outcome_;
-    const Error& error = finished.error();
-    if (error.kind() != ErrorKind::kUnavailable && error.kind() != ErrorKind::kFenced)
-      record_failure(error);
-    return error.detail("job") != nullptr ? error : error.with("job", id.value);
+    for (;;) {
+      const Status finished = guarded([this] { return compute_and_publish(); });
+      if (finished) return outcome_;
+      const Error& error = finished.error();
+      const bool is_permanent =
+          error.kind() != ErrorKind::kUnavailable && error.kind() != ErrorKind::kFenced;
+      if (is_permanent && !record_failure(error)) continue;
+      return error.detail("job") != nullptr ? error : error.with("job", id.value);
+    }
   }
 
  private:
+  static Result<Position> last_erasure(GraphCore& core) {
+    BRAID_ASSIGN(const auto root, core.root());
+    return root->layers->erased_at();
+  }
+
   Status claim(Graph& writer, job::JobId id) {
     BRAID_ASSIGN(auto* const core, core_for_job_results(writer, id, "commit"));
+    BRAID_ASSIGN(erased_at_, last_erasure(*core));
     BRAID_ASSIGN(record_, current_job(*core, id));
     BRAID_TRY(check_built_in(record_));
     if (record_.state == job::State::kSucceeded) {
@@ -93,21 +102,31 @@ class JobRunner {
     });
   }
 
-  /// If this fails too, the job stays claimed until its lease expires.
-  void record_failure(const Error& error) const {
+  /// If this fails too, the job stays claimed until its lease expires. Returns false, and records
+  /// nothing, if rows were erased during the attempt: they may have caused the error, which would
+  /// store their keys again.
+  bool record_failure(const Error& error) {
     std::string reason = to_string(error).substr(0, job::kReasonBytesMax);
     reason.resize(base::utf8_end(reason));
+    const Position before = erased_at_;
     const Status recorded = graph_.write([&](Graph& writer) -> Status {
+      BRAID_ASSIGN(auto* const core, core_for_job(writer, record_.id, "commit"));
+      const env::Lock no_erasure(core->pin_mutex());
+      BRAID_ASSIGN(erased_at_, last_erasure(*core));
+      if (erased_at_ != before) return Unit{};
       BRAID_TRY(job::fail(writer, outcome_.lease(), reason, job_step_options(options_)));
       return Unit{};
     });
     static_cast<void>(recorded.ok());
+    return erased_at_ == before;
   }
 
   const JobGraph& graph_;
   const job::RunOptions& options_;
   domain::JobRecord record_;
   job::Outcome outcome_;
+  /// The last erasure before the current attempt.
+  Position erased_at_;
 };
 
 }  // namespace
