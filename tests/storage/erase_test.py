@@ -59,6 +59,24 @@ class Erase(TruncationCase):
     def test_s3(self):
         self.erase_in(self.enterContext(Minio()))
 
+    def test_a_bucket_that_keeps_versions_is_reported(self):
+        service = self.enterContext(Minio())
+        self.environment |= service.env | {"BRAID_CACHE_DIR": str(self.folder / "cache")}
+        self.graph = service.url("g")
+        self.braid("init --schema -", data=SCHEMA)
+        self.load([node("Enabled"), node("Suspended")])
+        done = self.start("erase --node Person Enabled --dry-run --json")
+        self.assertIs(json.loads(done.stdout)["bucket_keeps_versions"], False)
+        self.assertNotIn(b"bucket", done.stderr)
+        for status in ("Enabled", "Suspended"):
+            body = f"<VersioningConfiguration><Status>{status}</Status></VersioningConfiguration>"
+            service.checked("PUT", query={"versioning": ""}, body=body.encode())
+            preview = self.start(f"erase --node Person {status} --dry-run")
+            self.assertIn(b"bucket_keeps_versions: true", preview.stdout)
+            self.assertIn(b"the bucket keeps versions", preview.stderr)
+            report = self.json(f"erase --node Person {status} --yes")
+            self.assertEqual((report["nodes"], report["bucket_keeps_versions"]), (1, True))
+
     def test_postgresql(self):
         self.erase_in(self.enterContext(Postgres()))
 

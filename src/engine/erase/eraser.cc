@@ -13,6 +13,7 @@
 #include "maintenance/truncation.h"
 #include "projection/runner.h"
 #include "recovery/image.h"
+#include "shared/storage.h"
 
 namespace braid::engine {
 namespace {
@@ -47,6 +48,13 @@ Result<base::Hash128> hash_on_main(const history::Store& store, const ErasedEnti
   return table::ChangeSet{{}, hash.parts()}.hash_delta();
 }
 
+std::optional<bool> keeps_object_versions(shared::Storage* storage) {
+  if (storage == nullptr) return false;
+  const store::Versioning versioning = storage->objects().versioning();
+  if (versioning == store::Versioning::kUnknown) return std::nullopt;
+  return versioning == store::Versioning::kOn;
+}
+
 }  // namespace
 
 Result<EraseReport> Eraser::erase_from(GraphCore& core, const EraseOptions& options) {
@@ -67,6 +75,7 @@ Result<EraseReport> Eraser::run_erasure() {
                gateway.make_batch(write::Method::erase,
                                   *core_.roots_.get()->branch(manifest::kMainBranch), who));
   erasure_ = {batch.context.principal, options_.purpose};
+  report_.bucket_keeps_versions = keeps_object_versions(core_.shared_storage());
   static_cast<void>(core_.intents().end_all().ok());  // what remains makes it `busy` below
   const env::Lock no_cleanup(core_.pin_mutex_);
   const env::Lock no_merges(core_.revision_mutex_);
