@@ -10,6 +10,7 @@
 #include "cli/groups.h"
 #include "cli/load_report.h"
 #include "cli/options.h"
+#include "engine/shared_graph.h"
 
 namespace braid::cli {
 namespace {
@@ -53,7 +54,11 @@ int report(const Usage& usage, bool json, Console& console) {
 
 int run(const Arguments& arguments, Console& console) {
   Context context(arguments, console);
-  return report_outcome(context, context.run());
+  const Result<int> done = context.run();
+  if (done) {
+    for (const std::string& warning : engine::take_storage_warnings()) context.note(warning);
+  }
+  return report_outcome(context, done);
 }
 
 int report_outcome(const Context& context, const Result<int>& done) {

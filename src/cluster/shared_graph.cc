@@ -110,6 +110,9 @@ env::NextStep SharedGraph::step() {
   if (early_ms > 0) return env::NextStep::after_ms(early_ms);
   const Status polled = poll();
   polled_ms_ = monotonic_ms();
+  for (const std::string& warning : store::take_warnings()) {
+    if (options_.on_event) options_.on_event("warning", "storage_warning", warning);
+  }
   // Other failures do not pass by themselves, such as that of a reader behind a truncated log.
   if (!polled && polled.error().kind() != ErrorKind::kUnavailable) needs_new_handle_ = true;
   const env::Lock lock(mutex_);

@@ -81,6 +81,8 @@ Status create_shared_graph(env::Env& env, std::string_view location, const schem
   return target.finish();
 }
 
+std::vector<std::string> take_storage_warnings() { return store::take_warnings(); }
+
 Result<std::optional<std::uint64_t>> shared_folder_bytes(GraphCore& core,
                                                          const std::string& folder) {
   BRAID_ASSIGN(const auto objects, core.shared_storage()->objects().list({.prefix = folder + '/'}));

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "braid/graph_types.h"
 #include "env/env.h"
@@ -16,6 +17,9 @@ namespace braid::engine {
 /// With InitOptions::if_not_exists, it succeeds for an existing graph with any schema.
 Status create_shared_graph(env::Env& env, std::string_view location, const schema::Catalog& catalog,
                            const InitOptions& init_options, const OpenOptions& options);
+
+/// What the operator should know about the back ends, and this process has not yet reported.
+std::vector<std::string> take_storage_warnings();
 
 class GraphCore;
 /// The size of a folder of the graph in the object store; nullopt if it is kept elsewhere.

@@ -8,26 +8,35 @@
 #include <dlfcn.h>
 #include <initializer_list>
 #include <map>
+#include <optional>
 #include <poll.h>
+#include <sys/socket.h>
 #include <utility>
 #include <vector>
 
+#include <fmt/core.h>
 #include <libpq-fe.h>
 
+#include "base/coding.h"
+#include "base/hash.h"
 #include "env/real.h"
 
 namespace braid::env {
 namespace {
 
 constexpr std::size_t kPostgresValueBytesMax = 1'000'000'000;
+constexpr std::uint32_t kHostTimeoutMs = 2000;
+
+/// libpq's connection parameters by keyword.
+using ConnectionParameters = std::map<std::string, std::string>;
 
 // clang-format off
 #define BRAID_LIBPQ_FUNCTIONS(X)                                                                 \
-  X(conninfoParse) X(conninfoFree) X(freemem) X(connectStartParams) X(connectdbParams)           \
-  X(connectPoll) X(status) X(finish) X(socket) X(errorMessage) X(setnonblocking)                 \
-  X(setNoticeProcessor) X(sendQuery) X(sendPrepare) X(sendQueryPrepared) X(setSingleRowMode)     \
+  X(conninfoParse) X(conninfo) X(conninfoFree) X(freemem) X(connectStart) X(connectStartParams)  \
+  X(connectPoll) X(status) X(finish) X(socket) X(errorMessage) X(setnonblocking) X(hostaddr)     \
+  X(setNoticeReceiver) X(sendQuery) X(sendPrepare) X(sendQueryPrepared) X(setSingleRowMode)      \
   X(flush) X(consumeInput) X(isBusy) X(getResult) X(clear) X(resultStatus) X(resultErrorField)   \
-  X(cmdTuples) X(nfields) X(getvalue) X(getlength)
+  X(cmdTuples) X(nfields) X(getvalue) X(getlength) X(backendPID) X(sslInUse) X(getgssctx)
 // clang-format on
 
 struct Libpq {
@@ -78,26 +87,62 @@ ErrorCode code_of_connect_failure(std::string_view text) {
   return ErrorCode::unavailable;
 }
 
-/// Also validates the URL. Most of libpq's messages about a URL quote it with its password.
-Result<bool> names_several_hosts(const Libpq& pq, const std::string& url) {
+/// Most of libpq's messages about a URL quote it with its password.
+Status check_url(const Libpq& pq, const std::string& url) {
   char* message = nullptr;
   const std::unique_ptr<PQconninfoOption, decltype(pq.conninfoFree)> options(
       pq.conninfoParse(url.c_str(), &message), pq.conninfoFree);
-  if (options == nullptr) {
-    const std::string text = message == nullptr ? "" : message;
-    pq.freemem(message);
-    const bool is_safe = text.starts_with("invalid URI query parameter") &&
-                         url.find("password=") == std::string::npos;
-    return Error(ErrorCode::bad_request,
-                 is_safe ? text.substr(0, text.find('\n')) : "libpq cannot parse the URL")
-        .with("remedy", "check the parameter names, and percent-encode special characters");
+  if (options != nullptr) return Unit{};
+  const std::string text = message == nullptr ? "" : message;
+  pq.freemem(message);
+  const bool is_safe =
+      text.starts_with("invalid URI query parameter") && url.find("password=") == std::string::npos;
+  return Error(ErrorCode::bad_request,
+               is_safe ? text.substr(0, text.find('\n')) : "libpq cannot parse the URL")
+      .with("remedy", "check the parameter names, and percent-encode special characters");
+}
+
+std::vector<std::string> list_items(const std::string& list) {
+  std::vector<std::string> items(1);
+  for (const char c : list) {
+    if (c == ',') {
+      items.emplace_back();
+    } else {
+      items.back() += c;
+    }
   }
-  for (const PQconninfoOption* option = options.get(); option->keyword != nullptr; ++option) {
-    if (option->val != nullptr && std::string_view(option->keyword).starts_with("host") &&
-        std::string_view(option->val).find(',') != std::string_view::npos)
-      return true;
+  return items;
+}
+
+/// A connection string for each host. Empty for a single host, and for lists that libpq rejects.
+std::vector<std::string> strings_for_hosts(ConnectionParameters parameters) {
+  const std::size_t count =
+      std::max(list_items(parameters["host"]).size(), list_items(parameters["hostaddr"]).size());
+  std::map<std::string, std::vector<std::string>> lists;
+  for (const std::string name : {"host", "hostaddr", "port"}) {
+    std::vector<std::string>& items = lists[name] = list_items(parameters[name]);
+    if (items.size() == 1 && (name == "port" || parameters[name].empty()))
+      items.assign(count, parameters[name]);
+    if (count == 1 || items.size() != count) return {};
   }
-  return false;
+  std::vector<std::string> strings(count);
+  for (std::size_t i = 0; i < count; ++i) {
+    for (const auto& [name, items] : lists) parameters[name] = items[i];
+    for (const auto& [name, value] : parameters) {
+      strings[i] += name + "='";
+      for (const char c : value) strings[i].append(c == '\'' || c == '\\' ? "\\" : "").push_back(c);
+      strings[i] += "' ";
+    }
+  }
+  return strings;
+}
+
+/// As in libpq, the least `connect_timeout` is 2 seconds, and 0 sets no limit.
+std::uint32_t host_timeout_ms(const std::string& connect_timeout) {
+  if (connect_timeout.empty()) return kHostTimeoutMs;
+  std::uint16_t seconds = 0;
+  std::from_chars(connect_timeout.data(), connect_timeout.data() + connect_timeout.size(), seconds);
+  return seconds == 0 ? UINT32_MAX : std::max(kHostTimeoutMs, std::uint32_t{seconds} * 1000);
 }
 
 class LibpqConnection final : public PostgresConnection {
@@ -109,17 +154,62 @@ class LibpqConnection final : public PostgresConnection {
   LibpqConnection(const LibpqConnection&) = delete;
   LibpqConnection& operator=(const LibpqConnection&) = delete;
 
-  Status establish(std::uint32_t timeout_ms) {
-    pq_.setNoticeProcessor(handle_, [](void*, const char*) {}, nullptr);
+  /// Those in effect, wherever they were set.
+  ConnectionParameters parameters() const {
+    const std::unique_ptr<PQconninfoOption, decltype(pq_.conninfoFree)> options(
+        pq_.conninfo(handle_), pq_.conninfoFree);
+    ConnectionParameters found;
+    for (const auto* option = options.get(); option != nullptr && option->keyword != nullptr;
+         ++option) {
+      if (option->val != nullptr) found[option->keyword] = option->val;
+    }
+    return found;
+  }
+
+  /// `is_per_address`: after a timeout, tries the next address of the host name.
+  Status establish(std::uint32_t timeout_ms, bool is_per_address) {
+    pq_.setNoticeReceiver(handle_, receive_notice, this);
     PostgresPollingStatusType state = PGRES_POLLING_WRITING;
+    std::optional<std::string> tls_address;
     while (pq_.status(handle_) != CONNECTION_OK) {
-      if (state == PGRES_POLLING_FAILED || pq_.status(handle_) == CONNECTION_BAD)
-        return Error(code_of_connect_failure(pq_.errorMessage(handle_)), lost().message());
-      BRAID_TRY(wait(state == PGRES_POLLING_READING ? POLLIN : POLLOUT, timeout_ms));
+      const ConnStatusType status = pq_.status(handle_);
+      if (state == PGRES_POLLING_FAILED || status == CONNECTION_BAD) return not_connected();
+      if (status == CONNECTION_SSL_STARTUP) tls_address = pq_.hostaddr(handle_);
+      // A server without TLS is used on the same socket. A second socket follows a failure.
+      if (status == CONNECTION_STARTED && tls_address == pq_.hostaddr(handle_)) {
+        return not_connected().with(
+            "remedy",
+            "Braid does not repeat a failed TLS connection in plain text; correct the cause (HOME "
+            "must be accessible), or set sslmode=disable");
+      }
+      Status waited = wait(state == PGRES_POLLING_READING ? POLLIN : POLLOUT, timeout_ms);
+      if (!waited && (!is_per_address || status != CONNECTION_STARTED)) return waited;
+      if (!waited) ::shutdown(pq_.socket(handle_), SHUT_RDWR);  // libpq sees a failed connect()
       state = pq_.connectPoll(handle_);
+      if (!waited && state == PGRES_POLLING_FAILED) return waited;
     }
     if (pq_.setnonblocking(handle_, 1) != 0) return lost();
     return Unit{};
+  }
+
+  int announced_process() const override { return pq_.backendPID(handle_); }
+
+  bool lacks_preferred_tls() const override {
+    const std::string_view address = pq_.hostaddr(handle_);
+    return pq_.sslInUse(handle_) == 0 && pq_.getgssctx(handle_) == nullptr && !address.empty() &&
+           !address.starts_with("127.") && address != "::1" && parameters()["sslmode"] == "prefer";
+  }
+
+  Result<std::vector<std::string>> first_row(const std::string& sql,
+                                             std::uint32_t stall_ms) override {
+    if (pq_.sendQuery(handle_, sql.c_str()) == 0 || pq_.setSingleRowMode(handle_) == 0)
+      return lost();
+    std::vector<std::string> first;
+    BRAID_TRY(complete(stall_ms, [&first](PostgresValues row) -> Status {
+      if (first.empty()) first = std::vector<std::string>(row.begin(), row.end());
+      return Unit{};
+    }));
+    return first;
   }
 
   Status run_script(const std::string& sql, std::uint32_t stall_ms) override {
@@ -132,7 +222,8 @@ class LibpqConnection final : public PostgresConnection {
                             const PostgresRowVisitor& visit) override {
     auto named = prepared_.find(sql);
     if (named == prepared_.end()) {
-      named = prepared_.emplace(sql, std::to_string(prepared_.size())).first;
+      // Named by its text, so that a pooler can never run another client's statement for it.
+      named = prepared_.emplace(sql, base::hex_of(base::sha256(sql)).substr(0, 16)).first;
       if (pq_.sendPrepare(handle_, named->second.c_str(), named->first.c_str(), 0, nullptr) == 0)
         return lost();
       BRAID_TRY(complete(stall_ms, {}));
@@ -154,6 +245,21 @@ class LibpqConnection final : public PostgresConnection {
   }
 
  private:
+  /// A cancelled wait for the synchronous standby is only a warning, in the server's language.
+  static void receive_notice(void* connection, const PGresult* notice) {
+    auto& self = *static_cast<LibpqConnection*>(connection);
+    for (const int field : {PG_DIAG_SOURCE_FUNCTION, PG_DIAG_MESSAGE_PRIMARY}) {
+      const char* const value = self.pq_.resultErrorField(notice, field);
+      const std::string_view text = value == nullptr ? "" : value;
+      if (text == "SyncRepWaitForLSN" || text.starts_with("canceling wait for synchronous"))
+        self.is_unreplicated_ = true;
+    }
+  }
+
+  Error not_connected() const {
+    return {code_of_connect_failure(pq_.errorMessage(handle_)), lost().message()};
+  }
+
   Error lost() const {
     const std::string text = pq_.errorMessage(handle_);
     return {ErrorCode::unavailable, text.substr(0, text.find('\n'))};
@@ -169,7 +275,7 @@ class LibpqConnection final : public PostgresConnection {
           ::poll(&watched, 1, static_cast<int>(std::max<std::int64_t>(end_ms - now_ms(), 0)));
       if (ready > 0) return Unit{};
       if (ready == 0 || errno != EINTR)
-        return Error(ErrorCode::unavailable, "the server did not respond in time");
+        return Error(ErrorCode::deadline_exceeded, "the server did not respond in time");
     }
   }
 
@@ -215,12 +321,15 @@ class LibpqConnection final : public PostgresConnection {
       }
     }
     if (pq_.status(handle_) != CONNECTION_OK) return lost();
+    if (is_unreplicated_)
+      return Error(ErrorCode::unavailable, "the wait for the synchronous standby was cancelled");
     return count;
   }
 
   const Libpq& pq_;
   PGconn* handle_;
   const std::uint64_t process_ = process_number();
+  bool is_unreplicated_ = false;
   /// The name of each statement's text.
   std::map<std::string, std::string, std::less<>> prepared_;
 };
@@ -231,17 +340,30 @@ Result<std::unique_ptr<PostgresConnection>> connect_postgres(const std::string& 
                                                              std::uint32_t timeout_ms) {
   static const Result<Libpq> kLibpq = load_libpq();
   if (!kLibpq) return kLibpq.error();
-  BRAID_ASSIGN(const bool has_several_hosts, names_several_hosts(*kLibpq, url));
+  BRAID_TRY(check_url(*kLibpq, url));
   // The URL overrides the entries before it.
-  const std::array<const char*, 5> names{"fallback_application_name", "connect_timeout", "dbname",
-                                         "client_encoding", nullptr};
-  const std::array<const char*, 5> values{"braid", "2", url.c_str(), "UTF8", nullptr};
-  // Only the blocking call moves on from a silent host to the next, after connect_timeout.
-  const auto start = has_several_hosts ? kLibpq->connectdbParams : kLibpq->connectStartParams;
-  auto connection =
-      std::make_unique<LibpqConnection>(*kLibpq, start(names.data(), values.data(), 1));
-  BRAID_TRY(connection->establish(timeout_ms));
-  return std::unique_ptr<PostgresConnection>(std::move(connection));
+  const std::array<const char*, 4> names{"fallback_application_name", "dbname", "client_encoding",
+                                         nullptr};
+  const std::array<const char*, 4> values{"braid", url.c_str(), "UTF8", nullptr};
+  auto connection = std::make_unique<LibpqConnection>(
+      *kLibpq, kLibpq->connectStartParams(names.data(), values.data(), 1));
+  ConnectionParameters parameters = connection->parameters();
+  const std::vector<std::string> hosts = strings_for_hosts(parameters);
+  if (hosts.empty()) {
+    BRAID_TRY(connection->establish(timeout_ms, false));
+    return std::unique_ptr<PostgresConnection>(std::move(connection));
+  }
+  // Only libpq's blocking call moves on from a silent host, and it hides a fallback from TLS.
+  timeout_ms = std::min(timeout_ms, host_timeout_ms(parameters["connect_timeout"]));
+  std::string failures;
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    connection = std::make_unique<LibpqConnection>(*kLibpq, kLibpq->connectStart(hosts[i].c_str()));
+    const Status status = connection->establish(timeout_ms, true);
+    if (status) return std::unique_ptr<PostgresConnection>(std::move(connection));
+    if (status.error().kind() != ErrorKind::kUnavailable) return status.error();
+    failures += fmt::format("{}host {}: {}", i == 0 ? "" : "; ", i + 1, status.error().message());
+  }
+  return Error(ErrorCode::unavailable, failures);
 }
 
 }  // namespace braid::env

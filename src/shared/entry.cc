@@ -140,7 +140,16 @@ Error damaged_entry(store::Slot slot, std::string_view problem) {
   return Error(ErrorCode::corrupt,
                fmt::format("the log entry at position {} {}", slot.position, problem))
       .with("position", slot.position)
-      .with("remedy", "restore the entry in the back end, or restore the graph from a backup");
+      .with("remedy",
+            "restore the entry in the back end, restore the graph from a backup, or run "
+            "\"braid repair\" to salvage the rest into a new graph");
+}
+
+Error lost_entry(store::Slot slot) {
+  return Error(ErrorCode::corrupt,
+               fmt::format("the log entry at position {} was lost by the back end", slot.position))
+      .with("position", slot.position)
+      .with("remedy", "bring back the server that has it, or open the graph again");
 }
 
 std::string encode_entry(EntryHeader& header, std::span<const log::RecordDraft> records,
@@ -162,6 +171,12 @@ std::string encode_entry(EntryHeader& header, std::span<const log::RecordDraft> 
     log::encode_record(out, records[i]);
   }
   out.u32(base::crc32c(out.view()));
+  return std::move(out).take();
+}
+
+std::string encode_header(const EntryHeader& header) {
+  base::ByteWriter out;
+  write_header(out, header);
   return std::move(out).take();
 }
 
@@ -197,6 +212,11 @@ Result<Entry> decode_entry(store::Slot slot, std::string_view bytes) {
   return entry;
 }
 
+Result<bool> holds_entry(store::LogStore& store, const EntryHeader& header) {
+  BRAID_ASSIGN(const auto bytes, store.get(header.slot));
+  return bytes && bytes->starts_with(encode_header(header));
+}
+
 Result<std::optional<EntryHeader>> read_head(store::LogStore& store) {
   return find_head(store, nullptr);
 }
@@ -205,7 +225,7 @@ Result<EntryHeader> read_head_after(store::LogStore& store, const EntryHeader& k
   BRAID_ASSIGN(auto head, find_head(store, &known));
   if (!head || head->storage != known.storage)
     return Error(ErrorCode::not_found, "the graph was removed from the back end or replaced");
-  if (head->slot < known.slot) return damaged_entry(known.slot, "was lost by the back end");
+  if (head->slot < known.slot) return lost_entry(known.slot);
   return *std::move(head);
 }
 

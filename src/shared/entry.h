@@ -66,13 +66,19 @@ struct Entry {
 /// header's; empty if all have the header's.
 std::string encode_entry(EntryHeader& header, std::span<const log::RecordDraft> records = {},
                          std::span<const std::int64_t> times_ms = {});
+/// The first bytes of the entry, which tell it from any other.
+std::string encode_header(const EntryHeader& header);
 /// Checks the checksum, the digests and the hash chain. `corrupt` or `format_mismatch`.
 Result<Entry> decode_entry(store::Slot slot, std::string_view bytes);
 /// Checks the checksum only.
 Result<EntryHeader> decode_entry_header(store::Slot slot, std::string_view bytes);
 
 Error damaged_entry(store::Slot slot, std::string_view problem);
+/// For a handle whose last entry the back end no longer has.
+Error lost_entry(store::Slot slot);
 
+/// Whether the slot of `header` has that entry, and not another or none.
+Result<bool> holds_entry(store::LogStore& store, const EntryHeader& header);
 /// The header of the last entry; nullopt if the log is empty.
 Result<std::optional<EntryHeader>> read_head(store::LogStore& store);
 /// The same, with one request if it is still `known`. `corrupt` if the log no longer reaches that

@@ -2,10 +2,13 @@
 #include "shared/shared_log.h"
 
 #include <algorithm>
+#include <system_error>
 #include <tuple>
 #include <utility>
 
 #include "log/append_result.h"
+#include "store/object_log.h"
+#include "store/requests.h"
 
 namespace braid::shared {
 namespace {
@@ -14,10 +17,27 @@ constexpr std::uint32_t kRenewalsPerPeriod = 3;
 /// A tenth of the period allows for clocks that run at different rates.
 constexpr std::int64_t kValidNsPerMs = 900'000;
 constexpr std::int64_t kWaiterCheckNs = 250'000'000;
+/// With attempts that double from an eighth of the period, three begin before the lease ends.
+constexpr std::uint32_t kRenewalAttemptShare = 8;
+constexpr std::uint32_t kRenewalAttemptMsMin = 100;
+constexpr std::uint32_t kRenewalAttemptMsMax = 2000;
+constexpr std::uint64_t kRenewalsPerSweep = 3;
+constexpr std::uint64_t kRenewalsPerFullSweep = 300;
+/// A store that cannot check the predecessor is asked for it before an append that follows a pause,
+/// and after one that was slow. In either time it may have been restored or have failed over.
+/// A pause lasts as long as four appends, within these limits, so the request adds little load.
+constexpr std::int64_t kAppendsPerPause = 4;
+constexpr std::int64_t kPauseNsMin = 10'000'000;
+constexpr std::int64_t kPauseNsMax = 100'000'000;
+constexpr std::int64_t kSlowAppendNs = 1'000'000'000;
 
 Status status_of(const log::AppendResult& result) {
   if (!result.error) return Unit{};
   return *result.error;
+}
+
+bool is_loss(const Error& error) {
+  return error.code() == ErrorCode::corrupt || error.code() == ErrorCode::not_found;
 }
 
 }  // namespace
@@ -37,12 +57,10 @@ SharedLog::SharedLog(Parts parts, const HeldLease& lease)
   checked_ = lease.head.slot;
   extend_lease(lease.since_ns);
   waiter_check_ns_ = lease.since_ns + kWaiterCheckNs;
-  const std::int64_t interval_ms = own_->period_ms / kRenewalsPerPeriod;
-  renewer_ = parts_.env.workers.start("lease", [this, interval_ms, is_first = true]() mutable {
-    if (!check_writer()) return env::NextStep::when_woken();
-    if (!std::exchange(is_first, false) && !renew())
-      return env::NextStep::after_ms(interval_ms / 4);
-    return env::NextStep::after_ms(interval_ms);
+  parts_.stores.log->rely_on(lease.head.slot, encode_header(lease.head));
+  renewer_ = parts_.env.workers.start("lease", [this, is_first = true]() mutable {
+    if (!std::exchange(is_first, false)) return renewal_step();
+    return env::NextStep::after_ms(own_->period_ms / kRenewalsPerPeriod);
   });
   renewer_->wake();
 }
@@ -95,8 +113,7 @@ Result<log::LogTail> SharedLog::refresh() {
           return Status(Unit{});
         });
     if (!found && found.error().code() != ErrorCode::history_reclaimed) return found.error();
-    if (found && continued != known.hash_after)
-      return damaged_entry(known.slot, "was lost by the back end");
+    if (found && continued != known.hash_after) return lost_entry(known.slot);
   }
   const env::Lock lock(mutex_);
   if (latest.slot > head_.slot) head_ = std::move(latest);
@@ -126,12 +143,42 @@ EntryHeader SharedLog::next_header() const {
 
 void SharedLog::advance(EntryHeader header, std::string_view bytes) {
   parts_.mirror.add(header, bytes);
+  parts_.stores.log->rely_on(header.slot, encode_header(header));
   const env::Lock lock(mutex_);
   head_ = std::move(header);
 }
 
-Result<bool> SharedLog::adopt_next(store::Slot slot) {
-  BRAID_ASSIGN(const auto bytes, parts_.stores.log->get(slot));
+Status SharedLog::check_head() {
+  const EntryHeader last = head();
+  BRAID_ASSIGN(const bool is_there, holds_entry(*parts_.stores.log, last));
+  if (is_there) return Unit{};
+  BRAID_TRY(check_no_successor());  // which may have truncated the log
+  return end_if_lost(lost_entry(last.slot));
+}
+
+Result<bool> SharedLog::resolve() {
+  store::LogStore& store = *parts_.stores.log;
+  const EntryHeader last = head();
+  const store::Slot slot = last.next_slot();
+  BRAID_ASSIGN(const auto bytes, store.get(slot));
+  BRAID_ASSIGN(const bool has_last, holds_entry(store, last));
+  // Read last: if it shows no truncation, there was none when the other two were read.
+  const auto latest = read_head_after(store, last);
+  if (!latest) return end_if_lost(latest.error());
+  if (latest->lease.session != own_->session) {
+    const Error fenced = depose(latest->lease);
+    if (std::ranges::count(latest->takeovers, slot) > 0) return false;
+    // The slot may have been free only because it was truncated, or an attempt arrived before.
+    if (latest->first.value > slot.position) return fenced;
+  }
+  if (!has_last && last.slot.position >= latest->first.value) {
+    // This writer's entry must not hide the end of the log from the next one.
+    if (!store.checks_predecessor() && latest->slot == slot &&
+        latest->lease.session == own_->session &&
+        !parts_.stores.objects->remove(store::key_of_slot(slot)) && parts_.on_gap)
+      parts_.on_gap(last.slot);
+    return end_if_lost(lost_entry(last.slot));
+  }
   if (!bytes) return Error(ErrorCode::unavailable, "the log entry is no longer in the back end");
   BRAID_ASSIGN(EntryHeader header, decode_entry_header(slot, *bytes));
   if (header.lease.session != own_->session) {
@@ -142,20 +189,48 @@ Result<bool> SharedLog::adopt_next(store::Slot slot) {
   return true;
 }
 
+Result<bool> SharedLog::send(EntryHeader header, std::string_view bytes, bool is_doubtful) {
+  store::LogStore& store = *parts_.stores.log;
+  const std::int64_t start_ns = parts_.env.clock.steady_ns();
+  const store::RequestScope requests;
+  BRAID_ASSIGN(const store::Appended appended,
+               store.append(header.slot, bytes, encode_header(head())));
+  if (appended == store::Appended::kObjectsLost) {
+    BRAID_TRY(check_head());
+    return end_if_lost(
+        Error(ErrorCode::corrupt, "the back end has lost files that this writer has just stored")
+            .with("remedy", "open the graph again, and repeat the write"));
+  }
+  const std::int64_t end_ns = parts_.env.clock.steady_ns();
+  if (!store.checks_predecessor())
+    is_doubtful = is_doubtful || requests.has_retried() || end_ns - start_ns >= kSlowAppendNs;
+  if (appended != store::Appended::kWritten || is_doubtful || end_ns >= valid_until_ns_)
+    return resolve();
+  advance(std::move(header), bytes);
+  pause_from_ns_ =
+      end_ns + std::clamp((end_ns - start_ns) * kAppendsPerPause, kPauseNsMin, kPauseNsMax);
+  return true;
+}
+
 log::AppendResult SharedLog::put(EntryHeader header, std::span<const log::RecordDraft> records,
                                  std::span<const std::int64_t> times_ms) {
   const std::string bytes = encode_entry(header, records, times_ms);
   {
     const env::Lock lock(mutex_);
     if (doubt_) return log::unknown(log::outcome_unknown_error(*doubt_));
-    if (!records.empty()) sent_ = header.tail().last;
   }
-  Result<bool> is_written = parts_.stores.log->put_if_absent(header.slot, bytes);
-  if (is_written && *is_written) {
-    advance(std::move(header), bytes);
-  } else if (is_written) {
-    is_written = adopt_next(header.slot);  // a retry may have met its own first attempt
+  if (!parts_.stores.log->checks_predecessor() &&
+      (records.empty() || parts_.env.clock.steady_ns() >= pause_from_ns_)) {
+    const Status follows = check_head();
+    if (!follows && follows.error().code() == ErrorCode::fenced)
+      return {log::AppendOutcome::kLost, follows.error(), {}, 0};
+    if (!follows) return log::refused(follows.error());
   }
+  if (!records.empty()) {
+    const env::Lock lock(mutex_);
+    sent_ = header.tail().last;
+  }
+  const Result<bool> is_written = send(std::move(header), bytes, false);
   const env::Lock lock(mutex_);
   if (is_written && *is_written) return log::done(head_.tail());
   if (is_written) return {log::AppendOutcome::kLost, ended_, {}, 0};
@@ -185,21 +260,13 @@ Status SharedLog::settle() {
   {
     const env::Lock lock(mutex_);
     if (!doubt_) return Unit{};
+    if (ended_ && is_loss(*ended_)) return *ended_;
   }
-  // The back end may have come back without its last entries, and a marker would follow a gap.
-  BRAID_ASSIGN(const bool has_head, parts_.stores.log->contains(head().slot));
-  if (!has_head) BRAID_TRY(check_no_successor());
   EntryHeader marker = next_header();
   const std::string bytes = encode_entry(marker);
-  BRAID_ASSIGN(const bool is_written, parts_.stores.log->put_if_absent(marker.slot, bytes));
-  // The attempt may have arrived, and a later writer may have truncated it since.
-  BRAID_ASSIGN(const EntryHeader latest, read_head_after(*parts_.stores.log, head()));
-  if (latest.first.value > marker.slot.position) return depose(latest.lease);
-  if (is_written) {
-    advance(std::move(marker), bytes);
-  } else {
-    BRAID_TRY(adopt_next(marker.slot));
-  }
+  // The back end may have come back without its last entries, and a marker would follow a gap.
+  BRAID_ASSIGN(const bool has_head, holds_entry(*parts_.stores.log, head()));
+  BRAID_TRY(has_head ? send(std::move(marker), bytes, true) : resolve());
   const env::Lock lock(mutex_);
   doubt_.reset();
   sent_ = std::min(sent_, head_.tail().last);
@@ -252,7 +319,11 @@ Status SharedLog::truncate_below(Position keep_from) {
   }
   parts_.mirror.remove_before(kept);
   // The markers of takeovers stay: each blocks a deposed writer that may still be running.
-  BRAID_TRY(parts_.stores.log->remove_before({kept.value, 0}, head().takeovers));
+  std::vector<store::Slot> takeovers = head().takeovers;
+  if (!parts_.stores.log->checks_predecessor()) {
+    BRAID_ASSIGN(takeovers, all_takeovers(*parts_.stores.log, head()));
+  }
+  BRAID_TRY(parts_.stores.log->remove_before({kept.value, 0}, takeovers));
   return parts_.on_truncated ? parts_.on_truncated(kept) : Status(Unit{});
 }
 
@@ -292,6 +363,7 @@ Status SharedLog::finish_creation() {
 Status SharedLog::close() {
   if (!own_) return Unit{};
   renewer_->stop();
+  if (sweeper_ != nullptr) sweeper_->stop();
   const env::Lock appending(append_mutex_);
   {
     const env::Lock lock(mutex_);
@@ -302,7 +374,9 @@ Status SharedLog::close() {
   if (!settle()) return Unit{};
   EntryHeader marker = next_header();
   if (!std::exchange(marker.lease.is_released, true) && put(std::move(marker)).error) return Unit{};
-  if (renewal_count_ > 0) std::ignore = parts_.stores.objects->remove(renewal_key(own_->epoch));
+  if (renewal_count_ == 0) return Unit{};
+  std::ignore = parts_.stores.objects->remove(renewal_key(own_->epoch));
+  std::ignore = store::remove_old_versions(*parts_.stores.objects, renewal_key(own_->epoch));
   return Unit{};
 }
 
@@ -327,10 +401,11 @@ Status SharedLog::check_no_successor() {
 // This writer's own appends would hide that the entries before them have gone.
 Status SharedLog::check_nothing_lost() {
   const store::Slot now = head().slot;
-  if (checked_ == now) return Unit{};
+  if (checked_ == now || parts_.stores.log->checks_predecessor()) return Unit{};
   BRAID_ASSIGN(const bool is_there, parts_.stores.log->contains(checked_));
   if (!is_there && checked_.position >= first().value) {
     BRAID_TRY(check_no_successor());  // which may have truncated the log
+    if (parts_.on_gap) parts_.on_gap(checked_);
     return end_if_lost(damaged_entry(checked_, "was lost by the back end"));
   }
   checked_ = now;
@@ -340,7 +415,8 @@ Status SharedLog::check_nothing_lost() {
 Error SharedLog::end_if_lost(const Error& error) {
   const env::Lock lock(mutex_);
   // Further entries would follow a gap.
-  if (error.code() == ErrorCode::corrupt || error.code() == ErrorCode::not_found) ended_ = error;
+  if (is_loss(error)) ended_ = error;
+  settled_.notify_all();
   return error;
 }
 
@@ -351,6 +427,8 @@ void SharedLog::extend_lease(std::int64_t from_ns) {
 Status SharedLog::renew() {
   return renewals_.run([this]() -> Status {
     const std::int64_t start_ns = parts_.env.clock.steady_ns();
+    const store::RequestScope requests(std::clamp(own_->period_ms / kRenewalAttemptShare,
+                                                  kRenewalAttemptMsMin, kRenewalAttemptMsMax));
     // In this order; see take_lease().
     BRAID_TRY(
         parts_.stores.objects->put(renewal_key(own_->epoch), std::to_string(++renewal_count_)));
@@ -360,6 +438,43 @@ Status SharedLog::renew() {
     read_store_clock();
     return Unit{};
   });
+}
+
+env::NextStep SharedLog::renewal_step() {
+  if (!check_writer()) return env::NextStep::when_woken();
+  const std::int64_t interval_ms = own_->period_ms / kRenewalsPerPeriod;
+  const std::int64_t start_ns = parts_.env.clock.steady_ns();
+  const bool is_renewed = renew().ok();
+  if (parts_.stores.objects->has_seen_versions() && renewal_count_ >= next_sweep_) wake_sweeper();
+  // The lease runs from the start of the renewal.
+  const std::int64_t used_ms =
+      is_renewed ? (parts_.env.clock.steady_ns() - start_ns) / 1'000'000 : interval_ms;
+  return env::NextStep::after_ms(std::max(interval_ms - used_ms, interval_ms / 4));
+}
+
+// A job of its own, so that a slow deletion or a long backlog delays no renewal.
+void SharedLog::wake_sweeper() {
+  try {
+    if (sweeper_ == nullptr)
+      sweeper_ = parts_.env.workers.start("lease versions", [this] { return sweep_step(); });
+  } catch (const std::system_error&) {
+    return;  // no thread; the next renewal tries again
+  }
+  sweeper_->wake();
+}
+
+env::NextStep SharedLog::sweep_step() {
+  store::ObjectStore& objects = *parts_.stores.objects;
+  const std::uint64_t count = renewal_count_;
+  next_sweep_ = count + kRenewalsPerSweep;
+  Result<bool> has_more = store::remove_old_versions(objects, kLeaseFolder);
+  if (has_more && !*has_more && count >= next_full_sweep_) {
+    has_more = store::remove_old_versions(objects, "readers/");
+    if (!has_more || !*has_more) next_full_sweep_ = count + kRenewalsPerFullSweep;
+  }
+  if (!has_more && has_more.error().kind() != ErrorKind::kUnavailable)
+    next_sweep_ = count + kRenewalsPerFullSweep;
+  return has_more && *has_more ? env::NextStep::now() : env::NextStep::when_woken();
 }
 
 Status SharedLog::check_lease() {

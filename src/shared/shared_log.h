@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commit log in S3 or PostgreSQL. Each group is one conditional write.
-// Threads: as CommitLog.
+// An entry is acknowledged only if it follows this writer's previous entry in the back end, and
+// only in a slot that was never truncated. Threads: as CommitLog.
 #pragma once
 
 #include <atomic>
@@ -25,6 +26,8 @@ class SharedLog final : public log::CommitLog {
     bool uses_store_clock = true;
     /// Called by truncate_below() with the new first position.
     std::function<Status(Position)> on_truncated = {};
+    /// Called with a slot that the back end has lost, and that later entries follow.
+    std::function<void(store::Slot)> on_gap = {};
   };
 
   /// A follower.
@@ -70,15 +73,24 @@ class SharedLog final : public log::CommitLog {
   EntryHeader next_header() const;
   log::AppendResult put(EntryHeader header, std::span<const log::RecordDraft> records = {},
                         std::span<const std::int64_t> times_ms = {}) BRAID_REQUIRES(append_mutex_);
-  /// Reads the entry that is in the next slot, and adopts it if this writer sent it.
-  Result<bool> adopt_next(store::Slot slot) BRAID_REQUIRES(append_mutex_);
-  void advance(EntryHeader header, std::string_view bytes);
+  /// Whether the log continues with an entry of this writer, which it then adopts. An error leaves
+  /// the outcome unknown.
+  Result<bool> send(EntryHeader header, std::string_view bytes, bool is_doubtful)
+      BRAID_REQUIRES(append_mutex_);
+  /// As send(), for a write to the next slot that was refused, repeated or late.
+  Result<bool> resolve() BRAID_REQUIRES(append_mutex_);
+  /// Fails unless the back end has this writer's last entry.
+  Status check_head();
+  void advance(EntryHeader header, std::string_view bytes) BRAID_REQUIRES(append_mutex_);
   Status settle() BRAID_REQUIRES(append_mutex_);
   Error depose(const Lease& successor);
   Status check_no_successor();
   Status check_nothing_lost();
   Error end_if_lost(const Error& error);
   Status renew();
+  env::NextStep renewal_step();
+  void wake_sweeper();
+  env::NextStep sweep_step();
   void extend_lease(std::int64_t from_ns);
   void read_store_clock();
 
@@ -95,6 +107,8 @@ class SharedLog final : public log::CommitLog {
   std::atomic<bool> has_waiter_{false};
 
   env::Mutex append_mutex_;  // held across requests, and taken before mutex_
+  /// An append after this time follows a pause.
+  std::int64_t pause_from_ns_ BRAID_GUARDED_BY(append_mutex_) = 0;
   mutable env::Mutex mutex_;
   env::CondVar settled_;
   EntryHeader head_ BRAID_GUARDED_BY(mutex_);
@@ -107,6 +121,11 @@ class SharedLog final : public log::CommitLog {
   store::Slot checked_;
   /// Why this writer will never append again.
   std::optional<Error> ended_ BRAID_GUARDED_BY(mutex_);
+  /// The count of renewals at which sweeper_ runs next, and at which it includes the readers' keys.
+  std::atomic<std::uint64_t> next_sweep_{0};
+  std::uint64_t next_full_sweep_ = 0;
+  /// Deletes old versions of the lease. Only renewer_ starts it, in a bucket with versioning.
+  std::unique_ptr<env::Job> sweeper_;
   std::unique_ptr<env::Job> renewer_;
 };
 

@@ -2,12 +2,14 @@
 #include "shared/shared_reader_leases.h"
 
 #include <algorithm>
+#include <atomic>
 #include <string>
 #include <tuple>
 #include <utility>
 
 #include "base/coding.h"
 #include "env/mutex.h"
+#include "store/stores.h"
 
 namespace braid::shared {
 namespace {
@@ -16,6 +18,7 @@ constexpr std::int64_t kReaderLifePeriods = 20;
 constexpr std::int64_t kReaderRenewalPeriods = 5;
 constexpr std::int64_t kRaisesPerPeriod = 3;
 constexpr std::int64_t kStepMsMax = 1'000;
+constexpr std::uint64_t kWritesPerSweep = 3;
 
 class SharedReaderLeases final : public backend::ReaderLeases {
  public:
@@ -28,6 +31,7 @@ class SharedReaderLeases final : public backend::ReaderLeases {
   ~SharedReaderLeases() override {
     job_.reset();
     if (stored_) std::ignore = objects_->remove(key_);
+    if (unswept_ > 0 || stored_) std::ignore = store::remove_old_versions(*objects_, key_);
   }
 
   Status hold(Position oldest) override {
@@ -53,6 +57,10 @@ class SharedReaderLeases final : public backend::ReaderLeases {
   }
 
   Result<std::optional<Position>> oldest() override {
+    if (!has_swept_all_.exchange(true)) {
+      store::remove_backlog_of_versions(*objects_, "lease/");
+      store::remove_backlog_of_versions(*objects_, "readers/");
+    }
     BRAID_ASSIGN(const auto leases, objects_->list({.prefix = "readers/"}));
     std::optional<Position> found;
     for (const store::ObjectInfo& lease : leases) {
@@ -68,6 +76,7 @@ class SharedReaderLeases final : public backend::ReaderLeases {
         found = std::min(found.value_or(position), position);
       } else {
         BRAID_TRY(objects_->remove(lease.key));
+        std::ignore = store::remove_old_versions(*objects_, lease.key);
       }
     }
     return found;
@@ -80,6 +89,10 @@ class SharedReaderLeases final : public backend::ReaderLeases {
       if (idle_steps_ && wanted_ && ++*idle_steps_ > kRaisesPerPeriod) wanted_.reset();
     }
     std::ignore = publish();
+    if (unswept_ >= kWritesPerSweep) {
+      unswept_ = 0;
+      std::ignore = store::remove_old_versions(*objects_, key_);
+    }
     return env::NextStep::after_ms(std::min(period_ms_ / kRaisesPerPeriod, kStepMsMax));
   }
 
@@ -92,12 +105,14 @@ class SharedReaderLeases final : public backend::ReaderLeases {
       if (!wanted || (covered_ && *covered_ < *wanted)) covered_ = wanted;
     }
     if (is_denied_) return Unit{};
+    if (!wanted && stored_) ++unswept_;
     if (!wanted) return std::exchange(stored_, {}) ? objects_->remove(key_) : Status(Unit{});
     const std::int64_t now_ms = env_.clock.now_ms();
     if (wanted == stored_ && now_ms < renew_at_ms_) return Unit{};
     base::ByteWriter out;
     out.u64(wanted->value);
     out.u64(static_cast<std::uint64_t>(now_ms + kReaderLifePeriods * period_ms_));
+    ++unswept_;
     Status written = objects_->put(key_, out.view());
     if (written) {
       stored_ = wanted;
@@ -115,6 +130,9 @@ class SharedReaderLeases final : public backend::ReaderLeases {
   const std::shared_ptr<store::ObjectStore> objects_;
   const std::int64_t period_ms_;
   const std::string key_;
+  /// Writes since the old versions of the key were last deleted.
+  std::atomic<std::uint64_t> unswept_ = 0;
+  std::atomic<bool> has_swept_all_ = false;
   env::Mutex publish_mutex_;  // held across the request, and taken before mutex_
   std::optional<Position> stored_ BRAID_GUARDED_BY(publish_mutex_);
   std::int64_t renew_at_ms_ BRAID_GUARDED_BY(publish_mutex_) = 0;

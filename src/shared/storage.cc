@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/coding.h"
 #include "env/real.h"
 #include "shared/shared_checkpoints.h"
 #include "shared/shared_reader_leases.h"
@@ -15,6 +16,8 @@ namespace {
 
 /// The log mirror gets a quarter of the cache.
 constexpr std::uint64_t kMirrorShare = 4;
+/// In a cache directory: the slot of an entry that the back end has lost in the middle of the log.
+constexpr std::string_view kGapName = "GAP";
 
 Status check_owner(store::ObjectStore& objects, const EntryHeader& head) {
   if (head.objects.empty()) return Unit{};
@@ -32,6 +35,32 @@ Status check_beginning(store::LogStore& log, const EntryHeader& head) {
   BRAID_ASSIGN(const EntryHeader latest, read_head_after(log, head));
   if (latest.first > head.first) return Unit{};  // truncated meanwhile
   return damaged_entry({head.first.value, 0}, "was lost by the back end");
+}
+
+/// A writer with a warm cache does not read the log, and would go on after the gap.
+Status check_no_gap(env::FileSystem& files, const CacheDirectory& cache, store::LogStore& log,
+                    const EntryHeader& head) {
+  const auto bytes = env::read_file(files, env::join(cache.path, kGapName), 64);
+  if (!bytes) return Unit{};
+  base::ByteReader in(*bytes);
+  const store::Slot slot{in.u64(), in.u32()};
+  if (in.failed() || slot.position < head.first.value || slot > head.slot) return Unit{};
+  BRAID_ASSIGN(const bool is_there, log.contains(slot));
+  return is_there ? Status(Unit{}) : damaged_entry(slot, "was lost by the back end");
+}
+
+/// The cache may hold the only copy of commits that a failover or a restore has lost.
+Status check_cache_not_ahead(LogMirror& mirror, const CacheDirectory& cache, store::LogStore& log) {
+  Status whole = check_mirror(mirror, log);
+  if (whole || whole.error().code() != ErrorCode::corrupt ||
+      whole.error().detail("remedy") != nullptr)
+    return whole;
+  return whole.error()
+      .with("cache", cache.graph_path)
+      .with("remedy",
+            fmt::format("bring back the server that has them, or go on without them: stop Braid on "
+                        "this machine and run \"mv {0} {0}.lost\", which keeps its copy of them",
+                        cache.graph_path));
 }
 
 }  // namespace
@@ -86,17 +115,16 @@ Result<std::shared_ptr<Storage>> Storage::open(const env::Env& env, std::string_
   BRAID_ASSIGN(auto objects, connect_objects(env, stores, head->objects, store::Creation::kNone));
   BRAID_TRY(check_owner(*objects, *head));
   BRAID_ASSIGN(auto self, prepare(env, stores, std::move(objects), head->storage, options));
-  if (const Status whole = check_mirror(*self->mirror_, *stores.log); !whole) {
-    if (whole.error().code() != ErrorCode::corrupt || whole.error().detail("remedy") != nullptr)
-      return whole.error();
-    return whole.error().with(
-        "remedy", "if the back end was restored on purpose, remove " + self->cache_.graph_path);
-  }
+  BRAID_TRY(check_cache_not_ahead(*self->mirror_, self->cache_, *stores.log));
   if (options.read_only) {
     self->start(std::make_unique<SharedLog>(self->log_parts(), *std::move(head)), false);
     return self;
   }
   BRAID_TRY(check_beginning(*stores.log, *head));
+  BRAID_TRY(check_no_gap(env.files, self->cache_, *stores.log, *head));
+  // A separate object store gets conditional writes only while the graph is created.
+  if (!stores.log->checks_predecessor())
+    BRAID_TRY(store::recheck_conditional_writes(*stores.objects));
   BRAID_ASSIGN(const HeldLease lease,
                take_lease(env, stores, *std::move(head), self->candidate_, options.lock_wait_ms));
   self->start_writer(lease);
@@ -112,7 +140,17 @@ SharedLog::Parts Storage::log_parts() {
   const auto remove_copies = [this](Position first) {
     return remove_checkpoints_before(*objects_, first);
   };
-  return {.env = env_, .stores = stores_, .mirror = *mirror_, .on_truncated = remove_copies};
+  const auto note_gap = [this](store::Slot slot) {
+    base::ByteWriter out;
+    out.u64(slot.position);
+    out.u32(slot.step);
+    std::ignore = env::replace_file(env_.files, env::join(cache_.path, kGapName), out.view());
+  };
+  return {.env = env_,
+          .stores = stores_,
+          .mirror = *mirror_,
+          .on_truncated = remove_copies,
+          .on_gap = note_gap};
 }
 
 void Storage::start_writer(const HeldLease& lease) {

@@ -13,7 +13,6 @@
 namespace braid::shared {
 namespace {
 
-constexpr std::string_view kLeaseFolder = "lease/";
 constexpr std::uint64_t kLeasePollMs = 100;
 
 /// What this process last saw of a writer, and since when.
@@ -64,6 +63,7 @@ void remove_keys_before(store::ObjectStore& objects, Epoch epoch) {
   for (const store::ObjectInfo& object : *keys) {
     if (object.key < renewal_key(epoch)) std::ignore = objects.remove(object.key);
   }
+  std::ignore = store::remove_old_versions(objects, kLeaseFolder);
 }
 
 /// `expired`: the renewal that expired; null if the holder is known to be gone.
@@ -81,17 +81,18 @@ Result<std::optional<HeldLease>> try_take(const env::Env& env, const store::Stor
       marker.takeovers.erase(marker.takeovers.begin());
     marker.takeovers.push_back(marker.slot);
   }
-  BRAID_ASSIGN(const bool is_taken, append_first_marker(*stores.log, marker));
+  BRAID_ASSIGN(const bool is_taken, append_first_marker(*stores.log, marker, &head));
   if (!is_taken) return std::optional<HeldLease>();
   if (expired == nullptr) return std::optional(std::move(held));
   // The holder renews and then looks for a successor. If it has not seen the marker, its renewal
   // is visible now, and it may answer reads for one more period.
   const auto renewal = stores.objects->get(renewal_key(head.lease.epoch));
   if (!renewal || renewal->value_or("") != *expired) {
-    for (std::uint64_t waited_ms = 0; waited_ms < head.lease.period_ms; waited_ms += kLeasePollMs) {
+    const std::uint64_t pause_ms = (std::min(lease.period_ms, head.lease.period_ms) / 4) + 1;
+    for (std::uint64_t waited_ms = 0; waited_ms < head.lease.period_ms; waited_ms += pause_ms) {
       std::ignore =
           stores.objects->put(renewal_key(marker.lease.epoch), fmt::format("-{}", waited_ms));
-      sleep_ms(kLeasePollMs);
+      sleep_ms(pause_ms);
     }
   }
   return std::optional(std::move(held));
@@ -103,9 +104,33 @@ std::string renewal_key(Epoch epoch) { return fmt::format("{}{:020}", kLeaseFold
 
 std::string waiter_key(Epoch epoch) { return renewal_key(epoch) + ".wanted"; }
 
-Result<bool> append_first_marker(store::LogStore& store, EntryHeader& marker) {
+Result<std::vector<store::Slot>> all_takeovers(store::LogStore& store, const EntryHeader& head) {
+  std::vector<store::Slot> slots = head.takeovers;
+  // The marker of a takeover lists those before it.
+  for (std::size_t known = 0; known < slots.size() && slots.size() < head.takeover_count;) {
+    known = slots.size();
+    const store::Slot oldest = *std::ranges::min_element(slots);
+    BRAID_ASSIGN(const auto bytes, store.get(oldest));
+    const auto marker = decode_entry_header(oldest, bytes.value_or(""));
+    if (!marker) break;
+    for (const store::Slot slot : marker->takeovers) {
+      if (slot < oldest) slots.push_back(slot);
+    }
+  }
+  return slots;
+}
+
+Result<bool> append_first_marker(store::LogStore& store, EntryHeader& marker,
+                                 const EntryHeader* predecessor) {
   const std::string bytes = encode_entry(marker);
-  BRAID_ASSIGN(const bool is_written, store.put_if_absent(marker.slot, bytes));
+  bool is_written = false;
+  if (predecessor == nullptr) {
+    BRAID_ASSIGN(is_written, store.put_if_absent(marker.slot, bytes));
+  } else {
+    BRAID_ASSIGN(const store::Appended appended,
+                 store.append(marker.slot, bytes, encode_header(*predecessor)));
+    is_written = appended == store::Appended::kWritten;
+  }
   if (!is_written) {
     BRAID_ASSIGN(const auto stored, store.get(marker.slot));
     if (stored != bytes) return false;

@@ -9,6 +9,8 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "env/env.h"
 #include "shared/entry.h"
@@ -26,13 +28,19 @@ struct HeldLease {
 /// or as soon as a holder with an address proves to be alive.
 Result<HeldLease> take_lease(const env::Env& env, const store::Stores& stores, EntryHeader head,
                              const Lease& lease, std::uint32_t wait_ms);
-/// Appends a marker that names a new holder. False if another process was faster.
-Result<bool> append_first_marker(store::LogStore& store, EntryHeader& marker);
+/// Appends a marker that names a new holder. False if another process was faster. Only the
+/// first entry of a log has no predecessor. Afterwards, all earlier entries are durable.
+Result<bool> append_first_marker(store::LogStore& store, EntryHeader& marker,
+                                 const EntryHeader* predecessor = nullptr);
 
 /// Whether this process has seen neither an entry nor a renewal for a whole period.
 Result<bool> has_expired(const env::Clock& clock, store::ObjectStore& objects,
                          const EntryHeader& head);
 
+/// The slots of all takeovers of unreleased leases up to `head`, as far as their markers exist.
+Result<std::vector<store::Slot>> all_takeovers(store::LogStore& store, const EntryHeader& head);
+
+inline constexpr std::string_view kLeaseFolder = "lease/";
 std::string renewal_key(Epoch epoch);
 /// Exists once another writer has waited for the lease.
 std::string waiter_key(Epoch epoch);

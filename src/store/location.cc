@@ -60,6 +60,16 @@ std::vector<std::string> take_parameter(std::string& url, std::string_view name)
   return values;
 }
 
+/// With "://", in lower case. Empty if there is none.
+std::string scheme_of(std::string_view location) {
+  const std::size_t end = location.find("://");
+  std::string scheme(end == std::string_view::npos ? "" : location.substr(0, end + 3));
+  for (char& c : scheme) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  }
+  return scheme;
+}
+
 Error invalid_location(std::string_view location, std::string_view cause) {
   return {ErrorCode::bad_request, fmt::format("invalid URL {}: {}", printable(location), cause)};
 }
@@ -67,9 +77,9 @@ Error invalid_location(std::string_view location, std::string_view cause) {
 }  // namespace
 
 LocationKind kind_of(std::string_view location) {
-  if (location.starts_with("s3://")) return LocationKind::kS3;
-  if (location.starts_with("postgresql://") || location.starts_with("postgres://"))
-    return LocationKind::kPostgres;
+  const std::string scheme = scheme_of(location);
+  if (scheme == "s3://") return LocationKind::kS3;
+  if (scheme == "postgresql://" || scheme == "postgres://") return LocationKind::kPostgres;
   return LocationKind::kDirectory;
 }
 
@@ -121,7 +131,8 @@ Result<PostgresLocation> parse_postgres_location(std::string_view location) {
     return invalid_location(location,
                             "in a name or a password, write @ as %40, / as %2F and ? as %3F");
   }
-  PostgresLocation parsed{std::string(location), {}};
+  PostgresLocation parsed{scheme_of(location), {}};
+  parsed.url += location.substr(parsed.url.size());
   const std::vector<std::string> names = take_parameter(parsed.url, "graph");
   if (names.size() != 1) {
     return invalid_location(location,

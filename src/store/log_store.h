@@ -29,12 +29,34 @@ struct SlotEntry {
   std::string bytes;
 };
 
+enum class Appended : std::uint8_t {
+  kWritten,
+  /// The slot is taken, which a retry of this same call may have caused, or the predecessor is not
+  /// the last entry.
+  kNotWritten,
+  /// Not written, because the back end has lost objects that were stored since the last append.
+  kObjectsLost,
+};
+
+/// What a write reports is durable, also an entry that it finds in its slot. A read can return an
+/// entry that a failover of the back end will lose.
 class LogStore {
  public:
   virtual ~LogStore() = default;
 
   /// One request. False if the slot is taken, which a retry of this same call may have caused.
   virtual Result<bool> put_if_absent(Slot slot, std::string_view bytes) = 0;
+  /// One request. If checks_predecessor(), it writes only while the last entry begins with the
+  /// bytes of `predecessor`.
+  virtual Result<Appended> append(Slot slot, std::string_view bytes,
+                                  [[maybe_unused]] std::string_view predecessor) {
+    BRAID_ASSIGN(const bool is_written, put_if_absent(slot, bytes));
+    return is_written ? Appended::kWritten : Appended::kNotWritten;
+  }
+  virtual bool checks_predecessor() const { return false; }
+  /// Names the writer's last entry by its first bytes. If checks_predecessor(), the log and the
+  /// objects beside it refuse deletions with `fenced` while the back end lacks that entry.
+  virtual void rely_on([[maybe_unused]] Slot slot, [[maybe_unused]] std::string_view beginning) {}
   /// One request.
   virtual Result<std::optional<std::string>> get(Slot slot) = 0;
   /// One request.
@@ -44,7 +66,7 @@ class LogStore {
   /// The entries from `first` to `last`, inclusive, in order; fetched in parallel or in one
   /// statement. Stops after about 16 MiB. Callers ask for a few thousand positions at most.
   virtual Result<std::vector<SlotEntry>> read(Slot first, Slot last) = 0;
-  /// Removes the entries before `end`, except those in `kept`, oldest first or atomically.
+  /// Removes the entries before `end`, except those in `kept`, in batches, older ones first.
   virtual Status remove_before(Slot end, const std::vector<Slot>& kept) = 0;
   /// The server's time in milliseconds since the Unix epoch, if it has a precise clock.
   virtual Result<std::optional<std::int64_t>> clock_ms() { return std::nullopt; }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,6 +17,7 @@
 #include "store/back_ends.h"
 #include "store/location.h"
 #include "store/postgres_pool.h"
+#include "store/postgres_writes.h"
 
 namespace braid::store {
 namespace {
@@ -25,6 +27,8 @@ using Parameters = std::initializer_list<std::string_view>;
 
 constexpr std::size_t kChunkBytes = kSmallBytesMax;
 constexpr std::uint64_t kRemovalRows = 2000;
+/// Few, because each may have many chunks.
+constexpr std::size_t kRemovalObjects = 32;
 
 constexpr const char* kCreateTablesSql = R"(
   CREATE TABLE braid_log (
@@ -38,12 +42,6 @@ constexpr const char* kCreateTablesSql = R"(
     PRIMARY KEY (id, chunk));
   ALTER TABLE braid_log ALTER bytes SET STORAGE EXTERNAL;
   ALTER TABLE braid_chunks ALTER bytes SET STORAGE EXTERNAL)";
-
-std::string to_bigint(std::uint64_t value) {
-  std::string bytes;
-  base::put_big_endian(bytes, std::min<std::uint64_t>(value, INT64_MAX));
-  return bytes;
-}
 
 /// A result row: some bigint columns, then at most one text or bytea column.
 struct Record {
@@ -71,10 +69,11 @@ bool lacks_tables(const Error& error) {
   return state != nullptr && *state == "42P01";
 }
 
-/// Runs one statement. Missing tables give no rows.
+/// Runs one statement, after `check` on the same connection. Missing tables give no rows.
 Result<std::vector<Record>> query_rows(PostgresPool& pool, const PostgresRequest& request,
                                        std::string_view sql, Parameters parameters,
-                                       std::size_t numbers_count) {
+                                       std::size_t numbers_count,
+                                       const PostgresPool::Attempt& check = {}) {
   std::vector<Record> records;
   const auto collect = [&](Row row) -> Status {
     BRAID_ASSIGN(Record record, decode_record(row, numbers_count));
@@ -84,6 +83,7 @@ Result<std::vector<Record>> query_rows(PostgresPool& pool, const PostgresRequest
   const Status status =
       pool.run(request, [&](env::PostgresConnection& connection, std::uint32_t stall_ms) -> Status {
         records.clear();
+        if (check) BRAID_TRY(check(connection, stall_ms));
         BRAID_TRY(connection.run(sql, parameters, stall_ms, collect));
         return Unit{};
       });
@@ -91,16 +91,23 @@ Result<std::vector<Record>> query_rows(PostgresPool& pool, const PostgresRequest
   return records;
 }
 
-/// Whether the statement inserted a row.
+/// Whether the statement inserted a row. If not, the row that prevented it is durable.
+Result<bool> insert_durably(env::PostgresConnection& connection, std::uint32_t stall_ms,
+                            std::string_view sql, Parameters parameters) {
+  BRAID_ASSIGN(const std::uint64_t count, connection.run(sql, parameters, stall_ms, {}));
+  if (count == 0) BRAID_TRY(confirm_replication(connection, stall_ms));
+  return count > 0;
+}
+
 Result<bool> insert_row(PostgresPool& pool, const PostgresRequest& request, std::string_view sql,
                         Parameters parameters) {
-  std::uint64_t count = 0;
+  bool is_inserted = false;
   const auto attempt = [&](env::PostgresConnection& connection, std::uint32_t stall_ms) -> Status {
-    BRAID_ASSIGN(count, connection.run(sql, parameters, stall_ms, {}));
+    BRAID_ASSIGN(is_inserted, insert_durably(connection, stall_ms, sql, parameters));
     return Unit{};
   };
   BRAID_TRY(pool.run(request, attempt));
-  return count > 0;
+  return is_inserted;
 }
 
 /// Needs no privilege if the tables exist. The number of the advisory lock is "braid" in ASCII.
@@ -116,13 +123,49 @@ Status create_tables(env::PostgresConnection& connection, std::uint32_t stall_ms
 
 class PostgresLog final : public LogStore {
  public:
-  PostgresLog(std::shared_ptr<PostgresPool> pool, std::string graph)
-      : pool_(std::move(pool)), graph_(std::move(graph)) {}
+  PostgresLog(std::shared_ptr<PostgresPool> pool, std::string graph,
+              std::shared_ptr<PostgresWrites> writes)
+      : pool_(std::move(pool)), graph_(std::move(graph)), writes_(std::move(writes)) {}
 
+  /// Because it names the key, the statement fails on a table that has lost its primary key.
   Result<bool> put_if_absent(Slot slot, std::string_view bytes) override {
-    return insert_row(*pool_, {"postgresql.append", Lane::kAppend, effect_of_writing(bytes)},
-                      "INSERT INTO braid_log VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING",
-                      {graph_, to_bigint(slot.position), to_bigint(slot.step), bytes});
+    writes_->rely_on({}, "");  // a new log begins
+    return insert_row(
+        *pool_, {"postgresql.append", Lane::kAppend, effect_of_writing(bytes)},
+        "INSERT INTO braid_log VALUES ($1, $2, $3, $4) ON CONFLICT (graph, lsn, step) DO NOTHING",
+        {graph_, to_bigint(slot.position), to_bigint(slot.step), bytes});
+  }
+
+  Result<Appended> append(Slot slot, std::string_view bytes,
+                          std::string_view predecessor) override {
+    constexpr std::string_view kSql = R"(
+      INSERT INTO braid_log SELECT $1::text, $2::bigint, $3::bigint, $4::bytea
+      WHERE $5::bytea = (SELECT substring(bytes FOR octet_length($5::bytea)) FROM braid_log
+                         WHERE graph = $1::text ORDER BY lsn DESC, step DESC LIMIT 1)
+      ON CONFLICT (graph, lsn, step) DO NOTHING)";
+    const std::uint64_t objects_count = writes_->objects_count();
+    Appended appended = Appended::kObjectsLost;
+    const auto attempt = [&](env::PostgresConnection& connection,
+                             std::uint32_t stall_ms) -> Status {
+      appended = Appended::kObjectsLost;
+      BRAID_ASSIGN(const bool has_objects, writes_->has_objects(connection, stall_ms));
+      if (!has_objects) return Unit{};
+      BRAID_ASSIGN(const bool is_written,
+                   insert_durably(connection, stall_ms, kSql,
+                                  {graph_, to_bigint(slot.position), to_bigint(slot.step), bytes,
+                                   predecessor}));
+      appended = is_written ? Appended::kWritten : Appended::kNotWritten;
+      return Unit{};
+    };
+    BRAID_TRY(pool_->run({"postgresql.append", Lane::kAppend, effect_of_writing(bytes)}, attempt));
+    if (appended == Appended::kWritten) writes_->forget_objects(objects_count);
+    return appended;
+  }
+
+  bool checks_predecessor() const override { return true; }
+
+  void rely_on(Slot slot, std::string_view beginning) override {
+    writes_->rely_on(slot, beginning);
   }
 
   Result<std::optional<std::string>> get(Slot slot) override {
@@ -182,7 +225,7 @@ class PostgresLog final : public LogStore {
           query_rows(*pool_, {"postgresql.truncate", Lane::kTransfer, Effect::kBulkWrite}, kSql,
                      {graph_, to_bigint(end.position), to_bigint(end.step), names,
                       to_bigint(kRemovalRows)},
-                     1));
+                     1, writes_->entry_check()));
       if (rows.empty() || rows[0].numbers[0] < kRemovalRows) return Unit{};
     }
   }
@@ -203,16 +246,32 @@ class PostgresLog final : public LogStore {
 
   const std::shared_ptr<PostgresPool> pool_;
   const std::string graph_;
+  const std::shared_ptr<PostgresWrites> writes_;
 };
 
 class PostgresObjects final : public ObjectStore {
  public:
-  PostgresObjects(std::shared_ptr<PostgresPool> pool, std::string graph)
-      : pool_(std::move(pool)), graph_(std::move(graph)) {}
+  PostgresObjects(std::shared_ptr<PostgresPool> pool, std::string graph,
+                  std::shared_ptr<PostgresWrites> writes)
+      : pool_(std::move(pool)), graph_(std::move(graph)), writes_(std::move(writes)) {}
 
+  /// A small object takes one statement, so that a client that is cut off leaves no lock behind.
   Status put(std::string_view key, std::string_view bytes) override {
-    BRAID_ASSIGN(const bool is_created, put_if_absent(key, bytes));
-    if (!is_created) BRAID_TRY(write_chunks(key, bytes, true));
+    BRAID_TRY(check_key(key));
+    static_assert(kChunkBytes == 1'048'576);
+    constexpr std::string_view kSql = R"(
+      WITH stored AS (
+        INSERT INTO braid_objects AS o VALUES ($1, $2, $3) ON CONFLICT (graph, key)
+        DO UPDATE SET size = excluded.size WHERE o.size <= 1048576 RETURNING id)
+      INSERT INTO braid_chunks SELECT id, 0, $4::bytea FROM stored
+      ON CONFLICT (id, chunk) DO UPDATE SET bytes = excluded.bytes)";
+    bool is_stored = false;
+    if (bytes.size() <= kChunkBytes) {
+      BRAID_ASSIGN(is_stored, insert_row(*pool_, {"postgresql.put", Lane::kQuery, Effect::kWrite},
+                                         kSql, {graph_, key, to_bigint(bytes.size()), bytes}));
+    }
+    if (!is_stored) BRAID_TRY(write_chunks(key, bytes, true));
+    writes_->note_object(key);
     return Unit{};
   }
 
@@ -266,9 +325,29 @@ class PostgresObjects final : public ObjectStore {
 
   Status remove(std::string_view key) override {
     BRAID_TRY(check_key(key));
+    writes_->forget_object(key);
     BRAID_TRY(query_rows(*pool_, {"postgresql.delete", Lane::kQuery, Effect::kWrite},
                          "DELETE FROM braid_objects WHERE graph = $1 AND key = $2", {graph_, key},
-                         0));
+                         0, is_transient_key(key) ? nullptr : writes_->entry_check()));
+    return Unit{};
+  }
+
+  Status remove_all(std::span<const std::string> keys) override {
+    constexpr std::string_view kSql = R"(
+      DELETE FROM braid_objects WHERE id = ANY (ARRAY(
+        SELECT (SELECT id FROM braid_objects WHERE graph = $1 AND key = wanted)
+        FROM unnest(string_to_array($2::text, ' ')) wanted)))";
+    for (std::size_t next = 0; next < keys.size();) {
+      std::string batch;
+      for (const std::size_t end = std::min(keys.size(), next + kRemovalObjects); next < end;
+           ++next) {
+        BRAID_TRY(check_key(keys[next]));
+        writes_->forget_object(keys[next]);
+        batch.append(keys[next]).push_back(' ');
+      }
+      BRAID_TRY(query_rows(*pool_, {"postgresql.delete", Lane::kTransfer, Effect::kBulkWrite}, kSql,
+                           {graph_, batch}, 0, writes_->entry_check()));
+    }
     return Unit{};
   }
 
@@ -292,7 +371,10 @@ class PostgresObjects final : public ObjectStore {
       id.clear();
       BRAID_TRY(connection.run_script("BEGIN", stall_ms));
       BRAID_TRY(run(claim, {graph_, key, to_bigint(bytes.size())}));
-      if (id.empty()) return connection.run_script("ROLLBACK", stall_ms);
+      if (id.empty()) {
+        BRAID_TRY(connection.run_script("ROLLBACK", stall_ms));
+        return confirm_replication(connection, stall_ms);
+      }
       if (replaces) BRAID_TRY(run("DELETE FROM braid_chunks WHERE id = $1", {id}));
       for (std::size_t chunk = 0; chunk == 0 || chunk * kChunkBytes < bytes.size(); ++chunk) {
         BRAID_TRY(run("INSERT INTO braid_chunks VALUES ($1, $2, $3)",
@@ -335,6 +417,7 @@ class PostgresObjects final : public ObjectStore {
 
   const std::shared_ptr<PostgresPool> pool_;
   const std::string graph_;
+  const std::shared_ptr<PostgresWrites> writes_;
 };
 
 }  // namespace
@@ -344,8 +427,9 @@ Result<Stores> open_postgres(std::string_view location, Creation creation) {
   BRAID_ASSIGN(const auto pool, PostgresPool::of(parsed.url));
   if (creation == Creation::kCreate)
     BRAID_TRY(pool->run({"postgresql.create", Lane::kQuery, Effect::kWrite}, create_tables));
-  return Stores{std::make_shared<PostgresLog>(pool, parsed.graph),
-                std::make_shared<PostgresObjects>(pool, parsed.graph)};
+  const auto writes = std::make_shared<PostgresWrites>(parsed.graph);
+  return Stores{std::make_shared<PostgresLog>(pool, parsed.graph, writes),
+                std::make_shared<PostgresObjects>(pool, parsed.graph, writes)};
 }
 
 }  // namespace braid::store

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Leases, fencing and unknown outcomes of the shared log.
+#include <functional>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -8,6 +9,7 @@
 
 #include "shared/remote_files.h"
 #include "shared_log_fixture.h"
+#include "store/object_log.h"
 
 namespace braid::log {
 namespace {
@@ -21,6 +23,7 @@ class UnreliableLogStore final : public store::LogStore {
 
   Result<bool> put_if_absent(store::Slot slot, std::string_view bytes) override {
     const Fault now = std::exchange(fault, Fault::kNone);
+    if (const auto event = std::exchange(before_write, nullptr)) event();
     if (now == Fault::kDelayed) delayed_.push_back({slot, std::string(bytes)});
     if (now == Fault::kReplyLost || now == Fault::kSentTwice)
       BRAID_TRY(real_->put_if_absent(slot, bytes));
@@ -45,6 +48,8 @@ class UnreliableLogStore final : public store::LogStore {
   }
 
   Fault fault = Fault::kNone;
+  /// What happens while the next write is on its way.
+  std::function<void()> before_write;
 
  private:
   const std::shared_ptr<LogStore> real_;
@@ -72,6 +77,18 @@ class SharedLogTest : public testing::Test {
     std::vector<std::string> bodies;
     for (const Record& record : *records) bodies.push_back(body_of(record));
     return bodies;
+  }
+
+  void lose(store::Slot slot) {
+    EXPECT_GOOD(place_.stores.objects->remove(store::key_of_slot(slot)));
+  }
+  /// Leaves only the record "kept" in the log.
+  void take_over_and_truncate(int takeovers) {
+    for (int i = 1; i < takeovers; ++i) place_.usurp();
+    const auto last = place_.usurp();
+    EXPECT_EQ(write(*last, "truncated"), AppendOutcome::kDone);
+    EXPECT_EQ(write(*last, "kept"), AppendOutcome::kDone);
+    EXPECT_GOOD(last->truncate_below(last->tail().last));
   }
 
   SimMachine machine_;
@@ -103,6 +120,61 @@ TEST_F(SharedLogTest, DeposedWriterIsFencedWithoutAClockEvenAfterTruncation) {
   EXPECT_GOOD(log_->close());
   EXPECT_EQ(write(*successor, "c"), AppendOutcome::kDone);
   EXPECT_EQ(stored(), (std::vector<std::string>{"b", "c"}));
+}
+
+TEST_F(SharedLogTest, WriteOnItsWayDuringManyTakeoversIsNotAcknowledged) {
+  network_->before_write = [this] { take_over_and_truncate(50); };  // no clock moves
+  EXPECT_NE(write(*log_, "late"), AppendOutcome::kDone);
+  EXPECT_EQ(log_->check_lease().error().code(), ErrorCode::fenced);
+  EXPECT_EQ(stored(), (std::vector<std::string>{"kept"}));
+}
+
+TEST_F(SharedLogTest, LateWriteIntoATruncatedSlotIsNotAcknowledged) {
+  network_->before_write = [this] {
+    machine_.clock.advance_ms(SharedLogPlace::kPeriodMs);
+    take_over_and_truncate(20);
+    lose({1, 1});  // an older version keeps only 16 markers
+  };
+  EXPECT_EQ(write(*log_, "late"), AppendOutcome::kUnknown);
+  EXPECT_FALSE(log_->recover());
+  EXPECT_EQ(stored(), (std::vector<std::string>{"kept"}));
+}
+
+TEST_F(SharedLogTest, TruncatedOutcomeBehindAKeptMarkerStaysUnknown) {
+  log_ = place_.usurp();
+  ASSERT_EQ(write(*log_, "arrived", Fault::kReplyLost), AppendOutcome::kUnknown);
+  take_over_and_truncate(1);
+  EXPECT_FALSE(log_->recover());
+}
+
+TEST_F(SharedLogTest, NothingIsAppendedAfterALostEntry) {
+  ASSERT_EQ(write(*log_, "a"), AppendOutcome::kDone);
+  ASSERT_EQ(write(*log_, "lost"), AppendOutcome::kDone);
+  lose({2, 0});
+  machine_.clock.advance_ms(SharedLogPlace::kPeriodMs / 2);
+  EXPECT_EQ(write(*log_, "after"), AppendOutcome::kRefused);
+  EXPECT_GOOD(log_->close());
+  EXPECT_EQ(stored(), (std::vector<std::string>{"a"}));
+}
+
+TEST_F(SharedLogTest, CloseLeavesNoMarkerAfterALostEntry) {
+  ASSERT_EQ(write(*log_, "lost"), AppendOutcome::kDone);
+  lose({1, 1});
+  EXPECT_GOOD(log_->close());
+  ASSERT_EQ(write(*place_.take_over(), "next"), AppendOutcome::kDone);
+  EXPECT_EQ(stored(), (std::vector<std::string>{"next"}));
+}
+
+TEST_F(SharedLogTest, LateWriteAfterALostEntryIsWithdrawn) {
+  ASSERT_EQ(write(*log_, "a"), AppendOutcome::kDone);
+  ASSERT_EQ(write(*log_, "lost"), AppendOutcome::kDone);
+  network_->before_write = [this] {
+    machine_.clock.advance_ms(SharedLogPlace::kPeriodMs);
+    lose({2, 0});
+  };
+  EXPECT_EQ(write(*log_, "after"), AppendOutcome::kUnknown);
+  EXPECT_EQ(log_->recover().error().code(), ErrorCode::corrupt);
+  EXPECT_EQ(stored(), (std::vector<std::string>{"a"}));
 }
 
 TEST_F(SharedLogTest, TruncatedOutcomeStaysUnknown) {

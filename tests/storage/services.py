@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Starts MinIO and PostgreSQL for tests.
+"""Starts MinIO, PostgreSQL and PgBouncer for tests.
 
     with Minio() as minio:
         subprocess.run([braid, "init", minio.url("g")], env={**os.environ, **minio.env})
 
 A constructor raises unittest.SkipTest if its program is not installed.
 
-`services.py -- COMMAND...` runs a command with both servers. A graph's URL is BRAID_TEST_S3 or
+`services.py -- COMMAND...` runs a command with the first two. A graph's URL is BRAID_TEST_S3 or
 BRAID_TEST_POSTGRES with a name appended. The exit status is 77 if a program is not installed.
 """
 
@@ -43,6 +43,22 @@ def find_program(name, folders):
     if not found:
         raise unittest.SkipTest(f"{name} is not installed; run tools/setup")
     return pathlib.Path(found).resolve()
+
+
+def account_for(directory):
+    """The options of Popen for a server that refuses to run as root. It gets the directory."""
+    if os.geteuid() != 0:
+        return {}
+    user = pwd.getpwnam("postgres")
+    os.chown(directory, user.pw_uid, user.pw_gid)
+    return {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": []}
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + WAIT_SECONDS
+    while not condition():
+        assert time.monotonic() < deadline, "the condition did not become true"
+        time.sleep(0.05)
 
 
 class Service:
@@ -194,6 +210,18 @@ class Minio(Service):
                 return sorted(found)
             query["continuation-token"] = page.findtext("{*}NextContinuationToken")
 
+    def set_versioning(self, status):
+        """The status is Enabled or Suspended."""
+        self.checked("PUT", query={"versioning": ""}, body=(
+            f"<VersioningConfiguration><Status>{status}</Status></VersioningConfiguration>"
+        ).encode())
+
+    def versions(self, name, prefix):
+        """The key of each of the first 1,000 versions and delete markers."""
+        page = ElementTree.fromstring(
+            self.checked("GET", query={"versions": "", "prefix": f"{name}/{prefix}"}))
+        return [key.text[len(name) + 1:] for key in page.findall("*/{*}Key")]
+
     def read(self, name, key):
         return self.checked("GET", f"{name}/{key}")
 
@@ -219,11 +247,7 @@ class Postgres(Service):
         self.data = self.directory / "data"
         self.env = {"PGUSER": "postgres", "PGGSSENCMODE": "disable"}
         self.database_url = f"postgresql://postgres@{address}:{self.port}/postgres"
-        self.account = {}
-        if os.geteuid() == 0:  # the server does not run as root
-            user = pwd.getpwnam("postgres")
-            self.account = {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": []}
-            os.chown(self.directory, user.pw_uid, user.pw_gid)
+        self.account = account_for(self.directory)
 
     def url(self, name):
         return f"{self.database_url}?graph={quote(name, safe='')}"
@@ -233,7 +257,8 @@ class Postgres(Service):
             subprocess.run([self.bin / "initdb", "-D", self.data, "-A", "trust", "-U", "postgres",
                             "-E", "UTF8", "--locale=C", "--no-sync"],
                            check=True, **self.account, **options)
-            (self.data / "pg_hba.conf").write_text("host all all samenet trust\n")
+            (self.data / "pg_hba.conf").write_text(
+                "host all all samenet trust\nhost replication all samenet trust\n")
         settings = {"listen_addresses": self.address, "port": self.port,
                     "unix_socket_directories": "", **self.settings}
         return subprocess.Popen([self.bin / "postgres", "-D", self.data,
@@ -252,6 +277,32 @@ class Postgres(Service):
             input=statement, env=self.env, stdout=subprocess.PIPE, text=True, check=True,
         ).stdout.splitlines()
 
+    def standby(self):
+        """A new server, not yet started, that streams from this one."""
+        standby = Postgres(self.address, self.settings)
+        subprocess.run([self.bin / "pg_basebackup", "-d", self.database_url, "-D", standby.data,
+                        "--write-recovery-conf", "--checkpoint=fast", "--no-sync"],
+                       env=self.env, cwd=standby.directory, check=True, **self.account)
+        return standby
+
+    def make_synchronous(self):
+        """From now on, a commit waits for the standby."""
+        self.sql("ALTER SYSTEM SET synchronous_standby_names = '*'; SELECT pg_reload_conf()")
+        wait_until(lambda: self.sql("SELECT sync_state FROM pg_stat_replication") == ["sync"])
+
+    def await_replication(self):
+        [written] = self.sql("SELECT pg_current_wal_flush_lsn()")
+        wait_until(lambda: self.sql("SELECT flush_lsn >= :'w' FROM pg_stat_replication",
+                                    w=written) == ["t"])
+
+    def fail_over_to(self, standby):
+        """Crashes this server, and promotes its standby, which takes over the port."""
+        self.kill()
+        standby.stop()
+        standby.port, standby.database_url = self.port, self.database_url
+        standby.settings["primary_conninfo"] = ""
+        standby.start().sql("SELECT pg_promote()")
+
     def keys(self, name):
         """The keys of a graph's objects. The log is in another table."""
         return self.sql("SELECT key FROM braid_objects WHERE graph = :'g' ORDER BY key", g=name)
@@ -269,6 +320,32 @@ class Postgres(Service):
         return [bytes.fromhex(line) for line in self.sql(
             "SELECT encode(bytes, 'hex') FROM braid_log WHERE graph = :'g' ORDER BY lsn, step",
             g=name)]
+
+
+class PgBouncer(Service):
+    def __init__(self, server, **settings):
+        self.program = find_program("pgbouncer", ["/usr/sbin"])
+        super().__init__(server.address)
+        self.server = server
+        self.settings = settings
+        self.account = account_for(self.directory)
+
+    def url(self, name):
+        return self.server.url(name).replace(f":{self.server.port}/", f":{self.port}/")
+
+    def spawn(self, **options):
+        settings = {"listen_addr": self.address, "listen_port": self.port, "unix_socket_dir": "",
+                    "auth_type": "any", **self.settings}
+        file = self.directory / "pgbouncer.ini"
+        file.write_text(
+            f"[databases]\npostgres = host={self.address} port={self.server.port} user=postgres\n"
+            "[pgbouncer]\n" + "".join(f"{name} = {value}\n" for name, value in settings.items()))
+        file.chmod(0o644)
+        return subprocess.Popen([self.program, file], **self.account, **options)
+
+    def is_ready(self):
+        with socket.socket() as probe:
+            return probe.connect_ex((self.address, self.port)) == 0
 
 
 def main():

@@ -267,7 +267,10 @@ class PostgresFaults(StoreCase):
 
     def test_unsafe_servers_are_refused(self):
         with Postgres(settings={"fsync": "off"}) as server:
-            self.fails("unsupported.*fsync", self.connect, server.url("g"))
+            self.fails("unsupported.*fsync.*BRAID_POSTGRES_ALLOW_FSYNC_OFF=1", self.connect,
+                       server.url("g"))
+            self.assertEqual(
+                self.connect(server.url("g"), BRAID_POSTGRES_ALLOW_FSYNC_OFF="1").keys(), [])
             server.stop()
             server.settings.clear()
             (server.data / "standby.signal").touch()
