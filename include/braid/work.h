@@ -117,7 +117,8 @@ class Queues {
   /// `merge_conflicts` and the lease stays valid. The manual strategy is `unsupported`.
   Result<Receipt> finish_with_merge(const Ticket& ticket, std::string_view source,
                                     const Finish& how = {}, const MergeOptions& options = {});
-  /// Deletes the branches from create_branch() whose lease is no longer valid.
+  /// Deletes the branches from create_branch() whose lease has ended. A lease that has expired
+  /// ends at the next claim.
   Status remove_dead_branches(std::string_view actor = "unknown");
 
   Result<Item> show(std::string_view id) const;

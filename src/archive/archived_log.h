@@ -72,6 +72,7 @@ class ArchivedLog final : public log::CommitLog {
   Result<log::LogTail> recover() override { return live_->recover(); }
   void show(Position last) override { live_->show(last); }
   std::int64_t clock_ms() const override { return live_->clock_ms(); }
+  std::int64_t wall_ms() const override { return live_->wall_ms(); }
   Result<Position> start_segment() override { return live_->start_segment(); }
   Status seal() override { return live_->seal(); }
   std::optional<Position> withheld() override { return live_->withheld(); }

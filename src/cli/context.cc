@@ -7,6 +7,7 @@
 
 #include "braid/projections.h"
 #include "cli/changes.h"
+#include "cli/clock_notes.h"
 #include "cli/embedding_environment.h"
 #include "cli/options.h"
 #include "cli/remote/client.h"
@@ -193,6 +194,7 @@ Result<Graph> Context::wait_for_lock() const {
 
 Result<Graph> Context::open_for_writing() const {
   Result<Graph> graph = wait_for_lock();
+  if (graph) note_doubtful_clock(*this, *graph);
   if (graph || graph.error().code() != ErrorCode::locked || !arguments_.has(kKey)) return graph;
   if (can_move_to_server_ && remote::Endpoint::of_directory(graph_of(arguments_))) return graph;
   const auto use = find_key_without_lock(arguments_);
@@ -205,6 +207,7 @@ Result<Graph> Context::open_for_writing() const {
 
 Result<int> Context::write_graph(const std::function<Status(Graph&)>& body) const {
   if (served_ != nullptr) {
+    note_doubtful_clock(*this, served_->graph());
     BRAID_TRY(body(served_->graph()));
     return 0;
   }

@@ -24,16 +24,20 @@ class BlobSource;
 
 namespace braid::commit {
 
+class RecordTimes;
+
 struct DecideContext {
   /// Includes every earlier commit and the earlier operations of this transaction.
   const DomainView& view;
-  /// The commit time by the log's clock.
+  /// The wall clock at the commit. It may be earlier than a time that an earlier commit stored.
   std::int64_t time_ms;
   env::Random& random;
   /// Tells which blobs are staged. Null without a chunk store.
   const table::BlobSource* blobs = nullptr;
   /// Only for a step of a multi-graph transaction: the encoded receipt of its rows.
   std::string_view receipt = {};
+  /// Tells which stored times came from a wrong clock. If null, they are taken as they are.
+  const RecordTimes* times = nullptr;
 };
 
 struct Decision {

@@ -47,8 +47,9 @@ class DomainDecider {
   Status decide(const DomainRequest& request, bool is_last) {
     BRAID_ASSIGN(const DomainHandler* const handler, domains_.requested(request.domain));
     const DomainView view(point_.state.view(), request.domain, point_.position);
-    BRAID_ASSIGN(Decision decision, handler->decide(request, {view, point_.time_ms, point_.random,
-                                                              point_.blobs, point_.receipt}));
+    BRAID_ASSIGN(Decision decision,
+                 handler->decide(request, {view, point_.time_ms, point_.random, point_.blobs,
+                                           point_.receipt, point_.times}));
     BRAID_ASSIGN(DomainSection* const section, section_for(request.domain));
     BRAID_TRY(columnar::check_fields(decision.result));
     if (decision.effect) {

@@ -41,6 +41,7 @@ struct DecisionPoint {
   env::Random& random;
   const table::BlobSource* blobs = nullptr;
   std::string_view receipt = {};
+  const RecordTimes* times = nullptr;
 };
 
 struct DomainDecision {

@@ -49,6 +49,15 @@ Result<std::optional<std::string>> DomainView::get(std::string_view scope,
   return std::optional<std::string>(value);
 }
 
+Result<std::optional<Position>> DomainView::written_at(std::string_view scope,
+                                                       std::string_view key) const {
+  const std::string prefix = state::domain_version_prefix(domain_, scope, key);
+  if (reads_ != nullptr) reads_->domains[domain_].keys.insert(prefix);
+  BRAID_ASSIGN(const auto found, state::newest_at(state_, prefix, position_));
+  if (!found || is_domain_tombstone(found->value)) return std::optional<Position>();
+  return std::optional(found->position);
+}
+
 Status DomainView::scan(std::string_view scope, const Range& range,
                         const state::EntryVisitor& visit) const {
   const std::string prefix = state::domain_entry_prefix(domain_, scope, range.prefix);

@@ -28,6 +28,8 @@ class DomainView {
       : state_(std::move(state)), domain_(domain), position_(position), reads_(reads) {}
 
   Result<std::optional<std::string>> get(std::string_view scope, std::string_view key) const;
+  /// The record that last wrote the entry; nullopt if there is no such entry.
+  Result<std::optional<Position>> written_at(std::string_view scope, std::string_view key) const;
 
   struct Range {
     std::string_view prefix = {};

@@ -28,6 +28,7 @@ class ForwardingLog : public log::CommitLog {
     return below_.read(first, last, visit);
   }
   std::int64_t clock_ms() const override { return below_.clock_ms(); }
+  std::int64_t wall_ms() const override { return below_.wall_ms(); }
   Status truncate_below(Position keep_from) override { return below_.truncate_below(keep_from); }
   Position first() const override { return below_.first(); }
   Status seal() override { return below_.seal(); }

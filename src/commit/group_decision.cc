@@ -43,7 +43,7 @@ GroupDecision::GroupDecision(const SequencerParts& parts, const SequencerOptions
       root_(std::move(base)),
       previous_(std::move(previous)),
       heads_(heads_of(*root_)),
-      time_ms_(parts.log.clock_ms()),
+      time_(GroupTime::next(parts.log, previous_ ? previous_->time_ms() : 0)),
       source_(parts.changes, previous_ ? &previous_->source_ : nullptr) {
   if (previous_ == nullptr) return;
   // Many write, and each would wait while these grow.
@@ -111,14 +111,18 @@ PendingState GroupDecision::domain_state() const {
 Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
     const PreparedChange& change) const {
   const Position position = last().next();
-  const std::int64_t time_ms = commit_time(change);
+  const RecordTimes::Pending own{first(), time_};
+  const RecordTimes times(
+      parts_.log, own,
+      previous_ ? RecordTimes::Pending{previous_->first(), previous_->time_} : own);
   const std::string receipt = is_multi_graph_step(change) ? encode(expected_receipt(change)) : "";
   BoundDomains bound;
-  BRAID_ASSIGN(bound.decision, decide_domains(parts_.domains, change.batch, change.operations,
-                                              {domain_state(), position, time_ms, parts_.env.random,
-                                               parts_.fragments.blobs(), receipt}));
+  BRAID_ASSIGN(bound.decision,
+               decide_domains(parts_.domains, change.batch, change.operations,
+                              {domain_state(), position, time_.now_ms, parts_.env.random,
+                               parts_.fragments.blobs(), receipt, &times}));
   TransactionPart& part = bound.decision.part;
-  part.header.committed_ms = time_ms;
+  part.header.committed_ms = commit_time(change);
   part.revision = change.revision;
   if (is_graph_commit(change) || part.has_effect()) part.header.commit = change.commit_id;
   BRAID_TRY(append_domain_effects(parts_.domains, part, change.batch, position, bound.writes));
@@ -130,7 +134,7 @@ Version GroupDecision::unchanged_version(const PreparedChange& change) const {
 }
 
 std::int64_t GroupDecision::commit_time(const PreparedChange& change) const {
-  return has_branch(change) ? std::max(time_ms_, branch_of(change).committed_ms) : time_ms_;
+  return has_branch(change) ? std::max(time_ms(), branch_of(change).committed_ms) : time_ms();
 }
 
 Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const LayersRequest& request) {
@@ -439,7 +443,7 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange&
   }
   Member member;
   member.receipt = {meta.id,       meta.version,        position,
-                    meta.sequence, change.built.counts, meta.committed_ms + kKeyValidMs};
+                    meta.sequence, change.built.counts, key_valid_until_ms()};
   if (domains != nullptr) {
     member.receipt.results = std::move(domains->decision.results);
     member.transaction_writes = std::move(domains->writes);
@@ -467,7 +471,7 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_receipt(PreparedChange
   Member member;
   member.receipt.version = unchanged_version(change);
   member.receipt.position = last().next();
-  member.receipt.key_valid_until_ms = commit_time(change) + kKeyValidMs;
+  member.receipt.key_valid_until_ms = key_valid_until_ms();
   log::RecordDraft draft;
   if (domains == nullptr) {
     draft = make_receipt_only(change.batch, member.receipt, parts_.env.random);

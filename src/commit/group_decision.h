@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "commit/domain_decision.h"
+#include "commit/record_time.h"
 #include "commit/sequencer.h"
 
 namespace braid::commit {
@@ -60,7 +61,7 @@ class GroupDecision {
   bool rests_on_undurable() const { return !empty() || previous_ != nullptr; }
   Position first() const { return root_->position.next(); }
   Position last() const { return Position{root_->position.value + drafts_.size()}; }
-  std::int64_t time_ms() const { return time_ms_; }
+  std::int64_t time_ms() const { return time_.commit_ms; }
   /// Whether the record is the group's last. Requires: not empty.
   bool is_last(const log::Record& record) const;
   const std::vector<log::RecordDraft>& drafts() const { return drafts_; }
@@ -149,6 +150,8 @@ class GroupDecision {
   /// The version that the receipt of a change without graph rows reports.
   Version unchanged_version(const PreparedChange& change) const;
   std::int64_t commit_time(const PreparedChange& change) const;
+  /// Also records the wall clock of the commit (record_time.h).
+  std::int64_t key_valid_until_ms() const { return time_.now_ms + kKeyValidMs; }
 
   const SequencerParts& parts_;
   const SequencerOptions& options_;
@@ -156,7 +159,7 @@ class GroupDecision {
   std::shared_ptr<const manifest::Root> root_;
   std::shared_ptr<const GroupDecision> previous_;
   Heads heads_;
-  std::int64_t time_ms_;
+  GroupTime time_;
   GroupChangeSource source_;
   std::vector<Member> members_;
   /// The last member's effects are worked out; those of all before it are.

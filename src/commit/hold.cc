@@ -2,6 +2,7 @@
 #include "commit/hold.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 #include <utility>
 
@@ -82,7 +83,7 @@ StoredReceipt GroupDecision::expected_receipt(const PreparedChange& change) cons
   StoredReceipt receipt;
   receipt.position = last().next();
   receipt.version = unchanged_version(change);
-  receipt.key_valid_until_ms = commit_time(change) + kKeyValidMs;
+  receipt.key_valid_until_ms = key_valid_until_ms();
   if (change.built.changes.empty() && change.pins.empty()) return receipt;
   receipt.commit = change.commit_id;
   receipt.version = heads_.counters.version.next();
@@ -96,7 +97,7 @@ bool Sequencer::wait_for_hold(const Error& refusal, std::int64_t& waited_ns) {
   constexpr std::int64_t kHoldAgeMsMax = 3'000;
   const std::string* const prepared_ms = refusal.detail("prepared_ms");
   if (prepared_ms == nullptr || waited_ns >= options_.barrier_wait_ns ||
-      parts_.log.clock_ms() - kHoldAgeMsMax > std::stoll(*prepared_ms))
+      std::abs(parts_.log.now_ms() - std::stoll(*prepared_ms)) > kHoldAgeMsMax)
     return false;
   const std::int64_t pause_ns = std::clamp<std::int64_t>(waited_ns / 8, 500'000, 20'000'000);
   waited_ns += pause_ns;

@@ -24,6 +24,8 @@ class EntryBuffer {
   Result<std::optional<std::string>> get(std::string_view key) const;
   void put(std::string key, std::string value) { writes_[std::move(key)] = std::move(value); }
   void remove(std::string key) { writes_[std::move(key)].reset(); }
+  /// Whether nothing has been written.
+  bool empty() const { return writes_.empty(); }
 
   /// `summary`, which is only for people who read the log, followed by the writes in the field
   /// `entries`. nullopt if nothing was written.

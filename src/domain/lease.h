@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Leases and retry delays, shared by every domain that hands out work. Times are those of the log
-// (DecideContext::time_ms), so a lease is judged when its holder commits.
+// Leases and retry delays, shared by every domain that hands out work. Times are those of the
+// sequencer (DecideContext::time_ms), so a lease is judged when its holder commits.
 // Threads: values.
 #pragma once
 

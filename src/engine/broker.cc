@@ -48,7 +48,7 @@ Result<std::vector<Message>> dead_letters(const Snapshot& snapshot, const Queue&
 Result<std::vector<QueueStats>> stats(const Snapshot& snapshot, std::string_view name_space) {
   BRAID_ASSIGN(const auto* const core,
                engine::authorised_core(snapshot, engine::need::domain_read(kDomain, name_space)));
-  const DateTime now{core->log().clock_ms()};
+  const DateTime now{core->log().now_ms()};
   const DomainRequest request{std::string(kDomain), "stats", std::string(name_space),
                               columnar::make_fields({{"now", now}})};
   BRAID_ASSIGN(const QueryResult found, snapshot.read(request));

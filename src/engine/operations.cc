@@ -62,7 +62,9 @@ Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view
 }
 
 Result<OptimizeReport> GraphCore::optimize(const OptimizeOptions& options) {
-  BRAID_TRY(enter(write::Method::optimize, for_whole_graph(options.actor)));
+  const WriteOptions who = for_whole_graph(options.actor);
+  BRAID_ASSIGN(const write::Gateway gateway, enter(write::Method::optimize, who));
+  writer_->record_accepted_clock(gateway, who);
   BRAID_ASSIGN(const OptimizeReport report, maintenance_->optimize(options));
   repair_index_files(*store_, *projections_);
   // On a full disk the flush is what lets cleanup make room, and the projections follow then.
@@ -80,6 +82,7 @@ Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options,
         .with("option", options.keep_commits == 0U ? "keep_commits" : "older_than_ms")
         .with("min", options.keep_commits == 0U ? 1 : 0);
   }
+  writer_->record_accepted_clock(gateway, who);
   const auto loan = writer_->borrow_space();
   static_cast<void>(intents_->end_all().ok());  // what cannot be ended now keeps its files
   const env::Lock no_new_pins(pin_mutex_);

@@ -11,6 +11,7 @@
 #include "commit/transaction.h"
 #include "domain/outbox/outbox_domain.h"
 #include "engine/access/permit.h"
+#include "engine/domain_present.h"
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
 #include "engine/outbox_events.h"
@@ -77,10 +78,12 @@ Result<Consumer> consumer_for(const history::Store& store, const manifest::Root&
 /// Reads the events to lease into `page`.
 Proposal prepare_claim(GraphCore& core, const DomainRequest& request, const ClaimOptions& options,
                        EventPage& page) {
+  const commit::RecordTimes times(core.log());
   BRAID_ASSIGN(const auto root, core.root());
+  const engine::DomainPresent present(times, *root, kDomain, core.env().random);
   BRAID_ASSIGN(const Consumer consumer,
                consumer_for(core.store(), *root, request.scope, options.stream));
-  BRAID_TRY(domain::check_claimable(consumer, request.scope, core.log().clock_ms()));
+  BRAID_TRY(domain::check_claimable(consumer, request.scope, present.context()));
   engine::EventRange range{.stream = stream_of(consumer), .after = consumer.cursor, .limit = 1};
   std::optional<Sequence> dead_letter;
   if (options.attempts_max != 0 && consumer.attempts >= options.attempts_max) {
@@ -103,10 +106,30 @@ Proposal prepare_claim(GraphCore& core, const DomainRequest& request, const Clai
   return std::optional(domain::propose_claim(request, consumer, dead_letter, lease));
 }
 
+/// A claim that is refused writes nothing, so a lease that is dated in the future is restarted by a
+/// commit of its own.
+Status restart_lease(GraphCore& core, const write::Writer& writer, const DomainRequest& claim,
+                     WriteOptions how) {
+  const commit::RecordTimes times(core.log());
+  if (!times.current().is_behind() || how.if_version) return Unit{};
+  how.key.clear();
+  BRAID_TRY(write::commit_resolved(writer, claim, how, [&]() -> Proposal {
+    BRAID_ASSIGN(const auto root, core.root());
+    const engine::DomainPresent present(times, *root, kDomain, core.env().random);
+    BRAID_ASSIGN(const auto stored, domain::find_consumer(present.context().view, claim.scope));
+    if (!stored) return std::optional<DomainRequest>();
+    BRAID_ASSIGN(const auto lease, domain::current_lease(*stored, claim.scope, present.context()));
+    if (lease.until_ms == stored->lease.until_ms) return std::optional<DomainRequest>();
+    return std::optional(domain::propose_restart(claim));
+  }));
+  return Unit{};
+}
+
 Result<Batch> claim_events(GraphCore& core, std::string_view name, const ClaimOptions& options,
                            const WriteOptions& how) {
   BRAID_ASSIGN(const write::Writer* const writer, core.writer());
   const DomainRequest request = domain::claim_request(name, options);
+  BRAID_TRY(restart_lease(core, *writer, request, how));
   EventPage page;
   const auto prepare = [&] { return prepare_claim(core, request, options, page); };
   BRAID_ASSIGN(const auto receipt, write::commit_resolved(*writer, request, how, prepare));
@@ -160,7 +183,7 @@ Proposal prepare_rewind(GraphCore& core, const engine::Permit& permit, const Dom
   return std::optional(domain::propose_rewind(request, consumer, cursor));
 }
 
-Result<ConsumerStatus> status_at(const GraphCore& core, const manifest::Root& root,
+Result<ConsumerStatus> status_at(GraphCore& core, const manifest::Root& root,
                                  std::string_view name) {
   BRAID_ASSIGN(const Consumer consumer, domain::get_consumer(consumers_at(root), name));
   ConsumerStatus out;
@@ -169,7 +192,10 @@ Result<ConsumerStatus> status_at(const GraphCore& core, const manifest::Root& ro
   out.cursor = consumer.cursor;
   BRAID_ASSIGN(out.latest, engine::latest_event(root, stream_of(consumer)));
   out.epoch = consumer.lease.epoch;
-  if (consumer.lease.is_live(core.log().clock_ms())) out.lease_until_ms = consumer.lease.until_ms;
+  const engine::DomainPresent present(commit::RecordTimes(core.log()), root, kDomain,
+                                      core.env().random);
+  BRAID_ASSIGN(const auto lease, domain::current_lease(consumer, name, present.context()));
+  if (lease.is_live(present.context().time_ms)) out.lease_until_ms = lease.until_ms;
   out.attempts = consumer.attempts;
   out.reason = consumer.reason;
   out.dead_letters = consumer.dead_letters;

@@ -16,6 +16,7 @@
 #include "domain/work/work_domain.h"
 #include "domain/work/work_requests.h"
 #include "engine/access/permit.h"
+#include "engine/domain_present.h"
 #include "engine/graph_core.h"
 #include "engine/guarded.h"
 #include "engine/work_branch.h"
@@ -26,15 +27,13 @@ namespace {
 
 namespace need = engine::need;
 
-/// Calls `read` with the latest entries and the time of the log.
+/// Calls `read` with the latest entries and the present time.
 template <class T, class Read>
 Result<T> read_work(const Graph& graph, const engine::Need& needed, const Read& read) {
   return engine::Permit(graph).run({needed}, [&](engine::GraphCore& core) -> Result<T> {
-    // The time is read first, so that a concurrent renewal is not mistaken for an expiry.
-    const std::int64_t now_ms = core.log().clock_ms();
+    const commit::RecordTimes times(core.log());
     BRAID_ASSIGN(const auto root, core.root());
-    const commit::DomainView view(root->view(), kDomain, root->position);
-    return read(commit::DecideContext{view, now_ms, core.env().random});
+    return read(engine::DomainPresent(times, *root, kDomain, core.env().random).context());
   });
 }
 
@@ -67,10 +66,11 @@ Result<Receipt> commit_keyed_claim(engine::GraphCore& core, const DomainRequest&
                                    const WriteOptions& options) {
   Receipt unchanged;
   const auto resolve = [&]() -> Result<std::optional<DomainRequest>> {
+    const commit::RecordTimes times(core.log());
     BRAID_ASSIGN(const auto root, core.root());
-    const commit::DomainView view(root->view(), kDomain, root->position);
-    const commit::DecideContext at{view, core.log().clock_ms(), core.env().random};
-    BRAID_ASSIGN(commit::Decision trial, domain::work_handler()->decide(request, at));
+    const engine::DomainPresent present(times, *root, kDomain, core.env().random);
+    BRAID_ASSIGN(commit::Decision trial,
+                 domain::work_handler()->decide(request, present.context()));
     if (trial.effect || options.fence || options.if_version) return std::optional(request);
     BRAID_ASSIGN(const auto head, commit::scope_head(root->view(), kDomain, request.scope));
     unchanged.position = root->position;
@@ -107,7 +107,8 @@ Result<bool> is_dead_attempt(std::string_view branch, std::string_view tenant,
   if (branch != attempt_branch(tenant, number, epoch)) return false;
   ItemStore store(at.view, tenant);
   const Result<StoredItem> item = store.get(number);
-  if (item) return item->lease().refusal(epoch, at.time_ms).has_value();
+  // The time alone does not decide: if the clock is wrong, the lease may become valid again.
+  if (item) return item->epoch != epoch || item->lease_until_ms == 0;
   if (item.error().code() != ErrorCode::not_found) return item.error();
   BRAID_ASSIGN(const std::uint64_t submitted, store.submitted());
   return number > 0 && number <= submitted;  // it was pruned
@@ -179,24 +180,36 @@ Result<std::uint64_t> Queues::prune(const PruneOptions& options) {
         .with("state", std::string(name_of(*options.state)))
         .with("remedy", "name succeeded, failed, cancelled or dead_letter");
   }
-  BRAID_TRY(engine::Permit(graph_).check(need::domain_change(kDomain, tenant_)));
+  const engine::Permit permit(graph_);
+  BRAID_TRY(permit.check(need::domain_change(kDomain, tenant_)));
+  const auto age_ms =
+      static_cast<std::int64_t>(std::min<std::uint64_t>(options.older_than_ms, INT64_MAX));
   std::vector<std::uint64_t> numbers;
   // The scan runs outside of the commit, which is safe because a final item does not change.
-  const auto find_next = [&](const commit::DecideContext& at) {
+  const auto find_next = [&](engine::GraphCore& core) -> Status {
+    BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+    BRAID_ASSIGN(const Position last_old, writer->last_older_than(age_ms));
+    BRAID_ASSIGN(const auto root, core.root());
+    const commit::DomainView view(root->view(), kDomain, root->position);
+    const ItemStore store(view, tenant_);
     const std::uint64_t after = numbers.empty() ? 0 : numbers.back();
     numbers.clear();
-    return ItemStore(at.view, tenant_).scan(after, [&](const Item& item) {
-      if (is_final(item.state) && item.state == options.state.value_or(item.state) &&
-          (options.queue.empty() || item.queue == options.queue) &&
-          std::cmp_greater_equal(at.time_ms - item.updated_ms, options.older_than_ms))
-        numbers.push_back(item.number);
-      return numbers.size() < kPruneItemsMax;
-    });
+    Result<Position> written = Position{};
+    BRAID_TRY(store.scan(after, [&](const Item& item) {
+      if (!is_final(item.state) || item.state != options.state.value_or(item.state) ||
+          (!options.queue.empty() && item.queue != options.queue))
+        return true;
+      written = store.written_at(item.number);
+      if (written && *written <= last_old) numbers.push_back(item.number);
+      return written && numbers.size() < kPruneItemsMax;
+    }));
+    BRAID_TRY(std::move(written));
+    return Unit{};
   };
   WriteOptions write;
   write.actor = options.actor;
   for (std::uint64_t pruned = 0;;) {
-    BRAID_TRY(read_work<Unit>(graph_, need::domain_read(kDomain, tenant_), find_next));
+    BRAID_TRY(permit.run({need::domain_read(kDomain, tenant_)}, find_next));
     if (numbers.empty()) return pruned;
     BRAID_ASSIGN(const Receipt receipt, commit(prune_request(numbers, tenant_), write));
     pruned += result_field<std::uint64_t>(receipt, "pruned");

@@ -9,6 +9,7 @@
 #include "columnar/value_codec.h"
 #include "commit/committed_rows.h"
 #include "commit/effect_secret.h"
+#include "commit/record_time.h"
 #include "commit/replay.h"
 #include "history/branches.h"
 #include "history/shown_rows.h"
@@ -122,21 +123,6 @@ Status append_rows(const fragments::FragmentStore& fragments, const table::Pin& 
     BRAID_TRY(cursor.next());
   }
   return Unit{};
-}
-
-// The last record that was written up to the time; 0: none.
-Result<Position> last_position_at(const log::CommitLog& log, Position up_to, std::int64_t time_ms) {
-  Position none = Position{log.first().value - 1};
-  while (none < up_to) {
-    const Position middle{up_to.value - (up_to.value - none.value) / 2};
-    BRAID_ASSIGN(const log::Record record, log::read_one(log, middle));
-    if (record.time_ms <= time_ms) {
-      none = middle;
-    } else {
-      up_to = Position{middle.value - 1};
-    }
-  }
-  return up_to;
 }
 
 // The branch's last commit among these records.
@@ -317,7 +303,7 @@ Result<std::optional<manifest::CommitRef>> head_at(const Store& store, const man
                                                    const manifest::Branch& branch,
                                                    std::int64_t time_ms) {
   const log::CommitLog& log = store.log;
-  BRAID_ASSIGN(Position last, last_position_at(log, root.position, time_ms));
+  BRAID_ASSIGN(Position last, commit::position_at(log, root.position, time_ms));
   std::optional<manifest::CommitRef> at = branch.head;
   // From the present head down, and from that time back, in turn: whichever is nearer is found.
   for (std::uint64_t steps = 16;; steps *= 2) {

@@ -62,6 +62,7 @@ class FileLog final : public CommitLog {
     return reader_.read(first, last, visit);
   }
   std::int64_t clock_ms() const override;
+  std::int64_t wall_ms() const override { return env_.clock.now_ms(); }
   Result<Position> start_segment() override;
   Status truncate_below(Position keep_from) override;
   Position first() const override { return reader_.first(); }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "log/log.h"
 
+#include <algorithm>
 #include <chrono>
 
 #include <fmt/format.h>
@@ -27,6 +28,10 @@ std::string day_of(std::int64_t time_ms) {
 
 }  // namespace
 
+std::int64_t present_ms(std::int64_t wall_ms, std::int64_t last_ms) {
+  return std::max(wall_ms, last_ms - wall_ms <= kClockSkewMs ? last_ms : 0);
+}
+
 Status check_clock(std::int64_t now_ms, const LogTail& tail) {
   if (tail.last == Position{}) return Unit{};  // it has no time yet
   const std::int64_t ahead_ms = now_ms - tail.time_ms;
@@ -39,7 +44,7 @@ Status check_clock(std::int64_t now_ms, const LogTail& tail) {
                            now, last))
       .with("clock", now)
       .with("last", last)
-      .with("remedy", "set the clock; if it is right, accept it (--accept-clock)");
+      .with("remedy", "correct the clock; if it is right, repeat the command with --accept-clock");
 }
 
 Error lost_records(Position known, const LogTail& tail) {

@@ -56,9 +56,13 @@ struct GroupLimits {
 /// `bad_request` for an empty group, `resource_limit` for one over the limits.
 Status check_group(std::span<const RecordDraft> group, const GroupLimits& limits);
 
-/// How far the wall clock may be from the log's last time. An idle graph's is long ago; but time
-/// that is once in the log never goes back, so that one commit under a wrong clock dates all later
-/// ones.
+/// Clocks that differ by no more than this are taken to agree.
+inline constexpr std::int64_t kClockSkewMs = 1'000;
+/// The time for leases and retention: the wall clock, which may go back. It stays at `last_ms`, a
+/// time that was used before, while the wall clock is only slightly behind that.
+std::int64_t present_ms(std::int64_t wall_ms, std::int64_t last_ms);
+
+/// How far the wall clock may be from the time of the last write (decision 0014).
 inline constexpr std::int64_t kClockBehindMsMax = std::int64_t{24} * 60 * 60 * 1000;
 inline constexpr std::int64_t kClockAheadMsMax = 366 * kClockBehindMsMax;
 /// `unavailable` {clock, last} if it is farther from the last group's time.
@@ -106,8 +110,12 @@ class CommitLog {
   /// `corrupt` {file, offset} for damage, `history_reclaimed` below the truncation point.
   virtual Status read(Position first, Position last, const RecordVisitor& visit) const = 0;
 
-  /// max(time of the last group, wall clock): never back.
+  /// The next commit time: max(time of the last group, wall clock). It never decreases, so it
+  /// stands still after a write under a fast clock. Use now_ms() to measure a duration.
   virtual std::int64_t clock_ms() const = 0;
+  /// The wall clock of the machine, or of the back end if that has one.
+  virtual std::int64_t wall_ms() const { return clock_ms(); }
+  std::int64_t now_ms() const { return present_ms(wall_ms(), tail().time_ms); }
 
   /// Returns the last position, after making sure that truncate_below() can later remove exactly
   /// the records up to it. Errors: those of truncate_below(), and `no_space`.

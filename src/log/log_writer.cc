@@ -90,8 +90,8 @@ Status LogWriter::check_usable() const {
 Status LogWriter::check_surroundings(std::int64_t time_ms) const {
   BRAID_TRY(env_.files.check_place());
   if (options_.accept_clock) return Unit{};
-  BRAID_TRY(check_clock(env_.clock.now_ms(), tail()));
-  return check_clock(std::max(time_ms, at_.time_ms), tail());  // read before, perhaps from another
+  // A clock that is behind dates no group. write::ClockGuard checks that direction.
+  return check_clock(std::max(time_ms, at_.time_ms), tail());
 }
 
 FrameHeader LogWriter::next_header(FrameKind kind) const {

@@ -49,6 +49,7 @@ class MemoryLog final : public CommitLog {
   Result<LogTail> recover() override { return tail(); }
   Status read(Position first, Position last, const RecordVisitor& visit) const override;
   std::int64_t clock_ms() const override;
+  std::int64_t wall_ms() const override { return clock_.now_ms(); }
   /// A group is what a segment is to the file log.
   Status truncate_below(Position keep_from) override;
   Position first() const override;

@@ -47,6 +47,7 @@ class SimLog final : public CommitLog {
   Result<LogTail> recover() override;
   Status read(Position first, Position last, const RecordVisitor& visit) const override;
   std::int64_t clock_ms() const override { return log_.clock_ms(); }
+  std::int64_t wall_ms() const override { return log_.wall_ms(); }
   Status truncate_below(Position keep_from) override;
   Position first() const override { return log_.first(); }
   Status seal() override { return log_.seal(); }

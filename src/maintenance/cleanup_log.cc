@@ -72,7 +72,7 @@ Status Maintenance::truncate_log(const CleanupOptions& options, Position whole_a
     retention.keep(heads, last.up_to.last);
   }
   retention.up_to = std::min(retention.up_to, whole_after);
-  BRAID_TRY(retention.expire_domains(store, root, options));
+  BRAID_TRY(retention.expire_domains(parts_.writer, root, options));
   const RecordReducer reducer(store, root, std::move(retention));
   recovery::ObsoleteEntries obsolete(root, *log, store.fragments);
   TruncationPlan plan;

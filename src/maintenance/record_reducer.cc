@@ -64,10 +64,12 @@ void Retention::keep(const commit::Heads& heads, Position position) {
   views.push_back(std::move(view));
 }
 
-Status Retention::expire_domains(const history::Store& store, const manifest::Root& root,
+Status Retention::expire_domains(const write::Writer& writer, const manifest::Root& root,
                                  const CleanupOptions& options) {
-  now_ms = store.log.clock_ms();
-  if (options.older_than_ms) effects_until_ms = now_ms - *options.older_than_ms;
+  const history::Store& store = writer.store();
+  now_ms = store.log.now_ms();
+  BRAID_ASSIGN(effects_up_to, writer.last_older_than(options.older_than_ms.value_or(0)));
+  BRAID_ASSIGN(receipts_up_to, writer.last_older_than(commit::kKeyValidMs));
   std::vector<std::string> keys;
   const std::string prefix = state::domain_head_prefix();
   BRAID_TRY(root.view().scan(prefix, prefix, [&](std::string_view key, std::string_view) {
@@ -151,7 +153,7 @@ Status RecordReducer::reduce_effects(const log::Record& record, log::Section& se
   const auto limit = retention_.domains.find(effects.domain);
   if (limit == retention_.domains.end() ||
       record.position > std::min(retention_.up_to, limit->second.position) ||
-      effects.sequence > limit->second.sequence || record.time_ms > retention_.effects_until_ms) {
+      effects.sequence > limit->second.sequence || record.position > retention_.effects_up_to) {
     out.holds.push_back("effects " + effects.domain);
     return Unit{};
   }
@@ -166,7 +168,8 @@ Status RecordReducer::reduce_receipt(Position position, log::Section& section,
                                      Reduction& out) const {
   BRAID_ASSIGN(commit::StoredReceipt receipt, commit::decode_receipt(section.body));
   if (std::ranges::none_of(receipt.results, may_hold_data)) return Unit{};
-  if (position > retention_.up_to || receipt.key_valid_until_ms >= retention_.now_ms) {
+  if (position > std::min(retention_.up_to, retention_.receipts_up_to) ||
+      receipt.key_valid_until_ms >= retention_.now_ms) {
     out.holds.emplace_back("receipt");
     return Unit{};
   }

@@ -14,6 +14,7 @@
 #include "braid/graph_types.h"
 #include "commit/replay.h"
 #include "maintenance/truncation.h"
+#include "write/writer.h"
 
 namespace braid::maintenance {
 
@@ -36,13 +37,15 @@ struct Retention {
   /// A domain's effects expire up to this position and this outbox sequence.
   std::map<std::string, commit::DomainHead> domains;
   /// No later effect expires.
-  std::int64_t effects_until_ms = INT64_MAX;
+  Position effects_up_to{UINT64_MAX};
+  /// A receipt's results expire up to this position, if its key has expired by `now_ms`.
+  Position receipts_up_to;
   std::int64_t now_ms = 0;
 
   /// Keeps what a reader of these heads needs.
   void keep(const commit::Heads& heads, Position position);
   /// Sets `domains` and the times.
-  Status expire_domains(const history::Store& store, const manifest::Root& root,
+  Status expire_domains(const write::Writer& writer, const manifest::Root& root,
                         const CleanupOptions& options);
 };
 

@@ -13,10 +13,12 @@ Result<Position> Maintenance::horizon_of(const manifest::Branch& branch,
   if (!options.keep_commits && !options.older_than_ms) return Position{};
   // A tag or merge reference keeps its own commit, not the ones before it.
   if (manifest::is_hidden(branch.name) && branch.head) return branch.head->position;
-  const std::int64_t now_ms = parts_.log.clock_ms();
-  const auto is_kept = [&](std::uint64_t count, std::int64_t committed_ms) {
-    return (options.keep_commits && count <= *options.keep_commits) ||
-           (options.older_than_ms && committed_ms > now_ms - *options.older_than_ms);
+  Position last_old{UINT64_MAX};
+  if (options.older_than_ms) {
+    BRAID_ASSIGN(last_old, parts_.writer.last_older_than(*options.older_than_ms));
+  }
+  const auto is_kept = [&](std::uint64_t count, Position position) {
+    return count <= options.keep_commits.value_or(0) || position > last_old;
   };
   // The last commit that must stay readable; what was before it may go.
   Position horizon;
@@ -25,7 +27,7 @@ Result<Position> Maintenance::horizon_of(const manifest::Branch& branch,
     BRAID_ASSIGN(const manifest::CommitMeta commit, history::meta_at(parts_.log, at->position));
     horizon = at->position;
     // Older than everything that is kept, this one shows how the graph was then.
-    if (!is_kept(count, commit.committed_ms)) break;
+    if (!is_kept(count, at->position)) break;
     // The last that is asked for: what was before it is needed for nothing.
     if (!options.older_than_ms && count == options.keep_commits) break;
     if (commit.parents.empty()) return Position{};

@@ -9,6 +9,7 @@
 #include "backend/graph_directory.h"
 #include "cluster/shared_graph.h"
 #include "config/document.h"
+#include "engine/clock_status.h"
 #include "server/pipeline.h"
 #include "server/storage_metrics.h"
 
@@ -72,6 +73,16 @@ Status send_readiness(const Pipeline& pipeline, Call& call) {
                     is_ready ? 200 : 503);
 }
 
+std::uint64_t commit_time_ahead_seconds(const cluster::Cluster& graphs, std::string_view tenant) {
+  std::uint64_t most_ms = 0;
+  for (const auto& served : graphs.graphs()) {
+    if (served->tenant != tenant) continue;
+    if (const auto ahead_ms = engine::commit_time_ahead_ms(served->graph))
+      most_ms = std::max(most_ms, *ahead_ms);
+  }
+  return most_ms / 1000;
+}
+
 Status send_metrics(Pipeline& pipeline, Call& call) {
   BRAID_TRY(call.authorise({.action = Action::kGraphList}));
   std::string text = pipeline.metrics().text();
@@ -87,6 +98,8 @@ Status send_metrics(Pipeline& pipeline, Call& call) {
     gauge("http_connections", "Open connections", connections());
   }
   gauge("graphs", "Served graphs", call.cluster().graphs().size());
+  gauge("commit_time_ahead_seconds", "The largest lead of a graph's commit time over the clock",
+        commit_time_ahead_seconds(call.cluster(), call.identity().tenant));
   gauge("query_memory_bytes", "Memory of running statements", pipeline.memory()->bytes_used);
   gauge("query_memory_limit_bytes", "The limit of that memory", pipeline.memory()->bytes_max);
   text += storage_metrics(pipeline, call.identity().tenant);

@@ -80,9 +80,9 @@ Position SharedLog::first() const {
   return head_.first;
 }
 
-std::int64_t SharedLog::clock_ms() const {
-  return std::max(tail().time_ms, parts_.env.clock.now_ms() + clock_offset_ms_);
-}
+std::int64_t SharedLog::clock_ms() const { return std::max(tail().time_ms, wall_ms()); }
+
+std::int64_t SharedLog::wall_ms() const { return parts_.env.clock.now_ms() + clock_offset_ms_; }
 
 void SharedLog::read_store_clock() {
   if (!parts_.uses_store_clock) return;

@@ -44,6 +44,7 @@ class SharedLog final : public log::CommitLog {
   void show(Position last) override;
   Status read(Position first, Position last, const log::RecordVisitor& visit) const override;
   std::int64_t clock_ms() const override;
+  std::int64_t wall_ms() const override;
   Status truncate_below(Position keep_from) override;
   Position first() const override;
   /// Asks the back end whether this is still the writer.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <atomic>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
@@ -19,6 +20,9 @@ constexpr std::int64_t kReaderRenewalPeriods = 5;
 constexpr std::int64_t kRaisesPerPeriod = 3;
 constexpr std::int64_t kStepMsMax = 1'000;
 constexpr std::uint64_t kWritesPerSweep = 3;
+/// A lease whose end is further from the present may come from another clock.
+constexpr std::int64_t kTrustedDistanceMs = 120'000;
+constexpr std::string_view kSightingSuffix = ".seen";
 
 class SharedReaderLeases final : public backend::ReaderLeases {
  public:
@@ -65,14 +69,21 @@ class SharedReaderLeases final : public backend::ReaderLeases {
     std::optional<Position> found;
     for (const store::ObjectInfo& lease : leases) {
       if (lease.key == key_) continue;
-      const std::int64_t now_ms = env_.clock.now_ms();
+      if (lease.key.ends_with(kSightingSuffix)) {
+        const std::string of = lease.key.substr(0, lease.key.size() - kSightingSuffix.size());
+        if (std::ranges::find(leases, of, &store::ObjectInfo::key) == leases.end())
+          BRAID_TRY(objects_->remove(lease.key));
+        continue;
+      }
       const auto stored = objects_->get(lease.key);
       if (!stored) return stored.error();
       const std::optional<std::string>& bytes = *stored;
       if (!bytes) continue;
       base::ByteReader in(*bytes);
       const Position position{in.u64()};
-      if (static_cast<std::int64_t>(in.u64()) > now_ms) {
+      BRAID_ASSIGN(const bool is_held,
+                   is_live(lease.key, position, static_cast<std::int64_t>(in.u64())));
+      if (is_held) {
         found = std::min(found.value_or(position), position);
       } else {
         BRAID_TRY(objects_->remove(lease.key));
@@ -83,6 +94,30 @@ class SharedReaderLeases final : public backend::ReaderLeases {
   }
 
  private:
+  /// If the two clocks seem to disagree, the lease ends once it has been seen unchanged for as long
+  /// as a lease lasts. The first sighting is stored in the form of a lease, followed by `until_ms`.
+  Result<bool> is_live(const std::string& key, Position position, std::int64_t until_ms) {
+    const std::int64_t now_ms = env_.clock.now_ms();
+    const std::int64_t life_ms = kReaderLifePeriods * period_ms_;
+    if (until_ms > now_ms - kTrustedDistanceMs && until_ms < now_ms + life_ms + kTrustedDistanceMs)
+      return until_ms > now_ms;
+    const std::string sighting_key = key + std::string(kSightingSuffix);
+    BRAID_ASSIGN(const auto sighting, objects_->get(sighting_key));
+    if (sighting) {
+      base::ByteReader in(*sighting);
+      in.u64();
+      const auto ends_ms = static_cast<std::int64_t>(in.u64());
+      if (static_cast<std::int64_t>(in.u64()) == until_ms && ends_ms <= now_ms + life_ms)
+        return ends_ms > now_ms;
+    }
+    base::ByteWriter out;
+    out.u64(position.value);
+    out.u64(static_cast<std::uint64_t>(now_ms + life_ms));
+    out.u64(static_cast<std::uint64_t>(until_ms));
+    BRAID_TRY(objects_->put(sighting_key, out.view()));
+    return true;
+  }
+
   env::NextStep step() {
     {
       const env::Lock lock(mutex_);
@@ -108,7 +143,8 @@ class SharedReaderLeases final : public backend::ReaderLeases {
     if (!wanted && stored_) ++unswept_;
     if (!wanted) return std::exchange(stored_, {}) ? objects_->remove(key_) : Status(Unit{});
     const std::int64_t now_ms = env_.clock.now_ms();
-    if (wanted == stored_ && now_ms < renew_at_ms_) return Unit{};
+    const std::int64_t steady_ms = env_.clock.steady_ns() / 1'000'000;
+    if (wanted == stored_ && steady_ms < renew_at_ms_) return Unit{};
     base::ByteWriter out;
     out.u64(wanted->value);
     out.u64(static_cast<std::uint64_t>(now_ms + kReaderLifePeriods * period_ms_));
@@ -116,7 +152,7 @@ class SharedReaderLeases final : public backend::ReaderLeases {
     Status written = objects_->put(key_, out.view());
     if (written) {
       stored_ = wanted;
-      renew_at_ms_ = now_ms + kReaderRenewalPeriods * period_ms_;
+      renew_at_ms_ = steady_ms + kReaderRenewalPeriods * period_ms_;
       const env::Lock lock(mutex_);
       covered_ = wanted;
       return written;

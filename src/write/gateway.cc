@@ -10,6 +10,7 @@
 #include "base/utf8.h"
 #include "braid/caller.h"
 #include "columnar/fields.h"
+#include "history/branches.h"
 #include "state/keys.h"
 #include "write/callers_function.h"
 #include "write/restricted_write.h"
@@ -109,6 +110,22 @@ Result<Gateway> Writer::enter(Method method, const WriteOptions& options,
   BRAID_TRY(authorise_scopes(options_.open, options, operations));
   BRAID_TRY(check_restricted_write(store(), options.caller.get(), method, operations));
   return Gateway(method, *this, parts_.sequencer);
+}
+
+// The record must name a branch, so it names main and repeats its fence, which changes neither.
+Status Gateway::append_marker(std::string_view surface, const WriteOptions& options) const {
+  BRAID_ASSIGN(const auto root, writer_->root());
+  BRAID_ASSIGN(const auto* const branch, history::find_branch(*root, manifest::kMainBranch));
+  commit::PreparedChange change;
+  BRAID_ASSIGN(change.batch, make_batch(method_, *branch, options));
+  change.batch.operations.front().surface = surface;
+  change.batch.placement_epoch = branch->fence.epoch;
+  if (branch->fence.epoch > 0) change.batch.fencing_token = branch->fence.token;
+  change.token = {root->position, branch->incarnation, std::nullopt, branch->catalog};
+  change.key_is_callers = true;
+  change.key_unused_at = root->position;
+  BRAID_TRY(sequencer_->commit(std::move(change)));
+  return Unit{};
 }
 
 Result<commit::MutationBatch> Gateway::make_batch(Method method, const manifest::Branch& branch,

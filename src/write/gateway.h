@@ -115,6 +115,8 @@ class Gateway {
   Result<std::optional<commit::Outcome>> find_answer(const commit::MutationBatch& batch) const;
   /// The same of the newest root as it is. `unavailable`: a closed graph knows no keys.
   Result<std::optional<commit::Outcome>> stored_answer(const commit::MutationBatch& batch) const;
+  /// Appends a receipt without a commit, whose one operation is named `surface`.
+  Status append_marker(std::string_view surface, const WriteOptions& options) const;
 
  private:
   friend class Writer;

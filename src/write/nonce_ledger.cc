@@ -11,7 +11,6 @@
 #include "base/coding.h"
 #include "braid/caller.h"
 #include "commit/replay.h"
-#include "history/branches.h"
 #include "state/keys.h"
 #include "write/writer.h"
 
@@ -38,23 +37,6 @@ Status collect_nonce(const log::Record& record, StoredNonces& nonces) {
   std::from_chars(id.c_str() + expiry + kExpiryMark.size(), id.c_str() + id.size(), expires_ms);
   std::int64_t& known_ms = nonces[id.substr(0, expiry).substr(mark + kNonceMark.size())];
   known_ms = std::max(known_ms, expires_ms);
-  return Unit{};
-}
-
-/// A receipt without a commit. Such a record must name a branch, so it names main and repeats its
-/// fence, which changes neither.
-Status append_nonce_receipt(const Gateway& gateway, const WriteOptions& options) {
-  BRAID_ASSIGN(const auto root, gateway.writer().root());
-  BRAID_ASSIGN(const auto* const branch, history::find_branch(*root, manifest::kMainBranch));
-  commit::PreparedChange change;
-  BRAID_ASSIGN(change.batch, gateway.make_batch(gateway.method(), *branch, options));
-  change.batch.operations.front().surface = "nonce";
-  change.batch.placement_epoch = branch->fence.epoch;
-  if (branch->fence.epoch > 0) change.batch.fencing_token = branch->fence.token;
-  change.token = {root->position, branch->incarnation, std::nullopt, branch->catalog};
-  change.key_is_callers = true;
-  change.key_unused_at = root->position;
-  BRAID_TRY(gateway->commit(std::move(change)));
   return Unit{};
 }
 
@@ -137,7 +119,7 @@ Status Writer::store_nonce(const std::shared_ptr<const Caller>& caller) const {
     WriteOptions who;
     who.actor = caller->actor;
     who.caller = caller;
-    appended = append_nonce_receipt(Gateway(Method::apply, *this, parts_.sequencer), who);
+    appended = Gateway(Method::apply, *this, parts_.sequencer).append_marker("nonce", who);
   }
 }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "write/writer.h"
 
+#include <tuple>
+
+#include "commit/record_time.h"
+
 namespace braid::write {
 namespace {
 
@@ -22,8 +26,27 @@ Status Writer::check_writable() const {
     BRAID_TRY(env().files.check_place());
     place_seen_ns_.store(now_ns, std::memory_order_relaxed);
   }
-  if (options_.accept_clock) return Unit{};
-  return log::check_clock(env().clock.now_ms(), store().log.tail());
+  return options_.accept_clock ? Status(Unit{}) : clock_guard_.check();
+}
+
+void Writer::record_accepted_clock(const Gateway& gateway, const WriteOptions& who) const {
+  if (!options_.accept_clock || store().log.wall_ms() > store().log.tail().time_ms ||
+      clock_guard_.check())
+    return;
+  // The operation itself may be what frees space, so it goes on after a failure.
+  std::ignore = gateway.append_marker("clock", who);
+}
+
+Result<std::int64_t> Writer::retention_time_ms(std::int64_t age_ms) const {
+  if (options_.accept_clock || age_ms == 0) return store().log.now_ms();
+  return clock_guard_.retention_time_ms(age_ms);
+}
+
+Result<Position> Writer::last_older_than(std::int64_t age_ms) const {
+  const Position last = store().log.tail().last;
+  if (age_ms == 0) return last;
+  BRAID_ASSIGN(const std::int64_t now_ms, retention_time_ms(age_ms));
+  return commit::position_at(store().log, last, now_ms - age_ms);
 }
 
 env::SpaceReserve::Loan Writer::borrow_space() const {

@@ -18,6 +18,7 @@
 #include "env/space_reserve.h"
 #include "history/store.h"
 #include "table/row_hash.h"
+#include "write/clock_guard.h"
 #include "write/gateway.h"
 #include "write/intent_recovery.h"
 #include "write/nonce_ledger.h"
@@ -77,6 +78,10 @@ class Writer {
   Status check_open() const;
   /// Also fails if the graph's directory has moved or the clock is far from the graph's time.
   Status check_writable() const;
+  /// The time that retention counts `age_ms` back from: the present, unless that is in doubt.
+  Result<std::int64_t> retention_time_ms(std::int64_t age_ms) const;
+  /// The last record that retention may treat as at least `age_ms` old; 0 if there is none.
+  Result<Position> last_older_than(std::int64_t age_ms) const;
   /// For an operation that frees space. Null unless the disk is nearly full.
   env::SpaceReserve::Loan borrow_space() const;
   /// borrow_space() if the write `only_deletes`; otherwise SpaceReserve::admit().
@@ -89,6 +94,9 @@ class Writer {
   /// Appends a record with the caller's nonce, unless one of its commits has it.
   Status store_nonce(const std::shared_ptr<const Caller>& caller) const;
   NonceLedger& nonces() const { return nonces_; }
+  /// For an operation that commits no batch. If the clock is behind and passes only because it is
+  /// accepted, appends a record with its reading, so that later writers need not accept it.
+  void record_accepted_clock(const Gateway& gateway, const WriteOptions& who) const;
 
   const history::Store& store() const { return parts_.store; }
   env::Env& env() const { return parts_.store.env; }
@@ -107,6 +115,7 @@ class Writer {
   std::string graph_text_ = parts_.store.graph.to_string();
   std::uint64_t hash_salt_ = table::content_hash_salt(parts_.store.graph);
   mutable NonceLedger nonces_{parts_.store};
+  ClockGuard clock_guard_{parts_.store.log, parts_.store.env.clock};
   /// When the graph's directory was last found at the path where it was opened.
   mutable std::atomic<std::int64_t> place_seen_ns_{INT64_MIN / 2};
 };

@@ -14,3 +14,11 @@ braid_test(process SOURCES ${tests} LAYERS engine ENVIRONMENT
   BRAID_STAGED_LOAD=$<TARGET_FILE:staged_load>
   BRAID_CLOCK_SHIFT=$<TARGET_FILE:clock_shift>)
 add_dependencies(process_test braid commit_loop staged_load clock_shift)
+
+if(NOT BRAID_SANITIZE)  # a sanitizer's runtime must be the first library
+  foreach(name IN ITEMS clock shared_clock)
+    add_test(NAME process.${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+    set_tests_properties(process.${name} PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77 ENVIRONMENT
+      "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_CLOCK_SHIFT=$<TARGET_FILE:clock_shift>;PYTHONDONTWRITEBYTECODE=1")
+  endforeach()
+endif()

@@ -13,6 +13,7 @@
 #include "commit/prepared_change.h"
 #include "commit/receipt.h"
 #include "engine/access/permit.h"
+#include "engine/clock_status.h"
 #include "engine/graph_core.h"
 #include "engine/shared_graph.h"
 #include "ir/expression.h"
@@ -62,6 +63,9 @@ Result<int> run_doctor(Context& context) {
     BRAID_ASSIGN(const auto stored, engine::shared_folder_bytes(*core, part));
     report.values.back() = stored ? Value(*stored) : Value();
   }
+  BRAID_ASSIGN(const std::uint64_t ahead_ms, engine::commit_time_ahead_ms(opened));
+  report.names.emplace_back("commit_time_ahead_ms");
+  report.values.emplace_back(ahead_ms);
   report.names.emplace_back("limits");
   report.values.push_back(limits());
   BRAID_TRY(context.print_object(report));

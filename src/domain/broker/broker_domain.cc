@@ -21,6 +21,7 @@ using columnar::find_field_as;
 using columnar::make_fields;
 using domain::check_arguments;
 using domain::EntryBuffer;
+using domain::IndexedTimers;
 using domain::Parameter;
 using Type = Parameter::Type;
 
@@ -37,6 +38,8 @@ constexpr Parameter kLimit{"limit", Type::kCount};
 constexpr std::size_t kConsumedBytes = std::size_t{2} << 20U;
 /// What a message adds to that record at most, besides its body and its reason.
 constexpr std::size_t kMessageOverheadBytes = 1'024;
+/// The same for a message whose time is corrected.
+constexpr std::size_t kCorrectionBytes = 768;
 
 template <class T>
 const T& argument(const DomainRequest& request, std::string_view name) {
@@ -99,8 +102,8 @@ Error no_such_queue(const DomainRequest& request) {
 }
 
 Result<Value::Object> decide_publish(const DomainRequest& request, EntryBuffer& entries,
-                                     std::int64_t now_ms) {
-  Content content{now_ms, {}, argument<Blob>(request, "body").bytes};
+                                     const commit::DecideContext& context) {
+  Content content{context.time_ms, {}, argument<Blob>(request, "body").bytes};
   std::set<std::string> names;
   if (const auto* const topic = find_field_as<std::string>(request.arguments, "topic")) {
     content.topic = *topic;
@@ -110,13 +113,17 @@ Result<Value::Object> decide_publish(const DomainRequest& request, EntryBuffer& 
   }
   const std::uint64_t queues = names.size();
   if (queues == 0) return make_fields({{"id", Value()}, {"queues", queues}});
-  Slot slot{.available_ms = now_ms + static_cast<std::int64_t>(count(request, "delay_ms"))};
+  Slot slot;
   BRAID_ASSIGN(slot.id, add_content(entries, content, queues));
   for (const std::string& name : names) {
     BRAID_ASSIGN(StoredQueue queue, StoredQueue::open(entries, name));
+    IndexedTimers timers = queue.timers(context, request.scope);
+    BRAID_ASSIGN(const std::int64_t now_ms, timers.begin());
+    slot.available_ms = now_ms + static_cast<std::int64_t>(count(request, "delay_ms"));
     BRAID_TRY(queue.put(slot));
     ++queue.header().published;
     queue.save();
+    timers.save();
   }
   return make_fields({{"id", slot.id}, {"queues", queues}});
 }
@@ -142,15 +149,27 @@ bool is_exhausted(StoredQueue& queue, const Slot& slot) {
 }
 
 Result<Value::Object> decide_consume(const DomainRequest& request, StoredQueue& queue,
-                                     std::int64_t now_ms) {
+                                     IndexedTimers& timers, std::int64_t now_ms) {
   Value::List messages;
   Value lease_until;
   std::uint64_t dead = 0;
   std::size_t bytes = 0;
+  // No fewer than one consume can take, so that corrected messages keep their place in the order.
+  BRAID_ASSIGN(const auto suspects, queue.next_suspects(timers, kMessagesMax));
+  for (const std::uint64_t id : suspects) {
+    BRAID_ASSIGN(Slot slot, queue.get(id));
+    BRAID_ASSIGN(const bool is_corrected, queue.correct_time(slot, timers));
+    if (is_corrected) bytes += kCorrectionBytes + slot.reason.size();
+  }
   while (messages.size() < count(request, "limit") && bytes < kConsumedBytes) {
     BRAID_ASSIGN(const auto ids, queue.due(now_ms, 1));
     if (ids.empty()) break;
     BRAID_ASSIGN(Slot slot, queue.get(ids.front()));
+    BRAID_ASSIGN(const bool is_corrected, queue.correct_time(slot, timers));
+    if (is_corrected) {
+      bytes += kCorrectionBytes + slot.reason.size();
+      continue;
+    }
     BRAID_TRY(queue.take(slot));
     if (slot.lease.is_expired(now_ms)) slot.reason = "lease expired";
     slot.is_dead = is_exhausted(queue, slot);
@@ -174,7 +193,7 @@ Result<Value::Object> decide_consume(const DomainRequest& request, StoredQueue& 
 
 /// ack, nack and renew.
 Result<Value::Object> decide_under_lease(const DomainRequest& request, StoredQueue& queue,
-                                         std::int64_t now_ms) {
+                                         IndexedTimers& timers, std::int64_t now_ms) {
   const auto fenced = [&](std::string_view why) {
     return Error(ErrorCode::fenced, std::string(why))
         .with("queue", argument<std::string>(request, "queue"))
@@ -184,6 +203,7 @@ Result<Value::Object> decide_under_lease(const DomainRequest& request, StoredQue
   BRAID_ASSIGN(std::optional<Slot> found, queue.find(count(request, "id")));
   if (!found) return fenced("the message is not in the queue; it may have been acknowledged");
   Slot& slot = *found;
+  BRAID_TRY(queue.correct_time(slot, timers));
   if (const auto why = slot.lease.refusal(count(request, "epoch"), now_ms)) return fenced(*why);
   BRAID_TRY(queue.take(slot));
   if (request.operation == "ack") {
@@ -232,20 +252,22 @@ Result<Value::Object> decide_bulk(const DomainRequest& request, StoredQueue& que
 }
 
 Result<Value::Object> decide_on_queue(const DomainRequest& request, EntryBuffer& entries,
-                                      std::int64_t now_ms) {
+                                      const commit::DecideContext& context) {
   const std::string& name = request.operation;
   BRAID_ASSIGN(StoredQueue queue,
                StoredQueue::open(entries, argument<std::string>(request, "queue")));
+  IndexedTimers timers = queue.timers(context, request.scope);
+  BRAID_ASSIGN(const std::int64_t now_ms, timers.begin());
   if (!queue.exists() && name != "subscribe" && name != "configure") {
     // A consumer may start before the first publisher.
-    if (name == "consume") return decide_consume(request, queue, now_ms);
+    if (name == "consume") return decide_consume(request, queue, timers, now_ms);
     return no_such_queue(request);
   }
   Result<Value::Object> result = Value::Object{};
   if (name == "consume") {
-    result = decide_consume(request, queue, now_ms);
+    result = decide_consume(request, queue, timers, now_ms);
   } else if (name == "ack" || name == "nack" || name == "renew") {
-    result = decide_under_lease(request, queue, now_ms);
+    result = decide_under_lease(request, queue, timers, now_ms);
   } else if (name == "subscribe" || name == "unsubscribe") {
     result = decide_subscription(request, entries);
   } else if (name == "configure") {
@@ -254,7 +276,9 @@ Result<Value::Object> decide_on_queue(const DomainRequest& request, EntryBuffer&
   } else {
     result = decide_bulk(request, queue, now_ms);
   }
-  if (result) queue.save();
+  if (!result) return result;
+  queue.save();
+  timers.save();
   return result;
 }
 
@@ -350,8 +374,8 @@ class Handler final : public commit::DomainHandler {
                                   const commit::DecideContext& context) const override {
     EntryBuffer entries(context.view, request.scope);
     BRAID_ASSIGN(Value::Object result, request.operation == "publish"
-                                           ? decide_publish(request, entries, context.time_ms)
-                                           : decide_on_queue(request, entries, context.time_ms));
+                                           ? decide_publish(request, entries, context)
+                                           : decide_on_queue(request, entries, context));
     auto effect = entries.effect(summary_of(request, result));
     return commit::Decision{std::move(effect), std::move(result)};
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "domain/broker/stored_queue.h"
 
+#include <array>
 #include <initializer_list>
 #include <utility>
 
@@ -11,6 +12,7 @@ namespace braid::broker {
 namespace {
 
 constexpr const char* kLastIdKey = "i";
+constexpr const char* kTimersPrefix = "k";
 constexpr const char* kContentPrefix = "b";
 /// The number of queues that have the message, minus one. Absent for 0.
 constexpr const char* kSharesPrefix = "r";
@@ -169,6 +171,33 @@ Status StoredQueue::erase(const Slot& slot) {
     entries_.remove(shares == 1 ? shares_key : with_number(kContentPrefix, slot.id));
   }
   return Unit{};
+}
+
+domain::IndexedTimers StoredQueue::timers(const commit::DecideContext& context,
+                                          std::string_view name_space) {
+  return {context, name_space, entries_, kTimersPrefix + name_};
+}
+
+Result<bool> StoredQueue::correct_time(Slot& slot, domain::IndexedTimers& timers) {
+  if (slot.is_dead) return false;
+  std::int64_t& due_ms = slot.lease.until_ms != 0 ? slot.lease.until_ms : slot.available_ms;
+  BRAID_ASSIGN(const auto corrected, timers.correct(slot_key(slot.id), {due_ms}));
+  if (!corrected) return false;
+  BRAID_TRY(take(slot));
+  due_ms = corrected->due_ms;
+  BRAID_TRY(put(slot));
+  return true;
+}
+
+Result<std::vector<std::uint64_t>> StoredQueue::next_suspects(domain::IndexedTimers& timers,
+                                                              std::size_t limit) {
+  BRAID_ASSIGN(const auto keys, timers.next_suspects(std::array{&due_}, limit));
+  std::vector<std::uint64_t> ids;
+  for (std::string_view key : keys) {
+    domain::take_ordered(key);
+    ids.push_back(domain::take_ordered(key));
+  }
+  return ids;
 }
 
 Result<std::vector<std::uint64_t>> StoredQueue::due(std::int64_t now_ms, std::uint64_t limit) {

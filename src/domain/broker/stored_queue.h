@@ -13,6 +13,7 @@
 #include "braid/broker_requests.h"
 #include "domain/lease.h"
 #include "domain/ordered_set.h"
+#include "domain/timers.h"
 
 namespace braid::broker {
 
@@ -78,6 +79,15 @@ class StoredQueue {
   Status take(const Slot& slot);
   /// Deletes a taken slot, and its content if no other queue has the message.
   Status erase(const Slot& slot);
+
+  /// The context and the namespace are those of the buffer, and outlive the result.
+  domain::IndexedTimers timers(const commit::DecideContext& context, std::string_view name_space);
+  /// Restarts and stores the lease or delay of a live slot if a wrong clock set it. Returns whether
+  /// it did.
+  Result<bool> correct_time(Slot& slot, domain::IndexedTimers& timers);
+  /// The next `limit` messages that may need it.
+  Result<std::vector<std::uint64_t>> next_suspects(domain::IndexedTimers& timers,
+                                                   std::size_t limit);
 
   /// The messages whose delay or lease has ended by `now_ms`, in the order in which that happened.
   Result<std::vector<std::uint64_t>> due(std::int64_t now_ms, std::uint64_t limit);

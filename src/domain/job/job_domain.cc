@@ -10,6 +10,7 @@
 #include "columnar/fields.h"
 #include "columnar/value_text.h"
 #include "commit/effect_secret.h"
+#include "commit/record_time.h"
 #include "domain/arguments.h"
 #include "domain/lease.h"
 
@@ -29,9 +30,22 @@ std::uint64_t job_number(const DomainRequest& request, std::string_view name) {
   return *columnar::find_field_as<std::uint64_t>(request.arguments, name);
 }
 
+bool is_dated_in_future(const job::Job& current, const commit::DecideContext& context) {
+  return current.updated_ms > context.time_ms + log::kClockSkewMs;
+}
+
+Result<bool> has_live_job_lease(const job::Job& current, const commit::DecideContext& context) {
+  if (!Lease{current.token, current.lease_until_ms}.is_live(context.time_ms)) return false;
+  if (!is_dated_in_future(current, context) || context.times == nullptr) return true;
+  // Only the length of such a lease is known.
+  BRAID_ASSIGN(const bool has_expired,
+               context.times->has_elapsed(current.lease_until_ms - current.updated_ms));
+  return !has_expired;
+}
+
 /// The one function that permits transitions. Requires: the request's token has been checked.
 Result<job::State> next_job_state(const job::Job& current, std::string_view operation,
-                                  std::int64_t time_ms) {
+                                  const commit::DecideContext& context) {
   using enum job::State;
   if (operation == "resume" && current.state != kSucceeded) return kSubmitted;
   if (operation == "cancel" && current.state == kCancelled) return kCancelled;
@@ -41,7 +55,8 @@ Result<job::State> next_job_state(const job::Job& current, std::string_view oper
   if (operation == "publish") return kSucceeded;
   if (operation == "prepare") return kPublishing;
   if (operation == "renew") return current.state;
-  if (!Lease{current.token, current.lease_until_ms}.is_live(time_ms)) return kRunning;
+  BRAID_ASSIGN(const bool is_held, has_live_job_lease(current, context));
+  if (!is_held) return kRunning;
   return Error(ErrorCode::busy, "another worker holds the job's lease")
       .with("job", current.id.value)
       .with("state", std::string(state_name(current.state)))
@@ -71,7 +86,9 @@ Result<commit::Decision> decide_job_step(const DomainRequest& request,
   if (const auto* const token = columnar::find_field_as<std::uint64_t>(request.arguments, "token"))
     BRAID_TRY(check_job_token(record, *token));
   BRAID_TRY(check_not_deleted(record));
-  BRAID_ASSIGN(const job::State next, next_job_state(record, operation, context.time_ms));
+  BRAID_ASSIGN(const job::State next, next_job_state(record, operation, context));
+  if (record.lease_until_ms != 0 && is_dated_in_future(record, context))
+    record.lease_until_ms -= record.updated_ms - context.time_ms;
   if (operation == "claim" || operation == "renew") {
     Lease lease{record.token, record.lease_until_ms};
     if (operation == "claim") {

@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "columnar/fields.h"
 #include "domain/arguments.h"
+#include "domain/timers.h"
 #include "manifest/branch.h"
 
 namespace braid::domain {
@@ -50,8 +51,9 @@ class ConsumerDecider {
       : request_(request), context_(context) {}
 
   Result<commit::Decision> claim() {
+    if (columnar::find_field(request_.arguments, "restart") != nullptr) return restart();
     BRAID_ASSIGN(const Consumer seen, load_proposed());
-    BRAID_TRY(check_claimable(consumer_, request_.scope, context_.time_ms));  // C27
+    BRAID_TRY(check_claimable(consumer_, request_.scope, context_));  // C27
     if (consumer_.lease.epoch != seen.lease.epoch || consumer_.cursor != seen.cursor)
       return changed();
     const auto dead_letter = sequence_in(request_.arguments, "dead_letter");
@@ -135,6 +137,17 @@ class ConsumerDecider {
  private:
   std::uint64_t epoch() const { return argument<std::uint64_t>(request_, "epoch"); }
 
+  /// Writes the lease entry again, because its commit tells when the lease began.
+  Result<commit::Decision> restart() {
+    BRAID_ASSIGN(consumer_, get_consumer(context_.view, request_.scope));
+    BRAID_ASSIGN(const Lease lease, current_lease(consumer_, request_.scope, context_));
+    if (lease.until_ms == consumer_.lease.until_ms) return commit::Decision{{}, result(), false};
+    consumer_.lease = lease;
+    BRAID_ASSIGN(const LeasedEvents events, get_lease(context_.view, request_.scope));
+    set(kLeaseEntry, to_fields(events));
+    return finish();
+  }
+
   /// Loads or creates the consumer, and returns it as the proposal saw it.
   Result<Consumer> load_proposed() {
     const auto* const fields = columnar::find_field_as<Value::Object>(request_.arguments, "seen");
@@ -152,7 +165,8 @@ class ConsumerDecider {
   }
 
   Result<LeasedEvents> valid_lease() const {  // C27
-    if (const auto refusal = consumer_.lease.refusal(epoch(), context_.time_ms)) {
+    BRAID_ASSIGN(const Lease lease, current_lease(consumer_, request_.scope, context_));
+    if (const auto refusal = lease.refusal(epoch(), context_.time_ms)) {
       return stale(std::string(*refusal));
     }
     return get_lease(context_.view, request_.scope);
@@ -278,12 +292,21 @@ const commit::DomainHandler* outbox_handler() {
   return &handler;
 }
 
-Status check_claimable(const Consumer& consumer, std::string_view name, std::int64_t now_ms) {
-  if (!consumer.lease.is_live(now_ms)) return Unit{};
+Result<Lease> current_lease(const Consumer& consumer, std::string_view name,
+                            const commit::DecideContext& context) {
+  BRAID_ASSIGN(const auto corrected,
+               correct_timer(context, name, kLeaseEntry, {consumer.lease.until_ms}));
+  return corrected ? Lease{consumer.lease.epoch, corrected->due_ms} : consumer.lease;
+}
+
+Status check_claimable(const Consumer& consumer, std::string_view name,
+                       const commit::DecideContext& context) {
+  BRAID_ASSIGN(const Lease lease, current_lease(consumer, name, context));
+  if (!lease.is_live(context.time_ms)) return Unit{};
   return Error(ErrorCode::busy, "the consumer already has a lease")
       .with("consumer", std::string(name))
       .with("epoch", consumer.lease.epoch)
-      .with("expires_in_ms", static_cast<std::uint64_t>(consumer.lease.until_ms - now_ms))
+      .with("expires_in_ms", static_cast<std::uint64_t>(lease.until_ms - context.time_ms))
       .with("remedy", "acknowledge or release the lease, or wait until it expires");
 }
 

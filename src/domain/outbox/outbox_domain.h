@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Cursors, leases and dead letters of outbox consumers (docs/user/outbox.md).
 //
-// The handler never reads the log. A claim or rewind reads the events on the caller's thread and
+// The handler reads no events. A claim or rewind reads the events on the caller's thread and
 // attaches a proposal to its request (write::commit_resolved). The handler only checks that the
 // proposal is still current.
 //
@@ -29,8 +29,15 @@ DomainRequest propose_claim(DomainRequest request, const Consumer& seen,
                             std::optional<Sequence> dead_letter, const LeasedEvents& lease);
 DomainRequest propose_rewind(DomainRequest request, const Consumer& seen, Sequence cursor);
 
+/// Turns a claim into a request that only stores current_lease().
+DomainRequest propose_restart(DomainRequest request);
+
+/// The consumer's lease, restarted if a wrong clock granted it.
+Result<Lease> current_lease(const Consumer& consumer, std::string_view name,
+                            const commit::DecideContext& context);
 /// `busy` if the consumer has a valid lease.
-Status check_claimable(const Consumer& consumer, std::string_view name, std::int64_t now_ms);
+Status check_claimable(const Consumer& consumer, std::string_view name,
+                       const commit::DecideContext& context);
 
 /// The stored result of a claim. Its events are those after `cursor`, up to `through`.
 struct ClaimResult {

@@ -72,6 +72,11 @@ DomainRequest domain::propose_claim(DomainRequest request, const Consumer& seen,
   return request;
 }
 
+DomainRequest domain::propose_restart(DomainRequest request) {
+  add_argument(request, "restart", true);
+  return request;
+}
+
 DomainRequest domain::propose_rewind(DomainRequest request, const Consumer& seen, Sequence cursor) {
   add_argument(request, "seen", to_fields(seen));
   add_argument(request, "cursor", cursor.value);

@@ -105,6 +105,16 @@ class Update {
     return {end - static_cast<std::int64_t>(period)};
   }
 
+  /// Whether an append of a current point follows a long pause, which may be a jump of the clock.
+  bool follows_pause(DateTime newest) const {
+    constexpr std::uint64_t kPauseMsMin = 3'600'000;
+    constexpr std::uint64_t kPauseMsMax = kPauseMsMin * 24 * 30;
+    const auto pause_ms =
+        static_cast<std::int64_t>(std::clamp(effect_.after.retention_ms, kPauseMsMin, kPauseMsMax));
+    return effect_.before.points > 0 && now_.ms - effect_.before.last.ms > pause_ms &&
+           now_.ms - newest.ms < static_cast<std::int64_t>(kPauseMsMin);
+  }
+
   Status remove(const Range& range) {
     Summary& after = effect_.after;
     std::vector<DateTime>& removed = effect_.removed;
@@ -135,10 +145,11 @@ class Update {
           {times == nullptr ? now_ : *(*times)[points.size()].as<DateTime>(), *value.as<double>()});
     }
     std::ranges::stable_sort(points, {}, &Point::time);
-    const DateTime oldest_kept =
-        horizon(std::max(points.empty() ? kTimeMin : points.back().time,
-                         effect_.before.points == 0 ? kTimeMin : effect_.before.last));
-    BRAID_TRY(remove({kTimeMin, oldest_kept}));
+    const DateTime newest = std::max(points.empty() ? kTimeMin : points.back().time,
+                                     effect_.before.points == 0 ? kTimeMin : effect_.before.last);
+    const DateTime oldest_kept = horizon(newest);
+    BRAID_TRY(
+        remove({kTimeMin, follows_pause(newest) ? horizon(effect_.before.last) : oldest_kept}));
     const std::uint64_t expired =
         std::erase_if(points, [&](const Point& point) { return point.time < oldest_kept; });
     for (const Point& point : points) BRAID_TRY(add(point));

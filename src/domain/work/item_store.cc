@@ -19,6 +19,8 @@ constexpr const char* kDependenciesEntry = "d";
 constexpr const char* kDependantEntry = "w";
 constexpr const char* kCountsEntry = "c";
 constexpr const char* kPrunedEpochEntry = "p";
+constexpr const char* kRelativeDeadlineEntry = "r";
+constexpr const char* kTimersEntry = "k";
 constexpr const char* kReadyIndex = "R";
 constexpr const char* kReadyQueuesIndex = "Q";
 
@@ -154,6 +156,8 @@ Status ItemStore::add(StoredItem& item) {
   // A pruned item may have had this id, and its tickets must not become valid again.
   BRAID_ASSIGN(item.epoch, pruned_epoch());
   entries_.put(kIdEntry + item.id, ordered_key({}, {item.number}));
+  if (item.deadline_after_ms != 0)
+    entries_.put(ordered_key(kRelativeDeadlineEntry, {item.number}), {});
   if (item.depends_on.empty()) return Unit{};
   base::ByteWriter writer;
   for (const std::string& id : std::exchange(item.depends_on, {})) writer.bytes(id);
@@ -187,6 +191,7 @@ Result<bool> ItemStore::prune(const StoredItem& item) {
     --count_in(*current, item.state);
   }
   if (!depends_on.empty()) entries_.remove(ordered_key(kDependenciesEntry, {item.number}));
+  if (item.deadline_ms != 0) entries_.remove(ordered_key(kRelativeDeadlineEntry, {item.number}));
   entries_.remove(kIdEntry + item.id);
   entries_.remove(ordered_key(kItemEntry, {item.number}));
   items_.erase(item.number);
@@ -270,6 +275,42 @@ Result<Counts> ItemStore::counts(const ClaimOptions& filter) {
   return *found;
 }
 
+domain::IndexedTimers ItemStore::timers(const commit::DecideContext& context) {
+  return {context, tenant_, entries_, kTimersEntry};
+}
+
+Status ItemStore::correct_times(StoredItem& item, domain::IndexedTimers& timers) {
+  if (is_final(item.state)) return Unit{};
+  std::int64_t& due_ms = item.lease_until_ms != 0 ? item.lease_until_ms : item.not_before_ms;
+  BRAID_ASSIGN(const auto wait,
+               timers.correct(ordered_key(kItemEntry, {item.number}), {due_ms, item.updated_ms}));
+  if (wait) {
+    due_ms = wait->due_ms;
+    item.updated_ms = wait->set_ms;
+  }
+  // A deadline that was given as a point in time has no such entry, and stays.
+  std::string relative = ordered_key(kRelativeDeadlineEntry, {item.number});
+  BRAID_ASSIGN(const auto deadline, timers.correct(relative, {item.deadline_ms, item.created_ms}));
+  if (deadline) {
+    item.deadline_ms = deadline->due_ms;
+    item.created_ms = deadline->set_ms;
+    entries_.put(std::move(relative), {});
+  }
+  return wait || deadline ? save(item) : Status(Unit{});
+}
+
+Status ItemStore::correct_suspects(domain::IndexedTimers& timers, std::size_t limit) {
+  if (!timers.has_more_suspects()) return Unit{};
+  const std::array indexes = {&index(index_name(Schedule::kLeases)),
+                              &index(index_name(Schedule::kTimers))};
+  BRAID_ASSIGN(const auto keys, timers.next_suspects(indexes, limit));
+  for (const std::string& key : keys) {
+    BRAID_ASSIGN(StoredItem item, get(last_number(key)));
+    BRAID_TRY(correct_times(item, timers));
+  }
+  return Unit{};
+}
+
 Result<std::vector<std::uint64_t>> ItemStore::due(Schedule schedule, std::int64_t now_ms,
                                                   std::uint64_t limit) {
   std::vector<std::uint64_t> numbers;
@@ -317,6 +358,12 @@ Result<std::optional<std::uint64_t>> ItemStore::first_ready(const ClaimOptions& 
     if (first && (least.empty() || *first < least)) least = *first;
   }
   return least.empty() ? std::nullopt : std::optional(last_number(least));
+}
+
+Result<Position> ItemStore::written_at(std::uint64_t number) const {
+  BRAID_ASSIGN(const auto position, view_.written_at(tenant_, ordered_key(kItemEntry, {number})));
+  if (!position) return Error(ErrorCode::not_found, "there is no work item with this number");
+  return *position;
 }
 
 Result<std::vector<std::string>> ItemStore::queues() const {

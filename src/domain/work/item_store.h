@@ -16,6 +16,7 @@
 #include "braid/work_types.h"
 #include "domain/lease.h"
 #include "domain/ordered_set.h"
+#include "domain/timers.h"
 
 namespace braid::work {
 
@@ -68,6 +69,13 @@ class ItemStore {
   Result<StoredItem> take_dependant(StoredItem& dependency);
   Result<std::vector<std::string>> dependencies(std::uint64_t number) const;
 
+  /// The context has the store's view, and outlives the result.
+  domain::IndexedTimers timers(const commit::DecideContext& context);
+  /// Restarts and saves the item's lease, delay and deadline if a wrong clock set them.
+  Status correct_times(StoredItem& item, domain::IndexedTimers& timers);
+  /// The same for the next `limit` items that may need it.
+  Status correct_suspects(domain::IndexedTimers& timers, std::size_t limit);
+
   /// The numbers of at most `limit` items that are due, earliest first.
   Result<std::vector<std::uint64_t>> due(Schedule schedule, std::int64_t now_ms,
                                          std::uint64_t limit);
@@ -77,7 +85,8 @@ class ItemStore {
   Result<std::optional<std::uint64_t>> first_ready(const ClaimOptions& filter);
   Result<Counts> counts(const ClaimOptions& filter);
 
-  /// These two read only what has been committed.
+  /// These three read only what has been committed.
+  Result<Position> written_at(std::uint64_t number) const;
   Result<std::vector<std::string>> queues() const;
   Status scan(std::uint64_t after, const std::function<bool(StoredItem&)>& visit) const;
 

@@ -64,10 +64,12 @@ Value::Object claim_result(const char* outcome, const Item& item = {}) {
 class WorkDecider {
  public:
   WorkDecider(std::string_view tenant, const commit::DecideContext& context)
-      : store_(context.view, tenant), now_ms_(context.time_ms), random_(context.random) {}
+      : store_(context.view, tenant), timers_(store_.timers(context)), random_(context.random) {}
 
   Result<commit::Decision> decide(const Operation& operation) {
+    BRAID_ASSIGN(now_ms_, timers_.begin());
     BRAID_ASSIGN(Value::Object result, dispatch(operation));
+    timers_.save();
     Value::Object states;
     bool emits_event =
         operation.kind == Operation::Kind::kSubmit || operation.kind == Operation::Kind::kFinish;
@@ -100,6 +102,7 @@ class WorkDecider {
       return operation.items.size() == 1 ? item_result(item) : Value::Object();
     }
     BRAID_ASSIGN(item, store_.find(operation.ticket.id));
+    BRAID_TRY(store_.correct_times(item, timers_));
     BRAID_TRY(operation.kind == kCancel ? cancel(item, operation.finish.reason)
                                         : use_lease(item, operation));
     if (is_final(item.state) && item.notified < item.dependants) BRAID_TRY(notify_dependants());
@@ -136,6 +139,8 @@ class WorkDecider {
   }
 
   Result<Value::Object> claim(const ClaimOptions& options) {
+    BRAID_TRY(store_.correct_suspects(timers_, kOverdueStepsMax));
+    is_behind_ = timers_.has_more_suspects();
     if (options.id.empty()) {
       BRAID_TRY(refresh_due(Schedule::kLeases));
       BRAID_TRY(refresh_due(Schedule::kTimers));
@@ -241,6 +246,7 @@ class WorkDecider {
 
   /// Makes the transitions that follow from the time alone.
   Status refresh(StoredItem& item) {
+    BRAID_TRY(store_.correct_times(item, timers_));
     if (is_final(item.state) || item.lease().is_live(now_ms_)) return Unit{};
     if (item.lease().is_expired(now_ms_)) {
       // One expiry usually means that a worker died. After that, the item may be the cause.
@@ -260,6 +266,7 @@ class WorkDecider {
       BRAID_ASSIGN(StoredItem dependant, store_.take_dependant(ended));
       BRAID_TRY(store_.save(ended));
       if (dependant.state != State::kSubmitted) continue;
+      BRAID_TRY(store_.correct_times(dependant, timers_));
       --dependant.pending_dependencies;
       BRAID_TRY(follow_dependencies(dependant, ended.state != State::kSucceeded));
     }
@@ -324,7 +331,8 @@ class WorkDecider {
   }
 
   ItemStore store_;
-  std::int64_t now_ms_;
+  domain::IndexedTimers timers_;
+  std::int64_t now_ms_ = 0;
   env::Random& random_;
   std::map<std::uint64_t, Change> changes_;
   /// Overdue items may remain.

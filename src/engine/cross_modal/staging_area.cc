@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "base/assert.h"
+#include "commit/record_time.h"
 #include "engine/graph_core.h"
 #include "engine/snapshot_core.h"
 #include "table/effects.h"
@@ -143,8 +144,11 @@ Status StagingArea::stage_operation(const DomainRequest& request) {
   BRAID_TRY(handler->validate(request));
   commit::DomainReads reads;
   const commit::DomainView view(state_.view(), request.domain, position_, &reads);
+  // Entries that this transaction has staged count as written now.
+  const commit::RecordTimes::Pending staged{position_, commit::GroupTime::next(store_.log)};
+  const commit::RecordTimes times(store_.log, staged, staged);
   const auto decision = handler->decide(
-      request, {view, store_.log.clock_ms(), store_.env.random, store_.fragments.blobs()});
+      request, {view, staged.time.now_ms, store_.env.random, store_.fragments.blobs(), {}, &times});
   if (!decision) {
     // The caller has learnt something. An operation that succeeds is decided again at the commit.
     domain_reads_->add(std::move(reads));

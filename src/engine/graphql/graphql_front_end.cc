@@ -104,7 +104,7 @@ class GraphqlWrite {
   }
 
   Ulid new_id() const { return env::make_ulid(core_.env().clock, core_.env().random); }
-  std::int64_t now_ms() const { return core_.env().clock.now_ms(); }
+  std::int64_t steady_ms() const { return core_.env().clock.steady_ns() / 1'000'000; }
 
   Result<bool> is_key_used() const {
     if (options_.key.empty()) return false;
@@ -154,7 +154,7 @@ class GraphqlWrite {
       BRAID_TRY(commit_transaction(name));
       raw = graphql_receipt(result_.receipt);
     } else {
-      BRAID_ASSIGN(const auto transaction, state_.acquire(name, now_ms()));
+      BRAID_ASSIGN(const auto transaction, state_.acquire(name, steady_ms()));
       transaction->has_ended = true;
     }
     graphql::ResponseBuilder response(*request.types, graphql::kResponseBytesMax);
@@ -176,8 +176,8 @@ class GraphqlWrite {
     if (is_used)
       return Error(ErrorCode::already_exists,
                    "this id has been committed; commitTransaction returns its receipt");
-    const std::int64_t now = now_ms();
-    BRAID_TRY(state_.begin(name, {head_->branch().incarnation, head_->catalog()}, now));
+    const std::int64_t now = core_.env().clock.now_ms();
+    BRAID_TRY(state_.begin(name, {head_->branch().incarnation, head_->catalog()}, steady_ms()));
     return Value(columnar::make_fields(
         {{"id", name.second}, {"expiresAt", DateTime{now + kStagedLifetimeMs}}}));
   }
@@ -206,7 +206,7 @@ class GraphqlWrite {
 
   Status stage(const GraphqlState::Name& name, GraphqlRequest request) {
     BRAID_TRY(refuse_preconditions());
-    BRAID_ASSIGN(const auto transaction, state_.acquire(name, now_ms()));
+    BRAID_ASSIGN(const auto transaction, state_.acquire(name, steady_ms()));
     std::vector<StagedRequest>& earlier = transaction->requests;
     GraphqlRun staged(*head_, options_, started_ns_);
     for (std::size_t i = 0; i < earlier.size() && !options_.key.empty(); ++i) {
@@ -228,7 +228,7 @@ class GraphqlWrite {
     // After a restart only the id is known, so it alone identifies a retry.
     digest_ = base::sha256({"graphql transaction\n", name.second});
     // Acquired first: a commit that ends meanwhile has stored its receipt before it is missed here.
-    const auto transaction = state_.acquire(name, now_ms());
+    const auto transaction = state_.acquire(name, steady_ms());
     BRAID_ASSIGN(const bool is_retry, find_receipt());
     if (!transaction) return is_retry ? Status(Unit{}) : transaction.error();
     StagedTransaction& open = **transaction;

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/clock_notes.h"
+
+#include <cstdint>
+
+#include <fmt/format.h>
+
+#include "cli/words.h"
+#include "columnar/value_text.h"
+#include "engine/clock_status.h"
+
+namespace braid::cli {
+
+// Errors are ignored: the command itself reports a graph that cannot be read.
+void note_doubtful_clock(const Context& context, const Graph& graph) {
+  constexpr std::uint64_t kMinuteMs = 60'000;
+  if (const auto ahead_ms = engine::last_write_ahead_ms(graph); ahead_ms && *ahead_ms > kMinuteMs) {
+    context.note(fmt::format(
+        "the last write is dated {} minutes ahead of this clock, so one of the two clocks is "
+        "wrong; leases and retention follow this one",
+        (*ahead_ms + (kMinuteMs / 2)) / kMinuteMs));
+  }
+  constexpr Option kAge{.name = "--older-than"};
+  if (!context.arguments().has(kAge)) return;
+  const auto age_ms = duration_of(context.arguments().text(kAge));
+  if (!age_ms) return;
+  if (const auto from = engine::retention_held_at(graph, *age_ms); from && *from) {
+    context.note(fmt::format(
+        "the clock may have jumped ahead, so --older-than counts back from {}; if the clock is "
+        "right, add --accept-clock",
+        columnar::to_text(**from)));
+  }
+}
+
+}  // namespace braid::cli
