@@ -23,7 +23,8 @@ Error missing_as_damage(const Error& error, const std::string& path) {
 Error damaged(const std::string& path, std::string_view what) {
   return Error(ErrorCode::corrupt, fmt::format("an archive file {}", what))
       .with("file", path)
-      .with("remedy", "restore this file from a backup");
+      .with("remedy", path.ends_with(".keys") ? "run \"braid repair\" to rebuild this index"
+                                              : "restore this file from a backup");
 }
 
 std::string Folder::new_name(Position position, std::string_view kind) const {

@@ -8,6 +8,7 @@
 #include "maintenance/record_reducer.h"
 #include "maintenance/sweeper.h"
 #include "maintenance/truncation.h"
+#include "recovery/archive_keys.h"
 #include "recovery/image.h"
 
 namespace braid::maintenance {
@@ -30,6 +31,7 @@ Status Maintenance::remove_truncated(CleanupReport& report) {
   if (log == nullptr) return Unit{};
   BRAID_ASSIGN(const auto names, log->folder().list());
   if (names.empty()) return Unit{};
+  BRAID_TRY(recovery::repair_key_files(*log));
   BRAID_TRY(parts_.sequencer.recover_log());  // a truncation record may have an unknown outcome
   BRAID_TRY(show_what_went());
   BRAID_TRY(log->adopt_newest());

@@ -11,6 +11,7 @@
 #include "env/caching_file_system.h"
 #include "maintenance/image_writer.h"
 #include "maintenance/record_reducer.h"
+#include "recovery/archive_keys.h"
 #include "recovery/image.h"
 
 namespace braid::maintenance {
@@ -162,6 +163,7 @@ Result<WrittenArchive> write_archive(const history::Store& store, const Truncati
   const archive::ArchivedLog* const log = archive::archive_of(store.log);
   BRAID_ASSERT(log != nullptr);
   BRAID_TRY(log->adopt_newest());
+  BRAID_TRY(recovery::repair_key_files(*log));
   if (plan.reduce) return write_files(store, *log, plan);
   // A later cleanup still needs witnesses.
   TruncationPlan keeping = plan;

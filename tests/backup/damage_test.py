@@ -172,6 +172,19 @@ class PartialBackups(DamageCase):
         self.assertEqual(self.restored("--skip-damaged", status=6)["position"], 3)
         self.assertEqual(self.items("r"), [1])
 
+    def test_damage_from_before_a_truncation_is_left_to_repair(self):
+        value = "v" * 1_200_000
+        self.ask("blob put-property g node Item i1 data -", value)
+        self.truncate()
+        self.add(2)
+        chunk = self.file(f"g/objects/blobs/*/{digest(value[:1 << 20])}")
+        chunk.unlink()
+        self.ask("backup g b --skip-damaged", status=6)
+        (loss,) = self.ask("restore b r --skip-damaged", status=6)["lost"]
+        self.assertIn(chunk.name, loss)
+        self.assertIn(digest(value), self.ask("repair r --into s")["lost"][0])
+        self.assertEqual(self.items("s"), [1, 2])
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -172,6 +172,10 @@ class Archives(BackupCase):
             self.ask(command)
         self.intact("c")
         self.check_filled("r")
+        for command in ("cleanup g", "erase g --node Item i2 --yes"):
+            flip(self.file("g/archive/*.keys"), 3)
+            self.ask(command)
+            self.intact("g")
 
     def test_the_state_store_replaces_a_damaged_image(self):
         before = self.view("g")

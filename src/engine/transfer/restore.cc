@@ -248,6 +248,8 @@ Error not_restorable(const std::vector<RestorableRange>& ranges, const RestoreOp
 struct RestorePoint {
   const BackupManifest* backup = nullptr;
   HistoryPoint point;
+  /// Data files that the graph needs there are missing.
+  bool lacks_files = false;
 };
 
 /// The ranges of all logs, oldest first.
@@ -303,23 +305,57 @@ Result<RestorePoint> find_point(const BackupStore& backups, const BackupHistory&
   return found;
 }
 
-/// The latest point whose records and data files are intact.
+/// The latest point whose records and data files are intact. If a file is lost that all points
+/// since a truncation need, the last of those, because a repair can still save most of it.
 Result<RestorePoint> find_last_intact(const BackupStore& backups, const BackupHistory& all,
                                       std::vector<Error>& skipped) {
   RestorePoint found;
   for (const BackupManifest& backup : all.logs) {
     if (backup.end().last <= found.point.position) continue;
     BackupSource source(backups, backup, all.files, &skipped);
+    RestorePoint best;
     const auto walked = walk_timeline(source, backup.end().last, [&](const Moment& moment) {
-      if (moment.has_rows && moment.point.position > found.point.position)
-        found = {&backup, moment.point};
+      if (moment.has_rows || (moment.has_archive && (best.backup == nullptr || best.lacks_files)))
+        best = {&backup, moment.point, !moment.has_rows};
     });
+    if (best.point.position > found.point.position) found = best;
     if (!walked && !is_damage(walked.error())) return walked.error();
     if (!walked) add_once(skipped, walked.error());
   }
   if (found.backup != nullptr) return found;
   const Error nothing(ErrorCode::corrupt, "the damage leaves nothing that can be restored");
   return skipped.empty() ? nothing : nothing.with("cause", to_string(skipped.front()));
+}
+
+/// The new graph is damaged as the source is.
+Result<CopyReport> fill_with_intact_files(Source& source, Selection selection,
+                                          const RepairOptions& target,
+                                          std::vector<std::string>& lost) {
+  BRAID_ASSIGN(NeededFiles needed, walk_timeline(source, selection.point.position));
+  for (const auto& [name_space, digest] : needed.missing_blobs)
+    lost.push_back(fmt::format("the blob {} in the namespace {}", digest, name_space));
+  const auto add_intact = [&](const FileSet& files) -> Status {
+    for (const DataFile& file : files) {
+      BRAID_ASSIGN(const bool is_intact, source.has(file));
+      if (is_intact) {
+        selection.files.insert(file);
+      } else {
+        lost.push_back(fmt::format(
+            "the file {}, which the new graph needs; run \"braid repair\" on it", file.first));
+      }
+    }
+    return Unit{};
+  };
+  BRAID_TRY(add_intact(needed.files));
+  FileSet with_chunks = selection.files;
+  BRAID_TRY(add_fragment_chunks(source, with_chunks));
+  std::erase_if(with_chunks,
+                [&](const DataFile& file) { return selection.files.contains(file.first); });
+  BRAID_TRY(add_intact(with_chunks));
+  BRAID_ASSIGN(CopyReport report, fill_graph(source, selection, target.into, target));
+  const Status prepared = prepare_graph(target.into, target);
+  if (!prepared && !is_damage(prepared.error())) return prepared.error();
+  return report;
 }
 
 Result<CopyReport> restore_intact_part(const BackupStore& backups, std::uint64_t number,
@@ -363,7 +399,9 @@ Result<CopyReport> restore_intact_part(const BackupStore& backups, std::uint64_t
   const RepairOptions target{
       static_cast<const CopyOptions&>(options), std::string(destination), {}, "restore"};
   BRAID_ASSIGN(CopyReport report,
-               fill_without_lost_blobs(source, found.point, loose, target, lost));
+               found.lacks_files
+                   ? fill_with_intact_files(source, {found.point, {}, loose}, target, lost)
+                   : fill_without_lost_blobs(source, found.point, loose, target, lost));
   report.skipped = std::move(skipped);
   report.lost = std::move(lost);
   return report;

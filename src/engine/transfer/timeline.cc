@@ -54,7 +54,8 @@ class Timeline {
              is_commit,
              newest.is_superseded,
              has_archive && has_layers_ && record.position >= earliest,
-             missing_blobs_.empty()});
+             missing_blobs_.empty(),
+             has_archive && record.position >= earliest});
       return Unit{};
     }));
     NeededFiles needed{files_of(origin_, *replay.heads().layers),

@@ -23,6 +23,8 @@ struct Moment {
   bool has_rows = false;
   /// It has the chunks of the blob domain.
   bool has_blobs = false;
+  /// It has the archive, and the graph may end here.
+  bool has_archive = false;
 };
 
 /// The namespace and the digest of a blob.
