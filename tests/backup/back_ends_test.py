@@ -149,6 +149,21 @@ class DamagedLogs(ServicesCase):
         self.ask(f"repair {graph} --into {self.postgres.url('mended')}")
         self.add(8, self.postgres.url("mended"))
 
+    def test_lost_files_are_uploaded_from_the_cache(self):
+        for service, name in ((self.minio, "files"), (self.postgres, "files2")):
+            graph, _ = self.create(service, name)
+            self.ask(f"blob put {graph} -", "bytes")
+            self.truncate(graph)
+            lost = {key: service.read(name, key) for key in service.keys(name)
+                    if key.startswith(("archive/", "objects/blobs/", "objects/fragments/"))}
+            self.assertGreaterEqual(len(lost), 5)
+            for key in lost:
+                service.remove(name, key)
+            self.assertEqual(self.ask(f"repair {graph}")["status"], "rebuilt")
+            self.assertEqual({key: service.read(name, key) for key in lost}, lost)
+            self.use_cache("other")
+            self.assertEqual(self.items(graph), [1, 2, 3])
+
     def test_a_damaged_archive(self):
         for service, name in ((self.minio, "archive"), (self.postgres, "archive2")):
             graph, _ = self.create(service, name)

@@ -12,6 +12,7 @@
 #include "engine/guarded.h"
 #include "engine/transfer/destination.h"
 #include "engine/transfer/salvage.h"
+#include "maintenance/stored_files.h"
 #include "projection/runner.h"
 #include "recovery/archive_keys.h"
 #include "store/stores.h"
@@ -95,6 +96,13 @@ Result<Diagnosis> diagnose(const std::string& location, OpenOptions open) {
 /// and the files of a shared graph that are intact in the cache.
 Status restore_files(const std::string& location, const OpenOptions& open) {
   BRAID_ASSIGN(const auto core, open_idle(location, open));
+  if (core->shared_storage() != nullptr) {
+    BRAID_ASSIGN(const auto root, core->root());
+    const Status stored =
+        maintenance::ensure_graph_stored(core->store(), *root, core->path(), env::Recheck::kAlways);
+    // The next diagnosis reports what is still missing.
+    if (!stored && !is_damage(stored.error())) return stored.error();
+  }
   BRAID_TRY(recovery::repair_key_files(*archive::archive_of(core->log())));
   return core->close();
 }
