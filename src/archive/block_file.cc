@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <zstd.h>
 
+#include "env/caching_file_system.h"
 #include "env/random.h"
 
 namespace braid::archive {
@@ -16,6 +17,15 @@ constexpr std::uint64_t kRawBytesMax = std::uint64_t{256} << 20;
 
 Error missing_as_damage(const Error& error, const std::string& path) {
   return error.code() == ErrorCode::not_found ? damaged(path, "is missing") : error;
+}
+
+/// In shared storage, replaces a cached copy that was already damaged when it was downloaded.
+Status refresh_cached_copy(const Folder& folder, const FileRef& file) {
+  env::CachingFileSystem* const cache = env::cache_of(folder.env.files);
+  if (cache == nullptr) return Unit{};
+  const std::string path = folder.path_of(file.name);
+  const auto copy = cache->map_expected({path, file.size_bytes, file.digest});
+  return copy ? Status(Unit{}) : Status(missing_as_damage(copy.error(), path));
 }
 
 }  // namespace
@@ -39,6 +49,7 @@ Result<std::vector<std::string>> Folder::list() const {
 }
 
 Status Folder::check(const FileRef& file) const {
+  BRAID_TRY(refresh_cached_copy(*this, file));
   base::Sha256 sum;
   const std::string place = path_of(file.name);
   const Status read =
@@ -97,6 +108,7 @@ Result<FileRef> BlockWriter::finish() {
 
 Result<std::shared_ptr<const BlockFile>> BlockFile::open(const Folder& folder,
                                                          const FileRef& file) {
+  BRAID_TRY(refresh_cached_copy(folder, file));
   auto out = std::make_shared<BlockFile>();
   const std::string& place = out->path_ = folder.path_of(file.name);
   auto opened = folder.env.files.open(place, env::OpenMode::kRead);

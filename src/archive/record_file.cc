@@ -156,7 +156,16 @@ Result<RecordCache::Records> RecordCache::block_at(const Folder& folder, const M
   const auto after =
       std::ranges::upper_bound(file->blocks(), position.value, {}, &BlockFile::Block::key);
   if (after == file->blocks().begin()) return damaged(file->path(), "lacks a record");
-  BRAID_ASSIGN(auto records, read_records(*file, *std::prev(after)));
+  auto read = read_records(*file, *std::prev(after));
+  if (!read) {  // an intact file may have this name by now, or can be downloaded
+    {
+      const env::Lock lock(mutex_);
+      std::erase(files_, file);
+    }
+    BRAID_ASSIGN(const auto reopened, open(folder, part->file));
+    read = read_records(*reopened, *std::prev(after));
+  }
+  BRAID_ASSIGN(auto records, std::move(read));
   if (records.back().position < position) return damaged(file->path(), "lacks a record");
   std::size_t bytes = 0;
   for (const log::Record& record : records) {

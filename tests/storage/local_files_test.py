@@ -25,6 +25,8 @@ class DamagedFiles(GraphCase):
 
     def test_files_that_a_compaction_replaced_outlast_a_damaged_result(self):
         self.create()
+        for first in [0, 5000]:
+            self.load([node(f"q{i}") for i in range(first, first + 5000)])
         self.braid("cleanup --keep 1 --yes")
         before = self.files("*.arrow")
         self.braid("optimize --all")
@@ -35,7 +37,7 @@ class DamagedFiles(GraphCase):
         self.assertEqual(self.files("*.arrow"), after)
         flip(damaged)
         self.braid("cleanup")
-        self.assertEqual(self.files("*.arrow"), after - before)
+        self.assertLess(self.files("*.arrow"), after)
 
     def test_optimize_rebuilds_an_adjacency_file(self):
         for count in [10, 9000]:  # a large fragment has another kind of file

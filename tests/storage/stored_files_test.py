@@ -103,7 +103,9 @@ class OnEveryBackEnd:
         self.assertIn("p0", self.people("--at main~1"))
 
     def test_files_that_a_compaction_replaced_outlast_a_damaged_result(self):
-        self.fill()
+        self.create()
+        for first in [0, 5000]:
+            self.fill_large(first)
         self.braid("cleanup --keep 1 --yes")
         before = set(self.keys("objects/fragments/"))
         self.braid("optimize --all")
@@ -115,7 +117,8 @@ class OnEveryBackEnd:
         self.use_machine("first")
         self.braid("cleanup")
         self.assertLess(set(self.keys("objects/fragments/")), after)
-        self.check_on_a_new_machine()
+        self.use_machine("new")
+        self.assertEqual(len(self.people()), 10_003)
 
     def test_verify_reports_each_loss_and_keeps_the_cached_copy(self):
         keys = self.fill()
@@ -130,7 +133,6 @@ class OnEveryBackEnd:
 
     def test_damaged_cache_is_fetched_again_by_the_first_read(self):
         self.fill()
-        self.braid("cleanup --keep 1 --yes")
         for harm in [flipped, lambda data: data[:-1]]:
             files = [file for folder in ["objects", "archive", "projections"]
                      for file in self.cache.glob(f"*/*/{folder}/**/*") if file.is_file()]
@@ -192,13 +194,13 @@ class S3Test(OnEveryBackEnd, StoredFilesCase):
         self.braid("cleanup --keep 1 --yes")
         self.assertEqual(len(self.keys("objects/blobs/")), 1)
         self.assertEqual([line for line in lines if "DELETE" in line and "/blobs/" in line], [])
-        unchanged = self.keys("objects/")
+        unchanged = self.keys("objects/fragments/")
         self.put("main", node("p1", age=100))
         lines.clear()
         self.braid("cleanup --keep 1 --yes")
         downloads = [line for line in lines if line.startswith("GET") and "/objects/" in line]
         self.assertTrue(downloads)
-        self.assertEqual([key for key in unchanged if ".arrow" in key and key in str(downloads)], [])
+        self.assertEqual([key for key in unchanged if key in str(downloads)], [])
 
     def test_restored_file_is_fetched_again(self):
         self.create(rows=[node("Wilhelmina")])
