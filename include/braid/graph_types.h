@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "braid/cleanup_types.h"
 #include "braid/domain.h"
 #include "braid/error.h"
 #include "braid/ids.h"
@@ -552,29 +553,6 @@ struct OptimizeReport {
   std::uint64_t fragments_after = 0;
   /// Of its record, if one was asked for.
   std::optional<Position> checkpoint = {};
-};
-
-/// Which history may be given up: what neither option keeps. Without options, none.
-struct CleanupOptions {
-  /// The last so many commits of each branch stay readable; at least 1.
-  std::optional<std::uint64_t> keep_commits;
-  /// As does every branch as it was at any time since so many milliseconds ago.
-  std::optional<std::int64_t> older_than_ms;
-  /// For OpenOptions::authorise; it is not recorded.
-  std::string actor = "unknown";
-};
-struct CleanupReport {
-  /// Tables of branches whose older history was given up.
-  std::uint64_t tables_cleaned = 0;
-  std::uint64_t entries_erased = 0;
-  std::uint64_t files_removed = 0;
-  std::uint64_t bytes_removed = 0;
-  /// Log records that were reduced to their audit data.
-  std::uint64_t records_truncated = 0;
-  /// There was no disk space to rewrite files, so expired data may remain. Run cleanup again.
-  bool lacked_space = false;
-  /// The position of the oldest reader, if it kept history that would have been removed.
-  std::optional<Position> kept_for_reader = {};
 };
 
 /// What an export takes, and where it goes.

@@ -2,6 +2,8 @@
 #include "commit/branch_change.h"
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -56,9 +58,9 @@ Status check_forks(const Heads& heads, const manifest::Branch& branch) {
 Status check_history(const table::Layers& layers, const manifest::Branch& branch) {
   for (const auto& [key, table] : layers.tables()) {
     for (const manifest::Fork& fork : branch.forks) {
-      if (fork.branch != key.second || fork.position >= table->floor) continue;
+      if (fork.branch != key.second || table->is_readable(fork.position)) continue;
       return Error(ErrorCode::history_reclaimed, "cleanup has removed this version of the graph")
-          .with("floor", table->floor.value);
+          .with("floor", table->expiry_of(fork.position).value_or(table::Gap{}).until.value);
     }
   }
   return Unit{};
@@ -124,27 +126,34 @@ Result<BranchOutcome> branch_outcome_at(const log::CommitLog& log, Position posi
   return BranchOutcome{std::move(recorded), position, true};
 }
 
-Status check_layers_change(const Heads& heads, const LayersChange& change) {
+Status check_layers_change(const Heads& heads, const LayersChange& change,
+                           bool includes_ancestors) {
   const auto refuse = [](std::string_view why, BranchIncarnation branch) {
     return Error(ErrorCode::read_set_changed, std::string(why))
         .with("member", fmt::format("branch {}", branch.value));
   };
   const table::Readers readers = manifest::readers_of(heads.branches);
-  const auto is_there = [&](BranchIncarnation branch) {
+  const auto is_there = [&](BranchIncarnation branch, Position up_to) {
     const auto reader = readers.find(branch);
-    return reader != readers.end() && reader->second == table::kNoLimit;
+    return reader != readers.end() &&
+           reader->second >= (includes_ancestors ? up_to : table::kNoLimit);
   };
   for (const auto& fold : change.folds) {
-    if (!is_there(fold->branch)) return refuse("the branch is not there any more", fold->branch);
+    if (!is_there(fold->branch, fold->up_to))
+      return refuse("the branch is not there any more", fold->branch);
+  }
+  if (change.floors.empty()) return Unit{};
+  std::map<std::pair<BranchIncarnation, Position>, BranchIncarnation> forked_at;
+  for (const manifest::Branch* const branch : heads.branches.list()) {
+    for (const manifest::Fork& fork : branch->forks)
+      forked_at[{fork.branch, fork.position}] = branch->incarnation;
   }
   for (const table::Floor& floor : change.floors) {
-    if (!is_there(floor.branch)) return refuse("the branch is not there any more", floor.branch);
-    for (const manifest::Branch* const branch : heads.branches.list()) {
-      for (const manifest::Fork& fork : branch->forks) {
-        if (fork.branch != floor.branch || fork.position >= floor.position) continue;
-        return refuse("a branch was forked from what is to be given up", branch->incarnation);
-      }
-    }
+    if (!is_there(floor.branch, floor.position))
+      return refuse("the branch is not there any more", floor.branch);
+    const auto fork = forked_at.upper_bound({floor.branch, floor.after});
+    if (fork != forked_at.end() && fork->first < std::pair(floor.branch, floor.position))
+      return refuse("a branch was forked from what is to be given up", fork->second);
   }
   return Unit{};
 }

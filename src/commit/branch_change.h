@@ -45,6 +45,8 @@ Status check_forks(const Heads& heads, const manifest::Branch& branch);
 Status check_history(const table::Layers& layers, const manifest::Branch& branch);
 
 /// `read_set_changed` if a branch of the change is gone, or one reads what its floors give up.
-Status check_layers_change(const Heads& heads, const LayersChange& change);
+/// With `includes_ancestors`, a deleted branch counts up to where others were forked from it.
+Status check_layers_change(const Heads& heads, const LayersChange& change,
+                           bool includes_ancestors = false);
 
 }  // namespace braid::commit

@@ -139,7 +139,7 @@ std::int64_t GroupDecision::commit_time(const PreparedChange& change) const {
 
 Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const LayersRequest& request) {
   note_last();
-  BRAID_TRY(check_layers_change(heads_, request.change));
+  BRAID_TRY(check_layers_change(heads_, request.change, request.includes_ancestors));
   for (const LayersRequest::Basis& basis : request.based_on) {
     const auto now = LayersRequest::basis_of(*heads_.layers, basis.table, basis.branch);
     if (now.fold == basis.fold && now.floor == basis.floor) continue;  // G6
@@ -151,7 +151,15 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Layers
         .with("expected", text(basis))
         .with("actual", text(now));
   }
+  for (const table::Floor& floor : request.change.floors) {
+    if (floor.after != Position{} || heads_.branches.find(floor.branch) == nullptr)
+      require_format(table::kGapsFormat);
+  }
   for (const auto& fold : request.change.folds) {
+    if (heads_.branches.find(fold->branch) == nullptr) {
+      require_format(table::kGapsFormat);
+      continue;
+    }
     // Older formats have no fold before another one, and none of a dropped table.
     const auto last = LayersRequest::basis_of(*heads_.layers, fold->table, fold->branch).fold;
     const schema::Schema& schema =

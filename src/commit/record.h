@@ -124,6 +124,8 @@ struct LayersRequest {
   LayersChange change;
   /// Of every table that the change names.
   std::vector<Basis> based_on;
+  /// It may name deleted branches that others were forked from.
+  bool includes_ancestors = false;
 
   static Basis basis_of(const table::Layers& layers, TableId table, BranchIncarnation branch);
 };

@@ -209,36 +209,42 @@ namespace {
 
 Status advance_fold(Heads& heads, const std::shared_ptr<const table::Fold>& fold, Position position,
                     std::vector<state::StateWrite>& writes) {
-  if (heads.branches.find(fold->branch) == nullptr) return does_not_follow(position, "branch");
-  const auto table = heads.layers->tables().find({fold->table, fold->branch});
-  if (fold->up_to >= position) return does_not_follow(position, "fold");
-  if (table != heads.layers->tables().end()) {
-    if (fold->up_to < table->second->floor) return does_not_follow(position, "fold");
-    for (const auto& later : table->second->folds) {
-      if (later->up_to > fold->up_to)
-        writes.push_back({state::fold_key({fold->table, fold->branch, later->up_to}), {}});
-    }
+  if (!manifest::branch_or_ancestor(heads.branches, fold->branch))
+    return does_not_follow(position, "branch");
+  const table::Layers::Table& table = heads.layers->of(fold->table, fold->branch);
+  if (fold->up_to >= position || !table.is_readable(fold->up_to))
+    return does_not_follow(position, "fold");
+  for (const auto& later : table.folds) {
+    if (later->up_to > fold->up_to && !table.expiry_of(later->up_to))
+      writes.push_back({state::fold_key({fold->table, fold->branch, later->up_to}), {}});
   }
+  writes.push_back(
+      {state::fold_key({fold->table, fold->branch, fold->up_to}), table.stored(fold).encode()});
   heads.layers = heads.layers->with(fold);
-  const table::Layers::Table& now = *heads.layers->tables().at({fold->table, fold->branch});
-  writes.push_back({state::fold_key({fold->table, fold->branch, fold->up_to}),
-                    table::stored_fold(fold, now.floor == fold->up_to)});
   return Unit{};
 }
 
 Status advance_floor(Heads& heads, const table::Floor& floor, Position position,
                      std::vector<state::StateWrite>& writes) {
-  if (!heads.layers->can_raise(floor)) return does_not_follow(position, "floor");
-  const table::Layers::Table& table = *heads.layers->tables().at({floor.table, floor.branch});
+  const table::Layers::Table& table = heads.layers->of(floor.table, floor.branch);
+  const bool has_start =
+      floor.after == Position{} || (floor.after < floor.position && table.is_readable(floor.after));
+  if (!has_start || !heads.layers->can_raise(floor)) return does_not_follow(position, "floor");
   for (const table::PinnedFragment& pinned : table.pinned) {
+    if (pinned.position <= floor.after) continue;
     if (pinned.position > floor.position) break;
     writes.push_back(
         {state::pin_key({floor.table, floor.branch, pinned.position, pinned.ordinal}), {}});
   }
   for (const auto& fold : table.folds) {
+    if (fold->up_to <= floor.after) continue;
+    if (fold->up_to > floor.position) break;
     const std::string key = state::fold_key({floor.table, floor.branch, fold->up_to});
-    if (fold->up_to < floor.position) writes.push_back({key, {}});
-    if (fold->up_to == floor.position) writes.push_back({key, table::stored_fold(fold, true)});
+    if (fold->up_to < floor.position) {
+      writes.push_back({key, {}});
+    } else {
+      writes.push_back({key, table::stored_fold(fold, true, floor.after)});
+    }
   }
   heads.layers = heads.layers->above(floor);
   return Unit{};
@@ -392,9 +398,9 @@ Status Replay::finish() const {
 
 Status Replay::append_fragment_effects(const table::Pin& pin, table::RecordPlace place,
                                        std::vector<state::StateWrite>& writes) {
-  const auto schema = heads_.catalogs->at(heads_.branches.find(place.branch)->catalog)
-                          ->as_of(place.position)
-                          .schema();
+  const auto branch = manifest::branch_or_ancestor(heads_.branches, place.branch);
+  if (!branch) return does_not_follow(place.position, "branch");
+  const auto schema = heads_.catalogs->at(branch->catalog)->as_of(place.position).schema();
   const std::shared_ptr<const schema::RecordType> type(schema, table::type_of(*schema, pin.table));
   if (type == nullptr) return does_not_follow(place.position, "pin");
   if (!table::has_index_effects(*type)) return Unit{};

@@ -29,6 +29,7 @@ Status CleanupTurns::take_turn(Graph& graph, const CleanupOptions& options) {
   report_.bytes_removed += turn.bytes_removed;
   report_.records_truncated += turn.records_truncated;
   report_.kept_for_reader = turn.kept_for_reader;
+  report_.held_by = turn.held_by;
   report_.lacked_space = turn.lacked_space;
   is_finished_ = !has_yielded;
   // Each turn repeats some checks and scans, so turns grow until these fit into one.

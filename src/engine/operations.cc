@@ -8,13 +8,12 @@
 #include "engine/cached_files.h"
 #include "engine/graph_core.h"
 #include "engine/index_repair.h"
-#include "engine/job/job_access.h"
 #include "engine/leased_roots.h"
 #include "engine/snapshot_core.h"
 #include "fragments/chunk_store.h"
 #include "history/branches.h"
 #include "history/history.h"
-#include "maintenance/merge_bases.h"
+#include "maintenance/holders.h"
 #include "manifest/hidden_branch.h"
 #include "projection/runner.h"
 #include "shared/storage.h"
@@ -82,19 +81,26 @@ Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options,
         .with("option", options.keep_commits == 0U ? "keep_commits" : "older_than_ms")
         .with("min", options.keep_commits == 0U ? 1 : 0);
   }
+  if (options.dry_run) {
+    BRAID_ASSIGN(const maintenance::RetentionPlan plan, maintenance_->plan_cleanup(options));
+    std::optional<Position> reader;
+    if (plan.expires()) {
+      BRAID_ASSIGN(reader, oldest_reader());
+    }
+    CleanupReport preview;
+    BRAID_ASSIGN(preview.held_by, maintenance::list_holders(*writer_, plan, options, reader));
+    return preview;
+  }
   writer_->record_accepted_clock(gateway, who);
   const auto loan = writer_->borrow_space();
   static_cast<void>(intents_->end_all().ok());  // what cannot be ended now keeps its files
   const env::Lock no_new_pins(pin_mutex_);
-  std::vector<manifest::Fork> kept;
-  {  // A root that is still held would keep its files from this cleanup.
-    BRAID_ASSIGN(const auto present, root());
-    BRAID_ASSIGN(kept, domain::job_pins(job_view(*present)));
-  }
+  maintenance::RetentionPlan plan;
   {
     const env::Lock lock(revision_mutex_);
-    BRAID_ASSIGN(const auto merge_bases, maintenance::release_merge_references(gateway, who));
-    kept.insert(kept.end(), merge_bases.begin(), merge_bases.end());
+    BRAID_ASSIGN(plan, maintenance_->plan_cleanup(options));
+    for (const manifest::Branch& reference : plan.unneeded_references)
+      BRAID_TRY(write::delete_if_unmoved(gateway, reference, who));
   }
   std::optional<projection::Runner::Pause> pause(std::in_place, *projections_);
   // In an older format every reader holds all history, and overlapping readers would do so for
@@ -110,13 +116,22 @@ Result<CleanupReport> GraphCore::cleanup(const CleanupOptions& options,
     if (std::exchange(layers, current) != current) drop_views(views_);
     return should_yield && should_yield();
   };
-  BRAID_ASSIGN(CleanupReport report, maintenance_->cleanup(options, kept, between_steps));
+  BRAID_ASSIGN(CleanupReport report, maintenance_->cleanup(options, plan, between_steps));
+  BRAID_ASSIGN(report.held_by,
+               maintenance::list_holders(*writer_, plan, options, report.kept_for_reader));
   if (report.files_removed > 0) drop_views(views_);
   pause.reset();
   if (!expires || (should_yield && should_yield())) return report;
   // The indexes of the deleted files hold their values. `projection status` reports other errors.
   const Status advanced = projections_->advance({}, ProjectionEffort::kAll);
   if (!advanced && advanced.error().code() == ErrorCode::no_space) report.lacked_space = true;
+  if (advanced) return report;
+  const auto statuses = projections_->status(roots_.get(), {});
+  if (!statuses) return report;
+  for (const ProjectionStatus& status : *statuses) {
+    if (status.error && status.bytes > 0)
+      report.held_by.push_back({CleanupHolder::Kind::kProjection, status.info.name});
+  }
   return report;
 }
 

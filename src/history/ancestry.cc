@@ -104,7 +104,8 @@ Result<Revision> follow_step(const log::CommitLog& log, Revision at, const Ances
 /// A set of commits, as bits.
 using Reach = std::vector<bool>;
 
-/// The merge bases of all pairs of the commits.
+}  // namespace
+
 Result<std::vector<manifest::Fork>> meeting_points(const log::CommitLog& log,
                                                    const std::set<Position>& commits) {
   struct Node {
@@ -142,8 +143,6 @@ Result<std::vector<manifest::Fork>> meeting_points(const log::CommitLog& log,
   }
   return bases;
 }
-
-}  // namespace
 
 Result<CommitLinks> links_of(const log::Record& record) {
   const std::string* const bound = record.section(state::number_of(state::SectionTag::bound));
@@ -205,20 +204,6 @@ Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
     BRAID_ASSIGN(const CommitLinks links, links_at(log, newest.key()));
     for (const manifest::CommitRef& parent : links.parents) reach(parent, flags);
   }
-  return bases;
-}
-
-Result<std::vector<manifest::Fork>> merge_bases_of_all(const log::CommitLog& log,
-                                                       const manifest::BranchMap& branches) {
-  std::set<Position> commits;
-  for (const manifest::Branch* const branch : branches.list()) {
-    if (branch->head && !manifest::is_merge_reference(branch->name))
-      commits.insert(branch->head->position);
-  }
-  BRAID_ASSIGN(std::vector<manifest::Fork> bases, meeting_points(log, commits));
-  for (const manifest::Fork& base : bases) commits.insert(base.position);
-  BRAID_ASSIGN(const std::vector<manifest::Fork> deeper, meeting_points(log, commits));
-  bases.insert(bases.end(), deeper.begin(), deeper.end());
   return bases;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -37,11 +38,9 @@ Result<Revision> merge_base(const log::CommitLog& log, const Revision& first,
 Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
                                                      const Revision& first, const Revision& second);
 
-/// Every commit that is a merge base of two branches or tags, or of two such bases, and possibly a
-/// few more. Merging the branches into each other makes no other existing commit a base, except
-/// their present heads.
-Result<std::vector<manifest::Fork>> merge_bases_of_all(const log::CommitLog& log,
-                                                       const manifest::BranchMap& branches);
+/// The merge bases of all pairs of the commits, and possibly a few more commits.
+Result<std::vector<manifest::Fork>> meeting_points(const log::CommitLog& log,
+                                                   const std::set<Position>& commits);
 
 /// The commit that a revision text names (braid/history.h). It may be one that changed only domain
 /// data. `not_found`; `bad_request` for an ambiguous prefix.

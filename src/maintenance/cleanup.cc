@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Maintenance::cleanup: raises floors, then removes the files and erases the entries below them.
 #include <algorithm>
+#include <map>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "archive/archived_log.h"
-#include "commit/intent_change.h"
 #include "history/history.h"
 #include "history/topologies.h"
-#include "maintenance/horizon_folds.h"
 #include "maintenance/maintenance.h"
 #include "maintenance/sweeper.h"
 #include "manifest/hidden_branch.h"
@@ -31,109 +31,106 @@ Status unless_full(Status status, CleanupReport& report) {
   return Unit{};
 }
 
-void lower(Horizons& horizons, BranchIncarnation branch, Position to) {
-  Position& horizon = horizons.try_emplace(branch, to).first->second;
-  horizon = std::min(horizon, to);
-}
-
-// The earliest positions at which branches are read: by themselves (`own`), and by what was forked
-// from them, whose history may go back before its fork.
-Horizons earliest_reads(const manifest::Root& root, const Horizons& own) {
-  Horizons earliest = own;
-  for (const manifest::Branch* const branch : root.branches.list()) {
-    for (const manifest::Fork& fork : branch->forks) {
-      lower(earliest, fork.branch, std::min(fork.position, own.at(branch->incarnation)));
-    }
-  }
-  return earliest;
-}
-
-// The same for whoever holds a root: also by branches that were deleted since.
-class HeldReads {
+// The floor and gaps of a table whose entries no held root can read. A reader that began just
+// before they were published sees all of its version, or is refused.
+class UnreadGaps {
  public:
-  explicit HeldReads(const std::vector<std::shared_ptr<const manifest::Root>>& held)
-      : oldest_(held.back()->position) {
+  explicit UnreadGaps(const Roots& held) {
     for (const auto& root : held) {
-      oldest_ = std::min(oldest_, root->position);
+      Reader& reader = readers_.emplace_back(Reader{root->layers, root->position, {}});
       for (const manifest::Branch* const branch : root->branches.list()) {
-        for (const manifest::Fork& fork : branch->forks) lower(forks_, fork.branch, fork.position);
+        for (const manifest::Fork& fork : branch->forks)
+          reader.forks[fork.branch].insert(fork.position);
       }
     }
   }
-  Position earliest(BranchIncarnation branch) const {
-    const auto fork = forks_.find(branch);
-    return fork == forks_.end() ? oldest_ : std::min(oldest_, fork->second);
+  std::vector<table::Gap> of(const table::Layers::Key& key,
+                             const table::Layers::Table& layers) const {
+    std::vector<table::Gap> gaps = layers.expired();
+    std::erase_if(gaps, [&](const table::Gap& gap) {
+      return std::ranges::any_of(readers_, [&](const Reader& one) { return one.reads(key, gap); });
+    });
+    return gaps;
   }
 
  private:
-  Position oldest_;
-  Horizons forks_;
+  struct Reader {
+    std::shared_ptr<const table::Layers> layers;
+    Position position;
+    std::map<BranchIncarnation, std::set<Position>> forks;
+
+    bool reads(const table::Layers::Key& key, const table::Gap& gap) const {
+      if (layers->of(key.first, key.second).expiry_of(gap.until) == gap) return false;
+      if (position < gap.until) return true;
+      const auto points = forks.find(key.second);
+      if (points == forks.end()) return false;
+      const auto point = points->second.upper_bound(gap.after);
+      return point != points->second.end() && *point < gap.until;
+    }
+  };
+  std::vector<Reader> readers_;
 };
 
-// Whoever takes a confirmed write over looks at all that was written since it was prepared.
 Result<Position> earliest_confirmed(const history::Store& store, const manifest::Root& root) {
+  BRAID_ASSIGN(const std::vector<Hold> writes, confirmed_writes(store, root));
   Position earliest = root.position;
-  for (const manifest::Intent& intent : root.intents->all()) {
-    if (intent.phase != manifest::IntentPhase::confirmed) continue;
-    const auto change = commit::read_confirmed(
-        store.log, intent, root.catalogs->schema_at(manifest::kFirstCatalog), store.env.random);
-    if (change) earliest = std::min(earliest, change->token.based_on);
-    // One whose record is damaged may never end.
-    if (!change && change.error().code() != ErrorCode::corrupt) return change.error();
-  }
+  for (const Hold& write : writes) earliest = std::min(earliest, write.span.first);
   return earliest;
 }
 
 }  // namespace
 
-Result<Horizons> Maintenance::horizons_of(const Roots& held, const CleanupOptions& options,
-                                          Confirmed confirmed) {
-  const manifest::Root& root = *held.back();
-  Horizons own;
-  for (const manifest::Branch* const branch : root.branches.list()) {
-    BRAID_ASSIGN(own[branch->incarnation], horizon_of(*branch, options));
+Result<RetentionPlan> Maintenance::plan_cleanup(const CleanupOptions& options) const {
+  if (!options.keep_commits && !options.older_than_ms) return RetentionPlan{};
+  const auto root = parts_.roots.get();
+  Horizons horizons;
+  for (const manifest::Branch* const branch : root->branches.list()) {
+    if (manifest::is_hidden(branch->name)) continue;
+    BRAID_ASSIGN(horizons[branch->incarnation], horizon_of(*branch, options));
   }
-  Horizons earliest = earliest_reads(root, own);
-  for (const manifest::Fork& base : merge_bases_) lower(earliest, base.branch, base.position);
-  const HeldReads held_reads(held);
-  Position for_writes = root.position;
-  if (confirmed == Confirmed::kKept) {
-    BRAID_ASSIGN(for_writes, earliest_confirmed(parts_.writer.store(), root));
+  std::optional<Position> last_old;
+  if (options.older_than_ms) {
+    BRAID_ASSIGN(last_old, parts_.writer.last_older_than(*options.older_than_ms));
   }
-  for (auto& [branch, horizon] : own) {
-    const Position limit = std::min(held_reads.earliest(branch), for_writes);
-    for (horizon = earliest.at(branch); horizon > limit;) {
-      BRAID_ASSIGN(const manifest::CommitMeta commit, history::meta_at(parts_.log, horizon));
-      horizon = commit.parents.empty() ? Position{} : commit.parents.front().position;
-    }
-  }
-  return own;
+  return plan_retention(parts_.log, *root, std::move(horizons), last_old);
 }
 
-Result<std::vector<table::Floor>> Maintenance::floors_to_raise(const CleanupOptions& options,
-                                                               Confirmed confirmed) {
+Result<KeptVersions> Maintenance::kept_now(const Roots& held, Confirmed confirmed) {
+  Position since = held.back()->position;
+  if (confirmed == Confirmed::kKept && plan_.expires()) {
+    BRAID_ASSIGN(since, earliest_confirmed(parts_.writer.store(), *held.back()));
+  }
+  return kept_versions(parts_.log, plan_, held, since);
+}
+
+Result<std::vector<table::Floor>> Maintenance::floors_to_raise(Confirmed confirmed) {
   const auto held = parts_.roots.held();
-  BRAID_ASSIGN(const Horizons horizons, horizons_of(held, options, confirmed));
+  BRAID_ASSIGN(const KeptVersions kept, kept_now(held, confirmed));
   std::vector<table::Floor> floors;
   for (const auto& [key, layers] : held.back()->layers->tables()) {
-    if (!horizons.contains(key.second)) continue;  // its branch is gone
-    for (auto fold = layers->folds.rbegin(); fold != layers->folds.rend(); ++fold) {
-      const table::Floor floor{key.first, key.second, (*fold)->up_to};
-      if (floor.position <= layers->floor) break;
-      const auto knows = [&](const auto& other) { return other->layers->can_raise(floor); };  // G7
-      if (floor.position > horizons.at(key.second) || !std::ranges::all_of(held, knows)) continue;
-      floors.push_back(floor);
-      break;
+    const auto spans = kept.find(key.second);
+    if (spans == kept.end()) continue;
+    Position after;
+    for (const Span& span : spans->second) {
+      for (auto fold = layers->fold_at(span.first); fold != nullptr && fold->up_to > after;
+           fold = layers->fold_at(Position{fold->up_to.value - 1})) {
+        const table::Floor floor{key.first, key.second, fold->up_to, after};
+        if (const auto gap = layers->expiry_of(fold->up_to); gap && gap->after <= after) break;
+        const auto knows = [&](const auto& other) { return other->layers->can_raise(floor); };
+        if (!std::ranges::all_of(held, knows)) continue;  // G7
+        floors.push_back(floor);
+        break;
+      }
+      after = span.last;
     }
   }
   return floors;
 }
 
-Status Maintenance::prepare_floors(const CleanupOptions& options) {
-  if (!options.keep_commits && !options.older_than_ms) return Unit{};
-  BRAID_ASSIGN(const Horizons horizons,
-               horizons_of(parts_.roots.held(), options, Confirmed::kKept));
-  BRAID_TRY(fold_at_horizons(horizons));
+Status Maintenance::prepare_floors() {
+  if (!plan_.expires()) return Unit{};
+  BRAID_ASSIGN(const KeptVersions kept, kept_now(parts_.roots.held(), Confirmed::kKept));
+  BRAID_TRY(fold_at_horizons(kept));
   let_readers_finish();
   return Unit{};
 }
@@ -150,16 +147,18 @@ Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) 
   if (archive::image_position(parts_.log) == Position{}) return Unit{};
   recovery::ObsoleteEntries obsolete(root, parts_.log, parts_.writer.fragments());
   Status looked = Unit{};
+  std::vector<table::Gap> gaps;
   const auto is_dead = [&](std::string_view versions, Position position, std::string_view value) {
+    if (table::find_gap(gaps, position) == nullptr) return false;
     const auto found =
         obsolete.contains(std::string(versions) + state::version_suffix(position), value);
     if (!found) looked = found.error();
     return found && *found;
   };
-  const HeldReads held_reads(parts_.roots.held());
+  const UnreadGaps unread(parts_.roots.held());
   for (const auto& [key, layers] : root.layers->tables()) {
-    const bool is_read = held_reads.earliest(key.second) < layers->floor;
-    if (layers->floor == Position{} || is_read || root.branch(key.second) == nullptr) continue;
+    gaps = unread.of(key, *layers);
+    if (gaps.empty()) continue;
     const std::string uniques = state::unique_prefix(key.first, key.second, 0);
     BRAID_ASSIGN(const std::uint64_t count,
                  erase_if(uniques.substr(0, state::kTablePrefixBytes), is_dead));
@@ -173,15 +172,19 @@ Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) 
 }
 
 Status Maintenance::raise(std::vector<table::Floor> floors) {
-  if (floors.empty()) return Unit{};
-  commit::LayersRequest request;
-  const auto root = parts_.roots.get();
-  for (const table::Floor& floor : floors) {
-    request.based_on.push_back(
-        commit::LayersRequest::basis_of(*root->layers, floor.table, floor.branch));
+  constexpr std::size_t kFloorsPerRecord = 8'192;  // a record must fit into a commit group
+  for (std::size_t next = 0; next < floors.size();) {
+    commit::LayersRequest request;
+    request.includes_ancestors = true;
+    const auto layers = parts_.roots.get()->layers;
+    for (; next < floors.size() && request.based_on.size() < kFloorsPerRecord; ++next) {
+      const table::Floor& floor = request.change.floors.emplace_back(floors[next]);
+      request.based_on.push_back(
+          commit::LayersRequest::basis_of(*layers, floor.table, floor.branch));
+    }
+    BRAID_TRY(parts_.sequencer.publish_layers(std::move(request)));
   }
-  request.change.floors = std::move(floors);
-  return parts_.sequencer.publish_layers(std::move(request));
+  return Unit{};
 }
 
 Status Maintenance::show_what_went() {
@@ -192,12 +195,13 @@ Status Maintenance::show_what_went() {
   return parts_.log.seal();
 }
 
-Result<std::uint64_t> Maintenance::raise_floors(const CleanupOptions& options,
-                                                Confirmed confirmed) {
+Result<std::uint64_t> Maintenance::raise_floors(Confirmed confirmed) {
   for (int attempt = 1;; ++attempt) {
-    BRAID_ASSIGN(std::vector<table::Floor> floors, floors_to_raise(options, confirmed));
+    BRAID_ASSIGN(std::vector<table::Floor> floors, floors_to_raise(confirmed));
     BRAID_TRY(check_folds(floors));
-    const std::uint64_t count = floors.size();
+    std::set<Table> tables;
+    for (const table::Floor& floor : floors) tables.emplace(floor.table, floor.branch);
+    const std::uint64_t count = tables.size();
     const Status raised = raise(std::move(floors));
     if (raised) return count;
     // Branches came or went meanwhile.
@@ -206,19 +210,17 @@ Result<std::uint64_t> Maintenance::raise_floors(const CleanupOptions& options,
   }
 }
 
-Status Maintenance::give_history_up(const CleanupOptions& options, Confirmed confirmed,
-                                    CleanupReport& report) {
-  BRAID_ASSIGN(const std::uint64_t tables, raise_floors(options, confirmed));
+Status Maintenance::give_history_up(Confirmed confirmed, CleanupReport& report) {
+  BRAID_ASSIGN(const std::uint64_t tables, raise_floors(confirmed));
   report.tables_cleaned += tables;
   if (tables > 0) let_readers_finish();
   return sweep(report);
 }
 
-Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
-                                           const std::vector<manifest::Fork>& merge_bases,
+Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options, const RetentionPlan& plan,
                                            const ShouldYield& should_yield) {
   const env::Lock lock(mutex_);
-  merge_bases_ = merge_bases;
+  plan_ = plan;
   BRAID_TRY(check_running());
   should_yield_ = should_yield;
   const auto forget = [](ShouldYield* callback) { *callback = nullptr; };
@@ -228,17 +230,17 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options,
   // needs none. What stops it, a log that cannot be recovered say, is told by the second one.
   static_cast<void>(sweep(report).ok());
   BRAID_TRY(unless_full(remove_truncated(report), report));
-  BRAID_TRY(unless_full(prepare_floors(options), report));
-  BRAID_TRY(give_history_up(options, Confirmed::kKept, report));
+  BRAID_TRY(unless_full(prepare_floors(), report));
+  BRAID_TRY(give_history_up(Confirmed::kKept, report));
   if (std::exchange(report.lacked_space, false)) {
-    BRAID_TRY(compact_file_by_file(options, report));
-    BRAID_TRY(unless_full(prepare_floors(options), report));
-    BRAID_TRY(give_history_up(options, Confirmed::kKept, report));
+    BRAID_TRY(compact_file_by_file(report));
+    BRAID_TRY(unless_full(prepare_floors(), report));
+    BRAID_TRY(give_history_up(Confirmed::kKept, report));
   }
   // A write that waits for room must not keep what alone would make it.
   const Status ended = parts_.writer.intents().end_all();
   if (!ended && ended.error().code() == ErrorCode::no_space) {
-    BRAID_TRY(give_history_up(options, Confirmed::kGivenUp, report));
+    BRAID_TRY(give_history_up(Confirmed::kGivenUp, report));
   }
   history::prune_topologies(parts_.writer.store());
   // Before this, entries may still come that are to be erased.
@@ -271,34 +273,34 @@ Status Maintenance::sweep(CleanupReport& report) {
 Result<std::uint64_t> Maintenance::erase_below_floors() {
   std::uint64_t erased = 0;
   const auto root = parts_.roots.get();
-  const HeldReads held_reads(parts_.roots.held());
+  const UnreadGaps unread(parts_.roots.held());
   for (const auto& [key, layers] : root->layers->tables()) {
-    // Whoever came to read the past just before the floor was raised sees all of it or is refused.
-    const bool is_read = held_reads.earliest(key.second) < layers->floor;
-    if (layers->floor == Position{} || is_read) continue;
-    BRAID_ASSIGN(const std::uint64_t count, erase_below({key.first, key.second, layers->floor}));
+    const std::vector<table::Gap> gaps = unread.of(key, *layers);
+    if (gaps.empty()) continue;
+    BRAID_ASSIGN(const std::uint64_t count, erase_below(key, gaps));
     erased += count;
   }
   return erased;
 }
 
-Result<std::uint64_t> Maintenance::erase_below(const table::Floor& floor) {
+Result<std::uint64_t> Maintenance::erase_below(const Table& table,
+                                               const std::vector<table::Gap>& gaps) {
   using state::Direction;
   std::uint64_t erased = 0;
-  std::vector<std::string> prefixes = {state::row_prefix(floor.table, floor.branch)};
+  std::vector<std::string> prefixes = {state::row_prefix(table.first, table.second)};
   for (const Direction direction : {Direction::kOut, Direction::kIn}) {
-    prefixes.push_back(state::adjacency_prefix(direction, floor.table, floor.branch));
+    prefixes.push_back(state::adjacency_prefix(direction, table.first, table.second));
   }
-  prefixes.push_back(state::index_prefix(floor.table, floor.branch, 0));
+  prefixes.push_back(state::index_prefix(table.first, table.second, 0));
   prefixes.back().resize(state::kTablePrefixBytes);  // of all indexes that the table has had
   for (const std::string& prefix : prefixes) {
-    BRAID_ASSIGN(const std::uint64_t count, erase_versions(prefix, floor, false));
+    BRAID_ASSIGN(const std::uint64_t count, erase_versions(prefix, gaps, false));
     erased += count;
   }
   // Unique values have no other place: the last one that took a value stays.
-  std::string uniques = state::unique_prefix(floor.table, floor.branch, 0);
+  std::string uniques = state::unique_prefix(table.first, table.second, 0);
   uniques.resize(state::kTablePrefixBytes);  // of all constraints that the table has had
-  BRAID_ASSIGN(const std::uint64_t count, erase_versions(uniques, floor, true));
+  BRAID_ASSIGN(const std::uint64_t count, erase_versions(uniques, gaps, true));
   return erased + count;
 }
 
@@ -352,7 +354,8 @@ Result<std::uint64_t> Maintenance::erase_domain_history() {  // G17
   BRAID_ASSIGN(const auto oldest, parts_.oldest_reader());
   if (oldest) horizon = std::min(horizon, *oldest);
   const std::string all(1, static_cast<char>(state::KeyFamily::domain_entry));
-  BRAID_ASSIGN(const std::uint64_t superseded, erase_versions(all, {{}, {}, horizon}, true));
+  BRAID_ASSIGN(const std::uint64_t superseded,
+               erase_versions(all, {table::Gap{{}, horizon}}, true));
   const auto is_tombstone = [&](std::string_view, Position position, std::string_view value) {
     return position <= horizon && commit::is_domain_tombstone(value);
   };
@@ -361,12 +364,17 @@ Result<std::uint64_t> Maintenance::erase_domain_history() {  // G17
 }
 
 Result<std::uint64_t> Maintenance::erase_versions(const std::string& prefix,
-                                                  const table::Floor& floor, bool keeps_newest) {
-  std::string kept;  // version prefix of the newest entry at or below the floor
+                                                  const std::vector<table::Gap>& gaps,
+                                                  bool keeps_newest) {
+  // The version prefix and the gap of the last entry that was kept as the newest.
+  std::string kept;
+  const table::Gap* kept_in = nullptr;
   return erase_if(prefix, [&](std::string_view versions, Position position, auto) {
-    if (position > floor.position) return false;
-    if (keeps_newest && kept != versions) {
+    const table::Gap* const gap = table::find_gap(gaps, position);
+    if (gap == nullptr) return false;
+    if (keeps_newest && (kept != versions || kept_in != gap)) {
       kept = versions;
+      kept_in = gap;
       return false;
     }
     return true;

@@ -14,11 +14,16 @@ namespace {
 /// Each check of shared storage lists it, so fragments are checked together, up to this size.
 constexpr std::uint64_t kSharedCheckBytes = std::uint64_t{256} << 20;
 
-/// The fragments and deletion vectors of the fold at the table's present floor.
-std::set<std::string> objects_at_floor(const table::Layers::Table& layers) {
+/// The fragments and deletion vectors of the last fold up to `position` that ends expired versions.
+std::set<std::string> objects_at_floor(const table::Layers::Table& layers, Position position) {
   std::set<std::string> objects;
-  if (layers.folds.empty() || layers.folds.front()->up_to != layers.floor) return objects;
-  for (const table::PinnedFragment& fragment : layers.folds.front()->fragments) {
+  Position floor = layers.floor;
+  for (const table::Gap& gap : layers.gaps) {
+    if (gap.until <= position) floor = gap.until;
+  }
+  const auto fold = layers.fold_at(floor);
+  if (fold == nullptr) return objects;
+  for (const table::PinnedFragment& fragment : fold->fragments) {
     objects.insert(fragment.pin->object);
     if (fragment.deletes != nullptr) objects.insert(fragment.deletes->object);
   }
@@ -46,7 +51,7 @@ Status Maintenance::check_folds(std::vector<table::Floor>& floors) {
     const table::Floor& floor = floors[i];
     const auto layers = root->layers->tables().find({floor.table, floor.branch});
     if (layers == root->layers->tables().end()) continue;  // its branch was deleted meanwhile
-    const std::set<std::string> old = objects_at_floor(*layers->second);
+    const std::set<std::string> old = objects_at_floor(*layers->second, floor.position);
     for (const auto& fold : layers->second->folds) {
       if (fold->up_to != floor.position) continue;
       for (const table::PinnedFragment& fragment : fold->fragments) {

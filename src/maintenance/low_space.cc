@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string_view>
 #include <tuple>
@@ -83,13 +84,16 @@ Result<std::optional<Maintenance::Folded>> Maintenance::fold_within_space(
   return options.compact_all ? folded : flushed;
 }
 
-Status Maintenance::compact_file_by_file(const CleanupOptions& options, CleanupReport& report) {
+Status Maintenance::compact_file_by_file(CleanupReport& report) {
   std::vector<std::tuple<std::uint64_t, Table, std::string>> candidates;
   const auto layers = parts_.roots.get()->layers;
+  // A file that another retained version uses would stay.
+  std::map<std::string, std::size_t> uses;
+  for (const table::PinnedFragment& fragment : layers->all()) ++uses[fragment.pin->object];
   for (const auto& [key, files] : layers->tables()) {
-    if (files->folds.empty() || files->folds.back()->up_to != files->floor) continue;
+    if (files->folds.empty() || !files->expiry_of(files->folds.back()->up_to)) continue;
     for (const table::PinnedFragment& fragment : files->folds.back()->fragments) {
-      if (fragment.deletes == nullptr) continue;
+      if (fragment.deletes == nullptr || uses[fragment.pin->object] > 1) continue;
       const std::uint64_t rows = fragment.pin->summary.rows;
       const std::uint64_t live_bytes =
           fragment.pin->size_bytes * (rows - fragment.deletes->rows) / rows;
@@ -105,7 +109,7 @@ Status Maintenance::compact_file_by_file(const CleanupOptions& options, CleanupR
     if (!folded && folded.error().code() == ErrorCode::no_space) break;
     if (!folded) return folded.error();
     const std::uint64_t removed = report.files_removed;
-    BRAID_TRY(raise_floors(options, Confirmed::kKept));
+    BRAID_TRY(raise_floors(Confirmed::kKept));
     BRAID_TRY(sweep(report));
     if (*folded && report.files_removed == removed) break;  // the old file is still needed
   }

@@ -167,48 +167,57 @@ Result<std::optional<Maintenance::Folded>> Maintenance::fold(const Table& table,
   return std::optional(Folded{before.pinned.size() + in_fold, (*built)->fragments.size()});
 }
 
-Result<bool> Maintenance::fold_at_horizon(const Table& table, const Horizons& horizons) {
+Result<bool> Maintenance::fold_at_horizon(const Table& table, const KeptVersions& kept) {
   const auto root = parts_.roots.get();
-  const manifest::Branch* const branch = root->branch(table.second);
-  if (branch == nullptr) return false;
+  const auto branch = manifest::branch_or_ancestor(root->branches, table.second);
+  const std::vector<Span>& spans = kept.at(table.second);
+  if (!branch || spans.empty()) return false;
+  const bool was_cut_short = branch->name.empty() &&
+                             spans.back().last > manifest::readers_of(root->branches)[table.second];
+  if (was_cut_short) return false;  // a branch was deleted meanwhile
   fragments::FragmentStore& fragments = parts_.writer.fragments();
   const env::Env& env = parts_.writer.env();
   fragments::FragmentStore::Operation operation(fragments, env::make_ulid(env.clock, env.random));
   StoppableFolds sink(fragments, operation.id(), stopped_);
-  const auto folds = HorizonFolds(parts_.writer.store(), *root, *branch, table.first, horizons)
-                         .build(options_.fold, sink);
-  if (folds && folds->empty()) return false;
-  const auto basis = commit::LayersRequest::basis_of(*root->layers, table.first, table.second);
-  const Status published =
-      folds ? parts_.sequencer.publish_layers({{*folds, {}}, {basis}}) : Status(folds.error());
+  const auto records = HorizonFolds(parts_.writer.store(), *root, *branch, table.first, kept, sink)
+                           .build(options_.fold);
+  if (records && records->empty()) return false;
+  Status published = records ? Status(Unit{}) : Status(records.error());
+  std::size_t count = 0;
+  for (auto layers = root->layers; published && count < records->size();) {
+    const auto basis = commit::LayersRequest::basis_of(*layers, table.first, table.second);
+    published = parts_.sequencer.publish_layers({{(*records)[count], {}}, {basis}, true});
+    if (published) ++count;
+    layers = parts_.roots.get()->layers;
+  }
   if (published) return true;
   if (published.error().code() == ErrorCode::outcome_unknown) {
     operation.keep();
-  } else {
+  } else if (count == 0) {  // otherwise a sweep deletes the files that no record names
     fragments.discard(operation.id());
   }
-  if (published.error().code() == ErrorCode::read_set_changed) return false;
+  if (published.error().code() == ErrorCode::read_set_changed) return count > 0;
   return published.error();
 }
 
-Status Maintenance::fold_at_horizons(const Horizons& horizons) {
+Status Maintenance::fold_at_horizons(const KeptVersions& kept) {
   const manifest::Root root = *parts_.roots.get();
-  for (const auto& [incarnation, horizon] : horizons) {
-    const manifest::Branch* const branch = root.branch(incarnation);
-    if (branch == nullptr || manifest::is_hidden(branch->name) || horizon == Position{}) continue;
+  for (const auto& [incarnation, spans] : kept) {  // ancestors first
+    const auto branch = manifest::branch_or_ancestor(root.branches, incarnation);
+    if (!branch) continue;
     std::set<TableId> tables;  // including dropped ones
-    for (const auto* version = &root.catalogs->at(branch->catalog)->as_of(horizon);
-         version != nullptr; version = version->previous.get()) {
+    for (const auto* version = root.catalogs->at(branch->catalog).get(); version != nullptr;
+         version = version->previous.get()) {
       for (const auto& type : version->catalog->schema().node_types()) tables.insert(type.id);
       for (const auto& type : version->catalog->schema().edge_types()) tables.insert(type.id);
     }
     bool has_folded = false;
     for (const TableId table : tables) {
       if (yields()) return Unit{};
-      BRAID_ASSIGN(const bool is_folded, fold_at_horizon({table, incarnation}, horizons));
+      BRAID_ASSIGN(const bool is_folded, fold_at_horizon({table, incarnation}, kept));
       has_folded = has_folded || is_folded;
     }
-    if (has_folded)
+    if (has_folded && !branch->name.empty())
       history::store_topologies(parts_.writer.store(), branch->name,
                                 topology_options(parts_.writer));
   }

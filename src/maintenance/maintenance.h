@@ -5,12 +5,12 @@
 //
 // Invariants
 //   G6  A fold is published only if no other changed the table's layers since it was worked out.
-//   G7  A floor is raised only to a fold that every held root knows, and that lies at or before
-//       whatever they, living forks, the asked-for retention and, unless the disk stays full,
-//       confirmed writes with whole records may read; and whose files are, byte for byte, what was
-//       written: what they were made from goes.
-//   G8  An entry of the state is erased only if a durable record has raised the floor beyond it, or
-//       has deleted its branch and nobody was forked from it later (C12).
+//   G7  A floor or gap ends only at a fold that every held root knows, and covers no version that
+//       they, living forks, the asked-for retention and, unless the disk stays full, confirmed
+//       writes with whole records may read. The fold's files are, byte for byte, what was written:
+//       what they were made from goes.
+//   G8  An entry of the state is erased only if a durable record has put it below a floor or in a
+//       gap, or has deleted its branch and nobody was forked from it later (C12).
 //   G17 A version of a domain entry is erased only if every held root sees a later one; a
 //       tombstone only after all earlier versions.
 // Threads: any, for every public function; one piece of work at a time.
@@ -31,6 +31,7 @@
 #include "env/env.h"
 #include "env/mutex.h"
 #include "fragments/fragment_store.h"
+#include "maintenance/kept_versions.h"
 #include "manifest/root.h"
 #include "recovery/checkpoints.h"
 #include "table/fold_builder.h"
@@ -87,9 +88,11 @@ class Maintenance {
 
   /// Folds every table of every branch that gains by it.
   Result<OptimizeReport> optimize(const OptimizeOptions& options) BRAID_EXCLUDES(mutex_);
-  /// `merge_bases` stay readable, as does everything that readers hold.
-  Result<CleanupReport> cleanup(const CleanupOptions& options,
-                                const std::vector<manifest::Fork>& merge_bases,
+  /// Decides which versions the options keep. No merge may run meanwhile, and no job may be
+  /// submitted or resumed until the cleanup ends.
+  Result<RetentionPlan> plan_cleanup(const CleanupOptions& options) const;
+  /// What the plan keeps stays readable, as does everything that readers hold.
+  Result<CleanupReport> cleanup(const CleanupOptions& options, const RetentionPlan& plan,
                                 const ShouldYield& should_yield = {}) BRAID_EXCLUDES(mutex_);
   /// Runs `work` while nothing is folded or cleaned.
   void while_paused(const std::function<void()>& work) BRAID_EXCLUDES(mutex_);
@@ -116,18 +119,14 @@ class Maintenance {
                                                   const table::FoldOptions& options, bool is_low)
       BRAID_REQUIRES(mutex_);
   /// Rewrites the files that have deleted rows, and deletes each before it writes the next.
-  Status compact_file_by_file(const CleanupOptions& options, CleanupReport& report)
-      BRAID_REQUIRES(mutex_);
+  Status compact_file_by_file(CleanupReport& report) BRAID_REQUIRES(mutex_);
   Status publish(const table::Fold& fold, const manifest::Root& root) BRAID_REQUIRES(mutex_);
 
-  /// Publishes the folds that let floors reach the horizons (horizon_folds.h).
-  Status fold_at_horizons(const std::map<BranchIncarnation, Position>& horizons)
-      BRAID_REQUIRES(mutex_);
+  /// Publishes the folds that let all other versions expire (horizon_folds.h).
+  Status fold_at_horizons(const KeptVersions& kept) BRAID_REQUIRES(mutex_);
   /// Returns whether it published any.
-  Result<bool> fold_at_horizon(const Table& table,
-                               const std::map<BranchIncarnation, Position>& horizons)
-      BRAID_REQUIRES(mutex_);
-  Status prepare_floors(const CleanupOptions& options) BRAID_REQUIRES(mutex_);
+  Result<bool> fold_at_horizon(const Table& table, const KeptVersions& kept) BRAID_REQUIRES(mutex_);
+  Status prepare_floors() BRAID_REQUIRES(mutex_);
   /// Gives short reads and writes a moment to release the roots from before this call.
   void let_readers_finish();
   /// Moves the log into the archive. No record after `whole_after` is reduced.
@@ -139,13 +138,11 @@ class Maintenance {
 
   /// Whether the history stays that confirmed writes need to be published.
   enum class Confirmed : std::uint8_t { kKept, kGivenUp };
-  /// The oldest commit of each branch that must stay readable; 0 keeps all.
-  Result<std::map<BranchIncarnation, Position>> horizons_of(
-      const std::vector<std::shared_ptr<const manifest::Root>>& held, const CleanupOptions& options,
-      Confirmed confirmed) BRAID_REQUIRES(mutex_);
-  /// The newest fold of each table up to which nobody reads any more (G7).
-  Result<std::vector<table::Floor>> floors_to_raise(const CleanupOptions& options,
-                                                    Confirmed confirmed) BRAID_REQUIRES(mutex_);
+  /// What the plan, the readers and the bulk writes keep.
+  Result<KeptVersions> kept_now(const std::vector<std::shared_ptr<const manifest::Root>>& held,
+                                Confirmed confirmed) BRAID_REQUIRES(mutex_);
+  /// The floors and gaps that cover the other versions, as far as folds allow (G7).
+  Result<std::vector<table::Floor>> floors_to_raise(Confirmed confirmed) BRAID_REQUIRES(mutex_);
   /// The last position of the branch's history that retention lets go, 0: none.
   Result<Position> horizon_of(const manifest::Branch& branch, const CleanupOptions& options) const;
   /// `corrupt` {file} unless all files of the folds at these floors are what was written (G7).
@@ -153,21 +150,22 @@ class Maintenance {
   Status check_folds(std::vector<table::Floor>& floors) BRAID_REQUIRES(mutex_);
   Status raise(std::vector<table::Floor> floors) BRAID_REQUIRES(mutex_);
   /// Both; how many tables it was.
-  Result<std::uint64_t> raise_floors(const CleanupOptions& options, Confirmed confirmed)
-      BRAID_REQUIRES(mutex_);
+  Result<std::uint64_t> raise_floors(Confirmed confirmed) BRAID_REQUIRES(mutex_);
   /// Raises floors and removes the files below them.
-  Status give_history_up(const CleanupOptions& options, Confirmed confirmed, CleanupReport& report)
-      BRAID_REQUIRES(mutex_);
+  Status give_history_up(Confirmed confirmed, CleanupReport& report) BRAID_REQUIRES(mutex_);
   /// Whoever opens the graph to read from here on knows the floors, and which branches are gone.
   Status show_what_went();
   /// Removes the files that nobody can reach.
   Status sweep(CleanupReport& report) BRAID_REQUIRES(mutex_);
   /// Of all tables, but for what somebody reads still.
   Result<std::uint64_t> erase_below_floors() BRAID_REQUIRES(mutex_);
-  /// Erases what the state has of a table below its floor (G8); returns how many entries.
-  Result<std::uint64_t> erase_below(const table::Floor& floor) BRAID_REQUIRES(mutex_);
-  Result<std::uint64_t> erase_versions(const std::string& prefix, const table::Floor& floor,
-                                       bool keeps_newest) BRAID_REQUIRES(mutex_);
+  /// Erases what the state has of a table in these gaps (G8); returns how many entries.
+  Result<std::uint64_t> erase_below(const Table& table, const std::vector<table::Gap>& gaps)
+      BRAID_REQUIRES(mutex_);
+  /// `keeps_newest`: but for the newest version of each key in each gap.
+  Result<std::uint64_t> erase_versions(const std::string& prefix,
+                                       const std::vector<table::Gap>& gaps, bool keeps_newest)
+      BRAID_REQUIRES(mutex_);
   /// Erases what the state has of deleted branches beyond what others were forked from.
   Result<std::uint64_t> erase_deleted_branches() BRAID_REQUIRES(mutex_);
   /// Erases the versions of domain entries that no snapshot reads (G17).
@@ -197,7 +195,7 @@ class Maintenance {
   const MaintenanceOptions options_;
   env::Mutex mutex_;
   /// Of the cleanup that is running.
-  std::vector<manifest::Fork> merge_bases_ BRAID_GUARDED_BY(mutex_);
+  RetentionPlan plan_ BRAID_GUARDED_BY(mutex_);
   ShouldYield should_yield_ BRAID_GUARDED_BY(mutex_);
   std::atomic<bool> stopped_{false};
   /// The position of the state from which on a checkpoint is due.

@@ -9,7 +9,7 @@
 #include "domain/outbox/consumer.h"
 #include "history/history.h"
 #include "history/stored_totals.h"
-#include "recovery/image.h"
+#include "maintenance/kept_versions.h"
 
 namespace braid::maintenance {
 namespace {
@@ -57,8 +57,9 @@ void Retention::keep(const commit::Heads& heads, Position position) {
   View view{heads.layers, manifest::readers_of(heads.branches)};
   if (!views.empty() && views.back().layers == view.layers && views.back().readers == view.readers)
     return;
-  for (const auto& [key, layers] : heads.layers->tables())
-    view.floors[key.second] = std::max(view.floors[key.second], layers->floor);
+  for (const auto& [branch, gaps] : expired_versions(*heads.layers)) {
+    for (const table::Gap& gap : gaps) view.starts.emplace(branch, gap.until);
+  }
   for (const table::PinnedFragment& fragment : heads.layers->all())
     objects.insert(fragment.pin->object);
   views.push_back(std::move(view));
@@ -99,10 +100,10 @@ bool RecordReducer::needs_rows(const manifest::CommitMeta& meta, Position positi
     const auto reader = view.readers.find(meta.branch);
     if (reader == view.readers.end() || position > reader->second) return false;
     for (const manifest::TableCounts& counts : meta.tables) {
-      if (position > recovery::floor_of(*view.layers, counts.table, meta.branch)) return true;
+      if (!view.layers->of(counts.table, meta.branch).expiry_of(position)) return true;
     }
-    // The oldest retained commit can still be shown.
-    return position == view.floors.at(meta.branch);
+    // A retained commit can still be shown.
+    return view.starts.contains({meta.branch, position});
   });
 }
 
@@ -115,8 +116,12 @@ Status RecordReducer::reduce_rows(log::Record& record, const manifest::CommitMet
     if (section.reduced || meta.tables.empty() || (!has_rows && !has_endpoints)) continue;
     if (needs_rows(meta, record.position)) {
       std::string& reason = out.holds.emplace_back(fmt::format("rows {}", meta.branch.value));
-      for (const manifest::TableCounts& counts : meta.tables)
-        reason += fmt::format(" {}", counts.table.value);
+      for (const manifest::TableCounts& counts : meta.tables) {
+        // The commits on each side of a gap expire independently.
+        const auto& gaps = root_.layers->of(counts.table, meta.branch).gaps;
+        const auto next = std::ranges::lower_bound(gaps, record.position, {}, &table::Gap::after);
+        reason += fmt::format(" {}/{}", counts.table.value, next - gaps.begin());
+      }
     } else if (has_rows && root_.catalogs->schema_at(meta.catalog).is_schemaless()) {
       BRAID_ASSIGN(commit::CommitRecord decoded, commit::decode_commit(record, store_.graph));
       const CommitInfo info = history::to_info(store_, root_, {record, std::move(decoded)});

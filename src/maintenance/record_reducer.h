@@ -26,8 +26,8 @@ struct Retention {
   struct View {
     std::shared_ptr<const table::Layers> layers;
     table::Readers readers;
-    /// The highest floor of each branch.
-    std::map<BranchIncarnation, Position> floors = {};
+    /// The readable commits that follow expired ones.
+    std::set<std::pair<BranchIncarnation, Position>> starts = {};
   };
   std::vector<View> views;
   /// The fragments that any view names.

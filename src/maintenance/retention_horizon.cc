@@ -4,15 +4,12 @@
 
 #include "history/history.h"
 #include "maintenance/maintenance.h"
-#include "manifest/hidden_branch.h"
 
 namespace braid::maintenance {
 
 Result<Position> Maintenance::horizon_of(const manifest::Branch& branch,
                                          const CleanupOptions& options) const {
   if (!options.keep_commits && !options.older_than_ms) return Position{};
-  // A tag or merge reference keeps its own commit, not the ones before it.
-  if (manifest::is_hidden(branch.name) && branch.head) return branch.head->position;
   Position last_old{UINT64_MAX};
   if (options.older_than_ms) {
     BRAID_ASSIGN(last_old, parts_.writer.last_older_than(*options.older_than_ms));

@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "env/caching_file_system.h"
 #include "maintenance/image_writer.h"
+#include "maintenance/kept_versions.h"
 #include "maintenance/record_reducer.h"
 #include "recovery/archive_keys.h"
 #include "recovery/image.h"
@@ -31,7 +32,8 @@ Result<bool> can_reduce_file(const log::CommitLog& log, const archive::RecordFil
 /// The files with expired data, and small files that precede rewritten records of a similar number.
 Result<std::vector<bool>> files_to_rewrite(const log::CommitLog& log,
                                            const archive::Manifest& previous,
-                                           const TruncationPlan& plan) {
+                                           const TruncationPlan& plan,
+                                           const std::vector<table::Gap>& new_gaps) {
   std::vector<bool> chosen(previous.records.size());
   std::uint64_t following = plan.up_to.value - previous.up_to.last.value;
   for (std::size_t i = chosen.size(); i-- > 0;) {
@@ -39,7 +41,11 @@ Result<std::vector<bool>> files_to_rewrite(const log::CommitLog& log,
     const std::uint64_t count = part.last.value - part.first.value + 1;
     const bool is_small = part.file.size_bytes < plan.file_bytes / 2 && count <= 2 * following;
     BRAID_ASSIGN(const bool has_expired, can_reduce_file(log, part, plan));
-    chosen[i] = plan.rewrite || is_small || has_expired;
+    // A gap that begins and ends in the file may lie between its witnesses.
+    const bool has_gap = std::ranges::any_of(new_gaps, [&](const table::Gap& gap) {
+      return part.first <= gap.after && gap.until <= part.last;
+    });
+    chosen[i] = plan.rewrite || is_small || has_expired || has_gap;
     following = chosen[i] ? following + count : 0;
   }
   return chosen;
@@ -109,7 +115,10 @@ Result<WrittenArchive> write_files(const history::Store& store, const archive::A
   BRAID_TRY(env::refuse_link(folder.env.files, folder.path));
   WrittenArchive out;
   RecordFiles records(folder, plan, out);
-  BRAID_ASSIGN(const std::vector<bool> rewritten, files_to_rewrite(log, previous, plan));
+  BRAID_ASSIGN(commit::Heads heads, recovery::heads_of_image(folder, previous, log));
+  BRAID_ASSIGN(
+      const std::vector<bool> rewritten,
+      files_to_rewrite(log, previous, plan, gaps_since(*heads.layers, *store.roots.get()->layers)));
   for (std::size_t i = 0; i < rewritten.size(); ++i) {
     const archive::RecordFile& part = previous.records[i];
     if (rewritten[i]) {
@@ -121,7 +130,6 @@ Result<WrittenArchive> write_files(const history::Store& store, const archive::A
       out.manifest.records.push_back(part);
     }
   }
-  BRAID_ASSIGN(commit::Heads heads, recovery::heads_of_image(folder, previous, log));
   commit::Replay replay(store.graph, std::move(heads), store.fragments, store.domains);
   ImageWriter image(folder, previous, plan);
   std::vector<state::StateWrite> writes;

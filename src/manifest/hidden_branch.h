@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tags and merge references are stored as branches that cannot be written, under names that no user
-// can choose. Like any branch, they keep the history that they point to readable.
+// can choose. Like any branch, they keep the commit that they point to readable.
 //
 // A merge reference points to the last commit that was merged from a branch. It keeps that branch's
-// commits readable after the branch is deleted, until cleanup finds that no merge needs them.
+// commits readable after the branch is deleted, until they expire and no merge needs them.
 // Threads: pure functions.
 #pragma once
 

@@ -54,6 +54,22 @@ std::optional<Branch> fork_at(const BranchMap& branches, const CommitMeta& meta,
   return std::nullopt;
 }
 
+std::optional<Branch> branch_or_ancestor(const BranchMap& branches, BranchIncarnation incarnation) {
+  if (const Branch* const living = branches.find(incarnation)) return *living;
+  std::optional<Branch> ancestor;
+  Position reach;
+  for (const Branch* const branch : branches.list()) {
+    const auto at = std::ranges::find(branch->forks, incarnation, &Fork::branch);
+    if (at == branch->forks.end() || at->position <= reach) continue;
+    reach = at->position;
+    ancestor.emplace();
+    ancestor->incarnation = incarnation;
+    ancestor->forks.assign(std::next(at), branch->forks.end());
+    ancestor->catalog = branch->catalog;
+  }
+  return ancestor;
+}
+
 std::shared_ptr<const Root> RootHolder::get() const {
   const env::Lock lock(mutex_);
   return root_;

@@ -24,11 +24,6 @@ Result<commit::Heads> heads_of_image(const archive::Folder& folder,
   return heads_of_state(heads, log);
 }
 
-Position floor_of(const table::Layers& layers, TableId table, BranchIncarnation branch) {
-  const auto found = layers.tables().find({table, branch});
-  return found == layers.tables().end() ? Position{} : found->second->floor;
-}
-
 Result<bool> ObsoleteEntries::contains(std::string_view key, std::string_view value) {
   const auto table = state::table_of_versioned_key(key);
   const auto versions = state::version_prefix_of(key);
@@ -37,12 +32,14 @@ Result<bool> ObsoleteEntries::contains(std::string_view key, std::string_view va
   if (written > root_.position) return false;
   const auto reader = readers_.find(table->second);
   if (reader == readers_.end() || written > reader->second) return true;
-  if (written > floor_of(*root_.layers, table->first, table->second)) return false;
+  const table::Layers::Table& layers = root_.layers->of(table->first, table->second);
+  const std::optional<table::Gap> gap = layers.expiry_of(written);
+  if (!gap) return false;
   if (state::key_family_of(key.front()) != state::KeyFamily::unique) return true;
   // Each version of a row has its own unique entries.
-  const auto& folds = root_.layers->tables().at(*table)->folds;
-  if (folds.empty()) return false;
-  return is_superseded(*folds.front(), value, written);
+  const auto fold = layers.fold_at(gap->until);
+  if (fold == nullptr) return false;
+  return is_superseded(*fold, value, written);
 }
 
 Result<bool> ObsoleteEntries::is_superseded(const table::Fold& fold, std::string_view id,

@@ -20,9 +20,6 @@ Result<commit::Heads> heads_of_state(const state::State& state, const log::Commi
 Result<commit::Heads> heads_of_image(const archive::Folder& folder,
                                      const archive::Manifest& manifest, const log::CommitLog& log);
 
-/// 0 if none of the table's history has expired.
-Position floor_of(const table::Layers& layers, TableId table, BranchIncarnation branch);
-
 /// The entries of tables that neither a root nor any later root reads. The arguments outlive it.
 class ObsoleteEntries {
  public:

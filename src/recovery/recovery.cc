@@ -48,8 +48,7 @@ Result<std::shared_ptr<const table::Layers>> layers_of(const state::State& state
                    .with("key", base::hex(key));
       return false;
     }
-    layers->add(stored->fold);
-    if (stored->is_floor) layers->close_below_oldest_fold(decoded->table, decoded->branch);
+    layers->add(*stored);
     return true;
   }));
   BRAID_TRY(std::move(status));

@@ -12,6 +12,7 @@
 #include "braid/work.h"
 #include "cluster/administration.h"
 #include "cluster/backups.h"
+#include "engine/holder_text.h"
 #include "env/env.h"
 
 namespace braid::server {
@@ -126,6 +127,9 @@ void Retention::run(const cluster::GraphStatus& listed, const cluster::ServedGra
         fmt::format("{}: removed {} files and {} bytes, truncated {} records{}", served.name,
                     cleaned->files_removed, cleaned->bytes_removed, cleaned->records_truncated,
                     cleaned->kept_for_reader ? "; a reader keeps older history" : ""));
+    if (!cleaned->held_by.empty())
+      events_.add("info", "retention_held",
+                  served.name + ": " + engine::summarise_holders(cleaned->held_by));
   } else {
     status = cleaned.error();
   }

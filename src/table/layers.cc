@@ -2,12 +2,20 @@
 #include "table/layers.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "base/assert.h"
 #include "base/coding.h"
 
 namespace braid::table {
 namespace {
+
+/// The first byte of a stored fold that ends a gap.
+constexpr std::uint8_t kEndsGap = 2;
+
+bool has_gap(const std::vector<Floor>& floors) {
+  return std::ranges::any_of(floors, [](const Floor& floor) { return floor.after != Position{}; });
+}
 
 void write_pin(base::ByteWriter& writer, const Pin& pin) {
   writer.u64(pin.table.value);
@@ -115,21 +123,31 @@ Result<std::vector<std::shared_ptr<const Fold>>> decode_folds(std::string_view b
   return folds;
 }
 
-std::string stored_fold(const std::shared_ptr<const Fold>& fold, bool is_floor) {
+std::string stored_fold(const std::shared_ptr<const Fold>& fold, bool is_floor, Position after) {
   base::ByteWriter writer;
-  writer.u8(is_floor ? 1 : 0);
+  if (after == Position{}) {
+    writer.u8(is_floor ? 1 : 0);
+  } else {
+    writer.u8(kEndsGap);
+    writer.u64(after.value);
+  }
   writer.raw(encode_folds({fold}));
   return std::move(writer).take();
 }
 
 Result<StoredFold> decode_stored_fold(std::string_view bytes) {
   StoredFold stored;
-  if (!bytes.empty()) {
-    BRAID_ASSIGN(const auto folds, decode_folds(bytes.substr(1)));
+  base::ByteReader reader(bytes);
+  const std::uint8_t kind = reader.u8();
+  stored.is_floor = kind != 0;
+  if (kind == kEndsGap) stored.after.value = reader.u64();
+  if (!reader.failed()) {
+    const std::size_t header_bytes = 1 + (kind == kEndsGap ? sizeof(std::uint64_t) : 0);
+    BRAID_ASSIGN(const auto folds, decode_folds(bytes.substr(header_bytes)));
     if (folds.size() == 1) stored.fold = folds.front();
-    stored.is_floor = bytes.front() == 1;
   }
-  if (stored.fold == nullptr || stored_fold(stored.fold, stored.is_floor) != bytes) {
+  if (stored.fold == nullptr || stored.encode() != bytes ||
+      (kind == kEndsGap && stored.after >= stored.fold->up_to)) {
     return Error(ErrorCode::corrupt, "a fold of the state cannot be read");
   }
   return stored;
@@ -137,11 +155,14 @@ Result<StoredFold> decode_stored_fold(std::string_view bytes) {
 
 std::string encode_floors(const std::vector<Floor>& floors) {
   base::ByteWriter writer;
+  const bool with_gaps = has_gap(floors);
+  if (with_gaps) writer.varint(0);
   writer.varint(floors.size());
   for (const Floor& floor : floors) {
     writer.u64(floor.table.value);
     writer.u64(floor.branch.value);
     writer.u64(floor.position.value);
+    if (with_gaps) writer.u64(floor.after.value);
   }
   return std::move(writer).take();
 }
@@ -149,15 +170,63 @@ std::string encode_floors(const std::vector<Floor>& floors) {
 Result<std::vector<Floor>> decode_floors(std::string_view bytes) {
   base::ByteReader reader(bytes);
   std::vector<Floor> floors;
-  for (std::uint64_t left = reader.varint(); left > 0 && !reader.failed(); --left) {
+  std::uint64_t left = reader.varint();
+  const bool with_gaps = left == 0 && bytes.size() > 1;
+  if (with_gaps) left = reader.varint();
+  for (; left > 0 && !reader.failed(); --left) {
     Floor floor;
     floor.table.value = reader.u64();
     floor.branch.value = reader.u64();
     floor.position.value = reader.u64();
+    if (with_gaps) floor.after.value = reader.u64();
     floors.push_back(floor);
   }
+  if (with_gaps != has_gap(floors)) reader.fail();
   BRAID_TRY(reader.finish("floors of a record"));
   return floors;
+}
+
+const Gap* find_gap(std::span<const Gap> gaps, Position written) {
+  const auto gap = std::ranges::lower_bound(gaps, written, {}, &Gap::until);
+  return gap != gaps.end() && gap->after < written ? &*gap : nullptr;
+}
+
+std::vector<Gap> Layers::Table::expired() const {
+  std::vector<Gap> all;
+  if (floor != Position{}) all.push_back({{}, floor});
+  all.insert(all.end(), gaps.begin(), gaps.end());
+  return all;
+}
+
+std::optional<Gap> Layers::Table::expiry_of(Position written) const {
+  if (floor != Position{} && written <= floor) return Gap{{}, floor};
+  const Gap* const gap = find_gap(gaps, written);
+  return gap == nullptr ? std::nullopt : std::optional(*gap);
+}
+
+bool Layers::Table::is_readable(Position version) const {
+  if (version < floor) return false;
+  const Gap* const gap = gaps.empty() ? nullptr : find_gap(gaps, version);
+  return gap == nullptr || gap->until == version;
+}
+
+std::shared_ptr<const Fold> Layers::Table::fold_at(Position position) const {
+  if (folds.empty()) return nullptr;
+  if (folds.back()->up_to <= position) return folds.back();
+  const auto later =
+      std::ranges::upper_bound(folds, position, {}, [](const auto& fold) { return fold->up_to; });
+  return later == folds.begin() ? nullptr : *std::prev(later);
+}
+
+StoredFold Layers::Table::stored(std::shared_ptr<const Fold> fold) const {
+  const std::optional<Gap> gap = expiry_of(fold->up_to);
+  return {std::move(fold), gap.has_value(), gap ? gap->after : Position{}};
+}
+
+const Layers::Table& Layers::of(TableId table, BranchIncarnation branch) const {
+  static const Table kEmpty;
+  const auto found = tables_.find({table, branch});
+  return found == tables_.end() ? kEmpty : *found->second;
 }
 
 std::shared_ptr<const Layers> Layers::none() {
@@ -197,32 +266,49 @@ void Layers::add(Position position, BranchIncarnation branch, Pin pin, std::uint
 
 void Layers::add(std::shared_ptr<const Fold> fold) {
   Table& table = own({fold->table, fold->branch});
-  BRAID_ASSERT(table.floor <= fold->up_to);
-  while (!table.folds.empty() && table.folds.back()->up_to >= fold->up_to) table.folds.pop_back();
-  table.folds.push_back(std::move(fold));
+  BRAID_ASSERT(table.is_readable(fold->up_to));
+  const Position up_to = fold->up_to;
+  std::erase_if(table.folds, [&](const auto& other) {
+    return other->up_to == up_to || (other->up_to > up_to && !table.expiry_of(other->up_to));
+  });
+  const auto later =
+      std::ranges::upper_bound(table.folds, up_to, {}, [](const auto& one) { return one->up_to; });
+  table.folds.insert(later, std::move(fold));
 }
 
-void Layers::close_below_oldest_fold(TableId table, BranchIncarnation branch) {
-  Table& own_table = own({table, branch});
-  BRAID_ASSERT(!own_table.folds.empty());
-  own_table.floor = own_table.folds.front()->up_to;
+void Layers::add(const StoredFold& stored) {
+  const Fold& fold = *stored.fold;
+  Table& table = own({fold.table, fold.branch});
+  BRAID_ASSERT(table.folds.empty() || table.folds.back()->up_to < fold.up_to);
+  table.folds.push_back(stored.fold);
+  if (stored.after != Position{}) {
+    table.gaps.push_back({stored.after, fold.up_to});
+  } else if (stored.is_floor) {
+    table.floor = table.folds.front()->up_to;
+  }
 }
 
 bool Layers::can_raise(const Floor& floor) const {
-  const auto found = tables_.find({floor.table, floor.branch});
-  return found != tables_.end() &&
-         std::any_of(found->second->folds.begin(), found->second->folds.end(),
-                     [&](const auto& fold) { return fold->up_to == floor.position; });
+  const auto fold = of(floor.table, floor.branch).fold_at(floor.position);
+  return fold != nullptr && fold->up_to == floor.position;
 }
 
 std::shared_ptr<const Layers> Layers::above(const Floor& floor) const {
   BRAID_ASSERT(can_raise(floor));
   auto next = std::make_shared<Layers>(*this);
   Table& table = next->own({floor.table, floor.branch});
-  std::erase_if(table.folds, [&](const auto& fold) { return fold->up_to < floor.position; });
-  std::erase_if(table.pinned,
-                [&](const auto& pinned) { return pinned.position <= floor.position; });
-  table.floor = floor.position;
+  const Gap gap{floor.after, floor.position};
+  const auto is_replaced = [&](Position written) {
+    return gap.after < written && written <= gap.until;
+  };
+  std::erase_if(table.folds, [&](const auto& fold) { return gap.hides(fold->up_to); });
+  std::erase_if(table.pinned, [&](const auto& pinned) { return is_replaced(pinned.position); });
+  std::erase_if(table.gaps, [&](const Gap& inner) { return is_replaced(inner.until); });
+  if (gap.after == Position{}) {
+    table.floor = gap.until;
+  } else {
+    table.gaps.insert(std::ranges::upper_bound(table.gaps, gap), gap);
+  }
   return next;
 }
 
@@ -238,6 +324,7 @@ std::shared_ptr<const Layers> Layers::read_by(const Readers& readers) const {
     std::erase_if(own_table.folds, [&](const auto& fold) { return fold->up_to > reader->second; });
     std::erase_if(own_table.pinned,
                   [&](const auto& pinned) { return pinned.position > reader->second; });
+    std::erase_if(own_table.gaps, [&](const Gap& gap) { return gap.until > reader->second; });
     if (own_table.folds.empty() && own_table.pinned.empty()) next->tables_.erase(key);
   }
   return next;
@@ -247,15 +334,12 @@ Result<LayersAt> Layers::at(TableId table, BranchIncarnation branch, Position up
   const auto found = tables_.find({table, branch});
   if (found == tables_.end()) return LayersAt{};
   const Table& layers = *found->second;
-  if (up_to < layers.floor) {
+  if (!layers.is_readable(up_to)) {
     return Error(ErrorCode::history_reclaimed, "what the table was then has been cleaned up")
-        .with("floor", layers.floor.value);
+        .with("floor", layers.expiry_of(up_to).value_or(Gap{}).until.value);
   }
   LayersAt out;
-  for (const auto& fold : layers.folds) {
-    if (fold->up_to > up_to) break;  // T16
-    out.fold = fold;
-  }
+  out.fold = layers.fold_at(up_to);  // T16
   if (out.fold != nullptr) out.folded_up_to = out.fold->up_to;
   const auto after = [](Position position, const PinnedFragment& pinned) {
     return position < pinned.position;

@@ -10,7 +10,7 @@
 //   T15  A fold has every row of its table that its branch shows at `up_to`, along the branch's
 //        whole lineage, each in exactly one fragment and not in its deletion vector, and no other.
 //   T16  Readers of a position use the newest fold up to it; older folds stay until a record says
-//        that nobody reads before a floor any more.
+//        that the versions before a floor, or in a gap, have expired.
 // Threads: values; Layers is immutable.
 #pragma once
 
@@ -18,6 +18,7 @@
 #include <limits>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -89,11 +90,15 @@ std::string encode_folds(const std::vector<std::shared_ptr<const Fold>>& folds);
 /// `corrupt` unless it is exactly what encode_folds() makes.
 Result<std::vector<std::shared_ptr<const Fold>>> decode_folds(std::string_view bytes);
 
-/// A fold as the state keeps it. `is_floor`: nobody reads what was before it.
-std::string stored_fold(const std::shared_ptr<const Fold>& fold, bool is_floor);
+/// A fold as the state keeps it. `is_floor`: the versions between `after` and it have expired.
+std::string stored_fold(const std::shared_ptr<const Fold>& fold, bool is_floor,
+                        Position after = {});
 struct StoredFold {
   std::shared_ptr<const Fold> fold;
   bool is_floor = false;
+  Position after = {};
+
+  std::string encode() const { return stored_fold(fold, is_floor, after); }
 };
 Result<StoredFold> decode_stored_fold(std::string_view bytes);
 
@@ -106,8 +111,26 @@ struct Floor {
   TableId table;
   BranchIncarnation branch;
   Position position;
+  /// If not 0, the versions up to this one stay readable, and the floor ends a gap.
+  Position after = {};
   friend bool operator==(const Floor&, const Floor&) = default;
 };
+
+/// The format of a graph that has a gap, or a fold or floor of a deleted branch.
+inline constexpr std::uint32_t kGapsFormat = 7;
+
+/// The expired versions of a table between two positions. The fold at `until` replaces the rows
+/// that were written after `after`. If `after` is 0, `until` is the table's floor.
+struct Gap {
+  Position after;
+  Position until;
+
+  bool hides(Position version) const { return after < version && version < until; }
+  friend auto operator<=>(const Gap&, const Gap&) = default;
+};
+/// The gap whose fold replaces what was written at the position; null if there is none. The gaps
+/// ascend and do not overlap.
+const Gap* find_gap(std::span<const Gap> gaps, Position written);
 
 std::string encode_floors(const std::vector<Floor>& floors);
 Result<std::vector<Floor>> decode_floors(std::string_view bytes);
@@ -166,9 +189,10 @@ class Layers {
   std::shared_ptr<const Layers> with(Position position, BranchIncarnation branch,
                                      const std::vector<Pin>& pins) const;
   /// These and one more fold, which takes the place of one up to the same position and of all
-  /// later ones. Requires: its `up_to` is not below the table's floor.
+  /// later ones that end no gap. Requires: the table is readable at its `up_to`.
   std::shared_ptr<const Layers> with(std::shared_ptr<const Fold> fold) const;
-  /// These without what is read before the floor only (T16). Requires: can_raise(floor).
+  /// These without what only the expired versions read (T16). Requires: can_raise(floor), and
+  /// `floor.after` is 0 or an earlier readable position.
   std::shared_ptr<const Layers> above(const Floor& floor) const;
   /// These without what stands for positions that nobody may read.
   std::shared_ptr<const Layers> read_by(const Readers& readers) const;
@@ -178,11 +202,11 @@ class Layers {
   // For whoever builds them before anybody else sees them.
   void add(Position position, BranchIncarnation branch, Pin pin, std::uint32_t ordinal);
   void add(std::shared_ptr<const Fold> fold);
-  /// Nothing before the table's oldest fold is read.
-  void close_below_oldest_fold(TableId table, BranchIncarnation branch);
+  /// Requires: it is later than the table's other folds.
+  void add(const StoredFold& stored);
 
-  /// `history_reclaimed` {floor} where the position is below the table's floor. The spans stay as
-  /// long as these layers.
+  /// `history_reclaimed` {floor} where the position is below the table's floor or in a gap. The
+  /// spans stay as long as these layers.
   Result<LayersAt> at(TableId table, BranchIncarnation branch, Position up_to) const;
   /// True if the table has fragments on the branch.
   bool has(TableId table, BranchIncarnation branch) const {
@@ -194,10 +218,24 @@ class Layers {
     std::vector<PinnedFragment> pinned;
     /// 0: all is there to be read.
     Position floor;
+    /// Above the floor, by position.
+    std::vector<Gap> gaps;
+
+    /// The floor as a gap, if there is one, and then `gaps`.
+    std::vector<Gap> expired() const;
+    /// The one of expired() whose fold replaces what was written at the position.
+    std::optional<Gap> expiry_of(Position written) const;
+    bool is_readable(Position version) const;
+    /// The newest fold up to the position; null if there is none.
+    std::shared_ptr<const Fold> fold_at(Position position) const;
+    /// One of `folds` as the state keeps it.
+    StoredFold stored(std::shared_ptr<const Fold> fold) const;
   };
   using Key = std::pair<TableId, BranchIncarnation>;
   using Tables = std::map<Key, std::shared_ptr<const Table>>;
   const Tables& tables() const { return tables_; }
+  /// An empty one if the table has no fragments on the branch.
+  const Table& of(TableId table, BranchIncarnation branch) const;
   /// Every fragment that is named, by pins or folds, for those who check or sweep objects; one that
   /// several name comes several times.
   std::vector<PinnedFragment> all() const;

@@ -218,7 +218,9 @@ class Verifier {
       BRAID_ASSIGN(const commit::LayersChange change, commit::decode_layers_change(record));
       for (const auto& fold : change.folds) {
         if (fold->up_to <= archived_) continue;
-        const auto& current = heads.catalogs->at(heads.branches.find(fold->branch)->catalog);
+        const auto branch = manifest::branch_or_ancestor(heads.branches, fold->branch);
+        if (!branch) return commit::does_not_follow(record.position, "branch");
+        const auto& current = heads.catalogs->at(branch->catalog);
         rows_.fold(record.position, *fold, current->as_of(fold->up_to).catalog);
       }
     }

@@ -420,7 +420,8 @@ void VerifiedRows::compare(Position position, const table::Fold& fold,
     if (until != table::kNoLimit) keep_older(key, {fold.up_to, until, std::move(row)});
     if (is_gone || (was_unknown ? rows_.contains(key) : find(key) != nullptr)) continue;
     if (!was_unknown) report("a fold has a row that is not there", id);
-    rows_.emplace(key, std::move(row));
+    const Position stamp = row.stamp;
+    replace(key, stamp, std::move(row));  // an earlier fork point may have it as removed
   }
   if (!was_unknown) return;
   whole_.try_emplace(table, fold.up_to);

@@ -138,10 +138,8 @@ bool VerifiedState::excuse_domain_versions(const state::StateWrite& write) {  //
   return !left || !*left;
 }
 
-Position VerifiedState::floor_of(TableId table, BranchIncarnation branch) const {
-  const auto& tables = root_.layers->tables();
-  const auto found = tables.find({table, branch});
-  return found == tables.end() ? Position{} : found->second->floor;
+Position VerifiedState::floor_of(TableId table, BranchIncarnation branch, Position written) const {
+  return root_.layers->of(table, branch).expiry_of(written).value_or(table::Gap{}).until;
 }
 
 bool VerifiedState::is_unread(std::string_view key) const {
@@ -156,17 +154,17 @@ bool VerifiedState::is_unread(std::string_view key) const {
 bool VerifiedState::may_be_erased(std::string_view key) const {  // G8
   if (is_unread(key)) return true;
   if (const auto row = state::decode_row_key(key)) {
-    return row->position <= floor_of(row->table, row->branch);
+    return row->position <= floor_of(row->table, row->branch, row->position);
   }
   if (const auto entry = state::decode_index_key(key)) {
-    return entry->position <= floor_of(entry->table, entry->branch);
+    return entry->position <= floor_of(entry->table, entry->branch, entry->position);
   }
   if (const auto edge = state::decode_adjacency_key(key)) {
-    return edge->position <= floor_of(edge->edge_table, edge->branch);
+    return edge->position <= floor_of(edge->edge_table, edge->branch, edge->position);
   }
   const auto unique = state::decode_unique_key(key);
   if (!unique) return false;
-  const Position floor = floor_of(unique->table, unique->branch);
+  const Position floor = floor_of(unique->table, unique->branch, unique->position);
   if (unique->position > floor) return false;
   const std::string versions = state::unique_version_prefix(unique->table, unique->branch,
                                                             unique->constraint, unique->tuple);
@@ -178,7 +176,7 @@ bool VerifiedState::may_be_erased(std::string_view key) const {  // G8
 bool VerifiedState::may_be_left(std::string_view key) const {
   if (is_unread(key)) return true;
   const auto unique = state::decode_unique_key(key);
-  return unique && unique->position <= floor_of(unique->table, unique->branch);
+  return unique && unique->position <= floor_of(unique->table, unique->branch, unique->position);
 }
 
 }  // namespace braid::verify

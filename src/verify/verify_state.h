@@ -67,7 +67,8 @@ class VerifiedState {
   /// G17: accounts for what cleanup may have erased. True if this write may be missing.
   bool excuse_domain_versions(const state::StateWrite& write);
 
-  Position floor_of(TableId table, BranchIncarnation branch) const;
+  /// The floor, or the end of a gap, whose fold replaces what was written then; 0 if there is none.
+  Position floor_of(TableId table, BranchIncarnation branch, Position written) const;
   /// Of a deleted branch, beyond what others were forked from (C12).
   bool is_unread(std::string_view key) const;
   /// G8: below the floor of its table as it is now; of a unique value, if a later one stands for

@@ -12,7 +12,7 @@ if(TARGET braid)
   set_tests_properties(cli.terminal cli.kv cli.outbox PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   foreach(name IN ITEMS shell_session omnigraph export
-      truncation truncation_model truncation_kill
+      truncation truncation_model truncation_kill retention retention_model
       damage erase erase_kill erase_model mapping algorithms table_shapes packed_storage
       erase_keys job_removal
       work work_kill fleet languages rdf

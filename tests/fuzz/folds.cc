@@ -31,7 +31,7 @@ void check(std::string_view bytes) {
     require(folds.error().code() == ErrorCode::corrupt);
   }
   if (const auto stored = table::decode_stored_fold(bytes)) {
-    require(table::stored_fold(stored->fold, stored->is_floor) == bytes);
+    require(stored->encode() == bytes);
     check_fold(*stored->fold);
   } else {
     require(stored.error().code() == ErrorCode::corrupt);

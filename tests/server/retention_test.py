@@ -36,6 +36,17 @@ class Retention(ServerCase):
             first = self.write_and_await_cleanup(*options)
             self.assertEqual(self.values("age", f"--at {first}")["Alice"], 30)
 
+    def test_the_log_names_what_holds_data_back(self):
+        self.create()
+        self.braid("tag create v1")
+        for age in (1, 2):
+            self.mutate("main", f'update Person set {{ age: {age} }} where name = "Alice"')
+        self.serve("--keep", "1")
+        self.wait_until(lambda: self.metric("runs") >= 1)
+        self.server.stop()
+        held = [event for event in self.server.events() if event["event"] == "retention_held"]
+        self.assertIn("tag v1 keeps version 1 of main", held[0]["message"])
+
     def test_a_backup_precedes_each_cleanup(self):
         first = self.write_and_await_cleanup("--keep", "1", "--backup-to", self.folder / "b")
         self.graph = self.folder / "restored"

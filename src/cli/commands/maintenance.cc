@@ -3,8 +3,11 @@
 #include "cli/context.h"
 #include "cli/groups.h"
 #include "cli/options.h"
+#include "cli/rows.h"
+#include "cli/text.h"
 #include "cli/words.h"
 #include "engine/cleanup_turns.h"
+#include "engine/holder_text.h"
 
 namespace braid::cli::maintenance_group {
 namespace {
@@ -20,6 +23,8 @@ constexpr Option kOlderThan{.name = "--older-than",
                             .value = "DURATION",
                             .help = "Expire history older than this, such as 30d, 12h, 45m or 10s",
                             .check = check_duration};
+constexpr Option kPreview{.name = "--dry-run",
+                          .help = "Change nothing; only list what would hold data back"};
 
 Result<int> run_optimize(Context& context) {
   const Arguments& arguments = context.arguments();
@@ -34,6 +39,41 @@ Result<int> run_optimize(Context& context) {
     }
     return context.print_object(object);
   });
+}
+
+Value holder_object(const CleanupHolder& holder) {
+  using Kind = CleanupHolder::Kind;
+  Value::Object object{{"kind", "name"},
+                       {std::string(engine::holder_kind_name(holder.kind)), holder.name}};
+  const auto add = [&](const char* name, Value value) {
+    object.names.emplace_back(name);
+    object.values.push_back(std::move(value));
+  };
+  if (holder.kind == Kind::kConsumer) {
+    add("domain", holder.domain);
+    add("from_sequence", holder.from_sequence.value);
+  } else if (holder.kind != Kind::kProjection) {
+    add("branch", holder.commit ? Value(holder.branch) : Value());
+    add("commit", holder.commit ? Value(holder.commit->to_string()) : Value());
+    add("from_version", holder.from_version.value);
+    add("to_version", holder.to_version ? Value(holder.to_version->value) : Value());
+  }
+  return Value(std::move(object));
+}
+
+/// As text, each holder has a line of its own.
+Status print_with_holders(Context& context, Value::Object object, const CleanupReport& report) {
+  std::string text = object_lines(object);
+  Value::List holders;
+  for (const CleanupHolder& holder : report.held_by) {
+    text += "held_by: " + printable(engine::describe_holder(holder)) + "\n";
+    holders.push_back(holder_object(holder));
+  }
+  if (!holders.empty()) {
+    object.names.emplace_back("held_by");
+    object.values.emplace_back(std::move(holders));
+  }
+  return context.print_either(object, text);
 }
 
 Status print_cleanup(Context& context, const CleanupReport& report) {
@@ -57,13 +97,20 @@ Status print_cleanup(Context& context, const CleanupReport& report) {
     context.note(
         "a running reader still needs some expired data; run cleanup again when it has ended");
   }
-  return context.print_object(object);
+  return print_with_holders(context, std::move(object), report);
 }
 
 Result<int> run_cleanup(Context& context) {
   CleanupOptions retention;
   retention.keep_commits = context.arguments().number(kKeep);
   retention.older_than_ms = duration_of(context.arguments().text(kOlderThan));
+  retention.dry_run = context.arguments().has(kPreview);
+  if (retention.dry_run) {
+    return context.write_graph([&](Graph& graph) -> Status {
+      BRAID_ASSIGN(const CleanupReport report, graph.cleanup(retention));
+      return print_with_holders(context, {{"dry_run"}, {true}}, report);
+    });
+  }
   if (retention.keep_commits || retention.older_than_ms) {
     BRAID_TRY(context.confirm("expired history will be deleted permanently"));
   }
@@ -94,7 +141,7 @@ void declare(Commands& commands) {
       {.name = "cleanup",
        .summary = "Expire old history and delete data that is no longer needed",
        .examples = {"braid cleanup shop.braid --older-than 30d --yes"},
-       .options = options(kGraph, kKeep, kOlderThan,
+       .options = options(kGraph, kKeep, kOlderThan, kPreview,
                           kYes.with_help("Allow history to be deleted permanently"), kLockOptions),
        .run = run_cleanup});
 }

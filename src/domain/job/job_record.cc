@@ -221,13 +221,4 @@ Status scan_jobs(const commit::DomainView& view, job::JobId after, bool skip_end
   return status;
 }
 
-Result<std::vector<manifest::Fork>> job_pins(const commit::DomainView& view) {
-  std::vector<manifest::Fork> pins;
-  BRAID_TRY(scan_jobs(view, {}, true, [&](const JobRecord& record) {
-    pins.push_back(record.pin);
-    return true;
-  }));
-  return pins;
-}
-
 }  // namespace braid::domain

@@ -56,7 +56,5 @@ Result<std::string> find_cursor_key(const commit::DomainView& view, job::JobId i
 /// Visits the jobs after `after` in order, until `visit` returns false.
 Status scan_jobs(const commit::DomainView& view, job::JobId after, bool skip_ended,
                  const std::function<bool(const JobRecord&)>& visit);
-/// The commits of the jobs that have not ended.
-Result<std::vector<manifest::Fork>> job_pins(const commit::DomainView& view);
 
 }  // namespace braid::domain

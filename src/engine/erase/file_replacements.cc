@@ -116,13 +116,11 @@ std::shared_ptr<table::Layers> FileReplacements::replace(
                         pin ? std::optional(table::encode_pins({*pin})) : std::nullopt});
     }
     for (const auto& old : files->folds) {
-      const auto fold = replace(*old);
+      const table::StoredFold fold = files->stored(replace(*old));
       replaced->add(fold);
-      const bool is_floor = files->floor == fold->up_to;
-      if (is_floor) replaced->close_below_oldest_fold(table, branch);
-      std::string stored = table::stored_fold(fold, is_floor);
-      if (stored != table::stored_fold(old, is_floor))
-        writes.push_back({state::fold_key({table, branch, fold->up_to}), std::move(stored)});
+      std::string stored = fold.encode();
+      if (stored != files->stored(old).encode())
+        writes.push_back({state::fold_key({table, branch, old->up_to}), std::move(stored)});
     }
   }
   return replaced;

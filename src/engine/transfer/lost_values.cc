@@ -180,7 +180,7 @@ Status LostValues::rewrite(state::StateWrite& entry) const {
     for (table::PinnedFragment& pinned : fold->fragments)
       pinned.pin = std::make_shared<const table::Pin>(replaced(*pinned.pin));
     stored.fold = std::move(fold);
-    entry.value = table::stored_fold(stored.fold, stored.is_floor);
+    entry.value = stored.encode();
   }
   return Unit{};
 }
