@@ -55,6 +55,9 @@ class CachingFileSystem : public FileSystem {
   virtual Result<std::shared_ptr<const MappedFile>> map_expected(const ExpectedFile& file) = 0;
   /// As remove(), with few requests. Absent files are skipped.
   virtual Result<RemovedFiles> remove_all(std::span<const std::string> paths) = 0;
+  /// While the result exists, no copy is evicted. Eviction compares only sizes with the back end,
+  /// so it could remove the last intact copy of a file that a check has not reached yet.
+  virtual std::shared_ptr<const void> pause_eviction() = 0;
   /// Removes expired and erased data from the cache, also from its parts that no process uses.
   virtual void prune() = 0;
 };

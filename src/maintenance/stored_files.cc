@@ -123,6 +123,8 @@ ExpectedFiles archive_files(const log::CommitLog& log) {
 Status check_graph_files(env::FileSystem& files, const std::string& directory,
                          const manifest::Root& root, const log::CommitLog* log,
                          const FileCheck& check) {
+  env::CachingFileSystem* const cache = env::cache_of(files);
+  const auto pause = cache == nullptr ? nullptr : cache->pause_eviction();
   const std::vector<table::PinnedFragment> fragments = root.layers->all();
   ExpectedFiles named = data_files(directory, fragments);
   if (log != nullptr) std::ranges::move(archive_files(*log), std::back_inserter(named));

@@ -38,6 +38,11 @@ std::map<std::string, std::uint64_t> CacheBudget::excess() const {
   return oldest;
 }
 
+bool CacheBudget::is_over_limit() const {
+  const env::Lock lock(mutex_);
+  return bytes_ > bytes_max_;
+}
+
 void CacheBudget::exempt(std::string_view path) {
   const env::Lock lock(mutex_);
   if (const auto found = by_path_.find(path); found != by_path_.end())

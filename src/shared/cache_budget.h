@@ -28,6 +28,7 @@ class CacheBudget {
   /// If the limit is exceeded, the least recently used files with their sizes, until a twentieth of
   /// it is free. Never the file that was used last.
   std::map<std::string, std::uint64_t> excess() const;
+  bool is_over_limit() const;
   /// The file no longer counts towards the limit.
   void exempt(std::string_view path);
   /// Marks the file as used. False if it is not cached.

@@ -60,6 +60,7 @@ class CacheCopies {
   /// As CacheBudget::excess() and exempt(), by name.
   std::map<std::string, std::uint64_t> excess() const;
   void exempt(const std::string& name) { budget_.exempt(root_ + name); }
+  bool is_over_limit() const { return budget_.is_over_limit(); }
   bool is_last_copy(const std::string& name) const;
 
  private:

@@ -36,7 +36,6 @@ void SharedFiles::set_users(std::unique_ptr<FileUsers> users) {
   owned_users_ = std::move(users);
   users_ = owned_users_.get();
   prune();
-  evict();
 }
 
 Result<FileSizes> SharedFiles::stored_sizes(const std::vector<std::string>& names) {
@@ -60,12 +59,17 @@ Result<FileSizes> SharedFiles::stored_sizes(const std::vector<std::string>& name
   return sizes;
 }
 
+std::shared_ptr<const void> SharedFiles::pause_eviction() {
+  ++eviction_pauses_;
+  return {nullptr, [this](const void*) { --eviction_pauses_; }};
+}
+
 void SharedFiles::evict() {
-  const FileSizes excess = copies_.excess();
+  if (!copies_.is_over_limit()) return;
   // Asking whether a file is needed may read other files, and so come here again.
-  if (excess.empty() || is_evicting_.exchange(true)) return;
-  const auto end = [](std::atomic<bool>* flag) { *flag = false; };
-  const std::unique_ptr<std::atomic<bool>, decltype(end)> until_return(&is_evicting_, end);
+  const auto pause = pause_eviction();
+  if (eviction_pauses_ > 1) return;
+  const FileSizes excess = copies_.excess();
   std::vector<std::string> essential;
   for (const auto& [name, size_bytes] : excess) {
     if (is_essential(name)) {

@@ -81,6 +81,7 @@ class SharedFiles final : public env::CachingFileSystem {
   // cache_eviction.cc
   /// Call it once, when the graph is open. Until then nothing is pruned.
   void set_users(std::unique_ptr<FileUsers> users);
+  std::shared_ptr<const void> pause_eviction() override;
   void prune() override;
   /// As prune(), but only once a second unless the generation has changed.
   void prune_if_due();
@@ -113,8 +114,8 @@ class SharedFiles final : public env::CachingFileSystem {
   Result<Download> fetch(const std::string& name, const env::ExpectedFile* expected);
   Status write_format_file();
 
-  /// `corrupt` unless the stored copy is intact. With `fills_cache` it also replaces a cached copy
-  /// that is absent or damaged.
+  /// `corrupt` unless the stored copy is intact. With `fills_cache` it also replaces a damaged
+  /// cached copy, and adds one if the cache has room.
   Status read_stored(const env::ExpectedFile& file, bool fills_cache);
   /// An intact copy in any of this machine's cache directories, which is then marked; or null.
   std::shared_ptr<const env::MappedFile> keep_cached_copy(const env::ExpectedFile& file);
@@ -141,7 +142,8 @@ class SharedFiles final : public env::CachingFileSystem {
   std::atomic<FileUsers*> users_{nullptr};
   /// By the hash of a name, so that a file is downloaded once.
   std::array<env::Mutex, 64> file_mutexes_;
-  std::atomic<bool> is_evicting_{false};
+  /// An eviction pauses the others.
+  std::atomic<int> eviction_pauses_{0};
   std::atomic<std::int64_t> prune_at_ns_{0};
   std::atomic<std::uint64_t> seen_generation_{0};
   env::Mutex prune_mutex_;  // held while the cache is pruned

@@ -81,11 +81,12 @@ Status SharedFiles::read_stored(const env::ExpectedFile& file, bool fills_cache)
   const auto name = name_of(file.path);
   if (!name) return Error(ErrorCode::internal, "not a shared file").with("file", file.path);
   const auto stored = [&] {
-    if (!fills_cache || is_usable(*name, &file)) return download(*name, &file, nullptr);
+    const bool has_room = !copies_.is_over_limit() || local_.stat(file.path);
+    if (!fills_cache || !has_room || is_usable(*name, &file))
+      return download(*name, &file, nullptr);
     const env::Lock lock(mutex_of(*name));
     return is_usable(*name, &file) ? download(*name, &file, nullptr) : fetch(*name, &file);
   }();
-  if (fills_cache) evict();
   if (stored && stored->sum.is_verified) {
     for (const std::string& root : cache_roots()) mark_last_copy(local_, root, *name, false);
     return Unit{};

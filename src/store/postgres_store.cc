@@ -312,14 +312,26 @@ class PostgresObjects final : public ObjectStore {
     constexpr std::string_view kSql = R"(
       SELECT size, key FROM braid_objects WHERE graph = $1 AND key > $2 AND key < $3
       ORDER BY key LIMIT $4)";
+    // Each write gives a row a new xmin. Neither it nor the length needs the chunk to be read.
+    constexpr std::string_view kSqlWithFingerprints = R"(
+      SELECT size, (
+        SELECT hashtextextended(concat(o.id, string_agg(
+          concat_ws(' ', '', chunk, c.xmin, octet_length(bytes)), '' ORDER BY chunk)), 0)
+        FROM braid_chunks c WHERE c.id = o.id), key
+      FROM braid_objects o WHERE graph = $1 AND key > $2 AND key < $3 ORDER BY key LIMIT $4)";
+    const bool with_fingerprints = listing.with_fingerprints;
     const std::string end = listing.prefix + '~';  // after every character of a key
-    BRAID_ASSIGN(auto rows, query_rows(*pool_, {"postgresql.list"}, kSql,
+    BRAID_ASSIGN(auto rows, query_rows(*pool_, {"postgresql.list"},
+                                       with_fingerprints ? kSqlWithFingerprints : kSql,
                                        {graph_, std::max(listing.prefix, listing.start_after), end,
                                         to_bigint(listing.count_max)},
-                                       1));
+                                       with_fingerprints ? 2 : 1));
     std::vector<ObjectInfo> found;
     found.reserve(rows.size());
-    for (Record& row : rows) found.push_back({std::move(row.bytes), row.numbers[0]});
+    for (Record& row : rows) {
+      found.push_back({std::move(row.bytes), row.numbers[0],
+                       with_fingerprints ? std::to_string(row.numbers[1]) : ""});
+    }
     return found;
   }
 

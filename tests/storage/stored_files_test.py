@@ -12,6 +12,7 @@ import unittest
 
 from proxies import Proxy, S3Handler
 from services import Minio, Postgres
+from store_client import Client
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cli"))
 from graph_case import GraphCase, edge, node
@@ -130,6 +131,8 @@ class OnEveryBackEnd:
             for key in keys:
                 self.assertIn(key.split(".")[0], str(findings))
         self.assertTrue(self.people() == PEOPLE)
+        self.braid("repair")
+        self.check_on_a_new_machine()
 
     def test_damaged_cache_is_fetched_again_by_the_first_read(self):
         self.fill()
@@ -163,6 +166,18 @@ class OnEveryBackEnd:
         self.braid("blob put -", data="content")
         self.use_machine("other")
         self.assertEqual(self.braid(f"blob get {digest} --output -"), "content")
+
+    def test_fingerprint_changes_with_the_content_only(self):
+        store = Client(self.service.env)
+        self.addCleanup(store.close)
+        store("connect", self.service.url(self.name), True)
+        store("put", "a", "one")
+        [first] = store("fingerprint")
+        self.assertTrue(first)
+        store("put", "b", "other")
+        self.assertEqual(store("fingerprint"), [first])
+        self.write("a", b"two")
+        self.assertNotEqual(store("fingerprint"), [first])
 
     def test_checked_files_are_checked_again_when_they_change(self):
         self.fill()
@@ -230,6 +245,18 @@ class S3Test(OnEveryBackEnd, StoredFilesCase):
             self.assertTrue(copy.read_bytes() == good)
             self.assertLess(len(list(copy.parents[1].glob("*/*"))),
                             len(self.keys("objects/fragments/")))
+
+    def test_verify_evicts_no_copy_before_it_has_checked_it(self):
+        self.environment["BRAID_CACHE_MIB"] = "1"
+        self.create(rows=[])
+        for first in range(0, 20_000, 5000):
+            self.fill_large(first)
+        copies = {file: file.read_bytes() for file in self.cache.glob("*/*/objects/fragments/*/*")}
+        self.assertIn(len(copies), [1, 2, 3])
+        for file in copies:
+            self.flip("/".join(file.parts[-4:]))
+        self.braid("verify", status=6)
+        self.assertTrue(copies == {file: file.read_bytes() for file in copies})
 
     def test_truncation_by_another_machine_keeps_the_last_copy(self):
         self.fill()
