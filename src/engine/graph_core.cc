@@ -183,10 +183,11 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
                              options_.domains,
                              [this](std::uint32_t format) { return upgrade_format(format); }},
       options);
+  write::Writer::Parts parts{*store_, *sequencer_, *intents_, failpoints_, closed_, reserve_.get()};
+  if (shared_ != nullptr) parts.check_log_kept = [this] { return shared_->log().check_head(); };
   writer_ = std::make_unique<write::Writer>(
-      write::Writer::Parts{*store_, *sequencer_, *intents_, failpoints_, closed_, reserve_.get()},
-      write::WriterOptions{options_.open, options_.log.accept_clock, options_.inline_budget,
-                           options_.load, options_.confirm_bytes_min, embedder_});
+      parts, write::WriterOptions{options_.open, options_.log.accept_clock, options_.inline_budget,
+                                  options_.load, options_.confirm_bytes_min, embedder_});
   maintenance_ = std::make_unique<maintenance::Maintenance>(
       maintenance::Maintenance::Parts{*writer_, roots_, *sequencer_, *applier_, *state_, *log_,
                                       checkpoints_for(*state_, checkpoints_.get()),

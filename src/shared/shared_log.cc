@@ -152,7 +152,8 @@ Status SharedLog::check_head() {
   const EntryHeader last = head();
   BRAID_ASSIGN(const bool is_there, holds_entry(*parts_.stores.log, last));
   if (is_there) return Unit{};
-  BRAID_TRY(check_no_successor());  // which may have truncated the log
+  if (head().slot != last.slot) return check_head();  // this writer may have truncated it
+  BRAID_TRY(check_no_successor());                    // which may have truncated the log
   return end_if_lost(lost_entry(last.slot));
 }
 

@@ -56,6 +56,8 @@ class SharedLog final : public log::CommitLog {
   EntryHeader head() const;
   /// Succeeds while no other writer can have committed. Sends a request only if renewals are late.
   Status check_lease();
+  /// Fails unless the back end has this writer's last entry. One request.
+  Status check_head();
   Result<WriterLease> describe_lease();
   bool has_waiting_writer();
   /// Waits until the group in flight is shown, because followers may already see it. False if the
@@ -80,8 +82,6 @@ class SharedLog final : public log::CommitLog {
       BRAID_REQUIRES(append_mutex_);
   /// As send(), for a write to the next slot that was refused, repeated or late.
   Result<bool> resolve() BRAID_REQUIRES(append_mutex_);
-  /// Fails unless the back end has this writer's last entry.
-  Status check_head();
   void advance(EntryHeader header, std::string_view bytes) BRAID_REQUIRES(append_mutex_);
   Status settle() BRAID_REQUIRES(append_mutex_);
   Error depose(const Lease& successor);

@@ -58,8 +58,9 @@ Status check_cache_not_ahead(LogMirror& mirror, const CacheDirectory& cache, sto
   return whole.error()
       .with("cache", cache.graph_path)
       .with("remedy",
-            fmt::format("bring back the server that has them, or go on without them: stop Braid on "
-                        "this machine and run \"mv {0} {0}.lost\", which keeps its copy of them",
+            fmt::format("bring back the server that has them, or stop Braid on this machine and go "
+                        "on without them after \"mv {0} {0}.lost\", which keeps its copy; before "
+                        "that, \"braid repair --into\" can salvage them into a new graph",
                         cache.graph_path));
 }
 

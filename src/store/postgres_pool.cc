@@ -14,14 +14,17 @@ namespace braid::store {
 namespace {
 
 // Every statement has an index to follow, also if it is planned while its table is empty. The
-// timeouts and keepalives release the locks of a client that has vanished. A warning is the only
-// sign of a commit that was not replicated.
+// timeouts and keepalives release the locks of a client that has vanished, and the connection check
+// ends an abandoned attempt that waits for one. A warning is the only sign of a commit that was not
+// replicated.
 constexpr std::string_view kSessionSql = R"(
   SET default_transaction_isolation = 'read committed';
   SET plan_cache_mode = force_generic_plan; SET client_min_messages = warning;
   SET enable_seqscan = off; SET enable_bitmapscan = off; SET jit = off;
   SET lock_timeout = {0}; SET idle_in_transaction_session_timeout = {1};
   SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 2; SET tcp_keepalives_count = 5;
+  SELECT set_config('client_connection_check_interval', '500', false)
+  WHERE current_setting('server_version_num')::int >= 140000 AND version() LIKE '%linux%';
   SELECT set_config(name, CASE value WHEN 'off' THEN 'on' ELSE value END, false)
   FROM (VALUES ('synchronous_commit', current_setting('synchronous_commit'))) s (name, value))";
 

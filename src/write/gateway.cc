@@ -77,6 +77,14 @@ Status authorise_scopes(const OpenOptions& opened, const WriteOptions& options,
   return Unit{};
 }
 
+Result<std::optional<commit::Outcome>> find_kept_outcome(const Writer& writer,
+                                                         const manifest::Root& root,
+                                                         const commit::MutationBatch& batch) {
+  auto outcome = commit::find_outcome(root, writer.store().log, batch);
+  if (outcome && *outcome) BRAID_TRY(writer.check_log_kept());
+  return outcome;
+}
+
 Error transaction_too_large(std::string resource, std::size_t limit, std::size_t actual) {
   return Error(ErrorCode::resource_limit, "the transaction is too large")
       .with("resource", std::move(resource))
@@ -216,13 +224,13 @@ Result<std::shared_ptr<const manifest::Root>> Gateway::root_for_key(
 Result<std::optional<commit::Outcome>> Gateway::find_answer(
     const commit::MutationBatch& batch) const {
   BRAID_ASSIGN(const auto root, root_for_key(batch));
-  return commit::find_outcome(*root, writer_->store().log, batch);
+  return find_kept_outcome(*writer_, *root, batch);
 }
 
 Result<std::optional<commit::Outcome>> Gateway::stored_answer(
     const commit::MutationBatch& batch) const {
   BRAID_ASSIGN(const auto root, writer_->root());
-  return commit::find_outcome(*root, writer_->store().log, batch);
+  return find_kept_outcome(*writer_, *root, batch);
 }
 
 }  // namespace braid::write

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -61,8 +62,15 @@ class Writer {
     const std::atomic<bool>& is_closed;
     /// Null unless the graph is in a directory.
     env::SpaceReserve* reserve = nullptr;
+    /// Fails if the back end has lost records of this writer. Empty unless the log is shared.
+    std::function<Status()> check_log_kept = {};
   };
   Writer(const Parts& parts, WriterOptions options) : parts_(parts), options_(std::move(options)) {}
+
+  /// Before a stored receipt is given again.
+  Status check_log_kept() const {
+    return parts_.check_log_kept ? parts_.check_log_kept() : Status(Unit{});
+  }
 
   /// The first steps of every change (gateway.h). Errors: those of check_writable(); `busy`;
   /// `bad_request` and `resource_limit` for the options; `denied`, for the method or for

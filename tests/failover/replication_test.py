@@ -118,6 +118,10 @@ class Asynchronous(ReplicatedCase):
         self.server.stop()
         self.assertEqual(self.stored(), ["old"])
 
+    def test_key_of_a_lost_commit_is_not_replayed(self):
+        self.lose_a_commit()
+        self.assertEqual(self.write("lost").json()["code"], "corrupt")
+
     def test_cache_that_is_ahead_is_kept_and_can_be_set_aside(self):
         self.lose_a_commit()
         self.server.stop()
@@ -177,7 +181,8 @@ class LossBetweenTwoRequests(ServerCase):
         self.braid("optimize --all")
         before = self.postgres.log_entries(self.graph.partition("graph=")[2])
         first_marker = "NEW.step = 0 AND substring(NEW.bytes FROM 19 FOR 4) = '\\x00000000'"
-        self.refused_with_loss("braid_log", first_marker, "cleanup --keep 1 --yes")
+        self.assertIn("may delete nothing",
+                      self.refused_with_loss("braid_log", first_marker, "cleanup --keep 1 --yes"))
         after = self.postgres.log_entries(self.graph.partition("graph=")[2])
         self.assertEqual(after[:len(before)], before)
 
