@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "write/clock_guard.h"
 
-#include <algorithm>
 #include <cstdlib>
 
 #include "commit/record_time.h"
+#include "write/retention_pause.h"
 
 namespace braid::write {
 namespace {
 
-constexpr std::int64_t kClockDayMs = 86'400'000;
 /// Retention follows a smaller step of the clock.
 constexpr std::int64_t kTrustedStepMs = 60'000;
-/// A longer time without writes, beyond the retention period, may be a jump of the clock. A
-/// regular cleanup has expired everything before that is reached.
-constexpr std::int64_t kTrustedIdleMs = 90 * kClockDayMs;
 
 }  // namespace
 
@@ -49,13 +45,12 @@ Result<std::int64_t> ClockGuard::retention_time_ms(std::int64_t age_ms) const {
     const std::int64_t measured_ms = steady_ms() + offset_ms;
     if (now_ms - measured_ms > kTrustedStepMs) trusted_ms = measured_ms;
   }
-  // The writes of the last day do not confirm the clock, because they may have used it.
   BRAID_ASSIGN(const Position settled,
-               commit::position_at(log_, log_.tail().last, trusted_ms - kClockDayMs));
+               commit::position_at(log_, log_.tail().last, trusted_ms - kSettledAgeMs));
   if (settled < log_.first()) return trusted_ms;
   BRAID_ASSIGN(const log::Record record, log::read_one(log_, settled));
   BRAID_ASSIGN(const std::int64_t settled_ms, commit::written_ms(record, now_ms));
-  return trusted_ms - settled_ms - kTrustedIdleMs > age_ms ? settled_ms : trusted_ms;
+  return time_before_pause_ms(trusted_ms, settled_ms, age_ms);
 }
 
 }  // namespace braid::write

@@ -13,7 +13,7 @@ import unittest
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path += [str(TESTS / "cli"), str(TESTS / "server")]
-from graph_case import GraphCase, node  # noqa: E402
+from graph_case import BRAID, GraphCase, node  # noqa: E402
 from server_case import ServerCase  # noqa: E402
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
@@ -280,6 +280,39 @@ class Retention(ClockCase):
         self.assertAlmostEqual(seconds_of(appended["time"]), self.now(), delta=HOUR)
         self.advance(3 * HOUR)
         self.assertEqual(self.json("series append s --value 4")["removed"], 2)
+
+
+class Backups(ClockCase):
+    def run_backups(self, *words):
+        done = self.run_program([BRAID, *words, "--json"])
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return json.loads(done.stdout)
+
+    def count_after_prune(self, age):
+        self.run_backups("backups", "prune", "b", "--older-than", age, "--yes")
+        return len(self.run_backups("backups", "list", "b")["rows"])
+
+    def test_a_graph_that_is_ahead_is_restored_and_pruned_by_the_real_time(self):
+        self.create()
+        with self.wrong_by(300 * DAY):
+            self.set_age(31)
+        for age in (32, 33, 34):
+            self.set_age(age)
+            self.run_backups("backup", self.graph, "b")
+            self.advance(2 * HOUR)
+        self.graph = self.folder / "restored"
+        self.run_backups("restore", "b", self.graph, "--at", self.time_text(ago=3 * HOUR))
+        self.assertEqual(self.age(), 33)
+        self.braid("kv put theme dark")
+        self.assertEqual(self.count_after_prune("5h"), 2)
+
+    def test_a_prune_months_ahead_keeps_the_recent_backups(self):
+        self.create()
+        for days in (40, 1, 300, 0):
+            self.set_age(days)
+            self.run_backups("backup", self.graph, "b")
+            self.advance(days * DAY)
+        self.assertEqual(self.count_after_prune("30d"), 3)
 
 
 class Operator(ClockCase, ServerCase):

@@ -8,6 +8,7 @@
 #include "braid/backup.h"
 #include "engine/guarded.h"
 #include "engine/transfer/backup_store.h"
+#include "write/retention_pause.h"
 
 namespace braid {
 namespace engine::transfer {
@@ -47,13 +48,19 @@ Result<KeptBackups> select_kept(const BackupStore& backups, const PruneOptions& 
   const std::vector<std::uint64_t>& numbers = backups.numbers();
   const std::uint64_t count_min =
       options.keep_backups.value_or(options.older_than_ms ? 1 : numbers.size());
-  const std::int64_t now_ms = env::real_env().clock.now_ms();
+  std::int64_t now_ms = env::real_env().clock.now_ms();
+  bool is_settled = false;
   KeptBackups kept{numbers.size(), {}, {}};
   for (std::uint64_t whole_count = 0; kept.expired_count > 0; --kept.expired_count) {
     const bool has_enough = whole_count >= count_min;
     if (has_enough && !options.older_than_ms) break;
     BRAID_ASSIGN(const BackupManifest backup,
                  backups.read_manifest(numbers[kept.expired_count - 1]));
+    if (!is_settled && !backup.is_partial() && backup.taken_ms <= now_ms - write::kSettledAgeMs) {
+      is_settled = true;
+      now_ms =
+          write::time_before_pause_ms(now_ms, backup.taken_ms, options.older_than_ms.value_or(0));
+    }
     // The time of a partial backup is that of its last record, which may be much older.
     if (has_enough && !backup.is_partial() && backup.taken_ms <= now_ms - *options.older_than_ms)
       break;

@@ -7,6 +7,7 @@
 #include "archive/archived_log.h"
 #include "backend/lock_wait.h"
 #include "commit/hold.h"
+#include "commit/record_time.h"
 #include "domain/blob/blob_domain.h"
 #include "engine/access/permit.h"
 #include "engine/graph_core.h"
@@ -87,8 +88,11 @@ Status describe_root(const manifest::Root& root, OnDamage on_damage, Capture& ca
   BRAID_ASSIGN(const log::Record last, log::read_one(capture.core.log(), root.position));
   BRAID_ASSIGN(const LastCommit newest, last_commit_up_to(capture.core.log(), root.position));
   capture.point = {root.position, last.time_ms, newest.id};
-  capture.taken_ms =
-      capture.awaits_recovery ? last.time_ms : std::max(capture.taken_ms, last.time_ms);
+  std::int64_t last_ms = last.time_ms;
+  if (last_ms > capture.core.log().now_ms()) {
+    BRAID_ASSIGN(last_ms, commit::last_writer_clock_ms(capture.core.log()));
+  }
+  capture.taken_ms = capture.awaits_recovery ? last_ms : std::max(capture.taken_ms, last_ms);
   capture.files = files_of(capture.source.origin(), *root.layers);
   return domain::for_each_blob(
       root, [&](const table::BlobManifest& stored) { add_chunks(capture.files, stored.chunks); });
@@ -97,7 +101,7 @@ Status describe_root(const manifest::Root& root, OnDamage on_damage, Capture& ca
 /// False if a truncation got in the way.
 Result<bool> try_capture(GraphCore& core, OnDamage on_damage,
                          const std::function<Status(Capture&)>& work) {
-  const std::int64_t now_ms = core.log().clock_ms();
+  const std::int64_t now_ms = core.log().now_ms();
   BRAID_TRY(core.root());
   const Status is_current = await_last_commits(core);
   if (!is_current && on_damage == OnDamage::kFail) return lacks_last_commits(is_current.error());

@@ -199,9 +199,13 @@ Result<LogSearch> search_log(BackupSource& source, const BackupManifest& backup,
                              const RestoreOptions& options) {
   LogSearch search;
   bool is_in_range = false;
+  // A later commit time comes from a fast clock.
+  const std::int64_t future_ms =
+      std::min(backup.taken_ms, env::real_env().clock.now_ms()) + log::kClockSkewMs;
   const bool covers_time = options.time_ms && *options.time_ms <= backup.taken_ms;
   const auto walked = walk_timeline(source, backup.end().last, [&](const Moment& moment) {
-    const HistoryPoint& point = moment.point;
+    HistoryPoint point = moment.point;
+    if (point.time_ms > future_ms) point.time_ms = moment.clock_ms;
     const bool is_whole = moment.has_rows && (moment.has_blobs || options.skip_damaged);
     if (is_whole) {
       if (!is_in_range) search.ranges.push_back({point, point});

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "archive/entry_file.h"
+#include "commit/record_time.h"
 #include "commit/replay.h"
 #include "domain/registry.h"
 #include "env/memory_file_system.h"
@@ -40,6 +41,7 @@ class Timeline {
     commit::Replay replay(origin_.stamp.graph, std::move(heads), no_fragments,
                           domain::registered());
     LastCommit newest = origin_.last_commit;
+    std::optional<std::int64_t> clock_ms;
     BRAID_TRY(source_.read_records(last, [&](const log::Record& record) -> Status {
       if (record.type == state::number_of(state::RecordType::truncation) &&
           record.position > origin_.archive_record)
@@ -50,12 +52,15 @@ class Timeline {
       if (!visit) return Unit{};
       BRAID_TRY(note_layers(replay.heads().layers));
       const bool is_commit = newest.advance(record);
+      BRAID_ASSIGN(const auto reading_ms, commit::writer_clock_ms(record));
+      if (reading_ms) clock_ms = reading_ms;
       visit({{record.position, record.time_ms, newest.id},
              is_commit,
              newest.is_superseded,
              has_archive && has_layers_ && record.position >= earliest,
              missing_blobs_.empty(),
-             has_archive && record.position >= earliest});
+             has_archive && record.position >= earliest,
+             clock_ms.value_or(record.time_ms)});
       return Unit{};
     }));
     NeededFiles needed{files_of(origin_, *replay.heads().layers),

@@ -25,6 +25,8 @@ struct Moment {
   bool has_blobs = false;
   /// It has the archive, and the graph may end here.
   bool has_archive = false;
+  /// The writer's clock at this record, or else at the last one that tells it.
+  std::int64_t clock_ms = 0;
 };
 
 /// The namespace and the digest of a blob.
