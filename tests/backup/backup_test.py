@@ -173,6 +173,27 @@ class Backups(BackupCase):
         self.assertEqual(self.text(f"blob get r {digest('saved')}"), "saved")
         self.assertEqual(len(self.ask("backups ranges b")["rows"]), 2)
 
+    def test_a_point_whose_files_a_compaction_has_replaced(self):
+        for n in (1, 2):
+            self.add(n)
+            self.ask("optimize g")
+        self.truncate()
+        commit = self.ask("kv put g theme dark")["commit"]
+        time = self.ask("copy g before")["time"]
+        self.ask("tag create g later")
+        self.ask("kv put g theme light")
+        files = set(self.folder.glob("g/objects/fragments/*/*"))
+        self.ask("optimize g --all")
+        self.add(3)
+        self.assertFalse(files & set(self.folder.glob("g/objects/fragments/*/*")))
+        self.ask("backup g b")
+        for name, at in (("r1", commit), ("r2", time)):
+            self.assertEqual(self.ask(f"restore b {name} --at {at}")["commit"], commit)
+            self.assertEqual(self.items(name), [1, 2])
+            self.assertEqual(self.ask(f"kv get {name} theme")["value"], "dark")
+            self.assertEqual(self.column(f"tag list {name}", "name"), [])
+            self.intact(name)
+
     def test_truncation_between_backups_and_pruning(self):
         early = self.add(1, note="deleted-value")
         self.ask("backup g b")

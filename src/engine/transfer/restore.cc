@@ -11,6 +11,7 @@
 
 #include "braid/backup.h"
 #include "columnar/value_text.h"
+#include "commit/record.h"
 #include "engine/guarded.h"
 #include "engine/transfer/backup_store.h"
 #include "engine/transfer/destination.h"
@@ -45,7 +46,19 @@ class BackupSource final : public Source {
 
   const Origin& origin() const override { return backup_.origin; }
 
+  /// From now on, these records replace the stored ones from their first position on.
+  void end_with(std::vector<log::Record> records) { added_ = std::move(records); }
+
   Status read_records(Position last, const log::RecordVisitor& visit) override {
+    if (added_.empty()) return read_stored_records(last, visit);
+    BRAID_TRY(read_stored_records(std::min(last, {added_.front().position.value - 1}), visit));
+    for (const log::Record& record : added_) {
+      if (record.position <= last) BRAID_TRY(visit(record));
+    }
+    return Unit{};
+  }
+
+  Status read_stored_records(Position last, const log::RecordVisitor& visit) const {
     log::LogTail before = origin().start();
     for (const StoredRecords& stored : backup_.records) {
       if (before.last >= last) break;
@@ -127,6 +140,7 @@ class BackupSource final : public Source {
   const BackupManifest& backup_;
   const StoredFiles& files_;
   std::vector<Error>* const skipped_;
+  std::vector<log::Record> added_;
   /// Null if no copy is intact.
   std::map<std::string, const StoredFile*> intact_;
 };
@@ -191,6 +205,8 @@ struct LogSearch {
   std::vector<RestorableRange> ranges;
   /// The restorable point that the options select.
   std::optional<Moment> match;
+  /// The point that they select, if it lacks only data files.
+  std::optional<Moment> without_files;
   /// What ended the search early.
   std::optional<Error> damage;
 };
@@ -214,8 +230,14 @@ Result<LogSearch> search_log(BackupSource& source, const BackupManifest& backup,
       search.ranges.back().last.time_ms = point.time_ms - 1;
     }
     is_in_range = is_whole;
-    if (covers_time && point.time_ms <= *options.time_ms)
+    const bool lacks_only_files = moment.has_archive && moment.has_blobs && !moment.has_rows;
+    if (covers_time && point.time_ms <= *options.time_ms) {
       search.match = is_whole ? std::optional(moment) : std::nullopt;
+      search.without_files = lacks_only_files ? std::optional(moment) : std::nullopt;
+    }
+    if (options.commit && point.commit == options.commit && lacks_only_files &&
+        !moment.is_superseded && !search.match && !search.without_files)
+      search.without_files = moment;
     // The last commit before a cleanup may be restorable only together with that cleanup.
     if (options.commit && point.commit == options.commit && is_whole && !moment.is_superseded &&
         !search.match)
@@ -254,7 +276,43 @@ struct RestorePoint {
   HistoryPoint point;
   /// Data files that the graph needs there are missing.
   bool lacks_files = false;
+  /// The records that the new graph gets after the stored ones. `point` is the last of them.
+  std::vector<log::Record> added = {};
 };
+
+/// A compaction deletes the files that it replaces, possibly before any backup has copied them. Its
+/// own files hold the same rows, so they can be published directly after an earlier point. Returns
+/// the records that do so; none if that does not make the point whole.
+Result<std::vector<log::Record>> later_compactions(BackupSource source, Position point,
+                                                   Position end) {
+  std::vector<log::Record> added;
+  log::LogTail tail;
+  const auto collect = [&](const log::Record& record) -> Status {
+    if (record.position == point) tail = {point, record.hash, record.epoch, record.time_ms};
+    if (record.position <= point || record.type != state::number_of(state::RecordType::fold))
+      return Unit{};
+    BRAID_ASSIGN(commit::LayersChange change, commit::decode_layers_change(record));
+    std::erase_if(change.folds, [&](const auto& fold) {
+      return fold->up_to > point || fold->branch.value > point.value;
+    });
+    if (!change.folds.empty())
+      added.push_back(
+          chain_record(tail, commit::make_layers_change(change, env::real_env().random)));
+    return Unit{};
+  };
+  const Status read = source.read_records(end, collect);
+  if (!read && !is_damage(read.error())) return read.error();
+  if (added.empty()) return added;
+  source.end_with(added);
+  std::size_t needed = 0;
+  const auto walked = walk_timeline(source, tail.last, [&](const Moment& moment) {
+    if (needed == 0 && moment.has_rows && moment.point.position > point)
+      needed = moment.point.position.value - point.value;
+  });
+  if (!walked && !is_damage(walked.error())) return walked.error();
+  added.resize(needed);
+  return added;
+}
 
 /// The ranges of all logs, oldest first.
 class RangeList {
@@ -296,10 +354,18 @@ Result<RestorePoint> find_point(const BackupStore& backups, const BackupHistory&
   for (const BackupManifest& backup : all.logs) {
     if (ranges.covers(backup) && skipped == nullptr) continue;
     BackupSource source(backups, backup, all.files, skipped);
-    BRAID_ASSIGN(const LogSearch search, search_log(source, backup, options));
+    BRAID_ASSIGN(LogSearch search, search_log(source, backup, options));
     if (search.damage && skipped == nullptr) return *search.damage;
     if (search.damage) add_once(*skipped, *search.damage);
-    if (search.match) found = {&backup, search.match->point};
+    std::vector<log::Record> added;
+    if (const auto& wanted = search.without_files) {
+      BRAID_ASSIGN(added, later_compactions(source, wanted->point.position, backup.end().last));
+    }
+    if (!added.empty()) {
+      search.match = search.without_files;
+      search.match->point.position = added.back().position;
+    }
+    if (search.match) found = {&backup, search.match->point, false, std::move(added)};
     // An earlier backup may have the commit's own record.
     const bool is_final = !search.match || options.time_ms || search.match->is_commit;
     if (found.backup != nullptr && is_final) break;
@@ -387,6 +453,7 @@ Result<CopyReport> restore_intact_part(const BackupStore& backups, std::uint64_t
                                found.point.position.next().value, all.end.position.value));
   }
   BackupSource source(backups, *found.backup, all.files, &skipped);
+  source.end_with(found.added);
   LooseFiles loose;
   for (const DataFile& file : all.loose) {
     BRAID_ASSIGN(const bool is_intact, source.has(file));
@@ -428,6 +495,7 @@ Result<CopyReport> fill_from_backup(const BackupStore& backups, std::uint64_t nu
   BRAID_ASSIGN(const BackupHistory all, read_history(backups, number, Partial::kIgnore, older));
   BRAID_ASSIGN(const RestorePoint found, find_point(backups, all, options, nullptr));
   BackupSource source(backups, *found.backup, all.files);
+  source.end_with(found.added);
   BRAID_ASSIGN(NeededFiles needed, walk_timeline(source, found.point.position));
   selection.point = found.point;
   selection.files.merge(needed.files);
