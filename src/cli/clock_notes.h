@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Warns a command that writes about a clock that may be wrong.
+// What a command that writes reports about a clock that may be wrong.
 // Threads: one.
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "braid/graph.h"
-#include "cli/context.h"
+#include "cli/command.h"
 
 namespace braid::cli {
 
-void note_doubtful_clock(const Context& context, const Graph& graph);
+/// Call it before the command writes.
+std::vector<std::string> clock_notes(const Arguments& arguments, const Graph& graph);
 
 }  // namespace braid::cli

@@ -194,7 +194,6 @@ Result<Graph> Context::wait_for_lock() const {
 
 Result<Graph> Context::open_for_writing() const {
   Result<Graph> graph = wait_for_lock();
-  if (graph) note_doubtful_clock(*this, *graph);
   if (graph || graph.error().code() != ErrorCode::locked || !arguments_.has(kKey)) return graph;
   if (can_move_to_server_ && remote::Endpoint::of_directory(graph_of(arguments_))) return graph;
   const auto use = find_key_without_lock(arguments_);
@@ -206,13 +205,18 @@ Result<Graph> Context::open_for_writing() const {
 }
 
 Result<int> Context::write_graph(const std::function<Status(Graph&)>& body) const {
+  const auto write = [&](Graph& opened) -> Status {
+    const auto notes = clock_notes(arguments_, opened);
+    BRAID_TRY(body(opened));  // a failed command prints only its error
+    for (const std::string& text : notes) note(text);
+    return Unit{};
+  };
   if (served_ != nullptr) {
-    note_doubtful_clock(*this, served_->graph());
-    BRAID_TRY(body(served_->graph()));
+    BRAID_TRY(write(served_->graph()));
     return 0;
   }
   BRAID_ASSIGN(Graph graph, open_for_writing());
-  BRAID_TRY(body(graph));
+  BRAID_TRY(write(graph));
   if (arguments_.session == nullptr) {
     BRAID_TRY(close(graph));
   } else {

@@ -324,22 +324,17 @@ class Operator(ClockCase, ServerCase):
                 self.advance(300 * DAY)
                 self.braid("kv put theme dark")
                 self.advance(-300 * DAY)
-                self.assertIn("--accept-clock", json.dumps(self.refused_write()))
+                error = self.refused("unavailable", "kv put theme red")
+                self.assertIn("--accept-clock", json.dumps(error))
                 self.braid(f"{way_back} --accept-clock")
                 done = self.start("kv put theme blue")
                 self.assertEqual((done.returncode, done.stderr), (0, b""))
                 self.assertAlmostEqual(self.json("doctor")["commit_time_ahead_ms"] / 1000,
                                        300 * DAY, delta=HOUR)
                 self.advance(-2 * DAY)
-                self.refused_write()
+                self.refused("unavailable", "kv put theme red")
                 self.advance(2 * DAY)
                 self.verify()
-
-    def refused_write(self):
-        done = self.start("kv put theme red --json")
-        error = json.loads(done.stderr.splitlines()[-1])
-        self.assertEqual((done.returncode, error["code"]), (5, "unavailable"))
-        return error
 
     def test_the_first_write_warns_and_the_server_reports_the_lead(self):
         self.create()
