@@ -79,6 +79,35 @@ TEST_F(LayersChangeTest, AreReplayedToTheSameRootAndState) {
   EXPECT_EQ(table::encode_folds(replayed.folds), table::encode_folds(layers().folds));
 }
 
+// T16 C4
+TEST_F(LayersChangeTest, GapHidesOnlyItsVersionsAndOutlastsAnEarlierFold) {
+  ASSERT_TRUE(bench_.load({aged("a", 1)}).ok());
+  const Position kept = bench_.roots.get()->position;
+  LayersRequest earlier = fold_of_persons();
+  ASSERT_TRUE(bench_.load({aged("a", 2)}).ok());
+  const Position between = bench_.roots.get()->position;
+  ASSERT_TRUE(bench_.load({aged("a", 3)}).ok());
+  const Position last = bench_.roots.get()->position;
+  ASSERT_TRUE(bench_.sequencer->publish_layers(fold_of_persons()).ok());
+  LayersRequest gap = floor_at(last);
+  gap.change.floors.front().after = kept;
+
+  ASSERT_TRUE(bench_.sequencer->publish_layers(gap).ok());
+  earlier.based_on = {basis_on(*bench_.roots.get())};
+  ASSERT_TRUE(bench_.sequencer->publish_layers(earlier).ok());
+
+  const auto followed = bench_.replay();
+  ASSERT_TRUE(followed.ok()) << to_string(followed.error());
+  for (const auto& files : {bench_.roots.get()->layers, followed->root->layers}) {
+    EXPECT_EQ(files->at(kPerson, kMain, kept)->folded_up_to, kept);
+    EXPECT_EQ(code_of(files->at(kPerson, kMain, between)), "history_reclaimed");
+    EXPECT_EQ(files->at(kPerson, kMain, last)->folded_up_to, last);
+  }
+  gap = floor_at(last);
+  gap.change.floors.front().after = between;
+  EXPECT_FALSE(bench_.sequencer->publish_layers(gap).ok());
+}
+
 // G6
 TEST_F(LayersChangeTest, OnLayersThatOthersChangedIsRefused) {
   ASSERT_TRUE(bench_.load({aged("a", 1)}).ok());
@@ -186,6 +215,24 @@ TEST(LayersChangeFaults, AnswersAreTrueWhateverBecomesOfAppends) {
 }
 
 // ---- records ------------------------------------------------------------------------------------
+
+TEST(LayersRecord, GapsHaveTheDocumentedBytes) {
+  const std::vector<table::Floor> gap{{TableId{2}, BranchIncarnation{1}, Position{9}, Position{4}}};
+  const std::string bytes = table::encode_floors(gap);
+  EXPECT_EQ(base::hex(bytes),
+            "0001"
+            "0200000000000000"
+            "0100000000000000"
+            "0900000000000000"
+            "0400000000000000");
+  EXPECT_EQ(*table::decode_floors(bytes), gap);
+  const auto fold =
+      std::make_shared<const table::Fold>(table::Fold{kPerson, kMain, Position{9}, {}});
+  const std::string stored = table::stored_fold(fold, true, Position{4});
+  EXPECT_EQ(base::hex(stored.substr(0, 9)), "020400000000000000");
+  EXPECT_EQ(table::decode_stored_fold(stored)->after, Position{4});
+  EXPECT_FALSE(table::decode_stored_fold(table::stored_fold(fold, true, Position{9})).ok());
+}
 
 TEST(LayersRecord, WithoutAChangeOrWithOtherSectionsIsCorrupt) {
   env::SeededRandom random{1};

@@ -109,7 +109,8 @@ class Format1(StoredGraph):
                 # Only this store has a nullable vector, whose new data files need format 4.
                 self.assert_format(4 if packed.parent.name == "graph" else 1)
                 self.write("cleanup", "g", "--keep", "1", "--yes")
-                self.assert_format(6)
+                # Only this store has commits between a fork point and the last one.
+                self.assert_format(7 if packed.parent.name == "branches" else 6)
                 self.assert_verifies()
 
 

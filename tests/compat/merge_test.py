@@ -123,7 +123,7 @@ class Format2(Revisions):
     def test_maintenance_keeps_everything(self):
         self.write("optimize", "g", "--all")
         self.write("cleanup", "g", "--keep", "1", "--yes")
-        self.assert_as_made(disk_format=6)
+        self.assert_as_made(disk_format=7)
 
 
 class Format2FromCheckpoint(Format2):
