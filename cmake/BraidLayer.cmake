@@ -34,7 +34,9 @@ function(braid_layer name)
   # Flags that the user chose stay as they are.
   if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_FLAGS_RELEASE STREQUAL "-O3 -DNDEBUG")
     if(name IN_LIST BRAID_COLD_LAYERS)
-      target_compile_options(braid_${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+      # At this level g++ 12 takes a checked std::optional for uninitialised.
+      target_compile_options(braid_${name} PRIVATE
+        "$<$<CONFIG:Release>:-O1;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>>")
     elseif(NOT name IN_LIST BRAID_HOT_LAYERS)
       target_compile_options(braid_${name} PRIVATE $<$<CONFIG:Release>:-O2>)
     endif()
