@@ -116,7 +116,7 @@ class FileAuthenticator final : public Authenticator {
     if (!is_signed)
       return bearer(**file, *net::find_header(request.headers, "authorization"), now_ms);
     BRAID_ASSIGN(Identity who, verify_signature(**file, request, now_ms, is_new));
-    if (is_new && who.nonce) BRAID_TRY(nonces_.add(who, *who.nonce, now_ms));
+    if (is_new && who.nonce) BRAID_TRY(nonces_.add(who, *who.nonce, env_.clock));
     return who;
   }
 

@@ -6,10 +6,15 @@
 
 namespace braid::identity {
 
-Status NonceCache::add(const Identity& who, const RequestNonce& nonce, std::int64_t now_ms) {
+Status NonceCache::add(const Identity& who, const RequestNonce& nonce, const env::Clock& clock) {
+  const std::int64_t now_ms = clock.now_ms();
+  const std::int64_t steady_ms = clock.steady_ns() / 1'000'000;
   const std::uint64_t prefix = base::ByteReader(nonce.digest).u64();
+  const auto has_expired = [&](const Entry& entry) {
+    return entry.expires_ms < now_ms && entry.expires_steady_ms < steady_ms;
+  };
   const env::Lock lock(mutex_);
-  for (; !by_age_.empty() && by_age_.front().expires_ms < now_ms; by_age_.pop_front()) {
+  for (; !by_age_.empty() && has_expired(by_age_.front()); by_age_.pop_front()) {
     prefixes_.erase(by_age_.front().prefix);
     --*by_age_.front().actor_count;
   }
@@ -22,7 +27,7 @@ Status NonceCache::add(const Identity& who, const RequestNonce& nonce, std::int6
   }
   ++count;
   prefixes_.insert(prefix);
-  by_age_.push_back({prefix, nonce.expires_ms, &count});
+  by_age_.push_back({prefix, nonce.expires_ms, steady_ms + (nonce.expires_ms - now_ms), &count});
   return Unit{};
 }
 

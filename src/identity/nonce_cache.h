@@ -11,6 +11,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "env/clock.h"
 #include "env/mutex.h"
 #include "identity/authenticator.h"
 
@@ -21,8 +22,8 @@ class NonceCache {
   explicit NonceCache(std::size_t per_actor_max = 4'000'000) : per_actor_max_(per_actor_max) {}
 
   /// `unauthenticated` for a known nonce. A nonce is never evicted before it expires, so an actor
-  /// with too many gets `busy`.
-  Status add(const Identity& who, const RequestNonce& nonce, std::int64_t now_ms)
+  /// with too many gets `busy`. It must expire by both clocks, because the wall clock may go back.
+  Status add(const Identity& who, const RequestNonce& nonce, const env::Clock& clock)
       BRAID_EXCLUDES(mutex_);
 
  private:
@@ -30,6 +31,7 @@ class NonceCache {
     /// The first bytes of the digest. A collision can only refuse a request.
     std::uint64_t prefix;
     std::int64_t expires_ms;
+    std::int64_t expires_steady_ms;
     std::size_t* actor_count;
   };
 

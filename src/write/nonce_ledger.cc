@@ -45,11 +45,19 @@ Status collect_nonce(const log::Record& record, StoredNonces& nonces) {
 Status NonceLedger::check(const RequestNonce& nonce) {
   const std::int64_t now_ms = store_.env.clock.now_ms();
   const env::Lock lock(mutex_);
+  if (now_ms <= forgotten_until_ms_) {  // the clock has gone back
+    unread_ = opened_at_;
+    unread_ms_max_ = INT64_MAX;
+    forgotten_until_ms_ = 0;
+  }
   // The nonce is remembered from the request's arrival. The margin allows for the time since.
   constexpr std::int64_t kArrivalMs = 60'000;
   BRAID_TRY(
       read_back_to(now_ms - std::max<std::int64_t>(nonce.expires_ms - now_ms, 0) - kArrivalMs));
-  if (now_ms > last_expiry_ms_) stored_ = StoredNonces();
+  if (now_ms > last_expiry_ms_) {
+    stored_ = StoredNonces();
+    forgotten_until_ms_ = last_expiry_ms_;
+  }
   const auto found = stored_.find(base::hex(nonce.digest));
   if (found == stored_.end() || found->second < now_ms) return Unit{};
   return Error(ErrorCode::unauthenticated,

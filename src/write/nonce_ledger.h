@@ -24,7 +24,7 @@ namespace braid::write {
 class NonceLedger {
  public:
   explicit NonceLedger(const history::Store& store)
-      : store_(store), unread_(store.log.tail().last) {}
+      : store_(store), opened_at_(store.log.tail().last), unread_(opened_at_) {}
 
   /// `unauthenticated` if the nonce is stored and has not expired. The first call reads the log
   /// back for as long as this nonce has yet to live.
@@ -44,6 +44,7 @@ class NonceLedger {
   Status read_back_to(std::int64_t time_ms) BRAID_REQUIRES(mutex_);
 
   const history::Store& store_;
+  const Position opened_at_;
   env::Mutex mutex_;
   /// The last record that has not been read, and a bound on its time.
   Position unread_ BRAID_GUARDED_BY(mutex_);
@@ -51,6 +52,8 @@ class NonceLedger {
   /// Expiry times, by digest in hexadecimal.
   std::unordered_map<std::string, std::int64_t> stored_ BRAID_GUARDED_BY(mutex_);
   std::int64_t last_expiry_ms_ BRAID_GUARDED_BY(mutex_) = 0;
+  /// The latest expiry of the nonces that were dropped from `stored_`.
+  std::int64_t forgotten_until_ms_ BRAID_GUARDED_BY(mutex_) = 0;
   std::map<std::string, std::vector<Attached>> attached_ BRAID_GUARDED_BY(mutex_);
 };
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The wall clock steps while a graph is open, as in a server.
 #include "braid/broker.h"
+#include "braid/caller.h"
 #include "braid/work.h"
 #include "domain/simulated_graph.h"
+#include "write/nonce_ledger.h"
 
 namespace braid::graph_test {
 namespace {
@@ -45,6 +47,19 @@ TEST_F(ClockStep, AheadAndBackThenWritesGoOnAndALeaseEndsOnTime) {
   EXPECT_EQ(code_of(queues_.finish(first)), ErrorCode::stale_fence);
   EXPECT_GOOD(queues_.finish(second));
   EXPECT_EQ(findings_of(g_.graph.verify()), "");
+}
+
+TEST_F(ClockStep, AheadAndBackThenAStoredNonceIsStillRefused) {
+  const RequestNonce used{std::string(32, 'a'), g_.machine.clock.now_ms() + kMinuteMs};
+  const auto caller = std::make_shared<Caller>();
+  caller->nonce = used;
+  ASSERT_GOOD(g_.graph.as(caller)->load(rows_of(item("a", 1))));
+  write::NonceLedger reopened((*g_.core->writer())->store());
+  ASSERT_EQ(code_of(reopened.check(used)), ErrorCode::unauthenticated);
+  step(kDayMs);
+  ASSERT_GOOD(reopened.check({std::string(32, 'b'), used.expires_ms + kDayMs}));
+  step(-kDayMs);
+  EXPECT_EQ(code_of(reopened.check(used)), ErrorCode::unauthenticated);
 }
 
 TEST_F(ClockStep, AheadThenRetentionCountsOnlyTheTimeThatHasPassed) {
