@@ -16,6 +16,22 @@ namespace {
 /// How far a requested time may be ahead of the graph's clock.
 constexpr std::int64_t kClocksDifferMs = 60'000;
 
+/// A branch that is deleted takes the record of its expired versions with it. Holding `present`
+/// has then kept only the heads that it shows.
+Status check_not_deleted_since(const manifest::Root& present, const manifest::Root& latest,
+                               const manifest::Branch& shown) {
+  if (&present == &latest || !shown.head) return Unit{};
+  const manifest::Fork& version = shown.forks.front();
+  if (latest.branch(version.branch) != nullptr ||
+      manifest::readers_of(latest.branches)[version.branch] >= version.position)
+    return Unit{};
+  for (const manifest::Branch* const branch : present.branches.list()) {
+    if (branch->head && branch->head->position == version.position) return Unit{};
+  }
+  return Error(ErrorCode::history_reclaimed, "the branch of this commit was deleted")
+      .with("commit", shown.head->id.to_string());
+}
+
 }  // namespace
 
 Error no_branch(const manifest::Root& root, std::string_view name) {
@@ -109,7 +125,9 @@ Result<PastBranch> past_branch(const Store& store, const manifest::Root& present
   }
   auto held = store.roots.hold_as_of(present, shown.head ? shown.head->position : present.position);
   // A cleanup that did not see the root held has already published its new horizon (G7).
-  BRAID_TRY(commit::check_history(*store.roots.get()->layers, shown));
+  const auto latest = store.roots.get();
+  BRAID_TRY(commit::check_history(*latest->layers, shown));
+  BRAID_TRY(check_not_deleted_since(present, *latest, shown));
   return PastBranch{std::move(held), std::move(shown)};
 }
 
