@@ -124,9 +124,6 @@ Result<CredentialSource> choose_source(AwsProfile& profile, std::string_view nam
   if (keys.access_key.empty() != keys.secret_key.empty())
     return Error(ErrorCode::permission, "set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
   if (!keys.access_key.empty()) return CredentialSource{.keys = keys};
-  const std::string token_file =
-      first_given({setting("AWS_WEB_IDENTITY_TOKEN_FILE"), profile["web_identity_token_file"]});
-  if (!token_file.empty()) return web_identity(token_file, profile, sts_url);
   const auto refusal = [name](std::string_view problem) {
     return Error(ErrorCode::permission, fmt::format("the AWS profile '{}' {}", name, problem));
   };
@@ -136,6 +133,11 @@ Result<CredentialSource> choose_source(AwsProfile& profile, std::string_view nam
     if (keys.access_key.empty() != keys.secret_key.empty())
       return refusal("needs both aws_access_key_id and aws_secret_access_key");
     if (!keys.access_key.empty()) return CredentialSource{.keys = keys};
+  }
+  const std::string token_file =
+      first_given({setting("AWS_WEB_IDENTITY_TOKEN_FILE"), profile["web_identity_token_file"]});
+  if (!token_file.empty()) return web_identity(token_file, profile, sts_url);
+  if (profile["role_arn"].empty()) {
     if (const std::string& command = profile["credential_process"]; !command.empty())
       return CredentialSource{.kind = CredentialSource::Kind::kProcess, .address = command};
     if (profile["sso_session"].empty() && profile["sso_start_url"].empty())

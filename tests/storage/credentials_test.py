@@ -117,9 +117,9 @@ class Credentials(StoreCase):
         machine = self.container | self.instance
         for expected, profile, env in [
                 ("variable None", stored + self.process(), keys | self.web | machine),
-                ("sts1 session", stored + self.process(), self.web | machine),
+                ("stored None", stored + self.process(), self.web | machine),
+                ("sts1 session", self.process(), self.web | machine),
                 ("sts2 session", role, machine),
-                ("stored None", stored + self.process(), machine),
                 ("process session", self.process(), machine),
                 ("container3 session", "", machine),
                 ("instance4 session", "", self.instance)]:
