@@ -230,6 +230,9 @@ Status SharedGraph::reopen_as_reader() {
   const Result<Graph> reader = open_handle(false);
   {
     const env::Lock lock(mutex_);
+    // The poll that noticed the fault may have logged the same code with another remedy.
+    if (!reader && !placement_.failure && reader.error().code() == logged_failure_)
+      log_event("error", "storage_unavailable", to_string(reader.error()));
     placement_.failure.reset();
     if (!reader) placement_.failure = reader.error();
   }

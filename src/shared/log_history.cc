@@ -117,6 +117,14 @@ Status LogHistory::verify(const EntryHeader& head) {
 }
 
 Status check_mirror(LogMirror& mirror, store::LogStore& store) {
+  const auto lost = [](std::uint64_t position) {
+    return Error(ErrorCode::corrupt, "the back end has lost commits that this machine has seen")
+        .with("position", position);
+  };
+  if (const Position first = mirror.newest_truncation(); first != Position{}) {
+    BRAID_ASSIGN(const auto head, read_head(store));
+    if (!head || head->first < first) return lost(first.value);
+  }
   const auto newest = mirror.newest();
   if (!newest) return Unit{};
   BRAID_ASSIGN(const auto stored, store.get(newest->slot));
@@ -124,8 +132,7 @@ Status check_mirror(LogMirror& mirror, store::LogStore& store) {
   if (stored) BRAID_TRY(decode_entry_header(newest->slot, *stored));
   BRAID_ASSIGN(const auto head, read_head(store));
   if (head && newest->slot.position < head->first.value) return Unit{};
-  return Error(ErrorCode::corrupt, "the back end has lost commits that this machine has seen")
-      .with("position", newest->slot.position);
+  return lost(newest->slot.position);
 }
 
 }  // namespace braid::shared

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "shared/log_mirror.h"
 
+#include <algorithm>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -14,6 +16,13 @@ namespace {
 /// Before each entry: u64 position, u32 step, u32 record count, u32 size.
 constexpr std::size_t kPlaceBytes = 20;
 constexpr std::size_t kOpenBlocksMax = 64;
+/// In a cache directory: the first position of the log (u64), as last seen.
+constexpr std::string_view kFirstName = "FIRST";
+
+Position noted_first(env::FileSystem& files, const std::string& cache_path) {
+  const auto bytes = env::read_file(files, env::join(cache_path, kFirstName), 8);
+  return bytes && bytes->size() == 8 ? Position{base::ByteReader(*bytes).u64()} : Position{};
+}
 
 }  // namespace
 
@@ -66,21 +75,25 @@ void LogMirror::discard(const std::string& path) {
 }
 
 void LogMirror::add(const EntryHeader& header, std::string_view bytes) {
-  const std::string path = path_of(header.slot.position);
   const env::Lock lock(mutex_);
-  if (header.record_count == 0 || header.slot.position < first_.value) return;
+  if (header.record_count > 0 && header.slot.position >= first_.value)
+    append_entry(header.slot, header.record_count, bytes);
+}
+
+void LogMirror::append_entry(store::Slot slot, std::uint32_t record_count, std::string_view bytes) {
+  const std::string path = path_of(slot.position);
   Block* const block = block_at(path, true);
-  if (block == nullptr || block->places.contains(header.slot.position)) return;
-  const Place place{header.slot.step, header.record_count, static_cast<std::uint32_t>(bytes.size()),
+  if (block == nullptr || block->places.contains(slot.position)) return;
+  const Place place{slot.step, record_count, static_cast<std::uint32_t>(bytes.size()),
                     block->end + kPlaceBytes};
   base::ByteWriter out;
-  out.u64(header.slot.position);
+  out.u64(slot.position);
   out.u32(place.step);
   out.u32(place.record_count);
   out.u32(place.size_bytes);
   out.raw(bytes);
   if (!block->file->write_at(block->end, out.view())) return discard(path);
-  block->places[header.slot.position] = place;
+  block->places[slot.position] = place;
   block->end += out.size();
   budget_.add(path, block->end);
 }
@@ -121,13 +134,37 @@ std::optional<store::SlotEntry> LogMirror::newest() {
 void LogMirror::remove_before(Position first) {
   const env::Lock lock(mutex_);
   first_ = first;
+  const std::string cache_path = env::parent_of(directory_);
+  if (first > std::max(Position{1}, noted_first(files_, cache_path))) {
+    base::ByteWriter out;
+    out.u64(first.value);
+    std::ignore = env::replace_file(files_, env::join(cache_path, kFirstName), out.view());
+  }
   const std::string boundary = path_of(first.value);
   for (const std::string& path : budget_.paths()) {
     if (path < boundary) discard(path);
   }
   const Block* const block = block_at(boundary, false);
-  if (block != nullptr && !block->places.empty() && block->places.begin()->first < first.value)
-    discard(boundary);
+  if (block == nullptr || block->places.empty() || block->places.begin()->first >= first.value)
+    return;
+  // A salvage needs the later entries, which include the record of the truncation.
+  const std::unique_ptr<env::File> old = std::move(open_[boundary].file);
+  const std::map<std::uint64_t, Place> kept(block->places.lower_bound(first.value),
+                                            block->places.end());
+  discard(boundary);
+  for (const auto& [position, place] : kept) {
+    if (const auto bytes = env::read_exactly(*old, boundary, place.offset, place.size_bytes))
+      append_entry({position, place.step}, place.record_count, *bytes);
+  }
+}
+
+Position LogMirror::newest_truncation() const {
+  const std::string graph_path = env::parent_of(env::parent_of(directory_));
+  const auto numbers = files_.list(graph_path);
+  Position newest;
+  for (const std::string& number : numbers ? *numbers : std::vector<std::string>())
+    newest = std::max(newest, noted_first(files_, env::join(graph_path, number)));
+  return newest;
 }
 
 }  // namespace braid::shared

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Local copies of the log entries that hold records, in one file for each 1,024 positions.
-// Nothing is synced, and a failure only makes an entry absent. Threads: any.
+// No entry is synced, and a failure only makes an entry absent. Threads: any.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +22,11 @@ class LogMirror {
   /// The entry with this record. Its checksum holds.
   std::optional<store::SlotEntry> find(Position position);
   std::optional<store::SlotEntry> newest();
-  /// Removes at least the entries before `first`.
+  /// Removes the entries before `first`, and notes that the log was truncated there.
   void remove_before(Position first);
+  /// The latest truncation that any cache directory of the graph on this machine has noted. It is
+  /// the only trace of the removed entries if the back end loses that truncation.
+  Position newest_truncation() const;
 
  private:
   struct Place {
@@ -45,6 +48,8 @@ class LogMirror {
   std::optional<store::SlotEntry> find_in(const std::string& path, std::uint64_t position)
       BRAID_REQUIRES(mutex_);
   void discard(const std::string& path) BRAID_REQUIRES(mutex_);
+  void append_entry(store::Slot slot, std::uint32_t record_count, std::string_view bytes)
+      BRAID_REQUIRES(mutex_);
 
   env::FileSystem& files_;
   const std::string directory_;

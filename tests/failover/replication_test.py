@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cli"))
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "server"))
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "storage"))
-from graph_case import node
+from graph_case import BRAID, node
 from server_case import ServerCase
 from services import Postgres
 
@@ -133,6 +133,37 @@ class Asynchronous(ReplicatedCase):
         self.assertIn(b"lost", b"".join(
             file.read_bytes() for file in pathlib.Path(command[2]).glob("*/mirror/*")))
         self.assertEqual(list(self.people()), ["old"])
+
+    def lose_a_truncation(self, *command, then):
+        self.environment["BRAID_LEASE_MS"] = "2000"
+        self.serve_graph()
+        self.assertEqual(self.write("gone").status, 200)
+        self.stop_replication()
+        self.assertEqual(self.write("lost").status, 200)
+        self.run_on_server(*command)
+        for name in then:
+            self.assertEqual(self.write(name).status, 200)
+        self.primary.fail_over_to(self.standby)
+        self.assertGreaterEqual(self.write("later").status, 500)
+        self.wait_until(lambda: ".lost" in self.server.log_file.read_text())
+        self.assertGreaterEqual(self.write("later").status, 500)
+        self.server.stop()
+        self.refused("corrupt", "export")
+        self.braid("repair --into", self.folder / "salvaged")
+        self.graph = self.folder / "salvaged"
+        return sorted(self.people())
+
+    def run_on_server(self, name, *words):
+        subprocess.run([BRAID, name, f"{self.server.url}/graphs/g", *words, "--yes"], check=True,
+                       env=self.environment, stdout=subprocess.DEVNULL)
+
+    def test_lost_cleanup_is_noticed_and_salvaged(self):
+        self.assertEqual(self.lose_a_truncation("cleanup", "--keep", "1", then=[]),
+                         ["gone", "lost", "old"])
+
+    def test_lost_erasure_is_noticed_and_salvaged(self):
+        self.assertEqual(self.lose_a_truncation("erase", "--node", "Person", "gone", then=["last"]),
+                         ["last", "lost", "old"])
 
     def test_other_entry_in_the_slot_of_the_predecessor_is_noticed(self):
         self.lose_a_commit()

@@ -77,8 +77,10 @@ class SharedLogPlace {
  private:
   Ulid new_id() { return env::make_ulid(clock_, env_.random); }
   shared::SharedLog::Parts parts() {
-    return {env_, stores, mirrors_.emplace_back(files_, "/" + new_id().to_string(), 1U << 20U),
-            false};
+    const std::string cache = "/" + new_id().to_string();
+    for (const std::string& folder : {cache, cache + "/0"})
+      EXPECT_TRUE(files_.create_directory(folder));
+    return {env_, stores, mirrors_.emplace_back(files_, cache + "/0/mirror", 1U << 20U), false};
   }
 
   env::MemoryFileSystem files_;
