@@ -213,6 +213,7 @@ class Verifier {
     if (record.type == state::number_of(state::RecordType::erasure)) {
       BRAID_ASSIGN(const commit::Erasure erasure, commit::erasure_of(record));
       rows_.add_erased(erasure.hash_of_rows);
+      if (erasure.principal.empty()) rows_.forget_erased_hash();  // a salvage wrote the record
     }
     if (record.type == state::number_of(state::RecordType::fold)) {
       BRAID_ASSIGN(const commit::LayersChange change, commit::decode_layers_change(record));

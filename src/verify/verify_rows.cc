@@ -532,7 +532,7 @@ void VerifiedRows::check_hash(const manifest::Branch& branch, const schema::Sche
   actual += erased_hash_;
   // An erasure logs the sum for main only. Another branch has no forks if main was still empty.
   if (branch.name != manifest::kMainBranch && has_erasure_) return;
-  if (actual == branch.content_hash) return;
+  if (!knows_erased_hash_ || actual == branch.content_hash) return;
   note_(Error(ErrorCode::corrupt, "the content hash of a branch is not that of its rows")
             .with("branch", branch.name));
 }

@@ -40,6 +40,8 @@ class VerifiedRows {
             const std::shared_ptr<const schema::Catalog>& catalog);
   /// The hash and the counts of the next commit include rows that were erased from it.
   void expect_erased_rows(Position commit) { with_erased_rows_ = commit; }
+  /// The content hash of main can no longer be checked.
+  void forget_erased_hash() { knows_erased_hash_ = false; }
   /// What erased rows contribute to the content hash of main.
   void add_erased(const base::Hash128& hash) {
     erased_hash_ += hash;
@@ -158,6 +160,7 @@ class VerifiedRows {
   std::map<Table, Position> whole_;
   Position with_erased_rows_;
   base::Hash128 erased_hash_;
+  bool knows_erased_hash_ = true;
   bool has_erasure_ = false;
   /// Row ids by table and row version.
   std::map<std::pair<TableId, Position>, std::set<std::string_view>> counted_;

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Backups of damaged graphs, and damaged backups."""
 
+import hashlib
 import shutil
 import unittest
 
@@ -106,6 +107,16 @@ class DamagedBackups(DamageCase):
         self.assertEqual(self.restored(f"--skip-damaged --at {second}", status=6)["commit"], second)
         flip(self.object_with("marker-1"))
         self.fails("corrupt", "restore b none --skip-damaged")
+
+    def test_restore_names_an_erasure_that_it_undoes(self):
+        self.ask("erase g --node Item i1 --yes")
+        self.ask("cleanup g --keep 1 --yes")
+        self.ask("backup g b")
+        image = hashlib.sha256(self.file("g/archive/*.image").read_bytes()).hexdigest()
+        self.file(f"b/data/0000000002/{image}").unlink()
+        report = self.restored("--skip-damaged", status=6)
+        self.assertEqual(self.items("r"), [1])
+        self.assertIn("erase it again", report["lost"][1])
 
     def test_restore_takes_intact_copies_from_other_backups(self):
         self.ask("backup g b --full")

@@ -120,6 +120,15 @@ class Repair(BackupCase):
         self.salvage([1, 2, 3])
         self.ask(f"show s {self.made[2]}")
 
+    def test_an_erasure_outlives_the_log(self):
+        self.ask("erase g --node Item i2 --yes")
+        self.add(4)
+        shutil.rmtree(self.folder / "g/log")
+        self.salvage([1, 3])
+        self.assertEqual(len(self.ask("erasures s")["rows"]), 1)
+        self.ask("erase s --node Item i3 --yes")
+        self.assertEqual(self.ask("verify s")["findings"], [])
+
     def test_a_truncated_graph(self):
         self.truncate()
         kept = self.add(4)

@@ -94,19 +94,17 @@ Result<PruneReport> prune_location(std::string_view location, const PruneOptions
   }
   PruneReport report{kept->expired_count};
   BRAID_ASSIGN(const auto listed, backups.objects().list({.prefix = "data/"}));
-  std::vector<store::ObjectInfo> unused;
+  std::vector<std::string> unused;
   for (const store::ObjectInfo& object : listed) {
     const auto writer = backup_of_key(object.key);
-    if (!kept->keys.contains(object.key) && writer && *writer <= backups.newest())
-      unused.push_back(object);
-  }
-  for (std::size_t i = 0; i < report.backups_removed; ++i)
-    BRAID_TRY(backups.objects().remove(manifest_key(backups.numbers()[i])));
-  for (const store::ObjectInfo& object : unused) {
-    BRAID_TRY(backups.objects().remove(object.key));
+    if (kept->keys.contains(object.key) || !writer || *writer > backups.newest()) continue;
+    unused.push_back(object.key);
     report.objects_removed += 1;
     report.bytes_removed += object.size_bytes;
   }
+  for (std::size_t i = 0; i < report.backups_removed; ++i)
+    BRAID_TRY(backups.objects().remove(manifest_key(backups.numbers()[i])));
+  BRAID_TRY(backups.objects().remove_all(unused));
   return report;
 }
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -428,6 +429,24 @@ Result<CopyReport> fill_with_intact_files(Source& source, Selection selection,
   return report;
 }
 
+void note_lost_records(const BackupStore& backups, const BackupHistory& all, Position kept,
+                       std::vector<std::string>& lost) {
+  lost.push_back(fmt::format("the log records {} to {}, on all branches and domains",
+                             kept.next().value, all.end.position.value));
+  for (const BackupManifest& backup : all.logs) {
+    if (backup.end().last <= kept) continue;
+    const auto note = [&](const log::Record& record) {
+      if (record.position > kept) note_lost_erasure(record, lost);
+      return Status(Unit{});
+    };
+    BackupSource source(backups, backup, all.files);
+    // Damage has been reported already.
+    if (const Position archived = backup.origin.start().last; archived > kept)
+      std::ignore = FetchedArchive(source).read(kept.next(), archived, note);
+    std::ignore = source.read_records(backup.end().last, note);
+  }
+}
+
 Result<CopyReport> restore_intact_part(const BackupStore& backups, std::uint64_t number,
                                        std::string_view destination,
                                        const RestoreOptions& options) {
@@ -448,10 +467,8 @@ Result<CopyReport> restore_intact_part(const BackupStore& backups, std::uint64_t
   const bool has_point = options.commit || options.time_ms;
   BRAID_ASSIGN(const RestorePoint found, has_point ? find_point(backups, all, options, &skipped)
                                                    : find_last_intact(backups, all, skipped));
-  if (!has_point && found.point.position < all.end.position) {
-    lost.push_back(fmt::format("the log records {} to {}, on all branches and domains",
-                               found.point.position.next().value, all.end.position.value));
-  }
+  if (!has_point && found.point.position < all.end.position)
+    note_lost_records(backups, all, found.point.position, lost);
   BackupSource source(backups, *found.backup, all.files, &skipped);
   source.end_with(found.added);
   LooseFiles loose;

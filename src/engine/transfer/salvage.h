@@ -38,6 +38,9 @@ Result<CopyReport> fill_without_lost_blobs(Source& source, const HistoryPoint& p
 Status salvage_up_to(GraphSource& source, const HistoryPoint& point, LooseFiles loose,
                      const RepairOptions& options, RepairReport& report);
 
+/// Adds to `lost` that the erased data is back, if the record is an erasure.
+void note_lost_erasure(const log::Record& record, std::vector<std::string>& lost);
+
 /// The record that would follow `before`, which then moves over it.
 log::Record chain_record(log::LogTail& before, const log::RecordDraft& draft);
 

@@ -7,8 +7,10 @@
 
 #include <fmt/format.h>
 
+#include "archive/entry_file.h"
 #include "archive/found_manifest.h"
 #include "braid/blob.h"
+#include "commit/erasure.h"
 #include "engine/graph_core.h"
 #include "engine/transfer/destination.h"
 #include "engine/transfer/graph_source.h"
@@ -19,6 +21,7 @@
 #include "log/salvage.h"
 #include "recovery/archive_keys.h"
 #include "shared/salvaged_log.h"
+#include "state/keys.h"
 #include "state/rocks_state.h"
 #include "store/stores.h"
 
@@ -92,6 +95,7 @@ void report_lost_records(const DamagedGraph& graph, RepairReport& report) {
   std::uint64_t met = 0;
   const auto note = [&](const log::Record& record) -> Status {
     met += 1;
+    note_lost_erasure(record, report.lost);
     LastCommit found;
     if (report.commits_lost.size() < kLostCommitsMax && found.advance(record))
       report.commits_lost.push_back(*found.id);
@@ -137,6 +141,26 @@ Result<archive::FileRef> write_key_file(const archive::Folder& folder, GraphSour
   return keys.finish();
 }
 
+/// The erasure that wrote the archive, if one did. Its record must follow the archive.
+Result<std::optional<log::RecordDraft>> erasure_after(const DamagedGraph& graph,
+                                                      const archive::Folder& folder,
+                                                      const archive::Manifest& archived) {
+  const Position next = archived.up_to.last.next();
+  std::optional<log::RecordDraft> draft;
+  BRAID_TRY(archive::read_entries(folder, archived.image, [&](const state::StateWrite& entry) {
+    if (entry.key == commit::kErasureKey && entry.value == state::position_value(next))
+      draft = commit::make_erasure({"", "repair: the record is lost"}, folder.env.random);
+    return Status(Unit{});
+  }));
+  const Status read = graph.read_log(next, next, [&](const log::Record& record) {
+    if (draft && record.type == draft->type && record.previous_hash == archived.up_to.hash)
+      draft->sections = record.sections;
+    return Status(Unit{});
+  });
+  if (!read && !is_damage(read.error())) return read.error();
+  return draft;
+}
+
 /// If the log does not lead from the archive to its truncation record, the archive gets a new one,
 /// which ends the salvaged log.
 Result<bool> salvage_archive(DamagedGraph& graph, const std::vector<Origin>& origins,
@@ -157,11 +181,21 @@ Result<bool> salvage_archive(DamagedGraph& graph, const std::vector<Origin>& ori
   }
   GraphSource archived(files, graph.path, {graph.stamp, *found, {}, {}}, {});
   BRAID_ASSIGN(found->keys.emplace_back(), write_key_file(folder, archived));
-  const log::LogTail end = found->up_to;
+  const auto erasure = erasure_after(graph, folder, *found);
+  if (!erasure) return is_damage(erasure.error()) ? Result<bool>(false) : erasure.error();
+  log::LogTail end = found->up_to;
+  std::vector<log::Record> added;
+  if (*erasure) added.push_back(chain_record(end, **erasure));
   log::LogTail tail = end;
-  const log::Record record = chain_record(tail, archive::make_record(*found, machine.random));
-  GraphSource source(files, graph.path, {graph.stamp, *found, record.position, {}},
-                     [&](Position, Position, const auto& visit) { return visit(record); });
+  const log::Record& record =
+      added.emplace_back(chain_record(tail, archive::make_record(*found, machine.random)));
+  const auto read_added = [&](Position first, Position last, const auto& visit) -> Status {
+    for (const log::Record& one : added) {
+      if (first <= one.position && one.position <= last) BRAID_TRY(visit(one));
+    }
+    return Unit{};
+  };
+  GraphSource source(files, graph.path, {graph.stamp, *found, record.position, {}}, read_added);
   bool is_whole = false;
   const auto walked = walk_timeline(source, record.position,
                                     [&](const Moment& moment) { is_whole = moment.has_rows; });
@@ -186,6 +220,14 @@ Position first_bad_record(const std::vector<Error>& findings) {
     first = std::min(first, position);
   }
   return first;
+}
+
+void note_lost_erasure(const log::Record& record, std::vector<std::string>& lost) {
+  if (record.type != state::number_of(state::RecordType::erasure)) return;
+  std::string text = fmt::format(
+      "the erasure at position {}; the new graph may hold the erased data, so erase it again",
+      record.position.value);
+  if (std::ranges::find(lost, text) == lost.end()) lost.push_back(std::move(text));
 }
 
 log::Record chain_record(log::LogTail& before, const log::RecordDraft& draft) {
