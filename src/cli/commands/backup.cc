@@ -279,12 +279,17 @@ Result<int> run_repair(Context& context) {
   append_field(object, "commits_lost", std::move(commits));
   BRAID_TRY(print_with_findings(context, object, text, report.findings));
   if (report.outcome == RepairReport::Outcome::kRebuilt && !report.findings.empty())
-    context.note("the damage that is listed above has been repaired");
+    context.note("the damage that was found has been repaired");
   if (report.outcome == RepairReport::Outcome::kRebuilt && arguments.has(kInto))
     context.note("no data is lost, so the graph was repaired in place and --into was not used");
   if (report.outcome != RepairReport::Outcome::kDamaged) return 0;
   context.note("nothing was changed; add --into NEW to salvage the graph with these losses");
-  context.note("if only past versions are damaged, expiring them with cleanup loses less");
+  const auto is_of_data_file = [](const Error& finding) {
+    const std::string* const file = finding.detail("file");
+    return file != nullptr && file->find("objects/") != std::string::npos;
+  };
+  if (std::ranges::all_of(report.findings, is_of_data_file))
+    context.note("if only past versions are damaged, expiring them with cleanup loses less");
   return exit_status_of(ErrorCode::corrupt);
 }
 

@@ -38,6 +38,12 @@ class RowListReader {
     input.known_columns = [known] { return known; };
     tabular::InputOpener opener(env);
     BRAID_ASSIGN(const tabular::OpenedInput opened, opener.open(std::move(input), warnings_));
+    if (opened.table == nullptr && opened.records) {
+      return Error(ErrorCode::bad_request, "erase reads a table of keys, not records with \"data\"")
+          .with("file", file)
+          .with("remedy",
+                R"(write each row as {"type": "Person", "id": "ann"}, or export one type as CSV)");
+    }
     std::vector<RowName> rows;
     while (opened.table != nullptr) {
       BRAID_ASSIGN(const std::unique_ptr<tabular::Chunk> chunk, opened.table->next());
