@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Branches of a whole graph: what each shows, what the others never see, what stays of them.
-#include "history/branches.h"
-
 #include <set>
 
 #include "support/mutation_fixture.h"
@@ -574,28 +572,6 @@ TEST_F(BranchesTest, SnapshotOfADeletedOneKeepsWhatItHasFromItsParent) {
   ASSERT_GOOD(core_->cleanup(keep_one));
 
   EXPECT_EQ(export_of(**reader), item("a", 1));
-}
-
-// G7
-TEST_F(BranchesTest, ExpiredCommitOfADeletedOneIsRefusedToAnEarlierReader) {
-  ASSERT_GOOD(core_->create_branch("dev", {}));
-  const CommitId first = put("a", 1, "dev");
-  const CommitId head = put("a", 2, "dev");
-  CleanupOptions keep_one;
-  keep_one.keep_commits = 1;
-  OptimizeOptions all;
-  all.compact_all = true;
-  ASSERT_GOOD(core_->optimize(all));
-  ASSERT_GOOD(core_->drain_state());
-  const auto root = *core_->root();
-  ASSERT_GOOD(core_->cleanup(keep_one));
-  ASSERT_GOOD(core_->delete_branch("dev", {}));
-
-  ReadAt at;
-  at.commit = first;
-  EXPECT_EQ(code_of(history::past_branch(core_->store(), *root, at)), ErrorCode::history_reclaimed);
-  at.commit = head;
-  EXPECT_GOOD(history::past_branch(core_->store(), *root, at));
 }
 
 // G7

@@ -26,7 +26,8 @@ class Gaps(kv_test.StoredGraph):
         self.assert_format(7)
         self.assert_kept_versions()
         for revision in ("v2~1", "v2~3", "v2~4"):
-            self.assertIn(b"history_reclaimed", self.braid("export", "g", "--at", revision, status=3))
+            error = self.braid("export", "g", "--at", revision, status=3)
+            self.assertIn(b"history_reclaimed", error)
 
     def test_one_job_is_deleted_and_the_other_has_no_erased_key(self):
         self.assertIn(b"not_found", self.braid("job", "status", "g", "1", status=3))
