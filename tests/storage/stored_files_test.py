@@ -99,7 +99,8 @@ class OnEveryBackEnd:
             self.use_machine(f"other-{number}")
             error = self.refused("corrupt", "cleanup --keep 1 --yes")
             self.assertIn(key.split(".")[0], str(error))
-            self.assertEqual(self.keys(("objects/", "archive/")), before)
+            # It may have flushed a table before it found the damage.
+            self.assertLessEqual(set(before), set(self.keys(("objects/", "archive/"))))
             self.write(key, good)
         self.assertIn("p0", self.people("--at main~1"))
 
