@@ -248,7 +248,7 @@ class LibpqConnection final : public PostgresConnection {
   /// A cancelled wait for the synchronous standby is only a warning, in the server's language.
   static void receive_notice(void* connection, const PGresult* notice) {
     auto& self = *static_cast<LibpqConnection*>(connection);
-    for (const int field : {PG_DIAG_SOURCE_FUNCTION, PG_DIAG_MESSAGE_PRIMARY}) {
+    for (const char field : {PG_DIAG_SOURCE_FUNCTION, PG_DIAG_MESSAGE_PRIMARY}) {
       const char* const value = self.pq_.resultErrorField(notice, field);
       const std::string_view text = value == nullptr ? "" : value;
       if (text == "SyncRepWaitForLSN" || text.starts_with("canceling wait for synchronous"))
