@@ -16,4 +16,5 @@ if(TARGET braid)
     --faults kill-writer pause-writer restart-storage)
   braid_failover_test(plants run --loopback --seconds 0 --rate 10 --backend postgresql --faults
     --plant cache new-key early-ack false-refusal)
+  braid_label_tests(failover threads faults forwarding replication s3_writer)
 endif()

@@ -2,3 +2,6 @@
 braid_test(merge_suite LAYERS engine LABELS unit)
 braid_label_tests(merge_suite threads concurrent_merge)
 braid_label_tests(merge_suite sanitize)
+if(BRAID_SANITIZE)
+  set_property(TEST merge_suite.random_history APPEND PROPERTY ENVIRONMENT BRAID_MERGE_CASES=80)
+endif()

@@ -10,6 +10,10 @@ if(TARGET braid)
   endforeach()
 endif()
 
+if(TARGET braid)
+  braid_label_tests(storage threads credentials graph stored_files)
+endif()
+
 add_executable(store_driver store_driver.cc)
 target_include_directories(store_driver PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(store_driver PRIVATE braid_store)
