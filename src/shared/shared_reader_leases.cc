@@ -27,11 +27,11 @@ constexpr std::string_view kSightingSuffix = ".seen";
 class SharedReaderLeases final : public backend::ReaderLeases {
  public:
   SharedReaderLeases(const env::Env& env, std::shared_ptr<store::ObjectStore> objects,
-                     std::uint32_t period_ms)
+                     std::uint32_t period_ms, const Ulid& cache)
       : env_(env),
         objects_(std::move(objects)),
         period_ms_(period_ms),
-        key_("readers/" + env::make_ulid(env.clock, env.random).to_string()) {}
+        key_("readers/" + cache.to_string()) {}
   ~SharedReaderLeases() override {
     job_.reset();
     if (stored_) std::ignore = objects_->remove(key_);
@@ -68,7 +68,11 @@ class SharedReaderLeases final : public backend::ReaderLeases {
     BRAID_ASSIGN(const auto leases, objects_->list({.prefix = "readers/"}));
     std::optional<Position> found;
     for (const store::ObjectInfo& lease : leases) {
-      if (lease.key == key_) continue;
+      if (lease.key == key_) {
+        const env::Lock publishing(publish_mutex_);
+        if (!stored_) BRAID_TRY(objects_->remove(key_));
+        continue;
+      }
       if (lease.key.ends_with(kSightingSuffix)) {
         const std::string of = lease.key.substr(0, lease.key.size() - kSightingSuffix.size());
         if (std::ranges::find(leases, of, &store::ObjectInfo::key) == leases.end())
@@ -184,8 +188,9 @@ class SharedReaderLeases final : public backend::ReaderLeases {
 }  // namespace
 
 std::unique_ptr<backend::ReaderLeases> make_reader_leases(
-    const env::Env& env, std::shared_ptr<store::ObjectStore> objects, std::uint32_t period_ms) {
-  return std::make_unique<SharedReaderLeases>(env, std::move(objects), period_ms);
+    const env::Env& env, std::shared_ptr<store::ObjectStore> objects, std::uint32_t period_ms,
+    const Ulid& cache) {
+  return std::make_unique<SharedReaderLeases>(env, std::move(objects), period_ms, cache);
 }
 
 }  // namespace braid::shared

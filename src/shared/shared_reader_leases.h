@@ -12,7 +12,9 @@
 namespace braid::shared {
 
 /// A reader's lease lasts 20 periods. A reader that may not write to the store has none.
+/// The lease is named after the locked cache directory, so it replaces that of a killed process.
 std::unique_ptr<backend::ReaderLeases> make_reader_leases(
-    const env::Env& env, std::shared_ptr<store::ObjectStore> objects, std::uint32_t period_ms);
+    const env::Env& env, std::shared_ptr<store::ObjectStore> objects, std::uint32_t period_ms,
+    const Ulid& cache);
 
 }  // namespace braid::shared

@@ -167,7 +167,7 @@ void Storage::start(std::unique_ptr<SharedLog> log, bool is_writer) {
 }
 
 std::unique_ptr<backend::ReaderLeases> Storage::reader_leases() const {
-  return make_reader_leases(env_, stores_.objects, options_.lease_ms);
+  return make_reader_leases(env_, stores_.objects, options_.lease_ms, cache_.id);
 }
 
 }  // namespace braid::shared

@@ -291,6 +291,20 @@ class S3Test(OnEveryBackEnd, StoredFilesCase):
         self.use_machine("new")
         self.assertEqual(self.start("export").returncode, 6)
 
+    def test_restart_with_the_same_cache_ends_the_lease_of_a_killed_reader(self):
+        self.environment["BRAID_LEASE_MS"] = "600000"
+        self.create(rows=[])
+        self.fill_large(0)
+        for commands in [["log"], ["optimize --all", "cleanup"]]:
+            reader = self.spawn("export")
+            reader.stdout.readline()
+            reader.kill()
+            reader.communicate()
+            self.assertEqual(len(self.keys("readers/")), 1)
+            for command in commands:
+                self.braid(command)
+            self.assertEqual(self.keys("readers/"), [])
+
     def test_erased_data_leaves_the_idle_parts_of_a_cache(self):
         self.create(rows=[node("Wilhelmina"), node("Bob")])
         self.braid("mutate --as Maximilian -e", 'insert Person { name: "Carol" }')
