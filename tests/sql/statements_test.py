@@ -89,6 +89,8 @@ ALTER TABLE IF EXISTS missing ADD z UUID DEFAULT uuid()
 CREATE OR REPLACE TABLE memory.t AS SELECT a, a, NULL AS n, [] AS l, {'m': NULL} AS s FROM t
 CREATE OR REPLACE TABLE t AS FROM Item WITH NO DATA
 DROP TABLE IF EXISTS missing CASCADE
+CREATE OR REPLACE TABLE t (a INT USING COMPRESSION rle)
+ALTER TABLE t ADD b INT USING COMPRESSION rle
 CREATE OR REPLACE TABLE t (e ENUM('a', 'b'), v INT[2], j JSON[], i INTERVAL, z TIMETZ,
 + u UUID, n TIMESTAMP_NS, m TIMESTAMP_MS[], h HUGEINT, o UNION(a INT, b TEXT))
 INSERT INTO t VALUES ('b', [1, NULL], ['{"a": 1}', NULL], '1 month -2 days 3 us',
@@ -139,11 +141,8 @@ INVALID = {
         DELETE FROM Item WHERE COLUMNS('k|r') > 0
         DELETE FROM Item USING Item AT (VERSION => 1)
         INSERT INTO Item (k, r) SELECT 9
-        INSERT OR IGNORE INTO t VALUES (1)
-        INSERT OR REPLACE INTO t VALUES (1)
         CREATE TABLE made (a INT DEFAULT sum(1))
-        CREATE TABLE made (a INT DEFAULT unnest([1, 2]))
-        CREATE TABLE made (a INT, PRIMARY KEY (a, A))""",
+        CREATE TABLE made (a INT DEFAULT unnest([1, 2]))""",
     "parse_error": """
         DELETE FROM Item AT (VERSION => 1)
         DELETE FROM Item TABLESAMPLE 1 ROWS
@@ -171,7 +170,6 @@ CREATE TABLE made (a BIGINT REFERENCES Item (k))
 CREATE TABLE made (a INT, b INT AS (a + 1))
 CREATE TABLE made (a TEXT COLLATE NOCASE)
 CREATE TABLE made AS SELECT 'a' COLLATE NOCASE AS a
-CREATE TABLE made (a INT USING COMPRESSION rle)
 CREATE TABLE made AS SELECT 5::UNION(a INT, b TEXT) AS a
 CREATE VIEW made AS SELECT 1
 CREATE INDEX made ON t (a)
@@ -180,7 +178,6 @@ CREATE SCHEMA made
 CREATE TYPE made AS ENUM ('a')
 CREATE MACRO made() AS 1
 ALTER TABLE t ADD b TEXT COLLATE NOCASE
-ALTER TABLE t ADD b INT USING COMPRESSION rle
 ALTER TABLE t ALTER a TYPE TEXT
 ALTER TABLE t ALTER a SET DEFAULT 1
 ALTER TABLE t ADD PRIMARY KEY (a)
@@ -258,6 +255,23 @@ class AgainstDuckDb(SqlCase):
         self.run_both("ALTER TABLE t ADD n TIMESTAMP DEFAULT current_timestamp")
         text = "SELECT [count(DISTINCT u), count(DISTINCT n), sum(r)]::TEXT FROM t"
         self.assertEqual(self.rows(text), self.oracle.run(text))
+
+
+class BeyondDuckDb(SqlCase):
+    def test_no_row_conflicts_in_a_table_without_a_key(self) -> None:
+        self.create()
+        self.write("CREATE TABLE t (a INT)")
+        self.write("INSERT OR IGNORE INTO t VALUES (1), (1)")
+        self.write("INSERT OR REPLACE INTO t VALUES (1)")
+        self.write("INSERT INTO t VALUES (1) ON CONFLICT DO NOTHING")
+        self.assertEqual(self.rows("FROM t"), [(1,)] * 4)
+
+    def test_a_key_can_be_nested_and_can_repeat_a_column(self) -> None:
+        self.create()
+        self.write("CREATE TABLE t (l TEXT[], s STRUCT(a INT), PRIMARY KEY (l, s, L))")
+        self.write("INSERT INTO t VALUES (['a'], {a: 1}), (['a'], {a: 2}), (['b'], {a: 1})")
+        self.fails("key_conflict", "INSERT INTO t VALUES (['a'], {a: 2})")
+        self.assertEqual(self.rows("SELECT count(*) FROM t WHERE l = ['a']"), [(2,)])
 
 
 class InsertOrReplace(SqlCase):

@@ -28,6 +28,35 @@ NOON = utc(2024, 6, 1, 12, 30)
 DOCUMENTS = [{"a": [1, "x", True, None], "b": [1, 2.5], "c": [{"x": 1}, {"y": 2}]}, [[1], ["a"]],
              [[1], 2], {"a": 1, "A": 2}, {"": 1}, [{}, {"a": 1}], [2**53 + 1, 0.5], {}, [],
              [2**64 - 1, -2**63], nested(100)]
+FINDING_THE_FIRST_ROW = [
+    "SELECT n FROM (SELECT n, t AS seen FROM T) WHERE seen = $t",
+    "SELECT n FROM T AS x(n, seen) WHERE seen = $s::TIMESTAMP",
+    "WITH a AS MATERIALIZED (SELECT n, t AS seen FROM T) SELECT n FROM a WHERE seen = $t",
+    "WITH a AS (SELECT n FROM T WHERE t = $t) SELECT n FROM a JOIN a AS b USING (n)",
+    "WITH p AS (SELECT $t AS wanted) SELECT n FROM T JOIN p ON t = wanted",
+    "SELECT n FROM T JOIN (VALUES ($t), (NULL)) v(t) USING (t)",
+    "SELECT n FROM T, (SELECT unnest($rows) AS r) WHERE t = r.t",
+    "SELECT n FROM T, unnest($l) AS v(wanted) WHERE t = wanted",
+    "SELECT n FROM T WHERE t = (SELECT $t)",
+    "SELECT n FROM T WHERE n = 1 AND t = $t::TIMESTAMPTZ",
+    "SELECT n FROM T WHERE n = 1 AND t >= $s AND $s IN (SELECT t FROM T)",
+    "WITH RECURSIVE r(n, x) AS (SELECT n, t FROM T UNION FROM r) SELECT n FROM r WHERE x = $t",
+    "SELECT n FROM T, LATERAL (SELECT t AS seen) WHERE seen = $t",
+    "SELECT n FROM T WHERE t IN (SELECT unnest($l))",
+    "SELECT n FROM T WHERE t = ANY($l)",
+    "SELECT n FROM T WHERE t IN $l",
+    "SELECT n FROM T WHERE list_contains(ts, $t)",
+    "SELECT n FROM T WHERE ts = $l",
+    "SELECT n FROM T WHERE list_filter(ts, x -> x = $t) != []",
+    "SELECT n FROM T WHERE (n, t) = (1, $t)",
+    "SELECT n FROM T WHERE EXISTS (SELECT 1 FROM range(2) WHERE t = $t AND range = n)",
+    "SELECT n FROM T WHERE coalesce(t, now()) = $t",
+    "SELECT n FROM T WHERE t + INTERVAL 1 HOUR = $t + INTERVAL 1 HOUR",
+    "SELECT n FROM T WHERE CASE t WHEN $t THEN true END",
+    "SELECT n FROM T GROUP BY n HAVING max(t) = $t",
+    "SELECT n FROM T QUALIFY max(t) OVER (PARTITION BY n) = $t",
+    "SELECT n FROM (SELECT n, t FROM T UNION ALL SELECT 3, NULL) WHERE t = $t",
+    "SELECT count(*) FROM (SELECT t FROM T INTERSECT SELECT $t)"]
 
 
 class Times(SqlCase):
@@ -67,14 +96,71 @@ class Times(SqlCase):
 
     def test_the_parameter_that_stored_a_time_finds_it(self) -> None:
         precise = NOON.replace(microsecond=123987)
-        self.write("INSERT INTO T (n, t) VALUES (1, $t)", t=precise)
-        for form in (precise, precise.astimezone(OSLO), precise.isoformat()):
-            for test in ("t = $t", "$t <= T.t", "t IN ($t, NULL)", "t BETWEEN $t AND $t"):
+        self.write("INSERT INTO T (n, t) VALUES (1, $t), (2, '9999-01-01')", t=precise)
+        self.write("CREATE TABLE other (t VARCHAR)")
+        for form in (precise, precise.astimezone(OSLO), precise.isoformat(),
+                     braid.Temporal("datetime", "2024-06-01T12:30:00.123987654Z")):
+            for test in ("t = $t", "$t <= T.t AND n = 1", "t IN ($t, NULL)", "t BETWEEN $t AND $t"):
                 self.assertEqual(self.rows(f"SELECT n FROM T WHERE {test}", t=form), [(1,)], test)
-        self.assertEqual(self.rows("SELECT t = $t, microsecond($t) FROM T", t=precise),
-                         [(True, 123987)])
+        self.assertEqual(self.rows("SELECT t = $t, t < $t, microsecond($t) FROM T WHERE n = 1",
+                                   t=precise), [(True, False, 123987)])
+        self.assertEqual(self.rows(f"SELECT n FROM T WHERE t = '{precise}'"), [(1,)])
         self.write("DELETE FROM T WHERE t = $t", t=precise)
-        self.assertEqual(self.rows("SELECT n FROM T"), [])
+        self.assertEqual(self.rows("SELECT n FROM T"), [(2,)])
+
+    def test_a_stored_time_is_found_wherever_it_is_compared(self) -> None:
+        for precise in (NOON.replace(microsecond=123987), utc(1969, 12, 31, 23, 59, 59, 999999)):
+            self.write("INSERT OR REPLACE INTO T (n, t, ts) VALUES (1, $t, [$t]), (2, $u, [$u])",
+                       t=precise, u=precise + dt.timedelta(milliseconds=1))
+            for text in FINDING_THE_FIRST_ROW:
+                with self.subTest(text):
+                    self.assertEqual(self.rows(text, t=precise, s=precise.isoformat(), l=[precise],
+                                               rows=[{"t": precise}]), [(1,)])
+            self.graph.command("optimize")
+
+    def test_a_cut_parameter_uses_the_index(self) -> None:
+        self.write("INSERT INTO T (n, t) SELECT range, $t + to_seconds(range) FROM range(100)",
+                   t=NOON)
+        self.graph.command("optimize")
+        self.assertIn("Access: index", str(self.rows("EXPLAIN ANALYZE SELECT n FROM T WHERE t = $t",
+                                                     t=NOON.replace(microsecond=1))))
+
+    def test_a_user_table_is_compared_with_all_digits(self) -> None:
+        precise = NOON.replace(microsecond=123987)
+        self.write("INSERT INTO T (n, t) VALUES (1, $t)", t=precise)
+        self.write("CREATE TABLE u (k INT, t TIMESTAMP)")
+        self.write("INSERT INTO u VALUES (1, $t), (2, '2024-06-01 12:30:00.123')", t=precise)
+        self.assertEqual(self.rows("SELECT n, k FROM T, u WHERE T.t = $t AND u.t = $t", t=precise),
+                         [(1, 1)])
+
+    def test_sql_and_gq_take_a_parameter_as_the_same_bound(self) -> None:
+        given = {"t": NOON.replace(microsecond=123987)}
+        self.write("INSERT INTO T (n, t) VALUES (1, $t)", **given)
+        for test, count in {"=": 1, ">=": 1, "<=": 1, "<": 0, ">": 0}.items():
+            for language, text in {
+                    "sql": f"SELECT n FROM T WHERE t {test} $t",
+                    "gq": f"query q($t: DateTime) {{ match {{ $x: T\n $x.t {test} $t }}"
+                          " return { $x.n } }"}.items():
+                self.assertEqual(len(list(self.graph.query(text, given, language))), count, text)
+        self.assertEqual(self.graph.query("MATCH (x:T {t: $t}) RETURN x.n", given).scalar(), 1)
+
+    def test_a_date_gets_the_day_in_the_zone_of_the_parameter(self) -> None:
+        self.create("node D { n: I64 @key, d: Date }")
+        night = dt.datetime(2024, 6, 1, 0, 30, tzinfo=PLUS_TWO)
+        for form in (night, night.astimezone(OSLO), night.isoformat(), night.replace(tzinfo=None)):
+            for text in ("INSERT OR REPLACE INTO D VALUES (1, $t)", "UPDATE D SET d = $t",
+                         "INSERT OR REPLACE INTO D SELECT 1, $t"):
+                self.write(text, t=form)
+                self.assertEqual(self.rows("SELECT d FROM D WHERE d = $t::DATE", t=form),
+                                 [(dt.date(2024, 6, 1),)], text)
+
+    def test_a_time_or_duration_can_be_used_as_its_text(self) -> None:
+        for value, text in [(dt.timedelta(hours=1), "PT1H"),
+                            (NOON.astimezone(OSLO), "2024-06-01T14:30+02:00[Europe/Oslo]")]:
+            self.write("INSERT OR REPLACE INTO T (n, s) VALUES (1, $p), (2, 'other')", p=value)
+            self.assertEqual(self.rows("SELECT n FROM T WHERE s = $p", p=value), [(1,)])
+            self.assertEqual(self.rows("SELECT lower($p)", p=value), [(text.lower(),)])
+            self.fails("type_error", "UPDATE T SET f = $p", p=value)
 
     def test_at_time_zone_gives_the_local_time_of_an_instant(self) -> None:
         for form in (NOON, NOON.astimezone(PLUS_TWO)):
@@ -92,7 +178,8 @@ class Times(SqlCase):
                     f"t IN ({instant}, now() + INTERVAL 1 DAY)": [1],
                     f"t BETWEEN {instant} + INTERVAL 1 MICROSECOND AND now()": [2],
                     f"t < {instant} + INTERVAL 1 MICROSECOND": [1],
-                    "t = '2024-06-01 12:30:00.0004'": [], "coalesce(t, now()) >= now()": [3, 4],
+                    "t = TIMESTAMP '2024-06-01 12:30:00.0004'": [],
+                    "coalesce(t, now()) >= now()": [3, 4],
                     "date_diff('day', t, now()) > 1": [1], "t = 'infinity'": [4]}.items():
                 self.assertEqual(self.rows(f"SELECT n FROM T WHERE {condition} ORDER BY n"),
                                  [(n,) for n in keys], condition)
@@ -180,14 +267,28 @@ class Containers(SqlCase):
         self.assertEqual(self.cypher("MATCH (x:T) RETURN x.n, x.s, x.f ORDER BY x.n"),
                          [(1, "a", 1.0), (2, None, 0.5), (3, None, None)])
 
-    def test_a_string_column_refuses_nan_and_mixed_values(self) -> None:
+    def test_a_string_column_refuses_nan_and_values_without_a_common_type(self) -> None:
         self.create("node T { n: I64 @key, s: String?, l: [String]? }")
         self.fails("type_error", "INSERT INTO T (n, s) VALUES (1, $s)", s=math.nan)
-        self.fails("type_error", "INSERT INTO T (n, l) VALUES (1, $l)", l=["a", 1])
-        for texts in (["a", math.nan], ["a", 1], [math.nan]):
+        self.fails("type_error", "INSERT INTO T (n, l) VALUES (1, $l)", l=["a", math.nan])
+        for texts in (["a", math.nan], ["a", [1]], [math.nan]):
             self.fails("type_error", "INSERT INTO T (n, s) SELECT unnest($rows, max_depth := 2)",
                        rows=[{"n": n, "s": text} for n, text in enumerate(texts)])
         self.assertEqual(self.rows("FROM T"), [])
+
+    def test_a_string_column_takes_numbers_beside_strings(self) -> None:
+        self.create("node T { n: I64 @key, s: String?, l: [String]? }")
+        self.write("INSERT INTO T VALUES (0, $s, $l)", s={}, l=["a", 1])
+        self.write("INSERT INTO T (n, s) SELECT unnest($rows, max_depth := 2)",
+                   rows=[{"n": 1, "s": "a"}, {"n": 2, "s": 1}])
+        self.assertEqual(self.cypher("MATCH (x:T) RETURN x.s, x.l ORDER BY x.n"),
+                         [("{}", ["a", "1"]), ("a", None), ("1", None)])
+
+    def test_nan_and_infinities_stay_numbers_beside_numbers(self) -> None:
+        self.create()
+        for value in (math.nan, math.inf, -math.inf):
+            for text in ("SELECT $p UNION ALL SELECT 1", "VALUES ($p), (1.0)"):
+                self.assertEqual(repr(self.rows(text, p=value)), repr([(value,), (1.0,)]))
 
     def test_schemaless_properties_keep_their_types(self) -> None:
         self.create()
@@ -230,6 +331,7 @@ class Containers(SqlCase):
     def test_parameters_that_differ_in_case_are_refused(self) -> None:
         self.create()
         self.fails("bad_request", "SELECT $p, $P", p=1, P=2)
+        self.assertEqual(self.rows("SELECT $p", p=1, P=2), [(1,)])
 
 
 if __name__ == "__main__":

@@ -219,7 +219,7 @@ class UserChange {
 
   /// The first `given` of the columns are those that the statement names; the others have defaults.
   Status insert(Row row, const std::vector<Column>& columns) {
-    if (on_conflict_.empty()) return store(std::move(row), {});
+    if (on_conflict_.empty() || table_.key.empty()) return store(std::move(row), {});
     const std::string key = table_.row_key(key_values(row));
     BRAID_ASSIGN(const auto stored, get(key));
     if (!stored) return store(std::move(row), {});
@@ -235,10 +235,6 @@ class UserChange {
   // All old rows go before the first new one is stored, so that `SET id = id + 1` succeeds.
   Status change_rows() {
     const std::vector<Column> columns = assigned_columns(table_, header_);
-    if (!on_conflict_.empty() && table_.key.empty())
-      return Error(ErrorCode::type_error,
-                   "the table " + table_.name +
-                       " has no primary key, so no row can conflict; use a plain INSERT");
     BRAID_ASSIGN(std::vector<Row> computed, run_.all_rows());
     std::vector<std::pair<std::string, Row>> updated;
     for (Row& values : computed) {

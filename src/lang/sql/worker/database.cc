@@ -9,6 +9,8 @@
 #include <duckdb/planner/binder.hpp>
 #include <duckdb/planner/expression_binder/constant_binder.hpp>
 
+#include "lang/sql/worker/stored_time.h"
+
 namespace braid::sql {
 namespace {
 
@@ -88,6 +90,7 @@ Database::Database(db::shared_ptr<ScanSource> source, std::size_t threads)
   context.RunFunctionInTransaction([&] {
     restrict_functions(context);
     register_timestamp_casts(context);
+    register_stored_time_rule(context);
     db::CreateTableFunctionInfo scan(scan_function(source_));
     db::Catalog::GetSystemCatalog(context).CreateTableFunction(context, scan);
   });
@@ -128,22 +131,6 @@ std::optional<std::size_t> Database::find_table(std::string_view name) const {
     if (same_name(tables()[i].name, name)) return i;
   }
   return std::nullopt;
-}
-
-db::case_insensitive_set_t Database::time_columns() const {
-  db::case_insensitive_set_t times;
-  std::vector<const std::string*> others;
-  for (const TableShape& table : tables()) {
-    for (std::size_t i = 0; i < table.columns.size(); ++i) {
-      if (table.is_of_graph && table.types[i].id() == db::LogicalTypeId::TIMESTAMP) {
-        times.insert(table.columns[i]);
-      } else {
-        others.push_back(&table.columns[i]);
-      }
-    }
-  }
-  for (const std::string* const name : others) times.erase(*name);
-  return times;
 }
 
 void Database::define_tables(const Value::List& definitions, bool for_far_times) {

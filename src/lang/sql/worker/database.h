@@ -17,8 +17,6 @@ class Database {
   db::Connection& connection() { return connection_; }
   const std::vector<TableShape>& tables() const { return source_->tables; }
   std::optional<std::size_t> find_table(std::string_view name) const;
-  /// The names of DateTime properties that no column of another type, or of a user table, has.
-  db::case_insensitive_set_t time_columns() const;
   /// For far times, a DateTime is a TIMESTAMP_MS, which holds them all but does not mix with
   /// TIMESTAMPTZ.
   void define_tables(const Value::List& definitions, bool for_far_times);

@@ -62,9 +62,7 @@ class Session {
 
   std::string answer(const Message& request) {
     try {
-      const bool is_next = field(request, "do") == "next";
-      Message reply = is_next ? next_rows() : start(request, false);
-      if (!is_next && field<bool>(reply, kFarTime)) reply = start(request, true);
+      const Message reply = field(request, "do") == "next" ? next_rows() : start(request);
       if (!columnar::check_fields(reply))
         refuse_feature("so deeply nested a value (cast it to JSON)");
       return encode(reply);
@@ -75,8 +73,21 @@ class Session {
   }
 
  private:
-  Message start(const Message& request, bool has_met_far_time) {
+  Message start(const Message& request) {
+    Message reply = attempt(request, false, false);
+    const bool has_met_far_time = field<bool>(reply, kFarTime);
+    if (has_met_far_time) reply = attempt(request, true, false);
+    if (field<std::uint64_t>(reply, "code") != static_cast<std::uint64_t>(ErrorCode::type_error) ||
+        !parameters_->has_time_with_text())
+      return reply;
+    // The statement may use a time as the text that a string column stores for it.
+    Message second = attempt(request, has_met_far_time, true);
+    return columnar::find_field(second, "error") == nullptr ? second : reply;
+  }
+
+  Message attempt(const Message& request, bool has_met_far_time, bool times_are_text) {
     result_.reset();
+    first_chunk_.reset();
     const std::string& mode = field(request, "do");
     auto statement = parse_statement(field(request, "text"));
     const auto names = statement->named_param_map;
@@ -84,7 +95,8 @@ class Session {
     for (const auto& each : names) parameters.emplace_back(each.first);
     if (mode == "parse")
       return make_fields({{"table", target_of(*statement)}, {"parameters", parameters}});
-    StatementParameters& given = parameters_.emplace(field<Message>(request, "parameters"));
+    StatementParameters& given =
+        parameters_.emplace(field<Message>(request, "parameters"), times_are_text);
     database_.define_tables(field<Value::List>(request, "tables"),
                             has_met_far_time || given.has_far_time());
     if (mode == "write" && target_of(*statement).empty()) {
@@ -114,17 +126,20 @@ class Session {
   }
 
   Message execute(StatementParameters& parameters) {
-    parameters.adapt_to_uses(*plan_.query, database_.time_columns());
+    parameters.adapt_to_uses(*plan_.query);
     db::case_insensitive_map_t<db::BoundParameterData> values;
     for (const auto& [name, index] : plan_.query->named_param_map) {
       if (!parameters.has(name)) return make_fields({{"missing_parameter", name}});
-      values.emplace(name, db::BoundParameterData(parameters.value_of(name)));
+      values.emplace(
+          name, db::BoundParameterData(parameters.value_of(name, plan_.query->query, plan_.types)));
     }
     const auto pending = database_.connection().PendingQuery(std::move(plan_.query), values, true);
     if (pending->HasError()) return describe_error(pending->GetErrorObject());
     if (!plan_.types.empty() && plan_.types.size() != pending->types.size())
       throw db::BinderException("the number of values differs from the number of columns");
     result_ = pending->Execute();
+    // A failure in the first rows must come while start() can still make another attempt.
+    if (parameters.has_time_with_text() && !result_->HasError()) first_chunk_ = result_->Fetch();
     if (result_->HasError()) return describe_error(result_->GetErrorObject());
     return header_with(result_->names, result_->types);
   }
@@ -159,7 +174,8 @@ class Session {
   /// The values of some rows, one row after another; none at the end.
   Message next_rows() {
     if (!result_) return {};
-    const auto chunk = result_->Fetch();
+    const auto chunk = first_chunk_ ? *std::move(first_chunk_) : result_->Fetch();
+    first_chunk_.reset();
     if (result_->HasError()) return describe_error(result_->GetErrorObject());
     Value::List values;
     for (db::idx_t row = 0; chunk && row < chunk->size(); ++row) {
@@ -182,6 +198,8 @@ class Session {
   std::optional<StatementParameters> parameters_;
   ChangePlan plan_;
   db::unique_ptr<db::QueryResult> result_;
+  /// Fetched but not sent; null if the result has no rows.
+  std::optional<db::unique_ptr<db::DataChunk>> first_chunk_;
 };
 
 int serve_parent() {

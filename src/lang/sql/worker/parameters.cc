@@ -5,6 +5,7 @@
 #include <cmath>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include <duckdb/common/type_visitor.hpp>
 #include <duckdb/parser/expression/list.hpp>
@@ -12,6 +13,7 @@
 
 #include "columnar/document_text.h"
 #include "columnar/value_text.h"
+#include "temporal/iso.h"
 
 namespace braid::sql {
 namespace {
@@ -66,7 +68,13 @@ bool is_exact_as_double(const Value& number) {
          std::cmp_less_equal(value_as<std::uint64_t>(number), kExactMax);
 }
 
-db::LogicalType scalar_type(const Siblings& scalars) {
+/// Whether SQL's cast to VARCHAR says what the value is.
+bool has_plain_text(const Value* scalar) { return columnar::find_non_json(*scalar) == nullptr; }
+
+db::LogicalType scalar_type(const Siblings& scalars, bool mixes_as_text) {
+  if (mixes_as_text && std::ranges::any_of(scalars, &Value::is<std::string>) &&
+      std::ranges::all_of(scalars, has_plain_text))
+    return db::LogicalType::VARCHAR;
   db::LogicalType type = to_duckdb(*scalars.front()).type();
   for (const Value* const each : scalars) {
     const db::LogicalType next = to_duckdb(*each).type();
@@ -84,10 +92,10 @@ db::LogicalType scalar_type(const Siblings& scalars) {
   return is_exact ? type : db::LogicalType::JSON();
 }
 
-db::LogicalType common_type(Siblings values);
+db::LogicalType common_type(Siblings values, bool mixes_as_text);
 
 /// Has the members of all objects. A STRUCT needs a member, and its names ignore case.
-db::LogicalType struct_type(const Siblings& objects) {
+db::LogicalType struct_type(const Siblings& objects, bool mixes_as_text) {
   std::vector<std::string> names;
   std::map<std::string, Siblings> members;
   for (const Value* const each : objects) {
@@ -102,24 +110,25 @@ db::LogicalType struct_type(const Siblings& objects) {
   if (names.empty() || members.contains("") || distinct.size() != names.size())
     return db::LogicalType::JSON();
   db::child_list_t<db::LogicalType> types;
-  for (const std::string& name : names) types.emplace_back(name, common_type(members[name]));
+  for (const std::string& name : names)
+    types.emplace_back(name, common_type(members[name], mixes_as_text));
   return db::LogicalType::STRUCT(std::move(types));
 }
 
 /// The type of a column of these values; JSON if no other holds them all.
-db::LogicalType common_type(Siblings values) {
+db::LogicalType common_type(Siblings values, bool mixes_as_text) {
   std::erase_if(values, [](const Value* each) { return each->is_null(); });
   if (values.empty()) return db::LogicalType::SQLNULL;
   const auto lists = std::ranges::count_if(values, &Value::is<Value::List>);
   const auto objects = std::ranges::count_if(values, &Value::is<Value::Object>);
-  if (lists + objects == 0) return scalar_type(values);
-  if (objects == std::ssize(values)) return struct_type(values);
+  if (lists + objects == 0) return scalar_type(values, mixes_as_text);
+  if (objects == std::ssize(values)) return struct_type(values, mixes_as_text);
   if (lists != std::ssize(values)) return db::LogicalType::JSON();
   Siblings elements;
   for (const Value* const list : values) {
     for (const Value& each : *list->as<Value::List>()) elements.push_back(&each);
   }
-  return db::LogicalType::LIST(common_type(std::move(elements)));
+  return db::LogicalType::LIST(common_type(std::move(elements), mixes_as_text));
 }
 
 db::Value value_of_type(const Value& value, const db::LogicalType& type) {
@@ -152,12 +161,12 @@ bool is_false_text(const db::Value& value) {
   if (value.type().id() == db::LogicalTypeId::LIST)
     return std::ranges::any_of(db::ListValue::GetChildren(value), is_false_text);
   if (value.type().IsFloating()) return std::isnan(value.GetValue<double>());
-  return has_json(value.type());
+  return has_json(value.type()) && value.ToString() != "{}";
 }
 
 [[noreturn]] void refuse_false_text() {
   throw db::ConversionException(
-      "a parameter for a string column is NaN, or mixes strings with other types; pass strings, "
+      "a parameter for a string column is NaN, or has no common type; pass strings, "
       "and null for a missing one");
 }
 
@@ -176,36 +185,28 @@ bool makes_json(const db::ParsedExpression& expression) {
                                same_name(db::UserType::GetTypeName(type), "JSON"));
 }
 
-/// Nothing unless the value is the text of a time with digits after the millisecond.
-std::optional<Value> cut_to_milliseconds(const Value& value) {
-  constexpr std::size_t kSecondsEnd = std::string_view("2024-01-31T12:00:00").size();
-  constexpr std::size_t kMillisecondsEnd = kSecondsEnd + 4;
-  std::string text = value_as<std::string>(value);
-  if (text.size() <= kMillisecondsEnd || text[kSecondsEnd] != '.' || text[kSecondsEnd - 3] != ':')
-    return std::nullopt;
-  const std::size_t end = text.find_first_not_of("0123456789", kSecondsEnd + 1);
-  if (end <= kMillisecondsEnd) return std::nullopt;
-  text.erase(kMillisecondsEnd, end - kMillisecondsEnd);
-  return value.tag() == Value::Tag::kNone ? Value(text) : Value::tagged(value.tag(), text);
-}
-
-bool compares(const db::ParsedExpression& expression) {
-  using enum db::ExpressionType;
-  return expression.GetExpressionClass() == db::ExpressionClass::COMPARISON ||
-         expression.type == COMPARE_BETWEEN || expression.type == COMPARE_IN ||
-         expression.type == COMPARE_NOT_IN;
+/// The day in the value's own zone, as Cypher's date() gives it. A TIMESTAMP has only that in UTC.
+std::optional<db::Value> written_day(const Value* value) {
+  if (value == nullptr || value->tag() != Value::Tag::kZonedDateTime) return std::nullopt;
+  const auto moment = temporal::parse_moment(
+      temporal::Kind::date_time, value_as<std::string>(*value), temporal::StatedOffset::trust);
+  if (!moment || !std::in_range<std::int32_t>(moment->days)) return std::nullopt;
+  return db::Value::DATE(db::date_t(static_cast<std::int32_t>(moment->days)));
 }
 
 }  // namespace
 
-StatementParameters::StatementParameters(const Message& given) {
+StatementParameters::StatementParameters(const Message& given, bool times_are_text) {
   for (std::size_t i = 0; i < given.names.size(); ++i) {
-    const auto& parts = value_as<Value::List>(given.values[i]);
-    set_field(values_, given.names[i], unflatten(parts));
-    for (const Value& part : parts) {
+    Value::List parts = value_as<Value::List>(given.values[i]);
+    for (Value& part : parts) {
       has_far_time_ |= !fits_timestamp(value_as<DateTime>(part));
       has_false_text_ |= std::isnan(value_as<double>(part));
+      if (field<std::uint64_t>(value_as<Message>(part), "tag") == 0) continue;
+      has_time_with_text_ = true;
+      if (times_are_text) part = Value(std::string(field(value_as<Message>(part), "text")));
     }
+    set_field(values_, given.names[i], unflatten(parts));
   }
 }
 
@@ -245,10 +246,15 @@ void StatementParameters::assign(Parsed& value, const db::LogicalType& column,
                                  bool is_extended_json) {
   if (column.IsJSONType()) return replace_documents(value, is_extended_json);
   const Value* const given = document_of(*value);
+  if (column.id() == db::LogicalTypeId::DATE) {
+    if (auto day = written_day(given)) replace(value, *std::move(day));
+  }
   if (given == nullptr || !holds_strings(column)) return;
   // As a TIMESTAMP, it would lose its offset on the way to a string.
   if (given->is<std::string>()) return replace(value, db::Value(*given->as<std::string>()));
-  if (is_false_text(value_of_type(*given, common_type({given})))) refuse_false_text();
+  db::Value constant = value_of_type(*given, common_type({given}, true));
+  if (is_false_text(constant)) refuse_false_text();
+  if (constant.type() != common_type({given}, false)) replace(value, std::move(constant));
 }
 
 void StatementParameters::check_assigned(const db::Value& value,
@@ -256,29 +262,22 @@ void StatementParameters::check_assigned(const db::Value& value,
   if (has_false_text_ && holds_strings(column) && is_false_text(value)) refuse_false_text();
 }
 
-void StatementParameters::adapt_times(db::ParsedExpression& expression) {
-  bool has_time_column = false;
-  db::ParsedExpressionIterator::EnumerateChildren(expression, [&](Parsed& child) {
-    has_time_column |=
-        child->type == db::ExpressionType::COLUMN_REF &&
-        time_columns_.contains(child->Cast<db::ColumnRefExpression>().GetColumnName());
-  });
-  const bool cuts = has_time_column && compares(expression);
+void StatementParameters::keep_zones(db::ParsedExpression& expression) {
+  if (expression.type == db::ExpressionType::OPERATOR_CAST) {
+    auto& cast = expression.Cast<db::CastExpression>();
+    if (cast.cast_type.id() == db::LogicalTypeId::DATE) assign(cast.child, cast.cast_type, false);
+  }
+  if (!calls_one_of(expression, {"timezone"})) return;
   // AT TIME ZONE would read a TIMESTAMP as a local time of that zone.
-  const bool needs_zone = calls_one_of(expression, {"timezone"});
   db::ParsedExpressionIterator::EnumerateChildren(expression, [&](Parsed& child) {
-    if (child->type != db::ExpressionType::VALUE_PARAMETER) return;
-    const Value& value = field_value(values_, child->Cast<db::ParameterExpression>().identifier);
-    if (const auto cut = cuts ? cut_to_milliseconds(value) : std::nullopt) {
-      replace(child, to_duckdb(*cut));
-    } else if (needs_zone && (value.is<DateTime>() || value.tag() == Value::Tag::kZonedDateTime)) {
+    const Value* const value = document_of(*child);
+    if (value != nullptr && (value->is<DateTime>() || value->tag() == Value::Tag::kZonedDateTime))
       child = db::make_uniq<db::CastExpression>(db::LogicalType::TIMESTAMP_TZ, std::move(child));
-    }
   });
 }
 
 void StatementParameters::find_uses(Parsed& expression) {
-  adapt_times(*expression);
+  keep_zones(*expression);
   if (makes_json(*expression)) replace_documents(expression, false);
   if (expression->type == db::ExpressionType::SUBQUERY)
     find_uses(*expression->Cast<db::SubqueryExpression>().subquery->node);
@@ -295,25 +294,26 @@ void StatementParameters::find_uses(db::QueryNode& node) {
   });
 }
 
-void StatementParameters::adapt_to_uses(db::SQLStatement& query,
-                                        db::case_insensitive_set_t time_columns) {
-  time_columns_ = std::move(time_columns);
-  const auto may_change = [](const Value& value) {
-    return is_document(value) || cut_to_milliseconds(value).has_value();
-  };
+void StatementParameters::adapt_to_uses(db::SQLStatement& query) {
   if (query.type == db::StatementType::SELECT_STATEMENT &&
-      std::ranges::any_of(values_.values, may_change))
+      std::ranges::any_of(values_.values, is_document))
     find_uses(*query.Cast<db::SelectStatement>().node);
 }
 
-db::Value StatementParameters::value_of(const std::string& name) {
+db::Value StatementParameters::value_of(const std::string& name, std::string_view statement,
+                                        const db::vector<db::LogicalType>& columns) {
   const Value& value = field_value(values_, name);
-  if (std::ranges::count_if(values_.names,
-                            [&](const auto& each) { return same_name(each, name); }) > 1)
+  if (std::ranges::any_of(values_.names, [&](const std::string& each) {
+        return each != name && same_name(each, name) &&
+               (statement.find('$' + each) != std::string_view::npos ||
+                statement.find("$\"" + each) != std::string_view::npos);
+      }))
     throw db::InvalidInputException("two parameters are named $" + name +
                                     ", because SQL ignores case; rename one");
   try {
-    const db::LogicalType type = common_type({&value});
+    const bool mixes_as_text =
+        std::ranges::any_of(columns, holds_strings) && std::ranges::none_of(columns, has_json);
+    const db::LogicalType type = common_type({&value}, mixes_as_text);
     has_false_text_ |= has_json(type) && !replaced_.contains(name);
     return value_of_type(value, type);
   } catch (const db::ConversionException&) {

@@ -208,6 +208,12 @@ void read_scan(db::ClientContext& /*context*/, db::TableFunctionInput& input, db
 
 }  // namespace
 
+bool scans_graph(const db::LogicalGet& get) {
+  if (get.function.bind != bind_scan) return false;
+  const auto& bound = get.bind_data->Cast<BoundScan>();
+  return bound.source->tables[bound.table].is_of_graph;
+}
+
 db::TableFunction scan_function(db::shared_ptr<ScanSource> source) {
   db::TableFunction scan("braid_scan", {db::LogicalType::BIGINT, db::LogicalType::BOOLEAN},
                          read_scan, bind_scan, open_scan, open_reader);
@@ -215,8 +221,7 @@ db::TableFunction scan_function(db::shared_ptr<ScanSource> source) {
   scan.projection_pushdown = true;
   scan.pushdown_complex_filter = [](db::ClientContext&, db::LogicalGet& get, db::FunctionData* data,
                                     db::vector<db::unique_ptr<db::Expression>>& filters) {
-    auto& bound = data->Cast<BoundScan>();
-    FilterCollector collector{get, bound.filters, bound.source->tables[bound.table].is_of_graph};
+    FilterCollector collector{get, data->Cast<BoundScan>().filters, scans_graph(get)};
     for (const auto& filter : filters) collector.collect(*filter);
   };
   scan.get_virtual_columns = virtual_columns;

@@ -35,5 +35,6 @@ struct ScanSource : db::TableFunctionInfo {
 };
 
 db::TableFunction scan_function(db::shared_ptr<ScanSource> source);
+bool scans_graph(const db::LogicalGet& get);
 
 }  // namespace braid::sql

@@ -25,14 +25,14 @@ std::string all_fields(const db::ParseInfo& info) {
 }
 
 void check_all_known(const db::ParseInfo& given, const db::ParseInfo& known) {
-  if (all_fields(given) != all_fields(known))
-    refuse_feature("an option of this statement, such as USING COMPRESSION,");
+  if (all_fields(given) != all_fields(known)) refuse_feature("an option of this statement");
 }
 
 /// The fields of a column that are translated.
 db::ColumnDefinition known_column(const db::ColumnDefinition& column) {
   if (column.Generated()) refuse_feature("a generated column");
   db::ColumnDefinition known(column.Name(), column.Type());
+  known.SetCompressionType(column.CompressionType());  // changes no result
   if (column.HasDefaultValue()) known.SetDefaultValue(column.DefaultValue().Copy());
   return known;
 }
@@ -59,13 +59,13 @@ Message describe_column(Database& database, const db::ColumnDefinition& column) 
 Value::List key_columns(const db::UniqueConstraint& primary, const db::ColumnList& columns) {
   db::vector<std::string> names = primary.GetColumnNames();
   if (primary.HasIndex()) names = {columns.GetColumn(primary.GetIndex()).Name()};
-  db::case_insensitive_set_t seen;
+  const auto has_several_forms = [](const db::LogicalType& each) {
+    return each.IsFloating() || each.id() == db::LogicalTypeId::INTERVAL;
+  };
   for (const std::string& name : names) {
-    if (!seen.insert(name).second)
-      throw db::BinderException("the primary key has the column " + name + " twice");
     if (!columns.ColumnExists(name)) continue;  // the parent reports it
     const db::LogicalType& type = columns.GetColumn(name).Type();
-    if (type.IsNested() || type.id() == db::LogicalTypeId::INTERVAL)
+    if (!type.IsFloating() && db::TypeVisitor::Contains(type, has_several_forms))
       refuse_feature("a primary key of the type " + type.ToString());
   }
   return {names.begin(), names.end()};
