@@ -57,8 +57,6 @@ class PatternTranslator {
 
   struct Flags {
     bool ignores_case = false;
-    /// Has no effect: `i` alone covers all letters.
-    bool has_unicode_case = false;
     bool is_multiline = false;
     bool is_dot_all = false;
     bool has_unix_lines = false;
@@ -224,15 +222,14 @@ class PatternTranslator {
     translated += "(?:";
   }
   void read_flags() {
-    constexpr std::pair<std::string_view, bool Flags::*> kFlags[] = {
-        {"i", &Flags::ignores_case},
-        {"u", &Flags::has_unicode_case},
-        {"m", &Flags::is_multiline},
-        {"s", &Flags::is_dot_all},
-        {"d", &Flags::has_unix_lines}};
+    constexpr std::pair<std::string_view, bool Flags::*> kFlags[] = {{"i", &Flags::ignores_case},
+                                                                     {"m", &Flags::is_multiline},
+                                                                     {"s", &Flags::is_dot_all},
+                                                                     {"d", &Flags::has_unix_lines}};
     for (bool is_on = true, has_more = true; has_more;) {
       has_more = is_on && accept("-");
       if (has_more) is_on = false;
+      if (accept("u")) has_more = true;  // no effect: `i` alone covers all letters
       for (const auto& [letter, flag] : kFlags) {
         if (!accept(letter)) continue;
         flags_.*flag = is_on;
