@@ -4,6 +4,7 @@
 import base64
 import contextlib
 import datetime as dt
+import functools
 import io
 import itertools
 import json
@@ -11,6 +12,7 @@ import numbers
 import os
 import pathlib
 import re
+import unicodedata
 import warnings
 from collections.abc import Iterable, Mapping
 from decimal import Decimal
@@ -28,6 +30,10 @@ _ENDPOINTS = [(first + suffix, second + suffix) for suffix in ("", "_id")
 _MARKERS = {"$object", "$float", "$base64", "$date", "$time", "$localtime", "$datetime",
             "$localdatetime", "$duration"}
 _PLAIN_DIGITS_MAX = 100
+_TYPE_COLUMNS = (":label", "type", "label", "labels", "edge")
+_PLURALS = {"people": "person", "children": "child", "women": "woman", "vertices": "vertex",
+            "ies": "y"}
+_BYTES = (bytes, bytearray, memoryview)
 
 
 def _readable(name: str | os.PathLike[str]) -> pathlib.Path:
@@ -118,7 +124,7 @@ def _typed_cell(value: Any, is_text: bool) -> bytes:
     """NaN has no quotes, which tells it from the string "NaN"."""
     if isinstance(value, Decimal) and value.is_finite():
         return format(value, "f" if abs(value.adjusted()) < _PLAIN_DIGITS_MAX else "e").encode()
-    if isinstance(value, (bytes, bytearray, memoryview)):
+    if isinstance(value, _BYTES):
         try:
             value = str(value, "utf-8") if is_text else "base64:" + base64.b64encode(value).decode()
         except UnicodeError as error:
@@ -129,11 +135,83 @@ def _typed_cell(value: Any, is_text: bool) -> bytes:
     return to_json(value, False)
 
 
-def _typed_line(row: Options, text: bytes | None, strings: set[str]) -> bytes:
+@functools.lru_cache(maxsize=1024)
+def _loose(name: str) -> str:
+    return "".join(filter(str.isalnum, unicodedata.normalize("NFKD", name).casefold()))
+
+
+def _singular(name: str) -> str:
+    return next((name.removesuffix(plural) + singular for plural, singular in _PLURALS.items()
+                 if name.endswith(plural)), name)
+
+
+def _declared_types(schema: str) -> dict[str, dict[str, bool]]:
+    """For each type, whether each property is a String, by its name and by its description.
+
+    The engine gives a schema only as text, in which each declaration and property has one line.
+    """
+    types: dict[str, dict[str, bool]] = {}
+    inherited: dict[str, list[str]] = {}
+    interfaces: dict[str, dict[str, bool]] = {}
+    properties: dict[str, bool] = {}
+    for line in schema.split("\n"):
+        if head := re.match(r"(node|edge|interface) (\w+)", line):
+            properties = (interfaces if head[1] == "interface" else types).setdefault(head[2], {})
+            if listed := re.search(r" implements ([\w, ]+) \{$", line):
+                inherited[head[2]] = listed[1].split(", ")
+        elif member := re.match(r"  (\w+): (\w*)", line):
+            properties[member[1]] = member[2] == "String"
+            if described := re.search(r'@description\(("(?:[^"\\]|\\.)*")', line):
+                properties.setdefault(json.loads(described[1]), member[2] == "String")
+    for name, parents in inherited.items():
+        for parent in parents:
+            types[name] = interfaces[parent] | types[name]
+    return types
+
+
+def _properties_of(types: dict[str, dict[str, bool]], row: Options, stated: Any) -> dict[str, bool]:
+    """Those of the row's type, which is found as the loader finds it."""
+    columns = {name.lower(): value for name, value in row.items()}
+    for given_name in (columns.get(":type"), stated, *map(columns.get, _TYPE_COLUMNS)):
+        labels = given_name if isinstance(given_name, list) else str(given_name or "").split(";")
+        for label in map(str, labels):
+            if label in types:
+                return types[label]
+            loose = _loose(label)
+            for singular in (loose, loose.removesuffix("s"), loose.removesuffix("es"),
+                             _singular(loose)):
+                for name, properties in types.items():
+                    if _loose(name) == singular:
+                        return properties
+    return {}
+
+
+def _is_string(properties: dict[str, bool], column: str) -> bool:
+    if column in properties:
+        return properties[column]
+    loose = _loose(column.partition(":")[0])
+    return next((is_text for name, is_text in properties.items() if _loose(name) == loose), False)
+
+
+def _typed_members(row: Options, properties: dict[str, bool], renamed: dict[str, str]) -> bytes:
+    return b",".join(
+        to_json(name, False) + b":" + _typed_cell(
+            value, isinstance(value, _BYTES) and _is_string(properties, renamed.get(name, name)))
+        for name, value in row.items())
+
+
+def _typed_line(row: Options, text: bytes | None, types: dict[str, dict[str, bool]],
+                fields: Options) -> bytes:
     if text is not None and b'{"$float"' not in text and b'{"$base64"' not in text:
         return to_json(row, False) if b'{"$' in text else text
-    return b"{%b}" % b",".join(to_json(name, False) + b":" + _typed_cell(value, name in strings)
-                               for name, value in row.items())
+    properties = _properties_of(types, row, fields["type"])
+    renamed = dict(each.rsplit("=", 1) for each in fields.get("rename") or () if "=" in each)
+    is_record = fields["type"] is None and row.keys() & {"type", "edge"}
+    if is_record and isinstance(row.get("data"), dict):
+        head = {name: value for name, value in row.items() if name != "data"}
+        return b'{%b,"data":{%b}}' % (_typed_members(head, {}, {}),
+                                      _typed_members(row["data"], properties, {}))
+    return b"{%b}" % _typed_members(row, properties, renamed)
 
 
 def _json_lines(data: Iterable[Any], backend: Backend, fields: Options) -> bytes:
@@ -150,9 +228,9 @@ def _json_lines(data: Iterable[Any], backend: Backend, fields: Options) -> bytes
     # only Braid's own format keeps them.
     schema = backend.call("commands/schema/show", {"branch": fields["branch"]}).decoded()["schema"]
     if not schema.startswith("schemaless"):
-        strings = set(re.findall(r"(\w+): String", schema))
-        strings -= set(re.findall(r"(\w+): Blob", schema))
-        return b"\n".join(_typed_line(*pair, strings) for pair in zip(rows, lines, strict=True))
+        types = _declared_types(schema)
+        return b"\n".join(_typed_line(row, line, types, fields)
+                          for row, line in zip(rows, lines, strict=True))
     if b'{"$float"' in text:
         _drop_missing(rows)
     records = rows if fields["type"] is None else _as_records(rows, fields)

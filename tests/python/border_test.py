@@ -65,6 +65,19 @@ class TypedTest(LocalCase):
                      [{"n": 1, "doc": math.inf}], pl.DataFrame({"n": [1], "doc": [[[math.nan]]]})):
             self.fails(braid.InvalidError, self.graph.load, data, "Item")
 
+    def test_bytes_follow_the_property_of_the_loaded_type(self):
+        graph = self.enterContext(braid.init(self.folder / "two", """
+            interface Named { body: String? }
+            node Memo implements Named { n: I64 @key }
+            node File { n: I64 @key  body: Blob? @description("body: String") }"""))
+        for name, stored in [("Memo", "hi"), ("File", b"hi")]:
+            graph.load([{"n": 1, "body": b"hi"}], name)
+            graph.load([{"n": 2, "Body": b"hi"}], name.lower() + "s")
+            graph.load([{"n": 3, "other": b"hi"}], name, rename={"other": "body"})
+            graph.load([{"n": 4, "body": b"hi", ":LABEL": name}])
+            graph.load([{"type": name, "data": {"n": 5, "body": b"hi"}}])
+            self.assertEqual(graph.query(f"MATCH (x:{name}) RETURN x.body").column(), [stored] * 5)
+
     def test_dictionaries_load_as_frames_do(self):
         for name, given, stored in [("text", Decimal("12345678901234567890.10"),
                                      "12345678901234567890.10"), ("text", "é".encode(), "é"),
