@@ -4,6 +4,7 @@
 #include "engine/access/permit.h"
 #include "engine/compiled_query.h"
 #include "engine/graph_core.h"
+#include "engine/rdf/sparql_context.h"
 #include "engine/snapshot_core.h"
 
 namespace braid {
@@ -21,13 +22,23 @@ Result<WarningTexts> cypher_warnings(engine::GraphCore& core,
   return find ? find(parameters) : WarningTexts();
 }
 
+Result<WarningTexts> sparql_warnings(std::string_view text, const Parameters& parameters) {
+  WarningTexts texts;
+  if (parameters.empty()) return texts;
+  BRAID_ASSIGN(const sparql::Request request, sparql::parse(text, engine::kSparqlBase));
+  for (const Error& error : engine::misnamed_parameters(request, parameters))
+    texts.push_back(error.message() + "; " + *error.detail("remedy"));
+  return texts;
+}
+
 }  // namespace
 
 std::vector<std::string> query_warnings(const Snapshot& snapshot, std::string_view text,
                                         const Parameters& parameters, Language language) {
-  if (language != Language::kCypher) return {};
+  if (language != Language::kCypher && language != Language::kSparql) return {};
   const auto found = engine::guarded([&]() -> Result<WarningTexts> {
     BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kRead));
+    if (language == Language::kSparql) return sparql_warnings(text, parameters);
     return cypher_warnings(*core->core(), core->catalog(), text, parameters);
   });
   return found ? *found : WarningTexts();

@@ -100,8 +100,24 @@ Status QuadStore::drop_graph(std::uint32_t graph) {
 }
 
 Status QuadStore::check_move(std::uint32_t source, std::uint32_t target) {
+  if (!is_mounted(source) && !is_mounted(target)) return Unit{};
+  // A move empties both graphs, and a deleted node takes its hidden edges along. The answer depends
+  // only on the rules and on visible quads, so it does not tell whether there are such edges.
+  for (const std::uint32_t graph : {source, target}) {
+    const table::Image& image = (is_mounted(graph) ? mounts_[graph] : this)->mapping_->image();
+    const auto may_hide = [&](const schema::EdgeType& type) { return image.may_hide(type.id); };
+    if (std::ranges::none_of(image.schema().edge_types(), may_hide)) continue;
+    bool has_quads = false;
+    BRAID_TRY(match({0, 0, 0, graph}, [&](const IdQuad&) {
+      has_quads = true;
+      return false;
+    }));
+    if (!has_quads) continue;
+    return Error(ErrorCode::denied,
+                 "a MOVE to another Braid graph could delete edges that row rules hide")
+        .with("remedy", "use ADD, or run it as an actor who is exempt from row rules");
+  }
   if (is_mounted(source)) return mounts_[source]->mapping_->check_all_in_quads(nullptr);
-  if (!is_mounted(target)) return Unit{};
   if (source == kDefaultGraphId) return mapping_->check_all_in_quads(nullptr);
   const Term name = stored_.term(source);
   return mapping_->check_all_in_quads(&name);

@@ -136,6 +136,35 @@ class Schemaless(RdfCase):
             '"-PT1H30M"^^<duration>', '"10000-01-01"^^<date>', '"1800-01-01T00:06:32Z"^^<dateTime>',
             '"P1M-1D"^^<duration>'])
 
+    def test_misnamed_parameter_does_not_widen_an_update(self):
+        self.update("INSERT DATA { node:a braid:n 'a'; braid:c 1 . node:b braid:n 'b' }")
+        by_name = "DELETE WHERE { ?who braid:n ?name }"
+        for given, wrong, meant, text in [
+                ({}, {"nmae": "a"}, "name", by_name), ({}, {"?name": "a"}, "name", by_name),
+                ({}, {"nmae": None}, "name", by_name),
+                ({"name": "a"}, {"woh": "a"}, "who", by_name),
+                ({"name": "a"}, {"x": {"iri": "x:a"}}, "who", by_name),
+                ({}, {"person": "a"}, "s", "DELETE WHERE { ?s braid:n 'a' }"),
+                ({"n": "a"}, {"town": 1}, "city", "DELETE WHERE { ?s braid:n ?n; braid:c ?city }"),
+                ({}, {"nwe": 2}, "new", "DELETE { ?s braid:c 1 } INSERT { ?s braid:c ?new } "
+                                        "WHERE { ?s braid:c 1 }"),
+                ({}, {"nmae": "a"}, "name", "INSERT DATA { node:c braid:n 'c' }; " + by_name)]:
+            error = self.refused("bad_request", "mutate --lang sparql -e", text,
+                                 "--params", json.dumps(given | wrong))
+            self.assertEqual([error["details"][name] for name in ("parameter", "variable")],
+                             [*wrong, meant])
+        self.assertEqual(len(self.log()), 1)
+        self.update("INSERT DATA { node:c braid:n 'c' }", '--params {"spare":1}')
+        self.update(by_name + "; DELETE WHERE { ?s braid:c ?c }",
+                    '--params {"name":"a","c":1,"spare":1}')
+        self.assertEqual(self.cypher("MATCH (a) RETURN a.n ORDER BY a.n"), [("b",), ("c",)])
+
+    def test_misnamed_parameter_of_a_query_is_a_warning(self):
+        for parameters, count in [('{"nmae":1}', 1), ('{"name":1,"spare":1}', 0)]:
+            done = self.start("query --lang sparql -e", "ASK { ?s braid:n ?name }",
+                              "--params", parameters)
+            self.assertEqual((done.returncode, done.stderr.count(b"?name")), (0, count))
+
     def test_null_parameter_does_not_widen_an_update(self):
         self.update("INSERT DATA { node:a braid:n 'a' }")
         for text in ("DELETE WHERE { ?s braid:n ?v }",

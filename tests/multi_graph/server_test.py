@@ -5,7 +5,7 @@ import concurrent.futures
 import random
 import unittest
 
-from bank_case import AFTER, BALANCE, GRAPHS, B, BankCase, add, transfer
+from bank_case import AFTER, BALANCE, GRAPHS, B, BankCase, add, transaction, transfer
 
 
 def body(**texts):
@@ -89,6 +89,52 @@ class Served(BankCase):
                       headers={"Content-Type": "application/sparql-update", "Idempotency-Key": "k"})
         self.assertEqual(self.column("open", "MATCH (a) RETURN a.n AS n"), [101])
         self.assert_ended([99, 101, 100])
+
+    def test_sparql_move_neither_reveals_nor_loses_hidden_rows(self):
+        hidden = "CREATE (h:Account {name: 'h', balance: 5, owner: 'bob'})"
+        self.change(B, f"MATCH (x:Account) {hidden}-[:Trusts]->(x)")
+        for graph in ("loose", "open"):
+            self.ask("init", graph, "--schemaless")
+        self.change("loose", hidden + "-[:Trusts {w: 1}]->(:Account {owner: 'ann'})")
+        self.ask("init", "flat", "--schema", self.write_file(
+            "flat.pg", "node Account { name: String @key  owner: String  scan: Blob? }"))
+        self.ask("mutate", "flat", "--lang", "sql", "-e", "INSERT INTO Account (name, owner, scan) "
+                 "VALUES ('x', 'ann', NULL), ('h', 'bob', 'hi')")
+        policy = {"version": 1,
+                  "rules": [{"id": "all", "allow": {"actors": "*", "actions": ["*"]}}],
+                  "row_rules": [{"actors": "*", "type": "Account", "where": "row.owner = $actor"}]}
+        self.serve("--identities", self.write_identities(ann={}),
+                   "--policy", self.write_file("policy.yaml", policy),
+                   graphs=[*GRAPHS, "loose", "open", "flat"])
+
+        def move(graph, text, status):
+            answer = self.request("POST", f"/graphs/{graph}/sparql",
+                                  "PREFIX db: <urn:braid:db:> MOVE " + text,
+                                  {"Content-Type": "application/sparql-update"}, "token-ann")
+            self.assertEqual(answer.status, status, answer)
+            return answer.json().get("error")
+
+        # Only b and loose have hidden rows, and no answer tells.
+        errors = [move(*request, 403) for graph in ("a", "b", "loose") for request in (
+            (graph, "DEFAULT TO db:open"), ("open", f"db:{graph} TO <g>"),
+            ("flat", f"DEFAULT TO db:{graph}"))]
+        self.assertIn("row rules", errors[0])
+        self.assertEqual(errors, errors[:1] * 9)
+        for graph in (B, "loose"):
+            self.assertEqual(self.column(graph, "MATCH (a)-->() RETURN a.name AS n"), ["h"])
+        move("flat", "DEFAULT TO db:open", 200)
+        for graph, names in [("flat", ["h"]), ("open", ["x"])]:
+            self.assertEqual(self.column(graph, "MATCH (a) RETURN a.name AS n"), names)
+
+    def test_sparql_parameter_may_belong_to_another_statement(self):
+        delete = "DELETE WHERE { ?a braid:owner ?owner }"
+        clear = "DELETE { ?a braid:owner ?o } WHERE { ?a braid:name ?name; braid:owner ?o }"
+        words = (*transaction((GRAPHS[0], delete), (B, clear), lang="sparql"), "--params")
+        details = self.fails("bad_request", *words, '{"onwer": "bob", "name": "x"}')
+        self.assertEqual((details["parameter"], details["variable"]), ("onwer", "owner"))
+        self.ask(*words, '{"owner": "bob", "name": "x"}')
+        self.assertEqual([self.column(graph, "MATCH (a) RETURN a.owner AS n")
+                          for graph in GRAPHS[:2]], [["ann"], [None]])
 
 
 if __name__ == "__main__":

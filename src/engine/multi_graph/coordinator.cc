@@ -194,7 +194,7 @@ class Coordinator {
   Result<QueryResult> run_statement(const multi_graph::Statement& one) {
     Draft& draft = *std::ranges::find(drafts_, one.graph, &Draft::name);
     if (one.language != Language::kSparql || one.text.empty()) return draft.run(one);
-    BRAID_TRY(run_spanning_update(one, draft, drafts_));
+    BRAID_TRY(run_spanning_update(one, draft, drafts_, statements_));
     return QueryResult{};
   }
 

@@ -5,6 +5,7 @@
 
 #include <deque>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -47,8 +48,9 @@ class Draft {
   std::vector<TableId> tables_;
 };
 
-/// Runs a SPARQL update on `own`, and on those of `drafts` that it names.
+/// Runs a SPARQL update on `own`, and on those of `drafts` that it names. `all` has the statements
+/// of its transaction, which may share their parameters.
 Status run_spanning_update(const multi_graph::Statement& statement, Draft& own,
-                           std::deque<Draft>& drafts);
+                           std::deque<Draft>& drafts, std::span<const multi_graph::Statement> all);
 
 }  // namespace braid::engine

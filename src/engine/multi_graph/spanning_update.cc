@@ -37,12 +37,17 @@ Status with_stores(std::vector<SpannedGraph>& graphs, std::size_t count, const R
 }  // namespace
 
 Status run_spanning_update(const multi_graph::Statement& statement, Draft& own,
-                           std::deque<Draft>& drafts) {
+                           std::deque<Draft>& drafts, std::span<const multi_graph::Statement> all) {
   BRAID_ASSIGN(const sparql::Request update, sparql::parse(statement.text, kSparqlBase));
   if (update.form != sparql::Form::kUpdate || update.is_explain)
     return Error(ErrorCode::bad_request, "a SPARQL statement of a transaction must be an update");
   BRAID_ASSIGN(sparql::Bindings bindings, sparql_bindings(statement.parameters));
-  BRAID_TRY(check_null_parameters(update, statement.parameters));
+  std::vector<std::string_view> others;
+  for (const multi_graph::Statement& other : all) {
+    if (&other != &statement && other.parameters == statement.parameters)
+      others.emplace_back(other.text);
+  }
+  BRAID_TRY(check_update_parameters(update, statement.parameters, others));
   std::vector<SpannedGraph> graphs{{&own}};
   for (const std::string& name : spanned_graphs(update, bindings, statement.dataset)) {
     const auto found = std::ranges::find(drafts, name, &Draft::name);

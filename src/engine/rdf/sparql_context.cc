@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/rdf/sparql_context.h"
 
+#include <algorithm>
+#include <functional>
 #include <set>
 
 #include <fmt/format.h>
 
+#include "base/similar_name.h"
 #include "braid/multi_graph.h"
 #include "datum/convert.h"
 #include "engine/rdf/rdf_access.h"
@@ -83,6 +86,74 @@ void add_matched(const sparql::Pattern& pattern, sparql::Variables& out) {
   if (pattern.query) add_matched(pattern.query->where, out);
 }
 
+const std::string* iri_parameter(const Value& value) {
+  const auto* const members = value.as<Value::Object>();
+  if (members == nullptr || members->names.size() != 1 || members->names[0] != "iri")
+    return nullptr;
+  return members->values[0].as<std::string>();
+}
+
+/// Adds the variables that the text computes, and those that stand where no literal can.
+void add_variable_roles(const sparql::Pattern& pattern, sparql::Variables& computed,
+                        sparql::Variables& resources) {
+  using Kind = sparql::Pattern::Kind;
+  const sparql::Quad& nodes = pattern.nodes;
+  if (pattern.kind == Kind::kBind) computed.insert(nodes[0].index);
+  if (pattern.kind == Kind::kTriple || pattern.kind == Kind::kGraph) {
+    for (const sparql::Node& node : {nodes[0], nodes[1]}) {
+      if (node.is_variable()) resources.insert(node.index);
+    }
+  }
+  for (const sparql::Pattern& child : pattern.children)
+    add_variable_roles(child, computed, resources);
+  if (pattern.query == nullptr) return;
+  for (const sparql::Assignment& one : pattern.query->assignments) computed.insert(one.target);
+  add_variable_roles(pattern.query->where, computed, resources);
+}
+
+/// The names of a request's variables.
+struct VariableNames {
+  std::set<std::string> bound_by_parameter;
+  /// Neither bound by a parameter nor computed.
+  std::vector<std::string> open;
+  std::vector<std::string> open_to_literals;
+};
+
+VariableNames variable_names(const sparql::Request& request, const Parameters& parameters) {
+  VariableNames names;
+  for (const sparql::Operation& operation : request.syntax->operations) {
+    sparql::Variables computed;
+    sparql::Variables resources;
+    add_variable_roles(operation.query.where, computed, resources);
+    for (const sparql::Assignment& one : operation.query.assignments) computed.insert(one.target);
+    for (sparql::Variable i = 0; i < operation.variables.size(); ++i) {
+      const std::string& name = operation.variables[i];
+      if (name.empty()) continue;
+      if (parameters.contains(name)) {
+        names.bound_by_parameter.insert(name);
+      } else if (!computed.contains(i)) {
+        names.open.push_back(name);
+        if (!resources.contains(i)) names.open_to_literals.push_back(name);
+      }
+    }
+  }
+  return names;
+}
+
+/// Whether a text in any language has `$name` or `?name`.
+bool has_variable_named(std::string_view text, const std::string& name) {
+  const auto is_in_name = [](char c) {
+    return c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+  };
+  for (auto at = text.find(name, 1); at != std::string_view::npos; at = text.find(name, at + 1)) {
+    const std::size_t end = at + name.size();
+    if ((text[at - 1] == '$' || text[at - 1] == '?') &&
+        (end == text.size() || !is_in_name(text[end])))
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::vector<std::string> spanned_graphs(const sparql::Request& update,
@@ -122,20 +193,50 @@ Result<sparql::Bindings> sparql_bindings(const Parameters& parameters) {
   for (const auto& [name, value] : parameters) {
     BRAID_TRY(datum::from_value(value));  // validates text and temporal values
     if (value.is_null()) continue;
-    const auto* const members = value.as<Value::Object>();
-    const bool is_iri = members != nullptr && members->names.size() == 1 &&
-                        members->names[0] == "iri" && members->values[0].is<std::string>();
-    const std::string iri = is_iri ? *members->values[0].as<std::string>() : "";
-    if (is_iri && !rdf::is_valid_iri(iri)) {
+    const std::string* const iri = iri_parameter(value);
+    if (iri != nullptr && !rdf::is_valid_iri(*iri)) {
       return Error(ErrorCode::type_error, "the parameter is not a valid absolute IRI")
           .with("parameter", name);
     }
-    bindings.emplace_back(name, is_iri ? rdf::Term::iri(iri) : rdf::literal_of(value));
+    bindings.emplace_back(name, iri != nullptr ? rdf::Term::iri(*iri) : rdf::literal_of(value));
   }
   return bindings;
 }
 
-Status check_null_parameters(const sparql::Request& update, const Parameters& parameters) {
+std::vector<Error> misnamed_parameters(const sparql::Request& request, const Parameters& parameters,
+                                       std::span<const std::string_view> others) {
+  constexpr std::size_t kReportedMax = 20;
+  std::vector<Error> errors;
+  if (parameters.empty()) return errors;
+  const VariableNames names = variable_names(request, parameters);
+  for (const auto& parameter : parameters) {
+    const std::string& name = parameter.first;
+    const auto has_it = [&](std::string_view text) { return has_variable_named(text, name); };
+    if (names.bound_by_parameter.contains(name) || std::ranges::any_of(others, has_it)) continue;
+    const bool fits_any = iri_parameter(parameter.second) != nullptr ||
+                          names.bound_by_parameter.empty() ||
+                          base::similar_name(name, names.open, std::identity{}).has_value();
+    const std::vector<std::string>& candidates = fits_any ? names.open : names.open_to_literals;
+    if (candidates.empty()) continue;
+    const std::string& closest = *std::ranges::min_element(
+        candidates, {},
+        [&](const std::string& variable) { return base::misspelling_distance(name, variable); });
+    errors.push_back(
+        Error(ErrorCode::bad_request,
+              fmt::format("the parameter \"{}\" names no variable, and no parameter binds ?{}",
+                          name, closest))
+            .with("parameter", name)
+            .with("variable", closest)
+            .with("remedy", fmt::format("name it \"{}\", or leave it out", closest)));
+    if (errors.size() == kReportedMax) break;
+  }
+  return errors;
+}
+
+Status check_update_parameters(const sparql::Request& update, const Parameters& parameters,
+                               std::span<const std::string_view> others) {
+  if (const auto errors = misnamed_parameters(update, parameters, others); !errors.empty())
+    return errors.front();
   for (const sparql::Operation& operation : update.syntax->operations) {
     sparql::Variables matched;
     add_matched(operation.query.where, matched);

@@ -4,7 +4,9 @@
 #pragma once
 
 #include <map>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -26,8 +28,14 @@ Error not_a_participant(const std::string& name);
 
 /// A value is a literal, {"iri": TEXT} is an IRI, and null leaves the variable unbound.
 Result<sparql::Bindings> sparql_bindings(const Parameters& parameters);
-/// A null parameter binds nothing. `bad_request` if that would widen a pattern of the update.
-Status check_null_parameters(const sparql::Request& update, const Parameters& parameters);
+/// A `bad_request` {parameter, variable} for each parameter that names no variable, and may be
+/// meant for one that no parameter binds. `others` are the texts that are given the same
+/// parameters.
+std::vector<Error> misnamed_parameters(const sparql::Request& request, const Parameters& parameters,
+                                       std::span<const std::string_view> others = {});
+/// `bad_request` if a parameter is misnamed, or is null and so would widen a pattern.
+Status check_update_parameters(const sparql::Request& update, const Parameters& parameters,
+                               std::span<const std::string_view> others = {});
 
 /// Keeps what it fetches, so that an update that is run again sends no request twice.
 class SparqlInputs {

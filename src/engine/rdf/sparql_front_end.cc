@@ -165,7 +165,7 @@ write::WriteRequest sparql_write_request(GraphCore& core, std::string_view text,
       return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
           .with("method", "query");
     }
-    BRAID_TRY(check_null_parameters(update, parameters));
+    BRAID_TRY(check_update_parameters(update, parameters));
     if (const auto others = spanned_graphs(update, *bindings, dataset); !others.empty())
       return not_a_participant(others.front());
     const auto inputs = std::make_shared<SparqlInputs>(*bindings, dataset);
