@@ -253,6 +253,12 @@ std::vector<std::string> policy_warnings(const Declaration& declaration) {
       for (const auto& found :
            {policy::warnings_of(**rules), policy::unmatched_graphs(**rules, use.second)})
         all.insert(all.end(), found.begin(), found.end());
+      for (const std::string& name : use.second) {
+        const std::string& schema = declared.graphs.at(name).schema.text;
+        for (std::string& warning : policy::impossible_comparisons(**rules, name, schema)) {
+          if (std::ranges::find(all, warning) == all.end()) all.push_back(std::move(warning));
+        }
+      }
     }
   }
   return all;

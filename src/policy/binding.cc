@@ -73,8 +73,8 @@ Result<std::set<std::string>> names_in_rows(const Snapshot& snapshot, std::strin
 }
 
 /// Why the rule would stop working; empty if it would not.
-std::string breach(const PolicyFile& file, const RowRule& row, const schema::Catalog& after,
-                   const std::vector<SchemaChange>& changes) {
+std::string breach(const PolicyFile& file, const RowRule& row, const engine::RowRuleNames& before,
+                   const schema::Catalog& after, const std::vector<SchemaChange>& changes) {
   const auto names = fit(file, row, after);
   if (!names) return names.error().message();
   for (const SchemaChange& change : changes) {
@@ -82,7 +82,8 @@ std::string breach(const PolicyFile& file, const RowRule& row, const schema::Cat
         !change.property.empty() && std::ranges::count(names->properties, change.before) > 0)
       return fmt::format("`{}` would name another property", change.before);
   }
-  return {};
+  if (names->warnings.size() <= before.warnings.size()) return {};
+  return *std::ranges::mismatch(before.warnings, names->warnings).in2;
 }
 
 }  // namespace
@@ -147,7 +148,7 @@ Warnings impossible_comparisons(const Policy& bound, std::string_view graph,
   return out;
 }
 
-Warnings unmatched_labels(const Policy& bound, std::string_view graph, const Snapshot& snapshot) {
+Warnings row_rule_warnings(const Policy& bound, std::string_view graph, const Snapshot& snapshot) {
   const PolicyFile& file = bound.file();
   if (!has_row_rules(file, graph)) return {};
   const auto catalog = schema::make_catalog(snapshot.schema());
@@ -214,8 +215,10 @@ Status check_transition(const Policy& bound, std::string_view graph,
   BRAID_ASSIGN(const schema::Catalog before, schema::make_catalog(transition.before));
   BRAID_ASSIGN(const schema::Catalog after, schema::make_catalog(transition.after));
   for (const RowRule& row : file.row_rules) {
-    if (!row.applies_to(graph) || !fit(file, row, before)) continue;
-    const std::string cause = breach(file, row, after, transition.changes);
+    if (!row.applies_to(graph)) continue;
+    const auto earlier = fit(file, row, before);
+    if (!earlier) continue;
+    const std::string cause = breach(file, row, *earlier, after, transition.changes);
     if (cause.empty()) continue;
     return Error(ErrorCode::schema_conflict,
                  fmt::format("the new schema would break the policy's row rule {}: {}", row.name,

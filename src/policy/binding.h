@@ -26,17 +26,17 @@ Warnings unmatched_identities(const Policy& bound, const identity::KnownNames& k
 /// The comparisons in row rules that this `.pg` schema shows can never match.
 Warnings impossible_comparisons(const Policy& bound, std::string_view graph,
                                 std::string_view schema);
-/// The labels and properties of row rules that no row of a schemaless graph has. Empty if it takes
-/// too long to find out. For a typed graph, as impossible_comparisons().
-Warnings unmatched_labels(const Policy& bound, std::string_view graph, const Snapshot& snapshot);
+/// For a typed graph, impossible_comparisons(). For a schemaless one, the labels and properties of
+/// row rules that no row has, unless it takes too long to find out.
+Warnings row_rule_warnings(const Policy& bound, std::string_view graph, const Snapshot& snapshot);
 
 /// One error for each row rule of the graph that does not fit this `.pg` schema.
 Result<std::vector<Error>> unfit_rules(const Policy& bound, std::string_view graph,
                                        std::string_view schema);
 /// Fails if a row rule fits no schema that the graph has had, and so is not merely outdated.
 Status check_rules_ever_fit(const Policy& bound, std::string_view name, const Graph& graph);
-/// `schema_conflict` if a row rule fits the earlier schema, and would then fail or read another
-/// property.
+/// `schema_conflict` if a row rule fits the earlier schema, and would then fail, read another
+/// property, or have a further comparison that can never match.
 Status check_transition(const Policy& bound, std::string_view graph,
                         const SchemaTransition& transition);
 

@@ -66,7 +66,7 @@ bool PolicyWatch::bind_graph(const cluster::ServedGraph& graph, const PolicyPoin
   const auto snapshot = graph.graph.read();
   if (!snapshot || (binding.policy == rules && binding.schema == snapshot->schema())) return false;
   binding = {
-      rules, snapshot->schema(), {}, policy::unmatched_labels(*rules, graph.name, *snapshot)};
+      rules, snapshot->schema(), {}, policy::row_rule_warnings(*rules, graph.name, *snapshot)};
   if (const auto unfit = policy::unfit_rules(*rules, graph.name, binding.schema)) {
     for (const Error& error : *unfit)
       binding.unfit.push_back(fmt::format("{}: {}", graph.name, error.message()));

@@ -58,6 +58,67 @@ TEST(RowRules, SchemaChangesRevealNothing) {
   }
 }
 
+TEST(RowRules, IncomparableValuesShowNoRow) {
+  const Lines none;
+  const std::pair<const char*, Lines> cases[] = {
+      {"row.level <> '2'", none},
+      {"NOT row.level = '2'", none},
+      {"NOT row.level IN [1, '2']", none},
+      {"row.level <> $actor", none},
+      {"NOT row.level IN [$actor]", none},
+      {"NOT 2 IN row.tags", none},
+      {"row.tags <> [2]", none},
+      {"row.tags <> 'x'", none},
+      {"{a: row.level} <> {a: '2'}", none},
+      {"none(x IN row.tags WHERE x = 2)", none},
+      {"all(x IN row.tags WHERE x <> 2)", none},
+      {"size([x IN row.tags WHERE x = 2]) = 0", none},
+      {"(row.level = '2') = false", none},
+      {"row.level = '2' XOR true", none},
+      {"coalesce(row.level > '1', true)", none},
+      {"CASE row.level WHEN '2' THEN false ELSE true END", none},
+      {"CASE WHEN row.level STARTS WITH '2' THEN false ELSE true END", none},
+      {"CASE WHEN row.level CONTAINS '2' THEN 0 ELSE 1 END = 1", none},
+      {"row.level = '2' OR row.owner = $actor", {"a"}},
+      {"row.level <> '2' OR row.owner = $actor", {"a"}},
+      {"CASE WHEN row.level = '2' THEN true ELSE row.owner = $actor END", {"a"}},
+      {"NOT (row.level = '2' AND row.owner = 'bob')", {"a"}},
+      {"row.level IN [1, '2']", {"a"}},
+      {"row.level <> 2.0", {"a"}},
+      {"0 < row.level + 0 < 2", {"a"}},
+      {"NOT row.level IN [2, 3]", {"a"}},
+      {"toString(row.level) <> '2'", {"a"}},
+      {"none(x IN row.tags WHERE x = '2')", {"a"}},
+      {"coalesce(row.level <> null, true)", {"a", "b"}}};
+  for (const std::string_view schema :
+       {std::string_view("node Doc { name: String @key owner: String level: I64 tags: [String] }"),
+        std::string_view(kSchemaless)}) {
+    Graph whole = must(Graph::in_memory(schema));
+    must(run(whole,
+             "CREATE (:Doc {name: 'a', owner: 'ann', level: 1, tags: ['1']}), "
+             "(:Doc {name: 'b', owner: 'bob', level: 2, tags: ['2']})"));
+    for (const auto& [condition, visible] : cases) {
+      const RowPolicy policy{{{"Doc", condition}}, {{"actor"}, {Value("ann")}}};
+      EXPECT_TRUE(check_row_policy(policy, schema).ok()) << condition;
+      EXPECT_EQ(ask(restricted(whole, policy.rules), kNames), visible) << condition << schema;
+    }
+    Graph ann = restricted(whole, {{"Doc", "row.level <> '2'"}});
+    EXPECT_TRUE(fails(run(ann, "CREATE (:Doc {name: 'c', owner: 'ann', level: 2, tags: []})"),
+                      ErrorCode::denied));
+  }
+}
+
+TEST(RowRules, MixedTypesHideOnlyTheIncomparableRows) {
+  Graph whole = must(Graph::in_memory(kSchemaless));
+  must(run(whole,
+           "CREATE (:Doc {name: 'a', level: 1}), (:Doc {name: 'b', level: 2}), "
+           "(:Doc {name: 'c', level: '2'}), (:Doc {name: 'd', level: 'low'})"));
+  EXPECT_EQ(ask(restricted(whole, {{"Doc", "row.level <> 2"}}), kNames), Lines{"a"});
+  EXPECT_EQ(ask(restricted(whole, {{"Doc", "(row.level = 2) = false"}}), kNames), Lines{"a"});
+  EXPECT_EQ(ask(restricted(whole, {{"Doc", "toString(row.level) <> '2'"}}), kNames),
+            (Lines{"a", "d"}));
+}
+
 TEST(RowRules, EveryLabelOfANodeMustAllowIt) {
   Graph whole = must(Graph::in_memory(kSchemaless));
   must(run(whole,

@@ -103,7 +103,26 @@ class Names(PolicyCase):
         self.assertIn("String", warning)
         done = self.program("policy", "validate", "policy.yaml", "--graph", "shop", "--schema",
                             self.write_file("s.pg", SCHEMA))
-        self.assertIn(warning.partition(": ")[2], done.stderr.decode())
+        text = warning.partition(": ")[2]
+        self.assertIn(text, done.stderr.decode())
+        self.assertNotIn("column", text)
+        self.assertEqual(self.slugs(), [])
+        self.write_file("cluster.yaml", {
+            "version": 1, "graphs": {"shop": {"schema": "s.pg"}},
+            "policies": {"p": {"file": "policy.yaml", "applies_to": ["shop"]}}})
+        for words in (("cluster", "validate"),
+                      ("mcp", self.graph, "--as", "ann", "--policy", "policy.yaml")):
+            done = self.program(*words)
+            self.assertEqual((done.returncode, done.stderr.decode().count(text)), (0, 1), words)
+
+    def test_an_attribute_of_another_type_hides_the_rows(self):
+        self.program("optimize", self.graph)
+        values = {"ann": "bob", "bob": 7, "cy": ["bob"]}
+        identities = self.write_identities(
+            **{actor: {"attributes": {"rival": value}} for actor, value in values.items()})
+        self.serve("--identities", identities, "--policy",
+                   self.save(row_rules=own_rows(where="row.owner <> $rival")))
+        self.assertEqual([self.slugs(actor) for actor in values], [["of-ann"], [], []])
 
     def test_a_rule_that_never_fit_stops_the_start(self):
         done = self.program("serve", self.graph, "--listen", "127.0.0.1:0", "--policy",
@@ -192,6 +211,13 @@ class Schemas(PolicyCase):
 
     def refused(self, path, **fields):
         self.assertIn("row rule mine", json.dumps(self.command(path, 409, **fields)))
+
+    def test_no_commit_makes_a_comparison_impossible(self):
+        schema = SCHEMA.replace("}", "state: enum(open, secret)? }")
+        self.assertEqual(self.apply_offline(schema).returncode, 0)
+        self.launch(row_rules=own_rows(where="row.state <> 'secret'"))
+        self.refused("schema/apply", schema=schema.replace("secret", "closed"))
+        self.command("schema/apply", schema=schema.replace("secret", "secret, closed"))
 
     def test_no_commit_breaks_a_rule(self):
         self.program("branch", "create", self.graph, "renamed")

@@ -123,7 +123,7 @@ Status Relay::bind_policy(const Graph& graph) {
        {policy::warnings_of(*rules),
         policy::unmatched_graphs(*rules, cluster::names_of_graph(name_)),
         policy::unmatched_identities(*rules, known),
-        policy::unmatched_labels(*rules, name_, snapshot)}) {
+        policy::row_rule_warnings(*rules, name_, snapshot)}) {
     for (const std::string& warning : found) context_.note(warning);
   }
   return Unit{};

@@ -32,10 +32,9 @@ class RowCondition {
   /// The labels that it tests.
   std::vector<std::string> labels() const;
   const std::vector<std::string>& parameters() const { return statement_.parameters; }
-  /// Of comparisons with literals that can never match.
-  std::vector<std::string> warnings() const;
   /// Sets `passed[i]` if the condition is true for `rows[i]`. A condition that fails for a row is
-  /// not true for it. Only a failure to read a row is returned.
+  /// not true for it, and no comparison of incomparable values makes it true. Only a failure to
+  /// read a row is returned.
   Status evaluate(const runtime::Source& source, const env::Clock& clock, std::span<const Row> rows,
                   std::vector<bool>& passed) const;
 

@@ -18,4 +18,13 @@ Result<algebra::Statement> compile(std::string_view text, const schema::Schema& 
   return Lowerer(schema, procedures, built_ins).lower_statement(tree);
 }
 
+Result<std::vector<std::string>> problems_of(std::string_view text, const schema::Schema& schema) {
+  BRAID_ASSIGN(std::vector<Token> tokens, tokenize(text));
+  SyntaxTree tree;
+  BRAID_TRY(Parser(text, std::move(tokens), tree).parse_statement());
+  Lowerer lowerer(schema, {}, {});
+  BRAID_TRY(lowerer.lower_statement(tree));
+  return lowerer.warnings().problems();
+}
+
 }  // namespace braid::cypher

@@ -54,7 +54,7 @@ Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree) {
     if (has_match_) order_matches(statement_, schema_, parameter_slots_);
   }
   if (!warnings_.is_empty()) {
-    statement_.warnings = [warnings = std::make_shared<const Warnings>(std::move(warnings_))](
+    statement_.warnings = [warnings = std::make_shared<const Warnings>(warnings_)](
                               const ParameterValues& given) { return warnings->find(given); };
   }
   return std::move(statement_);

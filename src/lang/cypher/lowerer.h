@@ -77,6 +77,7 @@ class Lowerer {
       : schema_(schema), procedures_(procedures), built_ins_(built_ins) {}
 
   Result<algebra::Statement> lower_statement(const SyntaxTree& tree);
+  const Warnings& warnings() const { return warnings_; }
 
  private:
   /// Where a query stands.

@@ -112,12 +112,17 @@ void Warnings::check(const Expectation& expectation, const StaticType& type) {
   const TypeSet wanted = are_lists ? beside.known_elements() : beside.known();
   const TypeSet converted =
       (wanted & kInstant) == 0 ? 0 : kInstant | (expectation.conversion.reads_text ? kString : 0);
-  add_warning(type_problem(wanted, are_lists ? type.known_elements() : type.known(), converted),
-              expectation.span, "", certain_);
+  add_certain(type_problem(wanted, are_lists ? type.known_elements() : type.known(), converted),
+              expectation.span);
 }
 
 void Warnings::check(const Expectation& expectation, const datum::Datum& literal) {
-  add_warning(value_problem(expectation, literal), expectation.span, "", certain_);
+  add_certain(value_problem(expectation, literal), expectation.span);
+}
+
+void Warnings::add_certain(const Problem& problem, SourceSpan span) {
+  add_warning(problem, span, "", certain_);
+  if (problem && problems_.size() < certain_.size()) problems_.push_back(*problem);
 }
 
 void Warnings::check_later(Expectation expectation, std::shared_ptr<const ParameterPart> source) {

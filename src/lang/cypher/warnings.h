@@ -7,11 +7,14 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "lang/cypher/stored_form.h"
+#include "schema/schema.h"
 
 namespace braid::cypher {
 
@@ -41,10 +44,18 @@ class Warnings {
 
   bool is_empty() const { return certain_.empty() && later_.empty(); }
   std::vector<std::string> find(const ParameterValues& given) const;
+  /// The warnings that depend on no parameter, without their positions.
+  const std::vector<std::string>& problems() const { return problems_; }
 
  private:
+  void add_certain(const std::optional<std::string>& problem, SourceSpan span);
+
   std::vector<std::string> certain_;
+  std::vector<std::string> problems_;
   std::vector<std::pair<Expectation, std::shared_ptr<const ParameterPart>>> later_;
 };
+
+/// Warnings::problems() of a statement. Errors: those of compile().
+Result<std::vector<std::string>> problems_of(std::string_view text, const schema::Schema& schema);
 
 }  // namespace braid::cypher
