@@ -65,10 +65,18 @@ if(NOT PROJECT_IS_TOP_LEVEL AND NOT BRAID_INSTALL AND NOT BRAID_TESTS)
 endif()
 
 # Lowest layer first. A layer may name only those listed before it (docs/architecture.md).
-foreach(layer IN ITEMS base env temporal columnar store log backend shared state archive schema table embedding index search fragments manifest commit load tabular recovery history projection write domain merge maintenance verify datum functions algebra optimizer ir exec runtime algorithms lang/gq lang/cypher lang/sql lang/graphql rdf lang/sparql engine config net identity policy cluster server api cli capi ros2)
-  if(EXISTS ${PROJECT_SOURCE_DIR}/src/${layer}/CMakeLists.txt)
-    add_subdirectory(src/${layer} ${layer_exclusion})
-  endif()
+foreach(layer IN ITEMS
+    base/util base/env base/temporal base/value base/columns
+    storage/log storage/directory storage/remote storage/state storage/archive storage/schema
+    storage/table storage/index storage/search storage/fragments storage/manifest
+    formats/input formats/output
+    txn/commit txn/recovery txn/history txn/projection txn/write txn/domain txn/merge txn/maintenance
+    query/datum query/plan query/runtime query/algorithms
+    query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql
+    engine
+    server/config server/http server/identity server/policy server/cluster server/pipeline server/routes
+    clients/cli clients/capi clients/ros2)
+  add_subdirectory(src/${layer} ${layer_exclusion})
 endforeach()
 if(PROJECT_IS_TOP_LEVEL OR BRAID_PYTHON)
   add_subdirectory(python)

@@ -10,12 +10,12 @@
 
 #include <fmt/format.h>
 
-#include "env/env.h"
-#include "env/manual.h"
-#include "index/adjacency.h"
-#include "index/adjacency_builder.h"
-#include "schema/catalog.h"
+#include "base/env/env.h"
+#include "base/env/manual.h"
 #include "statistics.h"
+#include "storage/index/adjacency.h"
+#include "storage/index/adjacency_builder.h"
+#include "storage/schema/catalog.h"
 
 namespace braid::bench {
 namespace {

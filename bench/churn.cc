@@ -15,12 +15,12 @@
 
 #include <fmt/format.h>
 
-#include "base/hash.h"
+#include "base/env/allocator_tuning.h"
+#include "base/env/env.h"
+#include "base/env/manual.h"
+#include "base/env/real.h"
+#include "base/util/hash.h"
 #include "braid/braid.h"
-#include "env/allocator_tuning.h"
-#include "env/env.h"
-#include "env/manual.h"
-#include "env/real.h"
 
 namespace braid::bench {
 namespace {

@@ -12,11 +12,11 @@
 #include <fmt/compile.h>
 #include <fmt/format.h>
 
+#include "base/env/env.h"
 #include "braid/braid.h"
-#include "env/env.h"
 #include "raw_log.h"
 #include "statistics.h"
-#include "store/stores.h"
+#include "storage/remote/store/stores.h"
 
 namespace braid::bench {
 namespace {

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "braid/outbox.h"
-#include "engine/graph_core.h"
-#include "engine/handles.h"
+#include "engine/core/graph_core.h"
+#include "engine/core/handles.h"
 #include "statistics.h"
 
 namespace braid::bench {

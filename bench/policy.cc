@@ -8,9 +8,9 @@
 
 #include <fmt/format.h>
 
-#include "policy/cedar_engine.h"
-#include "policy/policy.h"
-#include "policy/translation.h"
+#include "server/policy/cedar_engine.h"
+#include "server/policy/policy.h"
+#include "server/policy/translation.h"
 #include "statistics.h"
 
 namespace braid::bench {

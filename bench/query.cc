@@ -10,10 +10,10 @@
 
 #include <fmt/format.h>
 
+#include "base/env/real.h"
 #include "braid/braid.h"
-#include "engine/graph_core.h"
-#include "engine/snapshot_core.h"
-#include "env/real.h"
+#include "engine/core/graph_core.h"
+#include "engine/core/snapshot_core.h"
 #include "statistics.h"
 
 namespace braid::bench {

@@ -12,8 +12,8 @@
 
 #include <fmt/format.h>
 
+#include "base/env/manual.h"
 #include "braid/braid.h"
-#include "env/manual.h"
 
 namespace braid::bench {
 namespace {

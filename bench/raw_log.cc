@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "env/env.h"
-#include "env/mutex.h"
+#include "base/env/env.h"
+#include "base/env/mutex.h"
 
 namespace braid::bench {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "base/env/file_system.h"
 #include "braid/result.h"
-#include "env/file_system.h"
 
 namespace braid::bench {
 

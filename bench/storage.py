@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures commits of 32 clients on PostgreSQL and S3, beside the back end's own rate.
 
-Run it as `tests/storage/services.py -- bench/storage.py`, which starts both servers.
+Run it as `tests/storage/remote/services.py -- bench/storage.py`, which starts both servers.
 """
 
 import argparse

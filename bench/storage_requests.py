@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Counts the requests that servers send to a back end, and the resources of an idle graph.
 
-    tests/storage/services.py -- bench/storage_requests.py build/release/bin/braid
+    tests/storage/remote/services.py -- bench/storage_requests.py build/release/bin/braid
 """
 
 import contextlib

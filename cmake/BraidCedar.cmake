@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Finds the library that tools/install_cedar builds. It is not linked: src/env/cedar_api.cc loads it
+# Finds the library that tools/install_cedar builds. It is not linked: src/base/env/cedar_api.cc loads it
 # on first use.
 include(GNUInstallDirs)
 set(BRAID_CEDAR_DIR "" CACHE PATH "The directory of libbraid_cedar.so; empty: that of tools/setup")

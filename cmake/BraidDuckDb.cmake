@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The target duckdb_api gives DuckDB's C header and defines BRAID_DUCKDB, if DuckDB is found. The
-# library is not linked: src/env/duckdb_api.cc loads it on first use.
+# library is not linked: src/base/env/duckdb_api.cc loads it on first use.
 include(GNUInstallDirs)
 option(BRAID_DUCKDB "Read and write Parquet with DuckDB, if it is found" ON)
 set(BRAID_DUCKDB_DIR "" CACHE PATH "The directory of libduckdb.so and duckdb.h; empty: that of tools/setup")

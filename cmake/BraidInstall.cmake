@@ -69,7 +69,7 @@ foreach(module IN ITEMS braid braid-c)
   install(FILES ${PROJECT_BINARY_DIR}/${module}.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 endforeach()
 
-# The program generates its manual page and completions (src/cli/reference.h).
+# The program generates its manual page and completions (src/clients/cli/reference.h).
 set(reference ${PROJECT_BINARY_DIR}/reference)
 file(MAKE_DIRECTORY ${reference})
 add_custom_command(OUTPUT ${reference}/braid.1 ${reference}/braid ${reference}/braid.fish

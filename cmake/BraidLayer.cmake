@@ -2,9 +2,8 @@
 
 # A release build compiles the layers with -O2, except these. Hot layers have loops over columns,
 # which g++ 12 vectorises only with -O3. No commit or query spends much time in a cold layer.
-set(BRAID_HOT_LAYERS base columnar table index search datum runtime)
-set(BRAID_COLD_LAYERS backend store schema embedding maintenance ir gq graphql sql config identity
-  policy cluster cli ros2)
+set(BRAID_HOT_LAYERS util value columns table index search datum runtime)
+set(BRAID_COLD_LAYERS directory schema gq graphql sql config identity policy cluster cli ros2)
 
 # braid_layer(NAME DEPS lower… [LIBS system…]): one folder, with its subfolders, becomes one static
 # library, one link test, and one test program made of the *_test.cc files (see braid_test).

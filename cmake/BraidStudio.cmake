@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# braid_embed_studio(TARGET): adds the definition of src/cli/studio/bundle.h to a target. The bundle
+# braid_embed_studio(TARGET): adds the definition of src/clients/cli/studio/bundle.h to a target. The bundle
 # is empty unless Node.js and the packages of studio/ are installed. The build downloads nothing.
 function(braid_embed_studio target)
   set(studio ${PROJECT_SOURCE_DIR}/studio)
@@ -10,7 +10,7 @@ function(braid_embed_studio target)
   if(NOT BRAID_NODE OR NOT installed)
     message(STATUS "Building without the studio; to add it, run: npm ci --prefix studio")
     file(CONFIGURE OUTPUT ${output}/empty_bundle.cc CONTENT [[
-#include "cli/studio/bundle.h"
+#include "clients/cli/studio/bundle.h"
 namespace braid::cli::studio {
 std::span<const BundledFile> bundled_files() { return {}; }
 }

@@ -3,12 +3,18 @@
 if(BRAID_TESTS)
   add_library(braid_test_main OBJECT ${PROJECT_SOURCE_DIR}/tests/support/test_main.cc)
   target_link_libraries(braid_test_main PUBLIC braid_options GTest::gmock fmt::fmt)
+
+  file(GLOB simulators CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/support/sim_*.cc)
+  add_library(braid_simulators STATIC ${simulators})
+  target_include_directories(braid_simulators PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
+  target_compile_options(braid_simulators PRIVATE $<$<CONFIG:Release>:-O2>)
+  target_link_libraries(braid_simulators PUBLIC braid_log PRIVATE fmt::fmt)
 endif()
 
 # braid_test(NAME [SOURCES …] [LAYERS …] [LIBS …] [LABELS …] [ENVIRONMENT …] [TIMEOUT s] [OPTIMISED])
 #
 # Builds the program NAME_test from SOURCES (default: every .cc file of the folder). Each file
-# x_test.cc becomes the ctest entry NAME.x. An entry has LABELS, the name of the folder as a label,
+# x_test.cc becomes the ctest entry NAME.x. An entry has LABELS, the names of its group and folder,
 # and the label `threads` if x ends in "threads".
 #
 # Test code is compiled without optimisation, to save compile time. OPTIMISED compiles it
@@ -27,12 +33,14 @@ function(braid_test name)
   list(FILTER tests INCLUDE REGEX "_test\\.cc$")
   list(FILTER helpers EXCLUDE REGEX "_test\\.cc$")
 
-  cmake_path(GET CMAKE_CURRENT_SOURCE_DIR FILENAME folder)
+  file(RELATIVE_PATH folders ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  string(REPLACE "/" ";" folders ${folders})
+  list(POP_FRONT folders)  # src or tests
   foreach(file IN LISTS tests)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${file})
     file(RELATIVE_PATH entry ${CMAKE_CURRENT_SOURCE_DIR} ${file})
     string(REGEX REPLACE "(.*)_test\\.cc$" "${name}.\\1" entry ${entry})
-    set(labels ${arg_LABELS} ${folder})
+    set(labels ${arg_LABELS} ${folders})
     if(entry MATCHES "threads$")
       list(APPEND labels threads)
     endif()
@@ -47,7 +55,7 @@ function(braid_test name)
   target_include_directories(${name}_test PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
   target_compile_options(${name}_test PRIVATE -iquote${CMAKE_CURRENT_SOURCE_DIR})
   list(TRANSFORM arg_LAYERS PREPEND braid_)
-  target_link_libraries(${name}_test PRIVATE braid_test_main ${arg_LAYERS} ${arg_LIBS})
+  target_link_libraries(${name}_test PRIVATE braid_test_main braid_simulators ${arg_LAYERS} ${arg_LIBS})
   if(NOT arg_OPTIMISED)
     target_compile_options(${name}_test PRIVATE -O0)
   endif()

@@ -1,15 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-# Each folder here with a CMakeLists.txt is one group of tests. No test file may lie about unbuilt:
+# Each folder here, or in a group here, with a CMakeLists.txt is one suite. No test file may lie about unbuilt:
 # configuration fails when a *_test.cc of src/, or any .cc of tests/, belongs to no target.
 
-set(groups)
-file(GLOB entries RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */CMakeLists.txt)
-foreach(entry IN LISTS entries)
-  get_filename_component(group ${entry} DIRECTORY)
-  list(APPEND groups ${group})
-endforeach()
-foreach(group IN LISTS groups)
-  add_subdirectory(${group})
+file(GLOB suites CONFIGURE_DEPENDS */CMakeLists.txt */*/CMakeLists.txt)
+list(FILTER suites EXCLUDE REGEX "/tests/install/[^/]+/CMakeLists.txt$")  # projects of their own
+foreach(suite IN LISTS suites)
+  cmake_path(GET suite PARENT_PATH folder)
+  add_subdirectory(${folder})
 endforeach()
 
 # Appends to `out` the absolute path of every source of every target below `directory`.

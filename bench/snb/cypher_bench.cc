@@ -7,9 +7,9 @@
 
 #include <fmt/core.h>
 
+#include "base/env/env.h"
+#include "base/value/value_text.h"
 #include "braid/graph.h"
-#include "columnar/value_text.h"
-#include "env/env.h"
 
 namespace braid {
 namespace {

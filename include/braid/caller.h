@@ -2,7 +2,7 @@
 // Handles that act for one caller. A server opens a graph once, and gives each request a handle
 // that can do and see only what its caller may (Graph::as).
 //
-// Layer: columnar.
+// Layer: value.
 // Threads: a Caller is immutable once a handle has it.
 #pragma once
 

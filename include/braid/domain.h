@@ -3,7 +3,7 @@
 // together with the graph (docs/domains.md). Each domain has a header that builds these requests,
 // for example kv.h.
 //
-// Layer: columnar.
+// Layer: value.
 // Threads: values.
 #pragma once
 

@@ -2,7 +2,7 @@
 // Computes the vectors of `@embed` properties with an endpoint that implements the OpenAI
 // embeddings API (docs/user/embeddings.md).
 //
-// Layer: columnar.
+// Layer: value.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Options and results of the methods of Graph and Snapshot (graph.h).
 //
-// Layer: columnar.
+// Layer: value.
 #pragma once
 
 #include <cstdint>

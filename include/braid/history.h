@@ -5,7 +5,7 @@
 // A *revision* is a text that names a commit: a branch, a tag, a commit id, a unique prefix of one,
 // or `HEAD`; optionally followed by `~N` (N first parents back) and `^N` (the Nth parent).
 //
-// Layer: columnar.
+// Layer: value.
 // Threads: values.
 #pragma once
 

@@ -4,7 +4,7 @@
 //   auto proposal = braid::infer_schema({braid::LoadSource::from_file("people.csv")});
 //   auto graph = braid::Graph::init("people.braid", proposal->schema);
 //
-// Layer: tabular.
+// Layer: input.
 // Threads: any.
 #pragma once
 

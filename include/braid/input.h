@@ -3,7 +3,7 @@
 //
 //   graph.load({braid::LoadSource::from_file("people.csv").with({.type = "Person"})});
 //
-// Layer: columnar.
+// Layer: value.
 // Threads: values.
 #pragma once
 

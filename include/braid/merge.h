@@ -2,7 +2,7 @@
 // Options and results for merges, reverts, cherry-picks and schema changes (docs/user/merging.md,
 // docs/user/schema-changes.md).
 //
-// Layer: columnar.
+// Layer: value.
 // Threads: values.
 #pragma once
 

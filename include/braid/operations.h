@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes to nodes and edges without a query language: the arguments of Graph::apply() and
 // Graph::replace(). See docs/user/operations.md.
-// Layer: columnar.
+// Layer: value.
 // Threads: values.
 #pragma once
 

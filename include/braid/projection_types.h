@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Options and results of the functions in projections.h.
-// Layer: columnar.
+// Layer: value.
 // Threads: values.
 #pragma once
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Query languages, cancellation and procedures.
 //
-// Layer: columnar.
+// Layer: value.
 #pragma once
 
 #include <atomic>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The file formats of RDF and of SPARQL results.
-// Layer: rdf.
+// Layer: sparql.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Graphs without a schema (docs/user/schemaless.md).
-// Layer: columnar.
+// Layer: value.
 #pragma once
 
 #include <string_view>

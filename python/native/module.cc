@@ -3,10 +3,10 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "api/typed_json.h"
 #include "blocking.h"
-#include "cli/statement.h"
-#include "config/document.h"
+#include "clients/cli/statement.h"
+#include "server/config/document.h"
+#include "server/routes/typed_json.h"
 #include "values.h"
 
 namespace braid::python {

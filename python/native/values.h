@@ -10,11 +10,11 @@
 
 #include <pybind11/pybind11.h>
 
-#include "capi/arrow_stream.h"
-#include "capi/connection.h"
-#include "columnar/document.h"
-#include "columnar/document_text.h"
-#include "datum/convert.h"
+#include "base/value/document.h"
+#include "base/value/document_text.h"
+#include "clients/capi/arrow_stream.h"
+#include "clients/capi/connection.h"
+#include "query/datum/convert.h"
 
 namespace braid::python {
 

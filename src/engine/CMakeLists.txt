@@ -1,3 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(engine DEPS base env columnar store log shared backend state archive schema table embedding index search fragments manifest commit load tabular
-  recovery history projection write domain merge maintenance verify datum algebra ir exec runtime algorithms gq graphql rdf sparql cypher sql LIBS fmt::fmt)
+braid_layer(engine DEPS util env value columns log directory remote state archive schema table index search
+  fragments manifest input output commit recovery history projection write domain merge maintenance datum plan
+  runtime algorithms gq cypher sql graphql sparql LIBS fmt::fmt)

@@ -56,7 +56,7 @@ function embeddingSource(folder) {
     const texts = [name, MEDIA_TYPES[path.extname(name)], etag].map((text) => quote(text));
     entries.push(`{${texts.join(", ")}, {${symbol}, ${bytes.length}}},`);
   }
-  return `#include "cli/studio/bundle.h"
+  return `#include "clients/cli/studio/bundle.h"
 ${definitions.join("\n")}
 namespace braid::cli::studio {
 std::span<const BundledFile> bundled_files() {

@@ -12,7 +12,7 @@ from checks import demand
 from families import FAMILIES
 from tracing import KILL
 
-SOURCE = pathlib.Path(__file__).resolve().parent.parent / "process/clock_shift.cc"
+SOURCE = pathlib.Path(__file__).resolve().parents[1] / "txn/process/clock_shift.cc"
 HOUR, DAY = 3600, 86400
 JUMPS = {"20 h back": -20 * HOUR, "20 h ahead": 20 * HOUR, "300 d ahead": 300 * DAY}
 BEYOND = {"2 d back": -2 * DAY, "400 d ahead": 400 * DAY}

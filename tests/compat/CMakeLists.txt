@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# What earlier formats wrote is read for ever. (The log's corpus has its test in tests/log.)
+# What earlier formats wrote is read for ever. (The log's corpus has its test in tests/storage/log.)
 braid_test(compat LAYERS engine LIBS nlohmann_json::nlohmann_json LABELS unit)
 if(TARGET braid)
   add_test(NAME compat.job

@@ -8,9 +8,9 @@
 #include <gmock/gmock.h>
 #include <nlohmann/json.hpp>
 
-#include "base/hash.h"
-#include "columnar/value_text.h"
-#include "env/real.h"
+#include "base/env/real.h"
+#include "base/util/hash.h"
+#include "base/value/value_text.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {

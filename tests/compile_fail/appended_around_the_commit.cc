@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whoever has an open graph may read its log, and not append to it (G1).
 // expect: discards qualifiers|not marked const
-#include "engine/graph_core.h"
+#include "engine/core/graph_core.h"
 
 void run(braid::engine::GraphCore& core) {
 #ifdef BRAID_MISTAKE

@@ -2,7 +2,7 @@
 // Nobody has a graph's sequencer but by a method of the table (G13).
 
 // expect: private
-#include "engine/graph_core.h"
+#include "engine/core/graph_core.h"
 
 braid::Result<braid::write::Gateway> run(braid::engine::GraphCore& core,
                                          braid::commit::Sequencer& sequencer) {

@@ -2,7 +2,7 @@
 // What a mutex guards is not read without it.
 // only: clang
 // expect: requires holding mutex 'mutex_'
-#include "env/mutex.h"
+#include "base/env/mutex.h"
 
 class Counter {
  public:

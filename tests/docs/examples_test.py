@@ -121,7 +121,7 @@ class Shell(ExampleCase):
 class Python(ExampleCase):
     def test_examples_of_each_page(self):
         for page in MANUAL:
-            # tests/cli/job_stream_test.py runs the worker of jobs.md, which needs a job.
+            # tests/clients/cli/job_stream_test.py runs the worker of jobs.md, which needs a job.
             if (found := examples(page, "python")) and page.name != "jobs.md":
                 with self.subTest(page=page.name):
                     self.prepare(page)

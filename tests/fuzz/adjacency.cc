@@ -2,7 +2,7 @@
 // Adjacency files (src/index/adjacency.h). Two ways in: the bytes as they are; and as numbers for
 // the header and any bytes behind it, under a right checksum, so that what is behind the header is
 // met.
-#include "index/adjacency.h"
+#include "storage/index/adjacency.h"
 
 #include <cstdlib>
 #include <cstring>

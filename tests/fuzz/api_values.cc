@@ -5,11 +5,11 @@
 #include <string>
 #include <string_view>
 
-#include "api/domain_operations.h"
-#include "api/header_values.h"
-#include "api/sparql_messages.h"
-#include "base/assert.h"
-#include "config/document.h"
+#include "base/util/assert.h"
+#include "server/config/document.h"
+#include "server/routes/domain_operations.h"
+#include "server/routes/header_values.h"
+#include "server/routes/sparql_messages.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace api = braid::api;

@@ -6,12 +6,12 @@
 #include <string>
 #include <string_view>
 
-#include "archive/entry_file.h"
-#include "archive/record_file.h"
-#include "env/memory_file_system.h"
-#include "env/real.h"
-#include "history/stored_totals.h"
-#include "state/registry.h"
+#include "base/env/memory_file_system.h"
+#include "base/env/real.h"
+#include "storage/archive/entry_file.h"
+#include "storage/archive/record_file.h"
+#include "storage/state/registry.h"
+#include "txn/history/stored_totals.h"
 
 namespace braid {
 

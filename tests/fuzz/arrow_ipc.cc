@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
-#include "columnar/arrow/builder.h"
-#include "columnar/arrow/ipc_reader.h"
-#include "columnar/arrow/ipc_writer.h"
-#include "columnar/arrow/sink.h"
+#include "base/columns/arrow/builder.h"
+#include "base/columns/arrow/ipc_reader.h"
+#include "base/columns/arrow/ipc_writer.h"
+#include "base/columns/arrow/sink.h"
 
 namespace braid::columnar::arrow {
 namespace {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Any bytes as an Arrow input give an error, or rows with one cell for each column.
-#include "tabular/arrow/arrow_source.h"
+#include "formats/input/tabular/arrow/arrow_source.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 
-#include "base/assert.h"
+#include "base/util/assert.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);

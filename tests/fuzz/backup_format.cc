@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Any bytes as the body of a backup manifest and as an object of log records: refused, or decoded
 // and encoded again to the same bytes.
-#include "engine/transfer/backup_format.h"
+#include "engine/admin/transfer/backup_format.h"
 
 #include <cstddef>
 #include <cstdint>

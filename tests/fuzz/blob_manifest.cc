@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Any bytes as a blob manifest and as the blob list of a fragment: refused, or decoded and encoded
 // again to the same bytes.
-#include "table/blob_manifest.h"
+#include "storage/table/blob_manifest.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
 
-#include "base/coding.h"
+#include "base/util/coding.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);

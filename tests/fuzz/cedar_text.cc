@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The statements of any text follow each other, and each name stands where the outline says.
-#include "policy/cedar_text.h"
+#include "server/policy/cedar_text.h"
 
 #include <cstddef>
 #include <cstdint>

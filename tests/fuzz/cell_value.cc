@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Any text in a cell is refused or becomes a value that fits the property. So does that value when
 // it is converted to another type. A time that the strict parser accepts keeps its meaning.
-#include "tabular/cell_value.h"
+#include "formats/input/tabular/cell_value.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/utf8.h"
-#include "columnar/value_codec.h"
-#include "columnar/value_text.h"
+#include "base/util/utf8.h"
+#include "base/value/value_codec.h"
+#include "base/value/value_text.h"
 
 namespace {
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <tuple>
 
-#include "base/assert.h"
-#include "cluster/declaration.h"
-#include "cluster/stored_query.h"
-#include "config/document.h"
+#include "base/util/assert.h"
+#include "server/cluster/declaration.h"
+#include "server/cluster/stored_query.h"
+#include "server/config/document.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace cluster = braid::cluster;

@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <string_view>
 
-#include "cli/groups.h"
-#include "cli/remote/json_fields.h"
-#include "cli/remote/json_values.h"
-#include "cli/work/worker_state.h"
+#include "clients/cli/groups.h"
+#include "clients/cli/remote/json_fields.h"
+#include "clients/cli/remote/json_values.h"
+#include "clients/cli/work/worker_state.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace cli = braid::cli;

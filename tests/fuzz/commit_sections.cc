@@ -7,20 +7,20 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "commit/batch.h"
-#include "commit/checkpoint.h"
-#include "commit/intent_change.h"
-#include "commit/outbox.h"
-#include "commit/receipt.h"
-#include "commit/record.h"
-#include "commit/revision_change.h"
-#include "manifest/branch.h"
-#include "manifest/commit_meta.h"
-#include "manifest/intent.h"
-#include "schema/catalog.h"
-#include "table/change_set.h"
-#include "table/effects.h"
-#include "table/erased_rows.h"
+#include "storage/manifest/branch.h"
+#include "storage/manifest/commit_meta.h"
+#include "storage/manifest/intent.h"
+#include "storage/schema/catalog.h"
+#include "storage/table/change_set.h"
+#include "storage/table/effects.h"
+#include "storage/table/erased_rows.h"
+#include "txn/commit/batch.h"
+#include "txn/commit/checkpoint.h"
+#include "txn/commit/intent_change.h"
+#include "txn/commit/outbox.h"
+#include "txn/commit/receipt.h"
+#include "txn/commit/record.h"
+#include "txn/commit/revision_change.h"
 
 namespace braid {
 namespace {

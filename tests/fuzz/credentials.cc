@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <string>
 
-#include "base/assert.h"
-#include "identity/jwt.h"
-#include "identity/signature.h"
-#include "identity/structured_field.h"
+#include "base/util/assert.h"
+#include "server/identity/jwt.h"
+#include "server/identity/signature.h"
+#include "server/identity/structured_field.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace identity = braid::identity;

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/utf8.h"
-#include "tabular/csv/csv_source.h"
-#include "tabular/encoding.h"
+#include "base/util/utf8.h"
+#include "formats/input/tabular/csv/csv_source.h"
+#include "formats/input/tabular/encoding.h"
 
 namespace {
 

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/assert.h"
-#include "lang/cypher/compile.h"
-#include "schema/schema_fixture.h"
+#include "base/util/assert.h"
+#include "query/lang/cypher/compile.h"
+#include "support/schema_fixture.h"
 
 namespace {
 

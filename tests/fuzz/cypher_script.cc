@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The statements of a script lie within it in order, and do not depend on how its lines arrive.
-#include "cli/cypher_script.h"
+#include "clients/cli/cypher_script.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Any bytes as a deletion vector, as they are and under a checksum that is right: refused, or
 // decoded and encoded again to the same bytes. The first four say how many rows there are.
-#include "table/deletion_vector.h"
+#include "storage/table/deletion_vector.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/coding.h"
-#include "base/hash.h"
+#include "base/util/coding.h"
+#include "base/util/hash.h"
 
 namespace braid {
 namespace {

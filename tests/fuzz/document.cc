@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Bytes that decode as a document encode to the same bytes, and each member is found without
 // decoding. Other bytes are `corrupt`.
-#include "columnar/document.h"
+#include "base/value/document.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/utf8.h"
-#include "embedding/diagnosis.h"
-#include "embedding/protocol.h"
+#include "base/util/utf8.h"
+#include "storage/search/embedding/diagnosis.h"
+#include "storage/search/embedding/protocol.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   constexpr std::size_t kTexts = 2;

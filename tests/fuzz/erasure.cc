@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The section of an erasure record has exactly one encoding.
-#include "commit/erasure.h"
+#include "txn/commit/erasure.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "table/layers.h"
+#include "storage/table/layers.h"
 
 namespace braid {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Any bytes as a fragment of nodes and as one of edges: refused, or looked up in, read and checked
 // without an assertion and without leaving them. What check() finds good keeps T8 and T9.
-#include "table/fragment.h"
+#include "storage/table/fragment.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/catalog.h"
+#include "storage/schema/catalog.h"
 
 namespace braid::table {
 namespace {

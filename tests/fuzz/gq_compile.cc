@@ -7,14 +7,14 @@
 #include <string_view>
 #include <variant>
 
-#include "base/assert.h"
-#include "ir/text_form.h"
-#include "ir/verify.h"
-#include "lang/gq/compile.h"
-#include "lang/gq/lexer.h"
-#include "lang/gq/lower.h"
-#include "lang/gq/syntax_parser.h"
-#include "schema/catalog.h"
+#include "base/util/assert.h"
+#include "query/lang/gq/compile.h"
+#include "query/lang/gq/ir/text_form.h"
+#include "query/lang/gq/ir/verify.h"
+#include "query/lang/gq/lexer.h"
+#include "query/lang/gq/lower.h"
+#include "query/lang/gq/syntax_parser.h"
+#include "storage/schema/catalog.h"
 
 namespace {
 

@@ -4,12 +4,12 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/assert.h"
-#include "lang/cypher/compile.h"
-#include "lang/graphql/lower.h"
-#include "lang/graphql/response.h"
-#include "lang/graphql/validate.h"
-#include "schema/catalog.h"
+#include "base/util/assert.h"
+#include "query/lang/cypher/compile.h"
+#include "query/lang/graphql/lower.h"
+#include "query/lang/graphql/response.h"
+#include "query/lang/graphql/validate.h"
+#include "storage/schema/catalog.h"
 
 namespace braid::graphql {
 namespace {

@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "net/request_parser.h"
-#include "server/fields.h"
-#include "server/header_checks.h"
+#include "server/http/request_parser.h"
+#include "server/pipeline/fields.h"
+#include "server/pipeline/header_checks.h"
 
 namespace braid::server {
 namespace {

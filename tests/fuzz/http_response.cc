@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "net/proxy.h"
-#include "net/response_parser.h"
+#include "server/http/proxy.h"
+#include "server/http/response_parser.h"
 
 namespace braid::net {
 namespace {

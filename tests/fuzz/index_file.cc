@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the input as an index file, as one block under correct checksums, and as lines that are
 // written to a file and must be read back.
-#include "index/index_file.h"
+#include "storage/index/index_file.h"
 
 #include <algorithm>
 #include <cstddef>

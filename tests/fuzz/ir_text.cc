@@ -6,10 +6,10 @@
 #include <string_view>
 #include <variant>
 
-#include "base/assert.h"
-#include "ir/text_form.h"
-#include "ir/verify.h"
-#include "schema/catalog.h"
+#include "base/util/assert.h"
+#include "query/lang/gq/ir/text_form.h"
+#include "query/lang/gq/ir/verify.h"
+#include "storage/schema/catalog.h"
 
 namespace {
 

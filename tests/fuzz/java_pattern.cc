@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Any pattern is translated or refused, and a quoted text matches itself.
-#include "functions/java_pattern.h"
+#include "query/datum/functions/java_pattern.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/utf8.h"
+#include "base/util/utf8.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using braid::functions::JavaPattern;

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "tabular/json/json_source.h"
+#include "formats/input/tabular/json/json_source.h"
 
 namespace {
 

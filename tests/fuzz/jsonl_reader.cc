@@ -2,7 +2,7 @@
 // Whatever the text: rows and error do not depend on how it is cut, nor on whether it is read in
 // segments (text_rows.h, J7), rows come back from what is written of them, and what is accepted is
 // JSON by simdjson's judgement too.
-#include "load/jsonl_reader.h"
+#include "formats/input/jsonl_reader.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -15,10 +15,10 @@
 
 #include <simdjson.h>
 
-#include "columnar/value_codec.h"
-#include "load/row_writer.h"
-#include "load/text_rows.h"
-#include "schema/catalog.h"
+#include "base/value/value_codec.h"
+#include "formats/input/row_writer.h"
+#include "formats/input/text_rows.h"
+#include "storage/schema/catalog.h"
 
 namespace {
 

@@ -10,11 +10,11 @@
 #include <string>
 #include <string_view>
 
-#include "base/coding.h"
-#include "env/manual.h"
-#include "env/memory_file_system.h"
-#include "log/file_log.h"
-#include "log/record_codec.h"
+#include "base/env/manual.h"
+#include "base/env/memory_file_system.h"
+#include "base/util/coding.h"
+#include "storage/log/file_log.h"
+#include "storage/log/record_codec.h"
 
 namespace braid::log {
 namespace {

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string>
 
-#include "base/assert.h"
-#include "commit/hold.h"
-#include "domain/multi_graph/images.h"
+#include "base/util/assert.h"
+#include "txn/commit/hold.h"
+#include "txn/domain/multi_graph/images.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace multi = braid::multi_graph;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // An OmniGraph id or a node's key that is accepted becomes an id that Braid reads unchanged.
-#include "load/omnigraph_id.h"
+#include "formats/input/omnigraph_id.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -9,8 +9,8 @@
 
 #include <simdjson.h>
 
-#include "schema/catalog.h"
-#include "table/endpoint_ids.h"
+#include "storage/schema/catalog.h"
+#include "storage/table/endpoint_ids.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using braid::IdStyle;

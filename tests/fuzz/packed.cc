@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "columnar/packed/column.h"
-#include "columnar/packed/text_page.h"
-#include "index/packed_adjacency.h"
-#include "index/topology_file.h"
-#include "schema/catalog.h"
-#include "table/statistics.h"
+#include "base/columns/packed/column.h"
+#include "base/columns/packed/text_page.h"
+#include "storage/index/packed_adjacency.h"
+#include "storage/index/topology_file.h"
+#include "storage/schema/catalog.h"
+#include "storage/table/statistics.h"
 
 namespace braid {
 namespace {

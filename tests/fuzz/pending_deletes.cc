@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string>
 
-#include "base/assert.h"
-#include "maintenance/sweeper.h"
+#include "base/util/assert.h"
+#include "txn/maintenance/sweeper.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace maintenance = braid::maintenance;

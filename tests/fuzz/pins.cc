@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "table/layers.h"
+#include "storage/table/layers.h"
 
 namespace braid {
 namespace {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whatever its names contain, each rule of an accepted policy file becomes exactly one Cedar
 // policy.
-#include "policy/policy_file.h"
+#include "server/policy/policy_file.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <string>
 
-#include "policy/translation.h"
+#include "server/policy/translation.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto root =

@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
-#include "index/closure.h"
-#include "projection/postings.h"
-#include "projection/snapshot_file.h"
+#include "storage/index/closure.h"
+#include "txn/projection/postings.h"
+#include "txn/projection/snapshot_file.h"
 
 namespace braid {
 namespace {

@@ -4,11 +4,11 @@
 #include <cstdint>
 #include <string>
 
-#include "base/assert.h"
-#include "rdf/literals.h"
-#include "rdf/naming.h"
-#include "rdf/reader.h"
-#include "rdf/writer.h"
+#include "base/util/assert.h"
+#include "query/lang/sparql/rdf/literals.h"
+#include "query/lang/sparql/rdf/naming.h"
+#include "query/lang/sparql/rdf/reader.h"
+#include "query/lang/sparql/rdf/writer.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace rdf = braid::rdf;

@@ -4,11 +4,11 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/assert.h"
-#include "env/manual.h"
-#include "env/memory_file_system.h"
+#include "base/env/manual.h"
+#include "base/env/memory_file_system.h"
+#include "base/util/assert.h"
 // NOLINTNEXTLINE(bugprone-suspicious-include): its library exists only with Cyclone DDS
-#include "ros2/discovery.cc"
+#include "clients/ros2/discovery.cc"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace env = braid::env;

@@ -7,12 +7,12 @@
 #include <string_view>
 #include <utility>
 
-#include "base/assert.h"
-#include "schema/catalog.h"
-#include "schema/lint.h"
-#include "schema/parser.h"
-#include "schema/printer.h"
-#include "schema/schema.h"
+#include "base/util/assert.h"
+#include "storage/schema/catalog.h"
+#include "storage/schema/lint.h"
+#include "storage/schema/parser.h"
+#include "storage/schema/printer.h"
+#include "storage/schema/schema.h"
 
 namespace braid::schema {
 namespace {

@@ -7,12 +7,12 @@
 #include <string>
 #include <string_view>
 
+#include "base/value/value_codec.h"
 #include "braid/schemaless.h"
-#include "columnar/value_codec.h"
-#include "load/jsonl_reader.h"
-#include "load/row_writer.h"
-#include "schema/catalog.h"
-#include "table/schemaless_row.h"
+#include "formats/input/jsonl_reader.h"
+#include "formats/input/row_writer.h"
+#include "storage/schema/catalog.h"
+#include "storage/table/schemaless_row.h"
 
 namespace {
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "search/text_search.h"
-#include "search/vector_segment.h"
+#include "storage/search/text_search.h"
+#include "storage/search/vector_segment.h"
 
 namespace braid::search {
 namespace {

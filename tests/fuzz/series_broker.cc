@@ -7,14 +7,14 @@
 #include <memory>
 #include <vector>
 
+#include "base/env/manual.h"
+#include "base/value/fields.h"
 #include "braid/broker_requests.h"
 #include "braid/series_requests.h"
-#include "columnar/fields.h"
-#include "commit/domain_decision.h"
-#include "domain/broker/broker_domain.h"
-#include "domain/series/series_domain.h"
-#include "env/manual.h"
-#include "state/memory_state.h"
+#include "storage/state/memory_state.h"
+#include "txn/commit/domain_decision.h"
+#include "txn/domain/broker/broker_domain.h"
+#include "txn/domain/series/series_domain.h"
 
 namespace braid {
 namespace {

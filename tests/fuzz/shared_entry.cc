@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "base/coding.h"
-#include "shared/entry.h"
+#include "base/util/coding.h"
+#include "storage/remote/entry.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   braid::base::ByteWriter bytes;

@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "lang/sparql/sparql.h"
-#include "lang/sparql/syntax.h"
-#include "lang/sparql/value.h"
+#include "query/lang/sparql/sparql.h"
+#include "query/lang/sparql/syntax.h"
+#include "query/lang/sparql/value.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace sparql = braid::sparql;

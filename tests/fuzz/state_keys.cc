@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "state/keys.h"
+#include "storage/state/keys.h"
 
 namespace braid::state {
 namespace {

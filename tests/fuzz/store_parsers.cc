@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// The parsers of src/store: URLs, endpoints, log keys, AWS profiles and credentials, S3's XML.
+// The parsers of src/storage/remote/store: URLs, endpoints, log keys, AWS profiles and credentials,
+// S3's XML.
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
 
-#include "base/assert.h"
-#include "base/utf8.h"
-#include "store/aws_credentials.h"
-#include "store/aws_settings.h"
-#include "store/location.h"
-#include "store/object_log.h"
-#include "store/s3_client.h"
-#include "store/s3_xml.h"
-#include "store/stores.h"
+#include "base/util/assert.h"
+#include "base/util/utf8.h"
+#include "storage/remote/store/aws_credentials.h"
+#include "storage/remote/store/aws_settings.h"
+#include "storage/remote/store/location.h"
+#include "storage/remote/store/object_log.h"
+#include "storage/remote/store/s3_client.h"
+#include "storage/remote/store/s3_xml.h"
+#include "storage/remote/store/stores.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace store = braid::store;

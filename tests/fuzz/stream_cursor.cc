@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Only signed cursors are accepted, and every signed cursor is. Also decodes stored jobs.
-#include "domain/job/stream_cursor.h"
+#include "txn/domain/job/stream_cursor.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "columnar/fields.h"
-#include "domain/job/job_record.h"
+#include "base/value/fields.h"
+#include "txn/domain/job/job_record.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace domain = braid::domain;

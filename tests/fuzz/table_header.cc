@@ -9,10 +9,10 @@
 #include <string_view>
 #include <utility>
 
+#include "base/value/value_codec.h"
 #include "braid/infer.h"
-#include "columnar/value_codec.h"
-#include "schema/catalog.h"
-#include "tabular/row_mapper.h"
+#include "formats/input/tabular/row_mapper.h"
+#include "storage/schema/catalog.h"
 
 namespace {
 

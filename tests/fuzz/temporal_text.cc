@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "temporal/text.h"
+#include "base/temporal/text.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using braid::temporal::canonical_text;

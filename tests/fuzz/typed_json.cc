@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Typed rows that can be read are written in a form that reads back unchanged.
-#include "api/typed_json.h"
+#include "server/routes/typed_json.h"
 
 #include <cstddef>
 #include <cstdint>
 
-#include "base/assert.h"
+#include "base/util/assert.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using braid::api::parse_typed_rows, braid::api::with_typed_rows;

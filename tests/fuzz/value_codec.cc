@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What decodes is a value of its type and encodes to the same bytes; its texts read back.
-#include "columnar/value_codec.h"
+#include "base/value/value_codec.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "columnar/content_hash.h"
-#include "columnar/value_text.h"
+#include "base/value/content_hash.h"
+#include "base/value/value_text.h"
 
 namespace {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "domain/work/item_store.h"
-#include "state/memory_state.h"
+#include "storage/state/memory_state.h"
+#include "txn/domain/work/item_store.h"
 
 namespace braid {
 namespace {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // A text is refused as a key, or gives an id that stands for itself.
-#include "engine/erase/written_key.h"
+#include "engine/admin/erase/written_key.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
 
-#include "schema/catalog.h"
-#include "schema/evolution.h"
+#include "storage/schema/catalog.h"
+#include "storage/schema/evolution.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static const auto catalog = braid::schema::make_catalog(R"(

@@ -16,11 +16,11 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "base/env/manual.h"
 #include "braid/graph.h"
-#include "engine/graph_core.h"
-#include "engine/snapshot_core.h"
-#include "env/manual.h"
-#include "env/sim_file_system.h"
+#include "engine/core/graph_core.h"
+#include "engine/core/snapshot_core.h"
+#include "support/sim_file_system.h"
 
 namespace braid::graph_test {
 

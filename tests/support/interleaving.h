@@ -4,9 +4,9 @@
 
 #include <cstdlib>
 
-#include "lang/gq/compile.h"
-#include "lang/gq/lower.h"
-#include "runtime/table_writes.h"
+#include "query/lang/gq/compile.h"
+#include "query/lang/gq/lower.h"
+#include "query/runtime/table_writes.h"
 #include "support/mutation_fixture.h"
 
 namespace braid::graph_test {

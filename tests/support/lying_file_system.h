@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "env/file_system.h"
+#include "base/env/file_system.h"
 
 namespace braid::env {
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <utility>
 
+#include "storage/table/mutation_builder.h"
+#include "storage/table/row_hash.h"
 #include "support/graph_fixture.h"
-#include "table/mutation_builder.h"
-#include "table/row_hash.h"
-#include "write/write_operation.h"
+#include "txn/write/write_operation.h"
 
 namespace braid::graph_test {
 

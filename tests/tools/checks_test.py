@@ -12,41 +12,45 @@ SPDX = "// SPDX-License-Identifier: Apache-2.0\n"
 CMAKE_SPDX = "# SPDX-License-Identifier: Apache-2.0\n"
 
 TREE = {
-    "CMakeLists.txt": CMAKE_SPDX +
-                      "foreach(layer IN ITEMS base env log commit write lang/gq engine cli)\n",
-    "src/write/CMakeLists.txt": CMAKE_SPDX + "braid_layer(write DEPS base)\n",
-    "src/base/CMakeLists.txt": CMAKE_SPDX + "braid_layer(base)\n",
-    "src/env/CMakeLists.txt": CMAKE_SPDX + "braid_layer(env DEPS base LIBS Threads::Threads)\n",
-    "src/log/CMakeLists.txt": CMAKE_SPDX + "braid_layer(log DEPS base env)\n",
-    "src/commit/CMakeLists.txt": CMAKE_SPDX + "braid_layer(commit DEPS base log)\n",
-    "src/lang/gq/CMakeLists.txt": CMAKE_SPDX + "braid_layer(gq DEPS base)\n",
+    "CMakeLists.txt": CMAKE_SPDX + "foreach(layer IN ITEMS base/util base/env storage/log\n"
+                                   "  txn/commit txn/write query/lang/gq engine clients/cli)\n",
+    "src/engine/CMakeLists.txt": CMAKE_SPDX + "braid_layer(engine DEPS util)\n",
+    "src/txn/write/CMakeLists.txt": CMAKE_SPDX + "braid_layer(write DEPS util)\n",
+    "src/base/util/CMakeLists.txt": CMAKE_SPDX + "braid_layer(util)\n",
+    "src/base/env/CMakeLists.txt": CMAKE_SPDX +
+                                   "braid_layer(env DEPS util LIBS Threads::Threads)\n",
+    "src/storage/log/CMakeLists.txt": CMAKE_SPDX + "braid_layer(log DEPS util env)\n",
+    "src/txn/commit/CMakeLists.txt": CMAKE_SPDX + "braid_layer(commit DEPS util log)\n",
+    "src/query/lang/gq/CMakeLists.txt": CMAKE_SPDX + "braid_layer(gq DEPS util)\n",
     "include/braid/id.h": SPDX + "// Ids. Layer: base.\n#pragma once\n",
-    "src/base/text.h": SPDX + '// Text.\n#pragma once\n#include "braid/id.h"\n',
-    "src/env/env.h": SPDX + "// The machine.\n#pragma once\n#include <mutex>\n"
-                            '#include "base/text.h"\n',
-    "src/log/log.h": SPDX + "// The log.\n//\n// Invariants\n//   L1  Appends are ordered.\n"
-                            '#pragma once\n#include "env/env.h"\n',
-    "src/log/log.cc": SPDX + '#include "log/log.h"\n\nint append(int at) {\n'
+    "src/base/util/text.h": SPDX + '// Text.\n#pragma once\n#include "braid/id.h"\n',
+    "src/base/env/env.h": SPDX + "// The machine.\n#pragma once\n#include <mutex>\n"
+                            '#include "base/util/text.h"\n',
+    "src/storage/log/log.h": SPDX + "// The log.\n//\n// Invariants\n"
+                                    "//   L1  Appends are ordered.\n"
+                                    '#pragma once\n#include "base/env/env.h"\n',
+    "src/storage/log/log.cc": SPDX + '#include "storage/log/log.h"\n\nint append(int at) {\n'
                              "  // The caller holds the tail (L1).\n  return at + 1;\n}\n",
-    "src/log/log_test.cc": SPDX + '#include <thread>\n#include "log/log.h"\n'
+    "src/storage/log/log_test.cc": SPDX + '#include <thread>\n#include "storage/log/log.h"\n'
                                   "// L1\nTEST(Log, AppendsInOrder) {\n  EXPECT_EQ(1, 1);\n}\n"
                                   "TEST(Log, IsEmptyAtFirst) {}\n",
-    "src/commit/commit.h": SPDX + '// Commits.\n#pragma once\n#include "log/log.h"\n',
+    "src/txn/commit/commit.h": SPDX + '// Commits.\n#pragma once\n#include "storage/log/log.h"\n',
     "include/braid/graph.h": SPDX + "// Graphs. Layer: engine.\n#pragma once\n"
                                     "class Graph {\n public:\n"
                                     "  static Graph open(int path = {});\n"
                                     "  int read(int at = {}) const;\n"
                                     "  int load(int rows, int options = {});\n"
                                     "  int close();\n\n private:\n  int grow();\n};\n",
-    "src/write/gateway.h": SPDX + "// The table.\n#pragma once\n#define METHODS(X) \\\n"
+    "src/txn/write/gateway.h": SPDX + "// The table.\n#pragma once\n#define METHODS(X) \\\n"
                                    "  X(load, 1)\n",
-    "src/lang/gq/parser.h": SPDX + '// Parser.\n#pragma once\n#include "base/text.h"\n',
+    "src/query/lang/gq/parser.h": SPDX + '// Parser.\n#pragma once\n#include "base/util/text.h"\n',
     "tools/allow.txt": "",
-    "README.md": "See `src/log/log.h` and [invariants](docs/invariants.md).\n",
+    "README.md": "See `src/storage/log/log.h` and [invariants](docs/invariants.md).\n",
     "docs/README.md": "# The `.gq` manual\n[Invariants](invariants.md)\n",
     "docs/invariants.md": "| number | text | checked in | tests |\n|---|---|---|---|\n"
-                          "| L1 | Appends are ordered. | src/log/log.cc | Log.AppendsInOrder |\n",
-    "tests/situations/README.md": "| 1 | a hole | `Log.IsEmptyAtFirst`, `tests/log/a.test` |\n",
+                          "| L1 | Appends are ordered. | src/storage/log/log.cc "
+                          "| Log.AppendsInOrder |\n",
+    "tests/txn/situations/README.md": "| 1 | a hole | `Log.IsEmptyAtFirst`, `tests/log/a.test` |\n",
     "tests/log/a.test": "",
 }
 
@@ -98,50 +102,54 @@ class Layers(CheckTest):
         self.assert_green("check_layers")
 
     def test_an_include_upwards_is_red(self):
-        self.append("src/env/env.h", '#include "log/log.h"\n')
-        self.red("src/env/env.h:6", "lies above")
+        self.append("src/base/env/env.h", '#include "storage/log/log.h"\n')
+        self.red("src/base/env/env.h:6", "lies above")
+
+    def test_a_layer_listed_after_a_higher_group_is_red(self):
+        self.replace("CMakeLists.txt", "clients/cli", "clients/cli server/http")
+        self.red("server/http", "order of groups")
 
     def test_an_undeclared_lower_layer_is_red(self):
-        self.append("src/commit/commit.h", '#include "env/env.h"\n')
-        self.red("src/commit/commit.h", "does not declare")
+        self.append("src/txn/commit/commit.h", '#include "base/env/env.h"\n')
+        self.red("src/txn/commit/commit.h", "does not declare")
 
     def test_a_declared_edge_upwards_is_red(self):
-        self.replace("src/env/CMakeLists.txt", "DEPS base", "DEPS base log")
-        self.red("src/env/CMakeLists.txt", "points up")
+        self.replace("src/base/env/CMakeLists.txt", "DEPS util", "DEPS util log")
+        self.red("src/base/env/CMakeLists.txt", "points up")
 
     def test_the_query_stack_including_the_write_stack_is_red(self):
-        self.append("src/lang/gq/parser.h", '#include "commit/commit.h"\n')
-        self.red("src/lang/gq/parser.h", "stacks")
+        self.append("src/query/lang/gq/parser.h", '#include "txn/commit/commit.h"\n')
+        self.red("src/query/lang/gq/parser.h", "stacks")
 
     def test_the_query_stack_declaring_the_write_stack_is_red(self):
-        self.replace("src/lang/gq/CMakeLists.txt", "DEPS base", "DEPS base commit")
-        self.red("src/lang/gq/CMakeLists.txt", "stacks")
+        self.replace("src/query/lang/gq/CMakeLists.txt", "DEPS util", "DEPS util commit")
+        self.red("src/query/lang/gq/CMakeLists.txt", "stacks")
 
     def test_a_public_header_without_a_layer_is_red(self):
         self.write("include/braid/other.h", SPDX + "// Other.\n#pragma once\n")
         self.red("include/braid/other.h", "names no layer")
 
     def test_a_public_header_including_a_private_one_is_red(self):
-        self.append("include/braid/id.h", '#include "base/text.h"\n')
+        self.append("include/braid/id.h", '#include "base/util/text.h"\n')
         self.red("include/braid/id.h", "private")
 
     def test_a_public_header_of_a_higher_layer_is_red_below_it(self):
         self.write("include/braid/graph.h", SPDX + "// Graphs. Layer: engine.\n#pragma once\n")
-        self.append("src/log/log.h", '#include "braid/graph.h"\n')
-        self.red("src/log/log.h", "lies above")
+        self.append("src/storage/log/log.h", '#include "braid/graph.h"\n')
+        self.red("src/storage/log/log.h", "lies above")
 
     def test_a_test_may_use_an_undeclared_lower_layer_but_none_above(self):
-        self.append("src/log/log_test.cc", '#include "base/text.h"\n')
+        self.append("src/storage/log/log_test.cc", '#include "base/util/text.h"\n')
         self.assert_green("check_layers")
-        self.append("src/log/log_test.cc", '#include "commit/commit.h"\n')
-        self.red("src/log/log_test.cc", "lies above")
+        self.append("src/storage/log/log_test.cc", '#include "txn/commit/commit.h"\n')
+        self.red("src/storage/log/log_test.cc", "lies above")
 
     def test_an_include_that_does_not_exist_is_red(self):
-        self.append("src/log/log.h", '#include "base/gone.h"\n')
-        self.red("base/gone.h")
+        self.append("src/storage/log/log.h", '#include "base/util/gone.h"\n')
+        self.red("base/util/gone.h")
 
     def test_our_header_in_angle_brackets_is_red(self):
-        self.append("src/log/log.h", "#include <base/text.h>\n")
+        self.append("src/storage/log/log.h", "#include <base/util/text.h>\n")
         self.red("use quotes")
 
     def test_a_folder_that_is_no_layer_is_red(self):
@@ -154,15 +162,15 @@ class Style(CheckTest):
         self.assert_red("check_style", *expected)
 
     def plant(self, line, *expected):
-        self.append("src/log/log.cc", line + "\n")
-        self.red("src/log/log.cc", *expected)
+        self.append("src/storage/log/log.cc", line + "\n")
+        self.red("src/storage/log/log.cc", *expected)
 
     def test_a_clean_tree_is_green(self):
         self.assert_green("check_style")
 
     def test_a_file_without_the_spdx_line_is_red(self):
-        self.write("src/log/bare.cc", "int x;\n")
-        self.red("src/log/bare.cc:1: spdx")
+        self.write("src/storage/log/bare.cc", "int x;\n")
+        self.red("src/storage/log/bare.cc:1: spdx")
 
     def test_a_thread_header_outside_env_is_red(self):
         self.plant("#include <thread>", "machine")
@@ -180,13 +188,13 @@ class Style(CheckTest):
         self.plant('const char* home = std::getenv("HOME");', "machine")
 
     def test_the_machine_is_free_in_env_and_in_tests(self):
-        self.append("src/env/env.h", "#include <unistd.h>\n")
-        self.append("src/log/log_test.cc", "std::mutex m;\n")
+        self.append("src/base/env/env.h", "#include <unistd.h>\n")
+        self.append("src/storage/log/log_test.cc", "std::mutex m;\n")
         self.assert_green("check_style")
 
     def test_sleeping_is_red_even_in_a_test(self):
-        self.append("src/log/log_test.cc", "void f() { std::this_thread::sleep_for(x); }\n")
-        self.red("src/log/log_test.cc", "sleep")
+        self.append("src/storage/log/log_test.cc", "void f() { std::this_thread::sleep_for(x); }\n")
+        self.red("src/storage/log/log_test.cc", "sleep")
 
     def test_printing_outside_cli_is_red(self):
         self.plant('void f() { std::printf("x"); }', "output")
@@ -198,7 +206,7 @@ class Style(CheckTest):
         self.plant("void f(int* p) { delete p; }", "raw-memory")
 
     def test_a_deleted_function_is_no_raw_delete(self):
-        self.append("src/log/log.cc", "struct S { S(const S&) = delete; };\n")
+        self.append("src/storage/log/log.cc", "struct S { S(const S&) = delete; };\n")
         self.assert_green("check_style")
 
     def test_throwing_is_red(self):
@@ -211,7 +219,7 @@ class Style(CheckTest):
         self.plant("void f() { std::abort(); }", "process")
 
     def test_words_in_comments_and_literals_are_free(self):
-        self.append("src/log/log.cc", '// A new thread: std::mutex, throw, delete it.\n'
+        self.append("src/storage/log/log.cc", '// A new thread: std::mutex, throw, delete it.\n'
                                       'const char* s = "new delete throw std::mutex";\n'
                                       "const int n = 1'000;  /* new */\n"
                                       'const char* r = R"(throw "new")";\n')
@@ -221,45 +229,47 @@ class Style(CheckTest):
         self.plant("int " + "x" * 100 + ";", "line-length")
 
     def test_a_long_file_is_red(self):
-        self.append("src/log/log.cc", "int x;\n" * 600)
+        self.append("src/storage/log/log.cc", "int x;\n" * 600)
         self.red("file-length")
 
     def test_a_long_function_is_red(self):
-        self.append("src/log/log.cc", "void f() {\n" + "  g();\n" * 69 + "}\n")
-        self.red("src/log/log.cc:8: function-length: 71 lines")
+        self.append("src/storage/log/log.cc", "void f() {\n" + "  g();\n" * 69 + "}\n")
+        self.red("src/storage/log/log.cc:8: function-length: 71 lines")
 
     def test_a_function_of_seventy_lines_is_green(self):
-        self.append("src/log/log.cc", "void f() {\n" + "  g();\n" * 68 + "}\n")
+        self.append("src/storage/log/log.cc", "void f() {\n" + "  g();\n" * 68 + "}\n")
         self.assert_green("check_style")
 
     def test_a_long_constructor_with_a_braced_initializer_is_red(self):
-        self.append("src/log/log.cc", "S::S(int a) : a_{a}, b_(a) {\n" + "  g();\n" * 69 + "}\n")
+        self.append("src/storage/log/log.cc",
+                    "S::S(int a) : a_{a}, b_(a) {\n" + "  g();\n" * 69 + "}\n")
         self.red("function-length: 71 lines")
 
     def test_a_long_class_of_short_functions_is_green(self):
-        self.append("src/log/log.h", "class C {\n" + "  int f() { return 1; }\n" * 90 + "};\n")
+        self.append("src/storage/log/log.h",
+                    "class C {\n" + "  int f() { return 1; }\n" * 90 + "};\n")
         self.assert_green("check_style")
 
     def test_a_marker_is_red(self):
         self.plant("// TO" + "DO: later", "marker")
 
     def test_a_header_without_pragma_once_is_red(self):
-        self.write("src/log/more.h", SPDX + "// More.\n")
-        self.red("src/log/more.h", "pragma-once")
+        self.write("src/storage/log/more.h", SPDX + "// More.\n")
+        self.red("src/storage/log/more.h", "pragma-once")
 
     def test_a_header_without_an_opening_comment_is_red(self):
-        self.write("src/log/more.h", SPDX + "#pragma once\n")
-        self.red("src/log/more.h", "opening-comment")
+        self.write("src/storage/log/more.h", SPDX + "#pragma once\n")
+        self.red("src/storage/log/more.h", "opening-comment")
 
     def test_an_allowed_exception_is_green_and_a_needless_one_red(self):
-        self.append("src/log/log.cc", "void f() { throw 1; }\n")
-        self.write("tools/allow.txt", "exceptions | src/log/log.cc | a reason\n")
+        self.append("src/storage/log/log.cc", "void f() { throw 1; }\n")
+        self.write("tools/allow.txt", "exceptions | src/storage/log/log.cc | a reason\n")
         self.assert_green("check_style")
-        self.replace("src/log/log.cc", "throw 1;", "")
+        self.replace("src/storage/log/log.cc", "throw 1;", "")
         self.red("tools/allow.txt:1: allow-list")
 
     def test_an_exception_without_a_reason_is_red(self):
-        self.write("tools/allow.txt", "exceptions | src/log/log.cc |\n")
+        self.write("tools/allow.txt", "exceptions | src/storage/log/log.cc |\n")
         self.red("tools/allow.txt:1: allow-list")
 
 
@@ -276,27 +286,27 @@ class Gateway(CheckTest):
         self.red("include/braid/graph.h:9: gateway: merge")
 
     def test_a_row_of_a_method_that_only_reads_is_red(self):
-        self.append("src/write/gateway.h", "  X(read, 2)\n")
-        self.red("src/write/gateway.h:6: gateway: read")
+        self.append("src/txn/write/gateway.h", "  X(read, 2)\n")
+        self.red("src/txn/write/gateway.h:6: gateway: read")
 
 
 class Failpoints(CheckTest):
     def setUp(self):
         super().setUp()
-        self.write("src/env/failpoints.h", "#define POINTS(X) \\\n  X(after_sync)\n")
-        self.write("src/env/failpoints_test.cc", "arm(Failpoint::after_sync);\n")
-        self.write("src/log/sync.cc", "hit(env::Failpoint::after_sync);\n")
-        self.write("src/log/sync_test.cc", "arm(env::Failpoint::after_sync);\n")
+        self.write("src/base/env/failpoints.h", "#define POINTS(X) \\\n  X(after_sync)\n")
+        self.write("src/base/env/failpoints_test.cc", "arm(Failpoint::after_sync);\n")
+        self.write("src/storage/log/sync.cc", "hit(env::Failpoint::after_sync);\n")
+        self.write("src/storage/log/sync_test.cc", "arm(env::Failpoint::after_sync);\n")
 
     def test_a_clean_tree_is_green(self):
         self.assert_green("check_failpoints")
 
     def test_a_point_that_nothing_hits_is_red(self):
-        self.replace("src/log/sync.cc", "hit", "// hit")
+        self.replace("src/storage/log/sync.cc", "hit", "// hit")
         self.assert_red("check_failpoints", "after_sync is never hit")
 
     def test_a_point_without_a_test_is_red(self):
-        self.replace("src/log/sync_test.cc", "arm", "// arm")
+        self.replace("src/storage/log/sync_test.cc", "arm", "// arm")
         self.assert_red("check_failpoints", "after_sync has no test")
 
 
@@ -308,46 +318,47 @@ class Invariants(CheckTest):
         self.assert_green("check_invariants")
 
     def test_a_number_that_the_named_file_does_not_repeat_is_red(self):
-        self.replace("src/log/log.cc", "(L1)", "(L11)")
-        self.red("L1: no comment in src/log/log.cc")
+        self.replace("src/storage/log/log.cc", "(L1)", "(L11)")
+        self.red("L1: no comment in src/storage/log/log.cc")
 
     def test_a_missing_file_is_red(self):
         self.replace("docs/invariants.md", "log.cc", "gone.cc")
-        self.red("there is no file src/log/gone.cc")
+        self.red("there is no file src/storage/log/gone.cc")
 
     def test_a_missing_test_is_red(self):
-        self.replace("src/log/log_test.cc", "AppendsInOrder", "Appends")
+        self.replace("src/storage/log/log_test.cc", "AppendsInOrder", "Appends")
         self.red("there is no test Log.AppendsInOrder")
 
     def test_a_test_that_does_not_name_the_number_is_red(self):
-        self.replace("src/log/log_test.cc", "// L1\n", "")
+        self.replace("src/storage/log/log_test.cc", "// L1\n", "")
         self.red("no comment '// L1' at test Log.AppendsInOrder")
 
     def test_the_comment_of_the_next_test_does_not_count(self):
-        self.replace("src/log/log_test.cc", "// L1\n", "")
-        self.replace("src/log/log_test.cc", "TEST(Log, IsEmpty", "// L1\nTEST(Log, IsEmpty")
+        self.replace("src/storage/log/log_test.cc", "// L1\n", "")
+        self.replace("src/storage/log/log_test.cc", "TEST(Log, IsEmpty", "// L1\nTEST(Log, IsEmpty")
         self.red("no comment '// L1' at test Log.AppendsInOrder")
 
     def test_a_row_without_a_statement_is_red(self):
-        self.replace("src/log/log.h", "//   L1  Appends", "// Appends")
+        self.replace("src/storage/log/log.h", "//   L1  Appends", "// Appends")
         self.red("L1: no header states it")
 
     def test_a_statement_without_a_row_is_red(self):
-        self.replace("src/log/log.h", "#pragma once", "//   L2  Reads are exact.\n#pragma once")
+        self.replace("src/storage/log/log.h", "#pragma once",
+                     "//   L2  Reads are exact.\n#pragma once")
         self.red("L2 is stated here but has no row")
 
     def test_a_number_stated_twice_is_red(self):
-        self.replace("src/commit/commit.h", "#pragma once", "//   L1  Mine.\n#pragma once")
-        self.red("src/log/log.h", "L1 is already src/commit/commit.h's")
+        self.replace("src/txn/commit/commit.h", "#pragma once", "//   L1  Mine.\n#pragma once")
+        self.red("src/txn/commit/commit.h", "L1 is already src/storage/log/log.h's")
 
     def test_a_row_without_a_test_is_red(self):
         self.replace("docs/invariants.md", "| Log.AppendsInOrder |", "| |")
         self.red("number | text | file | tests")
 
     def test_a_missing_test_of_a_situation_is_red(self):
-        self.append("tests/situations/README.md", "| 2 | a crash | `Log.Closes` |\n")
-        self.red("tests/situations/README.md:2", "there is no test Log.Closes")
-        self.replace("tests/situations/README.md", "Log.Closes", "tests/log/b.test")
+        self.append("tests/txn/situations/README.md", "| 2 | a crash | `Log.Closes` |\n")
+        self.red("tests/txn/situations/README.md:2", "there is no test Log.Closes")
+        self.replace("tests/txn/situations/README.md", "Log.Closes", "tests/log/b.test")
         self.red("there is no test tests/log/b.test")
 
 
@@ -359,8 +370,8 @@ class Docs(CheckTest):
         self.assert_green("check_docs")
 
     def test_a_path_that_is_gone_is_red(self):
-        self.append("README.md", "See `src/log/gone.h`.\n")
-        self.red("README.md:2", "src/log/gone.h")
+        self.append("README.md", "See `src/storage/log/gone.h`.\n")
+        self.red("README.md:2", "src/storage/log/gone.h")
 
     def test_a_broken_link_is_red(self):
         self.append("README.md", "See [this](docs/gone.md#part).\n")
@@ -378,26 +389,27 @@ class Docs(CheckTest):
 
     def test_a_named_test_that_is_gone_is_red(self):
         self.write("tests/a_test.py", "    def test_a(self):\n")
-        self.append("README.md", "`src/log/log_test.cc::AppendsInOrder` `tests/a_test.py::test_a`")
+        self.append("README.md",
+                    "`src/storage/log/log_test.cc::AppendsInOrder` `tests/a_test.py::test_a`")
         self.assert_green("check_docs")
         self.replace("tests/a_test.py", "test_a", "test_ab")
         self.red("no test test_a")
         self.replace("tests/a_test.py", "test_ab", "test_a")
-        self.replace("src/log/log_test.cc", "TEST(Log, Appends", "// TEST(Log, Appends")
+        self.replace("src/storage/log/log_test.cc", "TEST(Log, Appends", "// TEST(Log, Appends")
         self.red("no test AppendsInOrder")
 
     def test_a_glob_matches_something_or_is_red(self):
-        self.append("README.md", "See `src/*/log.h`.\n")
+        self.append("README.md", "See `src/*/*/log.h`.\n")
         self.assert_green("check_docs")
         self.append("README.md", "See `src/*/gone.h`.\n")
         self.red("src/*/gone.h")
 
     def test_a_line_number_is_red(self):
-        self.append("README.md", "See `src/log/log.h:3`.\n")
+        self.append("README.md", "See `src/storage/log/log.h:3`.\n")
         self.red("no line numbers")
 
     def test_patterns_and_code_blocks_are_left_alone(self):
-        self.append("README.md", "`src/<layer>/` and\n```\n`src/log/gone.h`\n```\n")
+        self.append("README.md", "`src/<layer>/` and\n```\n`src/storage/log/gone.h`\n```\n")
         self.assert_green("check_docs")
 
 

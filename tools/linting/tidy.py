@@ -62,7 +62,7 @@ def group_of(name: str) -> str:
     """The layer of a file in src/, and the folder of any other."""
     parts = Path(name).parent.parts
     if parts[:1] == ("src",):
-        parts = parts[:3] if parts[1:2] == ("lang",) else parts[:2]
+        parts = parts[:4] if parts[2:3] == ("lang",) else parts[: 2 if "engine" in parts else 3]
     return "/".join(parts)
 
 

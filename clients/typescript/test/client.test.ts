@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// tests/server/typescript_client_test.py starts the server and sets these variables.
+// tests/server/routes/typescript_client_test.py starts the server and sets these variables.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 

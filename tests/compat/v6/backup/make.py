@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Wrote backup.tar.gz, which tests/backup/backup_test.py reads. Usage: make.py BRAID"""
+"""Wrote backup.tar.gz, which tests/engine/backup/backup_test.py reads. Usage: make.py BRAID"""
 
 import json
 import pathlib

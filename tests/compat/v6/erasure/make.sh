@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Made graph.tar.gz, which tests/cli/erase_test.py reads. Run it in an empty directory.
+# Made graph.tar.gz, which tests/clients/cli/erase_test.py reads. Run it in an empty directory.
 set -e
 printf 'node Person {\n name: String @key\n age: I32\n}\nedge Knows: Person -> Person\n' |
   braid init g --schema - --as owner

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The stored graphs with an interrupted multi-graph transaction are still recovered.
 
-They are those of tests/multi_graph/bank_case.py after two transfers by the actor ann. The one with
-the key "first" has ended. The one with the key "second" was killed after its decision.
+They are those of tests/engine/multi_graph/bank_case.py after two transfers by the actor ann. The
+one with the key "first" has ended. The one with the key "second" was killed after its decision.
 """
 
 import pathlib
@@ -11,7 +11,7 @@ import sys
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.append(str(HERE.parents[2] / "multi_graph"))
+sys.path.append(str(HERE.parents[2] / "engine/multi_graph"))
 import bank_case as bank  # noqa: E402
 
 

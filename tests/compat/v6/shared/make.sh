@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # How the graph was made at each URL. Do not run it again: the stored graphs are frozen.
 # s3.zip has the objects below the prefix, and postgresql.sql.gz is the output of pg_dump.
-# tests/storage/graph_test.py reads them.
+# tests/storage/remote/graph_test.py reads them.
 set -eu
 printf 'node P {\n k: String @key\n}\n' | braid init "$1" --schema - --as ann
 braid mutate "$1" --as ann --key a -e 'insert P { k: "a" }'

@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_layer(archive DEPS base env log state LIBS PkgConfig::zstd fmt::fmt)

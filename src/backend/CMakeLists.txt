@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_layer(backend DEPS base env log LIBS fmt::fmt)

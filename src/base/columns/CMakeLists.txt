@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: Apache-2.0
+braid_layer(columns DEPS util env value LIBS PkgConfig::xxhash PkgConfig::lz4 PkgConfig::zstd fmt::fmt)
+
+# The metadata of Arrow IPC: generated where it is built, never committed, and included as a system
+# header, since our warnings are not its business.
+set(wire_header ${CMAKE_CURRENT_BINARY_DIR}/generated/wire_generated.h)
+add_custom_command(OUTPUT ${wire_header}
+  COMMAND ${FLATC} --cpp --scoped-enums --cpp-std c++17 -o ${CMAKE_CURRENT_BINARY_DIR}/generated
+          ${CMAKE_CURRENT_SOURCE_DIR}/arrow/wire.fbs
+  DEPENDS arrow/wire.fbs VERBATIM)
+target_sources(braid_columns PRIVATE ${wire_header})
+target_include_directories(braid_columns SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
+add_custom_target(generated_headers DEPENDS ${wire_header})  # for tools/lint
+add_dependencies(braid_columns generated_headers)

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// One column of one batch, stored as pages that are verified and decoded on demand
+// (docs/formats/packed.md).
+//
+// There are two ways to read it. all() and around() decode pages into an Arrow array that lives as
+// long as the column. The other functions read the stored pages and cache at most one of them.
+// Errors: `corrupt`. Layer: columns. Threads: any; reading decoded pages takes no lock.
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/columns/arrow/array.h"
+#include "base/env/mutex.h"
+#include "base/util/coding.h"
+#include "base/value/type.h"
+#include "braid/value.h"
+
+namespace braid::columnar::packed {
+
+inline constexpr std::size_t kColumnRowsMax = 65'536;
+
+enum class Encoding : std::uint8_t { arrow = 0, integers = 1, text = 2, dictionary = 3 };
+
+/// The encoding of a type, unless a dictionary is better.
+Encoding encoding_of(arrow::TypeId type);
+
+/// The size of the result is a multiple of 64. A column that `is_searched` is not compressed, so
+/// that single rows are cheap to read. Requires: a builder's array of 1 to kColumnRowsMax rows.
+Result<std::string> encode_column(const arrow::ArrayPointer& array, bool is_searched);
+
+class Column {
+ public:
+  /// Verifies only the header of a paged column. `bytes` are aligned to 8.
+  static Result<std::unique_ptr<const Column>> open(const arrow::Buffer& bytes,
+                                                    const arrow::DataType& type, std::size_t rows);
+  /// Wraps an array that needs no decoding.
+  explicit Column(arrow::ArrayPointer array)
+      : parts_(array->parts()), array_(std::move(array)), whole_(array_.get()) {}
+  /// For open().
+  explicit Column(arrow::ArrayParts parts) : parts_(std::move(parts)) {}
+
+  std::size_t rows() const { return parts_.length; }
+  /// A text column may be a dictionary with u16 codes.
+  Result<const arrow::Array*> all() const BRAID_EXCLUDES(mutex_);
+  /// The same array, in which only `row` is certain to be decoded.
+  Result<const arrow::Array*> around(std::size_t row) const BRAID_EXCLUDES(mutex_);
+  /// The whole array, in memory that the column does not keep.
+  Result<arrow::ArrayPointer> copy() const;
+  /// Verifies the checksums of all pages.
+  Status check() const;
+
+  /// Points into the column or into `scratch`. Requires: text or binary.
+  Result<std::string_view> text(std::size_t row, std::string& scratch) const BRAID_EXCLUDES(mutex_);
+  /// The first row that is not below `target`. After many searches it calls all(). Requires:
+  /// ascending texts.
+  Result<std::size_t> lower_bound(std::string_view target) const;
+  /// The text_key() of one row, and of all rows. Requires: text.
+  Result<std::uint64_t> key(std::size_t row) const;
+  Status keys(std::uint64_t* out) const;
+  /// Requires: u64.
+  Result<std::uint64_t> number(std::size_t row) const;
+  /// Requires: a column of this type.
+  Result<Value> value(const PropertyType& type, std::size_t row) const;
+
+ private:
+  struct PageEntry {
+    std::uint32_t end = 0;
+    std::uint32_t sum = 0;
+    std::uint32_t text_end = 0;
+  };
+  static constexpr std::uint8_t kChecked = 1;
+  static constexpr std::uint8_t kDecoded = 2;
+
+  Status read_header(const arrow::Buffer& header);
+  Status read_dictionary(const arrow::Buffer& header, base::ByteReader& in);
+  /// Entry `page` has the start of that page, and the next entry its end and checksum.
+  PageEntry entry(std::size_t index) const;
+  std::size_t rows_in(std::size_t page) const {
+    return std::min(std::size_t{1} << shift_, rows() - (page << shift_));
+  }
+  std::size_t within_page(std::size_t row) const { return row & ((std::size_t{1} << shift_) - 1); }
+  bool has(std::size_t page, std::uint8_t state) const {
+    return (states_[page].load(std::memory_order_acquire) & state) != 0;
+  }
+  Result<std::string_view> checked_page(std::size_t page) const;
+  Result<arrow::ArrayPointer> allocate(bool is_kept) const;
+  /// Leaves the offsets that the page shares with its neighbours to the caller.
+  Status decode(std::size_t page, const arrow::Array& out) const;
+  void set_boundary(std::size_t page, const arrow::Array& out) const;
+  Status decode_kept(std::size_t begin, std::size_t end) const BRAID_EXCLUDES(mutex_);
+
+  /// Of a paged column, without values and offsets.
+  arrow::ArrayParts parts_;
+  Encoding encoding_ = Encoding::arrow;
+  unsigned shift_ = 0;
+  std::string_view entries_;
+  arrow::Buffer pages_;
+  mutable env::Mutex mutex_;
+  /// Set once under the mutex, before any page is marked as decoded.
+  mutable arrow::ArrayPointer array_;
+  mutable std::atomic<const arrow::Array*> whole_{nullptr};
+  mutable std::vector<std::atomic<std::uint8_t>> states_;
+  mutable std::atomic<std::size_t> searches_{0};
+  /// The compressed page that text() read last.
+  mutable std::size_t last_page_ BRAID_GUARDED_BY(mutex_) = SIZE_MAX;
+  mutable std::string last_texts_ BRAID_GUARDED_BY(mutex_);
+};
+
+}  // namespace braid::columnar::packed

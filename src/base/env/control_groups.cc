@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+// The memory limit of the process's control groups, versions 1 and 2. Sources: cgroups(7) and
+// proc_pid_mountinfo(5).
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/env/real.h"
+
+namespace braid::env {
+namespace {
+
+constexpr std::uint64_t kNoGroupLimit = UINT64_MAX;
+
+/// The kernel's files report no size. Empty if the file cannot be read.
+std::string kernel_file(FileSystem& files, const std::string& path) {
+  constexpr std::size_t kStepBytes = 8192;
+  std::string text;
+  const auto file = files.open(path, OpenMode::kRead);
+  for (bool more = file.ok(); more;) {
+    const std::size_t at = text.size();
+    text.resize(at + kStepBytes);
+    const auto size = (*file)->read_at(at, text.data() + at, kStepBytes);
+    text.resize(at + (size ? *size : 0));
+    more = size && *size == kStepBytes;
+  }
+  return text;
+}
+
+std::vector<std::string_view> fields_between(std::string_view text, char separator) {
+  std::vector<std::string_view> fields;
+  while (!text.empty()) {
+    fields.push_back(text.substr(0, text.find(separator)));
+    text.remove_prefix(std::min(text.size(), fields.back().size() + 1));
+  }
+  return fields;
+}
+
+bool names_memory(std::string_view controllers) {
+  return std::ranges::count(fields_between(controllers, ','), std::string_view("memory")) > 0;
+}
+
+/// Version 2 writes "max" for no limit, and version 1 a number near 2^63.
+std::uint64_t group_limit_in(std::string_view text) {
+  std::uint64_t bytes = 0;
+  std::from_chars(text.data(), text.data() + text.size(), bytes);
+  return bytes > 0 && bytes < (std::uint64_t{1} << 62) ? bytes : kNoGroupLimit;
+}
+
+/// mountinfo writes a space as \040 and a backslash as \134.
+std::string mount_path(std::string_view text) {
+  std::string path;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    auto byte = static_cast<unsigned char>(text[at]);
+    if (byte == '\\' && at + 3 < text.size()) {
+      std::from_chars(text.data() + at + 1, text.data() + at + 4, byte, 8);
+      at += 3;
+    }
+    path += static_cast<char>(byte);
+  }
+  return path == "/" ? "" : path;
+}
+
+struct GroupPlace {
+  std::string mount;
+  std::string below;
+};
+
+/// A container often mounts only its own part of the hierarchy.
+GroupPlace place_of_group(std::string_view mounts, const std::string& group, bool is_unified) {
+  for (const std::string_view line : fields_between(mounts, '\n')) {
+    if (line.find(is_unified ? " - cgroup2 " : " - cgroup ") == std::string_view::npos) continue;
+    const auto fields = fields_between(line, ' ');
+    if (fields.size() < 5 || (!is_unified && !names_memory(fields.back()))) continue;
+    const std::string root = mount_path(fields[3]);
+    if ((group + '/').starts_with(root + '/'))
+      return {mount_path(fields[4]), group.substr(root.size())};
+  }
+  return {is_unified ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory", group};
+}
+
+std::uint64_t least_group_limit(FileSystem& files, GroupPlace place, bool is_unified) {
+  std::uint64_t least = kNoGroupLimit;
+  if (!is_unified) {  // includes the ancestors that are not mounted
+    constexpr std::string_view kKey = "hierarchical_memory_limit ";
+    const std::string stat = kernel_file(files, place.mount + place.below + "/memory.stat");
+    const std::size_t at = stat.find(kKey);
+    if (at != std::string::npos) least = group_limit_in(stat.substr(at + kKey.size()));
+  }
+  const char* const name = is_unified ? "/memory.max" : "/memory.limit_in_bytes";
+  for (;;) {
+    least = std::min(least, group_limit_in(kernel_file(files, place.mount + place.below + name)));
+    const std::size_t slash = place.below.rfind('/');
+    if (slash == std::string::npos) return least;
+    place.below.resize(slash);
+  }
+}
+
+}  // namespace
+
+std::uint64_t group_memory_bytes(FileSystem& files) {
+  std::string groups = kernel_file(files, "/proc/self/cgroup");
+  if (groups.empty()) groups = "0::/\n1:memory:/";
+  const std::string mounts = kernel_file(files, "/proc/self/mountinfo");
+  std::uint64_t least = kNoGroupLimit;
+  for (const std::string_view line : fields_between(groups, '\n')) {
+    const auto fields = fields_between(line, ':');
+    const bool is_unified = line.starts_with("0::");
+    if (fields.size() < 3 || (!is_unified && !names_memory(fields[1]))) continue;
+    std::string group(line.substr(fields[0].size() + fields[1].size() + 2));
+    if (group == "/") group.clear();
+    least = std::min(
+        least, least_group_limit(files, place_of_group(mounts, group, is_unified), is_unified));
+  }
+  return least;
+}
+
+std::uint64_t within_group_limit(std::uint64_t bytes) {
+  static const std::uint64_t limit = group_memory_bytes(posix_file_system());
+  return limit == kNoGroupLimit ? bytes : std::min(bytes, limit / 4 * 3);
+}
+
+}  // namespace braid::env

@@ -1,0 +1,347 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "base/value/document.h"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <functional>
+#include <numeric>
+#include <utility>
+#include <vector>
+
+#include <simdjson.h>
+
+#include "base/util/assert.h"
+#include "base/value/document_text.h"
+#include "base/value/value_codec.h"
+
+namespace braid::columnar {
+namespace {
+
+/// The first byte of an encoded document. These numbers are stored.
+enum class Marker : std::uint8_t {
+  kNull = 0,
+  kFalse = 1,
+  kTrue = 2,
+  kInteger = 3,
+  kUnsigned = 4,
+  kFloat = 5,
+  kString = 6,
+  kBlob = 7,
+  kDate = 8,
+  kDateTime = 9,
+  kList = 10,
+  kObject = 11,
+};
+/// The marker of a temporal string is this number plus its Value::Tag.
+constexpr std::uint8_t kTemporalMarkerBase = 16;
+constexpr std::uint64_t kCanonicalNan = 0x7FF8000000000000;
+
+bool is_temporal_tag(Value::Tag tag) {
+  return tag >= Value::Tag::kDate && tag <= Value::Tag::kDuration;
+}
+
+bool is_valid_text(std::string_view text) {
+  return simdjson::validate_utf8(text.data(), text.size());
+}
+
+Error not_a_document(const std::string& actual) {
+  return Error(ErrorCode::type_error, "a property cannot hold " + actual)
+      .with("expected", "Json")
+      .with("actual", actual);
+}
+
+Error document_too_deep() {
+  return Error(ErrorCode::resource_limit, "a stored value may nest lists and objects at most " +
+                                              std::to_string(kDocumentDepthMax) + " deep");
+}
+
+Result<Value> canonical_at(const Value& value, std::size_t depth) {
+  if (value.tag() > Value::Tag::kDuration) return not_a_document("a node, edge or path");
+  if (const auto* text = value.as<std::string>()) {
+    return is_temporal_tag(value.tag()) ? canonical_temporal(value.tag(), *text) : value;
+  }
+  if (const auto* number = value.as<std::int32_t>()) return Value(std::int64_t{*number});
+  if (const auto* number = value.as<std::uint32_t>()) return Value(std::int64_t{*number});
+  if (const auto* number = value.as<float>()) return Value(static_cast<double>(*number));
+  if (const auto* number = value.as<std::uint64_t>()) {
+    return std::in_range<std::int64_t>(*number) ? Value(static_cast<std::int64_t>(*number)) : value;
+  }
+  Value::List children;
+  if (const auto* vector = value.as<Value::Vector>()) {
+    for (const float element : *vector) children.emplace_back(static_cast<double>(element));
+    return Value(std::move(children));
+  }
+  const auto* object = value.as<Value::Object>();
+  const auto* list = object != nullptr ? &object->values : value.as<Value::List>();
+  if (list == nullptr) return value;
+  if (depth == kDocumentDepthMax) return document_too_deep();
+  children.reserve(list->size());
+  for (const Value& child : *list) {
+    BRAID_ASSIGN(children.emplace_back(), canonical_at(child, depth + 1));
+  }
+  if (object == nullptr) return Value(std::move(children));
+  if (object->names.size() != children.size()) return not_a_document("a malformed object");
+  Value::Object sorted{object->names, std::move(children)};
+  sort_members(sorted);
+  return Value(std::move(sorted));
+}
+
+bool has_sorted_keys(const Value::Object& object) {
+  return std::ranges::adjacent_find(object.names, std::greater_equal<>()) == object.names.end();
+}
+
+class DocumentCheck {
+ public:
+  Status check(const Value& value, std::size_t depth) {
+    BRAID_TRY(count(sizeof(std::uint64_t)));
+    const auto* text = value.as<std::string>();
+    if (value.tag() != Value::Tag::kNone && (text == nullptr || !is_temporal_tag(value.tag()))) {
+      return not_a_document("a node, edge or path");
+    }
+    if (is_temporal_tag(value.tag())) {
+      BRAID_ASSIGN(const Value canonical, canonical_temporal(value.tag(), *text));
+      if (!same_value(canonical, value))
+        return not_a_document("a temporal value that is not in canonical form");
+    }
+    if (text != nullptr) return check_text(*text);
+    if (const auto* blob = value.as<Blob>()) return count(blob->bytes.size());
+    if (const auto* list = value.as<Value::List>()) return check_children(*list, depth);
+    if (const auto* object = value.as<Value::Object>()) {
+      if (object->names.size() != object->values.size() || !has_sorted_keys(*object)) {
+        return not_a_document("an object whose keys are not sorted and distinct");
+      }
+      for (const std::string& name : object->names) BRAID_TRY(check_text(name));
+      return check_children(object->values, depth);
+    }
+    const auto* large = value.as<std::uint64_t>();
+    if (value.is<std::int32_t>() || value.is<std::uint32_t>() || value.is<float>() ||
+        value.is<Value::Vector>() || (large != nullptr && std::in_range<std::int64_t>(*large))) {
+      return not_a_document(describe(value) + " in a Json value");
+    }
+    return Unit{};
+  }
+
+ private:
+  Status count(std::size_t bytes) {
+    bytes_ += bytes;
+    if (bytes_ <= kValueBytesMax) return Unit{};
+    return Error(ErrorCode::resource_limit, "a value may have at most 64 MiB")
+        .with("bytes", bytes_);
+  }
+
+  Status check_text(std::string_view text) {
+    if (!is_valid_text(text)) return not_a_document("text that is not UTF-8");
+    return count(text.size());
+  }
+
+  Status check_children(const Value::List& children, std::size_t depth) {
+    if (depth == kDocumentDepthMax) return document_too_deep();
+    for (const Value& child : children) BRAID_TRY(check(child, depth + 1));
+    return Unit{};
+  }
+
+  std::size_t bytes_ = 0;
+};
+
+void put_marker(base::ByteWriter& writer, Marker marker) {
+  writer.u8(static_cast<std::uint8_t>(marker));
+}
+
+void put_signed(base::ByteWriter& writer, Marker marker, std::int64_t number) {
+  put_marker(writer, marker);
+  writer.varint((static_cast<std::uint64_t>(number) << 1) ^
+                static_cast<std::uint64_t>(number >> 63));
+}
+
+std::int64_t read_signed(base::ByteReader& reader) {
+  const std::uint64_t bits = reader.varint();
+  return static_cast<std::int64_t>(bits >> 1) ^ -static_cast<std::int64_t>(bits & 1);
+}
+
+void put_document(base::ByteWriter& writer, const Value& value);
+
+/// Writes the length of the encoding, then the encoding.
+void put_child(base::ByteWriter& writer, const Value& value) {
+  const auto* text = value.as<std::string>();
+  if (text == nullptr) return writer.bytes(encode_document(value));
+  writer.varint(1 + text->size());
+  put_document(writer, value);
+}
+
+void put_document(base::ByteWriter& writer, const Value& value) {
+  if (const auto* text = value.as<std::string>()) {
+    const auto temporal =
+        static_cast<std::uint8_t>(kTemporalMarkerBase + static_cast<int>(value.tag()));
+    writer.u8(is_temporal_tag(value.tag()) ? temporal : static_cast<std::uint8_t>(Marker::kString));
+    writer.raw(*text);
+  } else if (const auto* integer = value.as<std::int64_t>()) {
+    put_signed(writer, Marker::kInteger, *integer);
+  } else if (const auto* real = value.as<double>()) {
+    put_marker(writer, Marker::kFloat);
+    writer.u64(std::isnan(*real) ? kCanonicalNan : std::bit_cast<std::uint64_t>(*real));
+  } else if (const auto* boolean = value.as<bool>()) {
+    put_marker(writer, *boolean ? Marker::kTrue : Marker::kFalse);
+  } else if (const auto* object = value.as<Value::Object>()) {
+    put_marker(writer, Marker::kObject);
+    for (std::size_t i = 0; i < object->names.size(); ++i) {
+      writer.bytes(object->names[i]);
+      put_child(writer, object->values[i]);
+    }
+  } else if (const auto* list = value.as<Value::List>()) {
+    put_marker(writer, Marker::kList);
+    for (const Value& element : *list) put_child(writer, element);
+  } else if (const auto* large = value.as<std::uint64_t>()) {
+    put_marker(writer, Marker::kUnsigned);
+    writer.u64(*large);
+  } else if (const auto* blob = value.as<Blob>()) {
+    put_marker(writer, Marker::kBlob);
+    writer.raw(blob->bytes);
+  } else if (const auto* date = value.as<Date>()) {
+    put_signed(writer, Marker::kDate, date->days);
+  } else if (const auto* time = value.as<DateTime>()) {
+    put_signed(writer, Marker::kDateTime, time->ms);
+  } else {
+    BRAID_ASSERT(value.is_null());
+    put_marker(writer, Marker::kNull);
+  }
+}
+
+std::optional<Value> decode_at(std::string_view bytes, std::size_t depth);
+
+std::optional<Value> decode_children(const DocumentView& view, std::size_t depth) {
+  if (depth == kDocumentDepthMax) return std::nullopt;
+  const bool is_object = view.kind == DocumentView::Kind::kObject;
+  Value::Object out;
+  base::ByteReader reader(view.bytes);
+  while (reader.remaining() > 0) {
+    if (is_object && !is_valid_text(out.names.emplace_back(reader.bytes()))) return std::nullopt;
+    // A failed read gives no bytes, which encode no document.
+    std::optional<Value> child = decode_at(reader.bytes(), depth + 1);
+    if (!child) return std::nullopt;
+    out.values.push_back(*std::move(child));
+  }
+  if (!has_sorted_keys(out)) return std::nullopt;
+  return is_object ? Value(std::move(out)) : Value(std::move(out.values));
+}
+
+std::optional<Value> decode_at(std::string_view bytes, std::size_t depth) {
+  using enum DocumentView::Kind;
+  const DocumentView view = view_document(bytes);
+  switch (view.kind) {
+    case kNull: return Value();
+    case kBool: return Value(view.integer != 0);
+    case kInteger: return Value(view.integer);
+    case kUnsigned: return Value(static_cast<std::uint64_t>(view.integer));
+    case kFloat: return Value(view.real);
+    case kString:
+    case kTemporal:
+      if (!is_valid_text(view.bytes)) break;
+      return Value::tagged(view.tag, std::string(view.bytes));
+    case kBlob: return Value(Blob{std::string(view.bytes)});
+    case kDate: return Value(Date{static_cast<std::int32_t>(view.integer)});
+    case kDateTime: return Value(DateTime{view.integer});
+    case kList:
+    case kObject: return decode_children(view, depth);
+    case kCorrupt: break;
+  }
+  return std::nullopt;
+}
+
+Error corrupt_document() { return Error(ErrorCode::corrupt, "a stored Json value is malformed"); }
+
+}  // namespace
+
+Result<Value> canonical_document(const Value& value) { return canonical_at(value, 0); }
+
+void sort_members(Value::Object& object) {
+  if (has_sorted_keys(object)) return;
+  std::vector<std::size_t> order(object.names.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::ranges::sort(order, [&](std::size_t a, std::size_t b) {
+    const int comparison = object.names[a].compare(object.names[b]);
+    return comparison != 0 ? comparison < 0 : a > b;
+  });
+  Value::Object sorted;
+  sorted.names.reserve(order.size());
+  sorted.values.reserve(order.size());
+  for (const std::size_t i : order) {
+    if (!sorted.names.empty() && sorted.names.back() == object.names[i]) continue;
+    sorted.names.push_back(std::move(object.names[i]));
+    sorted.values.push_back(std::move(object.values[i]));
+  }
+  object = std::move(sorted);
+}
+
+Status check_document(const Value& value) { return DocumentCheck().check(value, 0); }
+
+std::string encode_document(const Value& value) {
+  base::ByteWriter writer;
+  put_document(writer, value);
+  return std::move(writer).take();
+}
+
+Result<Value> decode_document(std::string_view bytes) {
+  std::optional<Value> value = decode_at(bytes, 0);
+  if (!value) return corrupt_document();
+  return *std::move(value);
+}
+
+DocumentView view_document(std::string_view bytes) {
+  using enum DocumentView::Kind;
+  if (bytes.empty()) return {};
+  const auto marker = static_cast<std::uint8_t>(bytes.front());
+  bytes.remove_prefix(1);
+  if (marker > kTemporalMarkerBase) {
+    const auto tag = static_cast<Value::Tag>(marker - kTemporalMarkerBase);
+    return {.kind = is_temporal_tag(tag) ? kTemporal : kCorrupt, .tag = tag, .bytes = bytes};
+  }
+  base::ByteReader reader(bytes);
+  DocumentView view;
+  switch (static_cast<Marker>(marker)) {
+    case Marker::kString: return {.kind = kString, .bytes = bytes};
+    case Marker::kBlob: return {.kind = kBlob, .bytes = bytes};
+    case Marker::kList: return {.kind = kList, .bytes = bytes};
+    case Marker::kObject: return {.kind = kObject, .bytes = bytes};
+    case Marker::kNull: view = {.kind = kNull}; break;
+    case Marker::kFalse: view = {.kind = kBool, .integer = 0}; break;
+    case Marker::kTrue: view = {.kind = kBool, .integer = 1}; break;
+    case Marker::kInteger: view = {.kind = kInteger, .integer = read_signed(reader)}; break;
+    case Marker::kDateTime: view = {.kind = kDateTime, .integer = read_signed(reader)}; break;
+    case Marker::kDate:
+      view = {.kind = kDate, .integer = read_signed(reader)};
+      if (!std::in_range<std::int32_t>(view.integer)) reader.fail();
+      break;
+    case Marker::kUnsigned:
+      view = {.kind = kUnsigned, .integer = static_cast<std::int64_t>(reader.u64())};
+      if (view.integer >= 0) reader.fail();
+      break;
+    case Marker::kFloat: {
+      const std::uint64_t bits = reader.u64();
+      view = {.kind = kFloat, .real = std::bit_cast<double>(bits)};
+      if (std::isnan(view.real) && bits != kCanonicalNan) reader.fail();
+      break;
+    }
+  }
+  return reader.failed() || reader.remaining() > 0 ? DocumentView() : view;
+}
+
+Result<std::optional<std::string_view>> find_member(std::string_view object, std::string_view key) {
+  base::ByteReader reader(object);
+  const bool is_object = reader.u8() == static_cast<std::uint8_t>(Marker::kObject);
+  while (is_object && reader.remaining() > 0) {
+    const std::string_view name = reader.bytes();
+    const std::string_view value = reader.bytes();
+    if (name == key && !reader.failed()) return std::optional(value);
+  }
+  if (reader.failed()) return corrupt_document();
+  return std::optional<std::string_view>();
+}
+
+const Value* find_member(const Value::Object& object, std::string_view key) {
+  const auto found = std::lower_bound(object.names.begin(), object.names.end(), key);
+  if (found == object.names.end() || *found != key) return nullptr;
+  return &object.values[static_cast<std::size_t>(found - object.names.begin())];
+}
+
+}  // namespace braid::columnar

@@ -1,0 +1,354 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "clients/capi/connection.h"
+
+#include <atomic>
+#include <pthread.h>
+#include <utility>
+
+#include "base/env/terminal.h"
+#include "base/value/value_text.h"
+#include "braid/caller.h"
+#include "braid/cross_modal.h"
+#include "braid/storage.h"
+#include "clients/capi/column_query.h"
+#include "clients/cli/embedding_environment.h"
+#include "engine/core/guarded.h"
+#include "engine/data/work_branch.h"
+#include "engine/statements/front_end.h"
+#include "server/config/document.h"
+#include "server/routes/domain_operations.h"
+#include "txn/domain/work/work_requests.h"
+
+namespace braid::capi {
+namespace {
+
+std::atomic<std::size_t> open_graphs{0};
+
+struct CountedGraph {
+  CountedGraph() { ++open_graphs; }
+  CountedGraph(const CountedGraph&) = delete;
+  CountedGraph& operator=(const CountedGraph&) = delete;
+  ~CountedGraph() { --open_graphs; }
+};
+
+}  // namespace
+
+struct Connection::Shared {
+  Shared(Graph opened, std::string place) : graph(std::move(opened)), location(std::move(place)) {}
+
+  LocalRoutes& routes() {
+    const env::Lock lock(mutex);
+    if (!made_routes) made_routes = LocalRoutes::of(graph, location);
+    return *made_routes;
+  }
+
+  const CountedGraph counted;
+  Graph graph;
+  const std::string location;
+  std::atomic<std::size_t> connections{0};
+  env::Mutex mutex;
+  std::unique_ptr<LocalRoutes> made_routes BRAID_GUARDED_BY(mutex);
+};
+
+struct Connection::OpenTransaction {
+  OpenTransaction(CrossModalTransaction begun, const MutateOptions& options)
+      : cancellation(options.cancellation.value_or(Cancellation())),
+        branch(options.branch),
+        language(options.language),
+        staged(std::move(begun)) {}
+
+  const Cancellation cancellation;
+  const std::string branch;
+  const Language language;
+  env::Mutex mutex;
+  CrossModalTransaction staged BRAID_GUARDED_BY(mutex);
+};
+
+/// Keeps close() waiting.
+class Connection::RunningCall {
+ public:
+  RunningCall(Connection& owner, const Cancellation& token) : owner_(owner), token_(&token) {
+    const env::Lock lock(owner_.mutex_);
+    is_admitted_ = !owner_.is_closed_;
+    if (is_admitted_) owner_.running_.push_back(token_);
+  }
+  RunningCall(const RunningCall&) = delete;
+  RunningCall& operator=(const RunningCall&) = delete;
+  ~RunningCall() {
+    const env::Lock lock(owner_.mutex_);
+    std::erase(owner_.running_, token_);
+    if (owner_.is_closed_) owner_.idle_.notify_all();
+  }
+  bool is_admitted() const { return is_admitted_; }
+
+ private:
+  Connection& owner_;
+  const Cancellation* token_;
+  bool is_admitted_ = false;
+};
+
+namespace {
+
+std::atomic<bool> was_forked{false};
+
+Error forked_error() {
+  return Error(ErrorCode::unsupported,
+               "a graph cannot be used in a process that was forked after a graph had been opened")
+      .with("remedy", "start the process with spawn or exec, or connect to a server");
+}
+
+Error cancelled_error() { return {ErrorCode::cancelled, "the call was cancelled"}; }
+
+std::string actor_of(const Options& options) {
+  return options.statement.actor.empty() ? env::user_name() : options.statement.actor;
+}
+
+std::shared_ptr<Connection> connect(std::shared_ptr<Connection::Shared> shared,
+                                    const Options& options) {
+  return {std::make_unique<Connection>(std::move(shared), actor_of(options)).release(),
+          [](Connection* connection) {
+            if (is_forked_child()) return;
+            const std::unique_ptr<Connection> owned(connection);
+            static_cast<void>(owned->close().ok());  // the next open recovers
+          }};
+}
+
+Result<Graph> open_graph(const std::string& location, const std::optional<std::string>& schema,
+                         const Options& options) {
+  if (location.starts_with("http://") || location.starts_with("https://"))
+    return Error(ErrorCode::unsupported, "the C API cannot connect to a server; use the HTTP API");
+  if (location.find('\0') != std::string::npos)
+    return Error(ErrorCode::bad_request, "the location contains a NUL character");
+  OpenOptions how{.read_only = options.read_only, .lock_wait_ms = options.wait_ms};
+  how.process_name = "a program that embeds Braid";
+  BRAID_ASSIGN(how.embedding, cli::embedding_from_environment());
+  if (!schema) return Graph::open(location, how);
+  if (location == ":memory:") return Graph::in_memory(*schema, how);
+  return Graph::init(location, *schema, {options.if_not_exists, actor_of(options)}, how);
+}
+
+Result<Snapshot> snapshot_of(const Graph& graph, const Options& options) {
+  if (options.at.empty()) return graph.read(options.statement.branch);
+  ReadAt at;
+  at.branch = options.statement.branch;
+  if (const auto instant = columnar::parse_date_time(options.at)) {
+    at.time_ms = instant->ms;
+  } else {
+    at.revision = options.at;
+  }
+  return graph.read(at);
+}
+
+/// SQL reads the user tables of an actor.
+Result<Snapshot> snapshot_for(Language language, const Graph& graph, const Options& options) {
+  if (language != Language::kSql) return snapshot_of(graph, options);
+  BRAID_ASSIGN(const Graph own,
+               graph.as(std::make_shared<Caller>(Caller{.actor = options.statement.actor})));
+  return snapshot_of(own, options);
+}
+
+engine::QueryText query_of(const Statement& statement, const Options& options) {
+  if (statement.prepared) return statement.prepared->query();
+  return {statement.text, options.statement.name, options.statement.language};
+}
+
+}  // namespace
+
+bool is_forked_child() { return was_forked.load(std::memory_order_relaxed); }
+
+bool has_open_graphs() { return open_graphs > 0; }
+
+Value::Object receipt_fields(const Receipt& receipt) {
+  Value::List results;
+  for (const DomainResult& result : receipt.results) {
+    results.emplace_back(config::object({{"op", result.domain + '.' + result.operation},
+                                         {"scope", result.scope},
+                                         {"scope_version", result.scope_version},
+                                         {"values", result.values}}));
+  }
+  Value id;
+  if (receipt.commit) id = config::object({{"graph_commit_id", receipt.commit->to_string()}});
+  return config::object({{"commit", id},
+                         {"receipt", config::object({{"key", receipt.key},
+                                                     {"replayed", receipt.replayed},
+                                                     {"version", receipt.version.value},
+                                                     {"nodes_inserted", receipt.nodes_inserted},
+                                                     {"nodes_updated", receipt.nodes_updated},
+                                                     {"nodes_deleted", receipt.nodes_deleted},
+                                                     {"edges_inserted", receipt.edges_inserted},
+                                                     {"edges_updated", receipt.edges_updated},
+                                                     {"edges_deleted", receipt.edges_deleted}})},
+                         {"results", std::move(results)}});
+}
+
+Connection::Connection(std::shared_ptr<Shared> shared, std::string actor)
+    : actor_(std::move(actor)), shared_(std::move(shared)) {
+  ++shared_->connections;
+}
+
+template <class Work>
+auto Connection::run(Options& options, const Work& work) -> std::invoke_result_t<Work, Shared&> {
+  if (is_forked_child()) return forked_error();
+  MutateOptions& statement = options.statement;
+  if (statement.actor.empty()) statement.actor = actor_;
+  const Cancellation& token =
+      statement.cancellation ? *statement.cancellation : statement.cancellation.emplace();
+  const RunningCall running(*this, token);
+  if (!running.is_admitted())
+    return Error(ErrorCode::bad_request, "the graph is closed").with("reason", "closed");
+  if (token.is_cancelled()) return cancelled_error();
+  return engine::guarded([&] { return work(*shared_); });
+}
+
+template <class T, class Work>
+Result<T> Connection::run_in(TransactionId id, const Work& work) {
+  Options options;
+  return run(options, [&](Shared& shared) -> Result<T> {
+    std::shared_ptr<OpenTransaction> found;
+    {
+      const env::Lock lock(mutex_);
+      if (const auto entry = transactions_.find(id); entry != transactions_.end())
+        found = entry->second;
+    }
+    if (!found) return Error(ErrorCode::bad_request, "the transaction has ended; begin a new one");
+    const env::Lock lock(found->mutex);
+    if (found->cancellation.is_cancelled()) return cancelled_error();
+    return work(*found, found->staged, shared.graph);
+  });
+}
+
+Result<std::shared_ptr<Connection>> Connection::open(const std::string& location,
+                                                     const std::optional<std::string>& schema,
+                                                     const Options& options) {
+  [[maybe_unused]] static const int kForkHandler =
+      ::pthread_atfork(nullptr, nullptr, [] { was_forked = true; });
+  if (is_forked_child()) return forked_error();
+  const CountedGraph opening;
+  BRAID_ASSIGN(Graph graph, open_graph(location, schema, options));
+  if (options.read_only) BRAID_TRY(graph.awaits_recovery());  // waits for acknowledged commits
+  return connect(std::make_shared<Shared>(std::move(graph), printable_location(location)), options);
+}
+
+Result<std::shared_ptr<Connection>> Connection::share(const Options& options) {
+  Options own;
+  return run(own, [&](Shared&) -> Result<std::shared_ptr<Connection>> {
+    return connect(shared_, options);
+  });
+}
+
+Status Connection::close() {
+  if (is_forked_child()) return Unit{};
+  const env::Lock lock(mutex_);
+  is_closed_ = true;
+  for (const Cancellation* token : running_) token->cancel();
+  if (!running_.empty()) {
+    for (const auto& entry : transactions_) entry.second->cancellation.cancel();
+  }
+  while (!running_.empty()) idle_.wait(mutex_);
+  transactions_.clear();
+  const std::shared_ptr<Shared> shared = std::exchange(shared_, nullptr);
+  if (!shared || --shared->connections > 0) return Unit{};
+  return shared->graph.close();
+}
+
+Result<Statement> Connection::prepare(std::string_view text, Options options) {
+  return run(options, [&](Shared& shared) -> Result<Statement> {
+    const engine::QueryText source{text, options.statement.name, options.statement.language};
+    BRAID_ASSIGN(const Snapshot snapshot, snapshot_for(source.language, shared.graph, options));
+    BRAID_TRY(snapshot.prepare(text, source.language, source.name));
+    return Statement{{}, std::make_shared<const engine::PreparedCore>(source)};
+  });
+}
+
+Result<Table> Connection::query(const Statement& statement, const Parameters& parameters,
+                                Options options) {
+  return run(options, [&](Shared& shared) -> Result<Table> {
+    const MutateOptions& given = options.statement;
+    QueryOptions limits{
+        .name = {}, .time_ms_max = given.time_ms_max, .cancellation = given.cancellation};
+    if (given.memory_bytes_max != 0) limits.memory_bytes_max = given.memory_bytes_max;
+    const engine::QueryText text = query_of(statement, options);
+    BRAID_ASSIGN(const Snapshot snapshot, snapshot_for(text.language, shared.graph, options));
+    return query_columns(snapshot, text, parameters, limits);
+  });
+}
+
+Result<Written> Connection::execute(const Statement& statement, const Parameters& parameters,
+                                    Options options) {
+  BRAID_TRY(options.check_writable());
+  return run(options, [&](Shared& shared) -> Result<Written> {
+    BRAID_ASSIGN(StatementResult done,
+                 statement.prepared
+                     ? shared.graph.execute(PreparedStatement(statement.prepared), parameters,
+                                            options.statement)
+                     : shared.graph.execute(statement.text, parameters, options.statement));
+    return Written{std::move(done.receipt),
+                   Table::of(engine::with_types(std::move(done.returned), shared.graph,
+                                                query_of(statement, options), parameters,
+                                                options.statement.branch))};
+  });
+}
+
+Result<RouteResponse> Connection::call(RouteRequest request, Options options) {
+  return run(options, [&](Shared& shared) {
+    return shared.routes().call(std::move(request), options.statement, options.at);
+  });
+}
+
+Result<TransactionId> Connection::begin(Options options) {
+  BRAID_TRY(options.check_writable());
+  if (engine::uses_front_end(options.statement.language))
+    return Error(ErrorCode::unsupported, "the statements of a transaction must be Cypher or .gq");
+  return run(options, [&](Shared& shared) -> Result<TransactionId> {
+    BRAID_ASSIGN(auto begun, CrossModalTransaction::begin(shared.graph, options.statement));
+    const env::Lock lock(mutex_);
+    last_transaction_ = last_transaction_.next();
+    transactions_[last_transaction_] =
+        std::make_shared<OpenTransaction>(std::move(begun), options.statement);
+    return last_transaction_;
+  });
+}
+
+Result<bool> Connection::is_replay(TransactionId id) {
+  return run_in<bool>(id, [](const OpenTransaction&, CrossModalTransaction& staged, Graph&) {
+    return staged.is_replay();
+  });
+}
+
+Result<Table> Connection::execute(TransactionId id, std::string_view text,
+                                  const Parameters& parameters) {
+  return run_in<Table>(
+      id,
+      [&](const OpenTransaction& open, CrossModalTransaction& staged,
+          Graph& graph) -> Result<Table> {
+        BRAID_ASSIGN(QueryResult rows, staged.execute(text, parameters));
+        return Table::of(engine::with_types(std::move(rows), graph, {text, {}, open.language},
+                                            parameters, open.branch));
+      });
+}
+
+Status Connection::stage(TransactionId id, const Value::Object& operation) {
+  return run_in<Unit>(
+      id, [&](const OpenTransaction&, CrossModalTransaction& staged, Graph& graph) -> Status {
+        BRAID_ASSIGN(const DomainRequest request, api::parse_domain_operation(operation));
+        if (config::member<std::string>(operation, "op") == "work.finish") {
+          BRAID_ASSIGN(const work::Operation finish, work::parse_operation(request));
+          BRAID_TRY(work::check_nothing_to_merge(graph, request.scope, finish.ticket));
+        }
+        return staged.stage(request);
+      });
+}
+
+Result<Receipt> Connection::commit(TransactionId id) {
+  return run_in<Receipt>(id, [](const OpenTransaction&, CrossModalTransaction& staged, Graph&) {
+    return staged.commit();
+  });
+}
+
+void Connection::rollback(TransactionId id) {
+  if (is_forked_child()) return;
+  const env::Lock lock(mutex_);
+  transactions_.erase(id);
+}
+
+}  // namespace braid::capi

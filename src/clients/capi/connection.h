@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// An open graph for a binding, whose handles can be used and released in any order.
+// Layer: capi. Threads: any. In a forked child, every call fails.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/env/mutex.h"
+#include "clients/capi/local_routes.h"
+#include "clients/capi/options.h"
+#include "clients/capi/table.h"
+
+namespace braid::capi {
+
+using TransactionId = Id<struct BindingTransactionTag>;
+
+struct Statement {
+  std::string_view text;
+  /// If set, replaces the text, and the language and name in the options.
+  std::shared_ptr<const engine::PreparedCore> prepared = {};
+};
+
+struct Written {
+  Receipt receipt;
+  Table rows = {};
+};
+
+/// The members `commit`, `receipt` and `results`, as in a response of the HTTP API.
+Value::Object receipt_fields(const Receipt& receipt);
+
+/// Whether this process was forked from one that had opened a graph. It then lacks the engine's
+/// threads, and must not touch the files and locks that it shares with its parent.
+bool is_forked_child();
+/// Includes those that are being opened or closed.
+bool has_open_graphs();
+
+class Connection {
+ public:
+  /// With a schema, creates the graph. The last owner closes the connection.
+  static Result<std::shared_ptr<Connection>> open(const std::string& location,
+                                                  const std::optional<std::string>& schema,
+                                                  const Options& options);
+  struct Shared;
+  Connection(std::shared_ptr<Shared> shared, std::string actor);
+
+  /// Another connection to this graph, which stays open until both are closed.
+  Result<std::shared_ptr<Connection>> share(const Options& options);
+  /// Cancels the running calls, waits for them, and rolls the open transactions back.
+  Status close();
+
+  Result<Statement> prepare(std::string_view text, Options options);
+  Result<Table> query(const Statement& statement, const Parameters& parameters, Options options);
+  Result<Written> execute(const Statement& statement, const Parameters& parameters,
+                          Options options);
+  Result<RouteResponse> call(RouteRequest request, Options options);
+
+  Result<TransactionId> begin(Options options);
+  Result<bool> is_replay(TransactionId id);
+  Result<Table> execute(TransactionId id, std::string_view text, const Parameters& parameters);
+  /// Takes an operation of the route /transaction.
+  Status stage(TransactionId id, const Value::Object& operation);
+  /// rollback() must follow, to release the id.
+  Result<Receipt> commit(TransactionId id);
+  void rollback(TransactionId id);
+
+ private:
+  struct OpenTransaction;
+  class RunningCall;
+  template <class Work>
+  auto run(Options& options, const Work& work) -> std::invoke_result_t<Work, Shared&>;
+  template <class T, class Work>
+  Result<T> run_in(TransactionId id, const Work& work);
+
+  const std::string actor_;
+  env::Mutex mutex_;
+  env::CondVar idle_;
+  bool is_closed_ BRAID_GUARDED_BY(mutex_) = false;
+  /// Unchanged while a call is running.
+  std::shared_ptr<Shared> shared_;
+  std::vector<const Cancellation*> running_ BRAID_GUARDED_BY(mutex_);
+  std::map<TransactionId, std::shared_ptr<OpenTransaction>> transactions_ BRAID_GUARDED_BY(mutex_);
+  TransactionId last_transaction_ BRAID_GUARDED_BY(mutex_);
+};
+
+}  // namespace braid::capi

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// A result, stored by columns. It refers to no graph.
+// Layer: capi. Threads: immutable once it is returned.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "base/columns/arrow/array.h"
+#include "base/value/type.h"
+#include "braid/graph_types.h"
+#include "engine/statements/result_types.h"
+
+namespace braid::capi {
+
+struct Table {
+  /// The cells of one column in one chunk: an array if they are scalars of one kind.
+  struct Part {
+    columnar::PropertyType type = {};
+    columnar::arrow::ArrayPointer array = {};
+    Value::List values = {};
+
+    Value operator[](std::size_t row) const;
+  };
+  struct Chunk {
+    std::size_t first_row = 0;
+    std::size_t rows = 0;
+    std::vector<Part> parts = {};
+  };
+  /// A chunk ends once it has reached one of these sizes.
+  static constexpr std::size_t kChunkRows = 65'536;
+  static constexpr std::size_t kChunkBytes = std::size_t{64} << 20U;
+
+  static Table of(engine::TypedResult rows);
+
+  std::size_t size() const {
+    return chunks.empty() ? 0 : chunks.back().first_row + chunks.back().rows;
+  }
+  /// Requires: the cell exists.
+  Value cell(std::size_t row, std::size_t column) const;
+
+  std::vector<std::string> columns = {};
+  engine::StaticTypes declared = {};
+  std::vector<std::string> warnings = {};
+  std::vector<Chunk> chunks = {};
+};
+
+}  // namespace braid::capi

@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: Apache-2.0
+# The program: only arguments.cc includes CLI11.
+if(NOT TARGET braid_engine)
+  return()
+endif()
+find_package(CLI11 REQUIRED)
+braid_layer(cli DEPS util env value directory schema search input output commit domain maintenance datum gq
+  cypher sparql engine config http identity policy cluster pipeline routes LIBS fmt::fmt CLI11::CLI11
+  PkgConfig::libedit)
+target_compile_definitions(braid_cli PRIVATE BRAID_VERSION="${PROJECT_VERSION}")
+
+include(BraidStudio)
+braid_embed_studio(braid_cli)
+
+add_executable(braid main.cc)
+target_include_directories(braid PRIVATE ${PROJECT_SOURCE_DIR}/src)
+target_link_libraries(braid PRIVATE braid_cli)
+braid_program(braid)
+if(TARGET braid-sql)
+  add_dependencies(braid braid-sql)
+endif()
+braid_lay_out(braid ${PROJECT_SOURCE_DIR}/tools/train)
+# Checks what `braid show --proof` prints, and stands beside it.
+configure_file(${PROJECT_SOURCE_DIR}/tools/braid-verify-proof
+  ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/braid-verify-proof COPYONLY)

@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+// braid mcp
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/util/hash.h"
+#include "braid/storage.h"
+#include "clients/cli/context.h"
+#include "clients/cli/embedding_environment.h"
+#include "clients/cli/groups.h"
+#include "clients/cli/options.h"
+#include "clients/cli/remote/command_routes.h"
+#include "clients/cli/remote/endpoint.h"
+#include "server/cluster/directory.h"
+#include "server/cluster/watched_policy.h"
+#include "server/config/document.h"
+#include "server/policy/binding.h"
+#include "server/routes/mcp/local_session.h"
+#include "server/routes/mcp/protocol.h"
+#include "server/routes/routes.h"
+
+namespace braid::cli::mcp_group {
+namespace {
+
+constexpr Option kPolicy{
+    .name = "--policy", .value = "FILE", .help = "Allow the actor only what this policy allows"};
+constexpr Option kQueries{.name = "--queries",
+                          .value = "PATH",
+                          .help = "A file or directory of stored queries; can be repeated",
+                          .repeats = true};
+constexpr Option kReadOnly{.name = "--read-only", .help = "Offer only the tools that read"};
+constexpr Option kWrite{.name = "--write",
+                        .help = "Also offer the tools that write (the default)",
+                        .excludes = "--read-only"};
+constexpr std::size_t kReadBytes = std::size_t{64} << 10U;
+
+/// Takes each message to where the graph is. It holds no lock between messages, so other agents and
+/// commands can use the directory, and a server can start or stop meanwhile.
+class Relay {
+ public:
+  explicit Relay(Context& context) : context_(context), path_(graph_of(context.arguments())) {}
+
+  /// Reports a wrong graph, policy or query before the first message.
+  Status prepare();
+  /// One line, or nothing if the message needs no answer.
+  std::string answer(const std::string& line);
+
+ private:
+  /// Reports the names in the policy that match nothing.
+  Status bind_policy(const Graph& graph);
+  /// Takes an edit of the policy file. Fails while the file is invalid.
+  Status follow_policy();
+  Result<std::string> ask_url(const std::string& line) const;
+  Result<std::string> ask_directory(const std::string& line, bool writes);
+  Result<std::string> run_here(const Graph& graph, const std::string& line) const {
+    return session_.answer({std::string(identity::kDefaultTenant),
+                            name_,
+                            printable_location(path_),
+                            graph,
+                            {},
+                            {},
+                            cursor_secret_},
+                           routes_, line);
+  }
+
+  Context& context_;
+  std::string path_;
+  std::string name_;
+  std::string cursor_secret_;
+  remote::Endpoint url_;
+  api::mcp::LocalSession session_;
+  cluster::WatchedPolicy policy_;
+  cluster::StoredQueries queries_;
+  server::Routes routes_;
+  /// Whether the agent is under the policy of a server, which must not end with that server.
+  bool needs_server_ = false;
+};
+
+Status Relay::prepare() {
+  const Arguments& arguments = context_.arguments();
+  session_ = {arguments.text(kActor), arguments.has(kReadOnly)};
+  if (remote::is_url(path_)) {
+    BRAID_ASSIGN(url_, remote::Endpoint::of_url(arguments));
+    return Unit{};
+  }
+  BRAID_TRY(embedding_from_environment());
+  BRAID_ASSIGN(const Graph graph, context_.open_for_reading());
+  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  if (!is_storage_url(path_)) {
+    BRAID_ASSIGN(path_, context_.console().files().canonical(path_));
+  }
+  name_ = cluster::default_graph_name(path_);
+  auto files = cluster::SourceFiles::on_disk();
+  for (const std::string& path : arguments.texts(kQueries)) {
+    BRAID_ASSIGN(const auto found, files.read_queries(path));
+    session_.queries.insert(session_.queries.end(), found.begin(), found.end());
+    session_.schema = snapshot.schema();
+  }
+  BRAID_ASSIGN(queries_, cluster::compile_queries(session_.queries, session_.schema));
+  if (arguments.has(kPolicy)) {
+    BRAID_TRY(policy_.open(arguments.text(kPolicy)));
+    const auto rules = policy_.for_graph(name_, cluster::short_graph_name(name_));
+    BRAID_TRY(policy::check_rules_ever_fit(*rules, name_, graph));
+    BRAID_TRY(bind_policy(graph));
+  }
+  cursor_secret_ =
+      cluster::cursor_secret_of(path_, !session_.is_read_only && !is_storage_url(path_));
+  routes_ = api::all_routes();
+  for (server::Route& route : command_routes()) routes_.push_back(std::move(route));
+  return Unit{};
+}
+
+Status Relay::bind_policy(const Graph& graph) {
+  const auto rules = policy_.for_graph(name_, cluster::short_graph_name(name_));
+  BRAID_ASSIGN(const Snapshot snapshot, graph.read());
+  BRAID_ASSIGN(const auto unfit, policy::unfit_rules(*rules, name_, snapshot.schema()));
+  for (const Error& error : unfit) context_.note(error.message());
+  // The session's identity has no groups and no attributes. Other actors may use the same file.
+  const identity::KnownNames known{.has_any_actor = true};
+  for (const policy::Warnings& found :
+       {policy::warnings_of(*rules),
+        policy::unmatched_graphs(*rules, cluster::names_of_graph(name_)),
+        policy::unmatched_identities(*rules, known),
+        policy::row_rule_warnings(*rules, name_, snapshot)}) {
+    for (const std::string& warning : found) context_.note(warning);
+  }
+  return Unit{};
+}
+
+Status Relay::follow_policy() {
+  const bool is_new = policy_.refresh(false);
+  const auto rules = policy_.get();
+  if (rules == nullptr) return Unit{};
+  BRAID_TRY(rules->validity());
+  BRAID_ASSIGN(session_.policy, policy_.source());
+  if (!is_new) return Unit{};
+  BRAID_ASSIGN(const Graph graph, context_.open_for_reading());
+  return bind_policy(graph);
+}
+
+Result<std::string> Relay::ask_url(const std::string& line) const {
+  constexpr std::uint32_t kAnswerMs = 600'000;
+  env::HttpRequest request{
+      .method = "POST",
+      .url = session_.is_read_only ? "/mcp?read_only=true" : "/mcp?read_only=false",
+      .headers = {{"content-type", "application/json"}},
+      .body = line,
+      .timeout_ms = kAnswerMs};
+  if (!url_.graph_name.empty()) request.url += "&graph=" + url_.graph_name;
+  const std::size_t bytes_max = request.response_bytes_max;
+  BRAID_ASSIGN(const auto response,
+               url_.open(std::move(request), base::as_view(base::sha256(line))));
+  if (response->head().status / 100 != 2) return remote::refusal_in(*response);
+  std::string body;
+  std::string piece(kReadBytes, '\0');
+  while (body.size() <= bytes_max) {
+    BRAID_ASSIGN(const std::size_t size, response->read(piece.data(), piece.size()));
+    if (size == 0) return body;
+    body.append(piece, 0, size);
+  }
+  return Error(ErrorCode::resource_limit, "the server's answer is too large");
+}
+
+Result<std::string> Relay::ask_directory(const std::string& line, bool writes) {
+  BRAID_TRY(follow_policy());
+  auto holder = remote::Endpoint::of_directory(path_);
+  if (!holder && needs_server_) {
+    return Error(ErrorCode::unavailable,
+                 "the server whose policy applies to this agent has stopped")
+        .with("remedy", "start the server again, or start `braid mcp` with --policy");
+  }
+  if (!holder && !writes) {
+    BRAID_ASSIGN(const Graph graph, context_.open_for_reading());
+    return run_here(graph, line);
+  }
+  if (!holder) {
+    std::string text;
+    const auto written = context_.write_graph([&](Graph& graph) -> Status {
+      BRAID_ASSIGN(text, run_here(graph, line));
+      return Unit{};
+    });
+    if (written) return text;
+    if (written.error().code() == ErrorCode::locked) holder = remote::Endpoint::of_directory(path_);
+    if (!holder) return written.error();
+  }
+  BRAID_ASSIGN(const auto response, holder->exchange_json("/graphs/-/mcp-session",
+                                                          config::to_json(session_.request(line))));
+  needs_server_ = session_.policy.path.empty() && config::member<bool>(response, "has_policy");
+  return config::member<std::string>(response, "answer");
+}
+
+std::string Relay::answer(const std::string& line) {
+  if (line.find_first_not_of(" \t\r") == std::string::npos) return "";
+  const auto message = config::parse_json(line);
+  if (!message) return config::to_json(api::mcp::error_response({}, message.error()));
+  Value id;
+  if (const auto* members = message->as<Value::Object>()) {
+    if (const Value* given = config::find(*members, "id")) id = *given;
+    if (id.is_null() && config::find(*members, "method") != nullptr) return "";
+  }
+  Result<std::string> text = api::mcp::message_too_large();
+  if (line.size() <= api::mcp::kMessageBytesMax) {
+    text = remote::is_url(path_)
+               ? ask_url(line)
+               : ask_directory(line, !session_.is_read_only &&
+                                         api::mcp::calls_writing_tool(*message, queries_));
+  }
+  if (!text)
+    return config::to_json(
+        api::mcp::error_response(id, Error(ErrorCode::unavailable, to_string(text.error()))));
+  return text->substr(0, text->find_last_not_of('\n') + 1);
+}
+
+Result<int> run_mcp(Context& context) {
+  // A line up to this size is still parsed, so that its refusal has the request's id.
+  constexpr std::size_t kLineBytesMax = 16 * api::mcp::kMessageBytesMax;
+  Relay relay(context);
+  BRAID_TRY(relay.prepare());
+  std::string line;
+  std::string piece(kReadBytes, '\0');
+  for (std::size_t size = 1; size > 0;) {
+    BRAID_ASSIGN(size, context.console().read(piece.data(), piece.size()));
+    for (const char byte : size > 0 ? std::string_view(piece.data(), size) : "\n") {
+      if (byte != '\n') {
+        if (line.size() <= kLineBytesMax) line += byte;
+        continue;
+      }
+      const std::string answer =
+          line.size() <= kLineBytesMax
+              ? relay.answer(line)
+              : config::to_json(api::mcp::error_response({}, api::mcp::message_too_large()));
+      line.clear();
+      if (answer.empty()) continue;
+      BRAID_TRY(context.print_bytes(answer + '\n'));
+      BRAID_TRY(context.console().flush());
+    }
+  }
+  return 0;
+}
+
+std::string check_mcp(const Arguments& arguments) {
+  const bool has_files = arguments.has(kPolicy) || arguments.has(kQueries);
+  return has_files && remote::is_url(graph_of(arguments))
+             ? "with a URL, the server's policy and stored queries apply; omit --policy and "
+               "--queries"
+             : "";
+}
+
+}  // namespace
+
+void declare(Commands& commands) {
+  commands.push_back(
+      {.name = "mcp",
+       .summary = "Serve a graph to an agent over standard input and output",
+       .examples = {"braid mcp shop.braid --as assistant", "braid mcp shop.braid --read-only"},
+       .options = options(kGraph, kActor, kPolicy, kQueries, kReadOnly, kWrite, kLockOptions),
+       .check = check_mcp,
+       .run = run_mcp,
+       .has_json = false});
+}
+
+}  // namespace braid::cli::mcp_group

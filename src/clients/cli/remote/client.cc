@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "clients/cli/remote/client.h"
+
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/util/hash.h"
+#include "clients/cli/options.h"
+#include "clients/cli/reject_files.h"
+#include "clients/cli/remote/command_table.h"
+#include "clients/cli/remote/endpoint.h"
+#include "clients/cli/remote/request.h"
+#include "clients/cli/remote/upload.h"
+#include "clients/cli/words.h"
+#include "engine/core/session.h"
+
+namespace braid::cli::remote {
+namespace {
+
+constexpr std::uint32_t kBusyPauseMs = 100;
+
+/// A key changes what these commands do. Their leases expire, so they can simply be repeated.
+bool takes_generated_key(const Command& command) {
+  return command.find(kKey.name) != nullptr && command.name != "work claim" &&
+         command.name != "outbox claim" && command.name != "broker consume" &&
+         command.name != "job run";
+}
+
+Result<std::optional<Endpoint>> endpoint_of(const Arguments& arguments) {
+  const std::string graph = graph_of(arguments);
+  const CommandRule* const rule = rule_of(arguments.command());
+  if (rule == nullptr || !rule->is_served()) return std::optional<Endpoint>();
+  if (is_url(graph)) {
+    BRAID_ASSIGN(Endpoint endpoint, Endpoint::of_url(arguments));
+    BRAID_TRY(endpoint.resolve_name());
+    return std::optional(std::move(endpoint));
+  }
+  // These need no lock. A follower outlives the server, and the others need the directory.
+  const bool reads_directory = arguments.has(kFollowOption) || arguments.has(kUpTo) ||
+                               arguments.command().name == "job stream";
+  if (reads_directory || (arguments.session != nullptr && arguments.session->has_writer()))
+    return std::optional<Endpoint>();
+  return Endpoint::of_directory(graph);
+}
+
+class RemoteCommand {
+ public:
+  /// `captured` receives the output, unless it is null.
+  RemoteCommand(Context& context, Endpoint endpoint, std::string* captured)
+      : context_(context),
+        console_(context.console()),
+        arguments_(context.arguments()),
+        endpoint_(std::move(endpoint)),
+        writes_(rule_of(arguments_.command())->writes()),
+        captured_(captured) {}
+
+  Result<std::optional<int>> run() {
+    BRAID_TRY(prepare());
+    const std::int64_t wait_ms = milliseconds_of(arguments_, kWait).value_or(0);
+    const std::int64_t deadline_ns = console_.steady_ns() + wait_ms * 1'000'000;
+    for (;;) {
+      const Result<int> status = attempt();
+      response_.reset();
+      if (question_ && !arguments_.has(kYes)) {
+        BRAID_TRY(confirm(console_, *question_));
+        arguments_.set(kYes);
+        continue;
+      }
+      if (status) return std::optional(*status);
+      if (writes_ && may_have_run_ && !has_ended_) return unknown_outcome(status.error());
+      if (has_received_) return status.error();
+      const ErrorCode code = status.error().code();
+      // The local server is stopping, and has done nothing.
+      if (code == ErrorCode::unavailable && endpoint_.directory != nullptr &&
+          !upload_.has_streams())
+        return std::optional<int>();
+      if (code != ErrorCode::busy || console_.steady_ns() >= deadline_ns ||
+          !console_.pause(kBusyPauseMs))
+        return status.error();
+    }
+  }
+
+ private:
+  Status prepare() {
+    if (endpoint_.directory == nullptr && !arguments_.is_actor_stated) arguments_.erase(kActor);
+    if (context_.is_confirmed()) arguments_.set(kYes);
+    if (!arguments_.has(kKey) && takes_generated_key(arguments_.command())) {
+      const env::Env& machine = env::real_env();
+      arguments_.set(kKey, {env::make_ulid(machine.clock, machine.random).to_string()});
+    }
+    BRAID_ASSIGN(upload_, Upload::prepare(context_, arguments_));
+    if (!arguments_.has(kRejectsOption)) return Unit{};
+    std::vector<InputFile> inputs;
+    for (const FileGroup& group : arguments_.file_groups) {
+      for (const std::string& path : group.files) inputs.push_back({path});
+    }
+    rejects_ =
+        std::make_unique<RejectFiles>(console_.files(), arguments_.text(kRejectsOption), inputs);
+    return rejects_->check();
+  }
+
+  Error unknown_outcome(const Error& cause) const {
+    const Error error =
+        Error(ErrorCode::outcome_unknown,
+              "the request ended before the server's answer; the write may have been committed")
+            .with("cause", cause.message());
+    if (!arguments_.has(kKey)) return error.with("remedy", "repeat the command");
+    return error.with("key", arguments_.text(kKey))
+        .with("remedy", fmt::format("repeat the command with --key {}", arguments_.text(kKey)));
+  }
+
+  std::string body_digest() {
+    base::Sha256 hash;
+    std::string piece(kPieceBytes, '\0');
+    upload_.start(arguments_, console_);
+    while (!upload_.is_complete())
+      hash.update({piece.data(), upload_.read(piece.data(), piece.size())});
+    return std::string(base::as_view(hash.finish()));
+  }
+
+  Status poll() {
+    if (arguments_.has(kFollowOption) && !console_.pause(0)) is_unfollowed_ = true;
+    if (is_unfollowed_ || (arguments_.cancellation && arguments_.cancellation->is_cancelled()))
+      return Error(ErrorCode::cancelled, "the command was cancelled");
+    return Unit{};
+  }
+
+  Result<int> attempt() {
+    question_.reset();
+    has_received_ = false;
+    const std::string digest = endpoint_.signs() ? body_digest() : "";
+    upload_.start(arguments_, console_);
+    auto opened = endpoint_.open(
+        {.method = "POST",
+         .url = "/graphs/" + endpoint_.graph_name + path_of(arguments_.command()),
+         .headers = {{"content-type", std::string(kFramesType)}},
+         .timeout_ms = 0,
+         .poll = [this] { return poll(); },
+         .read_body = [this](char* out, std::size_t size) { return upload_.read(out, size); }},
+        digest);
+    may_have_run_ = upload_.is_complete();
+    BRAID_ASSIGN(response_, std::move(opened));
+    const env::HttpResponse& head = response_->head();
+    const auto type = head.headers.find("content-type");
+    if (type == head.headers.end() || type->second != kFramesType) {
+      const Error refusal = refusal_in(*response_);
+      if (refusal.code() == ErrorCode::outcome_unknown) return refusal;
+      // Otherwise only the failure of a proxy leaves the outcome open.
+      if (head.status < 500 || refusal.detail("http_status") == nullptr) may_have_run_ = false;
+      return refusal;
+    }
+    const Result<int> status = receive();
+    return is_unfollowed_ ? Result<int>(0) : status;
+  }
+
+  Result<Frame> next_frame() {
+    return read_frame([this](char* out, std::size_t size) -> Result<std::size_t> {
+      if (!response_->has_buffered_bytes()) BRAID_TRY(check_printed(console_.flush()));
+      return response_->read(out, size);
+    });
+  }
+
+  /// A write goes on without its output, so that its outcome can be reported.
+  Status check_printed(const Status& printed) {
+    if (printed_) printed_ = printed;
+    return writes_ ? Status(Unit{}) : printed;
+  }
+
+  Result<int> receive() {
+    for (;;) {
+      BRAID_ASSIGN(const Frame frame, next_frame());
+      has_received_ = true;
+      if (frame.kind == FrameKind::kEnd) return end(frame);
+      if (frame.kind == FrameKind::kQuestion) {
+        question_ = frame.part(0);
+        return malformed_frames("the server asks for a confirmation that it has");
+      }
+      BRAID_TRY(take(frame));
+    }
+  }
+
+  Result<int> end(const Frame& frame) {
+    has_ended_ = true;
+    char extra = 0;
+    static_cast<void>(response_->read(&extra, 1));  // makes the connection reusable
+    const auto status = static_cast<std::uint8_t>(count_of(frame.part(0)).value_or(1));
+    if (captured_ != nullptr && status != 0) return error_in(frame, 1);
+    if (!held_messages_.empty()) console_.message(held_messages_);
+    BRAID_TRY(check_printed(console_.flush()));
+    if (printed_ || status != 0) return int{status};
+    return unprinted_commit({{"key"}, {arguments_.text(kKey)}}, printed_.error());
+  }
+
+  Status take(const Frame& frame) {
+    const std::string& text = frame.part(0);
+    switch (frame.kind) {
+      case FrameKind::kOutput:
+        if (captured_ == nullptr) return check_printed(console_.write(text));
+        *captured_ += text;
+        return Unit{};
+      case FrameKind::kMessage:
+        BRAID_TRY(check_printed(console_.flush()));
+        if (captured_ == nullptr) console_.message(text);
+        if (captured_ != nullptr) held_messages_ += text;
+        return Unit{};
+      case FrameKind::kProgress: console_.show_progress(text); return Unit{};
+      case FrameKind::kBadRow:
+      case FrameKind::kBadRowsEnd: return take_rejected(frame);
+      case FrameKind::kDirectory:
+        BRAID_TRY(check_output_path(text));
+        return files_.create_directory(text);
+      case FrameKind::kFile:
+        BRAID_TRY(check_output_path(text));
+        return files_.write(text, [this](const ExportSink& sink) { return receive_file(sink); });
+      case FrameKind::kPublish: return files_.publish();
+      default: return malformed_frames("a frame has an unknown kind");
+    }
+  }
+
+  Status take_rejected(const Frame& frame) {
+    if (rejects_ == nullptr) return malformed_frames("rejected rows were not requested");
+    if (frame.kind == FrameKind::kBadRow) {
+      return rejects_->add(
+          {error_in(frame, 3), count_of(frame.part(0)).value_or(0), frame.part(1), frame.part(2)});
+    }
+    rejects_->finish_and_report(context_);
+    return Unit{};
+  }
+
+  /// A server may write only --output, or a visible file directly inside it.
+  Status check_output_path(const std::string& path) const {
+    std::string allowed = arguments_.text(kOutputOption);
+    while (allowed.size() > 1 && allowed.ends_with('/')) allowed.pop_back();
+    const std::string name = path.substr(path.rfind('/') + 1);
+    const bool is_inside = path == env::join(allowed, name) && !name.starts_with('.') &&
+                           name.find('\0') == std::string::npos;
+    if (!allowed.empty() && (path == allowed || is_inside)) return Unit{};
+    return malformed_frames("the server sent a file that was not requested");
+  }
+
+  Status receive_file(const ExportSink& sink) {
+    for (;;) {
+      BRAID_ASSIGN(const Frame frame, next_frame());
+      if (frame.kind == FrameKind::kFileEnd) return Unit{};
+      if (frame.kind != FrameKind::kData) return malformed_frames("a file is incomplete");
+      BRAID_TRY(sink(frame.part(0)));
+    }
+  }
+
+  Context& context_;
+  Console& console_;
+  Arguments arguments_;
+  const Endpoint endpoint_;
+  const bool writes_;
+  std::string* const captured_;
+  Upload upload_;
+  std::unique_ptr<env::HttpStream> response_;
+  std::unique_ptr<RejectFiles> rejects_;
+  engine::OutputFiles files_{env::real_env()};
+  std::optional<std::string> question_;
+  std::string held_messages_;
+  Status printed_ = Unit{};
+  bool may_have_run_ = false;
+  bool has_received_ = false;
+  bool has_ended_ = false;
+  bool is_unfollowed_ = false;
+};
+
+Result<std::optional<int>> send_command(Context& context, std::string* captured) {
+  BRAID_ASSIGN(std::optional<Endpoint> endpoint, endpoint_of(context.arguments()));
+  if (!endpoint) return std::optional<int>();
+  return RemoteCommand(context, *std::move(endpoint), captured).run();
+}
+
+}  // namespace
+
+Result<std::optional<int>> run_in_server(Context& context) {
+  return send_command(context, nullptr);
+}
+
+Result<std::optional<std::string>> capture(const Arguments& arguments, Console& console) {
+  Context context(arguments, console);
+  std::string output;
+  BRAID_ASSIGN(const std::optional<int> status, send_command(context, &output));
+  return status ? std::optional(std::move(output)) : std::nullopt;
+}
+
+}  // namespace braid::cli::remote

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "clients/cli/remote/remote_graph.h"
+
+#include <utility>
+
+#include "base/value/fields.h"
+#include "clients/cli/file_lists.h"
+#include "clients/cli/groups.h"
+#include "clients/cli/load_report.h"
+#include "clients/cli/options.h"
+#include "clients/cli/query_input.h"
+#include "clients/cli/remote/client.h"
+#include "clients/cli/remote/endpoint.h"
+#include "clients/cli/remote/json_values.h"
+
+namespace braid::cli::remote {
+namespace {
+
+Arguments arguments_for(const Context& context, const std::vector<std::string>& words) {
+  Arguments arguments(*find_command(all_commands(), words));
+  for (const Option& option : {kGraphArgument, kActor})
+    arguments.set(option, {context.arguments().text(option)});
+  arguments.is_actor_stated = context.arguments().is_actor_stated;
+  return arguments;
+}
+
+Result<Value::Object> capture_json(const Context& context, Arguments arguments) {
+  arguments.set(kJson);
+  BRAID_ASSIGN(const auto output, capture(arguments, context.console()));
+  return parse_json_object(output.value_or(""));
+}
+
+}  // namespace
+
+Result<std::string> read_schema(const Context& context, const std::string& branch) {
+  Arguments arguments = arguments_for(context, {"schema", "show"});
+  arguments.set(kBranch, {branch});
+  BRAID_ASSIGN(const Value::Object shown, capture_json(context, std::move(arguments)));
+  return text_in(shown, "schema");
+}
+
+Result<QueryResult> run_cypher(const Context& context, const std::string& branch,
+                               std::string_view text, const Parameters& parameters) {
+  Arguments arguments = arguments_for(context, {"query"});
+  arguments.set(kBranch, {branch});
+  arguments.set(kLanguage, {"cypher"});
+  arguments.set(kQueryText, {std::string(text)});
+  arguments.parameters = parameters;
+  BRAID_ASSIGN(const Value::Object printed, capture_json(context, std::move(arguments)));
+  QueryResult result;
+  if (const auto* const columns = columnar::find_field_as<Value::List>(printed, "columns")) {
+    for (const Value& column : *columns) {
+      if (const auto* const name = column.as<std::string>()) result.columns.push_back(*name);
+    }
+  }
+  for (const Value::Object& row : objects_in(printed, "rows")) {
+    std::vector<Value>& values = result.rows.emplace_back();
+    for (const std::string& column : result.columns) values.push_back(value_in(row, column));
+  }
+  return result;
+}
+
+Result<Value::Object> create_graph(const Context& context, const std::string& schema,
+                                   bool if_not_exists) {
+  BRAID_ASSIGN(const Endpoint endpoint, Endpoint::of_url(context.arguments()));
+  if (endpoint.graph_name.empty()) {
+    return Error(ErrorCode::bad_request, "the URL does not name the new graph")
+        .with("remedy", "write " + endpoint.origin + "/graphs/NAME");
+  }
+  BRAID_ASSIGN(const Graph model, Graph::in_memory(schema));  // reports errors with their positions
+  const auto created = endpoint.exchange_json(
+      "/graphs",
+      json_line(columnar::make_fields({{"graph_id", endpoint.graph_name}, {"schema", schema}})));
+  Value::Object head = columnar::make_fields(
+      {{"graph", graph_of(context.arguments())}, {"commit", Value()}, {"version", 0}});
+  if (created) return head;
+  if (!if_not_exists) return created.error();
+  BRAID_ASSIGN(const Snapshot wanted, model.read());
+  const Result<std::string> present = read_schema(context, std::string(kBranch.default_value));
+  if (!present || *present != wanted.schema()) return created.error();
+  Arguments newest = arguments_for(context, {"log"});
+  newest.set({.name = "--limit"}, {"1"});
+  BRAID_ASSIGN(const Value::Object commits, capture_json(context, std::move(newest)));
+  for (const Value::Object& row : objects_in(commits, "rows"))
+    head.values = {head.values.front(), value_in(row, "commit"), value_in(row, "version")};
+  return head;
+}
+
+Result<Value::Object> create_loaded_graph(Context& context, const std::string& schema,
+                                          std::vector<LoadSource> sources) {
+  BRAID_ASSIGN(Graph staging, Graph::in_memory(schema));
+  BRAID_TRY(load_and_report(context, staging, std::move(sources), {}));
+  BRAID_ASSIGN(const Snapshot snapshot, staging.read());
+  BRAID_ASSIGN(const env::FileHandle rows, env::FileHandle::temporary());
+  std::uint64_t offset = 0;
+  BRAID_TRY(snapshot.export_jsonl({}, [&](std::string_view piece) {
+    return rows.write_at(std::exchange(offset, offset + piece.size()), piece);
+  }));
+  BRAID_TRY(create_graph(context, schema, false));
+  Arguments arguments = arguments_for(context, {"load"});
+  arguments.set(*file_list_of(arguments.command()), {rows.path()});
+  arguments.file_groups = {{}, {{rows.path()}, {}}};
+  return capture_json(context, std::move(arguments));
+}
+
+}  // namespace braid::cli::remote

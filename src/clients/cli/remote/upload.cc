@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "clients/cli/remote/upload.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "clients/cli/changes.h"
+#include "clients/cli/input_paths.h"
+#include "clients/cli/options.h"
+#include "clients/cli/remote/json_values.h"
+#include "clients/cli/remote/request.h"
+
+namespace braid::cli::remote {
+namespace {
+
+Result<env::FileHandle> copy_of_stream(const LoadSource& source) {
+  BRAID_ASSIGN(env::FileHandle copy, env::FileHandle::temporary());
+  std::string piece(kPieceBytes, '\0');
+  for (std::uint64_t offset = 0;;) {
+    BRAID_ASSIGN(const std::size_t count, source.read(piece.data(), piece.size()));
+    if (count == 0) return copy;
+    BRAID_TRY(copy.write_at(offset, {piece.data(), count}));
+    offset += count;
+  }
+}
+
+std::string flag_part(bool value) { return value ? "1" : "0"; }
+
+std::string argument_frames(const Arguments& arguments, Console& console) {
+  std::string out;
+  append_frame(out, FrameKind::kTerminal,
+               {flag_part(console.can_ask()), flag_part(console.prints_to_terminal()),
+                flag_part(console.colours_messages())});
+  for (const Option& option : options(kJson, arguments.command().options)) {
+    if (!arguments.has(option)) continue;
+    Parts parts = arguments.texts(option);
+    parts.emplace(parts.begin(), option.name);
+    append_frame(out, FrameKind::kOption, parts);
+  }
+  for (const FileGroup& group : arguments.file_groups) {
+    append_frame(out, FrameKind::kFileGroup, group.files);
+    for (const FileGroup::Setting& setting : group.settings) {
+      if (file_setting(arguments.command(), setting.name) != nullptr)
+        append_frame(out, FrameKind::kFileSetting, {std::string(setting.name), setting.value});
+    }
+  }
+  if (const std::optional<Source>& typed = arguments.statement) {
+    append_frame(out, FrameKind::kStatement,
+                 {typed->name, typed->text, std::to_string(typed->bytes_before),
+                  std::to_string(typed->lines_before), std::to_string(typed->first_line)});
+  }
+  Value::Object parameters;
+  for (const auto& [name, value] : arguments.parameters) append_field(parameters, name, value);
+  append_frame(out, FrameKind::kParameters, {exact_json(std::move(parameters))});
+  if (arguments.has(kOutputOption)) {
+    if (const auto names = console.files().list(arguments.text(kOutputOption)))
+      append_frame(out, FrameKind::kListing, *names);
+  }
+  return out;
+}
+
+}  // namespace
+
+Result<Upload> Upload::prepare(Context& context, Arguments& arguments) {
+  std::set<std::string> seen;
+  Parts names;
+  for (FileGroup& group : arguments.file_groups) {
+    BRAID_ASSIGN(group.files, expand_paths(context, group.files));
+    names.insert(names.end(), group.files.begin(), group.files.end());
+  }
+  for (const Option& option : arguments.command().options) {
+    const bool is_file = option.is_input || (arguments.has(kFromFileOption) &&
+                                             is_file_value(arguments.command(), option));
+    if (!is_file || option.is_file_list) continue;
+    for (std::string& name : arguments.texts(option)) names.push_back(std::move(name));
+  }
+  Upload upload;
+  for (const std::string& name : names) {
+    if (!seen.insert(name).second) continue;
+    upload.inputs_.push_back({name});
+    if (name != kStandardInput && !env::is_pipe(name)) continue;
+    BRAID_ASSIGN(upload.inputs_.back().copy, copy_of_stream(context.stream_input(name)));
+  }
+  return upload;
+}
+
+bool Upload::has_streams() const {
+  return std::ranges::any_of(inputs_, [](const Input& input) { return input.copy.has_value(); });
+}
+
+void Upload::start(const Arguments& arguments, Console& console) {
+  pending_ = argument_frames(arguments, console);
+  offset_ = next_input_ = 0;
+  read_input_ = nullptr;
+  has_ended_ = false;
+}
+
+void Upload::add_next_frame() {
+  if (read_input_) {
+    Parts data(1);
+    data[0].resize(kPieceBytes);
+    const Result<std::size_t> count = read_input_(data[0].data(), kPieceBytes);
+    data[0].resize(count ? *count : 0);
+    if (data[0].empty()) read_input_ = nullptr;
+    // The command reports the error at the point where it would have met it.
+    append_frame(pending_, count ? FrameKind::kData : FrameKind::kInputError,
+                 count ? data : with_error({}, count.error()));
+  } else if (next_input_ < inputs_.size()) {
+    const Input& input = inputs_[next_input_++];
+    read_input_ = LoadSource::from_file(input.copy ? input.copy->path() : input.name).read;
+    append_frame(pending_, FrameKind::kInput, {input.name, flag_part(input.copy.has_value())});
+  } else {
+    append_frame(pending_, FrameKind::kEnd);
+    has_ended_ = true;
+  }
+}
+
+std::size_t Upload::read(char* out, std::size_t size) {
+  if (offset_ == pending_.size()) {
+    pending_.clear();
+    offset_ = 0;
+  }
+  while (!has_ended_ && pending_.size() < kPieceBytes) add_next_frame();
+  const std::size_t count = pending_.copy(out, size, offset_);
+  offset_ += count;
+  return count;
+}
+
+}  // namespace braid::cli::remote

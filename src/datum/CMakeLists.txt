@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_layer(datum DEPS base env temporal columnar LIBS fmt::fmt)

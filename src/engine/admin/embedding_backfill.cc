@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+// backfill_embeddings(): finds the rows on one snapshot, and updates each as it is at its commit.
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "braid/embedding.h"
+#include "engine/core/access/permit.h"
+#include "engine/core/graph_core.h"
+#include "engine/core/guarded.h"
+#include "engine/core/snapshot_core.h"
+#include "engine/statements/request_vectors.h"
+#include "storage/table/mutation_builder.h"
+#include "txn/write/callers_function.h"
+
+namespace braid::engine {
+namespace {
+
+/// Vectors are kept between commits up to this size, so that a repeated text is sent once.
+constexpr std::uint64_t kVectorCacheBytes = std::uint64_t{64} << 20;
+constexpr std::size_t kRefusedRowsListed = 1'000;
+
+Result<std::vector<const schema::NodeType*>> types_to_backfill(
+    const schema::Schema& schema, const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    const schema::NodeType* const type = schema.node_type(name);
+    if (type != nullptr && !type->embeds.empty()) continue;
+    return Error(ErrorCode::bad_request,
+                 fmt::format("the schema has no node type \"{}\" with an @embed property", name))
+        .with("type", name);
+  }
+  std::vector<const schema::NodeType*> types;
+  for (const schema::NodeType& type : schema.node_types()) {
+    if (!type.embeds.empty() && (names.empty() || std::ranges::count(names, type.name) > 0))
+      types.push_back(&type);
+  }
+  if (!types.empty()) return types;
+  return Error(ErrorCode::bad_request, "the schema has no @embed property")
+      .with("remedy", "add one, such as: embedding: Vector(768)? @embed(\"text\")");
+}
+
+class Backfill {
+ public:
+  Backfill(GraphCore& core, const BackfillOptions& options, const CallerPointer& caller)
+      : core_(core), options_(options) {
+    write_options_.branch = options.branch;
+    write_options_.actor = options.actor;
+    write_options_.purpose = options.purpose;
+    write_options_.fence = options.fence;
+    write_options_.caller = caller;
+  }
+
+  Result<BackfillReport> run() {
+    BRAID_ASSIGN(const write::Gateway gateway, core_.enter(write::Method::mutate, write_options_));
+    hash_salt_ = gateway.writer().hash_salt();
+    if (core_.embedder() == nullptr) {
+      return Error(ErrorCode::bad_request, "no embedding endpoint is configured")
+          .with("remedy", embedding::kConfigureEndpoint);
+    }
+    if (options_.rows_per_commit == 0)
+      return Error(ErrorCode::bad_request, "rows_per_commit must be at least 1");
+    vectors_ = make_vector_table(
+        core_, callers_limits(write_options_.caller,
+                              {default_query_memory_bytes(), 0, options_.cancellation}));
+    vectors_->continue_after_refusals();
+    BRAID_ASSIGN(const auto snapshot, core_.snapshot(options_.branch, write_options_.caller));
+    BRAID_ASSIGN(const auto types, types_to_backfill(snapshot->image().schema(), options_.types));
+    for (const schema::NodeType* const type : types) {
+      const Status filled = fill(snapshot->image(), *type);
+      if (!filled) return with_progress(filled.error());
+    }
+    if (!first_refusal_) return report_;
+    return with_progress(first_refusal_->prefixed(
+        fmt::format("{} of the rows cannot be embedded, and the others are done; the first is",
+                    refused_rows_)));
+  }
+
+ private:
+  /// What one build of a commit leaves out.
+  struct Refusals {
+    std::vector<Error> errors;
+    std::uint64_t rows = 0;
+  };
+
+  Error with_progress(const Error& error) const {
+    std::vector<Error::Detail> details = error.details();
+    details.emplace_back("nodes_updated", std::to_string(report_.nodes_updated));
+    if (report_.commits > 0)
+      details.emplace_back("parts_committed", std::to_string(report_.commits));
+    if (refused_rows_ > 0) details.emplace_back("rows_refused", std::to_string(refused_rows_));
+    for (const std::string& line : refusal_lines_) details.emplace_back("refused", line);
+    return {error.code(), error.message(), std::move(details)};
+  }
+
+  bool needs_update(const schema::NodeType& type, const schema::Embed& embed,
+                    const table::RowImage& row) const {
+    const auto* const text = row.values[embed.source].as<std::string>();
+    const bool has_text = text != nullptr && !text->empty();
+    if (row.values[embed.property].is_null()) return has_text;
+    return options_.all && (has_text || type.properties[embed.property].type.nullable);
+  }
+
+  Status fill(const table::Image& image, const schema::NodeType& type) {
+    BRAID_TRY(image.scan(type.id, [&](const table::StoredRow& stored) -> Status {
+      if (options_.cancellation && options_.cancellation->is_cancelled())
+        return Error(ErrorCode::cancelled, "the backfill was cancelled");
+      const auto is_due = [&](const schema::Embed& embed) {
+        return needs_update(type, embed, stored.row);
+      };
+      if (std::ranges::any_of(type.embeds, is_due)) ids_.push_back(stored.row.id);
+      return ids_.size() < options_.rows_per_commit ? Status(Unit{}) : commit_rows(type.id);
+    }));
+    return ids_.empty() ? Status(Unit{}) : commit_rows(type.id);
+  }
+
+  Result<table::BuiltChanges> build(TableId table_id, const table::Image& image) {
+    pending_ = {};
+    const schema::NodeType* const type = image.schema().node_type(table_id);
+    if (type == nullptr) return table::BuiltChanges();  // dropped since the scan
+    table::MutationBuilder builder(image, {hash_salt_});
+    for (const std::string& id : ids_) {
+      BRAID_ASSIGN(const auto stored, image.row(table_id, id));
+      if (!stored) continue;
+      const std::size_t errors = pending_.errors.size();
+      for (const schema::Embed& embed : type->embeds) {
+        if (needs_update(*type, embed, stored->row))
+          BRAID_TRY(update(*type, embed, stored->row, builder));
+      }
+      if (pending_.errors.size() > errors) pending_.rows += 1;
+    }
+    return std::move(builder).finish();
+  }
+
+  Status update(const schema::NodeType& type, const schema::Embed& embed,
+                const table::RowImage& row, table::MutationBuilder& builder) {
+    const Value& text = row.values[embed.source];
+    const auto* const characters = text.as<std::string>();
+    if (has_endpoint_failed_ && characters != nullptr &&
+        !vectors_->knows(*characters, embed.model,
+                         type.properties[embed.property].type.vector_size))
+      return Unit{};
+    auto vector = table::embedded_vector(type, embed, text, *vectors_);
+    if (vector) return builder.update(type.id, row.id, {{embed.property, *std::move(vector)}});
+    if (vector.error().detail(table::kRefusedText) == nullptr) return vector.error();
+    pending_.errors.push_back(table::with_refused_row(vector.error(), type, embed, row.id));
+    return Unit{};
+  }
+
+  Status commit_rows(TableId table_id) {
+    Status committed = commit_once(table_id);
+    if (committed || committed.error().detail("endpoint") == nullptr) return committed;
+    // Keeps the vectors that did arrive. Otherwise a quota that is smaller than one commit would
+    // stop every run at the same rows.
+    has_endpoint_failed_ = true;
+    BRAID_TRY(commit_once(table_id));
+    return committed;
+  }
+
+  Status commit_once(TableId table_id) {
+    write::WriteRequest request;
+    request.digest = base::sha256("embed\n");  // each commit has a fresh key
+    request.vectors = vectors_;
+    request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
+      return write::WriteRequest::Plan{
+          [this, table_id](const table::Image& image) { return build(table_id, image); },
+          write::WhenTouched::kPreparedAgain};
+    };
+    BRAID_ASSIGN(const Receipt receipt, core_.write(request, write_options_));
+    ids_.clear();
+    refused_rows_ += pending_.rows;
+    for (const Error& error : pending_.errors) {
+      if (!first_refusal_) first_refusal_ = error;
+      if (refusal_lines_.size() < kRefusedRowsListed) refusal_lines_.push_back(error.message());
+    }
+    vectors_->trim(kVectorCacheBytes);
+    if (!receipt.commit) return Unit{};
+    report_ = {report_.nodes_updated + receipt.nodes_updated, report_.commits + 1, receipt.commit};
+    return write::call_out("progress", [&]() -> Status {
+      if (options_.progress) options_.progress(report_);
+      return Unit{};
+    });
+  }
+
+  GraphCore& core_;
+  const BackfillOptions& options_;
+  WriteOptions write_options_;
+  std::uint64_t hash_salt_ = 0;
+  std::shared_ptr<embedding::VectorTable> vectors_;
+  /// The rows of the next commit.
+  std::vector<std::string> ids_;
+  Refusals pending_;
+  bool has_endpoint_failed_ = false;
+  BackfillReport report_;
+  std::uint64_t refused_rows_ = 0;
+  std::optional<Error> first_refusal_;
+  std::vector<std::string> refusal_lines_;
+};
+
+}  // namespace
+}  // namespace braid::engine
+
+namespace braid {
+
+Result<BackfillReport> backfill_embeddings(Graph& graph, const BackfillOptions& options) {
+  const engine::Permit permit(graph);
+  return permit.run({engine::need::change(options.branch, "mutate")}, [&](engine::GraphCore& core) {
+    return engine::Backfill(core, *permit.options(options), permit.caller()).run();
+  });
+}
+
+}  // namespace braid

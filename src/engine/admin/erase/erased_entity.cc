@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/admin/erase/erased_entity.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/manifest/commit_meta.h"
+#include "storage/state/keys.h"
+#include "txn/commit/record.h"
+
+namespace braid::engine {
+namespace {
+
+class EntityFinder {
+ public:
+  EntityFinder(const history::Store& store, const manifest::Root& root,
+               std::span<const NamedRow> names)
+      : store_(store), root_(root) {
+    for (const NamedRow& name : names) {
+      for (const auto& [table, id] : name.candidates) {
+        entity_.named[table].insert(id);
+        entity_.rows[table];
+        if (!name.written.is_edge) node_tables_.insert(table);
+      }
+    }
+    for (const auto& [position, version] : root.catalogs->versions()) {
+      const schema::Schema& schema = version->catalog->schema();
+      for (const schema::EdgeType& edge : schema.edge_types()) {
+        add_incident(edge.id, state::Direction::kOut, schema.from_type(edge).id);
+        add_incident(edge.id, state::Direction::kIn, schema.to_type(edge).id);
+      }
+    }
+  }
+
+  Result<ErasedEntity> run() && {
+    BRAID_TRY(store_.log.read(store_.log.first(), root_.position,
+                              [&](const log::Record& record) { return search_record(record); }));
+    BRAID_TRY(search_unique_values());
+    BRAID_ASSIGN(auto files, candidate_files());
+    for (const auto& [object, file] : files) BRAID_TRY(search_file(file));
+    // Only now are all edges known: a version in this file may have other endpoints.
+    for (auto& [object, file] : files) {
+      BRAID_TRY(find_ordinals(file));
+      if (!file.ordinals.empty()) entity_.files.push_back(std::move(file));
+    }
+    for (const auto& [table, ids] : entity_.rows)
+      (node_tables_.contains(table) ? entity_.nodes : entity_.edges) += ids.size();
+    return std::move(entity_);
+  }
+
+ private:
+  void add_incident(TableId edges, state::Direction direction, TableId nodes) {
+    if (!node_tables_.contains(nodes)) return;
+    entity_.incident[{edges, direction}].insert(nodes);
+    entity_.rows[edges];
+  }
+
+  void note_id(TableId table, std::string_view id) {
+    if (entity_.is_named(table, id)) entity_.rows[table].emplace(id);
+  }
+
+  void note_end(TableId table, std::string_view edge, state::Direction direction,
+                std::string_view node) {
+    const std::optional<TableId> nodes = entity_.endpoint_table(table, direction, node);
+    if (!nodes) return;
+    entity_.rows[table].emplace(edge);
+    entity_.endpoints.emplace(*nodes, node);
+  }
+
+  // A unique value outlives the data file of its row.
+  Status search_unique_values() {
+    for (const auto& named : entity_.named) {
+      const TableId table = named.first;
+      BRAID_TRY(visit_state(*root_.state, table_key_prefix(state::KeyFamily::unique, table),
+                            [&](std::string_view, std::string_view holder) -> Status {
+                              note_id(table, holder);
+                              return Unit{};
+                            }));
+    }
+    return Unit{};
+  }
+
+  // So do the first and the last id of the file.
+  Status search_file_references(const log::Record& record) {
+    std::vector<table::Pin> pins;
+    if (const auto* const body = record.section(state::number_of(state::SectionTag::pins))) {
+      BRAID_ASSIGN(pins, table::decode_pins(*body));
+    }
+    if (const auto* const body = record.section(state::number_of(state::SectionTag::folds))) {
+      BRAID_ASSIGN(const auto folds, table::decode_folds(*body));
+      for (const auto& fold : folds) {
+        for (const table::PinnedFragment& file : fold->fragments) pins.push_back(*file.pin);
+      }
+    }
+    for (const table::Pin& pin : pins) {
+      note_id(pin.table, pin.summary.first_id);
+      note_id(pin.table, pin.summary.last_id);
+    }
+    return Unit{};
+  }
+
+  Status search_record(const log::Record& record) {
+    BRAID_TRY(search_file_references(record));
+    return visit_logged_rows(root_, record, [this](TableId table, const table::RowImage& row) {
+      note_id(table, row.id);
+      note_end(table, row.id, state::Direction::kOut, row.src);
+      note_end(table, row.id, state::Direction::kIn, row.dst);
+    });
+  }
+
+  /// The schema history of each incarnation, from the branch that reads it furthest.
+  std::map<BranchIncarnation, std::pair<Position, Position>> reach_and_catalog() const {
+    std::map<BranchIncarnation, std::pair<Position, Position>> readers;
+    for (const manifest::Branch* const branch : root_.branches.list()) {
+      readers[branch->incarnation] = {table::kNoLimit, branch->catalog};
+      for (const manifest::Fork& fork : branch->forks) {
+        auto& reader = readers[fork.branch];
+        reader = std::max(reader, std::pair(fork.position, branch->catalog));
+      }
+    }
+    return readers;
+  }
+
+  Result<std::map<std::string, AffectedFile>> candidate_files() const {
+    const auto readers = reach_and_catalog();
+    std::map<std::string, AffectedFile> files;
+    for (const auto& [key, layers] : root_.layers->tables()) {
+      if (!entity_.rows.contains(key.first)) continue;
+      std::vector<table::PinnedFragment> all = layers->pinned;
+      for (const auto& fold : layers->folds)
+        all.insert(all.end(), fold->fragments.begin(), fold->fragments.end());
+      const auto reader = readers.find(key.second);
+      if (reader == readers.end()) return Error(ErrorCode::internal, "a data file has no branch");
+      for (const table::PinnedFragment& file : all) {
+        const auto schema =
+            root_.catalogs->at(reader->second.second)->as_of(file.position).schema();
+        const schema::RecordType* const type = table::type_of(*schema, key.first);
+        if (type == nullptr) return Error(ErrorCode::internal, "a data file has no type");
+        files.try_emplace(
+            file.pin->object,
+            AffectedFile{file.pin, {schema, type}, schema->edge_type(key.first) != nullptr});
+      }
+    }
+    return files;
+  }
+
+  // Reads the endpoints themselves: a stale or damaged adjacency index must not hide an edge.
+  Status search_file(const AffectedFile& file) {
+    const TableId table = file.pin->table;
+    BRAID_ASSIGN(const auto rows, store_.fragments.fragment(*file.pin, file.type, file.is_edge));
+    if (const auto named = entity_.named.find(table); named != entity_.named.end()) {
+      for (const std::string& id : named->second) {
+        if (!file.pin->may_have(id)) continue;
+        BRAID_ASSIGN(const auto place, rows->find(id));
+        if (place) entity_.rows[table].insert(id);
+      }
+    }
+    if (!entity_.incident.contains({table, state::Direction::kOut}) &&
+        !entity_.incident.contains({table, state::Direction::kIn}))
+      return Unit{};
+    table::FragmentCursor cursor(rows);
+    std::string scratch;
+    BRAID_TRY(cursor.seek(""));
+    while (cursor.valid()) {
+      for (const auto& [column, direction] :
+           {std::pair(table::IdColumn::src, state::Direction::kOut),
+            std::pair(table::IdColumn::dst, state::Direction::kIn)}) {
+        BRAID_ASSIGN(const std::string_view node, rows->text(cursor.place(), column, scratch));
+        note_end(table, cursor.id(), direction, node);
+      }
+      BRAID_TRY(cursor.next());
+    }
+    return Unit{};
+  }
+
+  Status find_ordinals(AffectedFile& file) const {
+    BRAID_ASSIGN(const auto rows, store_.fragments.fragment(*file.pin, file.type, file.is_edge));
+    for (const std::string& id : entity_.rows.at(file.pin->table)) {
+      if (!file.pin->may_have(id)) continue;
+      BRAID_ASSIGN(const auto place, rows->find(id));
+      if (!place) continue;
+      BRAID_ASSIGN(const std::uint32_t ordinal, rows->ordinal_of(*place));
+      file.ordinals.push_back(ordinal);
+    }
+    return Unit{};
+  }
+
+  const history::Store& store_;
+  const manifest::Root& root_;
+  std::set<TableId> node_tables_;
+  ErasedEntity entity_;
+};
+
+}  // namespace
+
+std::optional<TableId> ErasedEntity::endpoint_table(TableId table, state::Direction direction,
+                                                    std::string_view node) const {
+  const auto tables = incident.find({table, direction});
+  if (tables == incident.end()) return std::nullopt;
+  for (const TableId candidate : tables->second) {
+    if (is_named(candidate, node)) return candidate;
+  }
+  return std::nullopt;
+}
+
+Result<ErasedEntity> find_entity(const history::Store& store, const manifest::Root& root,
+                                 std::span<const NamedRow> names) {
+  return EntityFinder(store, root, names).run();
+}
+
+Result<const schema::Schema*> schema_of_changes(const manifest::Root& root,
+                                                const log::Record& record) {
+  const auto* const bound = record.section(state::number_of(state::SectionTag::bound));
+  // The change set of a confirmed bulk write has no rows.
+  if (bound == nullptr) return &root.catalogs->schema_at(manifest::kFirstCatalog);
+  BRAID_ASSIGN(const manifest::CommitMeta meta, manifest::decode_commit_meta(*bound));
+  if (root.catalogs->has(meta.catalog)) return &root.catalogs->schema_at(meta.catalog);
+  return Error(ErrorCode::corrupt, "a commit names a schema that does not exist")
+      .with("position", record.position.value);
+}
+
+Status visit_logged_rows(const manifest::Root& root, const log::Record& record,
+                         const RowVersionVisitor& visit) {
+  const auto* const body = record.section(state::number_of(state::SectionTag::changes));
+  if (body == nullptr || body->empty() || commit::is_reduced(record, state::SectionTag::changes) ||
+      record.type == state::number_of(state::RecordType::intent_confirmed))
+    return Unit{};
+  BRAID_ASSIGN(const schema::Schema* const schema, schema_of_changes(root, record));
+  BRAID_ASSIGN(const table::ChangeSet changes, table::decode_change_set(*body, *schema));
+  for (const table::TableChanges& changed : changes.tables) {
+    for (const table::RowChange& change : changed.rows) visit(changed.table, change.row);
+  }
+  return Unit{};
+}
+
+Status visit_state(const state::State& state, std::string_view prefix,
+                   const StateEntryVisitor& visit) {
+  Status status = Unit{};
+  BRAID_TRY(state.scan_uncached(prefix, prefix, [&](std::string_view key, std::string_view value) {
+    status = visit(key, value);
+    return status.ok();
+  }));
+  return status;
+}
+
+std::string table_key_prefix(state::KeyFamily family, TableId table) {
+  std::string prefix = state::row_prefix(table, {}).substr(0, 1 + sizeof(table.value));
+  prefix.front() = static_cast<char>(family);
+  return prefix;
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the rows of the given nodes and edges in the log, the state store and the data files.
+// Threads: one, while nothing is committed.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "braid/graph.h"
+#include "engine/admin/erase/written_key.h"
+#include "txn/history/store.h"
+
+namespace braid::engine {
+
+/// A retained data file that has erased rows.
+struct AffectedFile {
+  std::shared_ptr<const table::Pin> pin;
+  /// The version that it was written under, which every branch that uses it can read.
+  std::shared_ptr<const schema::RecordType> type;
+  bool is_edge = false;
+  /// Of the erased rows, ascending.
+  std::vector<std::uint32_t> ordinals = {};
+};
+
+using IdsByTable = std::map<TableId, std::set<std::string, std::less<>>>;
+
+struct ErasedEntity {
+  /// The ids that the user's keys stand for, whether or not they exist.
+  IdsByTable named = {};
+  /// The ids that were found, for every table that could have one.
+  IdsByTable rows = {};
+  std::vector<AffectedFile> files = {};
+  std::uint64_t nodes = 0;
+  std::uint64_t edges = 0;
+  /// For each end of an edge table, the named node tables that it can refer to.
+  std::map<std::pair<TableId, state::Direction>, std::set<TableId>> incident = {};
+  /// The named nodes that a found edge refers to.
+  std::set<TableRow> endpoints = {};
+
+  bool is_named(TableId table, std::string_view row) const {
+    const auto found = named.find(table);
+    return found != named.end() && found->second.contains(row);
+  }
+  /// The table of `node`, if it is a named node at this end of the edge table.
+  std::optional<TableId> endpoint_table(TableId table, state::Direction direction,
+                                        std::string_view node) const;
+  bool is_endpoint(TableId table, state::Direction direction, std::string_view node) const {
+    return endpoint_table(table, direction, node).has_value();
+  }
+  bool has(TableId table, std::string_view row) const {
+    const auto found = rows.find(table);
+    return found != rows.end() && found->second.contains(row);
+  }
+};
+
+/// Requires: the state store has applied the root.
+Result<ErasedEntity> find_entity(const history::Store& store, const manifest::Root& root,
+                                 std::span<const NamedRow> names);
+
+/// The schema that a record's change set was written under.
+Result<const schema::Schema*> schema_of_changes(const manifest::Root& root,
+                                                const log::Record& record);
+
+using RowVersionVisitor = std::function<void(TableId table, const table::RowImage& row)>;
+/// Visits the row versions that a log record holds itself, not those in its data files.
+Status visit_logged_rows(const manifest::Root& root, const log::Record& record,
+                         const RowVersionVisitor& visit);
+
+using StateEntryVisitor = std::function<Status(std::string_view key, std::string_view value)>;
+Status visit_state(const state::State& state, std::string_view prefix,
+                   const StateEntryVisitor& visit);
+/// The prefix of a table's entries on all branches.
+std::string table_key_prefix(state::KeyFamily family, TableId table);
+
+}  // namespace braid::engine

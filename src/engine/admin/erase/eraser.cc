@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/admin/erase/eraser.h"
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "engine/admin/erase/redaction.h"
+#include "engine/core/graph_core.h"
+#include "storage/directory/lock_wait.h"
+#include "storage/remote/storage.h"
+#include "txn/commit/hold.h"
+#include "txn/maintenance/truncation.h"
+#include "txn/projection/runner.h"
+#include "txn/recovery/image.h"
+
+namespace braid::engine {
+namespace {
+
+constexpr std::int64_t kEraseReaderWaitMs = 2'000;
+/// In shared storage, a reader's lease outlasts its query by up to four seconds.
+constexpr std::int64_t kEraseSharedWaitMs = 8'000;
+/// The name of a search index file starts with this much of its data file's digest.
+constexpr std::size_t kSegmentNameDigits = 32;
+
+// Their files or row images may hold the entity, and would bring it back.
+Status refuse_unfinished_writes(const manifest::Root& root) {
+  BRAID_ASSIGN(const auto hold, commit::find_hold(root.view(), root.position));
+  if (hold) return commit::held_back(*hold);
+  if (root.intents->all().empty()) return Unit{};
+  return Error(ErrorCode::busy, "a bulk write is in progress; erase after it has finished");
+}
+
+Result<base::Hash128> hash_on_main(const history::Store& store, const ErasedEntity& entity) {
+  const auto root = store.roots.get();
+  const table::Image image = history::image_of(store, root, *root->branch(manifest::kMainBranch));
+  table::RowHash hash(table::content_hash_salt(store.graph));
+  for (const auto& [id, rows] : entity.rows) {
+    const schema::RecordType* const type = table::type_of(image.schema(), id);
+    if (type == nullptr) continue;
+    for (const std::string& row : rows) {
+      BRAID_ASSIGN(const auto stored, image.row(id, row));
+      if (stored)
+        hash.replace(*type, image.schema().edge_type(id) != nullptr, nullptr, &stored->row);
+    }
+  }
+  return table::ChangeSet{{}, hash.parts()}.hash_delta();
+}
+
+std::optional<bool> keeps_object_versions(shared::Storage* storage) {
+  if (storage == nullptr) return false;
+  const store::Versioning versioning = storage->objects().versioning();
+  if (versioning == store::Versioning::kUnknown) return std::nullopt;
+  return versioning == store::Versioning::kOn;
+}
+
+}  // namespace
+
+Result<EraseReport> Eraser::erase_from(GraphCore& core, const EraseOptions& options) {
+  return Eraser(core, options).run_erasure();
+}
+
+Result<EraseReport> Eraser::run_erasure() {
+  WriteOptions who;
+  who.branch.clear();
+  who.actor = options_.actor;
+  who.purpose = options_.purpose;
+  BRAID_ASSIGN(const write::Gateway gateway, core_.enter(write::Method::erase, who));
+  std::vector<RowName> rows = options_.rows;
+  if (options_.row) rows.insert(rows.begin(), *options_.row);
+  if (rows.empty() != options_.actor_name.has_value())
+    return Error(ErrorCode::bad_request, "name either rows or an actor to erase");
+  BRAID_ASSIGN(const commit::MutationBatch batch,
+               gateway.make_batch(write::Method::erase,
+                                  *core_.roots_.get()->branch(manifest::kMainBranch), who));
+  erasure_ = {batch.context.principal, options_.purpose};
+  report_.bucket_keeps_versions = keeps_object_versions(core_.shared_storage());
+  static_cast<void>(core_.intents().end_all().ok());  // what remains makes it `busy` below
+  const env::Lock no_cleanup(core_.pin_mutex_);
+  const env::Lock no_merges(core_.revision_mutex_);
+  const projection::Runner::Pause no_projections(core_.projections());
+  Status erased = Unit{};
+  core_.maintenance_->while_paused([&] {
+    erased = gateway->while_paused([&]() -> Status {
+      BRAID_TRY(core_.check_open());
+      return rows.empty() ? erase_name(gateway, *options_.actor_name) : erase_rows(gateway, rows);
+    });
+  });
+  BRAID_TRY(erased);
+  if (options_.dry_run || rows.empty()) return report_;
+  if (const Status deleted = delete_old_files(); !deleted) {
+    report_.unfinished =
+        Error(deleted.error().code(), "the data is erased, but files that hold it may remain")
+            .with("cause", to_string(deleted.error()))
+            .with("remedy", "run the same command again, or \"braid cleanup\"");
+  }
+  return report_;
+}
+
+Status Eraser::erase_name(const write::Gateway& gateway, const std::string& name) {
+  history::Names& names = *core_.names_;
+  erasure_.erased_principal = commit::principal_of(core_.graph(), name);
+  report_.erased.names = names.find(erasure_.erased_principal) ? 1 : 0;
+  if (options_.dry_run) return Unit{};
+  if (report_.erased.names > 0) {
+    BRAID_TRY(names.remember(erasure_.principal, options_.actor));
+    const auto root = core_.roots_.get();
+    BRAID_TRY(
+        gateway->record_erasure(std::make_shared<commit::ErasureRequest>(commit::ErasureRequest{
+            root->position, {commit::make_erasure(erasure_, core_.env().random)}, root->layers})));
+    report_.position = root->position.next();
+  }
+  return names.forget(erasure_.erased_principal);
+}
+
+Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowName>& rows) {
+  if (archive::archive_of(*core_.log_) == nullptr)
+    return Error(ErrorCode::unsupported, "rows cannot be erased from a graph in memory");
+  BRAID_TRY(core_.drain_state());
+  const auto root = core_.roots_.get();
+  BRAID_TRY(refuse_unfinished_writes(*root));
+  BRAID_ASSIGN(const std::vector<NamedRow> names, resolve_row_names(*root, rows));
+  BRAID_ASSIGN(const ErasedEntity entity, find_entity(core_.store(), *root, names));
+  BRAID_ASSIGN(const ErasedJobs jobs, ErasedJobs::find(core_.store(), *root, entity, names));
+  for (const NamedRow& name : names) {
+    const auto is_found = [&](const TableRow& row) {
+      return entity.has(row.first, row.second) || entity.endpoints.contains(row) ||
+             jobs.mention(row);
+    };
+    if (std::ranges::none_of(name.candidates, is_found)) report_.unmatched.push_back(name.written);
+  }
+  report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
+  report_.erased.nodes = erasure_.nodes = entity.nodes;
+  report_.erased.edges = erasure_.edges = entity.edges;
+  if (options_.dry_run || entity.nodes + entity.edges + jobs.ids().size() == 0) return Unit{};
+  BRAID_ASSIGN(erasure_.hash_of_rows, hash_on_main(core_.store(), entity));
+  BRAID_TRY(core_.names_->remember(erasure_.principal, options_.actor));
+  BRAID_TRY(replace_history(gateway, *root, entity, jobs));
+  report_.position = root->position.next();
+  report_.data_files_rewritten = entity.files.size();
+  return archive::archive_of(*core_.log_)->adopt_newest();
+}
+
+Status Eraser::replace_history(const write::Gateway& gateway, const manifest::Root& root,
+                               const ErasedEntity& entity, const ErasedJobs& jobs) {
+  env::Env& env = core_.env();
+  fragments::FragmentStore::Operation operation(core_.fragments(),
+                                                env::make_ulid(env.clock, env.random));
+  BRAID_ASSIGN(const FileReplacements files,
+               FileReplacements::write(core_.fragments(), operation.id(), *root.layers, entity));
+  const Redaction redaction{root, entity, files, jobs};
+  const auto request = std::make_shared<commit::ErasureRequest>();
+  const std::shared_ptr<table::Layers> layers = files.replace(*root.layers, request->writes);
+  layers->set_erased_at(root.position.next());
+  request->based_on = root.position;
+  request->layers = layers;
+  request->writes.push_back(
+      {std::string(commit::kErasureKey), state::position_value(layers->erased_at())});
+  BRAID_TRY(redaction.append_removals(request->writes));
+
+  // An expired edge is not found as a row, but its unique entries may name the node.
+  recovery::ObsoleteEntries expired(root, *core_.log_, core_.fragments());
+  maintenance::TruncationPlan plan;
+  plan.rewrite = [&](log::Record& record) -> Status {
+    BRAID_ASSIGN(const bool is_changed, redaction.rewrite(record));
+    report_.records_rewritten += is_changed ? 1 : 0;
+    return Unit{};
+  };
+  plan.is_obsolete = [&](const state::StateWrite& entry) -> Result<bool> {
+    BRAID_ASSIGN(const bool is_erased, redaction.removes(entry.key, *entry.value));
+    return is_erased ? Result<bool>(true) : expired.contains(entry.key, *entry.value);
+  };
+  plan.amend = [&]() -> Result<std::vector<state::StateWrite>> { return request->writes; };
+  plan.oldest_read = root.position;
+  plan.go_on = [this] { return core_.check_open(); };
+  BRAID_ASSIGN(plan.up_to, core_.log_->start_segment());
+  BRAID_ASSIGN(const auto written, maintenance::write_archive(core_.store(), plan));
+  request->records = {commit::make_erasure(erasure_, env.random),
+                      archive::make_record(written.manifest, env.random)};
+
+  BRAID_TRY(drop_projection_files(*layers));
+  Status committed = gateway->record_erasure(request);
+  if (!committed && committed.error().code() == ErrorCode::outcome_unknown) operation.keep();
+  return committed;
+}
+
+// Before the commit, so that no crash leaves them behind. They are derived.
+Status Eraser::drop_projection_files(const table::Layers& kept) const {
+  const projection::Runner& projections = core_.projections();
+  for (const char* const name : {"lineage", "reasoning"})
+    BRAID_TRY(projections.find(name)->folder().clear());
+  std::set<std::string> digests;
+  for (const table::PinnedFragment& file : kept.all())
+    digests.insert(base::hex_of(file.pin->digest).substr(0, kSegmentNameDigits));
+  for (const char* const name : {"text", "vector"}) {
+    const projection::Folder& folder = projections.find(name)->folder();
+    BRAID_ASSIGN(std::vector<std::string> files, folder.list());
+    std::erase_if(files, [&](const std::string& file) {
+      return !digests.contains(file.substr(0, kSegmentNameDigits));
+    });
+    BRAID_TRY(folder.keep_only(std::move(files)));
+  }
+  return Unit{};
+}
+
+Status Eraser::delete_old_files() {
+  const Position erased_at = core_.roots_.get()->layers->erased_at();
+  if (erased_at == Position{}) return Unit{};
+  const auto has_old_snapshot = [&] {
+    return std::ranges::any_of(core_.roots_.held(), [&](const auto& root) {
+      return root->layers->erased_at() < erased_at;
+    });
+  };
+  const auto has_old_reader = [&] {
+    const auto oldest = core_.oldest_reader();
+    return has_old_snapshot() || (oldest && *oldest && **oldest < erased_at);
+  };
+  const std::int64_t wait_ms =
+      core_.shared_ != nullptr
+          ? kEraseSharedWaitMs
+          : std::min<std::int64_t>(kEraseReaderWaitMs, core_.options().open.lock_wait_ms);
+  backend::poll_for(core_.env().clock, wait_ms, has_old_reader,
+                    [](bool is_reading) { return is_reading; });
+  const bool is_held = has_old_snapshot();
+  core_.changes_->clear();
+  BRAID_ASSIGN(const CleanupReport cleaned, core_.maintenance_->cleanup({}, {}, {}));
+  if (cleaned.lacked_space) return Error(ErrorCode::no_space, "the disk is full");
+  if (!is_held && !cleaned.kept_for_reader) return Unit{};
+  return Error(ErrorCode::busy, "a reader still has an earlier snapshot");
+}
+
+Status adopt_erasure(const log::CommitLog& log, const Error& failure) {
+  const archive::ArchivedLog* const archived = archive::archive_of(log);
+  if (archived == nullptr || failure.code() != ErrorCode::history_reclaimed) return Unit{};
+  return archived->adopt_newest();
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs one erasure (docs/decisions/0045-erasure-rewrites-the-archive.md).
+// Threads: one Eraser for each call.
+#pragma once
+
+#include "braid/erase.h"
+#include "txn/commit/erasure.h"
+#include "txn/write/gateway.h"
+
+namespace braid::engine {
+
+class ErasedJobs;
+class GraphCore;
+struct ErasedEntity;
+
+class Eraser {
+ public:
+  static Result<EraseReport> erase_from(GraphCore& core, const EraseOptions& options);
+
+ private:
+  Eraser(GraphCore& core, const EraseOptions& options) : core_(core), options_(options) {}
+
+  Result<EraseReport> run_erasure();
+
+  // These run while nothing else is committed.
+  Status erase_name(const write::Gateway& gateway, const std::string& name);
+  Status erase_rows(const write::Gateway& gateway, const std::vector<RowName>& rows);
+  Status replace_history(const write::Gateway& gateway, const manifest::Root& root,
+                         const ErasedEntity& entity, const ErasedJobs& jobs);
+  Status drop_projection_files(const table::Layers& kept) const;
+
+  /// Deletes what the last erasure has replaced.
+  Status delete_old_files();
+
+  GraphCore& core_;
+  const EraseOptions& options_;
+  commit::Erasure erasure_;
+  EraseReport report_;
+};
+
+/// For a follower whose replay has failed: an erasure comes with a new archive.
+Status adopt_erasure(const log::CommitLog& log, const Error& failure);
+
+}  // namespace braid::engine

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+// The functions of braid/export.h.
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "braid/export.h"
+#include "engine/admin/output_files.h"
+#include "engine/core/access/permit.h"
+#include "engine/core/guarded.h"
+#include "engine/core/snapshot_core.h"
+#include "engine/statements/query_run.h"
+#include "engine/statements/result_types.h"
+#include "formats/input/tabular/parquet/parquet_writer.h"
+#include "formats/output/writers.h"
+#include "txn/write/callers_function.h"
+
+namespace braid::engine {
+namespace {
+
+/// By ExportFormat.
+constexpr std::string_view kExportExtensions[] = {".jsonl", ".csv",     ".csv",
+                                                  ".arrow", ".parquet", ".graphml"};
+
+class ExportRun {
+ public:
+  ExportRun(const SnapshotCore& snapshot, ExportFormat format, const ExportOptions& options)
+      : snapshot_(snapshot), format_(format), options_(options) {}
+
+  Result<ExportReport> to_sink(const ExportSink& sink) {
+    BRAID_TRY(write_single_file(sink));
+    return report_;
+  }
+
+  Result<ExportReport> to_file(OutputTarget& files, const std::string& path) {
+    BRAID_TRY(
+        files.write(path, [this](const ExportSink& sink) { return write_single_file(sink); }));
+    BRAID_TRY(files.publish());
+    report_.files.push_back(path);
+    return report_;
+  }
+
+  Result<ExportReport> to_directory(OutputTarget& files, std::string directory) {
+    while (directory.size() > 1 && directory.ends_with('/')) directory.pop_back();
+    const std::string extension(kExportExtensions[static_cast<std::size_t>(format_)]);
+    BRAID_TRY(files.create_directory(directory));
+    if (!is_table_format(format_)) return to_file(files, env::join(directory, "graph" + extension));
+    BRAID_ASSIGN(const auto tables, ExportTable::select(snapshot_.image(), options_));
+    for (const ExportTable& rows : tables) {
+      report_.files.push_back(env::join(directory, rows.file_stem() + extension));
+      BRAID_TRY(files.write(report_.files.back(),
+                            [&](const ExportSink& sink) { return write_table(rows, sink); }));
+    }
+    if (options_.types.empty()) BRAID_TRY(warn_of_other_files(files, directory));
+    BRAID_TRY(files.publish());
+    return report_;
+  }
+
+ private:
+  Status write_single_file(const ExportSink& sink) {
+    if (format_ == ExportFormat::kJsonl) return snapshot_.export_jsonl(options_, sink);
+    if (format_ == ExportFormat::kGraphml)
+      return write_graphml(snapshot_.image(), options_, snapshot_.permit().interruptible(sink),
+                           report_.warnings);
+    if (options_.types.size() != 1) {
+      return Error(ErrorCode::bad_request, "a file of this format holds exactly one type")
+          .with("remedy", "name one type, or export to a directory");
+    }
+    BRAID_ASSIGN(const auto rows, ExportTable::named(snapshot_.image(), options_.types.front()));
+    return write_table(rows, sink);
+  }
+
+  Status write_table(const ExportTable& rows, const ExportSink& output) {
+    const ExportSink sink = snapshot_.permit().interruptible(output);
+    if (format_ == ExportFormat::kArrow) return write_arrow(rows, sink);
+    if (format_ == ExportFormat::kParquet) return write_parquet(rows, sink);
+    return write_csv(rows, format_ == ExportFormat::kCsvExcel, sink, report_.warnings);
+  }
+
+  Status warn_of_other_files(OutputTarget& files, const std::string& directory) {
+    BRAID_ASSIGN(const auto names, files.list(directory));
+    for (const std::string& name : names) {
+      const bool is_data = std::ranges::any_of(
+          kExportExtensions, [&](std::string_view extension) { return name.ends_with(extension); });
+      if (!is_data || std::ranges::count(report_.files, env::join(directory, name)) > 0) continue;
+      report_.warnings.push_back(
+          fmt::format("{} has data files that are not part of this export, such as {}; remove them "
+                      "before loading the directory",
+                      directory, name));
+      break;
+    }
+    return Unit{};
+  }
+
+  const SnapshotCore& snapshot_;
+  const ExportFormat format_;
+  const ExportOptions& options_;
+  ExportReport report_;
+};
+
+ExportSink catching(const ExportSink& sink) {
+  return [&sink](std::string_view piece) {
+    return write::call_out("sink", [&] { return sink(piece); });
+  };
+}
+
+Status write_parquet_result(QueryRun& run, const ExportSink& sink) {
+  BRAID_ASSIGN(TypedResult answer, run.collect_with_types());
+  const std::vector<columnar::PropertyType> types = choose_column_types(answer);
+  std::vector<tabular::ParquetColumn> columns;
+  columns.reserve(types.size());
+  for (std::size_t i = 0; i < types.size(); ++i)
+    columns.push_back({answer.result.columns[i], types[i]});
+  BRAID_ASSIGN(const auto writer, tabular::ParquetWriter::open(std::move(columns), sink));
+  for (std::vector<Value>& row : answer.result.rows) {
+    for (std::size_t i = 0; i < types.size(); ++i) row[i] = as_column_type(types[i], row[i]);
+    BRAID_TRY(writer->add(row));
+  }
+  return writer->finish();
+}
+
+}  // namespace
+
+Result<ExportReport> export_to(OutputTarget& target, const Snapshot& snapshot, ExportFormat format,
+                               const ExportOptions& options, std::string_view path,
+                               bool is_directory) {
+  BRAID_ASSIGN(const auto* const core, authorised_core(snapshot, Action::kExport));
+  return guarded([&] {
+    ExportRun run(*core, format, options);
+    return is_directory ? run.to_directory(target, std::string(path))
+                        : run.to_file(target, std::string(path));
+  });
+}
+
+}  // namespace braid::engine
+
+namespace braid {
+
+Result<ExportReport> export_stream(const Snapshot& snapshot, ExportFormat format,
+                                   const ExportOptions& options, const ExportSink& sink) {
+  BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kExport));
+  return engine::guarded(
+      [&] { return engine::ExportRun(*core, format, options).to_sink(engine::catching(sink)); });
+}
+
+Result<ExportReport> export_file(const Snapshot& snapshot, ExportFormat format,
+                                 const ExportOptions& options, std::string_view path) {
+  engine::OutputFiles files(env::real_env());
+  return engine::export_to(files, snapshot, format, options, path, false);
+}
+
+Result<ExportReport> export_directory(const Snapshot& snapshot, ExportFormat format,
+                                      const ExportOptions& options, std::string_view directory) {
+  engine::OutputFiles files(env::real_env());
+  return engine::export_to(files, snapshot, format, options, directory, true);
+}
+
+Status query_parquet(const Snapshot& snapshot, std::string_view text, const Parameters& parameters,
+                     const QueryOptions& options, const ExportSink& sink) {
+  return engine::guarded([&]() -> Status {
+    BRAID_ASSIGN(const auto* const readable, engine::authorised_core(snapshot, Action::kRead));
+    BRAID_ASSIGN(const auto run,
+                 engine::QueryRun::start(*readable, {text, options.name, options.language},
+                                         parameters, options));
+    return engine::write_parquet_result(*run, engine::catching(sink));
+  });
+}
+
+}  // namespace braid

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Creates a graph from a Source, on any back end.
+// Threads: one.
+#pragma once
+
+#include <memory>
+#include <string_view>
+
+#include "engine/admin/transfer/source.h"
+
+namespace braid::engine::transfer {
+
+/// What a new graph gets from a source.
+struct Selection {
+  HistoryPoint point;
+  FileSet files;
+  LooseFiles loose;
+};
+
+/// Whether `inner` is below `outer`. Each is a directory, which need not exist, or a storage URL.
+bool is_inside(std::string_view inner, std::string_view outer);
+
+/// Checks every digest and the hash chain. The graph exists only if this succeeds.
+Result<CopyReport> fill_graph(Source& source, const Selection& selection,
+                              std::string_view destination, const CopyOptions& options);
+
+/// Opens a graph without background work, which could add records to its log.
+Result<std::shared_ptr<GraphCore>> open_idle(std::string_view location, const OpenOptions& options);
+/// Writes the index files and projections that a graph lacks. Requires: it is open for writing.
+Status build_derived_files(GraphCore& core);
+/// Gives a filled graph its derived files, and rolls back its unfinished bulk writes.
+Status prepare_graph(std::string_view location, const CopyOptions& options);
+
+}  // namespace braid::engine::transfer

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+// The parsed form of Snapshot::schema(), which likewise needs no further permission.
+// Threads: any.
+#pragma once
+
+#include "braid/graph.h"
+#include "storage/schema/schema.h"
+
+namespace braid::engine {
+
+/// Valid as long as the snapshot.
+const schema::Schema& snapshot_schema(const Snapshot& snapshot);
+
+}  // namespace braid::engine

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tells the cache of a graph in S3 or PostgreSQL which files the graph needs. Threads: any.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "storage/remote/shared_files.h"
+#include "txn/history/store.h"
+
+namespace braid::engine {
+
+/// The arguments outlive every use of the result. `is_past`: the handle was opened at an earlier
+/// position, and knows nothing of later files.
+std::unique_ptr<shared::FileUsers> make_file_users(const history::Store& store, log::CommitLog& log,
+                                                   std::string directory, bool is_past);
+
+}  // namespace braid::engine

@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: Apache-2.0
+// An open graph: owns lock, log, state, root and sequencer, and is the only place where the write
+// stack and the query stack meet. The public handle (include/braid/graph.h) is a pointer to it.
+//
+// Invariants
+//   G1  Every change goes through the sequencer: nothing else appends to the log of an open graph.
+//   G2  A read-only core changes no file, and takes no lock but its lease, for which no writer and
+//       no cleanup waits.
+//   G15 Once awaits_recovery() has said no, a core shows all that was acknowledged before it was
+//       asked, up to the position that it was opened for.
+// Threads: any, for every public function.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/env/env.h"
+#include "base/env/failpoints.h"
+#include "braid/graph_types.h"
+#include "braid/merge.h"
+#include "braid/operations.h"
+#include "engine/statements/cursors.h"
+#include "engine/statements/graphql/shared_state.h"
+#include "engine/statements/multi_graph/slot.h"
+#include "engine/statements/query_cache.h"
+#include "engine/statements/rdf/index_cache.h"
+#include "query/runtime/options.h"
+#include "query/runtime/views.h"
+#include "storage/directory/graph_directory.h"
+#include "storage/directory/reader_leases.h"
+#include "storage/fragments/fragment_store.h"
+#include "storage/log/log.h"
+#include "storage/log/log_writer.h"
+#include "storage/manifest/root.h"
+#include "txn/commit/change_source.h"
+#include "txn/commit/sequencer.h"
+#include "txn/commit/state_applier.h"
+#include "txn/domain/registry.h"
+#include "txn/history/names.h"
+#include "txn/history/store.h"
+#include "txn/maintenance/maintenance.h"
+#include "txn/recovery/checkpoints.h"
+#include "txn/write/write_operation.h"
+#include "txn/write/writer.h"
+
+namespace braid::search {
+class SegmentCache;
+}  // namespace braid::search
+namespace braid::projection {
+class Runner;
+}  // namespace braid::projection
+
+namespace braid::shared {
+class Storage;
+}  // namespace braid::shared
+
+namespace braid::engine {
+
+class LeasedRoots;
+class SnapshotCore;
+
+/// What tests and the simulator choose besides the public options.
+struct CoreOptions {
+  OpenOptions open;
+  /// Keeps the state in memory, for file systems that RocksDB cannot be on.
+  bool memory_state = false;
+  /// Small segments let a short test cross many.
+  log::LogOptions log = {};
+  /// A small budget lets small loads be staged.
+  commit::InlineBudget inline_budget = {};
+  write::LoadSizes load = {};
+  /// Staged writes with so many bytes of files are confirmed: after a crash others finish them.
+  std::uint64_t confirm_bytes_min = std::uint64_t{64} << 20;
+  /// Above 0. Short turns of the state's applier let a test stop it between two commits.
+  std::uint64_t apply_turn_writes_min = commit::StateApplier::kTurnWritesMin;
+  maintenance::MaintenanceOptions maintenance = {};
+  commit::DomainSet domains = domain::registered();
+  /// How queries are run; their limits come with each.
+  runtime::Options query = {};
+  /// A handle that only reads keeps what it followed in memory, up to so many bytes; then it looks
+  /// whether the writer's state has them.
+  std::uint64_t followed_bytes_max = std::uint64_t{64} << 20;
+};
+
+class GraphCore : public std::enable_shared_from_this<GraphCore> {
+  struct Token {
+    explicit Token() = default;
+  };
+
+ public:
+  /// As the functions of Graph, on any machine.
+  static Result<std::shared_ptr<GraphCore>> init(env::Env& env, std::string_view path,
+                                                 std::string_view schema,
+                                                 const InitOptions& init_options,
+                                                 const CoreOptions& options);
+  static Result<std::shared_ptr<GraphCore>> open(env::Env& env, std::string_view path,
+                                                 const CoreOptions& options);
+  static Result<std::shared_ptr<GraphCore>> in_memory(env::Env& env, std::string_view schema,
+                                                      const CoreOptions& options);
+
+  /// `files`: those of `env` where there are others.
+  GraphCore(Token, env::Env& env, std::shared_ptr<env::FileSystem> files,
+            const CoreOptions& options, GraphId graph);
+  ~GraphCore();
+
+  Result<std::shared_ptr<const SnapshotCore>> snapshot(
+      std::string_view branch, const std::shared_ptr<const Caller>& caller = nullptr);
+  Result<std::shared_ptr<const SnapshotCore>> snapshot(
+      const ReadAt& at, const std::shared_ptr<const Caller>& caller = nullptr);
+  Result<Receipt> load(std::vector<LoadSource> sources, const LoadOptions& options);
+  Result<Receipt> mutate(std::string_view text, const Parameters& parameters,
+                         const MutateOptions& options);
+  Result<StatementResult> execute(const QueryText& query, const Parameters& parameters,
+                                  const MutateOptions& options);
+  Result<Receipt> commit(const Transaction& transaction, const MutateOptions& options);
+  /// The request for a mutation. The arguments outlive it.
+  write::WriteRequest mutation_request(const QueryText& query, const Parameters& parameters,
+                                       const MutateOptions& options,
+                                       const std::shared_ptr<QueryResult>& returned = nullptr);
+  /// Commits what the request's plan builds; errors are those of Graph::mutate().
+  Result<Receipt> write(const write::WriteRequest& request, const WriteOptions& options);
+  Result<Receipt> apply(const std::vector<GraphOperation>& operations, const WriteOptions& options);
+  Result<Receipt> replace(const GraphContent& content, Version expected,
+                          const WriteOptions& options);
+  Result<BranchReceipt> create_branch(std::string_view name, const BranchOptions& options);
+  Result<BranchReceipt> delete_branch(std::string_view name, const BranchOptions& options);
+  Result<MergeResult> merge(std::string_view source, const MergeOptions& options,
+                            std::span<const DomainRequest> operations = {});
+  Result<PendingMerge> resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
+                                         const WriteOptions& options);
+  Status abort_merge(const WriteOptions& options);
+  Result<MergeResult> revert(std::string_view revision, const MergeOptions& options);
+  Result<MergeResult> cherry_pick(std::string_view revision, const MergeOptions& options);
+  Result<SchemaResult> apply_schema(std::string_view schema, const SchemaOptions& options);
+  Result<BranchReceipt> create_tag(std::string_view name, const BranchOptions& options);
+  Result<BranchReceipt> delete_tag(std::string_view name, const BranchOptions& options);
+  Result<MergeResult> plan_merge(std::string_view source, const MergeOptions& options);
+  Result<PendingMerge> pending_merge(std::string_view branch);
+  Result<SchemaPlan> plan_schema(std::string_view schema, std::string_view branch);
+  Result<std::optional<CommitId>> merge_base(std::string_view first, std::string_view second);
+  Result<std::optional<CommitId>> resolve(std::string_view revision, std::string_view branch);
+  Result<Diff> diff(std::string_view from, std::string_view to, const DiffOptions& options,
+                    const Caller* caller = nullptr);
+  Result<std::vector<CommitInfo>> history(const HistoryOptions& options,
+                                          const Caller* caller = nullptr);
+  Result<RowHistory> row_history(const RowName& row, const HistoryOptions& options,
+                                 const Caller* caller = nullptr);
+  Result<FeedPage> feed(const FeedOptions& options, const Caller* caller = nullptr);
+  Result<std::vector<TagInfo>> tags();
+  Result<std::vector<BranchInfo>> branches();
+  Result<std::vector<CommitInfo>> history(std::string_view branch, std::uint64_t limit,
+                                          const Caller* caller = nullptr);
+  Result<std::vector<CommitInfo>> domain_log(std::string_view domain, std::uint64_t limit,
+                                             const Caller* caller = nullptr);
+  Result<CommitDetail> show(std::string_view commit, const Caller* caller = nullptr);
+  Result<AuditHead> audit_head(Position up_to);
+  Result<std::string> prove(std::string_view commit, Position up_to);
+  Result<std::string> prove_continuation(Position since, Position up_to);
+  Result<std::vector<RecoveryInfo>> recoveries();
+  Result<std::optional<KeyUse>> find_key(std::string_view key, std::string_view actor);
+  Result<bool> awaits_recovery();
+  Result<VerifyReport> verify();
+  Result<OptimizeReport> optimize(const OptimizeOptions& options);
+  Result<CleanupReport> cleanup(const CleanupOptions& options,
+                                const maintenance::ShouldYield& should_yield = {});
+  Status close();
+
+  env::Env& env() { return env_; }
+  /// The directory of the graph's files in env(); empty for a graph in memory.
+  const std::string& path() const { return path_; }
+  /// Null unless the graph is in S3 or PostgreSQL.
+  shared::Storage* shared_storage() const { return shared_; }
+  GraphId graph() const { return graph_; }
+  const CoreOptions& options() const { return options_; }
+  env::Failpoints& failpoints() { return failpoints_; }
+  const log::CommitLog& log() const { return *log_; }
+  const history::Store& store() const { return *store_; }
+  fragments::FragmentStore& fragments() const { return *fragments_; }
+  projection::Runner& projections() const { return *projections_; }
+  search::SegmentCache& segments() const { return *segments_; }
+  exec::Views& views() { return views_; }
+  QueryCache& queries() { return queries_; }
+  /// Null if no embedding endpoint is configured.
+  embedding::Client* embedder() const { return embedder_.get(); }
+  RdfIndexCache& rdf_indexes() { return rdf_indexes_; }
+  /// A Session replaces it before the first use.
+  std::shared_ptr<GraphqlState>& graphql_state() { return graphql_state_; }
+  MultiGraphSlot& multi_graph_slot() { return multi_graph_slot_; }
+  IdleCursors& idle_cursors() { return idle_cursors_; }
+  /// Held by cleanup, and while a job pins a commit.
+  env::Mutex& pin_mutex() { return pin_mutex_; }
+  /// Adds what one query did to queried().
+  void count(const runtime::Counters& counters) BRAID_EXCLUDES(counters_mutex_);
+  /// What all queries did since the graph was opened.
+  runtime::Counters queried() const BRAID_EXCLUDES(counters_mutex_);
+  const history::Names& names() const { return *names_; }
+  /// The root that readers get: of a read-only core, after looking for what the writer has done.
+  Result<std::shared_ptr<const manifest::Root>> root();
+  /// `unavailable` once close() has begun.
+  Status check_open() const;
+  /// `read_only` for a graph that was opened for reading.
+  Result<const write::Writer*> writer() const;
+  /// The first steps of every change (gateway.h). Errors: those of writer() and Writer::enter().
+  Result<write::Gateway> enter(write::Method method, const WriteOptions& options);
+  /// Where everything committed so far has been applied to the state.
+  Status drain_state();
+  /// Requires: not read-only.
+  write::IntentRecovery& intents() { return *intents_; }
+  /// The oldest root that another handle holds. Seal the log first: a reader that this misses then
+  /// sees every record up to the seal.
+  Result<std::optional<Position>> oldest_reader();
+
+  // For Session (session.h), which must be the core's only user.
+  /// Whether the path still leads to the directory that was opened.
+  bool is_at(std::string_view path);
+  bool has_waiting_writer();
+  /// Whether a read-only core that was idle may still be used.
+  Result<bool> resume_reading();
+
+ private:
+  friend class Eraser;
+
+  // For a graph in S3 or PostgreSQL (shared_graph.cc).
+  static Result<std::shared_ptr<GraphCore>> open_shared(env::Env& env, std::string_view location,
+                                                        const CoreOptions& options);
+  Result<std::shared_ptr<state::State>> open_private_state();
+  Status follow_shared();
+  /// Returns once the root has all that a handle of another process may have shown.
+  Status await_shared_appends();
+  void open_files(const backend::GraphDirectory& directory);
+
+  /// Writes the index files that the branch lacks, if its last commit changed the schema.
+  void index_new_schema(std::string_view branch);
+  /// SequencerParts::upgrade_format.
+  Status upgrade_format(std::uint32_t format);
+  /// Of a handle that only reads: the root up to the log's tail.
+  Result<std::shared_ptr<const manifest::Root>> follow();
+  /// The same, protected from cleanup for as long as the returned pointer is held.
+  Result<std::shared_ptr<const manifest::Root>> follow_with_lease();
+  /// Ends the lease that a read-only core holds while it opens.
+  Status start_leasing();
+  /// Takes the lock, then opens log and state.
+  Result<std::shared_ptr<state::State>> open_to_write(const backend::GraphDirectory& directory);
+  Result<std::shared_ptr<state::State>> open_to_read(const backend::GraphDirectory& directory);
+  /// The writer's state as it was flushed, or an empty one. `corrupt` if the log has lost what that
+  /// state has.
+  Result<std::unique_ptr<state::State>> read_state();
+  /// Starts again from the state that the writer has flushed, if that has more than ours: what was
+  /// followed in memory leaves it.
+  Status reopen_state() BRAID_REQUIRES(follow_mutex_);
+  /// As verify(), while nothing is folded or cleaned.
+  Result<VerifyReport> verify_still();
+  /// What close() does once.
+  Status finish();
+  /// Lets go of the state, so that whoever opens the graph next finds it free; snapshots that are
+  /// still alive keep theirs.
+  void release_state();
+  void open_projections();
+  /// Makes root, applier and sequencer over log_ and state.
+  Status start(std::shared_ptr<state::State> state);
+
+  /// Through the graph's directory itself, should others move it; outlives all that uses it.
+  const std::shared_ptr<env::FileSystem> files_;
+  shared::Storage* shared_ = nullptr;  // owned through files_
+  env::Env env_;
+  CoreOptions options_;
+  const GraphId graph_;
+  env::Failpoints failpoints_;
+  std::string state_directory_;
+  std::unique_ptr<env::FileLock> lock_;
+  std::unique_ptr<backend::ReaderLeases> readers_;  // null for a graph in memory
+  std::shared_ptr<LeasedRoots> leased_roots_;       // of a read-only core that follows the log
+  std::shared_ptr<env::SpaceReserve> reserve_;      // of a writer in a directory
+  std::string path_;                                // of a graph with a directory
+  std::unique_ptr<log::CommitLog> log_;
+  std::shared_ptr<state::State> state_;
+  std::unique_ptr<const recovery::Checkpoints> checkpoints_;  // of a state in files
+  std::unique_ptr<history::Names> names_;
+  std::unique_ptr<commit::LogChangeSource> changes_;
+  std::unique_ptr<env::FileSystem> memory_files_;  // of a graph without a directory
+  std::unique_ptr<fragments::FragmentStore> fragments_;
+  std::shared_ptr<search::SegmentCache> segments_;
+  exec::Views views_;
+  QueryCache queries_{options_.open.procedures};
+  std::shared_ptr<GraphqlState> graphql_state_ = make_graphql_state();
+  IdleCursors idle_cursors_{env_};
+  RdfIndexCache rdf_indexes_;
+  MultiGraphSlot multi_graph_slot_;
+  std::shared_ptr<embedding::Client> embedder_;
+  mutable env::Mutex counters_mutex_;
+  runtime::Counters counters_ BRAID_GUARDED_BY(counters_mutex_);
+  manifest::RootHolder roots_;
+  std::optional<history::Store> store_;
+  std::unique_ptr<projection::Runner> projections_;
+  std::unique_ptr<commit::StateApplier> applier_;
+  std::unique_ptr<commit::Sequencer> sequencer_;
+  std::unique_ptr<write::IntentRecovery> intents_;
+  std::unique_ptr<write::Writer> writer_;
+  std::unique_ptr<maintenance::Maintenance> maintenance_;
+  env::Mutex pin_mutex_;       // taken before revision_mutex_
+  env::Mutex revision_mutex_;  // one merge or schema change at a time
+  env::Mutex follow_mutex_;    // one follower at a time, read-only cores only
+  /// Bytes in memory at which to look at the writer's state.
+  std::uint64_t reopen_at_bytes_ BRAID_GUARDED_BY(follow_mutex_) = 0;
+  env::Mutex closing_mutex_;  // held while closing
+  std::optional<Status> close_status_ BRAID_GUARDED_BY(closing_mutex_);
+  env::Mutex format_mutex_;  // held while FORMAT is rewritten
+  std::atomic<std::uint32_t> durable_format_{0};
+  std::atomic<bool> closed_{false};
+};
+
+/// What an unopened graph's first record holds: the catalog and who made it.
+Status append_creation(env::Env& env, log::CommitLog& log, std::string_view schema,
+                       std::string_view actor);
+
+}  // namespace braid::engine

@@ -1,0 +1,340 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/core/row_security/row_condition.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "braid/row_security.h"
+#include "engine/core/guarded.h"
+#include "engine/core/row_security/rule_fit.h"
+#include "query/lang/cypher/compile.h"
+#include "query/lang/cypher/warnings.h"
+#include "query/plan/analysis.h"
+#include "query/runtime/context.h"
+#include "storage/schema/catalog.h"
+
+namespace braid::engine {
+namespace {
+
+Error not_in_row_rule(std::string_view what) {
+  return Error(ErrorCode::unsupported, fmt::format("a row rule cannot use {}", what))
+      .with("remedy", "write one condition on properties of `row` and on parameters");
+}
+
+bool reads_the_clock(const algebra::Expression& call) {
+  const std::string name = schema::folded_name(call.function->name);
+  if (name.ends_with(".realtime") || name.ends_with(".statement") || name.ends_with(".transaction"))
+    return true;
+  if (call.operands.empty()) return name != "pi" && name != "e";
+  if (name.ends_with(".truncate")) return call.operands.size() == 1;
+  const algebra::Expression& first = call.operands.front();
+  const bool is_only_zone =
+      first.value.is(datum::Type::map)
+          ? first.value.entries().size() == 1 &&
+                schema::folded_name(first.value.entries()[0].first) == "timezone"
+          : first.kind == algebra::Expression::Kind::map && first.names.size() == 1 &&
+                schema::folded_name(first.names[0]) == "timezone";
+  return is_only_zone && (name == "date" || name.ends_with("time"));
+}
+
+/// Moves the span of an error from the generated statement, whose first line has `prefix` bytes.
+Error in_row_condition(const Error& error, std::size_t prefix, std::size_t size) {
+  Error plain(error.code(), error.message(), error.details());
+  std::optional<SourceSpan> span = error.span();
+  if (!span || span->byte < prefix || span->byte + span->length > prefix + size) return plain;
+  span->byte -= prefix;
+  span->line -= 1;
+  return plain.at(*span);
+}
+
+std::string rule_prefix(schema::TypeRef type) {
+  const std::string row = type->is_schemaless ? "row" : fmt::format("row:`{}`", type->name);
+  return fmt::format("MATCH {} RETURN true AND (\n",
+                     type.is_edge ? "()-[" + row + "]->()" : "(" + row + ")");
+}
+
+std::string rule_statement(const RowPolicy::Rule& rule, schema::TypeRef type) {
+  return rule_prefix(type) + rule.condition + "\n) AS visible";
+}
+
+/// Whether the values, or members that their comparison pairs, have incomparable types.
+bool types_clash(const datum::Datum& left, const datum::Datum& right) {
+  if (left.is_null() || right.is_null() || (left.is_number() && right.is_number())) return false;
+  if (left.type() != right.type()) return true;
+  if (left.is(datum::Type::list)) {
+    for (std::size_t i = 0; i < std::min(left.elements().size(), right.elements().size()); ++i) {
+      if (types_clash(left.elements()[i], right.elements()[i])) return true;
+    }
+  } else if (left.is(datum::Type::map)) {
+    for (const auto& [name, value] : left.entries()) {
+      const auto other =
+          std::ranges::find(right.entries(), name, &datum::Datum::Map::value_type::first);
+      if (other != right.entries().end() && types_clash(value, other->second)) return true;
+    }
+  }
+  return false;
+}
+
+/// For IN, which an equal member decides whatever the others are.
+bool members_clash(const datum::Datum& value, const datum::Datum& list) {
+  if (!list.is(datum::Type::list)) return false;
+  const auto clashes = [&](const datum::Datum& member) { return types_clash(value, member); };
+  const auto is_equal = [&](const datum::Datum& member) {
+    return datum::compare(datum::Comparison::equal, value, member).value_or(false);
+  };
+  return std::ranges::any_of(list.elements(), clashes) &&
+         std::ranges::none_of(list.elements(), is_equal);
+}
+
+bool texts_clash(const datum::Datum& left, const datum::Datum& right) {
+  return !left.is_null() && !right.is_null() &&
+         !(left.is(datum::Type::string) && right.is(datum::Type::string));
+}
+
+using ClashTest = bool (*)(const datum::Datum&, const datum::Datum&);
+
+/// Null unless the expression is a comparison.
+ClashTest clash_test_of(const algebra::Expression& expression) {
+  using Form = algebra::Expression::Kind;
+  if (expression.kind == Form::compare) return types_clash;
+  if (expression.kind == Form::in_list) return members_clash;
+  if (expression.kind == Form::starts_with) return texts_clash;
+  if (expression.function == nullptr) return nullptr;
+  const std::string& name = expression.function->name;
+  return name == "ends with" || name == "contains" || name == "=~" ? texts_clash : nullptr;
+}
+
+std::shared_ptr<const datum::Function> clash_function(ClashTest test, bool fails) {
+  const auto apply = [test, fails](std::span<const datum::ColumnPointer> arguments,
+                                   std::size_t rows, datum::CallContext&) -> Result<datum::Column> {
+    std::vector<std::int64_t> clashes(rows);
+    for (std::size_t row = 0; row < rows; ++row) {
+      if (!test((*arguments[0])[row], (*arguments[1])[row])) continue;
+      if (fails) return Error(ErrorCode::type_error, "a row rule compares incomparable values");
+      clashes[row] = 1;
+    }
+    return datum::Column(datum::Type::boolean, std::move(clashes));
+  };
+  return std::make_shared<const datum::Function>(
+      datum::Function{.name = "incomparable", .apply = apply});
+}
+
+/// The truth value of an operand that can only hide rows, given that of the whole expression.
+/// Nothing if either value might show a row.
+std::optional<bool> hiding_value_of(const algebra::Expression& whole, std::size_t operand,
+                                    bool hiding) {
+  using Form = algebra::Expression::Kind;
+  const Form kind = whole.kind;
+  if (kind == Form::all_of || kind == Form::any_of || kind == Form::coalesce) return hiding;
+  if (kind == Form::negation || (kind == Form::for_none && operand == 1)) return !hiding;
+  if (operand == 1 && (kind == Form::let || kind == Form::for_all || kind == Form::for_any))
+    return hiding;
+  if (kind != Form::choice) return std::nullopt;
+  if (operand % 2 == 1 || operand + 1 == whole.operands.size()) return hiding;
+  const algebra::Expression& then = whole.operands[operand + 1];
+  if (then.kind != Form::literal || !then.value.is(datum::Type::boolean)) return std::nullopt;
+  return (then.value.bits() != 0) == hiding;
+}
+
+/// Cypher calls values of different types unequal, so `row.level <> '2'` would show every row.
+/// This gives such a comparison the value `hiding`, or makes it fail if there is none. Null would
+/// not do, since CASE and coalesce() can turn it into true.
+void guard_comparisons(algebra::Expression& expression, std::optional<bool> hiding,
+                       algebra::Statement& statement) {
+  using Form = algebra::Expression::Kind;
+  for (std::size_t i = 0; i < expression.operands.size(); ++i) {
+    guard_comparisons(expression.operands[i],
+                      hiding ? hiding_value_of(expression, i, *hiding) : std::nullopt, statement);
+  }
+  const ClashTest test = clash_test_of(expression);
+  const bool is_equality =
+      expression.kind == Form::in_list ||
+      (expression.kind == Form::compare && expression.comparison == datum::Comparison::equal);
+  // The usual rule, `row.owner = $actor`, needs no guard.
+  if (test == nullptr || (is_equality && !hiding.value_or(true))) return;
+  const algebra::Slots slots{statement.add_slot(), statement.add_slot()};
+  const std::vector reads{algebra::slot_value(slots[0]), algebra::slot_value(slots[1])};
+  std::vector<algebra::Expression> operands = std::exchange(expression.operands, reads);
+  algebra::Expression choice =
+      algebra::binary(Form::choice, algebra::call(clash_function(test, !hiding.has_value()), reads),
+                      algebra::literal(datum::Datum::boolean(hiding.value_or(false))));
+  choice.operands.push_back(std::move(expression));
+  for (const std::size_t i : {1U, 0U}) {
+    choice = algebra::binary(Form::let, std::move(operands[i]), std::move(choice));
+    choice.slot = slots[i];
+  }
+  expression = std::move(choice);
+}
+
+}  // namespace
+
+Result<RowCondition> RowCondition::compile(const RowPolicy::Rule& rule,
+                                           const Value::Object& parameters,
+                                           const schema::Schema& schema, schema::TypeRef type) {
+  RowCondition out;
+  out.type_ = type;
+  Status status = out.parse(rule, schema);
+  if (status) status = out.bind(parameters);
+  if (status) return out;
+  return status.error().with("type", rule.type).with("condition", rule.condition);
+}
+
+Status RowCondition::parse(const RowPolicy::Rule& rule, const schema::Schema& schema) {
+  auto compiled = cypher::compile(rule_statement(rule, type_), schema);
+  if (!compiled)
+    return in_row_condition(compiled.error(), rule_prefix(type_).size(), rule.condition.size());
+  statement_ = *std::move(compiled);
+  const algebra::Relation relation = std::exchange(statement_.relation, {});
+  const auto* const match = algebra::as<algebra::Match>(relation.front());
+  const auto* const project = algebra::as<algebra::Project>(relation.back());
+  if (relation.size() != 2 || match == nullptr || project == nullptr ||
+      project->bindings.size() != 1 || statement_.outputs.size() != 1)
+    return not_in_row_rule("aggregates or clauses");
+  condition_ = project->bindings.front().value;
+  const auto& names = statement_.slot_names;
+  BRAID_TRY(extract_fields(
+      condition_, static_cast<algebra::Slot>(std::ranges::find(names, "row") - names.begin())));
+  guard_comparisons(condition_, false, statement_);
+  return Unit{};
+}
+
+Status RowCondition::bind(const Value::Object& parameters) {
+  for (const std::string& name : statement_.parameters) {
+    const auto given = std::ranges::find(parameters.names, name);
+    if (given == parameters.names.end()) {
+      return Error(ErrorCode::bad_request, "the parameter $" + name + " of a row rule has no value")
+          .with("parameter", name);
+    }
+    parameters_.push_back(
+        parameters.values.at(static_cast<std::size_t>(given - parameters.names.begin())));
+    BRAID_TRY(datum::from_value(parameters_.back()));
+  }
+  return Unit{};
+}
+
+Status RowCondition::extract_fields(algebra::Expression& expression, algebra::Slot row) {
+  using Form = algebra::Expression::Kind;
+  const auto is_row = [row](const algebra::Expression& part) {
+    return part.kind == Form::slot && part.slot == row;
+  };
+  if (expression.relation != nullptr) return not_in_row_rule("a pattern or a subquery");
+  if (is_row(expression)) return not_in_row_rule("`row` except for its properties and labels");
+  if (expression.function && (expression.function->is_volatile || reads_the_clock(expression)))
+    return not_in_row_rule("random numbers or the current time");
+  const bool is_access = expression.kind == Form::property || expression.kind == Form::has_labels ||
+                         expression.kind == Form::labels || expression.kind == Form::type_name;
+  if (is_access && is_row(expression.operands.front())) {
+    const algebra::Slot slot = statement_.add_slot();
+    fields_.push_back({slot, std::exchange(expression, algebra::slot_value(slot))});
+  }
+  for (algebra::Expression& operand : expression.operands) BRAID_TRY(extract_fields(operand, row));
+  return Unit{};
+}
+
+std::vector<std::string> RowCondition::properties() const {
+  std::vector<std::string> names;
+  for (const algebra::Binding& field : fields_) {
+    if (field.value.kind == algebra::Expression::Kind::property)
+      names.push_back(field.value.names[0]);
+  }
+  return names;
+}
+
+std::vector<std::string> RowCondition::labels() const {
+  std::vector<std::string> names;
+  for (const algebra::Binding& field : fields_) {
+    if (field.value.kind == algebra::Expression::Kind::has_labels)
+      names.insert(names.end(), field.value.names.begin(), field.value.names.end());
+  }
+  return names;
+}
+
+Result<datum::Datum> RowCondition::read_field(const algebra::Expression& field,
+                                              const Row& row) const {
+  using Form = algebra::Expression::Kind;
+  const runtime::StoredRow stored{row.image, row.block, row.offset};
+  if (field.kind == Form::property)
+    return stored.property(*type_.record, field.names[0], statement_.f32_as);
+  std::vector<std::string_view> labels;
+  if (type_->is_schemaless) {
+    BRAID_TRY(stored.labels(type_.is_edge, labels));
+  } else {
+    labels.emplace_back(type_->name);
+    if (const schema::NodeType* const node = type_.node())
+      labels.insert(labels.end(), node->interfaces.begin(), node->interfaces.end());
+  }
+  if (field.kind == Form::has_labels) {
+    return datum::Datum::boolean(std::ranges::all_of(field.names, [&](std::string_view name) {
+      return std::ranges::find(labels, name) != labels.end();
+    }));
+  }
+  datum::Datum::List list;
+  for (const std::string_view label : labels) list.push_back(datum::Datum::view(label));
+  if (field.kind == Form::labels) return datum::Datum::list(std::move(list));
+  return list.empty() ? datum::Datum() : list.front();
+}
+
+Status RowCondition::evaluate(const runtime::Source& source, const env::Clock& clock,
+                              std::span<const Row> rows, std::vector<bool>& passed) const {
+  runtime::Request request{clock};
+  for (const Value& value : parameters_) {
+    BRAID_ASSIGN(request.parameters.emplace_back(), datum::from_value(value));
+  }
+  runtime::Context context(source, std::move(request), statement_);
+  runtime::Batch batch{rows.size()};
+  for (const algebra::Binding& field : fields_) {
+    const auto value_of = [&](std::size_t i) { return read_field(field.value, rows[i]); };
+    BRAID_ASSIGN(auto column, runtime::build_column(rows.size(), context.budget, value_of));
+    batch.set(field.slot, std::move(column));
+  }
+  if (const auto selected = context.evaluator.select(condition_, batch)) {
+    for (const std::uint32_t row : *selected) passed[row] = true;
+    return Unit{};
+  }
+  for (std::size_t row = 0; row < rows.size(); ++row) {
+    const auto selected = context.evaluator.select(condition_, batch.row(row));
+    if (selected && !selected->empty()) passed[row] = true;
+  }
+  return Unit{};
+}
+
+Result<RowRuleNames> fit_row_rule(const RowPolicy::Rule& rule, const Value::Object& parameters,
+                                  const schema::Schema& types) {
+  std::optional<Error> failure;
+  std::optional<RowRuleNames> names;
+  for (const schema::TypeRef type : schema::types_of(types)) {
+    if (!applies_to(rule, type)) continue;
+    const auto compiled =
+        guarded([&] { return RowCondition::compile(rule, parameters, types, type); });
+    if (!compiled && !failure) failure = compiled.error();
+    if (!compiled || names) continue;
+    names = RowRuleNames{compiled->properties(), compiled->labels(), compiled->parameters()};
+    if (types.is_schemaless()) continue;
+    BRAID_ASSIGN(names->warnings, cypher::problems_of(rule_statement(rule, type), types));
+  }
+  // Without a schema, the rule may be meant for nodes only or for edges only.
+  if (names && (!failure || types.is_schemaless())) return *std::move(names);
+  return failure.value_or(
+      Error(ErrorCode::type_error,
+            fmt::format("a row rule names \"{}\", which is not a node or edge type", rule.type),
+            {{"type", rule.type}, {"condition", rule.condition}}));
+}
+
+}  // namespace braid::engine
+
+namespace braid {
+
+Status check_row_policy(const RowPolicy& policy, std::string_view schema) {
+  return engine::guarded([&]() -> Status {
+    BRAID_ASSIGN(const auto catalog, schema::make_catalog(schema));
+    for (const RowPolicy::Rule& rule : policy.rules)
+      BRAID_TRY(engine::fit_row_rule(rule, policy.parameters, catalog.schema()));
+    return Unit{};
+  });
+}
+
+}  // namespace braid

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// The condition of one row rule, compiled for one table.
+// Layer: engine. Threads: immutable; any thread.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "braid/caller.h"
+#include "query/plan/relation.h"
+#include "query/runtime/source.h"
+#include "storage/schema/evolution.h"
+#include "storage/table/row_filter.h"
+
+namespace braid::runtime {
+struct Context;
+}  // namespace braid::runtime
+
+namespace braid::engine {
+
+class RowCondition {
+ public:
+  using Row = table::RowFilter::Row;
+
+  /// The schema outlives the result. Errors: those of check_row_policy().
+  static Result<RowCondition> compile(const RowPolicy::Rule& rule, const Value::Object& parameters,
+                                      const schema::Schema& schema, schema::TypeRef type);
+
+  /// The names of the properties that the condition reads.
+  std::vector<std::string> properties() const;
+  /// The labels that it tests.
+  std::vector<std::string> labels() const;
+  const std::vector<std::string>& parameters() const { return statement_.parameters; }
+  /// Sets `passed[i]` if the condition is true for `rows[i]`. A condition that fails for a row is
+  /// not true for it, and no comparison of incomparable values makes it true. Only a failure to
+  /// read a row is returned.
+  Status evaluate(const runtime::Source& source, const env::Clock& clock, std::span<const Row> rows,
+                  std::vector<bool>& passed) const;
+
+ private:
+  Status parse(const RowPolicy::Rule& rule, const schema::Schema& schema);
+  Status bind(const Value::Object& parameters);
+  /// Replaces each access to `row` by a slot, so that the condition needs no stored row.
+  Status extract_fields(algebra::Expression& expression, algebra::Slot row);
+  Result<datum::Datum> read_field(const algebra::Expression& field, const Row& row) const;
+
+  schema::TypeRef type_;
+  algebra::Statement statement_;
+  algebra::Expression condition_;
+  std::vector<algebra::Binding> fields_;
+  std::vector<Value> parameters_;
+};
+
+/// Whether the rule names the type. In a schemaless graph, it may apply to any node or edge.
+inline bool applies_to(const RowPolicy::Rule& rule, schema::TypeRef type) {
+  return type->is_schemaless || type->name == rule.type;
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/core/row_security/row_filters.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "base/util/coding.h"
+#include "base/value/value_text.h"
+#include "engine/core/row_security/bound_rules.h"
+#include "query/runtime/graph/stored_row.h"
+
+namespace braid::engine {
+namespace {
+
+constexpr std::size_t kRowFilterBatchRows = 2048;
+constexpr std::size_t kRowFiltersMax = 256;
+
+class PolicyFilter final : public table::RowFilter {
+ public:
+  PolicyFilter(const history::Store& store, exec::Views& views,
+               std::shared_ptr<const schema::Schema> schema, Result<BoundRules> rules)
+      : clock_(store.env.clock),
+        indexes_(store.fragments.indexes()),
+        views_(views),
+        schema_(std::move(schema)),
+        rules_(std::move(rules)) {}
+
+  bool has_rules(TableId table) const override { return !rules_ || rules_->contains(table); }
+
+  Result<std::vector<bool>> test(const table::Image& image, TableId table,
+                                 std::span<const Row> rows) const override {
+    if (!rules_) return rules_.error();
+    std::vector<bool> visible(rows.size(), true);
+    if (!has_rules(table)) return visible;
+    exec::ImageViews unused(views_);  // conditions read no other rows
+    const runtime::Source source{image.whole(), unused, indexes_};
+    for (const auto& [name, conditions] : rules_->at(table)) {
+      BRAID_ASSIGN(const std::vector<std::size_t> named, rows_named(table, name, rows));
+      if (named.empty()) continue;
+      std::vector<Row> subject;
+      subject.reserve(named.size());
+      for (const std::size_t i : named) subject.push_back(rows[i]);
+      std::vector<bool> passed(named.size());
+      for (const RowCondition& condition : conditions)
+        BRAID_TRY(condition.evaluate(source, clock_, subject, passed));
+      for (std::size_t i = 0; i < named.size(); ++i) {
+        if (!passed[i]) visible[named[i]] = false;
+      }
+    }
+    return visible;
+  }
+
+  Result<table::RowBits> test_fragments(const table::Image& image, TableId table,
+                                        const std::shared_ptr<const table::FragmentRows>& rows,
+                                        const table::MayGoOn& may_go_on) const override {
+    if (!has_rules(table)) return table::RowBits(rows->end());
+    {
+      const env::Lock lock(mutex_);
+      std::erase_if(tested_, [](const auto& entry) { return entry.first.expired(); });
+      if (const auto found = tested_.find(rows); found != tested_.end()) return found->second;
+    }
+    table::RowBits visible(rows->end());
+    std::vector<Row> batch;
+    for (const table::RowBlock& block : rows->blocks()) {
+      for (std::uint32_t offset = 0; offset < block.rows; batch.clear()) {
+        BRAID_TRY(may_go_on());
+        for (; offset < block.rows && batch.size() < kRowFilterBatchRows; ++offset) {
+          if (rows->is_live(block.first + offset)) batch.push_back({nullptr, &block, offset});
+        }
+        BRAID_ASSIGN(const std::vector<bool> passed, test(image, table, batch));
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+          if (!passed[i])
+            visible.clear(block.first + static_cast<table::RowNumber>(batch[i].offset));
+        }
+      }
+    }
+    const env::Lock lock(mutex_);
+    tested_.emplace(rows, visible);
+    return visible;
+  }
+
+ private:
+  /// The positions of the rows that have this label or type.
+  Result<std::vector<std::size_t>> rows_named(TableId table, std::string_view name,
+                                              std::span<const Row> rows) const {
+    const bool is_edge = schema_->edge_type(table) != nullptr;
+    std::vector<std::size_t> named;
+    std::vector<std::string_view> labels;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if (schema_->is_schemaless()) {
+        labels.clear();
+        const runtime::StoredRow stored{rows[i].image, rows[i].block, rows[i].offset};
+        BRAID_TRY(stored.labels(is_edge, labels));
+        if (std::ranges::find(labels, name) == labels.end()) continue;
+      }
+      named.push_back(i);
+    }
+    return named;
+  }
+
+  const env::Clock& clock_;
+  index::IndexStore& indexes_;
+  exec::Views& views_;
+  const std::shared_ptr<const schema::Schema> schema_;
+  const Result<BoundRules> rules_;
+  mutable env::Mutex mutex_;
+  mutable std::map<std::weak_ptr<const table::FragmentRows>, table::RowBits, std::owner_less<>>
+      tested_ BRAID_GUARDED_BY(mutex_);
+};
+
+/// Callers that differ only in unused parameters share a filter.
+Value::Object mentioned_parameters(const RowPolicy& policy) {
+  Value::Object out;
+  const Value::Object& all = policy.parameters;
+  for (std::size_t i = 0; i < std::min(all.names.size(), all.values.size()); ++i) {
+    const auto mentions = [&](const RowPolicy::Rule& rule) {
+      return rule.condition.find(all.names[i]) != std::string::npos;
+    };
+    if (std::ranges::none_of(policy.rules, mentions)) continue;
+    out.names.push_back(all.names[i]);
+    out.values.push_back(all.values[i]);
+  }
+  return out;
+}
+
+class RowFilterCache {
+ public:
+  explicit RowFilterCache(exec::Views& views) : views_(views) {}
+
+  std::shared_ptr<const table::RowFilter> get(const history::Store& store,
+                                              const table::SchemaVersion& version) {
+    const auto present = store.roots.get();
+    const Value parameters(mentioned_parameters(*store.rows));
+    base::ByteWriter writer;
+    writer.varint(version.position.value);
+    writer.varint(present->catalogs->newest().value);
+    writer.varint(store.rows->rules.size());
+    for (const RowPolicy::Rule& rule : store.rows->rules) {
+      writer.bytes(rule.type);
+      writer.bytes(rule.condition);
+    }
+    std::string key(writer.view());
+    columnar::append_json(key, parameters);
+    {
+      const env::Lock lock(mutex_);
+      const auto found = entries_.find(key);
+      // JSON does not tell a date from its text, so the values are compared too.
+      if (found != entries_.end() && found->second.parameters == parameters) {
+        found->second.last_use = ++uses_;
+        return found->second.filter;
+      }
+    }
+    const RowPolicy policy{store.rows->rules, *parameters.as<Value::Object>()};
+    auto filter = std::make_shared<const PolicyFilter>(
+        store, views_, version.schema(), bind_row_rules(policy, *version.schema(), *present));
+    const env::Lock lock(mutex_);
+    entries_[key] = {parameters, filter, ++uses_};
+    if (entries_.size() > kRowFiltersMax) {
+      entries_.erase(std::ranges::min_element(
+          entries_, {}, [](const auto& entry) { return entry.second.last_use; }));
+    }
+    return filter;
+  }
+
+ private:
+  struct Entry {
+    Value parameters;
+    std::shared_ptr<const table::RowFilter> filter;
+    std::uint64_t last_use = 0;
+  };
+
+  exec::Views& views_;
+  env::Mutex mutex_;
+  std::map<std::string, Entry> entries_ BRAID_GUARDED_BY(mutex_);
+  std::uint64_t uses_ BRAID_GUARDED_BY(mutex_) = 0;
+};
+
+}  // namespace
+
+history::RowFilterSource make_row_filter_source(exec::Views& views) {
+  return [cache = std::make_shared<RowFilterCache>(views)](const history::Store& store,
+                                                           const table::SchemaVersion& version) {
+    return cache->get(store, version);
+  };
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/core/snapshot_core.h"
+
+#include "base/util/assert.h"
+#include "engine/core/graph_core.h"
+#include "engine/statements/query_run.h"
+#include "txn/projection/reasoning.h"
+#include "txn/projection/runner.h"
+
+namespace braid::engine {
+
+namespace {
+
+/// What an image shows, and where it has it from, follow from it.
+exec::Views::ImageKey key_of(const manifest::Root& root, const manifest::Branch& branch) {
+  exec::Views::ImageKey key{{}, root.layers};
+  for (const table::LineageStep& step : root.lineage(branch)) {
+    key.lineage.emplace_back(step.branch, step.up_to);
+  }
+  key.lineage.front().second = root.position;
+  return key;
+}
+
+}  // namespace
+
+SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
+                           std::shared_ptr<const manifest::Root> root, manifest::Branch branch,
+                           Age age, CallerPointer who)
+    : core_(std::move(core)),
+      root_(std::move(root)),
+      branch_(std::move(branch)),
+      age_(age),
+      caller_(std::move(who)),
+      image_(history::image_seen_by(core_->store(), caller_.get(), root_, branch_)),
+      views_(core_->views().of_image(key_of(*root_, branch_))) {
+  if (image_.is_restricted()) views_ = views_->restricted(image_.filter());
+}
+
+Status SnapshotCore::check(Action action) const {
+  if (image_.erased_at() < core_->store().roots.get()->layers->erased_at()) {
+    return Error(ErrorCode::history_reclaimed, "rows were erased after this snapshot was taken")
+        .with("remedy", "take a new snapshot");
+  }
+  if (age_ == Age::kPast) return permit().check_commit(action, branch_.head);
+  return permit().check(need::action({action, branch_.name}));
+}
+
+runtime::Source SnapshotCore::source() const {
+  runtime::Source made{image_, *views_, core_->fragments().indexes(), root_, &core_->segments()};
+  made.closure_of = [this](const schema::EdgeType& edge) {
+    const auto& reasoning = core_->projections().get<projection::ReasoningProjection>();
+    return reasoning.stored(branch_, image_.schema(), edge);
+  };
+  if (image_.is_restricted()) made.closure_of = nullptr;  // its paths may cross hidden rows
+  made.read_domain = [this](const DomainRequest& request) { return read(request); };
+  return made;
+}
+
+Result<QueryResult> SnapshotCore::run(const QueryText& text, const Parameters& parameters,
+                                      const QueryOptions& options) const {
+  BRAID_ASSIGN(const auto started, QueryRun::start(*this, text, parameters, options));
+  return started->collect();
+}
+
+Result<QueryResult> SnapshotCore::query(std::string_view text, const Parameters& parameters,
+                                        const QueryOptions& options) const {
+  return run({text, options.name, options.language}, parameters, options);
+}
+
+Result<QueryResult> SnapshotCore::read(const DomainRequest& request) const {
+  if (caller_ == nullptr) return read_unchecked(request);
+  return permit().read_domain(request, [&] { return read_unchecked(request); });
+}
+
+Result<QueryResult> SnapshotCore::read_unchecked(const DomainRequest& request) const {
+  BRAID_ASSIGN(const auto* const handler, core_->store().domains.requested(request.domain));
+  BRAID_TRY(commit::check_request(request));
+  if (age_ == Age::kPast) {  // cleanup keeps no history of domains
+    return Error(ErrorCode::unsupported, "domain data cannot be read at an earlier commit or time")
+        .with("domain", request.domain);
+  }
+  return handler->read(request, commit::DomainView(root_->view(), request.domain, root_->position));
+}
+
+}  // namespace braid::engine

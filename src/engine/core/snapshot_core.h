@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// One branch at one root, as queries see it. Immutable; any thread may read.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "braid/graph.h"
+#include "engine/core/access/permit.h"
+#include "query/runtime/source.h"
+#include "storage/manifest/root.h"
+#include "storage/table/image.h"
+
+namespace braid::engine {
+
+class GraphCore;
+struct QueryText;
+
+class SnapshotCore {
+ public:
+  enum class Age : std::uint8_t { kLatest, kPast };
+  /// `branch`: one of the root's, or what one would be that was forked at the root's position.
+  SnapshotCore(std::shared_ptr<GraphCore> core, std::shared_ptr<const manifest::Root> root,
+               manifest::Branch branch, Age age = Age::kLatest, CallerPointer who = nullptr);
+
+  /// Null for a handle without restrictions.
+  const CallerPointer& caller() const { return caller_; }
+  Permit permit() const { return {*core_, caller_}; }
+  /// Authorises kRead or kExport. The queries, reads and exports below authorise themselves.
+  Status check(Action action) const;
+  /// Whether the caller may know the schema and the head.
+  bool is_visible() const { return check(Action::kRead) || check(Action::kExport); }
+
+  const manifest::Branch& branch() const { return branch_; }
+  const manifest::Root& root() const { return *root_; }
+  const std::shared_ptr<const schema::Catalog>& catalog() const {
+    return root_->catalogs->at(branch_.catalog)->catalog;
+  }
+  const table::Image& image() const { return image_; }
+  const std::shared_ptr<GraphCore>& core() const { return core_; }
+  runtime::Source source() const;
+  /// Ignores the name and language of the options.
+  Result<QueryResult> run(const QueryText& text, const Parameters& parameters,
+                          const QueryOptions& options) const;
+  Result<QueryResult> query(std::string_view text, const Parameters& parameters,
+                            const QueryOptions& options) const;
+  Result<QueryResult> query(std::string_view text, const Parameters& parameters,
+                            std::string_view name) const {
+    QueryOptions options;
+    options.name = name;
+    return query(text, parameters, options);
+  }
+  Status query_arrow(std::string_view text, const Parameters& parameters,
+                     const QueryOptions& options, const ExportSink& sink) const;
+  Result<QueryResult> read(const DomainRequest& request) const;
+  Status export_jsonl(const ExportOptions& options, const ExportSink& sink) const;
+  Status export_arrow(std::string_view type, const ExportSink& sink) const;
+
+ private:
+  Result<QueryResult> read_unchecked(const DomainRequest& request) const;
+
+  std::shared_ptr<GraphCore> core_;  // keeps log and state alive
+  std::shared_ptr<const manifest::Root> root_;
+  const manifest::Branch branch_;
+  const Age age_;
+  const CallerPointer caller_;
+  table::Image image_;
+  std::shared_ptr<exec::ImageViews> views_;
+};
+
+}  // namespace braid::engine

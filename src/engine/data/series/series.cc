@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "braid/series.h"
+
+#include "base/value/fields.h"
+#include "engine/core/access/permit.h"
+#include "engine/core/guarded.h"
+#include "engine/core/snapshot_core.h"
+#include "engine/data/series/owner.h"
+#include "txn/domain/series/series_cursor.h"
+
+namespace braid::series {
+namespace {
+
+Cursor cursor_on(const Snapshot& snapshot, const Id& id, const Range& times) {
+  return {[&snapshot](const DomainRequest& request) { return snapshot.read(request); }, id, times};
+}
+
+Result<std::vector<Info>> read_infos(const Snapshot& snapshot, const std::string& name,
+                                     const Value& node, bool has_all_names) {
+  const DomainRequest request{
+      std::string(kDomain), "list", has_all_names ? "*" : name,
+      columnar::make_fields({{"node", node}, {"all_names", has_all_names}})};
+  BRAID_ASSIGN(const QueryResult found, snapshot.read(request));
+  std::vector<Info> all;
+  for (const std::vector<Value>& row : found.rows) {
+    Info& info = all.emplace_back();
+    info.id = {*row[0].as<std::string>(), *row[1].as<std::string>()};
+    info.points = *row[2].as<std::uint64_t>();
+    info.retention_ms = *row[5].as<std::uint64_t>();
+    if (info.points == 0) continue;
+    info.first = *row[3].as<DateTime>();
+    info.last = *row[4].as<DateTime>();
+  }
+  return all;
+}
+
+}  // namespace
+
+Result<std::vector<Point>> range(const Snapshot& snapshot, const Id& id, const Range& times,
+                                 std::uint64_t limit) {
+  return engine::guarded([&] { return cursor_on(snapshot, id, times).points(limit); });
+}
+
+Result<std::vector<Window>> windows(const Snapshot& snapshot, const Id& id,
+                                    const Windowing& windowing, const Range& times,
+                                    std::uint64_t limit) {
+  return engine::guarded([&] { return cursor_on(snapshot, id, times).windows(windowing, limit); });
+}
+
+Result<std::vector<Info>> list(const Snapshot& snapshot, const Id& filter) {
+  return read_infos(snapshot, filter.name, filter.node.empty() ? Value() : filter.node,
+                    filter.name.empty());
+}
+
+Result<std::optional<Info>> stat(const Snapshot& snapshot, const Id& id) {
+  BRAID_ASSIGN(const auto found, read_infos(snapshot, id.name, id.node, false));
+  return found.empty() ? std::optional<Info>() : found.front();
+}
+
+std::optional<Owner> owner_of(const schema::Schema& schema, std::string_view node) {
+  if (schema.is_schemaless()) return Owner{schema.node_types().front().id, node};
+  for (const schema::NodeType& type : schema.node_types()) {
+    if (node.starts_with(type.name + ':')) return Owner{type.id, node.substr(type.name.size() + 1)};
+  }
+  return std::nullopt;
+}
+
+Result<bool> has_node(const Snapshot& snapshot, const Id& id) {
+  BRAID_ASSIGN(const auto* const readable, engine::authorised_core(snapshot, Action::kRead));
+  const table::Image& image = readable->image();
+  const auto owner = owner_of(image.schema(), id.node);
+  if (!owner) return false;
+  BRAID_ASSIGN(const auto found, image.find(owner->table, owner->id));
+  return found.has_value();
+}
+
+}  // namespace braid::series

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/built_in_procedures.h"
+
+#include <vector>
+
+#include "engine/data/series/series_procedures.h"
+#include "query/algorithms/procedures.h"
+#include "query/runtime/built_in_procedure.h"
+
+namespace braid::engine {
+
+algebra::ProcedureSignatures built_in_procedures() {
+  static const std::vector<std::vector<runtime::BuiltInProcedure>> kFamilies = {
+      // One line for each family of procedures.
+      algorithms::procedures(),
+      series_procedures(),
+  };
+  static const auto kSignatures = [] {
+    std::vector<const algebra::ProcedureSignature*> signatures;
+    for (const auto& family : kFamilies) {
+      for (const runtime::BuiltInProcedure& procedure : family) signatures.push_back(&procedure);
+    }
+    return signatures;
+  }();
+  return kSignatures;
+}
+
+}  // namespace braid::engine

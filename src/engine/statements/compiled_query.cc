@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/compiled_query.h"
+
+#include <algorithm>
+
+#include "engine/statements/built_in_procedures.h"
+#include "engine/statements/front_end.h"
+#include "query/lang/cypher/compile.h"
+#include "query/lang/gq/lower.h"
+#include "query/plan/analysis.h"
+
+namespace braid::engine {
+
+Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
+    const QueryText& query, std::shared_ptr<const schema::Catalog> catalog,
+    const Procedures& procedures) {
+  if (uses_front_end(query.language)) {
+    return Error(ErrorCode::unsupported,
+                 "only .gq and Cypher statements can be used here; run this statement on its own");
+  }
+  auto out = std::make_shared<CompiledQuery>();
+  algebra::Statement& statement = out->statement_;
+  const schema::Schema& schema = catalog->schema();
+  out->catalog_ = std::move(catalog);
+  if (query.language == Language::kCypher) {
+    if (!query.name.empty()) {
+      return Error(ErrorCode::bad_request, "a Cypher statement has no name; leave the name out")
+          .with("query", std::string(query.name));
+    }
+    BRAID_ASSIGN(statement, cypher::compile(query.text, schema, procedures, built_in_procedures()));
+    statement.may_skip_errors = true;
+  } else {
+    BRAID_ASSIGN(out->gq_, gq::compile(query.text, query.name, schema));
+    if (const ir::ReadQuery* const read = out->gq_read()) {
+      statement = gq::lower(*read, schema);
+    } else {
+      out->table_writes_ = gq::lower(*out->gq_mutation(), schema);
+      for (const auto& each : out->gq_mutation()->parameters)
+        statement.parameters.push_back(each.name);
+    }
+    using Mode = algebra::Statement::Mode;
+    if (out->gq_->mode == gq::Compiled::Mode::explain) statement.mode = Mode::explain;
+    if (out->gq_->mode == gq::Compiled::Mode::profile) statement.mode = Mode::profile;
+  }
+  out->writes_ = out->gq_mutation() != nullptr || algebra::writes(statement.relation);
+  out->is_volatile_ = std::any_of(statement.relation.begin(), statement.relation.end(),
+                                  [](const auto& op) { return algebra::is_volatile(op); });
+  return out;
+}
+
+const ir::ReadQuery* CompiledQuery::gq_read() const {
+  return gq_ ? std::get_if<ir::ReadQuery>(&gq_->query) : nullptr;
+}
+
+const ir::Mutation* CompiledQuery::gq_mutation() const {
+  return gq_ ? std::get_if<ir::Mutation>(&gq_->query) : nullptr;
+}
+
+std::vector<std::string> CompiledQuery::columns() const {
+  if (statement_.mode != algebra::Statement::Mode::run) return {"plan"};
+  std::vector<std::string> names;
+  for (const algebra::Statement::Output& output : statement_.outputs) names.push_back(output.name);
+  return names;
+}
+
+Result<std::vector<datum::Datum>> CompiledQuery::bind(const Parameters& parameters) const {
+  std::vector<datum::Datum> out;
+  if (gq_) {
+    const auto& declared = gq_read() != nullptr ? gq_read()->parameters : gq_mutation()->parameters;
+    BRAID_ASSIGN(const std::vector<Value> values, gq::bind(declared, parameters));
+    return gq::parameter_datums(values);
+  }
+  for (const std::string& name : statement_.parameters) {
+    const auto given = parameters.find(name);
+    if (given == parameters.end()) {
+      return Error(
+          ErrorCode::bad_request, "the parameter $" + name + " has no value; supply one",
+          {{"parameter", name}, {"class", "ParameterMissing"}, {"reason", "MissingParameter"}});
+    }
+    auto value = datum::from_value(given->second);
+    if (!value) return value.error().with("parameter", name);
+    out.push_back(*std::move(value));
+  }
+  return out;
+}
+
+Result<std::shared_ptr<const algebra::Statement>> CompiledQuery::plan(
+    const runtime::Source& source, const std::shared_ptr<const void>& layers,
+    const runtime::Options& options, const datum::Budget& budget) const {
+  {
+    const env::Lock lock(mutex_);
+    if (plan_ != nullptr && planned_for_.lock() == layers) return plan_;
+  }
+  BRAID_ASSIGN(algebra::Statement made, runtime::make_plan(statement_, source, options, budget));
+  const env::Lock lock(mutex_);
+  planned_for_ = layers;
+  plan_ = std::make_shared<const algebra::Statement>(std::move(made));
+  return plan_;
+}
+
+}  // namespace braid::engine

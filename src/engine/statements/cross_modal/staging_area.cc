@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/cross_modal/staging_area.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "base/util/assert.h"
+#include "engine/core/graph_core.h"
+#include "engine/core/snapshot_core.h"
+#include "storage/table/effects.h"
+#include "storage/table/row_hash.h"
+#include "txn/commit/record_time.h"
+#include "txn/write/operation_rows.h"
+#include "txn/write/restricted_write.h"
+
+namespace braid::engine {
+namespace {
+
+/// A private fork is this plus the snapshot's position. No real incarnation is as high. The index
+/// cache remembers that a fork was empty at its snapshot, so snapshots must not share a number.
+constexpr std::uint64_t kPrivateFork = std::uint64_t{1} << 63U;
+
+/// Every key of a footprint begins with its family, its table and its branch.
+constexpr std::size_t kBranchOffset = 1 + sizeof(std::uint64_t);
+
+std::string branch_bytes(BranchIncarnation branch) {
+  std::string bytes;
+  base::put_big_endian(bytes, branch.value);
+  return bytes;
+}
+
+}  // namespace
+
+Result<Position> domain_position(const table::Image& image) {
+  Position position;
+  const auto visit = [&](const table::LineageStep& step, std::size_t, const table::LayersAt&) {
+    if (step.branch.value < kPrivateFork) position = std::max(position, step.up_to);
+    return Status(Unit{});
+  };
+  BRAID_TRY(image.for_each_step(TableId{}, visit));
+  return position;
+}
+
+Result<QueryResult> read_recorded(const commit::DomainSet& domains, const state::StateView& view,
+                                  const DomainRequest& request, commit::DomainReads& reads) {
+  BRAID_ASSIGN(const auto* const handler, domains.requested(request.domain));
+  BRAID_TRY(commit::check_request(request));
+  return handler->read(request, commit::DomainView(view, request.domain, reads.position, &reads));
+}
+
+StagingArea::StagingArea(const SnapshotCore& snapshot)
+    : snapshot_(snapshot),
+      store_(snapshot.core()->store()),
+      position_(snapshot.root().position),
+      fork_{kPrivateFork + position_.value},
+      state_(snapshot.root().overlay, snapshot.root().state),
+      domain_reads_(std::make_shared<commit::DomainReads>()) {
+  domain_reads_->position = position_;
+}
+
+Result<StagingArea::Encoded> StagingArea::changes_at(Position position) const {
+  return position <= position_ ? store_.changes.changes_at(position) : find_changes(position);
+}
+
+Result<StagingArea::Encoded> StagingArea::find_changes(Position position) const {
+  if (position <= position_) return store_.changes.find_changes(position);
+  BRAID_ASSERT(position <= last());
+  return encoded_[position.value - position_.value - 1];
+}
+
+table::Image StagingArea::image() const {
+  const manifest::Root& root = snapshot_.root();
+  std::vector<table::LineageStep> lineage = root.lineage(snapshot_.branch());
+  lineage.insert(lineage.begin(), {fork_, last()});
+  return {state_.view(),
+          std::move(lineage),
+          root.catalogs->at(snapshot_.branch().catalog),
+          *this,
+          {root.layers, &store_.fragments}};
+}
+
+void StagingArea::add_footprint(table::Footprint footprint) {
+  const std::string fork = branch_bytes(fork_);
+  const std::string branch = branch_bytes(snapshot_.branch().incarnation);
+  for (std::string& key : footprint.keys) {
+    BRAID_ASSERT(key.compare(kBranchOffset, fork.size(), fork) == 0);
+    keys_read_.insert(key.replace(kBranchOffset, fork.size(), branch));
+  }
+  tables_read_.insert(footprint.tables.begin(), footprint.tables.end());
+  std::ranges::move(footprint.predicates, std::back_inserter(predicates_));
+}
+
+// Removing an edge and adding its id again is an update in the end, which cannot move the edge.
+Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
+  for (const table::TableChanges& changed : changes.tables) {
+    const auto written = written_.find(changed.table);
+    if (written == written_.end()) continue;
+    for (const table::RowChange& change : changed.rows) {
+      const table::RowImage& row = change.row;
+      if (change.kind != table::ChangeKind::insert || !written->second.contains(row.id)) continue;
+      // A cascade in an earlier step may have removed a hidden edge with this id.
+      BRAID_ASSIGN(const bool is_hidden, snapshot_.image().hides(changed.table, row.id));
+      if (is_hidden)
+        return Error(ErrorCode::key_conflict, "an edge with this id already exists")
+            .with("id", row.id);
+      BRAID_ASSIGN(const auto stored, snapshot_.image().row(changed.table, row.id));
+      if (!stored || (stored->row.src == row.src && stored->row.dst == row.dst)) continue;
+      return Error(ErrorCode::key_conflict,
+                   "an edge cannot get other endpoints; give the new edge another id")
+          .with("id", row.id);
+    }
+  }
+  return Unit{};
+}
+
+Status StagingArea::stage_rows(const commit::BuildFunction& build) {
+  const schema::Schema& schema = snapshot_.image().schema();
+  const auto& filter = snapshot_.image().filter();
+  Result<table::BuiltChanges> built =
+      filter == nullptr ? build(image()) : write::restricted_build(build, filter)(image());
+  if (!built) {
+    for (const schema::RecordType* type : write::all_tables(schema)) tables_read_.insert(type->id);
+    return built.error();
+  }
+  add_footprint(std::move(built->footprint));
+  const table::ChangeSet& changes = built->changes;
+  if (changes.empty()) return Unit{};
+  BRAID_TRY(check_endpoints(changes));
+  table::EncodedChangeSet encoded = table::encode(changes, schema);
+  std::vector<state::StateWrite> writes;
+  table::append_effects(changes, encoded, schema, {fork_, last().next()}, writes);
+  encoded_.push_back(std::make_shared<const std::string>(std::move(encoded.bytes)));
+  for (const table::TableChanges& changed : changes.tables) {
+    for (const table::RowChange& change : changed.rows)
+      written_[changed.table].insert(change.row.id);
+  }
+  state_.add(writes);
+  return Unit{};
+}
+
+Status StagingArea::stage_operation(const DomainRequest& request) {
+  BRAID_ASSIGN(const auto* const handler, store_.domains.requested(request.domain));
+  BRAID_TRY(commit::check_request(request));
+  BRAID_TRY(handler->validate(request));
+  commit::DomainReads reads;
+  const commit::DomainView view(state_.view(), request.domain, position_, &reads);
+  // Entries that this transaction has staged count as written now.
+  const commit::RecordTimes::Pending staged{position_, commit::GroupTime::next(store_.log)};
+  const commit::RecordTimes times(store_.log, staged, staged);
+  const auto decision = handler->decide(
+      request, {view, staged.time.now_ms, store_.env.random, store_.fragments.blobs(), {}, &times});
+  if (!decision) {
+    // The caller has learnt something. An operation that succeeds is decided again at the commit.
+    domain_reads_->add(std::move(reads));
+    return decision.error();
+  }
+  const std::optional<Value::Object>& effect = decision->effect;
+  if (!effect) return Unit{};
+  std::vector<state::StateWrite> writes;
+  commit::DomainWrites entries(request.domain, position_, writes);
+  BRAID_TRY(handler->apply(request.scope, *effect, entries));
+  state_.add(writes);
+  return Unit{};
+}
+
+Result<QueryResult> StagingArea::read(const DomainRequest& request) {
+  return read_recorded(store_.domains, state_.view(), request, *domain_reads_);
+}
+
+Result<table::BuiltChanges> StagingArea::net_changes() const {
+  const table::Image staged = image();
+  table::BuiltChanges out;
+  table::RowCounts& counts = out.counts;
+  table::RowHash hash(table::content_hash_salt(store_.graph));
+  for (const auto& [table_id, ids] : written_) {
+    const schema::RecordType& type = *table::type_of(staged.schema(), table_id);
+    const bool is_edge = staged.schema().edge_type(table_id) != nullptr;
+    std::vector<table::RowChange> rows;
+    for (const std::string& id : ids) {
+      BRAID_ASSIGN(auto before, snapshot_.image().whole().row(table_id, id));
+      BRAID_ASSIGN(auto after, staged.row(table_id, id));
+      if (before && after) {
+        if (table::same_values(before->row, after->row)) continue;
+        hash.replace(type, is_edge, &before->row, &after->row);
+        rows.push_back({table::ChangeKind::update, before->stamp, std::move(after->row)});
+        ++(is_edge ? counts.edges_updated : counts.nodes_updated);
+      } else if (after) {
+        hash.replace(type, is_edge, nullptr, &after->row);
+        rows.push_back({table::ChangeKind::insert, {}, std::move(after->row)});
+        ++(is_edge ? counts.edges_inserted : counts.nodes_inserted);
+      } else if (before) {
+        hash.replace(type, is_edge, &before->row, nullptr);
+        std::ranges::fill(before->row.values, Value());
+        rows.push_back({table::ChangeKind::remove, before->stamp, std::move(before->row)});
+        BRAID_ASSIGN(const bool is_hidden, snapshot_.image().hides(table_id, id));
+        if (!is_hidden) ++(is_edge ? counts.edges_deleted : counts.nodes_deleted);
+      }
+    }
+    if (!rows.empty()) out.changes.tables.push_back({table_id, std::move(rows)});
+  }
+  out.changes.hash_parts = hash.parts();
+  out.footprint.keys.assign(keys_read_.begin(), keys_read_.end());
+  out.footprint.tables.assign(tables_read_.begin(), tables_read_.end());
+  out.footprint.predicates = predicates_;
+  return out;
+}
+
+}  // namespace braid::engine

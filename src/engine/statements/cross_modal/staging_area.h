@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// A snapshot with uncommitted writes on top, and everything that was read from it.
+//
+// Other commits reach the state store meanwhile, at the positions after the snapshot. To stay apart
+// from them, staged rows belong to a private fork of the branch, and staged domain entries take the
+// position of the snapshot itself. Both exist only in this object's overlay.
+// Threads: one at a time.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "txn/commit/domain_decision.h"
+#include "txn/commit/domain_reads.h"
+#include "txn/commit/prepared_change.h"
+#include "txn/history/store.h"
+
+namespace braid::engine {
+
+class SnapshotCore;
+
+/// The position at which the domain entries of an image's view are read.
+Result<Position> domain_position(const table::Image& image);
+/// Answers a domain read at `reads.position`, and adds what it read.
+Result<QueryResult> read_recorded(const commit::DomainSet& domains, const state::StateView& view,
+                                  const DomainRequest& request, commit::DomainReads& reads);
+
+class StagingArea final : private table::ChangeSource {
+ public:
+  /// The snapshot outlives it.
+  explicit StagingArea(const SnapshotCore& snapshot);
+
+  /// Runs `build` on the staged graph and stages its changes. After an error nothing is staged, and
+  /// every table counts as read, because the error may tell of any.
+  Status stage_rows(const commit::BuildFunction& build);
+  /// Decides the operation on the staged entries, and stages its effect.
+  Status stage_operation(const DomainRequest& request);
+  Result<QueryResult> read(const DomainRequest& request);
+
+  const std::shared_ptr<commit::DomainReads>& domain_reads() const { return domain_reads_; }
+  /// The net change to the snapshot. Its predicates must not outlive this object.
+  Result<table::BuiltChanges> net_changes() const;
+
+ private:
+  using Encoded = std::shared_ptr<const std::string>;
+
+  Result<Encoded> changes_at(Position position) const override;
+  Result<Encoded> find_changes(Position position) const override;
+  Position durable_up_to() const override { return position_; }
+
+  table::Image image() const;
+  Position last() const { return Position{position_.value + encoded_.size()}; }
+  void add_footprint(table::Footprint footprint);
+  Status check_endpoints(const table::ChangeSet& changes) const;
+
+  const SnapshotCore& snapshot_;
+  const history::Store& store_;
+  Position position_;
+  BranchIncarnation fork_;
+  commit::PendingState state_;
+  /// The change sets at the positions after the snapshot.
+  std::vector<Encoded> encoded_;
+  std::map<TableId, std::set<std::string>> written_;
+
+  std::set<std::string> keys_read_;
+  std::set<TableId> tables_read_;
+  std::vector<table::Predicate> predicates_;
+  std::shared_ptr<commit::DomainReads> domain_reads_;
+};
+
+}  // namespace braid::engine

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+// Graph::mutate and Graph::commit: from a text to a change that is committed like any other.
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "base/value/value_text.h"
+#include "engine/core/graph_core.h"
+#include "engine/statements/branch_statement.h"
+#include "engine/statements/front_end.h"
+#include "engine/statements/request_vectors.h"
+#include "engine/statements/statement_write.h"
+#include "query/lang/gq/compile.h"
+#include "query/runtime/table_writes.h"
+#include "storage/table/mutation_builder.h"
+#include "txn/write/write_operation.h"
+
+namespace braid::engine {
+namespace {
+
+using Kind = ir::Statement::Kind;
+
+// JSON does not tell 1 from 1.0, or a date from its text, but an untyped parameter does.
+void put_types(base::ByteWriter& writer, const Value& value) {
+  const bool is_float = value.is<double>() || value.is<float>();
+  writer.u8(is_float ? 1 : value.is<Date>() || value.is<DateTime>() ? 2 : value.is<Blob>() ? 3 : 0);
+  writer.u8(static_cast<std::uint8_t>(value.tag()));
+  const auto* const object = value.as<Value::Object>();
+  if (const auto* const parts = object != nullptr ? &object->values : value.as<Value::List>()) {
+    for (const Value& part : *parts) put_types(writer, part);
+  }
+}
+
+Status check_confirmed(const ir::Mutation& mutation, bool all) {
+  for (const ir::Statement& statement : mutation.statements) {
+    if (all || statement.where || statement.kind == Kind::insert) continue;
+    return Error(ErrorCode::confirmation_required,
+                 statement.kind == Kind::update ? "an update without `where` changes every row"
+                                                : "a delete without `where` removes every row")
+        .with("query", mutation.name);
+  }
+  return Unit{};
+}
+
+// Who inserts means the rows as they are by then; who changes others has seen them.
+write::WhenTouched when_touched(const ir::Mutation& mutation) {
+  const bool inserts_only =
+      std::all_of(mutation.statements.begin(), mutation.statements.end(),
+                  [](const ir::Statement& statement) { return statement.kind == Kind::insert; });
+  return inserts_only ? write::WhenTouched::kPreparedAgain : write::WhenTouched::kRefused;
+}
+
+/// The writes of a .gq mutation, under MutateOptions::replace_on_insert.
+std::shared_ptr<const algebra::TableWrites> table_writes_of(
+    const std::shared_ptr<const CompiledQuery>& compiled, const MutateOptions& options) {
+  if (!options.replace_on_insert) return {compiled, &compiled->table_writes()};
+  const schema::Schema& schema = compiled->catalog()->schema();
+  auto out = std::make_shared<algebra::TableWrites>(compiled->table_writes());
+  for (algebra::TableWrite& each : out->writes) {
+    if (each.kind != algebra::TableWrite::Kind::insert) continue;
+    const schema::RecordType& type = *table::type_of(schema, each.table);
+    const schema::NodeType* const node = schema.node_type(each.table);
+    constexpr auto kProperty = &algebra::TableWrite::Assignment::property;
+    for (std::size_t i = 0; i < type.properties.size(); ++i) {
+      const bool is_computed = node != nullptr && node->embed_of(i) != nullptr;
+      if (type.properties[i].type.nullable && !is_computed &&
+          std::ranges::count(each.assignments, i, kProperty) == 0) {
+        each.assignments.push_back({i, algebra::literal({})});
+      }
+    }
+  }
+  return out;
+}
+
+// Where the end of an edge that an insert makes was written; nothing of other fields.
+std::optional<SourceSpan> place_of_end(const ir::Statement& insert, const Error& error) {
+  const std::string* const field = error.detail("field");
+  if (field == nullptr || insert.row.kind != ir::Variable::Kind::edge) return std::nullopt;
+  const auto& end = *field == "from" ? insert.from : insert.to;
+  const bool is_end = *field == "from" || *field == "to";
+  return is_end && end && end->span.length > 0 ? std::optional(end->span) : std::nullopt;
+}
+
+// `error` as whoever wrote the text knows it. An id that was drawn for a row which is not made is
+// known to nobody, and the number of a statement says nothing where there is one, or its place.
+// Damage names rows of files, and stays as it is.
+Error in_text(const Error& error, const ir::Mutation& mutation,
+              const std::vector<std::string>& fresh_ids) {
+  const std::string* const ordinal = error.detail("row");
+  if (ordinal == nullptr || error.kind() == ErrorKind::kCorrupt) return error;
+  const std::size_t index = std::stoull(*ordinal);
+  if (index >= mutation.statements.size()) return error;
+  const auto place = place_of_end(mutation.statements[index], error);
+  const bool is_known = place || mutation.statements.size() == 1;
+  Error out(error.code(), error.message());
+  for (const auto& [name, value] : error.details()) {
+    const bool says_nothing = name == "row" ? is_known : name == "id" && value == fresh_ids[index];
+    if (!says_nothing) out = out.with(name, value);
+  }
+  return place ? out.at(*place) : out;
+}
+
+}  // namespace
+
+// As the client sent it. `all` is consent and no part of it: who was asked for that at the first
+// attempt sends the retry without.
+base::Digest statement_digest(const QueryText& query, const Parameters& parameters) {
+  constexpr std::string_view kPrefixes[] = {"mutate\n", "cypher\n", "sql\n", "graphql\n",
+                                            "sparql\n"};
+  base::ByteWriter writer;
+  writer.bytes(query.text);
+  writer.bytes(query.name);
+  writer.u8(0);  // where `all` stood: keys that earlier builds stored without it still fit
+  writer.varint(parameters.size());
+  for (const auto& [name, value] : parameters) {
+    std::string json;
+    columnar::append_json(json, value);
+    writer.bytes(name);
+    writer.bytes(json);
+    if (query.language != Language::kGq) put_types(writer, value);
+  }
+  return base::sha256({kPrefixes[static_cast<std::size_t>(query.language)], writer.view()});
+}
+
+write::WriteRequest GraphCore::mutation_request(const QueryText& query,
+                                                const Parameters& parameters,
+                                                const MutateOptions& options,
+                                                const std::shared_ptr<QueryResult>& returned) {
+  write::WriteRequest request;
+  request.method = write::Method::mutate;
+  request.digest = statement_digest(query, parameters);
+  if (embedder_ != nullptr)
+    request.vectors = make_vector_table(*this, request_for_write(*this, options).limits);
+  request.plan = [&, query, returned,
+                  vectors = request.vectors](const std::shared_ptr<const schema::Catalog>& catalog)
+      -> Result<write::WriteRequest::Plan> {
+    BRAID_ASSIGN(const auto compiled, queries_.compile(query, catalog));
+    if (compiled->is_query()) {
+      return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
+          .with("method", "query");
+    }
+    const ir::Mutation* const found = compiled->gq_mutation();
+    if (found == nullptr)
+      return plan_statement(*this, compiled, parameters, options, returned, vectors);
+    BRAID_TRY(check_confirmed(*found, options.all));
+    BRAID_ASSIGN(std::vector<Value> values, gq::bind(found->parameters, parameters));
+    std::vector<std::string> fresh_ids;
+    for (std::size_t i = 0; i < found->statements.size(); ++i) {
+      fresh_ids.push_back(env::make_ulid(env_.clock, env_.random).to_string());
+    }
+    write::WriteRequest::Plan plan;
+    plan.when_touched = when_touched(*found);
+    // Whoever asks again gets the same time and ids (T6).
+    plan.build = [this, compiled, found, vectors, values = std::move(values),
+                  writes = table_writes_of(compiled, options), fresh_ids = std::move(fresh_ids),
+                  how = request_for_write(*this, options)](
+                     const table::Image& image) -> Result<table::BuiltChanges> {
+      table::MutationBuilder builder(image, {writer_->hash_salt(), vectors.get()});
+      const auto applied = runtime::apply_writes(
+          writes, {values, fresh_ids, views_, fragments_->indexes()}, how, image, builder);
+      if (!applied) {
+        views_.note_failure(applied.error());
+        return in_text(applied.error(), *found, fresh_ids);
+      }
+      auto built = std::move(builder).finish();
+      if (!built) return in_text(built.error(), *found, fresh_ids);
+      return built;
+    };
+    return plan;
+  };
+  return request;
+}
+
+Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& parameters,
+                                  const MutateOptions& options) {
+  if (uses_front_end(options.language)) {
+    const QueryText query{text, options.name, options.language};
+    BRAID_ASSIGN(const bool writes, front_end_writes(query));
+    if (!writes) {
+      return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
+          .with("method", "query");
+    }
+    BRAID_ASSIGN(StatementResult done, front_end_execute(*this, query, parameters, options));
+    return std::move(done.receipt);
+  }
+  if (is_branch_statement(text, options.language)) {
+    BRAID_ASSIGN(StatementResult done, execute_branch_statement(*this, text, parameters, options));
+    return std::move(done.receipt);
+  }
+  return write(mutation_request({text, options.name, options.language}, parameters, options),
+               options);
+}
+
+Result<Receipt> GraphCore::commit(const Transaction& transaction, const MutateOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, writer());
+  if (!transaction.mutation)
+    return write::commit_operations(*side, transaction.operations, options);
+  write::WriteRequest request = mutation_request(
+      {*transaction.mutation, options.name, options.language}, transaction.parameters, options);
+  request.operations = transaction.operations;
+  return write::commit_request(*side, request, options);
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+// Queries that were asked before, read and checked: a client that sends the same text again pays
+// for its run alone. With each, how its patterns are looked for.
+//
+// Threads: any.
+#pragma once
+
+#include <cstddef>
+#include <list>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/env/mutex.h"
+#include "braid/query_types.h"
+#include "braid/result.h"
+#include "storage/schema/catalog.h"
+
+namespace braid::engine {
+
+class CompiledQuery;
+class PreparedCore;
+using Procedures = std::vector<std::shared_ptr<const Procedure>>;
+
+struct QueryText {
+  std::string_view text;
+  std::string_view name = {};
+  Language language = Language::kGq;
+  /// If set, it keeps the compiled query even when the cache does not.
+  const PreparedCore* prepared = nullptr;
+};
+
+struct Description {
+  bool writes = false;
+  std::vector<std::string> columns = {};
+  /// Without '$'.
+  std::vector<std::string> parameters = {};
+};
+
+class PreparedCore {
+ public:
+  explicit PreparedCore(const QueryText& source, Description description = {})
+      : text_(source.text),
+        name_(source.name),
+        language_(source.language),
+        description_(std::move(description)) {}
+
+  QueryText query() const { return {text_, name_, language_, this}; }
+  Description describe() const;
+  /// As it was last compiled; nullptr before that.
+  std::shared_ptr<const CompiledQuery> latest() const BRAID_EXCLUDES(mutex_);
+  void keep(std::shared_ptr<const CompiledQuery> compiled) const BRAID_EXCLUDES(mutex_);
+
+ private:
+  const std::string text_;
+  const std::string name_;
+  const Language language_;
+  /// For a language with a FrontEnd.
+  const Description description_;
+  mutable env::Mutex mutex_;
+  mutable std::shared_ptr<const CompiledQuery> latest_ BRAID_GUARDED_BY(mutex_);
+};
+
+class QueryCache {
+ public:
+  static constexpr std::size_t kQueriesMax = 1024;
+  /// Longer texts are compiled each time.
+  static constexpr std::size_t kTextBytesMax = 16 * 1024;
+
+  explicit QueryCache(const std::vector<Procedure>& procedures);
+
+  /// As CompiledQuery::compile().
+  Result<std::shared_ptr<const CompiledQuery>> compile(
+      const QueryText& query, const std::shared_ptr<const schema::Catalog>& catalog);
+
+ private:
+  struct Entry {
+    std::string text;
+    std::string name;
+    Language language;
+    std::shared_ptr<const CompiledQuery> query;
+  };
+  /// Views of the entry's own texts.
+  using Key = std::tuple<std::string_view, std::string_view, Language, const schema::Catalog*>;
+
+  Result<std::shared_ptr<const CompiledQuery>> find_or_compile(
+      const QueryText& query, const std::shared_ptr<const schema::Catalog>& catalog)
+      BRAID_EXCLUDES(mutex_);
+
+  Procedures procedures_;
+  env::Mutex mutex_;
+  /// The last asked first.
+  std::list<Entry> entries_ BRAID_GUARDED_BY(mutex_);
+  std::map<Key, std::list<Entry>::iterator> by_key_ BRAID_GUARDED_BY(mutex_);
+};
+
+}  // namespace braid::engine

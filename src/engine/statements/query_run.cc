@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/query_run.h"
+
+#include "engine/core/graph_core.h"
+#include "engine/core/handles.h"
+#include "engine/statements/branch_statement.h"
+#include "engine/statements/request_vectors.h"
+#include "query/plan/printer.h"
+
+namespace braid::engine {
+
+QueryResult plan_result(std::vector<std::string> lines) {
+  QueryResult result{{"plan"}, {}};
+  for (std::string& line : lines) result.rows.push_back({Value(std::move(line))});
+  return result;
+}
+
+Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
+                                                  const QueryText& query,
+                                                  const Parameters& parameters,
+                                                  const QueryOptions& options) {
+  using Mode = algebra::Statement::Mode;
+  BRAID_TRY(snapshot.check(Action::kRead));
+  GraphCore& core = *snapshot.core();
+  auto run = std::make_unique<QueryRun>(core);
+  if (uses_front_end(query.language)) {
+    BRAID_TRY(run->open_stream(snapshot, query, parameters, options));
+    return run;
+  }
+  if (is_branch_statement(query.text, query.language)) {
+    BRAID_ASSIGN(run->result_,
+                 query_branch_statement(Handles::graph(snapshot.core(), snapshot.caller()),
+                                        query.text, parameters, snapshot.branch().name, options));
+    return run;
+  }
+  BRAID_ASSIGN(run->compiled_, core.queries().compile(query, snapshot.catalog()));
+  const CompiledQuery& compiled = *run->compiled_;
+  Mode mode = compiled.statement().mode;
+  if (mode == Mode::run && options.mode != QueryOptions::Mode::kRun) {
+    mode = options.mode == QueryOptions::Mode::kExplain ? Mode::explain : Mode::profile;
+  }
+  if (compiled.writes() && (mode != Mode::explain || compiled.gq_mutation() != nullptr)) {
+    return Error(ErrorCode::bad_request, "this query changes the graph; run it as a mutation")
+        .with("method", "mutate");
+  }
+  const env::Clock& clock = core.env().clock;
+  runtime::Request request{
+      clock, DateTime{clock.now_ms()}, core.options().query,
+      callers_limits(snapshot.caller(),
+                     {options.memory_bytes_max, options.time_ms_max, options.cancellation}),
+      options.rows_max};
+  runtime::Source source = snapshot.source();
+  BRAID_ASSIGN(run->plan_, compiled.plan(source, snapshot.root().layers, request.options,
+                                         datum::Budget(clock, request.limits)));
+  if (mode == Mode::explain) {
+    const schema::Schema& types = source.image.schema();
+    // Estimates count hidden rows too.
+    const auto no_estimate = [](const algebra::Operator&) { return std::string(); };
+    run->result_ =
+        plan_result(source.image.is_restricted() ? algebra::print(*run->plan_, types, no_estimate)
+                                                 : runtime::explain(*run->plan_, types));
+    return run;
+  }
+  BRAID_ASSIGN(request.parameters, compiled.bind(parameters));
+  if (compiled.is_volatile()) request.random_seed = core.env().random.u64();
+  request.workers = &core.env().workers;
+  if (options.threads != 0) request.options.threads = options.threads;
+  request.temporary_bytes_max = options.temporary_bytes_max;
+  request.is_search_exact = options.exact_search;
+  embed_search_text(core, request);
+  request.wants_profile = mode == Mode::profile;
+  run->result_.columns = compiled.columns();
+  run->execution_.emplace(*run->plan_, std::move(source), std::move(request));
+  while (mode == Mode::profile && run->execution_) {
+    BRAID_ASSIGN(const runtime::Rows rows, run->next());
+    if (!rows.empty()) continue;
+    run->result_ = plan_result(run->execution_->profile());
+    run->execution_.reset();
+  }
+  return run;
+}
+
+Status QueryRun::open_stream(const SnapshotCore& snapshot, const QueryText& query,
+                             const Parameters& parameters, const QueryOptions& options) {
+  BRAID_ASSIGN(const FrontEnd front_end, front_end_of(query.language));
+  BRAID_ASSIGN(const bool writes, front_end.writes(query));
+  if (writes) {
+    return Error(ErrorCode::bad_request, "this query changes the graph; run it as a mutation")
+        .with("method", "mutate");
+  }
+  BRAID_ASSIGN(stream_, front_end.read(snapshot, query, parameters, options));
+  result_.columns = stream_->columns();
+  rows_max_ = options.rows_max;
+  return Unit{};
+}
+
+Result<runtime::Rows> QueryRun::next_streamed() {
+  BRAID_ASSIGN(runtime::Rows rows, stream_->next());
+  rows_streamed_ += rows.size();
+  if (rows_max_ != 0 && rows_streamed_ > rows_max_) {
+    return Error(ErrorCode::resource_limit,
+                 "the result has too many rows; add a limit to the query")
+        .with("resource", "rows")
+        .with("limit", rows_max_);
+  }
+  if (rows.empty()) stream_.reset();
+  return rows;
+}
+
+void QueryRun::note_end(const Result<runtime::Rows>& rows) {
+  if (rows) {
+    core_.count(execution_->counters());
+  } else {
+    core_.views().note_failure(rows.error());
+  }
+}
+
+Result<runtime::Rows> QueryRun::next() {
+  if (stream_) return next_streamed();
+  if (!execution_) return std::exchange(result_.rows, {});
+  auto rows = execution_->next();
+  if (!rows || rows->empty()) note_end(rows);
+  return rows;
+}
+
+Result<QueryResult> QueryRun::collect() {
+  if (stream_) stream_->keep_rows();
+  while (stream_) {
+    BRAID_ASSIGN(runtime::Rows rows, next_streamed());
+    for (auto& row : rows) result_.rows.push_back(std::move(row));
+  }
+  if (execution_) {
+    auto rows = execution_->collect();
+    note_end(rows);
+    BRAID_ASSIGN(result_.rows, std::move(rows));
+  }
+  return std::move(result_);
+}
+
+Result<TypedResult> QueryRun::collect_with_types() {
+  TypedResult rows;
+  if (stream_) rows.types = stream_->column_types();
+  if (execution_) rows.types = static_types_of(*compiled_);
+  BRAID_ASSIGN(rows.result, collect());
+  return rows;
+}
+
+}  // namespace braid::engine

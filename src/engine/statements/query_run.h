@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// One run of a read query on a snapshot, or the plan that stands in for its rows.
+// Threads: one at a time.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "engine/core/snapshot_core.h"
+#include "engine/statements/compiled_query.h"
+#include "engine/statements/front_end.h"
+#include "engine/statements/result_types.h"
+#include "query/runtime/execution.h"
+
+namespace braid::engine {
+
+class QueryRun {
+ public:
+  /// The snapshot outlives the run. `bad_request` {method} for a statement that writes.
+  static Result<std::unique_ptr<QueryRun>> start(const SnapshotCore& snapshot,
+                                                 const QueryText& query,
+                                                 const Parameters& parameters,
+                                                 const QueryOptions& options);
+  explicit QueryRun(GraphCore& core) : core_(core) {}
+
+  const std::vector<std::string>& columns() const { return result_.columns; }
+  /// Empty after the last row.
+  Result<runtime::Rows> next();
+  /// All rows. The run is then used up.
+  Result<QueryResult> collect();
+  Result<TypedResult> collect_with_types();
+
+ private:
+  Status open_stream(const SnapshotCore& snapshot, const QueryText& query,
+                     const Parameters& parameters, const QueryOptions& options);
+  Result<runtime::Rows> next_streamed();
+  /// Reports the end of the execution to the graph.
+  void note_end(const Result<runtime::Rows>& rows);
+
+  GraphCore& core_;
+  std::shared_ptr<const CompiledQuery> compiled_;
+  std::shared_ptr<const algebra::Statement> plan_;
+  std::optional<runtime::Execution> execution_;
+  /// In place of the execution, for a language with a FrontEnd.
+  std::unique_ptr<RowStream> stream_;
+  std::uint64_t rows_max_ = 0;
+  std::uint64_t rows_streamed_ = 0;
+  /// Has rows only if there is no execution.
+  QueryResult result_;
+};
+
+/// One row for each line, in the column `plan`.
+QueryResult plan_result(std::vector<std::string> lines);
+
+}  // namespace braid::engine

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "braid/query_warnings.h"
+
+#include "engine/core/access/permit.h"
+#include "engine/core/graph_core.h"
+#include "engine/core/snapshot_core.h"
+#include "engine/statements/compiled_query.h"
+#include "engine/statements/rdf/sparql_context.h"
+
+namespace braid {
+namespace {
+
+using WarningTexts = std::vector<std::string>;
+
+/// A statement that runs is in the cache, so this is a lookup.
+Result<WarningTexts> cypher_warnings(engine::GraphCore& core,
+                                     const std::shared_ptr<const schema::Catalog>& catalog,
+                                     std::string_view text, const Parameters& parameters) {
+  if (catalog->schema().is_schemaless()) return WarningTexts();
+  BRAID_ASSIGN(const auto compiled, core.queries().compile({text, {}, Language::kCypher}, catalog));
+  const auto& find = compiled->statement().warnings;
+  return find ? find(parameters) : WarningTexts();
+}
+
+Result<WarningTexts> sparql_warnings(std::string_view text, const Parameters& parameters) {
+  WarningTexts texts;
+  if (parameters.empty()) return texts;
+  BRAID_ASSIGN(const sparql::Request request, sparql::parse(text, engine::kSparqlBase));
+  for (const Error& error : engine::misnamed_parameters(request, parameters))
+    texts.push_back(error.message() + "; " + *error.detail("remedy"));
+  return texts;
+}
+
+}  // namespace
+
+std::vector<std::string> query_warnings(const Snapshot& snapshot, std::string_view text,
+                                        const Parameters& parameters, Language language) {
+  if (language != Language::kCypher && language != Language::kSparql) return {};
+  const auto found = engine::guarded([&]() -> Result<WarningTexts> {
+    BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kRead));
+    if (language == Language::kSparql) return sparql_warnings(text, parameters);
+    return cypher_warnings(*core->core(), core->catalog(), text, parameters);
+  });
+  return found ? *found : WarningTexts();
+}
+
+std::vector<std::string> mutation_warnings(const Graph& graph, std::string_view text,
+                                           const Parameters& parameters,
+                                           const MutateOptions& options) {
+  if (options.language != Language::kCypher) return {};
+  const engine::Permit permit(graph);
+  const auto work = [&](engine::GraphCore& core) -> Result<WarningTexts> {
+    BRAID_ASSIGN(const auto head, core.snapshot(options.branch, permit.caller()));
+    BRAID_ASSIGN(WarningTexts texts, cypher_warnings(core, head->catalog(), text, parameters));
+    if (!texts.empty() && !permit.check(engine::need::change(options.branch, "mutate")))
+      BRAID_TRY(permit.check(engine::need::read(options.branch)));
+    return texts;
+  };
+  const auto found = permit.run({engine::need::checked_by("mutation_warnings")}, work);
+  return found ? *found : WarningTexts();
+}
+
+}  // namespace braid

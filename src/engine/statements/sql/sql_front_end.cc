@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/sql/sql_front_end.h"
+
+#include <algorithm>
+
+#include "engine/core/graph_core.h"
+#include "engine/core/snapshot_core.h"
+#include "engine/statements/request_vectors.h"
+#include "engine/statements/sql/changes.h"
+#include "engine/statements/statement_write.h"
+#include "query/lang/sql/statement_text.h"
+
+namespace braid::engine::sql {
+namespace {
+
+/// A graph belongs to one tenant, so the graph and the actor identify the owner.
+std::string catalog_scope(const GraphCore& core, std::string_view actor) {
+  return "sql-catalog/" +
+         base::hex_of(base::sha256({"sql-catalog\n", commit::principal_of(core.graph(), actor)}));
+}
+
+/// Held through each SQL write of one owner, so that its user tables stay as it read them.
+std::shared_ptr<env::Mutex> catalog_mutex(const std::string& scope) {
+  static env::Mutex mutex;
+  static std::map<std::string, std::weak_ptr<env::Mutex>> by_scope;
+  const env::Lock lock(mutex);
+  std::erase_if(by_scope, [](const auto& each) { return each.second.expired(); });
+  auto found = by_scope[scope].lock();
+  if (found == nullptr) by_scope[scope] = found = std::make_shared<env::Mutex>();
+  return found;
+}
+
+/// Without tables.
+Sources sources_of(const SnapshotCore& snapshot, const std::string& scope) {
+  const runtime::Source source = snapshot.source();
+  return {source.image,
+          source.views,
+          source.indexes,
+          {snapshot.root().view(), domain::kSqlDomain, snapshot.root().position},
+          scope};
+}
+
+/// Adds the user tables. If they may not be read, it does so only for a statement that changes
+/// them.
+Status add_own_tables(const SnapshotCore& snapshot, Sources& sources, bool changes_them = false) {
+  const std::size_t before = sources.tables.size();
+  BRAID_TRY(add_user_tables(sources.user_data, sources.scope, sources.tables));
+  if (sources.tables.size() == before) return Unit{};
+  const auto allowed = snapshot.read(domain::sql_access_check(sources.scope));
+  if (allowed) return Unit{};
+  sources.user_access = allowed.error();
+  if (!changes_them) sources.tables.resize(before);
+  return Unit{};
+}
+
+Result<bool> sql_writes(const QueryText& query) {
+  if (!query.name.empty())
+    return Error(ErrorCode::bad_request, "a SQL statement has no name; leave the name out");
+  return braid::sql::is_write(query.text);
+}
+
+Result<std::unique_ptr<StatementRun>> start_reading(const SnapshotCore& snapshot,
+                                                    std::string_view mode, const QueryText& query,
+                                                    const Parameters& parameters,
+                                                    const QueryOptions& options) {
+  const CallerPointer& caller = snapshot.caller();
+  const bool has_actor = caller != nullptr && !caller->actor.empty();
+  Sources sources = sources_of(
+      snapshot, catalog_scope(*snapshot.core(), has_actor ? caller->actor : WriteOptions().actor));
+  sources.tables = graph_tables(snapshot.image().schema());
+  BRAID_TRY(add_own_tables(snapshot, sources));
+  auto run = std::make_unique<StatementRun>(
+      std::move(sources),
+      RunLimits{snapshot.core()->env(),
+                callers_limits(
+                    caller, {options.memory_bytes_max, options.time_ms_max, options.cancellation}),
+                options.threads});
+  BRAID_TRY(run->start(mode, query.text, parameters));
+  return run;
+}
+
+Result<Description> describe_sql(const SnapshotCore& snapshot, const QueryText& query) {
+  BRAID_ASSIGN(const bool writes, sql_writes(query));
+  BRAID_ASSIGN(const auto run,
+               start_reading(snapshot, writes ? "parse" : "describe", query, {}, {}));
+  Description described{writes, run->columns()};
+  for (const Value& name : field<Row>(run->header(), "parameters"))
+    described.parameters.push_back(value_as<std::string>(name));
+  std::ranges::sort(described.parameters);
+  return described;
+}
+
+Result<std::unique_ptr<RowStream>> read_sql(const SnapshotCore& snapshot, const QueryText& query,
+                                            const Parameters& parameters,
+                                            const QueryOptions& options) {
+  std::string_view mode = "query";
+  if (options.mode == QueryOptions::Mode::kExplain) mode = "explain";
+  if (options.mode == QueryOptions::Mode::kProfile) mode = "profile";
+  BRAID_ASSIGN(auto run, start_reading(snapshot, mode, query, parameters, options));
+  return std::unique_ptr<RowStream>(std::move(run));
+}
+
+struct SqlWrite {
+  GraphCore& core;
+  const QueryText& query;
+  const Parameters& parameters;
+  const MutateOptions& options;
+  const std::string scope = catalog_scope(core, options.actor);
+  const RunLimits limits{core.env(), request_for_write(core, options).limits};
+  const Permit permit{core, options.caller};
+  const Need change_graph = need::change(options.branch, "mutate");
+  const Need change_catalog = need::domain_change(domain::kSqlDomain, scope);
+
+  Result<StatementResult> run() const {
+    if (const Status allowed = permit.check(change_graph);
+        !allowed && !permit.check(change_catalog))
+      return allowed.error();
+    const auto mutex = catalog_mutex(scope);
+    const env::Lock lock(*mutex);
+    BRAID_ASSIGN(const auto head, core.snapshot(options.branch, options.caller));
+    Sources sources = sources_of(*head, scope);
+    StatementRun parsed(sources, limits);
+    BRAID_TRY(parsed.start("parse", query.text, {}));
+    sources.tables = graph_tables(head->image().schema());
+    sources.graph_access = permit.check(need::read(options.branch));
+    const bool is_graph = find_named(sources.tables, field(parsed.header(), "table")) != nullptr;
+    BRAID_TRY(permit.check(is_graph ? change_graph : change_catalog));
+    if (!is_graph && !sources.graph_access) sources.tables.clear();
+    BRAID_TRY(add_own_tables(*head, sources, !is_graph));
+    return is_graph ? commit_graph(sources) : commit_catalog(sources);
+  }
+
+  Result<table::BuiltChanges> build(const Sources& at_head, const table::Image& image,
+                                    const table::MutationBuilder::Options& how,
+                                    const FreshId& fresh_id) const {
+    exec::ImageViews views(core.views());
+    table::MutationBuilder builder(image, how);
+    Sources sources{image,
+                    views,
+                    at_head.indexes,
+                    at_head.user_data,
+                    scope,
+                    graph_tables(image.schema()),
+                    at_head.graph_access,
+                    at_head.user_access,
+                    &builder};
+    if (sources.user_access) BRAID_TRY(add_user_tables(sources.user_data, scope, sources.tables));
+    StatementRun statement(std::move(sources), limits);
+    BRAID_TRY(statement.start("write", query.text, parameters));
+    BRAID_TRY(change_graph_table(statement, fresh_id));
+    return std::move(builder).finish();
+  }
+
+  Result<StatementResult> commit_graph(const Sources& at_head) const {
+    BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+    std::vector<std::string> ids;  // the same for each attempt
+    const FreshId fresh_id = [&](std::size_t i) {
+      while (ids.size() <= i)
+        ids.push_back(env::make_ulid(core.env().clock, core.env().random).to_string());
+      return ids[i];
+    };
+    write::WriteRequest request;
+    request.digest = statement_digest(query, parameters);
+    if (core.embedder() != nullptr) request.vectors = make_vector_table(core, limits.budget);
+    write::WriteRequest::Plan plan;
+    plan.build = [&](const table::Image& image) {
+      return build(at_head, image, {writer->hash_salt(), request.vectors.get()}, fresh_id);
+    };
+    request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
+      return plan;
+    };
+    StatementResult result;
+    BRAID_ASSIGN(result.receipt, core.write(request, options));
+    return result;
+  }
+
+  Result<StatementResult> commit_catalog(const Sources& sources) const {
+    BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+    const base::Digest digest = statement_digest(query, parameters);
+    const DomainRequest request =
+        domain::sql_request(scope, base::sha256({base::as_view(digest), options.branch}));
+    MutateOptions without_branch = options;
+    without_branch.branch = manifest::kMainBranch;
+    const auto resolve = [&]() -> Result<std::optional<DomainRequest>> {
+      StatementRun statement(sources, limits);
+      BRAID_TRY(statement.start("write", query.text, parameters));
+      BRAID_ASSIGN(const domain::SqlChange change, change_user_tables(statement));
+      return std::optional(domain::resolved_sql_request(request, change));
+    };
+    BRAID_ASSIGN(const auto receipt,
+                 write::commit_resolved(*writer, request, without_branch, resolve));
+    StatementResult result{*receipt, {{"rows"}, {}}};
+    for (const DomainResult& each : receipt->results)
+      result.returned.rows.push_back({field_value(each.values, "rows")});
+    return result;
+  }
+};
+
+Result<StatementResult> write_sql(GraphCore& core, const QueryText& query,
+                                  const Parameters& parameters, const MutateOptions& options) {
+  return SqlWrite{core, query, parameters, options}.run();
+}
+
+}  // namespace
+
+FrontEnd front_end() { return {sql_writes, describe_sql, read_sql, write_sql}; }
+
+}  // namespace braid::engine::sql

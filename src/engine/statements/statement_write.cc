@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/statement_write.h"
+
+#include "engine/core/graph_core.h"
+#include "engine/statements/branch_statement.h"
+#include "engine/statements/cross_modal/staging_area.h"
+#include "engine/statements/query_run.h"
+#include "engine/statements/request_vectors.h"
+
+namespace braid::engine {
+namespace {
+
+/// A pure function of the image: every run has the same time, ids and random numbers (T6).
+struct StatementBuild {
+  GraphCore& core;
+  std::shared_ptr<const CompiledQuery> compiled;
+  std::shared_ptr<const void> layers;
+  std::uint64_t hash_salt = 0;
+  runtime::Request request;
+  std::shared_ptr<QueryResult> returned;
+  std::shared_ptr<embedding::VectorTable> vectors;
+  std::shared_ptr<commit::DomainReads> domain_reads;
+  CallerPointer caller;
+
+  Result<table::BuiltChanges> operator()(const table::Image& image) const {
+    auto built = run(image);
+    if (!built) core.views().note_failure(built.error());
+    return built;
+  }
+
+  Result<table::BuiltChanges> run(const table::Image& image) const {
+    exec::ImageViews views(core.views());
+    runtime::Source source{image, views, core.fragments().indexes(), nullptr, &core.segments()};
+    domain_reads->domains.clear();
+    source.read_domain = [&](const DomainRequest& read) -> Result<QueryResult> {
+      BRAID_ASSIGN(domain_reads->position, domain_position(image));
+      return Permit(core, caller).read_domain(read, [&] {
+        return read_recorded(core.store().domains, image.view(), read, *domain_reads);
+      });
+    };
+    BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request.options,
+                                                 datum::Budget(request.clock, request.limits)));
+    runtime::Execution execution(*plan, source, request);
+    BRAID_ASSIGN(runtime::Rows rows, execution.collect());
+    core.count(execution.counters());
+    if (returned != nullptr) {
+      *returned = request.wants_profile ? plan_result(execution.profile())
+                                        : QueryResult{compiled->columns(), std::move(rows)};
+    }
+    return execution.changes(table::MutationBuilder(image, {hash_salt, vectors.get()}));
+  }
+};
+
+std::uint64_t memory_limit_of(const MutateOptions& options) {
+  return options.memory_bytes_max != 0 ? options.memory_bytes_max : default_query_memory_bytes();
+}
+
+}  // namespace
+
+runtime::Request request_for_write(GraphCore& core, const MutateOptions& options) {
+  const env::Clock& clock = core.env().clock;
+  return {clock, DateTime{clock.now_ms()}, core.options().query,
+          callers_limits(options.caller,
+                         {memory_limit_of(options), options.time_ms_max, options.cancellation})};
+}
+
+Result<write::WriteRequest::Plan> plan_statement(
+    GraphCore& core, std::shared_ptr<const CompiledQuery> compiled, const Parameters& parameters,
+    const MutateOptions& options, std::shared_ptr<QueryResult> returned,
+    std::shared_ptr<embedding::VectorTable> vectors, const Ulid* first_id) {
+  if (returned != nullptr && (!compiled->statement().outputs.empty() ||
+                              compiled->statement().mode != algebra::Statement::Mode::run)) {
+    BRAID_TRY(Permit(core, options.caller).check(need::read(options.branch)));
+  }
+  const env::Env& env = core.env();
+  runtime::Request request = request_for_write(core, options);
+  BRAID_ASSIGN(request.parameters, compiled->bind(parameters));
+  if (compiled->is_volatile()) request.random_seed = env.random.u64();
+  request.first_id = first_id != nullptr ? *first_id : env::make_ulid(env.clock, env.random);
+  embed_search_text(vectors, request);
+  request.wants_profile = compiled->statement().mode == algebra::Statement::Mode::profile;
+  BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+  BRAID_ASSIGN(const auto root, core.root());
+  write::WriteRequest::Plan plan;
+  if (algebra::only_upserts(compiled->statement().relation)) {
+    plan.when_touched = write::WhenTouched::kPreparedAgain;
+  }
+  plan.domain_reads = std::make_shared<commit::DomainReads>();
+  plan.build = StatementBuild{core,
+                              std::move(compiled),
+                              root->layers,
+                              writer->hash_salt(),
+                              std::move(request),
+                              std::move(returned),
+                              std::move(vectors),
+                              plan.domain_reads,
+                              options.caller};
+  return plan;
+}
+
+Result<StatementResult> GraphCore::execute(const QueryText& query, const Parameters& parameters,
+                                           const MutateOptions& options) {
+  if (uses_front_end(query.language)) return front_end_execute(*this, query, parameters, options);
+  if (is_branch_statement(query.text, query.language)) {
+    return execute_branch_statement(*this, query.text, parameters, options);
+  }
+  const Permit permit(*this, options.caller);
+  const Need change = need::change(options.branch, "mutate");
+  // Only the compiled statement tells which of the two actions it needs.
+  if (!permit.check(need::read(options.branch))) BRAID_TRY(permit.check(change));
+  StatementResult result;
+  // What does not compile goes to the gateway, which may hold a receipt for it.
+  if (const auto head = snapshot(options.branch, options.caller)) {
+    const auto compiled = queries_.compile(query, (*head)->catalog());
+    if (!compiled && (options_.open.read_only || !permit.check(change))) return compiled.error();
+    if (compiled && (*compiled)->is_query()) {
+      BRAID_ASSIGN(result.returned, (*head)->run(query, parameters,
+                                                 {.name = {},
+                                                  .memory_bytes_max = memory_limit_of(options),
+                                                  .time_ms_max = options.time_ms_max,
+                                                  .cancellation = options.cancellation}));
+      result.receipt.version = (*head)->branch().version;
+      return result;
+    }
+  }
+  BRAID_TRY(permit.check(change));
+  const auto returned = std::make_shared<QueryResult>();
+  BRAID_ASSIGN(result.receipt,
+               write(mutation_request(query, parameters, options, returned), options));
+  if (!result.receipt.replayed) result.returned = std::move(*returned);
+  return result;
+}
+
+}  // namespace braid::engine

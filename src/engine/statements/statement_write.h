@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes a change for the commit gateway from a statement of the algebra that writes.
+// Threads: any.
+#pragma once
+
+#include <memory>
+
+#include "engine/statements/compiled_query.h"
+#include "query/runtime/context.h"
+#include "txn/write/write_operation.h"
+
+namespace braid::engine {
+
+class GraphCore;
+
+/// The time, settings and limits of a statement that writes.
+runtime::Request request_for_write(GraphCore& core, const MutateOptions& options);
+
+/// Each time the change is built, the statement's rows replace `returned`, unless that is null.
+/// Generated row ids start at `first_id`, if it is given.
+Result<write::WriteRequest::Plan> plan_statement(
+    GraphCore& core, std::shared_ptr<const CompiledQuery> compiled, const Parameters& parameters,
+    const MutateOptions& options, std::shared_ptr<QueryResult> returned,
+    std::shared_ptr<embedding::VectorTable> vectors, const Ulid* first_id = nullptr);
+
+}  // namespace braid::engine

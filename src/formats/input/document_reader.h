@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads any JSON value as a canonical document (base/value/document.h).
+//
+// A number without a fraction or exponent is an integer if it fits in 64 bits. Any other is an F64.
+// Layer: input.
+// Threads: pure functions.
+#pragma once
+
+#include <optional>
+
+#include "braid/value.h"
+#include "formats/input/json_text.h"
+#include "formats/input/value_reader.h"
+
+namespace braid::load {
+
+/// Reads the rest of the value that begins with `token`, which the cursor has just read.
+std::optional<ValueProblem> read_document(JsonCursor& cursor, const JsonToken& token, Value& out);
+
+/// The same for the properties of a schemaless row: an object whose values are extended JSON
+/// (base/value/document_text.h). Requires: `token` begins an object.
+std::optional<ValueProblem> read_properties(JsonCursor& cursor, const JsonToken& token, Value& out);
+
+}  // namespace braid::load

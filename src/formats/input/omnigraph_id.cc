@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/omnigraph_id.h"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+#include <vector>
+
+#include "base/value/value_text.h"
+#include "formats/input/json_text.h"
+
+namespace braid::load {
+namespace {
+
+/// An edge's endpoints sort before its properties.
+auto member_name_order(const schema::RecordType& type) {
+  return [&type](const schema::Member& member) {
+    std::string_view name;
+    if (member.kind == schema::Member::Kind::property) name = type.properties[member.property].name;
+    return std::pair(member.kind, name);
+  };
+}
+
+/// Empty unless the text is a JSON array of strings.
+std::vector<std::string> id_members(std::string_view id) {
+  JsonCursor cursor(id);
+  JsonToken token;
+  if (!cursor.value(token) || token.kind != JsonToken::Kind::array) return {};
+  std::vector<std::string> members;
+  for (;;) {
+    const JsonCursor::Step step = cursor.element(members.empty());
+    if (step == JsonCursor::Step::end && cursor.position() == id.size()) return members;
+    if (step == JsonCursor::Step::end || step == JsonCursor::Step::fault) return {};
+    if (!cursor.value(token) || token.kind != JsonToken::Kind::string) return {};
+    members.push_back(cursor.string(token));
+  }
+}
+
+template <class Number, class Wrapper = Number>
+Value key_number(std::string_view text, Value otherwise = {}) {
+  Number number{};
+  const char* const end = text.data() + text.size();
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (parsed.ec != std::errc() || parsed.ptr != end) return otherwise;
+  return Wrapper{number};
+}
+
+/// Null if the text is not a value of this kind.
+Value key_member_value(columnar::ScalarKind kind, const std::string& text) {
+  using columnar::ScalarKind;
+  const auto or_null = [](const auto& parsed) { return parsed ? Value(*parsed) : Value(); };
+  switch (kind) {
+    case ScalarKind::boolean:
+      return text == "true" || text == "false" ? Value(text == "true") : Value();
+    case ScalarKind::i32: return key_number<std::int32_t>(text);
+    case ScalarKind::u32: return key_number<std::uint32_t>(text);
+    case ScalarKind::i64: return key_number<std::int64_t>(text);
+    case ScalarKind::u64: return key_number<std::uint64_t>(text);
+    case ScalarKind::f32: return key_number<float>(text);
+    case ScalarKind::f64: return key_number<double>(text);
+    case ScalarKind::date:
+      return key_number<std::int32_t, Date>(text, or_null(columnar::parse_date(text)));
+    case ScalarKind::date_time:
+      return key_number<std::int64_t, DateTime>(text, or_null(columnar::parse_date_time(text)));
+    default: return text;
+  }
+}
+
+}  // namespace
+
+bool is_key_sorted_by_name(const schema::RecordType& type) {
+  return std::ranges::is_sorted(type.key, {}, member_name_order(type));
+}
+
+std::optional<std::string> canonical_id(const schema::Schema& schema,
+                                        const schema::RecordType& type, std::string_view id,
+                                        IdStyle style, IdStyle endpoint_style) {
+  if (!type.is_keyed()) return std::string(id);
+  const auto texts = type.key.size() == 1 ? std::vector{std::string(id)} : id_members(id);
+  if (texts.size() != type.key.size()) return std::nullopt;
+  std::vector<schema::Member> written = type.key;
+  if (style == IdStyle::kOmniGraph) std::ranges::sort(written, {}, member_name_order(type));
+  const columnar::PropertyType string_type;
+  std::vector<Value> values(texts.size());
+  std::vector<columnar::KeyMember> members;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    const schema::Member& member = type.key[i];
+    const std::string& text = texts.begin()[std::ranges::find(written, member) - written.begin()];
+    if (member.kind == schema::Member::Kind::property) {
+      members.push_back({&type.properties[member.property].type, &values[i]});
+      values[i] = key_member_value(members.back().type->kind, text);
+    } else {
+      const schema::EdgeType& edge = *schema.edge_type(type.id);
+      const bool is_source = member.kind == schema::Member::Kind::source;
+      const auto node = canonical_id(
+          schema, is_source ? schema.from_type(edge) : schema.to_type(edge), text, endpoint_style);
+      members.push_back({&string_type, &values[i]});
+      if (node) values[i] = *node;
+    }
+    if (values[i].is_null()) return std::nullopt;
+  }
+  auto key = columnar::key_text(members);
+  if (!key) return std::nullopt;
+  return *std::move(key);
+}
+
+}  // namespace braid::load

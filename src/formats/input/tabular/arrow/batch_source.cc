@@ -1,0 +1,381 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/arrow/batch_source.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/core.h>
+
+#include "base/value/document_text.h"
+#include "base/value/value_text.h"
+#include "formats/input/ascii.h"
+#include "formats/input/tabular/arrow/cell_decoder.h"
+#include "formats/input/tabular/arrow/pandas_index.h"
+#include "formats/input/tabular/arrow/scalars.h"
+
+namespace braid::tabular::arrow {
+namespace {
+
+using columnar::PropertyType;
+using columnar::ScalarKind;
+using columnar::Shape;
+
+constexpr std::uint64_t kBatchChunkBytes = 256U << 10U;
+constexpr std::uint64_t kBatchChunkRowsMax = 4096;
+
+ScalarKind scalar_kind_of(const Field& field) {
+  const bool is_wide = field.width == 8;
+  switch (field.kind) {
+    case Kind::kBool: return ScalarKind::boolean;
+    case Kind::kSigned: return is_wide ? ScalarKind::i64 : ScalarKind::i32;
+    case Kind::kUnsigned: return is_wide ? ScalarKind::u64 : ScalarKind::u32;
+    case Kind::kFloat: return is_wide ? ScalarKind::f64 : ScalarKind::f32;
+    case Kind::kDecimal:  // a number only if no digit can be lost
+      if (field.scale == 0 && field.precision <= 18) return ScalarKind::i64;
+      return field.precision <= 15 ? ScalarKind::f64 : ScalarKind::string;
+    case Kind::kDate: return ScalarKind::date;
+    case Kind::kTimestamp: return ScalarKind::date_time;
+    case Kind::kBinary: return ScalarKind::blob;
+    case Kind::kJson:
+    case Kind::kList:
+    case Kind::kMap:
+    case Kind::kStruct: return ScalarKind::json;
+    default: return ScalarKind::string;
+  }
+}
+
+const Field& value_field(const Field& field) {
+  const Field* inner = &field;
+  while (inner->kind == Kind::kDictionary || inner->kind == Kind::kRunEnds)
+    inner = &inner->children[1];
+  return *inner;
+}
+
+std::optional<PropertyType> property_type_of(const Field& field) {
+  if (field.kind == Kind::kNull) return std::nullopt;
+  PropertyType type;
+  type.nullable = true;
+  type.kind = scalar_kind_of(field);
+  if (field.kind != Kind::kList) return type;
+  const Field& element = value_field(field.children[0]);
+  const ScalarKind kind =
+      element.kind == Kind::kDecimal ? ScalarKind::string : scalar_kind_of(element);
+  if (kind == ScalarKind::json || kind == ScalarKind::blob) return type;
+  type.kind = kind;
+  type.vector_size = kind == ScalarKind::f32 ? field.list_size : 0;
+  type.shape = type.vector_size > 0 ? Shape::vector : Shape::list;
+  return type;
+}
+
+bool needs_restoring(const Field& encoded) {
+  const Field& field = value_field(encoded);
+  if (field.kind == Kind::kTimestamp) return field.zone != "UTC";
+  if (field.children.empty()) return false;
+  return property_type_of(field).value_or(PropertyType()).kind == ScalarKind::json ||
+         needs_restoring(field.children[0]);
+}
+
+/// Requires: CellDecoder made the value of this field.
+Value with_own_zones(const Field& encoded, const Value& value) {
+  const Field& field = value_field(encoded);
+  if (field.kind == Kind::kTimestamp) return timestamp_in_zone(value, field.zone);
+  if (const auto* const list = value.as<Value::List>()) {
+    Value::List out;
+    for (const Value& element : *list) out.push_back(with_own_zones(field.children[0], element));
+    return out;
+  }
+  const auto* const object = value.as<Value::Object>();
+  if (object == nullptr) return value;
+  Value::Object out = *object;
+  if (field.kind == Kind::kMap) {
+    for (Value& member : out.values) member = with_own_zones(field.children[0].children[1], member);
+    return out;
+  }
+  for (const Field& child : field.children) {
+    const auto position = std::ranges::lower_bound(out.names, child.name) - out.names.begin();
+    Value& member = out.values[static_cast<std::size_t>(position)];
+    member = with_own_zones(child, member);
+  }
+  return out;
+}
+
+const Field* find_unsupported(const Field& field) {
+  if (field.kind == Kind::kUnsupported) return &field;
+  for (const Field& child : field.children) {
+    if (const Field* found = find_unsupported(child)) return found;
+  }
+  return nullptr;
+}
+
+bool is_requested(const std::string& name, const InputOptions& options) {
+  const auto matches = [&](const std::string& other) {
+    return load::ascii::is_same_word(name, other);
+  };
+  return matches(options.id_column) || matches(options.from_column) || matches(options.to_column) ||
+         std::ranges::any_of(options.rename, [&](const auto& pair) { return matches(pair.first); });
+}
+
+bool is_skipped(const std::string& name, const std::vector<Field>& fields,
+                const InputOptions& options) {
+  return std::ranges::any_of(options.skip, [&](const std::string& skip) {
+    return skip == name || (load::ascii::is_same_word(skip, name) &&
+                            std::ranges::count(fields, skip, &Field::name) == 0);
+  });
+}
+
+/// pandas saves the row numbers of a filtered or sorted frame in this column.
+bool is_pandas_row_number(const Field& field, const Input& input) {
+  return field.name == "__index_level_0__" && field.kind == Kind::kSigned &&
+         std::ranges::count(input.known_columns(), field.name) == 0;
+}
+
+struct Selection {
+  struct Origin {
+    /// Null if the column is skipped.
+    const Field* field = nullptr;
+    std::size_t array = 0;
+    bool is_json = false;
+  };
+  std::string file;
+  std::size_t row_bytes_max = 0;
+  Columns columns = {};
+  std::vector<Origin> origins = {};
+  /// If it is set, it gives the last column.
+  std::optional<RangeIndex> range = {};
+};
+
+void add_range_index(const BatchReader& reader, const InputOptions& options, Selection& selection) {
+  auto range = named_range_index(reader.pandas_metadata());
+  if (!range || std::ranges::count(reader.fields(), range->name, &Field::name) > 0) return;
+  selection.columns.push_back({.name = range->name,
+                               .type = property_type_of({.kind = Kind::kSigned, .width = 8}),
+                               .values = options.values});
+  selection.origins.emplace_back();
+  if (is_requested(range->name, options) || !is_skipped(range->name, reader.fields(), options))
+    selection.range = std::move(range);
+}
+
+/// Other programs keep pandas' metadata when they add or remove rows.
+Status check_range_index(const Selection& selection, std::uint64_t row_count) {
+  if (!selection.range || selection.range->count == row_count) return Unit{};
+  return Error(ErrorCode::parse_error,
+               fmt::format("the pandas index `{0}` has {1} values, but the file has {2} rows; save "
+                           "it with reset_index(), or leave it out with --skip-column {0}",
+                           selection.range->name, selection.range->count, row_count))
+      .with("file", selection.file);
+}
+
+Error fault_error(Fault fault, std::size_t row_bytes_max) {
+  switch (fault) {
+    case Fault::kTooLarge:
+      return {ErrorCode::resource_limit,
+              fmt::format("the row is larger than the limit of {} bytes", row_bytes_max)};
+    case Fault::kNotUtf8: return {ErrorCode::parse_error, "the text is not valid UTF-8"};
+    case Fault::kOutOfRange:
+      return {ErrorCode::type_error, "the date or time is infinite or out of range"};
+    case Fault::kDuplicateKey:
+      return {ErrorCode::type_error, "a map or struct has the same key twice"};
+    default:
+      return {
+          ErrorCode::parse_error,
+          "an offset or index is out of bounds, so the file is damaged; write or copy it again"};
+  }
+}
+
+class BatchChunk final : public Chunk {
+ public:
+  BatchChunk(const Selection& selection, std::shared_ptr<const Batch> batch, std::uint64_t begin,
+             std::uint64_t end, std::uint64_t first_line)
+      : selection_(selection),
+        batch_(std::move(batch)),
+        begin_(begin),
+        index_(begin),
+        end_(end),
+        first_line_(first_line),
+        scratch_(selection.columns.size()) {}
+
+  const Columns& columns() override { return selection_.columns; }
+
+  Result<bool> next(Row& row) override {
+    if (index_ == end_) return false;
+    row.cells.resize(scratch_.size());
+    row.line = first_line_ + (index_ - begin_);
+    row.byte = 0;
+    row.fault.reset();
+    CellDecoder decoder(selection_.row_bytes_max);
+    for (std::size_t i = 0; i < scratch_.size(); ++i) {
+      const Fault fault = decode(decoder, i, row.cells[i]);
+      if (fault == Fault::kNone) continue;
+      const std::string& name = selection_.columns[i].name;
+      Error error = fault_error(fault, selection_.row_bytes_max)
+                        .prefixed(fmt::format("column `{}`", name))
+                        .with("file", selection_.file)
+                        .with("line", row.line)
+                        .with("field", name);
+      if (fault == Fault::kDamaged) return error;
+      if (!row.fault) row.fault = std::move(error);
+    }
+    if (selection_.range)
+      row.cells.back() = {.kind = Cell::Kind::kValue, .value = selection_.range->at(row.line - 1)};
+    ++index_;
+    return true;
+  }
+
+  bool rewind() override {
+    index_ = begin_;
+    return true;
+  }
+
+  std::string text_of(const Row& row) override {
+    std::string out = "{";
+    for (std::size_t i = 0; i < row.cells.size(); ++i) {
+      if (i > 0) out += ',';
+      columnar::append_json_string(out, selection_.columns[i].name);
+      out += ':';
+      const Cell& cell = row.cells[i];
+      if (cell.kind == Cell::Kind::kString) {
+        columnar::append_json_string(out, cell.text);
+      } else if (cell.kind == Cell::Kind::kJson) {
+        for (const char c : cell.text) out += c == '\n' || c == '\r' ? ' ' : c;
+      } else if (cell.kind == Cell::Kind::kValue) {
+        columnar::append_json(out, cell.value, {.blob_prefix = true});
+      } else {
+        out += "null";
+      }
+    }
+    return out + "}";
+  }
+
+ private:
+  Fault decode(CellDecoder& decoder, std::size_t column, Cell& cell) {
+    const Selection::Origin& origin = selection_.origins[column];
+    if (origin.field == nullptr) {
+      cell.kind = Cell::Kind::kNull;
+      return Fault::kNone;
+    }
+    std::string& scratch = scratch_[column];
+    const Fault fault =
+        decoder.decode(*origin.field, batch_->arrays[origin.array], index_, cell, scratch);
+    if (origin.is_json && cell.kind == Cell::Kind::kValue) {
+      scratch.clear();
+      columnar::append_plain_json(scratch, cell.value);
+      cell.kind = Cell::Kind::kJson;
+      cell.text = scratch;
+    }
+    return fault;
+  }
+
+  const Selection& selection_;
+  std::shared_ptr<const Batch> batch_;
+  std::uint64_t begin_;
+  std::uint64_t index_;
+  std::uint64_t end_;
+  std::uint64_t first_line_;
+  std::vector<std::string> scratch_;
+};
+
+class BatchSource final : public TableSource {
+ public:
+  BatchSource(std::unique_ptr<BatchReader> reader, Selection selection)
+      : reader_(std::move(reader)), selection_(std::move(selection)) {}
+
+  Result<std::unique_ptr<Chunk>> next() override {
+    while (!batch_ || position_ == batch_->row_count) {
+      if (is_at_end_) return std::unique_ptr<Chunk>();
+      batch_.reset();
+      position_ = 0;
+      auto batch = reader_->next();
+      if (!batch) return in_file(batch.error(), selection_.file);
+      batch_ = *std::move(batch);
+      is_at_end_ = !batch_;
+      if (is_at_end_) BRAID_TRY(check_range_index(selection_, line_ - 1));
+      if (is_at_end_ && line_ == 1) return take(0);
+    }
+    const std::uint64_t row_bytes = 1 + (batch_->size_bytes / batch_->row_count);
+    return take(std::min(
+        {batch_->row_count - position_, kBatchChunkRowsMax, 1 + (kBatchChunkBytes / row_bytes)}));
+  }
+
+ private:
+  std::unique_ptr<Chunk> take(std::uint64_t count) {
+    auto chunk =
+        std::make_unique<BatchChunk>(selection_, batch_, position_, position_ + count, line_);
+    position_ += count;
+    line_ += count;
+    return chunk;
+  }
+
+  std::unique_ptr<BatchReader> reader_;
+  Selection selection_;
+  std::shared_ptr<const Batch> batch_;
+  std::uint64_t position_ = 0;
+  std::uint64_t line_ = 1;
+  bool is_at_end_ = false;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> reader,
+                                               const Input& input) {
+  const std::vector<Field>& fields = reader->fields();
+  Selection selection = {.file = input.name, .row_bytes_max = input.record_bytes_max};
+  std::vector<bool> is_needed(fields.size());
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    const Field& field = fields[i];
+    if (!is_requested(field.name, input.options)) {
+      if (is_skipped(field.name, fields, input.options)) {
+        selection.columns.push_back({.name = field.name});
+        selection.origins.emplace_back();
+        continue;
+      }
+      if (is_pandas_row_number(field, input)) continue;
+    }
+    if (const Field* found = find_unsupported(field)) {
+      const Error error(ErrorCode::unsupported,
+                        fmt::format("column `{0}` has a type that cannot be loaded ({1}); convert "
+                                    "it, or leave it out with --skip-column {0}",
+                                    field.name, found->type_name));
+      return in_file(error.with("field", field.name), input.name);
+    }
+    is_needed[i] = true;
+    const auto type = property_type_of(value_field(field));
+    selection.columns.push_back({.name = field.name, .type = type, .values = input.options.values});
+    if (needs_restoring(field)) {
+      selection.columns.back().restore = [field](const Value& value) {
+        return with_own_zones(field, value);
+      };
+    }
+    selection.origins.push_back(
+        {.field = &field, .array = i, .is_json = type && type->kind == ScalarKind::json});
+  }
+  add_range_index(*reader, input.options, selection);
+  if (const Status started = reader->start(is_needed); !started)
+    return in_file(started.error(), input.name);
+  return std::make_unique<BatchSource>(std::move(reader), std::move(selection));
+}
+
+Result<env::FileHandle> seekable_file(env::Env& env, const Input& input) {
+  if (!input.path.empty()) {
+    const auto info = env.files.stat(input.path);
+    if (info && !info->is_special) return env::FileHandle::open(env.files.system_path(input.path));
+  }
+  BRAID_ASSIGN(env::FileHandle file, env::FileHandle::temporary());
+  std::string buffer(kBatchChunkBytes, '\0');
+  for (std::uint64_t offset = 0;;) {
+    BRAID_ASSIGN(const std::size_t size, input.bytes(buffer.data(), buffer.size()));
+    if (size == 0) return file;
+    BRAID_TRY(file.write_at(offset, {buffer.data(), size}));
+    offset += size;
+  }
+}
+
+Error invalid_file(std::string_view format, std::string_view cause) {
+  return {ErrorCode::parse_error,
+          fmt::format("cannot read the file as {}: {}; write or copy it again", format, cause)};
+}
+
+Error in_file(const Error& error, const std::string& name) {
+  return error.detail("file") != nullptr ? error : error.with("file", name);
+}
+
+}  // namespace braid::tabular::arrow

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Detects the delimiter, the title rows and the header from the beginning of a CSV file.
+// Layer: input.
+// Threads: pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "formats/input/tabular/csv/series.h"
+#include "formats/input/tabular/open_input.h"
+
+namespace braid::tabular::csv {
+
+/// Whole lines from the beginning of a file.
+struct Sample {
+  std::string_view text;
+  std::uint64_t first_line = 1;
+  bool is_whole = false;
+};
+
+struct Layout {
+  char delimiter = ',';
+  /// One for each column; they are empty strings if nothing names the columns.
+  std::vector<std::string> names;
+  /// The header row of this file or of its series.
+  std::string header;
+  /// The offset of the data in the sample.
+  std::size_t data_offset = 0;
+  /// Rows may have empty fields after the last column.
+  bool has_trailing_delimiters = false;
+  bool is_continuation = false;
+};
+
+/// `series` is the one that the file's name continues, or null.
+Result<Layout> detect_layout(const Sample& sample, const Input& input, const Series* series,
+                             load::Warnings& warnings);
+
+/// Replaces the bytes that are not UTF-8 with U+FFFD.
+std::string valid_text(std::string_view text);
+/// The beginning of a row, for a message.
+std::string row_excerpt(std::string_view text);
+std::string delimiter_name(char delimiter);
+
+}  // namespace braid::tabular::csv

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/csv/spelling.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+#include <map>
+#include <vector>
+
+#include "formats/input/ascii.h"
+#include "formats/input/tabular/csv/splitter.h"
+#include "formats/input/tabular/written_number.h"
+#include "formats/input/written_time.h"
+
+namespace braid::tabular::csv {
+namespace {
+
+/// Counts the values that can be read in only one way.
+struct SpellingVotes {
+  std::size_t point = 0;
+  std::size_t comma = 0;
+  std::size_t day_first = 0;
+  std::size_t month_first = 0;
+  /// Values that show that the column is neither numbers nor local dates.
+  std::size_t other = 0;
+  char date_separator = 0;
+  bool has_commas = false;
+
+  bool is_settled() const { return point + comma + day_first + month_first + other >= 100; }
+
+  void add(std::string_view text) {
+    if (text.empty() || load::ascii::is_digits(text) || is_missing_word(text)) return;
+    if (const auto time = load::split_time(text)) {
+      if (time->evident_order() == DateOrder::kDayFirst) ++day_first;
+      if (time->evident_order() == DateOrder::kMonthFirst) ++month_first;
+      if (time->local_separator == 0) ++other;
+      if (date_separator == 0) date_separator = time->local_separator;
+      return;
+    }
+    const bool fits_point = plain_number(text, '.').has_value();
+    const bool fits_comma = plain_number(text, ',').has_value();
+    if (fits_point != fits_comma) ++(fits_point ? point : comma);
+    if (!fits_point && !fits_comma) ++other;
+    if ((fits_point || fits_comma) && text.find(',') != std::string_view::npos) has_commas = true;
+  }
+};
+
+/// The date votes of `file` are those of the columns with the same separator as this one.
+void apply_votes(const SpellingVotes& own, const SpellingVotes& file, char delimiter,
+                 Column& column) {
+  ValueOptions& values = column.values;
+  if (values.date_order == DateOrder::kDetect) {
+    const bool file_agrees = file.day_first == 0 || file.month_first == 0;
+    const SpellingVotes& votes = file_agrees ? file : own;
+    if (votes.day_first + votes.month_first > 0)
+      values.date_order =
+          votes.day_first >= votes.month_first ? DateOrder::kDayFirst : DateOrder::kMonthFirst;
+  }
+  column.has_commas = own.has_commas;
+  if (values.decimal_mark != 0) return;
+  if (own.point + own.comma > 0) {
+    values.decimal_mark = own.point >= own.comma ? '.' : ',';
+    if (values.decimal_mark == ',' && delimiter == ',') column.comma = Column::Comma::kDoubtful;
+    if (values.decimal_mark == ',' && delimiter != ';' && file.point > own.point)
+      column.comma = Column::Comma::kUnlikely;
+  } else if (file.point > 0 && file.comma == 0) {
+    values.decimal_mark = '.';
+  } else if (file.comma > 0 && file.point == 0 && delimiter == ';') {
+    values.decimal_mark = ',';
+  } else {
+    column.may_group_with_point = delimiter == ';' || file.comma > 0;
+  }
+}
+
+struct SpellingName {
+  std::string_view name;
+  char decimal_mark = 0;
+  DateOrder date_order = DateOrder::kDetect;
+
+  bool describes(const Column& column) const {
+    if (decimal_mark == 0) return column.values.date_order == date_order;
+    return column.values.decimal_mark == decimal_mark && (decimal_mark == ',' || column.has_commas);
+  }
+};
+constexpr SpellingName kSpellingNames[] = {{" decimal-comma=", ','},
+                                           {" decimal-point=", '.'},
+                                           {" dmy=", 0, DateOrder::kDayFirst},
+                                           {" mdy=", 0, DateOrder::kMonthFirst}};
+
+}  // namespace
+
+void detect_spelling(std::string_view rows, char delimiter, Columns& columns) {
+  std::vector<SpellingVotes> votes(columns.size());
+  Splitter splitter(rows, delimiter);
+  std::vector<Cell> cells;
+  for (SplitRow row; splitter.next(row, cells);) {
+    if (cells.size() < columns.size() || row.filled > columns.size()) continue;
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+      if (!votes[i].is_settled()) votes[i].add(load::ascii::trim(cells[i].text));
+    }
+  }
+  SpellingVotes file;
+  std::map<char, SpellingVotes> dates;
+  for (const SpellingVotes& column : votes) {
+    dates[column.date_separator].day_first += column.day_first;
+    dates[column.date_separator].month_first += column.month_first;
+    if (column.other > 0) continue;
+    file.point += column.point;
+    file.comma += column.comma;
+  }
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    file.day_first = dates[votes[i].date_separator].day_first;
+    file.month_first = dates[votes[i].date_separator].month_first;
+    apply_votes(votes[i], file, delimiter, columns[i]);
+  }
+}
+
+std::string spelling_line(const Columns& columns) {
+  std::string line;
+  for (const SpellingName& spelling : kSpellingNames) {
+    std::string_view separator = spelling.name;
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+      if (!spelling.describes(columns[i])) continue;
+      line.append(separator).append(std::to_string(i + 1));
+      separator = "+";
+    }
+  }
+  return line.empty() ? line : std::string(kSpellingLinePrefix) + line;
+}
+
+bool apply_spelling_line(std::string_view line, Columns& columns) {
+  line.remove_prefix(std::min(kSpellingLinePrefix.size(), line.size()));
+  for (const SpellingName& spelling : kSpellingNames) {
+    for (std::string_view separator = spelling.name; line.starts_with(separator); separator = "+") {
+      line.remove_prefix(separator.size());
+      std::size_t number = 0;
+      const char* const end = std::from_chars(line.data(), line.data() + line.size(), number).ptr;
+      if (number == 0 || number > columns.size()) return false;
+      line.remove_prefix(static_cast<std::size_t>(end - line.data()));
+      ValueOptions& values = columns[number - 1].values;
+      if (values.decimal_mark == 0) values.decimal_mark = spelling.decimal_mark;
+      if (values.date_order == DateOrder::kDetect) values.date_order = spelling.date_order;
+    }
+  }
+  // A spreadsheet saves the line as a row with empty fields.
+  return line.find_first_not_of("\" \t,;|\r\n") == std::string_view::npos;
+}
+
+}  // namespace braid::tabular::csv

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// The distinct values of a column, as 64-bit hashes.
+//
+// To save memory, a set keeps only the hashes up to a limit. A value is then in all sets or in none
+// below their common limit, so the samples can still be compared.
+// Layer: input.
+// Threads: one at a time.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+namespace braid::tabular {
+
+class ValueSet {
+ public:
+  void add(std::string_view text);
+  /// Keeps about half of the values.
+  void halve();
+  std::size_t memory_bytes() const { return hashes_.capacity() * sizeof(std::uint64_t); }
+  /// How many values were added, with repetitions.
+  std::uint64_t count() const { return count_; }
+  /// Whether every value is the text of an I64.
+  bool has_only_integers() const { return has_only_integers_; }
+  bool is_sampled() const { return limit_ != UINT64_MAX; }
+  /// Whether both received the same values in the same order.
+  bool is_same_sequence(const ValueSet& other) const {
+    return count_ == other.count_ && sequence_ == other.sequence_;
+  }
+
+  /// Sorts the values and removes repetitions. The methods below require it.
+  void compact();
+  bool has_duplicates() const { return has_duplicates_; }
+  std::size_t size() const { return hashes_.size(); }
+  /// The values that `other` is known to lack.
+  ValueSet without(const ValueSet& other) const;
+  /// How many values `other` is known to have.
+  std::size_t count_shared(const ValueSet& other) const;
+
+ private:
+  std::vector<std::uint64_t> hashes_;
+  std::size_t sorted_ = 0;
+  std::uint64_t limit_ = UINT64_MAX;
+  std::uint64_t count_ = 0;
+  std::uint64_t sequence_ = 0;
+  bool has_duplicates_ = false;
+  bool has_only_integers_ = true;
+};
+
+}  // namespace braid::tabular

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// Opens a JSON input as Braid's own records, or as a table of flat objects or of APOC's export.
+// Layer: input.
+// Threads: as TableSource.
+#pragma once
+
+#include <memory>
+
+#include "formats/input/tabular/open_input.h"
+
+namespace braid::tabular {
+
+/// The first object decides. Braid's own records are returned unchanged. Requires: the bytes are
+/// not UTF-16 or UTF-32.
+Result<OpenedInput> open_json(Input input, load::Warnings* warnings = nullptr);
+
+/// Braid's own records as a table with APOC's columns, for schema inference.
+std::unique_ptr<TableSource> records_as_table(Input input);
+
+}  // namespace braid::tabular

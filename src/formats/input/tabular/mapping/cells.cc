@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/mapping/cells.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/util/utf8.h"
+#include "base/value/value_text.h"
+
+namespace braid::tabular {
+
+std::string_view cell_text(const Cell& cell, std::string& buffer) {
+  if (cell.kind <= Cell::Kind::kNull) return {};
+  if (cell.kind != Cell::Kind::kValue) return cell.text;
+  if (const auto* text = cell.value.as<std::string>()) return *text;
+  buffer.clear();
+  columnar::append_json(buffer, cell.value);
+  const std::string_view json = buffer;
+  return json.starts_with('"') ? json.substr(1, json.size() - 2) : json;
+}
+
+std::string_view cell_id(const Cell& cell, std::string& buffer) {
+  const std::string_view text = cell_text(cell, buffer);
+  if (cell.kind != Cell::Kind::kText && cell.kind != Cell::Kind::kJson) return text;
+  std::string_view number = without_blanks(text);
+  if (number.ends_with(".0")) number.remove_suffix(2);
+  return is_plain_integer(number) ? number : text;
+}
+
+std::string_view without_blanks(std::string_view text) {
+  while (text.starts_with(' ') || text.starts_with('\t')) text.remove_prefix(1);
+  while (text.ends_with(' ') || text.ends_with('\t')) text.remove_suffix(1);
+  return text;
+}
+
+std::string excerpt_of(std::string_view text) {
+  constexpr std::size_t kCharactersMax = 80;
+  std::string out;
+  for (std::size_t count = 1; !text.empty(); ++count) {
+    const base::CodePoint point = base::decode_utf8(text);
+    if (count == kCharactersMax && text.size() > point.size) return out + "…";
+    const bool is_control = point.value < 0x20 || (point.value >= 0x7F && point.value < 0xA0);
+    base::append_utf8(out, point.size == 0 || is_control ? U' ' : point.value);
+    text.remove_prefix(std::max<std::size_t>(point.size, 1));
+  }
+  return out;
+}
+
+load::ValueProblem cell_problem(std::string message, std::string expected, std::string remedy) {
+  load::ValueProblem out;
+  out.message = std::move(message);
+  out.expected = std::move(expected);
+  out.remedy = std::move(remedy);
+  return out;
+}
+
+Error cell_error(const std::string& file, const Row& row, std::string_view column, const Cell& cell,
+                 const load::ValueProblem& problem) {
+  std::string field = excerpt_of(column);
+  if (problem.element) field += '[' + std::to_string(*problem.element) + ']';
+  std::string buffer;
+  Error error(problem.code, problem.message,
+              {{"file", file},
+               {"line", std::to_string(row.line)},
+               {"field", std::move(field)},
+               {"value", excerpt_of(cell_text(cell, buffer))},
+               {"expected", problem.expected}});
+  return problem.remedy.empty() ? error : error.with("remedy", problem.remedy);
+}
+
+Error column_error(ErrorCode code, std::string message, std::string_view column,
+                   std::string remedy) {
+  return {code, std::move(message), {{"field", excerpt_of(column)}, {"remedy", std::move(remedy)}}};
+}
+
+load::ValueProblem null_endpoint_problem() {
+  return cell_problem(
+      "the edge lacks an endpoint", "a node's id",
+      "fill in the value; if the column is a foreign key, --foreign-key skips such rows");
+}
+
+Error missing_endpoints_error() {
+  return Error(ErrorCode::bad_request, "cannot tell which columns hold the endpoints of the edges")
+      .with("remedy", "name them with --from-column and --to-column");
+}
+
+Error missing_type_error() {
+  return Error(ErrorCode::type_error, "neither the rows nor the file name give a node or edge type")
+      .with("remedy", "name the type with --type");
+}
+
+Error naming_file(const Error& error, const std::string& file) {
+  return error.detail("file") == nullptr ? error.with("file", file) : error;
+}
+
+}  // namespace braid::tabular

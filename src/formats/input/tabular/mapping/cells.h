@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// The text of cells, and errors about cells and columns.
+// Layer: input.
+// Threads: pure functions.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "formats/input/tabular/table_source.h"
+#include "formats/input/value_reader.h"
+
+namespace braid::tabular {
+
+/// Empty for a null. `buffer` holds the text of a value that has none.
+std::string_view cell_text(const Cell& cell, std::string& buffer);
+/// The same for an id, without the blanks around an unquoted integer or the ".0" after it.
+std::string_view cell_id(const Cell& cell, std::string& buffer);
+std::string_view without_blanks(std::string_view text);
+/// At most 80 characters, without control characters.
+std::string excerpt_of(std::string_view text);
+
+/// Whether the text is an integer as Braid prints it: no plus sign, no leading zero.
+inline bool is_plain_integer(std::string_view text) {
+  if (text == "0") return true;
+  if (text.starts_with('-')) text.remove_prefix(1);
+  bool is_plain = !text.empty() && text.front() != '0';
+  for (const char c : text) is_plain = is_plain && c >= '0' && c <= '9';
+  return is_plain;
+}
+
+load::ValueProblem cell_problem(std::string message, std::string expected, std::string remedy = {});
+/// Has the details of the JSONL reader's errors.
+Error cell_error(const std::string& file, const Row& row, std::string_view column, const Cell& cell,
+                 const load::ValueProblem& problem);
+Error column_error(ErrorCode code, std::string message, std::string_view column,
+                   std::string remedy);
+load::ValueProblem null_endpoint_problem();
+Error missing_endpoints_error();
+Error missing_type_error();
+/// Adds the detail `file` unless the error has it.
+Error naming_file(const Error& error, const std::string& file);
+
+}  // namespace braid::tabular

@@ -1,0 +1,352 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/mapping/column_profile.h"
+
+#include <algorithm>
+#include <bit>
+#include <string_view>
+
+#include <fmt/format.h>
+
+#include "formats/input/ascii.h"
+#include "formats/input/json_text.h"
+#include "formats/input/tabular/cell_value.h"
+#include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/written_number.h"
+
+namespace braid::tabular {
+namespace candidate {
+namespace {
+
+using columnar::ScalarKind;
+using Set = std::uint32_t;
+
+// In the order of preference: these kinds, lists of them, a document in text, String, any Json.
+constexpr ScalarKind kKinds[] = {ScalarKind::boolean, ScalarKind::i64,   ScalarKind::u64,
+                                 ScalarKind::f64,     ScalarKind::date,  ScalarKind::date_time,
+                                 ScalarKind::blob,    ScalarKind::string};
+constexpr unsigned kListShift = 8;
+constexpr unsigned kCount = 19;
+constexpr Set kBool = 1U << 0U;
+constexpr Set kSigned = 1U << 1U;
+constexpr Set kUnsigned = 1U << 2U;
+constexpr Set kFloat = 1U << 3U;
+constexpr Set kDate = 1U << 4U;
+constexpr Set kDateTime = 1U << 5U;
+constexpr Set kBlob = 1U << 6U;
+constexpr Set kStringList = 1U << 15U;
+constexpr Set kDocument = 1U << 16U;
+constexpr Set kString = 1U << 17U;
+constexpr Set kJson = 1U << 18U;
+constexpr Set kScalars = kBlob - 1;
+
+columnar::PropertyType type_at(unsigned index) {
+  columnar::PropertyType type;
+  if (index < 2 * kListShift) {
+    type.kind = kKinds[index % kListShift];
+    if (index >= kListShift) type.shape = columnar::Shape::list;
+  } else if ((1U << index) != kString) {
+    type.kind = ScalarKind::json;
+  }
+  return type;
+}
+
+unsigned first_of(Set set) { return static_cast<unsigned>(std::countr_zero(set)); }
+
+Set lists_of(Set elements) {
+  return ((elements & kScalars) << kListShift) | ((elements & kString) != 0 ? kStringList : 0);
+}
+
+Set of_integer(std::string_view text) {
+  constexpr std::size_t kExactDigitsMax = 15;
+  return kSigned | (text.front() == '-' ? 0 : kUnsigned) |
+         (text.size() <= kExactDigitsMax ? kFloat : 0);
+}
+
+/// A date has a year of four digits, and is more than a number.
+Set of_time(std::string_view text) {
+  if (text.size() < 8 || text.size() > 64) return 0;
+  std::size_t run = 0;
+  std::size_t runs = 0;
+  bool has_year = false;
+  for (std::size_t i = 0; i <= text.size(); ++i) {
+    if (i < text.size() && load::ascii::is_digit(text[i])) {
+      if (run++ == 0) ++runs;
+      continue;
+    }
+    has_year = has_year || run == 4;
+    run = 0;
+  }
+  if (!has_year || runs < 2 || text.find_first_of("-/. ") == std::string_view::npos ||
+      plain_number(text, '.'))
+    return 0;
+  return text.find(':') == std::string_view::npos ? kDate | kDateTime : kDateTime;
+}
+
+/// In a format that has types, only ISO 8601 makes a string a date.
+Set of_string(std::string_view text) {
+  const bool is_iso = text.size() >= 10 && text[4] == '-' && text[7] == '-';
+  return kString | (is_iso ? of_time(text) : 0);
+}
+
+Set of_token(const load::JsonCursor& cursor, const load::JsonToken& token) {
+  using Kind = load::JsonToken::Kind;
+  if (token.kind == Kind::boolean) return kBool;
+  if (token.kind == Kind::string) return of_string(cursor.plain_string(token));
+  if (token.kind != Kind::number) return 0;
+  return token.fractional ? kFloat : of_integer(cursor.raw(token));
+}
+
+Set of_json(std::string_view text) {
+  load::JsonCursor cursor(text);
+  load::JsonToken token;
+  if (!cursor.value_or_non_finite(token)) return 0;
+  if (token.kind == load::JsonToken::Kind::object) return kDocument;
+  if (token.kind != load::JsonToken::Kind::array) return of_token(cursor, token);
+  Set elements = kScalars | kString;
+  for (bool first = true; elements != 0; first = false) {
+    const auto step = cursor.element(first);
+    if (step == load::JsonCursor::Step::end) break;
+    if (step == load::JsonCursor::Step::fault || !cursor.value_or_non_finite(token)) return 0;
+    elements &= of_token(cursor, token);
+  }
+  return lists_of(elements) | kDocument;
+}
+
+Set of_text(std::string_view text) {
+  if (is_plain_integer(text)) return of_integer(text);
+  if (text.starts_with('{') || (text.starts_with('[') && text.ends_with(']'))) return of_json(text);
+  if (load::ascii::is_one_of(text, {"true", "false"})) return kBool;
+  if (!looks_like_number(text)) return of_time(text);
+  return kFloat | (text.find('.') == std::string_view::npos ? kSigned : 0);
+}
+
+Set of_value(const Value& value) {
+  if (value.is<bool>()) return kBool;
+  if (value.is<float>() || value.is<double>()) return kFloat;
+  if (value.is<Date>()) return kDate | kDateTime;
+  if (value.is<DateTime>()) return kDateTime;
+  if (value.is<Blob>()) return kBlob;
+  if (value.is<Value::Vector>()) return lists_of(kFloat);
+  if (value.is<Value::Object>()) return kDocument;
+  if (const auto* text = value.as<std::string>()) return of_string(*text);
+  const auto* list = value.as<Value::List>();
+  if (list == nullptr) return value.is_null() ? 0 : kSigned | kUnsigned | kFloat;
+  Set elements = kScalars | kString;
+  for (const Value& element : *list) elements &= of_value(element);
+  return lists_of(elements) | kDocument;
+}
+
+Set of_header(const HeaderField& field) {
+  Set set = kString;
+  if (is_one_of(field.declared, {"int", "long", "short", "byte"})) set |= kSigned | kFloat;
+  if (is_one_of(field.declared, {"float", "double"})) set |= kFloat;
+  if (field.declared == "boolean") set |= kBool;
+  if (field.declared == "date") set |= kDate;
+  if (field.declared.ends_with("datetime")) set |= kDateTime;
+  return field.is_list ? lists_of(set) | kString : set;
+}
+
+Set of_cell(const Cell& cell) {
+  if (cell.kind == Cell::Kind::kValue) return of_value(cell.value) | kJson;
+  if (cell.kind == Cell::Kind::kString) return of_string(cell.text) | kJson;
+  if (cell.kind == Cell::Kind::kJson) return of_json(cell.text) | kJson;
+  return of_text(without_blanks(cell.text)) | kString;
+}
+
+bool is_date_number(std::string_view digits) {
+  if (digits.size() != 8 && digits.size() != 14 && digits.size() != 17) return false;
+  const auto is_within = [digits](std::size_t at, std::string_view low, std::string_view high) {
+    return digits.substr(at, 2) >= low && digits.substr(at, 2) <= high;
+  };
+  return is_within(0, "19", "20") && is_within(4, "01", "12") && is_within(6, "01", "31");
+}
+
+std::string declaring_option(const HeaderField& field, std::string_view type) {
+  return fmt::format("--rename '{}={}:{}'", excerpt_of(field.column), excerpt_of(field.name), type);
+}
+
+/// Why a value rules out the types in `before`, and what to do about it.
+std::string outlier_cause(const Cell& cell, const HeaderField& field, const Column& column,
+                          Set before) {
+  const Set expected = before & of_cell(cell) & kScalars;
+  load::Warnings unused;
+  Value value;
+  if (expected != 0) {
+    const auto problem =
+        read_cell(cell, column, type_at(first_of((expected & kFloat) != 0 ? kFloat : expected)), 0,
+                  unused, value);
+    if (problem)
+      return fmt::format("cannot be read ({}); {}", problem->message,
+                         problem->remedy.empty() ? "correct the value" : problem->remedy);
+    if (column.comma == Column::Comma::kUnlikely)
+      return "has a comma, while other columns have decimal points; if it is a number, pass " +
+             declaring_option(field, "double");
+  }
+  const bool may_be_null = cell.kind == Cell::Kind::kText &&
+                           cell.text.find_first_of("123456789") == std::string_view::npos;
+  if (may_be_null)
+    return "is unlike its other values; if it means a missing value, name it with --null";
+  return "does not fit the type of its other values; correct it, or pass " +
+         declaring_option(field, "string");
+}
+
+}  // namespace
+}  // namespace candidate
+
+bool looks_like_number(std::string_view text) {
+  constexpr std::ptrdiff_t kFloatDigitsMax = 19;  // NumPy writes this many
+  if (is_plain_integer(text)) return true;
+  if (text.starts_with('-')) text.remove_prefix(1);
+  if (is_one_of(text, {"0", "inf", "Inf", "Infinity"})) return true;
+  // Without a decimal comma, groups that spaces separate are more likely a telephone number.
+  const std::string_view allowed = text.find(',') == std::string_view::npos
+                                       ? "0123456789.eE+-"
+                                       : "0123456789.eE+-, \u00A0\u202F";
+  if (text.size() < 2 || text.find_first_not_of(allowed) != std::string_view::npos ||
+      text.find_first_of(".,+-", text[0] == '+' ? 1 : 0) == std::string_view::npos ||
+      (text[0] == '0' && load::ascii::is_digit(text[1])))
+    return false;
+  const bool is_ip_address =
+      std::count(text.begin(), text.end(), '.') == 3 && text.find(',') == std::string_view::npos;
+  if (is_ip_address) return false;
+  std::string_view digits = text.substr(0, text.find_first_of("eE"));
+  digits = digits.substr(0, digits.find_last_not_of("0.,") + 1);
+  digits.remove_prefix(std::min(digits.find_first_not_of("0.,"), digits.size()));
+  return std::count_if(digits.begin(), digits.end(), load::ascii::is_digit) <= kFloatDigitsMax &&
+         (plain_number(text, '.') || plain_number(text, ','));
+}
+
+void ColumnProfile::declare(const HeaderField& field, const Column& column) {
+  std::optional<columnar::PropertyType> stated = column.type;
+  if (stated) stated->nullable = false;
+  if (!field.declared.empty()) {
+    stated.reset();
+    candidates_ &= candidate::of_header(field);
+  }
+  declared_ = !is_declared_ || declared_ == stated ? stated : std::nullopt;
+  is_declared_ = true;
+}
+
+void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column& column,
+                        std::uint64_t line) {
+  const bool is_text = cell.kind == Cell::Kind::kText || cell.kind == Cell::Kind::kQuoted;
+  const bool is_integer = (is_text || cell.kind == Cell::Kind::kJson) && cell.text.size() < 19 &&
+                          is_plain_integer(cell.text);
+  if (!is_integer &&
+      ((is_text && (without_blanks(cell.text).empty() || is_missing_word(cell.text))) ||
+       (cell.kind == Cell::Kind::kJson && cell.text == "NaN"))) {
+    if (is_text) ++blanks_;
+    return;
+  }
+  ++values_;
+  if (is_integer && candidate::is_date_number(cell.text)) add_date_number(cell, column);
+  if (candidates_ == candidate::kString && !field.declared.empty()) return;
+  const Candidates before = candidates_;
+  Candidates shown = field.declared.empty() ? candidate::of_cell(cell) : candidates_;
+  // pandas writes 1.0 for the integers of a column that has had a missing value.
+  if ((shown & candidate::kFloat) != 0 && cell.text.ends_with(".0") &&
+      (field.key == "id" || field.name.ends_with("_id") || field.role == ColumnRole::kId))
+    shown |= candidate::kSigned;
+  if ((shown & candidate::kScalars) != 0) ++typed_values_;
+  if (is_text && !is_integer && field.declared.empty() && (shown & candidate::kFloat) != 0) {
+    check_spelling(cell.text, field, column, line);
+    if (column.comma == Column::Comma::kUnlikely) shown = candidate::kString;
+  }
+  candidates_ &= shown;
+  Candidates unproven = candidates_ & ~candidate::kString;
+  if (is_integer) unproven &= ~(candidate::kSigned | candidate::kUnsigned | candidate::kFloat);
+  if (cell.kind == Cell::Kind::kString || (shown & candidate::kSigned) != 0)
+    unproven &= ~candidate::kJson;
+  for (; unproven != 0; unproven &= unproven - 1) {
+    const unsigned index = candidate::first_of(unproven);
+    warnings_.resize(candidate::kCount);
+    Value value;
+    if (read_cell(cell, column, candidate::type_at(index), line, warnings_[index], value))
+      candidates_ &= ~(1U << index);
+  }
+  // 1,234 may be an integer, but 12,00 is not.
+  if (is_text && !is_integer && column.values.decimal_mark == ',' &&
+      cell.text.find(',') != std::string_view::npos)
+    candidates_ &= ~candidate::kSigned;
+  if (declared_ && declared_->shape != columnar::Shape::scalar) {
+    load::Warnings unused;
+    Value value;
+    if (read_cell(cell, column, *declared_, line, unused, value)) declared_.reset();
+  }
+  // A leading zero is no doubtful case: it marks a code.
+  if ((before & candidate::kScalars) != 0 && (candidates_ & candidate::kScalars) == 0 &&
+      (!cell.text.starts_with('0') ||
+       cell.text.find_first_not_of("0123456789") != std::string::npos)) {
+    std::string buffer;
+    outlier_ = {.kind = "mixed_values",
+                .message = fmt::format("\"{}\" {}", excerpt_of(cell_text(cell, buffer)),
+                                       candidate::outlier_cause(cell, field, column, before)),
+                .line = line};
+  }
+}
+
+void ColumnProfile::check_spelling(std::string_view text, const HeaderField& field,
+                                   const Column& column, std::uint64_t line) {
+  const auto note = [&](LoadWarning& warning, std::string_view other, std::string_view more) {
+    if (!warning.kind.empty()) return;
+    warning = {.kind = "doubtful_number",
+               .message = fmt::format(
+                   "\"{}\" was read as a number; if it is {}, pass {}, and otherwise {}",
+                   excerpt_of(text), other, candidate::declaring_option(field, "string"), more),
+               .line = line};
+  };
+  if (column.comma == Column::Comma::kDoubtful) note(doubt_, "a list", "--decimal-mark ,");
+  const std::size_t point = text.find('.');
+  if (point == std::string_view::npos || column.values.decimal_mark == ',') return;
+  const std::string_view fraction = text.substr(point + 1);
+  has_short_fraction_ = has_short_fraction_ || fraction.size() == 1;
+  if (fraction.size() > 1 && fraction.front() != '0' && fraction.back() == '0' &&
+      load::ascii::is_digits(fraction))
+    note(padded_fraction_, "a version or code whose last zero matters", "the same with :double");
+}
+
+void ColumnProfile::add_date_number(const Cell& cell, const Column& column) {
+  ++date_numbers_;
+  if (column.values.time_unit != TimeUnit::kDigits) return;
+  load::Warnings unused;
+  Value value;
+  if (!read_cell(cell, column, candidate::type_at(candidate::first_of(candidate::kDateTime)), 0,
+                 unused, value))
+    ++digit_dates_;
+  has_digit_times_ = has_digit_times_ || cell.text.size() > 8;
+}
+
+columnar::PropertyType ColumnProfile::type() const {
+  if (declared_) return *declared_;
+  if (values_ > 0 && digit_dates_ == values_ && (candidates_ & candidate::kSigned) != 0)
+    return candidate::type_at(
+        candidate::first_of(has_digit_times_ ? candidate::kDateTime : candidate::kDate));
+  if (candidates_ == 0 || candidates_ == ~Candidates{0}) return {};
+  const Candidates any_list = candidate::lists_of(candidate::kBool | candidate::kString);
+  const bool has_only_empty_lists = (candidates_ & any_list) == any_list;
+  return candidate::type_at(
+      candidate::first_of(has_only_empty_lists ? candidate::kStringList : candidates_));
+}
+
+std::uint64_t ColumnProfile::value_count() const {
+  return values_ + (type() == columnar::PropertyType() ? blanks_ : 0);
+}
+
+std::vector<LoadWarning> ColumnProfile::warnings() const {
+  std::vector<LoadWarning> out;
+  if (declared_) return out;
+  if (!warnings_.empty() && candidates_ != 0)
+    out = warnings_[candidate::first_of(candidates_)].all();
+  if (!outlier_.kind.empty() && typed_values_ * 2 >= values_) {
+    out.push_back(outlier_);
+    out.back().message =
+        "the column is " + columnar::to_string(type()) + " because " + outlier_.message;
+  }
+  if (type().kind != columnar::ScalarKind::f64) return out;
+  if (!doubt_.kind.empty()) out.push_back(doubt_);
+  if (!padded_fraction_.kind.empty() && has_short_fraction_) out.push_back(padded_fraction_);
+  return out;
+}
+
+}  // namespace braid::tabular

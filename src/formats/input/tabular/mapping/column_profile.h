@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the narrowest type that holds all values of a column without changing their meaning.
+//
+// A type remains a candidate only while the loader accepts each value for it.
+// Layer: input.
+// Threads: one at a time.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "formats/input/tabular/mapping/header.h"
+#include "formats/input/warnings.h"
+
+namespace braid::tabular {
+
+/// Whether the text is a number that loses nothing when stored as one. "007", "+4912" and "12e5"
+/// are not.
+bool looks_like_number(std::string_view text);
+
+class ColumnProfile {
+ public:
+  /// Applies the type that a header or a file's schema declares. Call it before add().
+  void declare(const HeaderField& field, const Column& column);
+  /// Requires: the cell is neither absent nor null.
+  void add(const Cell& cell, const HeaderField& field, const Column& column, std::uint64_t line);
+
+  bool is_blank() const { return values_ == 0; }
+  /// Never nullable.
+  columnar::PropertyType type() const;
+  /// How many of the cells are not null when read as type().
+  std::uint64_t value_count() const;
+  /// What is ambiguous about type().
+  std::vector<LoadWarning> warnings() const;
+  /// Whether the values are all integers that could be dates written as YYYYMMDD[hhmmss[mmm]].
+  bool may_be_dates() const { return values_ > 0 && date_numbers_ == values_; }
+
+ private:
+  /// A set of indexes into the candidate types.
+  using Candidates = std::uint32_t;
+
+  void add_date_number(const Cell& cell, const Column& column);
+  void check_spelling(std::string_view text, const HeaderField& field, const Column& column,
+                      std::uint64_t line);
+
+  Candidates candidates_ = ~Candidates{0};
+  std::optional<columnar::PropertyType> declared_;
+  bool is_declared_ = false;
+  std::uint64_t values_ = 0;
+  /// Cells such as "" and NA, which are values only in a text column.
+  std::uint64_t blanks_ = 0;
+  std::uint64_t date_numbers_ = 0;
+  /// With TimeUnit::kDigits: how many of those are valid, and whether any has a time.
+  std::uint64_t digit_dates_ = 0;
+  bool has_digit_times_ = false;
+  /// Values that look like numbers or dates, and the first value that made the column text.
+  std::uint64_t typed_values_ = 0;
+  LoadWarning outlier_;
+  /// A value that may not be meant as a number.
+  LoadWarning doubt_;
+  /// A value such as 1.10, and whether there is one such as 1.9.
+  LoadWarning padded_fraction_;
+  bool has_short_fraction_ = false;
+  /// For each candidate.
+  std::vector<load::Warnings> warnings_;
+};
+
+}  // namespace braid::tabular

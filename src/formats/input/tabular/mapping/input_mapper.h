@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// The two implementations of RowMapper: for typed and for schemaless graphs.
+// Layer: input.
+// Threads: as RowMapper.
+#pragma once
+
+#include <memory>
+
+#include "formats/input/tabular/row_mapper.h"
+
+namespace braid::tabular {
+
+class InputMapper {
+ public:
+  InputMapper() = default;
+  InputMapper(const InputMapper&) = delete;
+  InputMapper& operator=(const InputMapper&) = delete;
+  virtual ~InputMapper() = default;
+
+  virtual Status begin(Input& input) = 0;
+  virtual Result<bool> prepare(Chunk& first, load::Warnings& warnings) = 0;
+  virtual Status map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings) = 0;
+  virtual bool has_implied_label() const { return false; }
+};
+
+std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema);
+std::unique_ptr<InputMapper> make_schemaless_mapper(const schema::Schema& schema);
+
+}  // namespace braid::tabular

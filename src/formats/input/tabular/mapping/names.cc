@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/mapping/names.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <utf8proc.h>
+
+#include "base/util/utf8.h"
+#include "formats/input/tabular/partitions.h"
+
+namespace braid::tabular {
+namespace naming {
+namespace {
+
+bool is_digit(char c) { return c >= '0' && c <= '9'; }
+bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
+bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
+bool is_name_byte(char c) { return is_digit(c) || is_upper(c) || is_lower(c) || c == '_'; }
+bool is_identifier(std::string_view text) {
+  return !text.empty() && std::all_of(text.begin(), text.end(), is_name_byte);
+}
+
+/// Latin letters that Unicode does not decompose.
+constexpr std::pair<char32_t, std::string_view> kSpellings[] = {
+    {U'ß', "ss"}, {U'æ', "ae"}, {U'Æ', "Ae"}, {U'œ', "oe"}, {U'Œ', "Oe"},
+    {U'ø', "o"},  {U'Ø', "O"},  {U'ł', "l"},  {U'Ł', "L"},  {U'đ', "d"},
+    {U'Đ', "D"},  {U'ð', "d"},  {U'þ', "th"}, {U'Þ', "Th"}, {U'ı', "i"}};
+
+constexpr std::pair<std::string_view, std::string_view> kIrregularPlurals[] = {
+    {"people", "person"},   {"children", "child"}, {"women", "woman"},     {"movies", "movie"},
+    {"cookies", "cookie"},  {"series", "series"},  {"species", "species"}, {"news", "news"},
+    {"statuses", "status"}, {"buses", "bus"},      {"vertices", "vertex"}, {"heroes", "hero"}};
+
+/// Returns false if the code point separates words.
+bool append_letter(std::string& word, char32_t point) {
+  const auto code = static_cast<utf8proc_int32_t>(point);
+  const utf8proc_category_t category = utf8proc_category(code);
+  if (category < UTF8PROC_CATEGORY_LU || category > UTF8PROC_CATEGORY_NO) return false;
+  for (const auto& [letter, spelling] : kSpellings) {
+    if (letter != point) continue;
+    word += spelling;
+    return true;
+  }
+  std::array<utf8proc_int32_t, 32> parts{};
+  const auto count =
+      utf8proc_decompose_char(code, parts.data(), std::ssize(parts), UTF8PROC_DECOMPOSE, nullptr);
+  for (std::size_t i = 0; std::cmp_less(i, count) && i < parts.size(); ++i) {
+    const bool is_accent = parts[i] >= 0x300 && parts[i] < 0x370;
+    if (!is_accent || (!word.empty() && !is_name_byte(word.back())))
+      base::append_utf8(word, static_cast<char32_t>(parts[i]));
+  }
+  return true;
+}
+
+std::string lower_case(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const base::CodePoint point = base::decode_utf8(text);
+    const auto lower = utf8proc_tolower(static_cast<utf8proc_int32_t>(point.value));
+    base::append_utf8(out, static_cast<char32_t>(lower));
+    text.remove_prefix(std::max<std::size_t>(point.size, 1));
+  }
+  return out;
+}
+
+bool is_filler(const std::string& word) {
+  std::string key = lower_case(word);
+  while (!key.empty() && is_digit(key.back())) key.pop_back();
+  return is_one_of(
+      key, {"", "part", "header", "headers", "nodes", "edges", "rels", "relationships", "export"});
+}
+
+}  // namespace
+}  // namespace naming
+
+std::vector<std::string> name_words(std::string_view name) {
+  std::vector<std::string> words(1);
+  while (!name.empty()) {
+    const base::CodePoint point = base::decode_utf8(name);
+    const bool is_letter = point.size > 0 && naming::append_letter(words.back(), point.value);
+    if (!is_letter && !words.back().empty()) words.emplace_back();
+    name.remove_prefix(std::max<std::size_t>(point.size, 1));
+  }
+  if (words.back().empty()) words.pop_back();
+  return words;
+}
+
+std::string join_words(std::span<const std::string> words, std::string_view separator) {
+  std::string out;
+  for (const std::string& word : words) {
+    if (!out.empty()) out += separator;
+    out += word;
+  }
+  return out;
+}
+
+std::string match_key(std::string_view name) {
+  const std::string key = naming::lower_case(join_words(name_words(name), ""));
+  return key.empty() ? std::string(name) : key;
+}
+
+bool is_one_of(std::string_view name, std::initializer_list<std::string_view> names) {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+bool is_plural_of(std::string_view key, std::string_view singular) {
+  if (singular.empty()) return false;
+  if (key.starts_with(singular) && is_one_of(key.substr(singular.size()), {"s", "es"})) return true;
+  return singular_of(std::string(key)) == singular;
+}
+
+std::string singular_of(std::string word) {
+  if (!naming::is_identifier(word) || word.size() < 4) return word;
+  const std::string lower = naming::lower_case(word);
+  for (const auto& [plural, singular] : naming::kIrregularPlurals) {
+    if (lower.ends_with(plural))
+      return word.replace(word.size() - plural.size() + 1, plural.size(), singular.substr(1));
+  }
+  if (lower.ends_with("ies")) return word.replace(word.size() - 3, 3, "y");
+  for (const std::string_view ending : {"sses", "shes", "ches", "xes"}) {
+    if (lower.ends_with(ending)) return word.substr(0, word.size() - 2);
+  }
+  if (lower.ends_with('s') && !is_one_of(lower.substr(lower.size() - 2), {"ss", "us", "is"}))
+    word.pop_back();
+  return word;
+}
+
+std::string file_stem(std::string_view path) {
+  if (is_one_of(path, {"-", "<stdin>", "stdin", "standard input", "/dev/stdin"}) ||
+      path.starts_with("/dev/fd/"))
+    return {};
+  path.remove_prefix(path.rfind('/') + 1);
+  for (std::size_t dot = path.rfind('.'); dot != std::string_view::npos; dot = path.rfind('.')) {
+    if (!is_one_of(
+            naming::lower_case(path.substr(dot + 1)),
+            {"csv",    "tsv",     "tab", "psv",   "txt",    "dat",     "tbl",     "json", "jsonl",
+             "ndjson", "parquet", "pq",  "arrow", "arrows", "feather", "ipc",     "gz",   "zst",
+             "zstd",   "bz2",     "xz",  "lz4",   "zip",    "snappy",  "edgelist"}))
+      break;
+    path = path.substr(0, dot);
+  }
+  return std::string(path);
+}
+
+std::vector<std::string> file_words(std::string_view path) {
+  std::vector<std::string> words = name_words(file_stem(path));
+  const bool is_part = words.size() > 1 && is_one_of(words[0], {"part", "data"}) &&
+                       naming::is_digit(words[1].front());
+  if (auto table = name_words(file_stem(partitioned_directory(path))); !table.empty()) {
+    words = std::move(table);
+  } else if (const std::size_t slash = path.rfind('/');
+             is_part && partitions_of(path).empty() && slash != std::string_view::npos) {
+    std::vector<std::string> directory = name_words(file_stem(path.substr(0, slash)));
+    if (!directory.empty()) words = std::move(directory);
+  }
+  while (words.size() > 1 && naming::is_filler(words.back())) words.pop_back();
+  while (words.size() > 1 && naming::is_filler(words.front()) && match_key(words.front()) != "part")
+    words.erase(words.begin());
+  return words;
+}
+
+bool is_generic_file_name(std::string_view path) {
+  return is_one_of(match_key(join_words(file_words(path))),
+                   {"", "nodes", "edges", "rels", "relationships"});
+}
+
+int direction_of(std::string_view first, std::string_view second) {
+  const auto has = [](std::string_view name, std::initializer_list<std::string_view> wanted) {
+    std::string spaced;
+    for (const char c : name) {
+      if (naming::is_upper(c) && !spaced.empty() && naming::is_lower(spaced.back())) spaced += ' ';
+      spaced += c;
+    }
+    const std::vector<std::string> words = name_words(naming::lower_case(spaced));
+    return std::any_of(words.begin(), words.end(),
+                       [&](const std::string& word) { return is_one_of(word, wanted); });
+  };
+  const auto leads = [&](std::string_view from, std::string_view to) {
+    return has(from, {"follower"}) || has(to, {"followee", "followed"}) ||
+           (has(from, {"from", "src", "source", "start", "origin", "sender", "caller", "payer",
+                       "citing"}) &&
+            has(to, {"to", "dst", "dest", "destination", "target", "end", "receiver", "recipient",
+                     "callee", "payee", "cited"}));
+  };
+  return int{leads(first, second)} - int{leads(second, first)};
+}
+
+std::string property_name_of(std::string_view text) {
+  if (naming::is_identifier(text) && (naming::is_lower(text[0]) || text[0] == '_'))
+    return std::string(text);
+  const std::vector<std::string> words = name_words(text);
+  std::string name = join_words(words);
+  if (!naming::is_identifier(name)) return {};
+  const bool is_camel_case = words.size() == 1 && name.size() > 1 && naming::is_lower(name[1]);
+  name = is_camel_case ? naming::lower_case(name.substr(0, 1)) + name.substr(1)
+                       : naming::lower_case(name);
+  return naming::is_digit(name[0]) ? '_' + name : name;
+}
+
+std::string type_name_of(std::string_view text) {
+  if (naming::is_identifier(text) && naming::is_upper(text[0])) return std::string(text);
+  std::string name;
+  for (std::string& word : name_words(text)) {
+    if (naming::is_lower(word[0])) word[0] = static_cast<char>(word[0] - 'a' + 'A');
+    name += word;
+  }
+  if (!naming::is_identifier(name)) return {};
+  return naming::is_digit(name[0]) ? 'T' + name : name;
+}
+
+std::string node_type_name_of(std::string_view text) {
+  const std::string name = type_name_of(text);
+  return name == text ? name : singular_of(name);
+}
+
+}  // namespace braid::tabular

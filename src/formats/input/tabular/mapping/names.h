@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Compares the names of columns and files with those of a schema, and makes valid names of them.
+// Layer: input.
+// Threads: pure functions.
+#pragma once
+
+#include <initializer_list>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace braid::tabular {
+
+/// The runs of letters and digits. Latin letters lose their accents.
+std::vector<std::string> name_words(std::string_view name);
+std::string join_words(std::span<const std::string> words, std::string_view separator = "_");
+/// The letters and digits in lower case: "First name" and "first_name" give "firstname".
+std::string match_key(std::string_view name);
+bool is_one_of(std::string_view name, std::initializer_list<std::string_view> names);
+
+/// Whether `key` is an English plural of `singular`. Both are match keys.
+bool is_plural_of(std::string_view key, std::string_view singular);
+/// Returns the word itself unless it looks like an English plural.
+std::string singular_of(std::string word);
+
+/// The file name without its directory and its format and compression suffixes. Empty for standard
+/// input.
+std::string file_stem(std::string_view path);
+/// The words of the stem that may name a type: "nodes_person_part2" gives "person". A file such as
+/// "part-0001", or one in a partition, is named by its directory.
+std::vector<std::string> file_words(std::string_view path);
+/// Whether the name says nothing about a type, like "nodes.csv" or standard input.
+bool is_generic_file_name(std::string_view path);
+
+/// 1 if the names of two columns say that edges go from the first to the second, as "from_user" and
+/// "to_user" do; -1 for the opposite; 0 if they do not tell.
+int direction_of(std::string_view first, std::string_view second);
+
+/// Names that `.pg` accepts; a valid name is returned unchanged. Empty if the text has no letter or
+/// digit, or has a letter of another script.
+std::string property_name_of(std::string_view text);
+std::string type_name_of(std::string_view text);
+/// The same in the singular, unless the text is a valid name: "people" gives "Person".
+std::string node_type_name_of(std::string_view text);
+
+}  // namespace braid::tabular

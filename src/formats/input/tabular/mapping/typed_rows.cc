@@ -1,0 +1,323 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/mapping/typed_rows.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "base/value/value_text.h"
+#include "formats/input/tabular/cell_value.h"
+#include "formats/input/tabular/mapping/binding.h"
+#include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/endpoints.h"
+#include "formats/input/tabular/mapping/names.h"
+
+namespace braid::tabular {
+namespace {
+
+class TypedRows {
+ public:
+  TypedRows(const schema::Schema& schema, const TypedTable& table, ImportIds& ids,
+            const Columns& columns, load::Warnings& warnings)
+      : schema_(schema),
+        table_(table),
+        header_(table.header),
+        ids_(ids),
+        columns_(columns),
+        warnings_(warnings) {}
+
+  Status run(Chunk& chunk, const MappedRows& out) {
+    for (;;) {
+      BRAID_ASSIGN(const bool has_row, chunk.next(row_));
+      if (!has_row) return Unit{};
+      if (header_.skips(row_)) continue;
+      const Fault fault = row_.fault ? row_.fault : convert();
+      if (fault && is_fatal_) return *fault;
+      if (fault && out.bad_node) report_bad_node(out);
+      if (!(fault ? out.bad(row_, *fault) : out.good(row_, out_))) return Unit{};
+    }
+  }
+
+ private:
+  using Fault = std::optional<Error>;
+
+  /// How the rows of one type are read.
+  struct Target {
+    ColumnBinding binding;
+    std::optional<EndpointReader> endpoints;
+    /// Whether the key may be missing or invalid, or its text is needed.
+    bool needs_key = false;
+  };
+
+  Error fault_at(std::size_t column, const load::ValueProblem& problem) const {
+    return cell_error(table_.file, row_, header_.fields[column].column, row_.cells[column],
+                      problem);
+  }
+
+  /// An error that concerns the whole input.
+  Error fatal(const Error& error) {
+    is_fatal_ = true;
+    return error.with("file", table_.file).with("line", row_.line);
+  }
+
+  void report_bad_node(const MappedRows& out) const {
+    if (row_.fault || target_ == nullptr) {
+      if (header_.is_mixed || !header_.has_endpoints()) out.bad_node({});
+    } else if (!out_.is_edge) {
+      out.bad_node(bad_node_of_row(target_->binding, columns_, row_));
+    }
+  }
+
+  Fault convert() {
+    if (target_ == nullptr || header_.has_row_types() || header_.is_mixed) {
+      if (Fault fault = select_type()) return fault;
+    }
+    const ColumnBinding& binding = target_->binding;
+    out_.line = row_.line;
+    out_.byte = row_.byte;
+    out_.assigned.clear();
+    out_.id.reset();
+    for (const std::size_t column : binding.unknown) {
+      if (is_redundant(column)) continue;
+      return fatal(binding.unknown_column(header_.fields[column]));
+    }
+    if (auto& endpoints = target_->endpoints) {
+      if (Fault fault = endpoints->read(row_, out_)) return fault;
+    }
+    if (Fault fault = read_properties()) return fault;
+    if (!out_.is_edge && !header_.labels.empty()) {
+      if (Fault fault = store_labels()) return fault;
+    }
+    return target_->needs_key || binding.identity != kNoColumn ? identify() : std::nullopt;
+  }
+
+  /// Whether a cell that has no property is empty, or only repeats the name of the type.
+  bool is_redundant(std::size_t column) {
+    const Cell& cell = row_.cells[column];
+    const HeaderField& field = header_.fields[column];
+    if (header_.lacks(cell) || (cell.kind == Cell::Kind::kQuoted && cell.text.empty())) return true;
+    return is_one_of(field.key, {"type", "edge"}) &&
+           match_key(cell_text(cell, buffer_)) == match_key(target_->binding.type->name);
+  }
+
+  Fault select_type() {
+    const bool is_edge = header_.is_edge_row(row_);
+    header_.names_of(row_, is_edge, names_);
+    if (target_ != nullptr && is_edge == out_.is_edge && names_ == last_names_) return std::nullopt;
+    target_ = nullptr;
+    last_names_ = names_;
+    const schema::NodeType* node = is_edge ? nullptr : select_node_type();
+    const schema::EdgeType* edge = is_edge ? table_.types.edge : nullptr;
+    if (is_edge && !names_.empty()) {
+      const schema::EdgeType* const named = find_edge_type(schema_, names_.front());
+      if (named != nullptr || !table_.is_forced) edge = named;
+    }
+    if (node == nullptr && edge == nullptr) {
+      if (names_.empty())
+        return missing_type_error().with("file", table_.file).with("line", row_.line);
+      const std::string kind = is_edge ? "edge type" : "node type";
+      return fault_at(is_edge ? header_.edge_type : header_.labels.front(),
+                      cell_problem("the schema has no " + kind + " of this name", kind,
+                                   suggest_type(schema_, names_.front()) +
+                                       " (--type sets the type of all rows)"));
+    }
+    out_ = {};
+    out_.is_edge = is_edge;
+    out_.node_type = node;
+    out_.edge_type = edge;
+    target_ = &targets_[&out_.type()];
+    if (target_->binding.type == nullptr) bind_target();
+    return std::nullopt;
+  }
+
+  const schema::NodeType* select_node_type() {
+    const schema::NodeType* node = table_.is_forced ? table_.types.node : nullptr;
+    other_labels_.clear();
+    for (const std::string& name : names_) {
+      const auto [entry, is_new] = label_types_.try_emplace(name);
+      if (is_new) entry->second = find_node_type(schema_, name);
+      if (node == nullptr) node = entry->second;
+      if (entry->second == nullptr || entry->second != node) other_labels_.push_back(name);
+    }
+    return node != nullptr ? node : table_.types.node;
+  }
+
+  void bind_target() {
+    const schema::RecordType& type = out_.type();
+    target_->binding = ColumnBinding::of(header_, type, out_.is_edge);
+    const ColumnBinding& binding = target_->binding;
+    if (out_.is_edge)
+      target_->endpoints.emplace(schema_, *out_.edge_type, table_, columns_, ids_, warnings_);
+    const std::string_view space = header_.space_of(header_.id);
+    if (!out_.is_edge && table_.records_ids && !space.empty())
+      ids_.spaces[std::string(space)].insert(out_.node_type);
+    for (const schema::Member& member : type.key) {
+      if (binding.identity != kNoColumn || binding.translates_ids) target_->needs_key = true;
+      if (member.kind != schema::Member::Kind::property) continue;
+      const columnar::ScalarKind kind = type.properties[member.property].type.kind;
+      if (header_.is_json || header_.is_apoc || binding.has_aliases ||
+          !binding.fills(member.property) ||
+          (columnar::is_numeric(kind) && !columnar::is_integer(kind)))
+        target_->needs_key = true;
+    }
+  }
+
+  const Value* assigned(std::size_t property) const {
+    for (const auto& [index, value] : out_.assigned) {
+      if (index == property) return &value;
+    }
+    return nullptr;
+  }
+
+  Fault read_properties() {
+    const ColumnBinding& binding = target_->binding;
+    const bool skips_nulls = header_.is_apoc || binding.has_aliases;
+    for (const auto& [column, index] : binding.assignments) {
+      Cell& cell = row_.cells[column];
+      const Cell::Kind kind = cell.kind;
+      if (kind == Cell::Kind::kAbsent || (skips_nulls && header_.lacks(cell))) continue;
+      const schema::Property& property = binding.type->properties[index];
+      if (binding.has_aliases && assigned(index) != nullptr)
+        return fatal(binding.unknown_column(header_.fields[column]));
+      auto& [position, value] = out_.assigned.emplace_back();
+      position = index;
+      // Parquet and Arrow hold a document as its text.
+      if (property.type.kind == columnar::ScalarKind::json && cell.kind == Cell::Kind::kString &&
+          !header_.is_json)
+        cell.kind = Cell::Kind::kQuoted;
+      auto problem = read_cell(cell, columns_[column], property.type, row_.line, warnings_, value);
+      cell.kind = kind;
+      if (problem) {
+        problem->message = binding.type->name + '.' + property.name + ": " + problem->message;
+        return fault_at(column, *problem);
+      }
+    }
+    return std::nullopt;
+  }
+
+  Fault store_labels() {
+    const std::size_t column = header_.labels.front();
+    const std::optional<std::size_t> index = target_->binding.label_property;
+    if (!index) {
+      const std::string& name = header_.fields[column].column;
+      if (other_labels_.empty() || warnings_.has("extra_labels", name)) return std::nullopt;
+      warnings_.add({.kind = "extra_labels",
+                     .message = "the label " + excerpt_of(other_labels_.front()) +
+                                " was not stored; to keep it, add \"labels: [String]?\" to " +
+                                out_.type().name,
+                     .line = row_.line,
+                     .column = name});
+      return std::nullopt;
+    }
+    const columnar::PropertyType& type = out_.type().properties[*index].type;
+    const bool is_list = type.shape == columnar::Shape::list;
+    if (other_labels_.empty() && (type.nullable || !is_list)) return std::nullopt;
+    Value& value = out_.assigned.emplace_back(*index, Value()).second;
+    if (is_list) {
+      value = Value::List(other_labels_.begin(), other_labels_.end());
+      return std::nullopt;
+    }
+    const std::string text = join_words(other_labels_, ";");
+    const auto problem = read_cell({.kind = Cell::Kind::kString, .text = text}, columns_[column],
+                                   type, row_.line, warnings_, value);
+    return problem ? Fault(fault_at(column, *problem)) : std::nullopt;
+  }
+
+  Fault make_key(std::string& key) const {
+    const schema::RecordType& type = out_.type();
+    const columnar::PropertyType id_type;
+    const Value from(out_.from);
+    const Value to(out_.to);
+    std::vector<columnar::KeyMember> members;
+    std::string_view field;
+    for (const schema::Member& member : type.key) {
+      if (member.kind != schema::Member::Kind::property) {
+        members.push_back({&id_type, member.kind == schema::Member::Kind::source ? &from : &to});
+        continue;
+      }
+      const schema::Property& property = type.properties[member.property];
+      field = property.name;
+      members.push_back({&property.type, assigned(member.property)});
+      if (members.back().value != nullptr) continue;
+      return cell_error(
+          table_.file, row_, field, {},
+          cell_problem("the row lacks a member of its key", columnar::to_string(property.type)));
+    }
+    Result<std::string> text = columnar::key_text(members);
+    if (!text)
+      return cell_error(table_.file, row_, field, {},
+                        cell_problem(text.error().message(), "a key"));
+    key = *std::move(text);
+    return std::nullopt;
+  }
+
+  Fault identify() {
+    const ColumnBinding& binding = target_->binding;
+    std::string id;
+    if (binding.identity != kNoColumn) id = cell_text(row_.cells[binding.identity], buffer_);
+    if (binding.type->is_keyed()) {
+      const std::string given = id;
+      if (Fault fault = make_key(id)) return fault;
+      if (!given.empty() && given != id) {
+        return fault_at(binding.identity,
+                        cell_problem("the id of a keyed row is the text of its key", excerpt_of(id),
+                                     "if edges refer to this column, name it with --id-column; "
+                                     "otherwise use --skip-column or --rename"));
+      }
+    } else if (!id.empty()) {
+      out_.id = id;
+    }
+    return binding.translates_ids ? remember(std::move(id)) : std::nullopt;
+  }
+
+  Fault remember(std::string id) {
+    constexpr std::size_t kEntryBytes = 96;
+    const std::string_view given = cell_id(row_.cells[header_.id], buffer_);
+    if (given.empty()) return std::nullopt;
+    if (ids_.is_read_as_key[static_cast<std::size_t>(out_.node_type -
+                                                     schema_.node_types().data())]) {
+      return fatal(column_error(ErrorCode::bad_request,
+                                "the id column is not the key of " + out_.type().name +
+                                    ", and edges to this type were read before it",
+                                header_.fields[header_.id].column, "list the node files first"));
+    }
+    ids_.bytes += kEntryBytes + given.size() + id.size();
+    if (ids_.bytes > ids_.bytes_max) {
+      return fatal(column_error(
+          ErrorCode::resource_limit, "the ids of the nodes do not fit in memory",
+          header_.fields[header_.id].column, "raise --memory, or make this column the key"));
+    }
+    auto& translation = ids_.translations[out_.node_type][header_.fields[header_.id].space];
+    if (translation.emplace(given, std::move(id)).second) return std::nullopt;
+    load::ValueProblem problem = cell_problem("an earlier node has the same id", "a unique id");
+    problem.code = ErrorCode::key_conflict;
+    return fault_at(header_.id, problem);
+  }
+
+  const schema::Schema& schema_;
+  const TypedTable& table_;
+  const TableHeader& header_;
+  ImportIds& ids_;
+  const Columns& columns_;
+  load::Warnings& warnings_;
+  std::map<const schema::RecordType*, Target> targets_;
+  std::map<std::string, const schema::NodeType*> label_types_;
+  Target* target_ = nullptr;
+  std::vector<std::string> names_;
+  /// The names that selected `target_`, and those of them that are not its type.
+  std::vector<std::string> last_names_;
+  std::vector<std::string> other_labels_;
+  Row row_;
+  load::LoadRow out_;
+  std::string buffer_;
+  bool is_fatal_ = false;
+};
+
+}  // namespace
+
+Status map_typed_rows(const schema::Schema& schema, const TypedTable& table, ImportIds& ids,
+                      Chunk& chunk, const MappedRows& out, load::Warnings& warnings) {
+  return TypedRows(schema, table, ids, chunk.columns(), warnings).run(chunk, out);
+}
+
+}  // namespace braid::tabular

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// Detects the compression, format and encoding of an input, and opens its reader.
+// Layer: input.
+// Threads: one at a time.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/env/env.h"
+#include "formats/input/jsonl_reader.h"
+#include "formats/input/tabular/csv/series.h"
+#include "formats/input/tabular/table_source.h"
+#include "formats/input/warnings.h"
+
+namespace braid::tabular {
+
+struct Input {
+  std::string name;
+  /// The decompressed bytes. A reader need not read them to the end.
+  load::ByteSource bytes;
+  InputOptions options = {};
+  /// A file that holds the same bytes; empty if there is none.
+  std::string path = {};
+  /// The property names of the input's type, if it is known. They help to find the header.
+  /// Finding the type can be costly, so readers ask only when the answer matters.
+  std::function<std::vector<std::string>()> known_columns = [] {
+    return std::vector<std::string>();
+  };
+  std::size_t record_bytes_max = load::kRecordBytesMax;
+  /// What a reader may use for buffers.
+  std::uint64_t memory_bytes = std::uint64_t{256} << 20U;
+  /// Of the lists and objects of one row.
+  std::uint64_t elements_max = UINT64_MAX;
+};
+
+/// Reads the first bytes, to recognise compression whatever the name.
+Result<Input> input_of(LoadSource source);
+
+/// One of the two is set.
+struct OpenedInput {
+  std::unique_ptr<TableSource> table = {};
+  /// Records for load::JsonlReader, in UTF-8.
+  load::ByteSource records = {};
+};
+
+/// Opens the inputs of one load in order. A CSV file without a header can continue the one before.
+class InputOpener {
+ public:
+  explicit InputOpener(env::Env& env) : env_(env) {}
+  /// Optional. With all sources announced, a CSV file can also take the header of a later file: a
+  /// shell may sort `a_1.csv` before `a.csv` or `a_header.csv`.
+  void announce(std::span<const LoadSource> sources);
+  /// `warnings` outlives the result, and may grow while it is read.
+  Result<OpenedInput> open(Input input, load::Warnings& warnings);
+
+ private:
+  Status read_later_header(const Input& input);
+
+  env::Env& env_;
+  /// The announced sources that have a path, without their `read`.
+  std::vector<LoadSource> files_;
+  std::vector<csv::Series> series_;
+};
+
+}  // namespace braid::tabular

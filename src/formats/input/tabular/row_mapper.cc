@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/row_mapper.h"
+
+#include <string>
+
+#include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/input_mapper.h"
+
+namespace braid::tabular {
+
+struct RowMapper::State {
+  std::unique_ptr<InputMapper> mapper;
+  std::string file;
+};
+
+RowMapper::RowMapper(const schema::Schema& schema) : state_(std::make_unique<State>()) {
+  state_->mapper =
+      schema.is_schemaless() ? make_schemaless_mapper(schema) : make_typed_mapper(schema);
+}
+
+RowMapper::~RowMapper() = default;
+
+Status RowMapper::begin(Input& input) {
+  state_->file = input.name;
+  const Status begun = state_->mapper->begin(input);
+  return begun ? begun : naming_file(begun.error(), state_->file);
+}
+
+Result<bool> RowMapper::prepare(Chunk& first, load::Warnings& warnings) {
+  const Result<bool> is_parallel = state_->mapper->prepare(first, warnings);
+  if (is_parallel) return *is_parallel;
+  Error error = naming_file(is_parallel.error(), state_->file);
+  // JSON has no header, so the first row is at fault.
+  Row row;
+  if (!first.is_json() || !first.next(row)) return error;
+  return row.fault ? *row.fault : error.with("line", row.line).with("byte", row.byte);
+}
+
+Status RowMapper::map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings) {
+  const Status mapped = state_->mapper->map(chunk, out, warnings);
+  return mapped ? mapped : naming_file(mapped.error(), state_->file);
+}
+
+bool RowMapper::has_implied_label() const { return state_->mapper->has_implied_label(); }
+
+}  // namespace braid::tabular

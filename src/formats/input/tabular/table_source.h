@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+// An input as rows of cells, whatever its file format. A source is read in order, one chunk at a
+// time; its chunks are then decoded in parallel.
+// Layer: input.
+// Threads: one at a time for a source, and one at a time for each chunk.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/value/type.h"
+#include "braid/input.h"
+#include "braid/result.h"
+#include "braid/value.h"
+
+namespace braid::tabular {
+
+struct Cell {
+  enum class Kind : std::uint8_t {
+    kAbsent,  ///< a member that this JSON object does not have
+    kNull,
+    kText,    ///< an unquoted CSV field
+    kQuoted,  ///< a quoted CSV field, unescaped
+    kString,  ///< a string of a format that has types, unescaped
+    kJson,    ///< the text of a JSON number, boolean, array or object
+    kValue,   ///< any other value of Parquet or Arrow
+  };
+  Kind kind = Kind::kAbsent;
+  /// UTF-8. Valid until the chunk's next row is read.
+  std::string_view text = {};
+  Value value = {};
+  /// Spaces around an unquoted CSV field were removed.
+  bool is_trimmed = false;
+};
+
+struct Column {
+  /// As the file spells it. Empty if the file has no header.
+  std::string name;
+  /// Set if the file declares it.
+  std::optional<columnar::PropertyType> type = {};
+  /// The input's options, with the decimal mark and date order that were detected.
+  ValueOptions values = {};
+  /// No decimal mark was detected, and in this file 1.234 may mean 1234.
+  bool may_group_with_point = false;
+  /// Whether a detected decimal comma may instead separate the elements of a list, as in "3,10".
+  enum class Comma : std::uint8_t { kDecimal, kDoubtful, kUnlikely };
+  Comma comma = Comma::kDecimal;
+  /// Some of the first values are numbers with a comma.
+  bool has_commas = false;
+  /// The value comes from the name of a directory.
+  bool is_partition = false;
+  /// Set if the cells show less than the file says: timestamps are in UTC, and nested values are
+  /// JSON text. Each cell but null then has a `value`, to which this gives its own zones back.
+  std::function<Value(const Value&)> restore = {};
+};
+using Columns = std::vector<Column>;
+
+struct Row {
+  /// One for each column of the chunk, unless there is a fault.
+  std::vector<Cell> cells;
+  /// Where the row begins, from 1. In Parquet and Arrow, the number of the row.
+  std::uint64_t line = 1;
+  std::uint64_t byte = 0;
+  /// Set, with `file` and `line`, if only this row is malformed.
+  std::optional<Error> fault;
+};
+
+/// About 256 KiB of an input. It must not outlive its source.
+class Chunk {
+ public:
+  Chunk() = default;
+  Chunk(const Chunk&) = delete;
+  Chunk& operator=(const Chunk&) = delete;
+  virtual ~Chunk() = default;
+
+  /// The same for all chunks of a source, except in JSON.
+  virtual const Columns& columns() = 0;
+  /// Returns false after the last row. An error ends the load.
+  virtual Result<bool> next(Row& row) = 0;
+  /// BadRow::text of the row that next() has just returned.
+  virtual std::string text_of(const Row& row) = 0;
+  /// Returns to the first row, or returns false if it cannot. Chunks with text cells can.
+  virtual bool rewind() { return false; }
+  /// Whether the rows are JSON objects, whose members may differ.
+  virtual bool is_json() const { return false; }
+};
+
+class TableSource {
+ public:
+  TableSource() = default;
+  TableSource(const TableSource&) = delete;
+  TableSource& operator=(const TableSource&) = delete;
+  virtual ~TableSource() = default;
+
+  /// Returns null at the end. An input with columns but no rows has one empty chunk.
+  virtual Result<std::unique_ptr<Chunk>> next() = 0;
+  /// BadRow::header.
+  virtual std::string header() const { return {}; }
+  /// 0 unless the rows are CSV.
+  virtual char delimiter() const { return 0; }
+};
+
+}  // namespace braid::tabular

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/output/export_table.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/util/similar_name.h"
+#include "base/value/document_text.h"
+#include "storage/table/schemaless_row.h"
+
+namespace braid::engine {
+
+Status check_export_types(const ExportOptions& options, const schema::Schema& schema) {
+  if (schema.is_schemaless()) return Unit{};
+  for (const std::string& name : options.types) {
+    if (schema.node_type(name) != nullptr || schema.edge_type(name) != nullptr) continue;
+    std::vector<std::string_view> names;
+    for (const schema::NodeType& type : schema.node_types()) names.push_back(type.name);
+    for (const schema::EdgeType& type : schema.edge_types()) names.push_back(type.name);
+    const Error error =
+        Error(ErrorCode::bad_request, "the schema has no such type").with("type", name);
+    return base::suggesting(error, name, names, std::identity());
+  }
+  return Unit{};
+}
+
+ExportTable::ExportTable(const table::Image& image, const schema::RecordType& type,
+                         std::vector<std::string> labels)
+    : image_(image.uncached()),
+      type_(&type),
+      edge_(image.schema().edge_type(type.id)),
+      labels_(std::move(labels)) {}
+
+Result<std::vector<ExportTable>> ExportTable::select(const table::Image& image,
+                                                     const ExportOptions& options) {
+  const schema::Schema& schema = image.schema();
+  BRAID_TRY(check_export_types(options, schema));
+  std::vector<ExportTable> tables;
+  const auto add = [&](const schema::RecordType& record) {
+    if (record.is_schemaless) {
+      tables.emplace_back(image, record, options.types);
+    } else if (options.types.empty() || std::ranges::count(options.types, record.name) > 0) {
+      tables.emplace_back(image, record, std::vector<std::string>());
+    }
+  };
+  for (const schema::NodeType& node : schema.node_types()) add(node);
+  for (const schema::EdgeType& edge : schema.edge_types()) {
+    if (&edge == schema.tables_of(edge).data()) add(edge);
+  }
+  return tables;
+}
+
+Result<ExportTable> ExportTable::named(const table::Image& image, const std::string& name) {
+  const schema::Schema& schema = image.schema();
+  // The name of one table of an edge type stands for the type.
+  const schema::EdgeType* const edge = schema.edge_type(name);
+  BRAID_ASSIGN(const auto tables, select(image, {{edge != nullptr ? edge->name : name}}));
+  if (tables.size() == 1) return tables.front();
+  if (schema.is_schemaless()) {
+    BRAID_ASSIGN(const bool has_edges, tables.back().has_rows());
+    if (!has_edges) return tables.front();
+    BRAID_ASSIGN(const bool has_nodes, tables.front().has_rows());
+    if (!has_nodes) return tables.back();
+  }
+  return Error(ErrorCode::bad_request, schema.is_schemaless()
+                                           ? "a label and an edge type have this name"
+                                           : "a node type and an edge type have this name")
+      .with("type", name)
+      .with("remedy", "export it to a directory, or as JSON Lines");
+}
+
+Result<bool> ExportTable::has_rows() const {
+  bool is_found = false;
+  const Status scanned = scan_stored([&](const table::RowImage&, const schema::EdgeType*) {
+    is_found = true;
+    return Status(Error(ErrorCode::cancelled, "a row exists"));
+  });
+  if (!is_found) BRAID_TRY(scanned);
+  return is_found;
+}
+
+std::string ExportTable::file_stem() const {
+  const char* const kind = is_edge() ? "edges" : "nodes";
+  if (type_->is_schemaless) return kind;
+  const schema::Schema& schema = image_.schema();
+  const bool is_shared =
+      schema.node_type(type_->name) != nullptr && schema.edge_type(type_->name) != nullptr;
+  return is_shared ? type_->name + "." + kind : type_->name;
+}
+
+std::vector<ExportTable::Column> ExportTable::columns() const {
+  std::vector<Column> list;
+  const auto add_system = [&](const std::string& name) {
+    list.push_back({type_->property_index(name) ? "@" + name : name});
+  };
+  add_system("id");
+  if (is_edge()) {
+    add_system("src");
+    add_system("dst");
+  }
+  for (const schema::Property& property : type_->properties)
+    list.push_back({property.name, property.type});
+  if (is_edge() && edge_->table_count > 1) {
+    list.push_back({"@from_type"});
+    list.push_back({"@to_type"});
+  }
+  return list;
+}
+
+Status ExportTable::scan_stored(
+    const std::function<Status(const table::RowImage&, const schema::EdgeType*)>& visit,
+    const Start& start) const {
+  const std::size_t count = is_edge() ? edge_->table_count : 1;
+  for (std::size_t i = start.table; i < count; ++i) {
+    const schema::EdgeType* const edge =
+        is_edge() ? &image_.schema().tables_of(*edge_)[i] : nullptr;
+    const auto visit_selected = [&](const table::StoredRow& stored) -> Status {
+      if (!labels_.empty() && !table::has_label_or_type(stored.row, labels_)) return Unit{};
+      return visit(stored.row, edge);
+    };
+    BRAID_TRY(image_.scan(edge != nullptr ? edge->id : type_->id, visit_selected,
+                          i == start.table ? start.id : ""));
+  }
+  return Unit{};
+}
+
+Status ExportTable::scan(const std::function<Status(std::span<const Value>)>& visit) const {
+  return scan_from({}, [&](std::span<const Value> row, std::size_t) { return visit(row); });
+}
+
+Status ExportTable::scan_from(
+    const Start& start,
+    const std::function<Status(std::span<const Value>, std::size_t)>& visit) const {
+  std::vector<Value> values;
+  const schema::EdgeType* const first =
+      is_edge() ? image_.schema().tables_of(*edge_).data() : nullptr;
+  const auto visit_values = [&](const table::RowImage& row, const schema::EdgeType* edge) {
+    values.clear();
+    values.emplace_back(row.id);
+    if (edge != nullptr) {
+      values.emplace_back(row.src);
+      values.emplace_back(row.dst);
+    }
+    values.insert(values.end(), row.values.begin(), row.values.end());
+    if (edge != nullptr && edge->table_count > 1) {
+      values.emplace_back(image_.schema().from_type(*edge).name);
+      values.emplace_back(image_.schema().to_type(*edge).name);
+    }
+    return visit(values, static_cast<std::size_t>(edge - first));
+  };
+  return scan_stored(visit_values, start);
+}
+
+std::string ExportTable::json_text(const Value& value) const {
+  std::string text;
+  (type_->is_schemaless ? columnar::append_extended_json : columnar::append_plain_json)(text,
+                                                                                        value);
+  return text;
+}
+
+}  // namespace braid::engine

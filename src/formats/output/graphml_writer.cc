@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+// GraphML declares all attributes before the first node, so the rows are scanned twice.
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <unordered_set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "formats/output/buffered_sink.h"
+#include "formats/output/field_text.h"
+#include "formats/output/writers.h"
+#include "storage/table/schemaless_row.h"
+
+namespace braid::engine {
+namespace {
+
+/// The length of the first character if XML 1.0 cannot hold it, otherwise 0.
+std::size_t non_xml_bytes(std::string_view text) {
+  const char c = text.front();
+  if (c == '\xEF') return text.starts_with("\uFFFE") || text.starts_with("\uFFFF") ? 3 : 0;
+  return static_cast<unsigned char>(c) < 0x20 && c != '\t' && c != '\n' && c != '\r' ? 1 : 0;
+}
+
+/// Percent-encodes what XML cannot hold, so that different names stay different.
+std::string percent_encoded(std::string_view name) {
+  std::string out;
+  std::size_t encoded_end = 0;
+  for (std::size_t i = 0; i < name.size(); ++i) {
+    encoded_end = std::max(encoded_end, i + (name[i] == '%' ? 1 : non_xml_bytes(name.substr(i))));
+    if (i < encoded_end) {
+      out += fmt::format("%{:02X}", static_cast<unsigned char>(name[i]));
+    } else {
+      out += name[i];
+    }
+  }
+  return out;
+}
+
+std::string_view graphml_type(const Value& value) {
+  if (value.is<bool>()) return "boolean";
+  if (value.is<float>() || value.is<double>()) return "double";
+  if (const auto* const number = value.as<std::uint64_t>())
+    return std::in_range<std::int64_t>(*number) ? "long" : "string";
+  const bool is_integer =
+      value.is<std::int32_t>() || value.is<std::uint32_t>() || value.is<std::int64_t>();
+  return is_integer ? "long" : "string";
+}
+
+void for_each_attribute(const ExportTable& rows, const table::RowImage& row,
+                        const std::function<void(const std::string&, const Value&)>& visit) {
+  const schema::RecordType& type = rows.type();
+  visit("@type", table::shown_type_name(type, row));
+  if (type.is_schemaless) {
+    const Value::Object& properties = table::schemaless_properties(row);
+    for (std::size_t i = 0; i < properties.names.size(); ++i) {
+      const std::string& name = properties.names[i];
+      visit(name.starts_with('@') ? "@" + name : name, properties.values[i]);
+    }
+    return;
+  }
+  for (std::size_t i = 0; i < row.values.size(); ++i) {
+    if (row.values[i].is_null()) continue;
+    if (type.properties[i].type.kind == columnar::ScalarKind::json) {
+      visit(type.properties[i].name, rows.json_text(row.values[i]));
+    } else {
+      visit(type.properties[i].name, row.values[i]);
+    }
+  }
+}
+
+class GraphmlWriter {
+ public:
+  GraphmlWriter(const table::Image& image, const ExportOptions& options, const ExportSink& sink)
+      : image_(image), types_(options.types), out_(sink) {}
+
+  std::uint64_t replaced_characters() const { return replaced_; }
+
+  Status write() {
+    BRAID_ASSIGN(tables_, ExportTable::select(image_, {types_}));
+    if (!types_.empty()) BRAID_TRY(select_endpoints());
+    BRAID_TRY(
+        out_.append("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
+                    "<graphml xmlns=\"http://graphml.graphdrawing.org/xmlns\">\n"));
+    BRAID_TRY(write_rows(&GraphmlWriter::append_new_keys));
+    BRAID_TRY(out_.append("<graph edgedefault=\"directed\">\n"));
+    BRAID_TRY(write_rows(&GraphmlWriter::append_element));
+    BRAID_TRY(out_.append("</graph>\n</graphml>\n"));
+    return out_.flush();
+  }
+
+ private:
+  struct Element {
+    const ExportTable& rows;
+    const table::RowImage& row;
+    const schema::EdgeType* edge;
+  };
+
+  static std::string node_id(const schema::RecordType& type, std::string_view id) {
+    return type.is_schemaless ? percent_encoded(id) : type.name + ":" + percent_encoded(id);
+  }
+
+  /// Collects the endpoints of the selected edges, and adds all node types to tables_.
+  Status select_endpoints() {
+    const schema::Schema& schema = image_.schema();
+    std::vector<ExportTable> tables;
+    for (const schema::NodeType& type : schema.node_types())
+      tables.emplace_back(image_, type, std::vector<std::string>());
+    for (const ExportTable& rows : tables_) {
+      if (!rows.is_edge()) continue;
+      tables.push_back(rows);
+      BRAID_TRY(rows.scan_stored([&](const table::RowImage& row, const schema::EdgeType* edge) {
+        endpoints_.insert(node_id(schema.from_type(*edge), row.src));
+        endpoints_.insert(node_id(schema.to_type(*edge), row.dst));
+        return Status(Unit{});
+      }));
+    }
+    if (!endpoints_.empty()) tables_ = std::move(tables);
+    return Unit{};
+  }
+
+  bool is_selected_node(const schema::RecordType& type, const table::RowImage& row) const {
+    if (endpoints_.empty() || endpoints_.contains(node_id(type, row.id))) return true;
+    return type.is_schemaless ? table::has_label_or_type(row, types_)
+                              : std::ranges::count(types_, type.name) > 0;
+  }
+
+  Status write_rows(void (GraphmlWriter::*append)(const Element&)) {
+    for (const ExportTable& rows : tables_) {
+      BRAID_TRY(rows.scan_stored([&](const table::RowImage& row, const schema::EdgeType* edge) {
+        text_.clear();
+        if (edge != nullptr || is_selected_node(rows.type(), row))
+          (this->*append)({rows, row, edge});
+        return out_.append(text_);
+      }));
+    }
+    return Unit{};
+  }
+
+  void append_new_keys(const Element& element) {
+    const bool is_edge = element.edge != nullptr;
+    for_each_attribute(element.rows, element.row, [&](const std::string& name, const Value& value) {
+      const std::size_t number = keys_.size();
+      if (!keys_.try_emplace({is_edge, name, graphml_type(value)}, number).second) return;
+      text_ += fmt::format(R"(<key id="d{}" for="{}")", number, is_edge ? "edge" : "node");
+      append_xml_attribute("attr.name", name);
+      append_xml_attribute("attr.type", graphml_type(value));
+      text_ += "/>\n";
+    });
+  }
+
+  void append_element(const Element& element) {
+    const schema::EdgeType* const edge = element.edge;
+    if (edge == nullptr) {
+      text_ += "<node";
+      append_xml_attribute("id", node_id(element.rows.type(), element.row.id));
+    } else {
+      const schema::NodeType& from = image_.schema().from_type(*edge);
+      const schema::NodeType& to = image_.schema().to_type(*edge);
+      const std::string pair = edge->table_count > 1 ? from.name + ":" + to.name + ":" : "";
+      text_ += "<edge";
+      append_xml_attribute("id", edge->name + ":" + pair + percent_encoded(element.row.id));
+      append_xml_attribute("source", node_id(from, element.row.src));
+      append_xml_attribute("target", node_id(to, element.row.dst));
+    }
+    text_ += '>';
+    for_each_attribute(element.rows, element.row, [&](const std::string& name, const Value& value) {
+      text_ += fmt::format(R"(<data key="d{}">)",
+                           keys_.at({edge != nullptr, name, graphml_type(value)}));
+      append_escaped(field_text(value, {.blob_prefix = true}));
+      text_ += "</data>";
+    });
+    text_ += edge == nullptr ? "</node>\n" : "</edge>\n";
+  }
+
+  void append_xml_attribute(std::string_view name, std::string_view value) {
+    text_.append(" ").append(name).append("=\"");
+    append_escaped(value);
+    text_ += '"';
+  }
+
+  void append_escaped(std::string_view text) {
+    for (std::size_t i = 0; i < text.size(); ++i) {
+      if (const std::size_t bytes = non_xml_bytes(text.substr(i)); bytes > 0) {
+        text_ += "\uFFFD";
+        i += bytes - 1;
+        ++replaced_;
+        continue;
+      }
+      switch (text[i]) {
+        case '&': text_ += "&amp;"; break;
+        case '<': text_ += "&lt;"; break;
+        case '>': text_ += "&gt;"; break;
+        case '"': text_ += "&quot;"; break;
+        // XML parsers normalise literal white space.
+        case '\t': text_ += "&#9;"; break;
+        case '\n': text_ += "&#10;"; break;
+        case '\r': text_ += "&#13;"; break;
+        default: text_ += text[i];
+      }
+    }
+  }
+
+  const table::Image& image_;
+  const std::vector<std::string>& types_;
+  BufferedSink out_;
+  std::vector<ExportTable> tables_;
+  std::unordered_set<std::string> endpoints_;
+  /// The number of each key, by whether it is for edges, its name and its type.
+  std::map<std::tuple<bool, std::string, std::string_view>, std::size_t> keys_;
+  std::string text_;
+  std::uint64_t replaced_ = 0;
+};
+
+}  // namespace
+
+Status write_graphml(const table::Image& image, const ExportOptions& options,
+                     const ExportSink& sink, std::vector<std::string>& warnings) {
+  GraphmlWriter writer(image, options, sink);
+  BRAID_TRY(writer.write());
+  if (writer.replaced_characters() > 0) {
+    warnings.push_back(
+        fmt::format("characters that XML cannot hold were replaced by U+FFFD ({} in all); the "
+                    "other formats keep them",
+                    writer.replaced_characters()));
+  }
+  return Unit{};
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "formats/input/tabular/parquet/parquet_writer.h"
+#include "formats/output/arrow_batches.h"
+#include "formats/output/buffered_sink.h"
+#include "formats/output/field_text.h"
+#include "formats/output/writers.h"
+#include "storage/table/fragment.h"
+
+namespace braid::engine {
+namespace {
+
+bool is_json_column(const ExportTable::Column& column) {
+  return column.type.kind == columnar::ScalarKind::json;
+}
+
+class ArrowExport {
+ public:
+  explicit ArrowExport(const ExportTable& rows) : rows_(rows), batch_(rows) {}
+
+  Status write(columnar::arrow::Sink& sink) && {
+    if (batch_.is_stored_form()) {
+      BRAID_ASSIGN(const bool is_written, write_fragment(sink));
+      if (is_written) return Unit{};
+    }
+    BRAID_ASSIGN(writer_, columnar::arrow::IpcWriter::begin(sink, batch_.schema()));
+    BRAID_TRY(rows_.scan([this](std::span<const Value> row) { return append(row); }));
+    if (batch_.size() > 0) BRAID_TRY(end_batch());
+    return writer_->finish();
+  }
+
+ private:
+  /// A fragment also has checksums. Returns false if there are no rows, which it requires.
+  Result<bool> write_fragment(columnar::arrow::Sink& sink) const {
+    std::unique_ptr<table::FragmentWriter> writer;
+    BRAID_TRY(rows_.scan_stored([&](const table::RowImage& row, const schema::EdgeType*) -> Status {
+      if (writer == nullptr) {
+        BRAID_ASSIGN(writer, table::FragmentWriter::begin(sink, rows_.type(), rows_.is_edge()));
+      }
+      return writer->append({.row = row, .previous = {}, .stamp = {}, .removed = false});
+    }));
+    if (writer == nullptr) return false;
+    BRAID_TRY(writer->finish());
+    return true;
+  }
+
+  Status append(std::span<const Value> row) {
+    constexpr std::size_t kBatchRowsMax = 65'536;
+    BRAID_TRY(batch_.append(row));
+    return batch_.is_full(kBatchRowsMax) ? end_batch() : Status(Unit{});
+  }
+
+  Status end_batch() {
+    BRAID_ASSIGN(const auto batch, batch_.take());
+    return writer_->append(batch);
+  }
+
+  const ExportTable& rows_;
+  ArrowBatches batch_;
+  std::unique_ptr<columnar::arrow::IpcWriter> writer_;
+};
+
+}  // namespace
+
+Status write_arrow(const ExportTable& rows, const ExportSink& sink) {
+  BufferedSink out(sink);
+  BRAID_TRY(ArrowExport(rows).write(out));
+  return out.flush();
+}
+
+Status write_parquet(const ExportTable& rows, const ExportSink& sink) {
+  std::vector<tabular::ParquetColumn> columns;
+  for (const ExportTable::Column& column : rows.columns())
+    columns.push_back({column.name, column.type, rows.type().is_schemaless});
+  BRAID_ASSIGN(const auto writer, tabular::ParquetWriter::open(std::move(columns), sink));
+  BRAID_TRY(rows.scan([&](std::span<const Value> row) { return writer->add(row); }));
+  return writer->finish();
+}
+
+Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink,
+                 std::vector<std::string>& warnings) {
+  // Includes what a reader that detects the dialect could take for a delimiter or a comment.
+  constexpr std::string_view kSpecial = ",\"\r\n;\t|#";
+  const std::vector<ExportTable::Column> columns = rows.columns();
+  BufferedSink out(sink);
+  std::string line = for_excel ? "\xEF\xBB\xBF" : "";  // Excel needs it to read UTF-8
+  for (const ExportTable::Column& column : columns) {
+    if (&column != columns.data()) line += ',';
+    if (for_excel && looks_like_formula(column.name)) line += '\'';
+    line += column.name;
+  }
+  BRAID_TRY(out.append(line += "\r\n"));
+  // A load skips a row that repeats the header, unless it is quoted differently.
+  std::string header;
+  for (const auto& column : columns) header.append(header.empty() ? "" : ",").append(column.name);
+  bool has_formulas = false;
+  BRAID_TRY(rows.scan([&](std::span<const Value> row) {
+    line.clear();
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      if (i > 0) line += ',';
+      if (row[i].is_null()) continue;
+      std::string text = is_json_column(columns[i]) ? rows.json_text(row[i])
+                                                    : field_text(row[i], {.blob_prefix = true});
+      if (!columnar::is_numeric(columns[i].type.kind) && looks_like_formula(text)) {
+        has_formulas = true;
+        if (for_excel) text.insert(0, 1, '\'');
+      }
+      append_csv_field(line, text, kSpecial);
+    }
+    if (const std::size_t comma = line.find(','); line == header && comma != std::string::npos)
+      line.insert(comma, 1, '"').insert(0, 1, '"');
+    return out.append(line += "\r\n");
+  }));
+  if (has_formulas && !for_excel) {
+    warnings.push_back(
+        fmt::format("some text in {} begins with =, +, - or @, which a spreadsheet runs as a "
+                    "formula; use the format csv-excel for spreadsheets",
+                    rows.file_stem()));
+  }
+  return out.flush();
+}
+
+}  // namespace braid::engine

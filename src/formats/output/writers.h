@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// The writers of the export formats.
+// Threads: any.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "formats/output/export_table.h"
+
+namespace braid::engine {
+
+Status write_arrow(const ExportTable& rows, const ExportSink& sink);
+Status write_parquet(const ExportTable& rows, const ExportSink& sink);
+Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink,
+                 std::vector<std::string>& warnings);
+/// Also writes the endpoints of the selected edges, whatever their types.
+Status write_graphml(const table::Image& image, const ExportOptions& options,
+                     const ExportSink& sink, std::vector<std::string>& warnings);
+
+}  // namespace braid::engine

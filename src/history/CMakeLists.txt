@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_layer(history DEPS base env columnar log state schema table fragments manifest commit LIBS fmt::fmt)

@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_layer(ir DEPS base columnar schema LIBS fmt::fmt)

@@ -1,4 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_layer(net DEPS base env columnar LIBS Boost::headers OpenSSL::SSL Threads::Threads fmt::fmt)
-# A client can trip an assertion in Beast 1.74 with a valid last chunk that arrives in pieces.
-target_compile_definitions(braid_net PRIVATE BOOST_DISABLE_ASSERTS)

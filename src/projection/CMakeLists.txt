@@ -1,3 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_layer(projection DEPS base env columnar log state schema table index search fragments manifest commit history
-  LIBS fmt::fmt)

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/datum/datum.h"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+#include "query/datum/budget.h"
+
+namespace braid::datum {
+
+std::string_view name_of(Type type) {
+  static constexpr std::array<std::string_view, 18> kNames = {
+      "Null",  "Boolean",   "Integer", "Integer",       "Float",        "String",
+      "Bytes", "List",      "Map",     "Node",          "Relationship", "Path",
+      "Date",  "LocalTime", "Time",    "LocalDateTime", "DateTime",     "Duration"};
+  return kNames[static_cast<std::size_t>(type)];
+}
+
+Box::~Box() {
+  if (budget != nullptr) budget->release(own_bytes);
+}
+
+Datum Datum::string(std::string text, Type type) {
+  auto box = std::make_shared<BoxOf<std::string>>(std::move(text));
+  box->total_bytes = box->own_bytes += box->value.size();
+  Datum out = view(box->value, type);
+  out.box_ = std::move(box);
+  return out;
+}
+
+void Datum::count_element(const Datum& element) {
+  box_->own_bytes += sizeof(Datum);
+  box_->total_bytes += element.total_bytes();
+  box_->depth = std::max(box_->depth, element.box_ ? element.box_->depth + 1 : 1);
+}
+
+Datum Datum::list(List elements) {
+  Datum out = boxed(Type::list, std::move(elements));
+  for (const Datum& element : out.elements()) out.count_element(element);
+  return out;
+}
+
+Datum Datum::path(List elements) {
+  Datum out = list(std::move(elements));
+  out.type_ = Type::path;
+  return out;
+}
+
+Datum Datum::map(Map entries) {
+  const auto same_key = [](const auto& a, const auto& b) { return a.first == b.first; };
+  const auto by_key = [](const auto& a, const auto& b) { return a.first < b.first; };
+  if (!std::is_sorted(entries.begin(), entries.end(), by_key)) {
+    std::stable_sort(entries.begin(), entries.end(), by_key);
+  }
+  entries.erase(entries.begin(), std::unique(entries.rbegin(), entries.rend(), same_key).base());
+  Datum out = boxed(Type::map, std::move(entries));
+  for (const auto& [key, value] : out.entries()) {
+    out.count_element(value);
+    out.box_->own_bytes += sizeof(std::string) + key.size();
+    out.box_->total_bytes += sizeof(std::string) + key.size();
+  }
+  return out;
+}
+
+const Datum* Datum::find(std::string_view key) const {
+  const Map& map = entries();
+  const auto at = std::partition_point(map.begin(), map.end(),
+                                       [&](const auto& entry) { return entry.first < key; });
+  return at != map.end() && at->first == key ? &at->second : nullptr;
+}
+
+std::uint64_t Datum::adopt(Budget& budget) const {
+  if (box_.use_count() != 1 || box_->budget != nullptr) return 0;
+  box_->budget = &budget;
+  std::uint64_t bytes = box_->own_bytes;
+  if (type_ == Type::list) {
+    for (const Datum& element : elements()) bytes += element.adopt(budget);
+  } else if (type_ == Type::map) {
+    for (const auto& entry : entries()) bytes += entry.second.adopt(budget);
+  }
+  return bytes;
+}
+
+Status Datum::charge_box(Budget& budget) const {
+  if (box_->depth > kDatumDepthMax) {
+    return Error(ErrorCode::resource_limit, "lists and maps are nested too deeply; flatten them")
+        .with("resource", "query_value_depth")
+        .with("limit", kDatumDepthMax);
+  }
+  if (box_->total_bytes > kDatumBytesMax) return budget.admit(box_->total_bytes);
+  BRAID_TRY(budget.hold(adopt(budget)));
+  return budget.step(box_->own_bytes / sizeof(Datum));
+}
+
+Error fault(std::string_view error_class, std::string_view reason, std::string message) {
+  return Error(ErrorCode::type_error, std::move(message),
+               {{"class", std::string(error_class)}, {"reason", std::string(reason)}});
+}
+
+Error wrong_type(std::string_view what, std::string_view expected, const Datum& actual) {
+  const std::string_view name = name_of(actual.type());
+  return fault("TypeError", "InvalidArgumentType",
+               fmt::format("{} expects {}, but got {} {}", what, expected,
+                           name.front() == 'I' ? "an" : "a", name));
+}
+
+}  // namespace braid::datum

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// The regular expressions of Cypher, which are those of java.util.regex. They are translated for
+// RE2, which takes linear time. What it cannot do as Java does is refused.
+// Two things are read as RE2 reads them, because released programs rely on them: `(?i)` covers all
+// letters, and `[[:alpha:]]` is a POSIX class.
+// Layer: datum. Threads: immutable.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "braid/result.h"
+
+namespace re2 {
+class RE2;
+}
+
+namespace braid::functions {
+
+class JavaPattern {
+ public:
+  /// Requires: valid UTF-8. Errors: `type_error`.
+  static Result<JavaPattern> compile(std::string_view source);
+
+  const std::string& source() const { return source_; }
+  /// Of the whole text. `type_error` if that depends on an anchor at a line end which RE2 does not
+  /// treat as Java does.
+  Result<bool> matches(std::string_view text) const;
+
+  /// The anchors that RE2 cannot test in every text.
+  struct Anchors {
+    /// `$` or `\Z` with more to match after it, which Java finds before a final line end.
+    bool has_inner_end = false;
+    /// Multiline anchors inside the pattern. RE2 knows only `\n` as a line end.
+    bool has_inner_line_start = false;
+    bool has_inner_line_end = false;
+    /// A multiline `^` that can be last. Java does not find it at the end of the text.
+    bool has_last_line_start = false;
+  };
+
+ private:
+  std::string source_;
+  std::shared_ptr<const re2::RE2> program_;
+  /// Set if the pattern has such anchors: it matches as if they held everywhere.
+  std::shared_ptr<const re2::RE2> unanchored_;
+  Anchors anchors_;
+};
+
+}  // namespace braid::functions

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/datum/functions/registry.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/core.h>
+
+#include "base/util/assert.h"
+#include "query/datum/kernel.h"
+
+namespace braid::functions {
+namespace {
+
+std::string lookup_key(std::string_view name) {
+  std::string key(name);
+  for (char& c : key) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  }
+  return key;
+}
+
+/// Applies a row function to batches.
+struct BatchFunction {
+  std::string label;
+  std::vector<TypeSet> types;
+  RowFunction compute;
+  Traits traits;
+
+  Result<Datum> compute_row(const Call& call) const {
+    constexpr std::size_t kTextBytesPerStep = 32;
+    bool has_null = false;
+    std::uint64_t steps = 1;
+    for (std::size_t i = 0; i < call.size; ++i) {
+      if (call[i].is_null()) {
+        has_null = true;
+      } else if (!is_in(call[i], types[i])) {
+        const std::string position = call.size > 1 ? fmt::format(" as argument {}", i + 1) : "";
+        return datum::wrong_type(label, describe(types[i]) + position, call[i]);
+      } else if (call[i].is(Type::string)) {
+        steps += call[i].text().size() / kTextBytesPerStep;
+      }
+    }
+    if (has_null && !traits.takes_null) return Datum();
+    BRAID_TRY(call.budget().step(steps));
+    return compute(call);
+  }
+
+  Result<Column> operator()(Columns arguments, std::size_t rows,
+                            datum::CallContext& context) const {
+    BRAID_ASSERT(arguments.size() <= types.size());
+    BRAID_ASSERT(arguments.size() + traits.optional >= types.size());
+    const bool is_constant = !traits.is_volatile &&
+                             std::all_of(arguments.begin(), arguments.end(),
+                                         [](const auto& column) { return column->is_constant(); });
+    if (!is_constant && traits.kernel != nullptr) {
+      if (auto column = traits.kernel(arguments, rows)) return *std::move(column);
+    }
+    Call call{label, context, arguments.size()};
+    std::array<Datum, Call::kArgumentsMax> scratch;
+    Column out;
+    if (!is_constant) out.reserve(rows);
+    for (std::size_t row = 0; row < rows; ++row) {
+      for (std::size_t i = 0; i < call.size; ++i)
+        call.arguments[i] = &borrow(*arguments[i], row, scratch[i]);
+      BRAID_ASSIGN(Datum value, compute_row(call));
+      BRAID_TRY(value.charge(context.budget));
+      if (is_constant) return Column::constant(std::move(value));
+      out.push_back(std::move(value));
+    }
+    return out;
+  }
+};
+
+const Registry& built_ins() {
+  static const Registry kRegistry = [] {
+    Registry registry;
+    for (const auto add : {add_aggregates, add_arithmetic, add_conversions, add_lists,
+                           add_mathematics, add_strings, add_temporals})
+      add(registry);
+    return registry;
+  }();
+  return kRegistry;
+}
+
+}  // namespace
+
+std::string describe(TypeSet types) {
+  std::vector<std::string> parts;
+  for (const auto& [group, text] : {std::pair<TypeSet, const char*>{kNumber, "a number"},
+                                    {kInteger, "an Integer"},
+                                    {kMoment, "a date or time"}}) {
+    if ((types & group) != group) continue;
+    parts.emplace_back(text);
+    types &= ~group;
+  }
+  for (unsigned bit = 1; bit <= static_cast<unsigned>(Type::duration); ++bit) {
+    if ((types >> bit & 1U) != 0)
+      parts.push_back(fmt::format("a {}", name_of(static_cast<Type>(bit))));
+  }
+  std::string text;
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    if (i > 0) text += i + 1 == parts.size() ? " or " : ", ";
+    text += parts[i];
+  }
+  return text;
+}
+
+Result<Datum> checked_integer(Wide value, std::string_view what, bool allows_natural) {
+  if (temporal::fits_64_bits(value)) return Datum::integer(static_cast<std::int64_t>(value));
+  if (allows_natural && value >> 64U == 0) return Datum::natural(static_cast<std::uint64_t>(value));
+  return integer_overflow(what);
+}
+
+Error integer_overflow(std::string_view what) {
+  return datum::fault("ArithmeticError", "IntegerOverflow",
+                      fmt::format("integer overflow: the result of {} does not fit into 64 bits; "
+                                  "use toFloat() for an approximate result",
+                                  what));
+}
+
+void Registry::scalar(std::string_view name, std::initializer_list<TypeSet> arguments,
+                      TypeSet result, RowFunction compute, Traits traits) {
+  BRAID_ASSERT(arguments.size() <= Call::kArgumentsMax);
+  std::string label =
+      traits.is_operator ? fmt::format("the operator {}", name) : fmt::format("{}()", name);
+  auto function = std::make_shared<const datum::Function>(datum::Function{
+      std::string(name), BatchFunction{std::move(label), arguments, std::move(compute), traits},
+      traits.is_volatile, traits.can_fail});
+  if (!traits.is_operator) names.emplace_back(function->name);
+  definitions[lookup_key(name)] = {std::move(function), nullptr, arguments,
+                                   arguments.size() - traits.optional, result};
+}
+
+void Registry::aggregate(std::initializer_list<TypeSet> arguments, TypeSet result,
+                         datum::AggregateFunction function) {
+  const auto shared = std::make_shared<const datum::AggregateFunction>(std::move(function));
+  names.emplace_back(shared->name);
+  definitions[lookup_key(shared->name)] = {nullptr, shared, arguments, arguments.size(), result};
+}
+
+const Definition* find(std::string_view name) {
+  const auto& definitions = built_ins().definitions;
+  const auto found = definitions.find(name);
+  return found == definitions.end() ? nullptr : &found->second;
+}
+
+std::vector<std::string_view> names() { return built_ins().names; }
+
+}  // namespace braid::functions

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// How the families of functions register themselves, and what they share. Internal to the layer.
+// Layer: datum. Threads: the registry is immutable once it is filled.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/temporal/calendar.h"
+#include "query/datum/functions/library.h"
+
+namespace braid::functions {
+
+using datum::Column;
+using datum::Datum;
+using datum::Type;
+using temporal::Wide;
+using Columns = std::span<const datum::ColumnPointer>;
+
+inline constexpr TypeSet kBoolean = type_set(Type::boolean);
+inline constexpr TypeSet kInteger = type_set(Type::integer, Type::natural);
+inline constexpr TypeSet kReal = type_set(Type::real);
+inline constexpr TypeSet kNumber = kInteger | kReal;
+inline constexpr TypeSet kString = type_set(Type::string);
+inline constexpr TypeSet kList = type_set(Type::list);
+inline constexpr TypeSet kMap = type_set(Type::map);
+inline constexpr TypeSet kDuration = type_set(Type::duration);
+inline constexpr TypeSet kMoment =
+    type_set(Type::date, Type::local_time, Type::time, Type::local_date_time, Type::date_time);
+/// What toString() accepts.
+inline constexpr TypeSet kPrintable = kBoolean | kNumber | kString | kMoment | kDuration;
+
+/// The least memory that a new string takes besides its text.
+inline constexpr std::size_t kStringOverheadBytes =
+    sizeof(Datum) + sizeof(datum::BoxOf<std::string>);
+
+inline bool is_in(const Datum& value, TypeSet types) {
+  return (type_set(value.type()) & types) != 0;
+}
+/// "a String or a List"
+std::string describe(TypeSet types);
+
+/// Requires: an integer or a natural.
+inline Wide wide_of(const Datum& value) {
+  return value.is(Type::natural) ? Wide{static_cast<std::uint64_t>(value.bits())} : value.bits();
+}
+/// The same, limited to 2^63 - 1: for positions and counts.
+inline std::int64_t clamped(const Datum& value) {
+  return value.is(Type::natural) ? INT64_MAX : value.bits();
+}
+Error integer_overflow(std::string_view what);
+/// Fails on overflow. A result may be a natural only if an operand was one.
+Result<Datum> checked_integer(Wide value, std::string_view what, bool allows_natural = false);
+/// toString() of a boolean, number or temporal value.
+std::string scalar_text(const Datum& value);
+
+/// The arguments of a scalar function for one row.
+struct Call {
+  static constexpr std::size_t kArgumentsMax = 3;
+
+  /// For messages: "size()" or "the operator +".
+  std::string_view label;
+  datum::CallContext& context;
+  std::size_t size = 0;
+  std::array<const Datum*, kArgumentsMax> arguments = {};
+
+  const Datum& operator[](std::size_t i) const { return *arguments[i]; }
+  datum::Budget& budget() const { return context.budget; }
+};
+
+using RowFunction = std::function<Result<Datum>(const Call& call)>;
+/// Computes a whole batch, or returns nullopt to leave it to the row function.
+using Kernel = std::optional<Column> (*)(Columns arguments, std::size_t rows);
+
+struct Traits {
+  /// How many of the last arguments may be left out.
+  std::size_t optional = 0;
+  Kernel kernel = nullptr;
+  /// Otherwise the result is null if any argument is.
+  bool takes_null = false;
+  bool is_volatile = false;
+  bool can_fail = true;
+  bool is_operator = false;
+};
+
+struct Registry {
+  void scalar(std::string_view name, std::initializer_list<TypeSet> arguments, TypeSet result,
+              RowFunction compute, Traits traits = {});
+  void aggregate(std::initializer_list<TypeSet> arguments, TypeSet result,
+                 datum::AggregateFunction function);
+
+  /// By lower-case name.
+  std::map<std::string, Definition, std::less<>> definitions;
+  /// As documented, without operators.
+  std::vector<std::string_view> names;
+};
+
+void add_aggregates(Registry& registry);
+void add_arithmetic(Registry& registry);
+void add_conversions(Registry& registry);
+void add_lists(Registry& registry);
+void add_mathematics(Registry& registry);
+void add_strings(Registry& registry);
+void add_temporals(Registry& registry);
+
+}  // namespace braid::functions

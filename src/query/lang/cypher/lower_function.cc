@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <fmt/core.h>
+
+#include "base/util/similar_name.h"
+#include "query/lang/cypher/inference.h"
+#include "query/lang/cypher/lowerer.h"
+
+namespace braid::cypher {
+namespace {
+
+/// A function that is an expression of the algebra.
+struct Intrinsic {
+  std::string_view name;
+  Expression::Kind kind;
+  TypeSet argument;
+  TypeSet result;
+  TypeSet elements = kAnyType;
+};
+
+constexpr Intrinsic kIntrinsics[] = {
+    {"coalesce", Expression::Kind::coalesce, kAnyType, kAnyType},
+    {"elementid", Expression::Kind::element_id, kNode | kEdge, kString},
+    {"endnode", Expression::Kind::target, kEdge, kNode},
+    {"exists", Expression::Kind::is_null, kAnyType, kBoolean},
+    {"id", Expression::Kind::row_id, kNode | kEdge, kAnyType},
+    {"keys", Expression::Kind::keys, kMapLike, kList, kString},
+    {"labels", Expression::Kind::labels, kNode, kList, kString},
+    {"properties", Expression::Kind::properties, kMapLike, kMap},
+    {"startnode", Expression::Kind::source, kEdge, kNode},
+    {"type", Expression::Kind::type_name, kEdge, kString}};
+
+Error unknown_function(const Term& term) {
+  if (term.name == "point" || term.name == "distance" || term.name.starts_with("point.")) {
+    return unsupported("a spatial function", "store coordinates as numbers", term.span);
+  }
+  std::vector<std::string_view> known = functions::names();
+  known.emplace_back("count");
+  for (const Intrinsic& intrinsic : kIntrinsics) known.push_back(intrinsic.name);
+  return base::suggesting(
+      semantic_error("UnknownFunction", "there is no function " + cited(term.name), term.span),
+      term.name, known, std::identity{});
+}
+
+}  // namespace
+
+Typed Lowerer::lower_call(const Term& term, const Scope& scope) {
+  const functions::Definition* definition = functions::find(term.name);
+  Typed out = definition == nullptr ? lower_intrinsic(term, scope)
+                                    : Typed{algebra::call(definition->scalar, {})};
+  if (definition != nullptr)
+    out.type = lower_arguments(term, *definition, scope, out.value.operands);
+  if (term.is_distinct) {
+    fail("InvalidAggregation", "DISTINCT is only allowed in an aggregate function", term.span);
+  }
+  if (is_in_aggregate_ && term.name == "rand") {
+    fail("NonConstantExpression",
+         "rand() cannot be used inside an aggregate; compute it in an earlier WITH", term.span);
+  }
+  return out;
+}
+
+Typed Lowerer::lower_intrinsic(const Term& term, const Scope& scope) {
+  if (std::ranges::count(kSearchFunctions, term.name) > 0)
+    return lower_search_function(term, scope);
+  const auto* intrinsic = std::ranges::find(kIntrinsics, term.name, &Intrinsic::name);
+  if (intrinsic == std::end(kIntrinsics)) {
+    check(unknown_function(term));
+    return {};
+  }
+  const std::size_t most = intrinsic->kind == Expression::Kind::coalesce ? SIZE_MAX : 1;
+  if (!check_arity(term.name, term.operands.size(), 1, most, term.span)) return {};
+  if (term.name == "exists") {
+    const Term& operand = *term.operands[0];
+    if (operand.kind == Term::Kind::pattern) return lower_query_term(operand, scope);
+    if (operand.kind != Term::Kind::property && operand.kind != Term::Kind::subscript) {
+      return fail("InvalidArgumentExpression",
+                  "exists() expects a property or a pattern; use IS NOT NULL", operand.span);
+    }
+  }
+  Expression out{.kind = intrinsic->kind};
+  StaticType any_operand = null_type();
+  for (const Term* operand : term.operands) {
+    Typed argument = lower_as(*operand, intrinsic->argument, cited(term.name), scope);
+    any_operand.include(argument.type);
+    out.operands.push_back(std::move(argument.value));
+  }
+  StaticType type{intrinsic->result, intrinsic->elements};
+  if (term.name == "coalesce") type = any_operand;
+  if (term.name == "id") type.inferred = {kString, 0, !schema_.is_schemaless()};
+  if (!schema_.is_schemaless()) {
+    if (term.name == "type") type = label_type(schema_, kEdge);
+    if (term.name == "labels") type = label_type(schema_, kNode).list();
+    reads_ids_ = reads_ids_ || term.name == "id";
+  }
+  if (term.name == "exists") out = algebra::unary(Expression::Kind::negation, std::move(out));
+  return {std::move(out), std::move(type)};
+}
+
+StaticType Lowerer::lower_arguments(const Term& term, const functions::Definition& definition,
+                                    const Scope& scope, std::vector<Expression>& out) {
+  if (!check_arity(term.name, term.operands.size(), definition.required,
+                   definition.arguments.size(), term.span))
+    return {};
+  std::vector<Typed> arguments;
+  for (std::size_t index = 0; index < term.operands.size(); ++index) {
+    const Term& operand = *term.operands[index];
+    const TypeSet wanted = definition.arguments[index];
+    arguments.push_back(wanted == kBoolean ? Typed{lower_condition(operand, scope)}
+                                           : lower_as(operand, wanted, cited(term.name), scope));
+  }
+  if (term.name == "ends with" || term.name == "contains" || term.name == "=~")
+    expect_texts(arguments[0], arguments[1], term.name == "=~", term.span);
+  std::vector<StaticType> types;
+  for (Typed& argument : arguments) {
+    out.push_back(std::move(argument.value));
+    types.push_back(std::move(argument.type));
+  }
+  return result_type(term.name, definition.result, types);
+}
+
+bool Lowerer::check_arity(std::string_view name, std::size_t count, std::size_t least,
+                          std::size_t most, SourceSpan span) {
+  if (count >= least && count <= most) return true;
+  const std::size_t bound = count < least ? least : most;
+  const std::string_view qualifier = least == most ? "" : count < least ? "at least " : "at most ";
+  fail("InvalidNumberOfArguments",
+       fmt::format("{} takes {}{} argument{}, but got {}", cited(name), qualifier, bound,
+                   bound == 1 ? "" : "s", count),
+       span);
+  return false;
+}
+
+}  // namespace braid::cypher

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "base/util/similar_name.h"
+#include "query/lang/cypher/lowerer.h"
+
+namespace braid::cypher {
+namespace {
+
+struct BuiltInProcedure {
+  std::string_view name;
+  std::string_view result;
+  TypeSet owners;
+  Expression::Kind accessor;
+};
+
+constexpr BuiltInProcedure kBuiltInProcedures[] = {
+    {"db.labels", "label", kNode, Expression::Kind::labels},
+    {"db.relationshipTypes", "relationshipType", kEdge, Expression::Kind::type_name},
+    {"db.propertyKeys", "propertyKey", kNode | kEdge, Expression::Kind::keys}};
+
+TypeSet accepted_types(Procedure::Type type) {
+  switch (type) {
+    case Procedure::Type::kBool: return kBoolean;
+    case Procedure::Type::kInteger: return kInteger;
+    case Procedure::Type::kFloat:
+    case Procedure::Type::kNumber: return kInteger | kFloat;
+    case Procedure::Type::kString: return kString;
+    case Procedure::Type::kList: return kList;
+    case Procedure::Type::kMap: return kMapLike;
+    case Procedure::Type::kAny: break;
+  }
+  return kAnyType;
+}
+
+TypeSet field_types(const algebra::ProcedureSignature::Field& field) {
+  return field.type == datum::Type::null ? kAnyType : type_set(field.type);
+}
+
+}  // namespace
+
+ResultColumns Lowerer::lower_procedure(const Clause& clause, bool is_standalone, Scope& scope,
+                                       Relation& out) {
+  Relation inner;
+  Relation& target = clause.is_optional ? inner : out;
+  const auto registered = std::ranges::find(procedures_, clause.name, &Procedure::name);
+  const ResultColumns results =
+      registered == procedures_.end()
+          ? call_built_in(clause, scope, target)
+          : call_registered(clause, *registered, is_standalone, scope, target);
+  if (clause.has_star && !is_standalone) {
+    check(syntax_error("UnexpectedSyntax",
+                       "YIELD * requires that CALL is the only clause; list the results by name",
+                       clause.span));
+  }
+  ResultColumns columns = is_standalone && clause.items.empty() ? results : ResultColumns();
+  for (const Item& item : clause.items) {
+    const auto result = std::ranges::find(results, item.term->name, &ResultColumn::name);
+    if (result == results.end()) {
+      check(base::suggesting(
+          semantic_error("UndefinedVariable",
+                         cited(clause.name) + " has no result " + cited(item.term->name),
+                         item.term->span),
+          item.term->name, results, std::mem_fn(&ResultColumn::name)));
+      return {};
+    }
+    columns.push_back({item.name, result->variable});
+  }
+  for (const ResultColumn& column : columns) {
+    require_new(column.name, scope, clause.span);
+    scope.variables[column.name] = column.variable;
+  }
+  lower_where(clause.where, scope, target);
+  if (clause.is_optional) emit_apply(true, std::move(inner), out);
+  return columns;
+}
+
+ResultColumns Lowerer::call_registered(const Clause& clause,
+                                       const std::shared_ptr<const Procedure>& procedure,
+                                       bool is_standalone, const Scope& scope, Relation& out) {
+  algebra::ProcedureCall call{.procedure = procedure, .span = clause.span};
+  const std::size_t count = procedure->arguments.size();
+  if (!clause.has_parentheses) {
+    if (!is_standalone && count > 0) {
+      fail("InvalidArgumentPassingMode",
+           "pass the arguments of " + cited(clause.name) + " in parentheses", clause.span);
+    }
+    for (const Procedure::Field& field : procedure->arguments)
+      call.arguments.push_back(parameter(field.name));
+  } else if (check_arity(clause.name, clause.terms.size(), count, count, clause.span)) {
+    for (std::size_t index = 0; index < count; ++index) {
+      const Procedure::Field& field = procedure->arguments[index];
+      call.arguments.push_back(lower_as(*clause.terms[index], accepted_types(field.type),
+                                        "the argument " + cited(field.name), scope)
+                                   .value);
+    }
+  }
+  ResultColumns results;
+  for (const Procedure::Field& field : procedure->results) {
+    results.push_back({field.name, {call.slots.emplace_back(statement_.add_slot(field.name))}});
+  }
+  emit(out, std::move(call));
+  return results;
+}
+
+ResultColumns Lowerer::call_by_signature(const Clause& clause,
+                                         const algebra::ProcedureSignature& signature,
+                                         const Scope& scope, Relation& out) {
+  if (!check_arity(clause.name, clause.terms.size(), signature.required_arguments,
+                   signature.arguments.size(), clause.span)) {
+    return {};
+  }
+  algebra::ProcedureCall call{.span = clause.span, .built_in = &signature};
+  for (std::size_t index = 0; index < clause.terms.size(); ++index) {
+    const auto& field = signature.arguments[index];
+    const TypeSet wanted = field.type == datum::Type::real ? kInteger | kFloat : field_types(field);
+    call.arguments.push_back(
+        lower_as(*clause.terms[index], wanted, "the argument " + cited(field.name), scope).value);
+  }
+  ResultColumns results;
+  for (const auto& field : signature.results) {
+    call.slots.push_back(statement_.add_slot(field.name));
+    results.push_back({field.name, {call.slots.back(), {field_types(field)}}});
+  }
+  emit(out, std::move(call));
+  return results;
+}
+
+ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, Relation& out) {
+  for (const algebra::ProcedureSignature* signature : built_ins_) {
+    if (signature->name == clause.name) return call_by_signature(clause, *signature, scope, out);
+  }
+  if (std::ranges::count(kSearchProcedures, clause.name) > 0)
+    return call_search(clause, scope, out);
+  const auto* found = std::ranges::find(kBuiltInProcedures, clause.name, &BuiltInProcedure::name);
+  if (found == std::end(kBuiltInProcedures)) {
+    NameSet known(std::begin(kSearchProcedures), std::end(kSearchProcedures));
+    for (const BuiltInProcedure& procedure : kBuiltInProcedures) known.insert(procedure.name);
+    for (const auto& procedure : procedures_) known.insert(procedure->name);
+    for (const auto* signature : built_ins_) known.insert(signature->name);
+    const Error error = datum::fault("ProcedureError", "ProcedureNotFound",
+                                     "there is no procedure " + cited(clause.name));
+    check(base::suggesting(error.at(clause.span), clause.name, known, std::identity{}));
+    return {};
+  }
+  check_arity(clause.name, clause.terms.size(), 0, 0, clause.span);
+  const std::string result(found->result);
+  const Slot slot = statement_.add_slot(result);
+  if (schema_.is_schemaless()) {
+    algebra::Union all{{}, {slot}};
+    for (const TypeSet owner : {kNode, kEdge}) {
+      if ((found->owners & owner) != 0) all.branches.push_back(scan_names(owner, found->accessor));
+    }
+    Relation inner;
+    emit(inner, std::move(all));
+    emit(inner, algebra::Distinct{{slot}});
+    emit(inner, algebra::Sort{{algebra::Sort::Key{algebra::slot_value(slot)}}});
+    emit_apply(false, std::move(inner), out);
+  } else {
+    const NameSet names = found->accessor == Expression::Kind::keys
+                              ? declared_properties(schema_, {found->owners})
+                              : declared_labels(schema_, found->owners);
+    datum::Datum::List list;
+    for (const std::string_view name : names)
+      list.push_back(datum::Datum::string(std::string(name)));
+    emit(out, algebra::Unwind{{slot, algebra::literal(datum::Datum::list(std::move(list)))}});
+  }
+  return {ResultColumn{result, {slot, {kString}}}};
+}
+
+algebra::Union::Branch Lowerer::scan_names(TypeSet owner, Expression::Kind accessor) {
+  algebra::Match match;
+  Slot element = statement_.add_slot();
+  match.nodes.push_back({element});
+  if (owner == kEdge) {
+    match.nodes.push_back({statement_.add_slot()});
+    element = statement_.add_slot();
+    match.edges.push_back({element, match.nodes[0].slot, match.nodes[1].slot});
+  }
+  algebra::Union::Branch branch{{}, {statement_.add_slot()}};
+  emit(branch.relation, std::move(match));
+  emit(branch.relation,
+       algebra::Unwind{{branch.slots[0], algebra::unary(accessor, algebra::slot_value(element))}});
+  return branch;
+}
+
+}  // namespace braid::cypher

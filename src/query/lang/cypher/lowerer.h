@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checks a syntax tree and lowers it to the algebra in one pass. The first error is kept; after it,
+// expressions lower to null and the remaining clauses are skipped.
+// Layer: cypher. Threads: one thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "query/lang/cypher/errors.h"
+#include "query/lang/cypher/schema_names.h"
+#include "query/lang/cypher/scope.h"
+#include "query/lang/cypher/warnings.h"
+#include "query/plan/analysis.h"
+
+namespace braid::cypher {
+
+using algebra::Expression;
+using algebra::Relation;
+using algebra::Slot;
+
+struct Typed {
+  Expression value = {};
+  StaticType type = {};
+};
+
+struct ResultColumn {
+  std::string name;
+  Variable variable = {};
+  /// nullptr if it comes from `*` or YIELD.
+  const Term* term = nullptr;
+};
+using ResultColumns = std::vector<ResultColumn>;
+
+/// The slots of the elements of a PathSyntax.
+struct PathSlots {
+  algebra::Slots nodes;
+  algebra::Slots edges;
+  std::optional<Slot> path;
+};
+
+/// A Match while its conditions are added.
+struct PendingMatch {
+  algebra::Match match = {};
+  std::vector<PathSlots> paths = {};
+  /// The pattern declares the slots from `first` up to, but not including, `end`.
+  Slot first = 0;
+  Slot end = 0;
+  /// Conditions on named paths, which are built after the Match.
+  std::vector<Expression> path_conditions = {};
+};
+
+template <class Details>
+void emit(Relation& out, Details details) {
+  out.push_back(algebra::Operator{std::move(details)});
+}
+
+Expression let(Slot slot, Expression value, Expression body);
+Expression nested_relation(Expression::Kind kind, Relation relation, Slot slot = 0);
+Expression path_value(const PathSlots& slots);
+/// Defines the slot of the path, if it has a name.
+void emit_path(const PathSlots& slots, Relation& out);
+void emit_apply(bool is_optional, Relation inner, Relation& out);
+
+class Lowerer {
+ public:
+  Lowerer(const schema::Schema& schema,
+          std::span<const std::shared_ptr<const Procedure>> procedures,
+          algebra::ProcedureSignatures built_ins)
+      : schema_(schema), procedures_(procedures), built_ins_(built_ins) {}
+
+  Result<algebra::Statement> lower_statement(const SyntaxTree& tree);
+  const Warnings& warnings() const { return warnings_; }
+
+ private:
+  /// Where a query stands.
+  enum class Context : std::uint8_t { statement, importing_call, scoped_call, expression };
+
+  // lowerer.cc
+  void check(const Status& status);
+  Typed fail(std::string_view reason, std::string message, SourceSpan span);
+  void require(const StaticType& actual, TypeSet wanted, std::string_view what, SourceSpan span);
+  Slot next_slot() const { return static_cast<Slot>(statement_.slot_names.size()); }
+  Typed read(const Variable& variable);
+  const Variable* find_variable(std::string_view name, const Scope& scope, SourceSpan span);
+  Typed undefined(std::string_view name, const Scope& scope, SourceSpan span);
+  /// A new slot, which hides any variable of that name. An empty name declares no variable.
+  Slot declare(const std::string& name, const StaticType& type, Scope& scope);
+  void require_new(const std::string& name, const Scope& scope, SourceSpan span);
+  void count_expansion(std::size_t variables, SourceSpan span);
+  Expression parameter(const std::string& name);
+
+  // lower_query.cc
+  ResultColumns lower_query(const Query& query, const Scope* outer, Context context, Relation& out);
+  ResultColumns lower_branch(const Clauses& clauses, const Scope* outer, Context context,
+                             Relation& out);
+  void import_variables(const Clause& with, const Scope& outer, Scope& scope, Relation& out);
+  ResultColumns lower_clause(const Clause& clause, Scope& scope, Relation& out);
+  void lower_unwind(const Clause& clause, Scope& scope, Relation& out);
+  ResultColumns lower_subquery(const Clause& clause, Scope& scope, Relation& out);
+  void lower_where(const Term* where, const Scope& scope, Relation& out);
+  Typed lower_query_term(const Term& term, const Scope& scope);
+
+  // lower_procedure.cc
+  ResultColumns lower_procedure(const Clause& clause, bool is_standalone, Scope& scope,
+                                Relation& out);
+  ResultColumns call_registered(const Clause& clause,
+                                const std::shared_ptr<const Procedure>& procedure,
+                                bool is_standalone, const Scope& scope, Relation& out);
+  ResultColumns call_built_in(const Clause& clause, const Scope& scope, Relation& out);
+  ResultColumns call_by_signature(const Clause& clause,
+                                  const algebra::ProcedureSignature& signature, const Scope& scope,
+                                  Relation& out);
+  algebra::Union::Branch scan_names(TypeSet owner, Expression::Kind accessor);
+
+  // lower_search.cc
+  static constexpr std::string_view kSearchFunctions[] = {"search.matches", "search.bm25",
+                                                          "search.distance"};
+  static constexpr std::string_view kSearchProcedures[] = {"search.text", "search.vector",
+                                                           "search.hybrid"};
+  Typed lower_search_function(const Term& term, const Scope& scope);
+  ResultColumns call_search(const Clause& clause, const Scope& scope, Relation& out);
+  /// Adds the candidates to `rows` and returns their ranking. Argument `first` is the property.
+  Expression lower_search_arm(const Clause& clause, std::size_t first, Expression::Kind kind,
+                              const Term* options, const Scope& scope, Relation& rows);
+
+  // lower_projection.cc
+  ResultColumns lower_projection(const Clause& clause, Scope& scope, Relation& out);
+  ResultColumns list_columns(const Clause& clause, const Scope& scope, bool expands_star);
+  void project(ResultColumn& column, const Scope& scope, algebra::Project& out);
+  void lower_aggregation(ResultColumns& columns, const Scope& input, Scope& grouped, Relation& out);
+  void add_aggregates(const Term& term, const Scope& input, Scope& grouped,
+                      algebra::Aggregate& out);
+  void lower_order(const Clause& clause, const ResultColumns& columns, Scope& scope, Relation& out);
+  std::optional<Expression> lower_row_count(const Term* term, std::string_view keyword,
+                                            const Scope& scope);
+  void require_aliases(const Clause& clause);
+  const Variable* find_computed(const Term& term, const Scope& scope);
+  Typed reject_aggregate(const Term& term, const Scope& scope);
+
+  // lower_match.cc
+  std::vector<PathSlots> lower_match(const Clause& clause, Scope& scope, Relation& out);
+  Slot bind_element(const ElementSyntax& element, const StaticType& type, Scope& scope);
+  void bind_path(const PathSyntax& path, PathSlots& slots, Scope& scope);
+  void emit_match(const Clause& clause, PendingMatch& pending, const Scope& scope, Relation& out);
+  void add_node(const ElementSyntax& node, Slot slot, const Scope& scope, PendingMatch& pending);
+  void add_edge_conditions(const EdgeSyntax& edge, std::size_t index, const Scope& scope,
+                           PendingMatch& pending);
+  void add_filters(const ElementSyntax& element, const Variable& variable, bool is_list,
+                   const Scope& scope, PendingMatch& pending);
+  /// `first_read`: the size of `reads_` before the condition was lowered.
+  void add_condition(Expression condition, std::size_t first_read, PendingMatch& pending);
+  /// Of a label expression that joins plain names with `kind`; otherwise empty.
+  std::vector<std::string> plain_labels(const Term* labels, Term::Kind kind, TypeSet owners);
+  Expression label_condition(const Term& labels, Slot subject, TypeSet owners);
+
+  // lower_update.cc
+  void lower_create(const Clause& clause, Scope& scope, Relation& out);
+  PathSlots create_path(const PathSyntax& path, Scope& scope, algebra::Create& out);
+  algebra::Create::Element create_element(const ElementSyntax& element, TypeSet type, Scope& scope);
+  std::vector<std::string> written_labels(const Term* labels, TypeSet owner);
+  /// Replaces the value by a slot, which is computed for all rows before the next operator writes.
+  void compute_first(Expression& value, algebra::Project& out);
+  Expression written_properties(const Term& properties, const StaticType& owner,
+                                const Scope& scope);
+  void lower_merge(const Clause& clause, Scope& scope, Relation& out);
+  void lower_assignments(const std::vector<Assignment>& assignments, const Scope& scope,
+                         Relation& out);
+  void lower_delete(const Clause& clause, const Scope& scope, Relation& out);
+  void lower_for_each(const Clause& clause, const Scope& scope, Relation& out);
+
+  // lower_expression.cc
+  Typed lower(const Term& term, const Scope& scope);
+  Typed lower_as(const Term& term, TypeSet wanted, std::string_view what, const Scope& scope);
+  /// A boolean expression, which may be a pattern.
+  Expression lower_condition(const Term& term, const Scope& scope);
+  Typed lower_by_kind(const Term& term, const Scope& scope);
+  Typed lower_leaf(const Term& term, const Scope& scope);
+  Typed lower_collection(const Term& term, const Scope& scope);
+  Typed lower_map_projection(const Term& term, const Scope& scope);
+  Typed lower_access(const Term& term, const Scope& scope);
+  Typed lower_logic(Expression::Kind kind, const Term& term, const Scope& scope);
+  Typed lower_predicate(Expression::Kind kind, const Term& term, const Scope& scope);
+  Typed lower_comparison(const Term& term, const Scope& scope);
+  Typed lower_case(const Term& term, const Scope& scope);
+  Typed lower_label_test(const Term& term, const Scope& scope);
+  Typed lower_iteration(const Term& term, const Scope& scope);
+
+  // lower_operands.cc
+  /// Converts the operands of a comparison in a typed graph (stored_form.h), and prepares warnings
+  /// for those that cannot be. `comparison`: nothing for IN.
+  void align_operands(Typed& left, Typed& right, std::optional<datum::Comparison> comparison,
+                      SourceSpan span);
+  /// For STARTS WITH and its relatives.
+  void expect_texts(const Typed& left, const Typed& right, bool is_pattern, SourceSpan span);
+  /// `type`: that of the value, or with Expectation::is_list that of its elements.
+  void expect(Expectation expectation, const Expression& value, const StaticType& type);
+
+  // lower_function.cc
+  Typed lower_call(const Term& term, const Scope& scope);
+  Typed lower_intrinsic(const Term& term, const Scope& scope);
+  /// Returns the type of the result.
+  StaticType lower_arguments(const Term& term, const functions::Definition& definition,
+                             const Scope& scope, std::vector<Expression>& out);
+  bool check_arity(std::string_view name, std::size_t count, std::size_t least, std::size_t most,
+                   SourceSpan span);
+
+  const schema::Schema& schema_;
+  std::span<const std::shared_ptr<const Procedure>> procedures_;
+  algebra::ProcedureSignatures built_ins_;
+  algebra::Statement statement_;
+  std::optional<Error> error_;
+  std::map<std::string, std::size_t> parameters_;
+  /// The slot of every variable reference so far. The entries that an expression adds are its
+  /// dependencies, including those of its subqueries.
+  algebra::Slots reads_;
+  std::size_t query_terms_ = 0;
+  std::size_t expanded_variables_ = 0;
+  Variable case_subject_;
+  /// The variables that hold a part of a parameter, and so no node or relationship.
+  algebra::SlotSet parameter_slots_;
+  Warnings warnings_;
+  bool has_match_ = false;
+  bool reads_ids_ = false;
+  bool is_read_only_ = false;
+  bool is_in_aggregate_ = false;
+};
+
+}  // namespace braid::cypher

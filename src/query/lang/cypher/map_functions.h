@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations on maps and lists that some constructs lower to. They cannot be called by name.
+// Layer: cypher. Threads: pure functions.
+#pragma once
+
+#include "query/plan/expression.h"
+
+namespace braid::cypher {
+
+/// The entries of both maps; `overrides` wins. Null counts as an empty map.
+algebra::Expression merged_map(algebra::Expression base, algebra::Expression overrides);
+/// A map with one entry, whose key must evaluate to a string.
+algebra::Expression single_entry_map(algebra::Expression key, algebra::Expression value);
+/// A single value becomes a list of one. Lists and null stay.
+algebra::Expression as_list(algebra::Expression value);
+
+}  // namespace braid::cypher

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/lang/cypher/scope.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace braid::cypher {
+
+std::string describe(TypeSet types) {
+  std::string out;
+  types &= kBoolean | kInteger | kFloat | kString | kList | kMapLike | kPath | kTemporal;
+  for (unsigned number = 0; types != 0; ++number, types >>= 1U) {
+    if ((types & 1U) == 0) continue;
+    if (!out.empty()) out += types == 1 ? " or " : ", ";
+    out += datum::name_of(static_cast<datum::Type>(number));
+  }
+  return out;
+}
+
+StaticType StaticType::element() const {
+  return known() != 0 && (known() & kList) == 0 ? lenient() : part({});
+}
+
+StaticType StaticType::part(const datum::Datum& step) const {
+  constexpr std::size_t kStepsMax = 16;
+  StaticType out = types == kList ? StaticType{elements, kAnyType, labels} : StaticType{};
+  if (known() == kList) {
+    out.inferred = {known_elements(), kAnyType,      inferred.is_declared, false,
+                    inferred.stored,  inferred.words};
+  }
+  if (inferred.source != nullptr && inferred.source->steps.size() < kStepsMax) {
+    auto source = std::make_shared<ParameterPart>(*inferred.source);
+    source->steps.push_back(step);
+    out.inferred.source = std::move(source);
+  }
+  return out;
+}
+
+StaticType StaticType::list() const {
+  return {kList,
+          types,
+          labels,
+          {kList, known(), inferred.is_declared, false, inferred.stored, inferred.words}};
+}
+
+StaticType StaticType::lenient() const {
+  StaticType out{.inferred = inferred};
+  out.inferred.types = known();
+  out.inferred.elements = known_elements();
+  out.inferred.is_property = false;
+  return out;
+}
+
+void StaticType::include(const StaticType& other) {
+  if (other.known() == 0) return;
+  if (inferred.types == 0) {
+    inferred = other.lenient().inferred;
+    inferred.source.reset();
+    return;
+  }
+  inferred.types |= other.known();
+  inferred.elements |= other.known_elements();
+  inferred.is_declared = inferred.is_declared || other.inferred.is_declared;
+  if (inferred.stored != other.inferred.stored) inferred.stored.reset();
+  if (inferred.words == nullptr || other.inferred.words == nullptr ||
+      inferred.words->words != other.inferred.words->words) {
+    inferred.words.reset();
+  }
+}
+
+const Variable* Scope::find(std::string_view name) const {
+  if (const auto found = variables.find(name); found != variables.end()) return &found->second;
+  if (ungrouped != nullptr && ungrouped->variables.contains(name)) return nullptr;
+  return parent != nullptr ? parent->find(name) : nullptr;
+}
+
+const Variable* Scope::find_computed(const Term& term) const {
+  for (auto [entry, end] = computed.equal_range(term.hash); entry != end; ++entry) {
+    if (same_term(*entry->second.term, term)) return &entry->second.variable;
+  }
+  return nullptr;
+}
+
+bool Scope::is_ungrouped(std::string_view name) const {
+  return (ungrouped != nullptr && ungrouped->variables.contains(name)) ||
+         (parent != nullptr && parent->is_ungrouped(name));
+}
+
+std::vector<std::string_view> Scope::visible_names() const {
+  std::vector<std::string_view> names;
+  for (const Scope* scope = this; scope != nullptr; scope = scope->parent) {
+    for (const auto& entry : scope->variables) names.emplace_back(entry.first);
+  }
+  return names;
+}
+
+bool mentions(const Term& term, const Scope& scope) {
+  if (scope.variables.empty()) return false;
+  if (term.kind == Term::Kind::variable) return scope.variables.contains(term.name);
+  return term.query != nullptr || std::ranges::any_of(term.operands, [&](const Term* operand) {
+           return mentions(*operand, scope);
+         });
+}
+
+}  // namespace braid::cypher

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/lang/cypher/stored_form.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "base/value/number.h"
+#include "query/datum/temporal.h"
+#include "query/plan/names.h"
+#include "query/plan/stored_time.h"
+
+namespace braid::cypher {
+namespace {
+
+using columnar::ScalarKind;
+
+bool is_instant(const datum::Datum& value) { return (type_set(value.type()) & kInstant) != 0; }
+
+datum::Datum as_day(const datum::Datum& value, Conversion::Day day) {
+  if (!is_instant(value) || value.is(datum::Type::date)) return value;
+  const temporal::Wide ns = datum::moment_of(value).epoch_ns();
+  const auto days = static_cast<std::int64_t>(temporal::floor_div(ns, temporal::kDayNs));
+  const bool is_midnight = ns % temporal::kDayNs == 0;
+  if (!is_midnight && day == Conversion::Day::none) return value;
+  const bool is_next = !is_midnight && day == Conversion::Day::next;
+  return datum::Datum::packed(datum::Type::date, is_next ? days + 1 : days);
+}
+
+datum::Datum as_instant(const datum::Datum& value, bool is_exact) {
+  if (!is_instant(value) || (value.is(datum::Type::date_time) && value.is_packed())) return value;
+  temporal::Moment moment = datum::moment_of(value);
+  moment.kind = temporal::Kind::date_time;
+  const datum::Datum instant = datum::from_temporal(std::move(moment));
+  return is_exact ? datum::as_utc_milliseconds(instant) : algebra::as_stored_instant(instant);
+}
+
+/// As algebra::edge_tables() reads a name.
+datum::Datum as_declared(const datum::Datum& value, const std::vector<std::string>& words) {
+  if (std::binary_search(words.begin(), words.end(), value.text())) return value;
+  const std::string loose = algebra::loose_name(value.text());
+  const auto is_meant = [&loose](const std::string& word) {
+    return algebra::loose_name(word) == loose;
+  };
+  if (std::ranges::count_if(words, is_meant) != 1) return value;
+  return datum::Datum::string(*std::ranges::find_if(words, is_meant));
+}
+
+}  // namespace
+
+bool Conversion::changes(TypeSet types) const {
+  if (spellings != nullptr) return (types & (kString | kList)) != 0;
+  const TypeSet texts = reads_text ? kString : 0;
+  if (kind == ScalarKind::date) return (types & ((kInstant & ~kDate) | texts | kList)) != 0;
+  if (kind == ScalarKind::date_time) return (types & (kInstant | texts | kList)) != 0;
+  return (kind == ScalarKind::f32 || kind == ScalarKind::f64) && (types & (kNumber | kList)) != 0;
+}
+
+datum::Datum Conversion::of(const datum::Datum& value) const {
+  if (!changes(type_set(value.type()))) return value;
+  if (value.is(datum::Type::list)) {
+    Conversion each = *this;
+    each.day = Day::none;
+    datum::Datum::List elements;
+    for (const datum::Datum& element : value.elements()) elements.push_back(each.of(element));
+    return datum::Datum::list(std::move(elements));
+  }
+  if (spellings != nullptr) return as_declared(value, spellings->words);
+  if (value.is(datum::Type::string)) {
+    const Result<DateTime> read = algebra::parse_stored_instant(value.text());
+    return read ? of(datum::Datum::packed(datum::Type::date_time, read->ms)) : value;
+  }
+  if (kind == ScalarKind::date) return as_day(value, day);
+  if (kind == ScalarKind::date_time) return as_instant(value, is_exact);
+  if (kind == ScalarKind::f64) return datum::Datum::real(value.as_real());
+  const auto rounded = columnar::nearest_f32(value.as_real());
+  return rounded ? datum::Datum::real(datum::widen(*rounded, datum::F32As::decimal)) : value;
+}
+
+algebra::Expression Conversion::of(algebra::Expression value) const {
+  if (value.kind == algebra::Expression::Kind::literal) {
+    value.value = of(value.value);
+    return value;
+  }
+  const auto apply = [conversion = *this](std::span<const datum::ColumnPointer> arguments,
+                                          std::size_t rows,
+                                          datum::CallContext& context) -> Result<datum::Column> {
+    datum::Column column;
+    for (std::size_t row = 0; row < rows; ++row) {
+      datum::Datum stored = conversion.of((*arguments[0])[row]);
+      BRAID_TRY(stored.charge(context.budget));
+      column.push_back(std::move(stored));
+    }
+    return column;
+  };
+  algebra::Expression out = algebra::unary(algebra::Expression::Kind::call, std::move(value));
+  out.function = std::make_shared<datum::Function>(
+      datum::Function{.name = spellings != nullptr ? "declared_name" : std::string(name_of(*kind)),
+                      .apply = apply,
+                      .can_fail = false});
+  return out;
+}
+
+}  // namespace braid::cypher

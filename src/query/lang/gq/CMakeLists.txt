@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+braid_layer(gq DEPS util env value schema datum plan LIBS fmt::fmt)

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/lang/graphql/lexer.h"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "base/util/utf8.h"
+
+namespace braid::graphql {
+namespace {
+
+constexpr std::string_view kBlockQuote = R"(""")";
+
+template <class Number, class... Base>
+bool read_whole(std::string_view text, Number& out, Base... base) {
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), out, base...);
+  return read.ec == std::errc() && read.ptr == text.data() + text.size();
+}
+
+/// Removes the common indentation, and the blank lines at both ends.
+std::string dedent(std::string_view text) {
+  const auto for_each_line = [text](const auto& visit) {
+    for (std::size_t start = 0; start <= text.size();) {
+      const std::string_view line = text.substr(start, text.find('\n', start) - start);
+      visit(line, start == 0, line.find_first_not_of(" \t"));
+      start += line.size() + 1;
+    }
+  };
+  std::size_t common = std::string::npos;
+  for_each_line([&](std::string_view, bool is_first, std::size_t indent) {
+    if (!is_first) common = std::min(common, indent);
+  });
+  std::string out;
+  std::size_t end = 0;
+  for_each_line([&](std::string_view line, bool is_first, std::size_t indent) {
+    if (out.empty() && indent == std::string::npos) return;
+    out += line.substr(is_first ? 0 : std::min(common, line.size()));
+    if (indent != std::string::npos) end = out.size();
+    out += '\n';
+  });
+  out.resize(end);
+  return out;
+}
+
+class Lexer {
+ public:
+  explicit Lexer(std::string_view text) : text_(text) {}
+
+  Status check_encoding() {
+    const std::size_t end = base::utf8_end(text_);
+    if (end == text_.size()) return Unit{};
+    advance(end);
+    return error("the document is not valid UTF-8");
+  }
+
+  Result<Token> next() {
+    skip_ignored();
+    Token token;
+    token.span = at_;
+    if (is_end()) return token;
+    if (peek() == '"' || peek() == '-' || is_digit(peek())) {
+      token.kind = Token::Kind::kScalar;
+      BRAID_ASSIGN(token.value, take(kBlockQuote) ? block() : take("\"") ? quoted() : number());
+    } else if (is_name_part(peek())) {
+      token.kind = Token::Kind::kName;
+      while (is_name_part(peek())) advance(1);
+    } else if (take("...") || take_any("!$&():=@[]{|}")) {
+      token.kind = Token::Kind::kPunctuator;
+    } else {
+      return error(peek() == '\'' ? "write strings in double quotes" : "unexpected character");
+    }
+    token.span.length = at_.byte - token.span.byte;
+    token.text = text_.substr(token.span.byte, token.span.length);
+    return token;
+  }
+
+ private:
+  bool is_end() const { return at_.byte == text_.size(); }
+  bool is_line_end() const { return is_end() || peek() == '\n' || peek() == '\r'; }
+  char peek() const { return is_end() ? '\0' : text_[at_.byte]; }
+
+  Error error(const char* message) const {
+    return Error(ErrorCode::parse_error, message)
+        .at({at_.line, at_.column, at_.byte, is_end() ? 0U : 1U});
+  }
+
+  void advance(std::size_t count) {
+    for (; count > 0; --count) {
+      const char c = text_[at_.byte++];
+      if (c == '\n' || (c == '\r' && peek() != '\n')) {
+        ++at_.line;
+        at_.column = 1;
+      } else if ((static_cast<unsigned char>(c) & 0xC0U) != 0x80U) {
+        ++at_.column;
+      }
+    }
+  }
+
+  bool take(std::string_view prefix) {
+    if (!text_.substr(at_.byte).starts_with(prefix)) return false;
+    advance(prefix.size());
+    return true;
+  }
+
+  bool take_any(std::string_view characters) {
+    if (characters.find(peek()) == std::string_view::npos) return false;
+    advance(1);
+    return true;
+  }
+
+  void skip_ignored() {
+    while (true) {
+      if (take_any(" \t\r\n,") || take("\xEF\xBB\xBF")) continue;
+      if (peek() != '#') return;
+      while (!is_line_end()) advance(1);
+    }
+  }
+
+  Status digits() {
+    if (!is_digit(peek())) return error("expected a digit");
+    while (is_digit(peek())) advance(1);
+    return Unit{};
+  }
+
+  Result<Value> number() {
+    const std::size_t start = at_.byte;
+    take("-");
+    if (!take("0")) BRAID_TRY(digits());
+    if (take(".")) BRAID_TRY(digits());
+    if (take_any("eE")) {
+      take_any("+-");
+      BRAID_TRY(digits());
+    }
+    if (is_name_part(peek()) || peek() == '.') return error("unexpected character in a number");
+    const std::string_view written = text_.substr(start, at_.byte - start);
+    if (Value whole = parse_integer(written); !whole.is_null()) return whole;
+    double real = 0;
+    if (!read_whole(written, real)) return error("the number is out of range");
+    return Value(real);
+  }
+
+  Result<std::uint32_t> code_unit() {
+    const std::string_view hex = text_.substr(at_.byte, 4);
+    std::uint32_t unit = 0;
+    if (hex.size() < 4 || !read_whole(hex, unit, 16))
+      return error("expected four hexadecimal digits");
+    advance(4);
+    return unit;
+  }
+
+  Status escape(std::string& out) {
+    if (!take("u")) {
+      const std::size_t index = std::string_view(R"("\/bfnrt)").find(peek());
+      if (index == std::string_view::npos) return error("unknown escape sequence");
+      out += std::string_view("\"\\/\b\f\n\r\t")[index];
+      advance(1);
+      return Unit{};
+    }
+    BRAID_ASSIGN(std::uint32_t point, code_unit());
+    if (point >= 0xD800 && point < 0xDC00 && take("\\u")) {
+      BRAID_ASSIGN(const std::uint32_t low, code_unit());
+      if (low >= 0xDC00 && low < 0xE000) point = 0x10000 + ((point - 0xD800) << 10U) + low - 0xDC00;
+    }
+    if (point >= 0xD800 && point < 0xE000) return error("incomplete surrogate pair");
+    base::append_utf8(out, point);
+    return Unit{};
+  }
+
+  Result<Value> quoted() {
+    std::string out;
+    while (!take("\"")) {
+      if (is_line_end()) return error("the string has no closing quote on its line");
+      if (take("\\")) {
+        BRAID_TRY(escape(out));
+      } else {
+        out += peek();
+        advance(1);
+      }
+    }
+    return Value(std::move(out));
+  }
+
+  Result<Value> block() {
+    std::string out;
+    while (!take(kBlockQuote)) {
+      if (is_end()) return error("the block string has no closing quotes");
+      if (take(R"(\""")")) {
+        out += kBlockQuote;
+      } else if (take("\r\n") || take("\r")) {
+        out += '\n';
+      } else {
+        out += peek();
+        advance(1);
+      }
+    }
+    return Value(dedent(out));
+  }
+
+  std::string_view text_;
+  SourceSpan at_;
+};
+
+}  // namespace
+
+Value parse_integer(std::string_view text) {
+  if (std::int64_t small = 0; read_whole(text, small)) return small;
+  if (std::uint64_t large = 0; read_whole(text, large)) return large;
+  return {};
+}
+
+Result<std::vector<Token>> tokenize(std::string_view text) {
+  if (text.size() > kTextBytesMax) return over_limit("bytes", kTextBytesMax);
+  Lexer lexer(text);
+  BRAID_TRY(lexer.check_encoding());
+  std::vector<Token> tokens;
+  std::size_t depth = 0;
+  while (tokens.empty() || tokens.back().kind != Token::Kind::kEnd) {
+    if (tokens.size() > kTokensMax) return over_limit("tokens", kTokensMax);
+    BRAID_ASSIGN(Token token, lexer.next());
+    if (token.text == "{" || token.text == "[") ++depth;
+    if ((token.text == "}" || token.text == "]") && depth > 0) --depth;
+    if (depth > kNestingMax) return over_limit("nesting", kNestingMax).at(token.span);
+    if (token.kind == Token::Kind::kName && token.text.size() > kNameBytesMax)
+      return over_limit("name_bytes", kNameBytesMax).at(token.span);
+    tokens.push_back(std::move(token));
+  }
+  return tokens;
+}
+
+}  // namespace braid::graphql

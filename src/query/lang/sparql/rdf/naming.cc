@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/lang/sparql/rdf/naming.h"
+
+#include <algorithm>
+
+#include "base/util/utf8.h"
+
+namespace braid::rdf {
+namespace {
+
+constexpr std::string_view kEscapeDigits = "0123456789ABCDEF";
+
+bool is_name_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
+bool is_name_alphanumeric(char c) { return is_name_letter(c) || (c >= '0' && c <= '9'); }
+
+/// The name that an IRI in the namespace encodes, unless that name has another term.
+std::optional<std::string> encoded_name(std::string_view space, std::string_view iri) {
+  if (!iri.starts_with(space)) return std::nullopt;
+  auto name = unescape_name(iri.substr(space.size()));
+  if (!name || (space == kNodeNamespace && is_blank_id(*name))) return std::nullopt;
+  if (name->empty() || (is_valid_iri(*name) && !encoded_name(space, *name))) return std::nullopt;
+  return name;
+}
+
+}  // namespace
+
+bool is_valid_iri(std::string_view text) {
+  const auto* const colon = std::ranges::find_if_not(
+      text, [](char c) { return is_name_alphanumeric(c) || c == '+' || c == '-' || c == '.'; });
+  if (colon == text.end() || *colon != ':' || !is_name_letter(text.front())) return false;
+  return std::ranges::none_of(text, [](char c) {
+    return static_cast<unsigned char>(c) <= ' ' || c == '<' || c == '>' || c == '"' || c == '{' ||
+           c == '}' || c == '|' || c == '^' || c == '`' || c == '\\';
+  });
+}
+
+bool is_valid_language(std::string_view tag) {
+  const std::string_view primary = tag.substr(0, tag.find('-'));
+  return !primary.empty() && std::ranges::all_of(primary, is_name_letter) && tag.back() != '-' &&
+         tag.find("--") == std::string_view::npos &&
+         std::ranges::all_of(tag, [](char c) { return is_name_alphanumeric(c) || c == '-'; });
+}
+
+bool is_plain_word(std::string_view text) {
+  return !text.empty() &&
+         std::ranges::all_of(text, [](char c) { return is_name_alphanumeric(c) || c == '_'; });
+}
+
+bool is_blank_id(std::string_view id) {
+  return id.starts_with("_:") && is_plain_word(id.substr(2));
+}
+
+std::string escape_name(std::string_view name) {
+  std::string out;
+  for (const char c : name) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte >= 0x80 || is_name_alphanumeric(c) || c == '-' || c == '.' || c == '_' || c == '~') {
+      out += c;
+    } else {
+      out += {'%', kEscapeDigits[byte >> 4U], kEscapeDigits[byte & 15U]};
+    }
+  }
+  return out;
+}
+
+std::optional<std::string> unescape_name(std::string_view text) {
+  std::string name;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '%' && i + 2 < text.size()) {
+      name += static_cast<char>((kEscapeDigits.find(text[i + 1]) * 16) +
+                                kEscapeDigits.find(text[i + 2]));
+      i += 2;
+    } else {
+      name += text[i];
+    }
+  }
+  if (escape_name(name) != text || base::utf8_end(name) != name.size()) return std::nullopt;
+  return name;
+}
+
+std::string iri_of_name(std::string_view space, std::string_view name) {
+  if (is_valid_iri(name) && !encoded_name(space, name)) return std::string(name);
+  return std::string(space) + escape_name(name);
+}
+
+std::string name_of_iri(std::string_view space, std::string_view iri) {
+  auto name = encoded_name(space, iri);
+  return name ? *std::move(name) : std::string(iri);
+}
+
+}  // namespace braid::rdf

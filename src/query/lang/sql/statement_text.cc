@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/lang/sql/statement_text.h"
+
+#include <algorithm>
+
+#include "base/util/line_ends.h"
+#include "base/util/utf8.h"
+#include "query/lang/sql/protocol.h"
+
+namespace braid::sql {
+namespace {
+
+/// A word, string, quoted name or comment; otherwise one byte.
+std::string_view first_token(std::string_view text) {
+  constexpr std::string_view kLetters =
+      "abcdefghijklmnopqrstuvwxyz_ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+  const auto through = [&](std::string_view end) {
+    return text.substr(0, std::min(text.find(end, end.size()), text.size()) + end.size());
+  };
+  if (text.starts_with("--")) return text.substr(0, base::find_line_end(text));
+  if (text.starts_with("/*")) return through("*/");
+  if (text.starts_with("$$")) return through("$$");
+  if (text.starts_with('\'') || text.starts_with('"')) return through(text.substr(0, 1));
+  return text.substr(0, std::max<std::size_t>(text.find_first_not_of(kLetters), 1));
+}
+
+}  // namespace
+
+Result<bool> is_write(std::string_view text) {
+  if (text.size() > kTextBytesMax) {
+    return Error(ErrorCode::resource_limit, "the SQL statement is too long; split it")
+        .with("resource", "query_bytes")
+        .with("limit", kTextBytesMax);
+  }
+  if (const std::size_t bad = std::min(base::utf8_end(text), text.find('\0')); bad != text.size()) {
+    return Error(ErrorCode::parse_error, "a SQL statement must be UTF-8 without zero bytes")
+        .at(span_at(text, bad));
+  }
+  for (int depth = 0; !text.empty();) {
+    const std::string_view token = first_token(text);
+    text.remove_prefix(token.size());
+    if (token == "(") ++depth;
+    if (token == ")") --depth;
+    if (depth != 0) continue;
+    for (const char* const word : {"select", "from", "values", "explain", "describe", "show"}) {
+      if (same_name(token, word)) return false;
+    }
+    for (const char* const word :
+         {"insert", "update", "delete", "truncate", "create", "alter", "drop"}) {
+      if (same_name(token, word)) return true;
+    }
+  }
+  return false;
+}
+
+SourceSpan span_at(std::string_view text, std::size_t byte) {
+  SourceSpan span;
+  for (; span.byte < std::min(byte, text.size()); ++span.byte) {
+    if (base::ends_line(text, span.byte)) {
+      ++span.line;
+      span.column = 1;
+    } else if ((static_cast<unsigned char>(text[span.byte]) & 0xC0U) != 0x80U) {
+      ++span.column;
+    }
+  }
+  span.length = first_token(text.substr(span.byte)).size();
+  return span;
+}
+
+}  // namespace braid::sql

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+// A Match with its labels and edge types resolved to tables, and its conditions analysed.
+// Layer: plan. Threads: values.
+#pragma once
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "query/plan/optimizer/scope.h"
+
+namespace braid::optimizer {
+
+struct PatternNode {
+  std::vector<std::string> labels;
+  /// In a typed graph: further tests of its labels, such as `n:A OR n:B`.
+  std::vector<Expression> label_choices;
+  /// The tables that have the labels, and those of them that the node's edges also allow.
+  Tables labelled;
+  Tables tables;
+  double rows = 0;
+  /// Positions in Pattern::edges.
+  std::vector<std::size_t> edges;
+};
+
+struct PatternEdge {
+  algebra::EdgePattern pattern;
+  Tables tables;
+  double rows = 0;
+
+  bool is_one_hop() const { return pattern.hops_min == 1 && pattern.hops_max == 1; }
+  /// Whether it is read from adjacency lists, without a search.
+  bool is_adjacency() const {
+    return pattern.traversal == algebra::Traversal::edge ||
+           (pattern.traversal == algebra::Traversal::reachable && is_one_hop());
+  }
+  Slot other_end(Slot end) const { return end == pattern.from ? pattern.to : pattern.from; }
+  algebra::Direction direction_from(Slot end) const {
+    return end == pattern.from ? pattern.direction : reverse(pattern.direction);
+  }
+  bool is_shortest() const {
+    return pattern.traversal == algebra::Traversal::shortest ||
+           pattern.traversal == algebra::Traversal::all_shortest;
+  }
+};
+
+struct Condition {
+  enum class Placement : std::uint8_t { early, tentative, last };
+  Expression expression;
+  /// The slots of the pattern that it uses and that were not defined before.
+  Slots needs;
+  /// Whether it uses a slot that was defined before.
+  bool is_correlated = false;
+  Placement placement = Placement::early;
+  /// The fraction of rows that it is expected to keep.
+  double selectivity = 1;
+  /// Set if it says only that these two nodes differ.
+  std::optional<std::pair<Slot, Slot>> separates = {};
+};
+
+struct Pattern {
+  std::map<Slot, PatternNode> nodes;
+  std::vector<PatternEdge> edges;
+  std::vector<Condition> conditions;
+  /// For each slot that the pattern defines, the positions of the conditions that need it.
+  std::map<Slot, std::vector<std::size_t>> conditions_of;
+  bool has_distinct_edges = true;
+  /// Every Condition::separates, with the smaller slot first.
+  std::set<std::pair<Slot, Slot>> separated;
+};
+
+Pattern resolve(algebra::Match match, const Scope& scope, const Context& context);
+
+/// Whether a plan must check that these two steps do not match the same edge.
+bool may_repeat_edge(const PatternEdge& left, const PatternEdge& right, const Pattern& pattern,
+                     const schema::Schema& schema);
+/// The node tables that edges of these tables lead to.
+Tables far_ends(const Tables& edges, algebra::Direction direction, const schema::Schema& schema);
+Expression has_labels(Slot slot, std::vector<std::string> labels);
+
+}  // namespace braid::optimizer

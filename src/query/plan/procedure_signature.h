@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a compiler knows about a built-in procedure.
+// Layer: plan. Threads: values.
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "query/datum/datum.h"
+
+namespace braid::algebra {
+
+/// In a statement that is executed, this is the base of a runtime::BuiltInProcedure.
+struct ProcedureSignature {
+  struct Field {
+    std::string name;
+    /// Type::null stands for any type. Every type admits null, and Type::real converts an integer.
+    datum::Type type = datum::Type::null;
+  };
+
+  std::string name;
+  std::vector<Field> arguments;
+  /// A call may omit the arguments after these, which are then null.
+  std::size_t required_arguments = 0;
+  std::vector<Field> results;
+};
+
+/// The signatures must outlive the statements that are compiled with them.
+using ProcedureSignatures = std::span<const ProcedureSignature* const>;
+
+}  // namespace braid::algebra

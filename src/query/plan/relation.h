@@ -1,0 +1,363 @@
+// SPDX-License-Identifier: Apache-2.0
+// The operator algebra that every query language lowers to.
+//
+// A relation is a sequence of operators, each of which transforms the rows of the one before it.
+// The first operator of a statement gets one row without slots. That of a nested relation gets one
+// row of the enclosing relation, whose slots stay visible in all of the nested one. Operators keep
+// the order of their input rows, and keep all slots unless they say otherwise.
+//
+// Labels, edge types and properties are named, so the same operators serve typed and schemaless
+// graphs (names.h).
+// Layer: plan. Threads: values.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/value/type.h"
+#include "braid/ids.h"
+#include "braid/query_types.h"
+#include "query/plan/expression.h"
+#include "query/plan/procedure_signature.h"
+
+namespace braid::algebra {
+
+inline constexpr std::uint32_t kUnboundedHops = UINT32_MAX;
+
+struct Binding {
+  Slot slot = 0;
+  Expression value;
+};
+
+struct NodePattern {
+  Slot slot = 0;
+  /// The node has all of them.
+  std::vector<std::string> labels = {};
+};
+
+/// How an edge pattern matches.
+enum class Traversal : std::uint8_t {
+  edge,          ///< one row for each edge; an undirected loop matches once
+  trails,        ///< one row for each path that repeats no edge
+  shortest,      ///< one of the shortest paths for each pair of nodes; `hops_min` is 0 or 1
+  all_shortest,  ///< all of them
+  /// One row for each pair whose distance is within the hops. A node's distance to itself is 1 if
+  /// it has a loop, and otherwise undefined. The slot is set to the distance.
+  reachable,
+  /// One row for each pair that a trail joins; `hops_min` is 0 or 1. The slot is set to the length
+  /// of the shortest such trail. Only the optimizer uses it.
+  nearest,
+};
+
+enum class Direction : std::uint8_t { outgoing, incoming, both };
+
+struct EdgePattern {
+  /// The edge, or the list of a path's edges in order from `from` to `to`.
+  Slot slot = 0;
+  Slot from = 0;
+  Slot to = 0;
+  /// As seen from `from`.
+  Direction direction = Direction::outgoing;
+  /// Each edge has one of them. Empty: any type.
+  std::vector<std::string> types = {};
+  Traversal traversal = Traversal::edge;
+  std::uint32_t hops_min = 1;
+  std::uint32_t hops_max = 1;
+  /// Of trails and shortest paths: true of every edge, or of every node including both ends, which
+  /// the condition sees in its slot. Other slots that it uses are defined before the Match.
+  std::vector<Binding> each_edge = {};
+  std::vector<Binding> each_node = {};
+  /// Match::has_distinct_edges applies among the edges with the same number.
+  std::uint32_t clause = 0;
+};
+
+/// Extends each row with every match of a pattern. The optimizer replaces it by scans, index
+/// lookups, expansions, filters and joins. A slot that is already defined, here or earlier, must
+/// match its value, and null matches nothing.
+struct Match {
+  /// Includes the ends of all edges. A slot may be listed more than once.
+  std::vector<NodePattern> nodes = {};
+  std::vector<EdgePattern> edges = {};
+  /// Those that can fail are evaluated in order, and only for rows that pass all the others.
+  std::vector<Expression> conditions = {};
+  /// No edge occurs twice in one match.
+  bool has_distinct_edges = true;
+};
+
+/// Every row of some node tables.
+struct Scan {
+  Slot slot = 0;
+  std::vector<TableId> tables;
+};
+
+/// Rows of one table by key or secondary index. It may return too many, so its conditions follow
+/// it as a filter.
+struct IndexLookup {
+  /// For `text` and `vector`, `equal` holds the operands of the search after the first. A vector
+  /// lookup returns all rows, and its order is approximate.
+  enum class By : std::uint8_t { id, element_id, key, properties, label, text, vector };
+  Slot slot = 0;
+  TableId table;
+  By by = By::key;
+  /// The first ones have the values `equal`. The rest of this struct applies to the next one.
+  std::vector<std::string> properties = {};
+  std::vector<Expression> equal = {};
+  std::optional<Expression> one_of = {};
+  /// Inclusive.
+  std::optional<Expression> low = {};
+  std::optional<Expression> high = {};
+  std::optional<Expression> prefix = {};
+  /// Whether the rows must come in the order of that property, and in which.
+  bool is_ordered = false;
+  bool descending = false;
+  bool nulls_first = false;
+};
+
+/// Follows an edge pattern, of fixed or variable length, from its defined `from` slot.
+struct Expand {
+  struct Neighbors {
+    Slot of = 0;
+    Direction direction = Direction::outgoing;
+    std::vector<TableId> tables;
+  };
+  EdgePattern pattern;
+  std::vector<TableId> tables = {};
+  /// `to` is defined too.
+  bool is_closing = false;
+  /// The list of edges runs from `to` to `from`.
+  bool is_reversed = false;
+  /// Edges, or lists of edges, that it must not use.
+  Slots distinct_from = {};
+  /// It can meet one of those only if that is a loop.
+  bool repeats_only_loops = false;
+  /// Returns each row once, with the number of its matches in this slot.
+  std::optional<Slot> count_into = {};
+  /// The result does not depend on how often it returns equal rows.
+  bool may_drop_duplicates = false;
+  // These two apply to a single hop.
+  /// Nodes that `to` must differ from.
+  Slots other_than = {};
+  /// Later operators keep only the rows whose `to` is in all of these sets, so it may omit others.
+  std::vector<Neighbors> within = {};
+};
+
+/// Keeps the rows for which all conditions are true, evaluating them in order.
+struct Filter {
+  enum class Mode : std::uint8_t {
+    exact,
+    tentative,  ///< keeps the rows if a condition fails, since they may be removed later
+    recheck,    ///< repeats tentative conditions, if one has failed
+  };
+  std::vector<Expression> conditions;
+  Mode mode = Mode::exact;
+};
+
+/// Adds slots. A binding sees those before it.
+struct Project {
+  std::vector<Binding> bindings;
+};
+
+/// One row for each element of a list; none for null, and one for any other value.
+struct Unwind {
+  Binding list;
+};
+
+/// A hash join with a relation that uses no slot of the input. Without keys, the product.
+struct Join {
+  Relation right;
+  std::vector<Expression> left_keys = {};
+  std::vector<Expression> right_keys = {};
+};
+
+/// A correlated join: runs `inner` for each row.
+struct Apply {
+  enum class Kind : std::uint8_t {
+    inner,     ///< the row with each result
+    optional,  ///< the same, or once with nulls if there is no result
+    semi,      ///< the row, if there is a result
+    anti,      ///< the row, if there is none
+    effect,    ///< the row; `inner` is run for what it writes
+  };
+  Kind kind = Kind::inner;
+  Relation inner;
+  // Set by the optimizer, for `inner` and `optional`.
+  /// The slots that `inner` defines.
+  Slots defined = {};
+  /// Defined as true by the last operator of `inner`, so that its results can be counted.
+  std::optional<Slot> marker = {};
+  /// Returns each row at most once, with the marker and the number of rows that it stands for.
+  std::optional<Slot> count_into = {};
+};
+
+/// For each row, all results of each branch.
+struct Union {
+  struct Branch {
+    Relation relation;
+    /// Where each of Union::slots gets its value.
+    Slots slots;
+  };
+  std::vector<Branch> branches;
+  Slots slots;
+};
+
+/// One row for each group, in order of first appearance; without keys, exactly one row. Slots that
+/// were defined earlier in the same relation end here.
+struct Aggregate {
+  struct Call {
+    Slot slot = 0;
+    /// nullptr counts: rows if there is no argument, otherwise values that are not null.
+    std::shared_ptr<const datum::AggregateFunction> function = {};
+    std::vector<Expression> arguments = {};
+    bool is_distinct = false;
+    SourceSpan span = {};
+  };
+  std::vector<Binding> keys = {};
+  std::vector<Call> calls = {};
+  /// Each row stands for as many as the product of these slots (Expand::count_into).
+  Slots weights = {};
+};
+
+/// The first of the rows that have equivalent values in these slots.
+struct Distinct {
+  Slots slots;
+};
+
+/// A stable sort by datum::order().
+struct Sort {
+  struct Key {
+    Expression value;
+    bool descending = false;
+    /// Where nulls are in the result, whatever the direction.
+    bool nulls_first = false;
+  };
+  std::vector<Key> keys;
+  /// The input is already ordered by the first key.
+  bool is_presorted = false;
+};
+
+/// The counts use no slots. They must be integers that are not negative.
+struct Limit {
+  std::optional<Expression> offset = {};
+  std::optional<Expression> count = {};
+};
+
+/// One row for each that a procedure returns. A procedure without results keeps the input row.
+struct ProcedureCall {
+  /// Null if `built_in` is set.
+  std::shared_ptr<const Procedure> procedure = {};
+  std::vector<Expression> arguments = {};
+  /// One for each result.
+  Slots slots = {};
+  SourceSpan span = {};
+  const ProcedureSignature* built_in = nullptr;
+};
+
+// A write reads all of its input before it changes anything, and makes all of its changes before
+// the next operator reads.
+
+struct Create {
+  struct Element {
+    Slot slot = 0;
+    /// The labels of a node, or the one type of an edge.
+    std::vector<std::string> labels = {};
+    /// A map. It may use the elements before this one.
+    std::optional<Expression> properties = {};
+    bool is_edge = false;
+    Slot source = 0;
+    Slot target = 0;
+    /// The edge is made in the other direction if the schema allows only that.
+    bool is_undirected = false;
+    SourceSpan span = {};
+  };
+  std::vector<Element> elements;
+  /// For MERGE, which could never match a null property.
+  bool rejects_nulls = false;
+};
+
+/// Changes nodes and edges. All targets and values see the graph as it was before the operator. Of
+/// several values for one property, that of the last row and item stays. A null target is skipped.
+struct Update {
+  struct Item {
+    enum class Kind : std::uint8_t {
+      set_property,        ///< `names[0]`; null removes it
+      replace_properties,  ///< with those of a map, node or edge
+      merge_properties,
+      add_labels,
+      remove_labels,
+    };
+    Kind kind = Kind::set_property;
+    Expression target;
+    std::vector<std::string> names = {};
+    Expression value = {};
+    SourceSpan span = {};
+    /// Lets values accumulate: in this slot, this item and the following ones see the properties of
+    /// the target with the changes of earlier rows and items.
+    std::optional<Slot> so_far = {};
+    /// The properties that are read from that slot. Empty: any.
+    std::vector<std::string> so_far_names = {};
+  };
+  std::vector<Item> items;
+};
+
+/// Deletes nodes, edges and paths. Without `detach`, the statement fails if a deleted node still
+/// has an edge at its end.
+struct Delete {
+  std::vector<Expression> targets;
+  bool detach = false;
+};
+
+/// For each row in turn: `on_match` for the results of `match`, or `on_create` if it has none.
+/// `on_create` defines the same slots as `match`, and `on_match` none. The results for one row are
+/// in the order of their element ids.
+struct Merge {
+  Relation match;
+  Relation on_create;
+  Relation on_match;
+};
+
+struct Operator {
+  std::variant<Match, Scan, IndexLookup, Expand, Filter, Project, Unwind, Join, Apply, Union,
+               Aggregate, Distinct, Sort, Limit, ProcedureCall, Create, Update, Delete, Merge>
+      details;
+  // Set by the optimizer.
+  double estimated_rows = 0;
+  /// Slots that this operator uses or defines and no later one needs, ascending.
+  Slots dropped = {};
+};
+
+struct Statement {
+  enum class Mode : std::uint8_t { run, explain, profile };
+  struct Output {
+    std::string name;
+    Slot slot = 0;
+    /// If set, adapts each value to the language's result types.
+    std::function<Value(Value)> convert = {};
+    /// The type of the values other than null, if the compiler knows it.
+    std::optional<columnar::PropertyType> type = {};
+  };
+  Relation relation;
+  /// Empty: the statement returns no rows.
+  std::vector<Output> outputs;
+  /// One for each slot, for plans; empty for a slot without a name.
+  std::vector<std::string> slot_names;
+  std::vector<std::string> parameters;
+  Mode mode = Mode::run;
+  datum::F32As f32_as = datum::F32As::decimal;
+  /// Conditions that can fail may be evaluated early, or through an index. A plan may then skip a
+  /// row that would have caused an error.
+  bool may_skip_errors = false;
+  /// If set, finds what is probably a mistake, given the values of the parameters by name.
+  std::function<std::vector<std::string>(const std::map<std::string, Value, std::less<>>&)>
+      warnings = {};
+
+  Slot add_slot(std::string name = {}) {
+    slot_names.push_back(std::move(name));
+    return static_cast<Slot>(slot_names.size() - 1);
+  }
+};
+
+}  // namespace braid::algebra

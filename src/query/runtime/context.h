@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+// All mutable state of one running statement. The plan and the snapshot are immutable, so threads
+// that each have a context can share them.
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "query/runtime/eval/evaluator.h"
+#include "query/runtime/graph/graph_writer.h"
+
+namespace braid::runtime {
+
+class JoinTable;
+class Searcher;
+
+struct Request {
+  const env::Clock& clock;
+  DateTime now = {};
+  Options options = {};
+  datum::Budget::Limits limits = {};
+  /// Of the result; 0: no limit.
+  std::uint64_t rows_max = 0;
+  /// One for each of Statement::parameters.
+  std::vector<Datum> parameters = {};
+  std::uint64_t random_seed = 0;
+  /// Set if and only if the statement writes: the id of the first row that it creates.
+  std::optional<Ulid> first_id = {};
+  bool wants_profile = false;
+  bool is_search_exact = false;
+  /// Turns the text of a vector search into a vector. An empty model means the default one.
+  std::function<Result<std::vector<float>>(std::string_view text, std::string_view model,
+                                           std::size_t dimensions)>
+      embed = {};
+  /// Null: the statement runs on the calling thread alone.
+  env::Workers* workers = nullptr;
+  /// Of its spill files at any time. 0: it does not spill.
+  std::uint64_t temporary_bytes_max = 0;
+};
+
+/// What one operator has returned.
+struct Measured {
+  std::uint64_t rows = 0;
+  std::uint64_t batches = 0;
+  std::uint64_t extra_threads = 0;
+  std::uint64_t spilled_bytes = 0;
+};
+
+/// The state of spill/.
+struct Spilling {
+  std::span<const algebra::Operator> plan;
+  /// Whether the statement has run out of memory, so that new pipelines use external stages.
+  bool is_on = false;
+  /// Those of the plan that share the memory; 0 until they are counted.
+  std::size_t operators = 0;
+  std::uint64_t file_bytes = 0;
+};
+
+struct Context {
+  Context(Source snapshot, Request given, const algebra::Statement& plan)
+      : source(std::move(snapshot)),
+        request(std::move(given)),
+        root(*this),
+        own_budget(std::in_place, request.clock, request.limits),
+        budget(*own_budget),
+        calls{budget, request.now, request.random_seed},
+        graph({source, request.options, budget, plan.f32_as}),
+        evaluator(*this),
+        may_skip_errors(plan.may_skip_errors) {
+    spilling.plan = plan.relation;
+    if (!request.first_id) return;
+    graph.context().reads.emplace();
+    writer.emplace(graph, *request.first_id);
+  }
+
+  /// For another thread of a statement that only reads; see GraphView::share_numbering().
+  Context(Context& parent, datum::Budget& thread_budget)
+      : source(parent.source),
+        request(parent.request),
+        root(parent),
+        budget(thread_budget),
+        calls{budget, request.now},
+        graph({source, request.options, budget, parent.graph.context().f32_as}),
+        evaluator(*this),
+        may_skip_errors(parent.may_skip_errors),
+        join_tables(parent.join_tables) {
+    graph.share_numbering(parent.graph);
+  }
+
+  const optimizer::Switches& switches() const { return request.options.switches; }
+  std::size_t batch_rows() const { return request.options.batch_rows; }
+  Counters& counters() { return graph.context().counters; }
+
+  const Source source;
+  const Request request;
+  /// That of the thread that runs the statement. Only it has the next two.
+  Context& root;
+  std::optional<datum::Budget> own_budget;
+  /// Values pass between threads, so their budgets and contexts last as long as the statement.
+  std::vector<std::unique_ptr<datum::Budget>> thread_budgets;
+  datum::Budget& budget;
+  Spilling spilling;
+  datum::CallContext calls;
+  GraphView graph;
+  std::optional<GraphWriter> writer;
+  std::shared_ptr<Searcher> searcher;
+  Evaluator evaluator;
+  /// algebra::Statement::may_skip_errors.
+  bool may_skip_errors = false;
+  /// Whether a tentative filter has kept rows because of an error. Only the root's is used.
+  std::atomic<bool> has_deferred_error{false};
+  std::map<const algebra::Operator*, Measured> measured;
+  /// The rows that all operators have returned, and an allowance for each batch.
+  std::uint64_t work = 0;
+  std::map<const algebra::Operator*, std::shared_ptr<const JoinTable>> join_tables;
+  std::vector<std::unique_ptr<Context>> thread_contexts;
+};
+
+}  // namespace braid::runtime

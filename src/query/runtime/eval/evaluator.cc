@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/runtime/eval/evaluator.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "query/runtime/eval/id_guard.h"
+#include "query/runtime/eval/list_index.h"
+#include "query/runtime/eval/primitives.h"
+#include "query/runtime/search/searcher.h"
+#include "query/runtime/subplan.h"
+
+namespace braid::runtime {
+
+using Kind = Expression::Kind;
+
+Result<ColumnPointer> shared(Result<Column> column) {
+  if (!column) return std::move(column).error();
+  return datum::share(*std::move(column));
+}
+
+Evaluator::Evaluator(Context& context) : context_(context) {}
+Evaluator::~Evaluator() = default;
+
+Result<ColumnPointer> Evaluator::evaluate(const Expression& expression, const Batch& batch) {
+  if (expression.kind == Kind::slot) return batch.column(expression.slot);
+  return located(compute(expression, batch), expression.span);
+}
+
+Result<ColumnPointer> Evaluator::evaluate(const Expression& expression, const Batch& batch,
+                                          const Selection& rows) {
+  if (rows.size() == batch.size) return evaluate(expression, batch);
+  return evaluate(expression, batch.gather(rows));
+}
+
+Result<std::vector<ColumnPointer>> Evaluator::evaluate(std::span<const Expression> expressions,
+                                                       const Batch& batch) {
+  std::vector<ColumnPointer> out;
+  out.reserve(expressions.size());
+  datum::Reservation memory(context_.budget);
+  for (const Expression& expression : expressions) {
+    BRAID_ASSIGN(out.emplace_back(), evaluate(expression, batch));
+    if (out.size() > 8) BRAID_TRY(memory.grow(out.back()->bytes()));
+  }
+  return out;
+}
+
+Result<Datum> Evaluator::single(const Expression& expression, const Batch& batch) {
+  if (expression.kind == Kind::literal) return expression.value;
+  if (expression.kind == Kind::parameter) return context_.request.parameters[expression.slot];
+  BRAID_ASSIGN(const ColumnPointer values, evaluate(expression, batch));
+  return (*values)[0];
+}
+
+Result<ColumnPointer> Evaluator::compute(const Expression& expression, const Batch& batch) {
+  switch (expression.kind) {
+    case Kind::literal:
+    case Kind::parameter: return datum::share(Column::constant(*single(expression, batch)));
+    case Kind::all_of:
+    case Kind::any_of: return connective(expression, batch);
+    case Kind::negation: return negation(expression, batch);
+    case Kind::coalesce:
+    case Kind::choice: return first_applicable(expression, batch);
+    case Kind::let: {
+      Batch inner = batch;
+      BRAID_ASSIGN(ColumnPointer value, evaluate(expression.operands[0], batch));
+      inner.set(expression.slot, std::move(value));
+      return evaluate(expression.operands[1], inner);
+    }
+    case Kind::row_number: {
+      std::vector<std::int64_t> numbers(batch.size);
+      std::iota(numbers.begin(), numbers.end(), numbered_rows_);
+      numbered_rows_ += std::ssize(numbers);
+      return datum::share(Column(Type::integer, std::move(numbers)));
+    }
+    case Kind::comprehension: return comprehension(expression, batch);
+    case Kind::for_all:
+    case Kind::for_any:
+    case Kind::for_none:
+    case Kind::for_single: return quantifier(expression, batch);
+    case Kind::reduce: return reduce(expression, batch);
+    case Kind::exists:
+    case Kind::count:
+    case Kind::collect:
+    case Kind::scalar: return subquery(expression, batch);
+    default: return strict(expression, batch);
+  }
+}
+
+Result<ColumnPointer> Evaluator::strict(const Expression& expression, const Batch& batch) {
+  BRAID_ASSIGN(const std::vector<ColumnPointer> operands, evaluate(expression.operands, batch));
+  const bool is_constant = batch.size > 1 &&
+                           !(expression.function && expression.function->is_volatile) &&
+                           std::all_of(operands.begin(), operands.end(),
+                                       [](const auto& operand) { return operand->is_constant(); });
+  const std::size_t rows = is_constant ? 1 : batch.size;
+  BRAID_TRY(context_.budget.step(1 + rows / 16));
+  const auto apply = [&]() -> Result<Column> {
+    if (expression.function) return expression.function->apply(operands, rows, context_.calls);
+    if (expression.kind >= Kind::text_match && expression.kind <= Kind::vector_distance)
+      return Searcher::of(context_).evaluate(expression, operands, rows);
+    if (expression.kind == Kind::one_type_per_id) {
+      auto& guard = id_guards_[&expression];
+      if (guard == nullptr) guard = std::make_unique<IdGuard>(context_.graph);
+      return guard->check(operands, rows);
+    }
+    if (expression.kind != Kind::in_list)
+      return primitive(expression, operands, rows, context_.graph);
+    auto& index = list_indexes_[&expression];
+    if (index == nullptr) index = std::make_unique<ListIndex>(context_.budget);
+    return index->contains(*operands[0], *operands[1], rows);
+  };
+  BRAID_ASSIGN(Column out, apply());
+  return datum::share(is_constant ? Column::constant(out[0]) : std::move(out));
+}
+
+Result<ColumnPointer> Evaluator::subquery(const Expression& expression, const Batch& batch) {
+  auto& subplan = subplans_[&expression];
+  if (subplan == nullptr) subplan = std::make_unique<Subplan>(context_, *expression.relation);
+  const Kind kind = expression.kind;
+  if (kind == Kind::exists || kind == Kind::count) {
+    BRAID_ASSIGN(Counts counts,
+                 kind == Kind::exists ? subplan->exists(batch) : subplan->count(batch));
+    if (kind == Kind::count) BRAID_TRY(check_counts(counts));
+    return datum::share(
+        Column(kind == Kind::exists ? Type::boolean : Type::integer, std::move(counts)));
+  }
+  std::vector<Datum::List> values(batch.size);
+  datum::Reservation memory(context_.budget);
+  subplan->start(batch);
+  while (true) {
+    BRAID_ASSIGN(const Batch results, subplan->next());
+    if (results.size == 0) break;
+    const bool is_outer = batch.has(expression.slot);
+    const Column& column = *(is_outer ? batch : results).column(expression.slot);
+    for (std::size_t row = 0; row < results.size; ++row) {
+      values[results.origins[row]].push_back(column[is_outer ? results.origins[row] : row]);
+    }
+    BRAID_TRY(context_.budget.admit(values[results.origins.back()].size(), sizeof(Datum)));
+    BRAID_TRY(memory.grow(results.size * sizeof(Datum)));
+  }
+  memory.clear();
+  return shared(build_column(batch.size, context_.budget, [&](std::size_t row) {
+    if (kind == Kind::collect) return Datum::list(std::move(values[row]));
+    return values[row].empty() ? Datum() : values[row].front();
+  }));
+}
+
+}  // namespace braid::runtime

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+// Evaluates expressions for all rows of a batch at once. The batch is never empty.
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "query/runtime/batch.h"
+
+namespace braid::runtime {
+
+using algebra::Expression;
+struct Context;
+class Subplan;
+class ListIndex;
+class IdGuard;
+
+class Evaluator {
+ public:
+  explicit Evaluator(Context& context);
+  ~Evaluator();
+
+  Result<ColumnPointer> evaluate(const Expression& expression, const Batch& batch);
+  Result<std::vector<ColumnPointer>> evaluate(std::span<const Expression> expressions,
+                                              const Batch& batch);
+  /// The value for the first row.
+  Result<Datum> single(const Expression& expression, const Batch& batch = {1});
+  /// The rows for which a condition is true.
+  Result<Selection> select(const Expression& condition, const Batch& batch);
+  /// The rows for which all conditions are true. A condition's `type_error` counts only for a row
+  /// that no other condition rejects, so a guard may come before or after what it guards.
+  Result<Selection> select(std::span<const Expression> conditions, const Batch& batch);
+
+ private:
+  /// For some rows of the batch, which are ascending.
+  Result<ColumnPointer> evaluate(const Expression& expression, const Batch& batch,
+                                 const Selection& rows);
+  Result<ColumnPointer> compute(const Expression& expression, const Batch& batch);
+  Result<ColumnPointer> strict(const Expression& expression, const Batch& batch);
+  Result<ColumnPointer> subquery(const Expression& expression, const Batch& batch);
+
+  // conditions.cc
+  /// A packed column of booleans and nulls.
+  Result<ColumnPointer> truth(const Expression& condition, const Batch& batch);
+  Result<Selection> select_in_order(std::span<const Expression> conditions, const Batch& batch);
+  Result<ColumnPointer> negation(const Expression& expression, const Batch& batch);
+  Result<ColumnPointer> connective(const Expression& expression, const Batch& batch);
+  Result<ColumnPointer> first_applicable(const Expression& expression, const Batch& batch);
+
+  // iteration.cc
+  /// Calls `visit(elements, rows)` with batches that have one list element a row.
+  template <class Visit>
+  Status for_each_element(const Column& lists, Slot slot, const Batch& batch, const Visit& visit);
+  /// The first operand, in which a single value counts as a list of one.
+  Result<ColumnPointer> lists(const Expression& expression, const Batch& batch);
+  Result<ColumnPointer> comprehension(const Expression& expression, const Batch& batch);
+  Result<ColumnPointer> quantifier(const Expression& expression, const Batch& batch);
+  Result<ColumnPointer> reduce(const Expression& expression, const Batch& batch);
+
+  Context& context_;
+  std::map<const Expression*, std::unique_ptr<Subplan>> subplans_;
+  std::map<const Expression*, std::unique_ptr<ListIndex>> list_indexes_;
+  std::map<const Expression*, std::unique_ptr<IdGuard>> id_guards_;
+  std::int64_t numbered_rows_ = 0;
+};
+
+/// Builds a column from `value_of(row)`, which returns a Result<Datum>, and charges its values.
+template <class ValueOf>
+Result<Column> build_column(std::size_t rows, datum::Budget& budget, const ValueOf& value_of) {
+  Column out;
+  for (std::size_t row = 0; row < rows; ++row) {
+    BRAID_ASSIGN(Datum value, Result<Datum>(value_of(row)));
+    BRAID_TRY(value.charge(budget));
+    out.push_back(std::move(value));
+    if (row == 0) out.reserve(rows);
+  }
+  return out;
+}
+
+Result<ColumnPointer> shared(Result<Column> column);
+
+}  // namespace braid::runtime

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/runtime/execution.h"
+
+#include <fmt/format.h>
+
+#include "query/plan/printer.h"
+#include "query/runtime/graph/staging.h"
+
+namespace braid::runtime {
+namespace {
+
+/// A row without its values, and the room that a growing result keeps for it.
+constexpr std::uint64_t kRowBytes = 96;
+/// next() returns fewer rows than a batch if they are larger than this.
+constexpr std::uint64_t kFetchedBytesMax = std::uint64_t{1} << 20U;
+
+/// A small list of nodes can stand for a very large value, so these are counted as they are read.
+Result<Value> cell_of(const Datum& cell, GraphView& graph) {
+  if (cell.is(Type::integer)) return Value(cell.bits());
+  std::uint64_t bytes = 0;
+  return datum::to_value(cell, [&](const Datum& element) -> Result<Value> {
+    BRAID_ASSIGN(Value value, graph.to_value(element));
+    bytes += size_of(value);
+    BRAID_TRY(graph.context().budget.admit(bytes));
+    return value;
+  });
+}
+
+void build_views_in_background(const algebra::Relation& relation, const Source& source) {
+  algebra::visit_all(relation, {[&](const Operator& op) {
+                       for (const TableId table : algebra::tables_of(op))
+                         source.views.make_beside(table, source.image, source.keeps_image);
+                     }});
+}
+
+}  // namespace
+
+std::uint64_t size_of(const Value& value) {
+  std::uint64_t bytes = sizeof(Value);
+  if (const auto* text = value.as<std::string>()) {
+    bytes += text->size();
+  } else if (const auto* blob = value.as<Blob>()) {
+    bytes += blob->bytes.size();
+  } else if (const auto* vector = value.as<Value::Vector>()) {
+    bytes += vector->size() * sizeof(float);
+  } else if (const auto* list = value.as<Value::List>()) {
+    for (const Value& element : *list) bytes += size_of(element);
+  } else if (const auto* object = value.as<Value::Object>()) {
+    for (const std::string& name : object->names) bytes += sizeof(std::string) + name.size();
+    for (const Value& member : object->values) bytes += size_of(member);
+  }
+  return bytes;
+}
+
+Execution::Execution(const algebra::Statement& plan, Source source, Request request)
+    : plan_(plan),
+      context_(std::move(source), std::move(request), plan),
+      pipeline_(context_, plan.relation, /*runs_once=*/true),
+      result_memory_(context_.budget) {
+  pipeline_.start({1});
+}
+
+Result<Batch> Execution::next_batch() {
+  auto batch = pipeline_.next();
+  // Otherwise a query with a short time limit would start the same work, and fail, every time.
+  if (!batch && batch.error().code() == ErrorCode::deadline_exceeded &&
+      context_.graph.context().has_unfinished_view) {
+    build_views_in_background(plan_.relation, context_.source);
+  }
+  return batch;
+}
+
+Status Execution::fetch(Rows& out) {
+  BRAID_TRY(context_.budget.poll());
+  while (batch_row_ == batch_.size || plan_.outputs.empty()) {
+    BRAID_ASSIGN(batch_, next_batch());
+    batch_row_ = 0;
+    if (batch_.size == 0) return Unit{};
+    if (!plan_.outputs.empty()) result_rows_ += batch_.size;
+  }
+  if (const std::uint64_t limit = context_.request.rows_max; limit != 0 && result_rows_ > limit) {
+    return Error(ErrorCode::resource_limit, "the result has more rows than allowed; add a limit")
+        .with("resource", "query_rows")
+        .with("limit", limit);
+  }
+  if (out.empty()) out.reserve(batch_.size - batch_row_);
+  for (std::uint64_t total = 0; batch_row_ < batch_.size && total < kFetchedBytesMax;
+       ++batch_row_) {
+    std::vector<Value>& row = out.emplace_back();
+    row.reserve(plan_.outputs.size());
+    for (const algebra::Statement::Output& output : plan_.outputs) {
+      BRAID_ASSIGN(Value cell, cell_of((*batch_.column(output.slot))[batch_row_], context_.graph));
+      if (output.convert) cell = output.convert(std::move(cell));
+      const std::uint64_t bytes = size_of(cell) + (row.empty() ? kRowBytes : 0);
+      row.push_back(std::move(cell));
+      total += bytes;
+      BRAID_TRY(result_memory_.grow(bytes));
+    }
+  }
+  return Unit{};
+}
+
+Status Execution::fetch_or_restart(Rows& out) {
+  Status fetched = fetch(out);
+  if (fetched || has_returned_rows_ || !pipeline_.restart_after(fetched.error())) return fetched;
+  out = Rows();
+  batch_ = {};
+  result_rows_ = batch_row_ = 0;
+  result_memory_.clear();
+  return fetch(out);
+}
+
+Result<Rows> Execution::next() {
+  Rows rows;
+  BRAID_TRY(fetch_or_restart(rows));
+  has_returned_rows_ = true;
+  result_memory_.clear();
+  return rows;
+}
+
+Result<Rows> Execution::collect() {
+  Rows rows;
+  for (std::uint64_t batches = 1;; ++batches) {
+    BRAID_TRY(fetch_or_restart(rows));
+    if (batch_.size == 0) return rows;
+    if (batches % kBatchesBetweenForecasts != 0 || context_.request.rows_max != 0) continue;
+    BRAID_TRY(pipeline_.check_room(kRowBytes + plan_.outputs.size() * sizeof(Value)));
+  }
+}
+
+Result<table::BuiltChanges> Execution::changes(table::MutationBuilder builder) {
+  if (context_.writer) BRAID_TRY(context_.writer->check_deleted_nodes());
+  return stage_changes(context_.graph, std::move(builder));
+}
+
+std::vector<std::string> Execution::profile() {
+  return algebra::print(plan_, context_.graph.schema(), [this](const Operator& op) {
+    const Measured& measured = context_.measured[&op];
+    if (context_.source.image.is_restricted())  // batches and estimates depend on hidden rows
+      return fmt::format("{} rows", measured.rows);
+    const std::string threads = measured.extra_threads == 0
+                                    ? ""
+                                    : fmt::format(" on {} threads", measured.extra_threads + 1);
+    const std::string spilled = measured.spilled_bytes == 0
+                                    ? ""
+                                    : fmt::format(", {} bytes spilled", measured.spilled_bytes);
+    return fmt::format("{} rows in {} batches{}{} (about {:.3g} rows)", measured.rows,
+                       measured.batches, threads, spilled, op.estimated_rows);
+  });
+}
+
+}  // namespace braid::runtime

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// One run of a planned statement on a snapshot: the entry to this layer.
+// Layer: runtime. Threads: one at a time.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "query/runtime/pipeline.h"
+
+namespace braid::runtime {
+
+using Rows = std::vector<std::vector<Value>>;
+
+/// The approximate memory of a value, in bytes.
+std::uint64_t size_of(const Value& value);
+
+class Execution {
+ public:
+  /// `plan` comes from make_plan(). It outlives the execution, as does what `source` refers to.
+  Execution(const algebra::Statement& plan, Source source, Request request);
+
+  // After an error, only counters() may be called.
+  /// The next rows of the result; none after the last.
+  Result<Rows> next();
+  /// All remaining rows. They count against the memory limit.
+  Result<Rows> collect();
+  /// What a writing statement changes. Requires: all rows have been read.
+  Result<table::BuiltChanges> changes(table::MutationBuilder builder);
+
+  /// The plan with the rows that each operator has returned. Requires: Request::wants_profile.
+  std::vector<std::string> profile();
+  const Counters& counters() { return context_.counters(); }
+
+ private:
+  Result<Batch> next_batch();
+  /// Appends some rows; none after the last.
+  Status fetch(Rows& out);
+  /// fetch(). If the operators leave no memory for the result, starts again and lets them spill.
+  Status fetch_or_restart(Rows& out);
+
+  const algebra::Statement& plan_;
+  Context context_;
+  Pipeline pipeline_;
+  Batch batch_;
+  std::size_t batch_row_ = 0;
+  std::uint64_t result_rows_ = 0;
+  bool has_returned_rows_ = false;
+  datum::Reservation result_memory_;
+};
+
+}  // namespace braid::runtime

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the edges of a node in some edge tables: by single lookups at first, and through the
+// topology of a table once that pays off (table_reader.h).
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "query/plan/relation.h"
+#include "query/runtime/graph/adjacency_lists.h"
+#include "query/runtime/graph/graph_view.h"
+
+namespace braid::runtime {
+
+struct Hop {
+  Element node = kNoElement;
+  Element edge = kNoElement;
+};
+
+/// Builds it if necessary, and numbers the edge table and both of its ends.
+Result<std::shared_ptr<const index::Topology>> topology_of(GraphView& graph, TableReader& edges);
+
+class EdgeReader {
+ public:
+  /// `types` restricts the edges of a schemaless graph, and outlives the reader.
+  EdgeReader(GraphView& graph, std::span<const TableId> tables, algebra::Direction direction,
+             std::span<const std::string> types);
+
+  /// Announces that the edges of so many nodes are about to be read, and how many edges the
+  /// plan expects in all.
+  Status expect(std::size_t nodes, double estimated_edges);
+  /// Appends the edges of `node`; only those that lead to `end`, unless that is kNoElement.
+  Status append(Element node, Element end, std::vector<Hop>& out);
+
+  /// Empty if append() has more to do than to copy from these. `is_reversed`: from the other ends.
+  AdjacencyLists lists(bool is_reversed = false) const;
+
+ private:
+  struct Route {
+    TableReader* edges = nullptr;
+    TableReader* near = nullptr;
+    TableReader* far = nullptr;
+    state::Direction direction = state::Direction::kOut;
+    /// The route in the other direction returns the loops.
+    bool skips_loops = false;
+    std::shared_ptr<const index::Topology> topology = {};
+    LookupMeter meter = {};
+  };
+
+  Status count_lookups(Route& route, std::size_t lookups);
+  Status append_stored(Route& route, Element node, Element end, std::vector<Hop>& out);
+  void append_numbered(const Route& route, Element node, Element end, std::vector<Hop>& out);
+  void append_created(const Route& route, Element node, Element end, std::vector<Hop>& out);
+  Result<bool> is_wanted(Element edge);
+
+  GraphView& graph_;
+  std::span<const std::string> types_;
+  std::vector<Route> routes_;
+  std::vector<index::Neighbor> neighbors_;
+};
+
+}  // namespace braid::runtime

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/runtime/graph/graph_view.h"
+
+#include <algorithm>
+
+#include "query/plan/names.h"
+#include "query/runtime/graph/property_reader.h"
+
+namespace braid::runtime {
+
+GraphView::GraphView(ReadContext context)
+    : context_(std::move(context)),
+      tables_(schema().node_types().size() + schema().edge_types().size()) {}
+
+TableReader& GraphView::table(TableId id) {
+  if (const schema::NodeType* const node = schema().node_type(id)) {
+    return table_at(static_cast<std::size_t>(node - schema().node_types().data()));
+  }
+  return table_at(schema().node_types().size() +
+                  static_cast<std::size_t>(schema().edge_type(id) - schema().edge_types().data()));
+}
+
+void GraphView::share_numbering(const GraphView& other) {
+  for (std::size_t position = 0; position < tables_.size(); ++position) {
+    if (other.tables_[position] != nullptr)
+      table_at(position).share_numbering(*other.tables_[position]);
+  }
+}
+
+Status GraphView::check_exists(Element element) const {
+  if (!changes_.is_deleted(element)) return Unit{};
+  return datum::fault("EntityNotFound", "DeletedEntityAccess",
+                      "the statement has deleted this node or relationship; use it before DELETE");
+}
+
+Datum GraphView::id(Element element) {
+  if (changes_.is_new(element)) return Datum::string(changes_.find(element)->id);
+  return Datum::view(table_of(element).id(element));
+}
+
+std::string GraphView::element_id_prefix(const TableReader& table) {
+  if (table.type().is_schemaless) return {};
+  return (table.edge_type() == nullptr ? table.type().name : table.edge_type()->table_name) + ":";
+}
+
+Datum GraphView::element_id(Element element) {
+  return Datum::string(element_id_prefix(table_of(element)).append(id(element).text()));
+}
+
+Result<Datum> GraphView::property(Element element, std::string_view name) {
+  if (const Draft* const draft = changes_.find(element)) {
+    if (const auto at = draft->assigned.find(name); at != draft->assigned.end()) return at->second;
+    if (draft->is_new) return Datum();
+  }
+  TableReader& reader = table_of(element);
+  BRAID_ASSIGN(const StoredRow row, reader.row(element));
+  return row.property(reader.type(), name, context_.f32_as, &context_.budget);
+}
+
+Result<Column> GraphView::property(const Column& elements, std::string_view name) {
+  const std::span<const Element> bits = elements.bits();
+  const bool is_by_position = changes_.drafts.empty() && !schema().is_schemaless();
+  constexpr std::size_t kManyRows = 32;
+  if (is_by_position && !context_.reads &&
+      bits.size() >= std::min(kManyRows, context_.options.batch_rows)) {
+    const Element sample =
+        elements.nulls().empty() ? bits[0] : *std::max_element(bits.begin(), bits.end());
+    auto& many = property_readers_[{table_position(sample), std::string(name)}];
+    if (many == nullptr) many = std::make_shared<PropertyReader>(*this, name, sample);
+    BRAID_ASSIGN(std::optional<Column> values, many->read(elements));
+    if (values) return *std::move(values);
+  }
+  TableReader* reader = nullptr;
+  std::optional<std::size_t> position;
+  Column out;
+  for (std::size_t i = 0; i < bits.size(); ++i) {
+    Datum value;
+    if (!elements.is_null(i) && !is_by_position) {
+      BRAID_TRY(check_exists(bits[i]));
+      BRAID_ASSIGN(value, property(bits[i], name));
+    } else if (!elements.is_null(i)) {
+      if (reader != &table_of(bits[i])) {
+        reader = &table_of(bits[i]);
+        position = reader->type().property_index(name);
+      }
+      if (position) {
+        BRAID_ASSIGN(const StoredRow row, reader->row(bits[i]));
+        BRAID_ASSIGN(value,
+                     row.property_at(reader->type(), *position, context_.f32_as, &context_.budget));
+      }
+    }
+    BRAID_TRY(value.charge(context_.budget));
+    out.push_back(std::move(value));
+    if (i == 0) out.reserve(bits.size());
+  }
+  return out;
+}
+
+Result<Datum::Map> GraphView::properties(Element element) {
+  Datum::Map out;
+  if (!changes_.is_new(element)) {
+    TableReader& reader = table_of(element);
+    BRAID_ASSIGN(const StoredRow row, reader.row(element));
+    BRAID_ASSIGN(out, row.properties(reader.type(), context_.f32_as, &context_.budget));
+  }
+  const Draft* const draft = changes_.find(element);
+  if (draft == nullptr) return out;
+  std::erase_if(out, [&](const auto& entry) { return draft->assigned.contains(entry.first); });
+  for (const auto& [name, value] : draft->assigned) {
+    if (!value.is_null()) out.emplace_back(name, value);
+  }
+  const schema::RecordType& type = table_of(element).type();
+  std::sort(out.begin(), out.end(), [&](const auto& left, const auto& right) {
+    if (type.is_schemaless) return left.first < right.first;
+    return type.property_index(left.first) < type.property_index(right.first);
+  });
+  return out;
+}
+
+Result<std::span<const std::string_view>> GraphView::labels(Element element) {
+  labels_.clear();
+  TableReader& reader = table_of(element);
+  const bool is_edge = reader.edge_type() != nullptr;
+  if (const Draft* const draft = changes_.find(element); draft && draft->labels) {
+    labels_.assign(draft->labels->begin(), draft->labels->end());
+  } else if (reader.type().is_schemaless) {
+    BRAID_ASSIGN(const StoredRow row, reader.row(element));
+    BRAID_TRY(row.labels(is_edge, labels_));
+  } else if (is_edge) {
+    labels_.push_back(algebra::declared_name(*reader.edge_type()));
+  } else {
+    const schema::NodeType& type = schema().node_types()[table_position(element)];
+    labels_.emplace_back(type.name);
+    labels_.insert(labels_.end(), type.interfaces.begin(), type.interfaces.end());
+  }
+  return std::span<const std::string_view>(labels_);
+}
+
+Result<bool> GraphView::has_label(Element element, std::string_view label) {
+  BRAID_ASSIGN(const auto all, labels(element));
+  if (std::find(all.begin(), all.end(), label) != all.end()) return true;
+  const schema::EdgeType* const edge = table_of(element).edge_type();
+  if (edge == nullptr || edge->is_schemaless) return false;
+  const auto named = algebra::edge_tables(schema(), label);
+  return std::find(named.begin(), named.end(), edge) != named.end();
+}
+
+Result<Element> GraphView::end_of(Element edge, bool is_source) {
+  if (const Draft* const draft = changes_.find(edge); draft && draft->is_new) {
+    return is_source ? draft->source : draft->target;
+  }
+  TableReader& reader = table_of(edge);
+  BRAID_ASSIGN(const StoredRow row, reader.row(edge));
+  BRAID_ASSIGN(const std::string_view end, row.end_id(is_source));
+  return table_at(is_source ? reader.edge_type()->from : reader.edge_type()->to)
+      .adopt(end, nullptr);
+}
+
+Result<Value> GraphView::to_value(const Datum& value) {
+  return datum::to_value(value, [this](const Datum& each) { return element_value(each.bits()); });
+}
+
+Result<Value> GraphView::element_value(Element element) {
+  Value::Object object;
+  const auto add = [&object](std::string name, Value value) {
+    object.names.push_back(std::move(name));
+    object.values.push_back(std::move(value));
+  };
+  add("@id", std::string(id(element).text()));
+  BRAID_ASSIGN(const auto names, labels(element));
+  Value::List list;
+  for (const std::string_view name : names) list.emplace_back(std::string(name));
+  const bool is_edge = table_of(element).edge_type() != nullptr;
+  if (is_edge) {
+    add("@type", list.empty() ? Value() : std::move(list.front()));
+    for (const bool is_source : {true, false}) {
+      BRAID_ASSIGN(const Element node, end_of(element, is_source));
+      add(is_source ? "@src" : "@dst", std::string(id(node).text()));
+    }
+  } else {
+    add("@labels", std::move(list));
+  }
+  BRAID_ASSIGN(Datum::Map entries, properties(element));
+  for (auto& [name, entry] : entries) {
+    BRAID_ASSIGN(Value value, to_value(entry));
+    add(name.starts_with('@') ? "@" + name : std::move(name), std::move(value));
+  }
+  return Value::tagged(is_edge ? Value::Tag::kEdge : Value::Tag::kNode, std::move(object));
+}
+
+}  // namespace braid::runtime

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// The nodes and edges that a statement sees: a snapshot with the statement's own changes on top.
+// It hides the difference between typed and schemaless graphs.
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <memory>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "query/runtime/graph/changes.h"
+#include "query/runtime/graph/table_reader.h"
+
+namespace braid::runtime {
+
+class PropertyReader;
+
+class GraphView {
+ public:
+  explicit GraphView(ReadContext context);
+
+  const schema::Schema& schema() const { return context_.source.image.schema(); }
+  ReadContext& context() { return context_; }
+  Changes& changes() { return changes_; }
+
+  /// Node types come first.
+  TableReader& table_at(std::size_t position) {
+    auto& reader = tables_[position];
+    if (reader == nullptr) reader = std::make_unique<TableReader>(position, context_);
+    return *reader;
+  }
+  TableReader& table_of(Element element) { return table_at(table_position(element)); }
+  TableReader& table(TableId id);
+
+  /// Gives each row the Element that it has in `other`. This view may then read only the tables
+  /// that are numbered there.
+  void share_numbering(const GraphView& other);
+
+  /// An error if the statement has deleted it. The functions below read it as it was before.
+  Status check_exists(Element element) const;
+
+  Datum id(Element element);
+  /// The text that element_id() puts before the ids of a table.
+  static std::string element_id_prefix(const TableReader& table);
+  Datum element_id(Element element);
+  Result<Datum> property(Element element, std::string_view name);
+  /// `elements`: a packed column of nodes or edges. Checks that they exist.
+  Result<Column> property(const Column& elements, std::string_view name);
+  /// Those that are not null.
+  Result<Datum::Map> properties(Element element);
+  /// The labels of a node, or the type of an edge. They are valid until the next call or change.
+  Result<std::span<const std::string_view>> labels(Element element);
+  Result<bool> has_label(Element element, std::string_view label);
+  Result<Element> end_of(Element edge, bool is_source);
+  /// As a client gets it.
+  Result<Value> to_value(const Datum& value);
+
+ private:
+  Result<Value> element_value(Element element);
+
+  ReadContext context_;
+  std::vector<std::unique_ptr<TableReader>> tables_;
+  std::map<std::pair<std::size_t, std::string>, std::shared_ptr<PropertyReader>> property_readers_;
+  Changes changes_;
+  std::vector<std::string_view> labels_;
+};
+
+}  // namespace braid::runtime

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Records the writes of a statement in its GraphView. Values are checked against the schema at
+// once; keys, required properties and constraints when the changes are staged (staging.h).
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "query/runtime/graph/edge_reader.h"
+
+namespace braid::runtime {
+
+class GraphWriter {
+ public:
+  /// Rows without a key get consecutive ids, starting at `first_id`.
+  GraphWriter(GraphView& graph, Ulid first_id)
+      : graph_(graph), next_id_(first_id), memory_(graph.context().budget) {}
+
+  /// The position in the statement that later errors about the following writes point at.
+  void set_span(SourceSpan span) { span_ = span; }
+
+  Result<Element> create_node(const std::vector<std::string>& labels);
+  /// `is_undirected`: the ends are exchanged if the schema has the edge only that way.
+  Result<Element> create_edge(const std::string& type, Element source, Element target,
+                              bool is_undirected = false);
+  /// What reading the property gives once it has been set to this value.
+  Result<Datum> stored_form(Element element, const std::string& name, const Datum& value);
+  /// Null removes the property. `is_copied`: the value was read from another node or edge.
+  Status set_property(Element element, const std::string& name, Datum value,
+                      bool is_copied = false);
+  Status set_labels(Element node, const std::vector<std::string>& labels, bool are_present);
+  Status remove(Element element, bool detach);
+  /// `constraint_violation` if a deleted node still has an edge.
+  Status check_deleted_nodes();
+
+ private:
+  Result<Draft*> change(Element element);
+  Result<Element> create(TableReader& table);
+  Status update_id(Element element, Draft& draft);
+  Result<std::vector<Hop>> edges_of(Element node);
+
+  GraphView& graph_;
+  Ulid next_id_;
+  SourceSpan span_;
+  std::optional<EdgeReader> all_edges_;
+  std::vector<Element> undetached_;
+  datum::Reservation memory_;
+};
+
+}  // namespace braid::runtime

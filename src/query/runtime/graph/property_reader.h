@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads one property of many stored nodes or edges of a typed graph, straight from the arrays of
+// their fragments. A block is decoded as a whole only after many of its rows have been asked for.
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "query/runtime/graph/graph_view.h"
+
+namespace braid::runtime {
+
+class PropertyReader {
+ public:
+  /// The table of `sample` decides which type of value it can read.
+  PropertyReader(GraphView& graph, std::string_view name, Element sample);
+
+  /// Nothing if some value has another type. Requires: the statement only reads.
+  Result<std::optional<Column>> read(const Column& elements);
+
+ private:
+  struct Block {
+    Element first = 0;
+    std::uint32_t rows = 0;
+    bool has_nulls = false;
+    const columnar::arrow::Array* array = nullptr;
+    /// Of an array of numbers.
+    const void* values = nullptr;
+    /// Set if unflushed rows replace some of these.
+    const table::NumberedRows* changed = nullptr;
+  };
+
+  Block& entry_of(Element element);
+  /// Puts the element's block into the cache, if it can and so many more rows justify it.
+  Status consider_block(Element element, std::size_t rows);
+  /// Calls `take(position, block, offset)` for the values that are in cached blocks, and returns
+  /// the other positions.
+  template <class Take>
+  Result<Selection> visit(const Column& elements, const Take& take);
+  Result<Datum> read_one(const Column& elements, std::size_t position);
+  template <class Stored>
+  Result<std::optional<Column>> read_packed(const Column& elements, Type type);
+  Result<std::optional<Column>> read_text(const Column& elements);
+
+  GraphView& graph_;
+  const std::string name_;
+  std::optional<columnar::ScalarKind> kind_;
+  /// Direct-mapped, by the upper bits of an element.
+  std::vector<Block> cache_;
+  std::unordered_map<const table::RowBlock*, std::size_t> rows_asked_;
+};
+
+}  // namespace braid::runtime

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/runtime/graph/property_values.h"
+
+#include <fmt/format.h>
+
+#include "base/value/number.h"
+#include "base/value/value_codec.h"
+#include "query/datum/convert.h"
+#include "query/plan/stored_time.h"
+
+namespace braid::runtime {
+namespace {
+
+Error invalid_property(std::string_view name, std::string message) {
+  return datum::fault("TypeError", "InvalidPropertyType", std::move(message))
+      .with("field", std::string(name));
+}
+
+Datum in_utc(const Datum& value) {
+  if (value.is(Type::list)) {
+    Datum::List elements;
+    for (const Datum& element : value.elements()) elements.push_back(in_utc(element));
+    return Datum::list(std::move(elements));
+  }
+  return algebra::as_stored_instant(value);
+}
+
+std::string_view remedy_for(const Datum& value, columnar::ScalarKind kind) {
+  if (kind == columnar::ScalarKind::date) return "; convert it with date()";
+  if (kind != columnar::ScalarKind::date_time || value.is(Type::date_time)) return "";
+  return "; convert it with datetime()";
+}
+
+}  // namespace
+
+Result<Value> to_stored(const Datum& value, const schema::RecordType& type, std::string_view name) {
+  const schema::Property* const property = type.property(name);
+  if (property == nullptr) {
+    return invalid_property(
+        name, fmt::format("{} has no property {}; add it to the schema first", type.name, name));
+  }
+  if (value.is_null()) return Value();
+  const columnar::PropertyType& declared = property->type;
+  const auto refusal = [&] {
+    const std::string expected = columnar::to_string(declared);
+    return invalid_property(
+               name, fmt::format("{}.{} has the type {} and cannot hold this {}{}", type.name, name,
+                                 expected, name_of(value.type()), remedy_for(value, declared.kind)))
+        .with("expected", expected);
+  };
+  const bool is_instant = declared.kind == columnar::ScalarKind::date_time;
+  BRAID_ASSIGN(const Value given,
+               datum::to_value(is_instant ? in_utc(value) : value,
+                               [&](const Datum&) -> Result<Value> { return refusal(); }));
+  std::optional<Value> stored = columnar::stored_as(given, declared);
+  if (!stored) return refusal();
+  if (const Status fits = columnar::check_value(declared, *stored); !fits) {
+    return fits.error().code() == ErrorCode::type_error ? refusal() : fits.error();
+  }
+  return *std::move(stored);
+}
+
+Status check_schemaless_value(const Datum& value, std::string_view name) {
+  if (value.is(Type::list)) {
+    for (const Datum& element : value.elements()) BRAID_TRY(check_schemaless_value(element, name));
+  }
+  if (value.type() < Type::map || value.type() > Type::path) return Unit{};
+  return invalid_property(
+      name, fmt::format("the property {} cannot hold a {}; store booleans, numbers, strings, "
+                        "temporal values, or lists of these",
+                        name, name_of(value.type())));
+}
+
+}  // namespace braid::runtime

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which datums a property can hold, and how they are stored.
+// Layer: runtime. Threads: pure functions.
+#pragma once
+
+#include <string_view>
+
+#include "braid/value.h"
+#include "query/runtime/graph/element.h"
+#include "storage/schema/types.h"
+
+namespace braid::runtime {
+
+/// The value to store in the named property of a typed row. `type_error` {field, expected}.
+Result<Value> to_stored(const Datum& value, const schema::RecordType& type, std::string_view name);
+
+/// `type_error` for what openCypher does not allow in a property: maps, nodes, edges and paths,
+/// also inside lists.
+Status check_schemaless_value(const Datum& value, std::string_view name);
+
+}  // namespace braid::runtime

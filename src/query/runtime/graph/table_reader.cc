@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/runtime/graph/table_reader.h"
+
+#include <algorithm>
+
+#include "query/runtime/planning.h"
+
+namespace braid::runtime {
+namespace {
+
+Error missing_row(std::string_view id) {
+  return Error(ErrorCode::corrupt, "an edge or index refers to a row that does not exist")
+      .with("id", std::string(id));
+}
+
+}  // namespace
+
+bool LookupMeter::is_view_due(TableId table, std::uint64_t lookups, const ReadContext& context) {
+  // A view also reads all rows that are not flushed yet, and these are not counted.
+  constexpr double kUnflushedRows = 4096;
+  count_ += lookups;
+  if (count_ < next_check_) return false;
+  next_check_ = 2 * count_;
+  const table::Image& image = context.source.image;
+  if (worth_ == 0) {
+    double rows = kUnflushedRows + flushed_rows(image, table);
+    if (const schema::EdgeType* const edge = image.schema().edge_type(table)) {
+      rows += flushed_rows(image, image.schema().from_type(*edge).id);
+      rows += flushed_rows(image, image.schema().to_type(*edge).id);
+    }
+    worth_ = rows / context.options.rows_per_lookup;
+  }
+  return context.source.views.are_many({table, static_cast<double>(count_), worth_}, image,
+                                       context.source.keeps_image);
+}
+
+TableReader::TableReader(std::size_t position, ReadContext& context)
+    : context_(context), first_(first_element(position)), memory_(context.budget) {
+  const schema::Schema& schema = context.source.image.schema();
+  const std::size_t node_types = schema.node_types().size();
+  if (position < node_types) {
+    type_ = &schema.node_types()[position];
+  } else {
+    type_ = edge_type_ = &schema.edge_types()[position - node_types];
+  }
+  rows_ = context.source.views.cached_rows(type_->id);
+}
+
+Result<const table::NumberedRows*> TableReader::numbered() {
+  if (rows_ != nullptr) return rows_.get();
+  auto rows = context_.source.views.rows(context_.source.image, type_->id,
+                                         [this] { return context_.budget.poll(); });
+  context_.has_unfinished_view = !rows;
+  BRAID_ASSIGN(rows_, std::move(rows));
+  if (locals_ == nullptr || locals_->by_id.empty()) return rows_.get();
+  aliases_.assign(rows_->end(), table::kNoRow);
+  numbers_.assign(locals_->rows.size(), table::kNoRow);
+  for (const auto& [id, element] : locals_->by_id) {
+    const Local& entry = local(element);
+    const table::RowNumber number = locate(id, entry.pointer ? &*entry.pointer : nullptr);
+    if (number == table::kNoRow) return missing_row(id);
+    aliases_[number] = row_number(element);
+    numbers_[row_number(element)] = number;
+  }
+  return rows_.get();
+}
+
+Status TableReader::count_lookup() {
+  if (rows_ == nullptr && meter_.is_view_due(type_->id, 1, context_)) BRAID_TRY(numbered());
+  return Unit{};
+}
+
+table::RowNumber TableReader::locate(std::string_view id, const table::RowPointer* pointer) {
+  const auto* const at = pointer ? std::get_if<table::FragmentPointer>(&pointer->place) : nullptr;
+  if (at == nullptr) return rows_->find(id);
+  for (std::size_t i = 0; i < rows_->base()->fragments().size(); ++i) {
+    const table::RowBlock* const blocks = &rows_->base()->block_of(rows_->base()->first_of(i));
+    if (blocks->source != at->fragment) continue;
+    const auto row = blocks[at->place.batch].first + static_cast<table::RowNumber>(at->place.row);
+    if (rows_->is_live(row)) return row;
+  }
+  return rows_->find(id);
+}
+
+Result<Element> TableReader::find(std::string_view id) {
+  ++context_.counters.keys_looked_up;
+  if (context_.reads) context_.reads->add_row(type_->id, id);
+  BRAID_TRY(count_lookup());
+  if (rows_ != nullptr) {
+    const table::RowNumber row = rows_->find(id);
+    return row == table::kNoRow ? kNoElement : element_of(row);
+  }
+  BRAID_ASSIGN(const auto pointer, context_.source.image.find(type_->id, id));
+  return pointer ? adopt(id, &*pointer) : kNoElement;
+}
+
+Result<Element> TableReader::adopt(std::string_view id, const table::RowPointer* pointer) {
+  if (edge_type_ == nullptr) BRAID_TRY(count_lookup());
+  if (rows_ != nullptr) {
+    const table::RowNumber row = locate(id, pointer);
+    if (row == table::kNoRow) return missing_row(id);
+    return element_of(row);
+  }
+  if (locals_ != nullptr) {
+    if (const auto known = locals_->by_id.find(id); known != locals_->by_id.end()) {
+      return known->second;
+    }
+  }
+  BRAID_ASSIGN(const Element element, allocate());
+  Local& entry = local(element);
+  if (pointer != nullptr) entry.pointer = *pointer;
+  locals_->by_id.emplace(entry.id.emplace(id), element);
+  return element;
+}
+
+Result<Element> TableReader::allocate() {
+  BRAID_TRY(memory_.grow(sizeof(Local) + 64));
+  if (locals_ == nullptr) locals_ = std::make_unique<Locals>();
+  locals_->rows.emplace_back();
+  return first_ + kLocalBit + static_cast<Element>(locals_->rows.size() - 1);
+}
+
+std::string_view TableReader::id(Element element) const {
+  return rows_ != nullptr ? rows_->id(number_of(element)) : *local(element).id;
+}
+
+Status TableReader::load(Local& entry) {
+  const table::Image& image = context_.source.image;
+  if (!entry.pointer) {
+    BRAID_ASSIGN(entry.pointer, image.find(type_->id, *entry.id));
+    if (!entry.pointer) return missing_row(*entry.id);
+  }
+  const auto* const at = std::get_if<table::FragmentPointer>(&entry.pointer->place);
+  if (at == nullptr) {
+    BRAID_ASSIGN(table::StoredRow stored, image.read(type_->id, *entry.pointer));
+    entry.image = std::make_unique<table::RowImage>(std::move(stored.row));
+    entry.row = {entry.image.get()};
+    return Unit{};
+  }
+  table::RowBlock& block = locals_->blocks[{at->fragment.get(), at->place.batch}];
+  if (block.source == nullptr) {
+    block.source = at->fragment;
+    block.batch = at->place.batch;
+  }
+  entry.row = {nullptr, &block, at->place.row};
+  return Unit{};
+}
+
+const table::RowBlock& TableReader::block_of(table::RowNumber row) {
+  if (last_block_ == nullptr || row - last_block_->first >= last_block_->rows) {
+    last_block_ = &rows_->base()->block_of(row);
+  }
+  return *last_block_;
+}
+
+Result<StoredRow> TableReader::row(Element element) {
+  if (context_.reads) context_.reads->add_row(type_->id, id(element));
+  if (rows_ == nullptr) {
+    Local& entry = local(element);
+    if (entry.row.image == nullptr && entry.row.block == nullptr) BRAID_TRY(load(entry));
+    return entry.row;
+  }
+  const table::RowNumber number = number_of(element);
+  if (const table::RowImage* const delta = rows_->delta(number)) return StoredRow{delta};
+  const table::RowBlock& block = block_of(number);
+  return StoredRow{nullptr, &block, number - block.first};
+}
+
+}  // namespace braid::runtime

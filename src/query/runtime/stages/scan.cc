@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+// Scan. It skips the blocks whose zone maps contradict the filter that follows it.
+#include <algorithm>
+
+#include "query/runtime/stages/stage.h"
+#include "storage/table/statistics.h"
+
+namespace braid::runtime {
+namespace {
+
+/// False only if no value between the bounds can compare with the constant in this way.
+bool may_match(const table::Zone& zone, datum::Comparison comparison, const Datum& constant,
+               datum::F32As f32_as) {
+  using datum::Comparison;
+  const auto may_hold = [&](const Value& bound, Comparison test) {
+    const Result<Datum> value = datum::from_value(bound, f32_as);
+    return !value || datum::compare(test, *value, constant) != false;
+  };
+  if (comparison == Comparison::not_equal) return true;
+  if (comparison != Comparison::equal)
+    return may_hold(comparison <= Comparison::less_equal ? zone.min : zone.max, comparison);
+  return may_hold(zone.min, Comparison::less_equal) &&
+         may_hold(zone.max, Comparison::greater_equal);
+}
+
+class ScanStage final : public RowExpander {
+ public:
+  ScanStage(Context& context, const Operator& op, const algebra::Filter* filter)
+      : RowExpander(context, op), scan_(details<algebra::Scan>()) {
+    if (filter == nullptr || context.writer || !context.switches().use_zone_maps) return;
+    if (context.source.image.is_restricted()) return;  // a profile would reveal hidden values
+    using Kind = Expression::Kind;
+    for (const Expression& test : filter->conditions) {
+      if (test.kind != Kind::compare || test.operands[1].kind > Kind::parameter) continue;
+      const Expression& field = test.operands[0];
+      if (field.kind == Kind::property && field.operands[0].kind == Kind::slot &&
+          field.operands[0].slot == scan_.slot)
+        tests_.push_back(&test);
+    }
+  }
+
+  void restrict_to(RowRange range) override { range_ = range; }
+
+  double rows_ahead(double /*more_input*/) const override {
+    if (row_ >= input_.size || rows_ == nullptr || context_.writer) return 0;
+    return std::max(static_cast<double>(std::min<std::uint64_t>(rows_->count(), end_)) - next_,
+                    0.0);
+  }
+
+  Result<Batch> next() override {
+    if (input_.size != 1 || !input_.origins.empty()) return RowExpander::next();
+    BRAID_ASSIGN(const bool has_more, find_rows());
+    if (!has_more || !is_plain_) {
+      BRAID_ASSIGN(const std::size_t made, produce(context_.batch_rows()));
+      Batch out = extend(Selection(made));
+      attach(out);
+      return out;
+    }
+    const auto size = static_cast<table::RowNumber>(
+        std::min<std::size_t>(context_.batch_rows(), run_end_ - next_));
+    Batch out = needs_parents() ? extend(Selection(size)) : Batch{size};
+    if (is_needed(scan_.slot))
+      out.set(scan_.slot, Column::sequence(type_, table_->first() + next_, size));
+    next_ += size;
+    context_.counters().rows_scanned += size;
+    return out;
+  }
+
+ private:
+  Status prepare() override {
+    found_.clear();
+    return start(0);
+  }
+  Status start(std::size_t /*row*/) override {
+    tables_opened_ = position_ = 0;
+    next_ = run_end_ = end_ = 0;
+    created_ = {};
+    return Unit{};
+  }
+
+  Status open_table() {
+    table_ = &context_.graph.table(scan_.tables[tables_opened_++]);
+    type_ = table_->edge_type() == nullptr ? Type::node : Type::edge;
+    BRAID_ASSIGN(rows_, table_->numbered());
+    if (auto& reads = context_.graph.context().reads) reads->add_table(table_->type().id);
+    Changes& changes = context_.graph.changes();
+    if (!changes.drafts.empty()) created_ = changes.tables[table_position(table_->first())].created;
+    is_plain_ = rows_->count() == rows_->end() && !table_->has_aliases() && changes.drafts.empty();
+    const auto within = [&](std::uint64_t position) {
+      return static_cast<table::RowNumber>(
+          std::clamp(position, position_, position_ + rows_->end()) - position_);
+    };
+    next_ = run_end_ = within(range_.begin);
+    end_ = within(range_.end);
+    position_ += rows_->end();
+    return Unit{};
+  }
+
+  bool can_skip(const table::RowBlock& block) {
+    const auto rules_out = [&](const Expression* test) {
+      const auto position = table_->type().property_index(test->operands[0].names[0]);
+      const table::Zone* const zone = position ? block.zone(*position) : nullptr;
+      return zone != nullptr &&
+             !may_match(*zone, test->comparison, *context_.evaluator.single(test->operands[1]),
+                        context_.graph.context().f32_as);
+    };
+    return std::any_of(tests_.begin(), tests_.end(), rules_out) && !rows_->changes(block);
+  }
+
+  /// Moves on until there are stored rows up to `run_end_`, or created ones. False at the end.
+  Result<bool> find_rows() {
+    while (next_ == run_end_) {
+      if (next_ == end_) {
+        if (!created_.empty()) break;
+        if (tables_opened_ == scan_.tables.size()) return false;
+        BRAID_TRY(open_table());
+      } else if (next_ >= rows_->base()->end()) {
+        run_end_ = end_;
+      } else {
+        const table::RowBlock& block = rows_->base()->block_of(next_);
+        run_end_ = std::min(block.first + block.rows, end_);
+        if (can_skip(block)) next_ = run_end_;
+      }
+    }
+    return true;
+  }
+
+  Result<std::size_t> produce(std::size_t room) override {
+    const std::size_t before = found_.size();
+    const Changes& changes = context_.graph.changes();
+    const auto add = [&](Element element) {
+      if (!changes.is_deleted(element)) found_.push_back(element);
+    };
+    while (found_.size() < before + room) {
+      BRAID_ASSIGN(const bool has_more, find_rows());
+      if (!has_more) break;
+      if (next_ == run_end_) {
+        add(created_.front());
+        created_ = created_.subspan(1);
+      }
+      for (; next_ < run_end_ && found_.size() < before + room; ++next_) {
+        if (rows_->is_live(next_)) add(table_->element_of(next_));
+      }
+    }
+    context_.counters().rows_scanned += found_.size() - before;
+    return found_.size() - before;
+  }
+
+  void attach(Batch& out) override {
+    out.set(scan_.slot, Column(type_, std::exchange(found_, {})));
+  }
+
+  const algebra::Scan& scan_;
+  /// Comparisons of a property with a constant.
+  std::vector<const Expression*> tests_;
+  RowRange range_;
+  std::size_t tables_opened_ = 0;
+  /// Where the next table begins, in the terms of `range_`.
+  std::uint64_t position_ = 0;
+  std::vector<Element> found_;
+
+  // The current table.
+  TableReader* table_ = nullptr;
+  const table::NumberedRows* rows_ = nullptr;
+  Type type_ = Type::node;
+  /// Whether its elements are consecutive.
+  bool is_plain_ = false;
+  table::RowNumber next_ = 0;
+  table::RowNumber run_end_ = 0;
+  table::RowNumber end_ = 0;
+  /// A write waits for the end of its input, so these do not change during the scan.
+  std::span<const Element> created_;
+};
+
+}  // namespace
+
+StagePointer make_scan(Context& context, const Operator& op, const algebra::Filter* filter) {
+  return std::make_unique<ScanStage>(context, op, filter);
+}
+
+}  // namespace braid::runtime

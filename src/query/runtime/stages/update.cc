@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+// Update. It collects the changes of all rows, so that no value sees them, and then makes them.
+#include <algorithm>
+#include <map>
+#include <unordered_map>
+
+#include "query/runtime/eval/primitives.h"
+#include "query/runtime/stages/stage.h"
+
+namespace braid::runtime {
+namespace {
+
+using UpdateItem = algebra::Update::Item;
+
+/// What the rows so far make of one node or edge.
+struct PendingUpdate {
+  struct Assigned {
+    Datum value;
+    const UpdateItem* item = nullptr;
+    bool is_copied = false;
+  };
+  Element element = kNoElement;
+  /// If set, the element loses the properties that are not assigned.
+  const UpdateItem* replaced_by = nullptr;
+  std::map<std::string, Assigned> assigned = {};
+  std::vector<const UpdateItem*> label_changes = {};
+};
+
+class UpdateStage final : public Stage {
+ public:
+  UpdateStage(Context& context, const Operator& op)
+      : Stage(context, op), items_(details<algebra::Update>().items), memory_(context.budget) {}
+
+  void reset(const Batch& argument) override {
+    Stage::reset(argument);
+    pending_.clear();
+    positions_.clear();
+    memory_.clear();
+  }
+
+  Status push(Batch batch) override {
+    BRAID_ASSIGN(const bool is_one_step, are_rows_independent(batch));
+    if (is_one_step) BRAID_TRY(collect(batch));
+    for (std::size_t row = 0; row < batch.size && !is_one_step; ++row)
+      BRAID_TRY(collect(batch.row(row)));
+    input_ = std::move(batch);
+    return Unit{};
+  }
+
+  Status finish() override {
+    positions_.clear();
+    memory_.clear();  // the writer counts what it takes over
+    for (PendingUpdate& update : pending_) BRAID_TRY(write(std::move(update)));
+    pending_.clear();
+    return Unit{};
+  }
+
+ private:
+  /// Of a pending element, and of one of its properties.
+  static constexpr std::uint64_t kEntryBytes = 128;
+
+  /// Whether taking each item for all rows gives the same as taking each row for all items.
+  Result<bool> are_rows_independent(const Batch& batch) {
+    if (batch.size == 1 || (items_.size() == 1 && !items_[0].so_far)) return true;
+    std::vector<Element> elements;
+    const Expression* previous = nullptr;
+    for (const UpdateItem& item : items_) {
+      if (item.target.kind != Expression::Kind::slot) return false;
+      if (previous != nullptr && previous->slot == item.target.slot) continue;
+      previous = &item.target;
+      const Column& targets = *batch.column(item.target.slot);
+      for (std::size_t row = 0; row < batch.size; ++row) {
+        if (const Datum target = targets[row]; target.is_element())
+          elements.push_back(target.bits());
+      }
+    }
+    BRAID_TRY(context_.budget.step(elements.size()));
+    std::sort(elements.begin(), elements.end());
+    return std::adjacent_find(elements.begin(), elements.end()) == elements.end();
+  }
+
+  Status collect(Batch rows) {
+    for (const UpdateItem& item : items_) BRAID_TRY(located(collect(item, rows), item.span));
+    return Unit{};
+  }
+
+  Status collect(const UpdateItem& item, Batch& rows) {
+    BRAID_ASSIGN(const ColumnPointer targets, context_.evaluator.evaluate(item.target, rows));
+    const bool is_label = item.kind >= UpdateItem::Kind::add_labels;
+    Selection present;
+    for (std::uint32_t row = 0; row < rows.size; ++row) {
+      const Datum target = (*targets)[row];
+      if (target.is_null()) continue;
+      if (is_label && !target.is(Type::node))
+        return datum::wrong_type("a label change", "a Node", target);
+      if (!target.is_element())
+        return datum::wrong_type("a property change", "a Node or Relationship", target);
+      present.push_back(row);
+    }
+    if (present.empty()) return Unit{};
+    if (item.so_far) {
+      const auto of_row = [&](std::size_t row) { return so_far((*targets)[row], item); };
+      BRAID_ASSIGN(Column column, build_column(rows.size, context_.budget, of_row));
+      rows.set(*item.so_far, std::move(column));
+    }
+    BRAID_ASSIGN(const ColumnPointer values,
+                 present.size() == rows.size
+                     ? context_.evaluator.evaluate(item.value, rows)
+                     : context_.evaluator.evaluate(item.value, rows.gather(present)));
+    for (std::size_t i = 0; i < present.size(); ++i)
+      BRAID_TRY(note(item, (*targets)[present[i]].bits(), (*values)[i]));
+    return Unit{};
+  }
+
+  /// The target itself until it has a pending change, and then a map.
+  Result<Datum> so_far(const Datum& target, const UpdateItem& item) {
+    const auto at = target.is_element() ? positions_.find(target.bits()) : positions_.end();
+    if (at == positions_.end()) return target;
+    const PendingUpdate& update = pending_[at->second];
+    std::vector<std::string> names = item.so_far_names;
+    if (names.empty()) {
+      BRAID_ASSIGN(Datum::Map stored, entries_of(target, "SET", context_.graph));
+      for (auto& entry : stored) names.push_back(std::move(entry.first));
+      for (const auto& entry : update.assigned) names.push_back(entry.first);
+    }
+    Datum::Map entries;
+    for (std::string& name : names) {
+      Datum value;
+      if (const auto found = update.assigned.find(name); found != update.assigned.end()) {
+        BRAID_ASSIGN(value,
+                     context_.writer->stored_form(update.element, name, found->second.value));
+      } else if (update.replaced_by == nullptr) {
+        BRAID_ASSIGN(value, context_.graph.property(update.element, name));
+      }
+      if (!value.is_null()) entries.emplace_back(std::move(name), std::move(value));
+    }
+    return Datum::map(std::move(entries));
+  }
+
+  Status note(const UpdateItem& item, Element element, const Datum& value) {
+    BRAID_TRY(context_.budget.step());
+    const auto [at, is_first] = positions_.try_emplace(element, pending_.size());
+    if (is_first) {
+      BRAID_TRY(memory_.grow(kEntryBytes));
+      pending_.push_back({element});
+    }
+    PendingUpdate& update = pending_[at->second];
+    if (item.kind >= UpdateItem::Kind::add_labels) {
+      std::erase(update.label_changes, &item);
+      update.label_changes.push_back(&item);
+      return Unit{};
+    }
+    if (item.kind == UpdateItem::Kind::set_property)
+      return assign(update, item.names[0], {value, &item});
+    BRAID_ASSIGN(Datum::Map entries, entries_of(value, "SET", context_.graph));
+    if (item.kind == UpdateItem::Kind::replace_properties) {
+      update.replaced_by = &item;
+      for (auto& entry : update.assigned) entry.second = {{}, &item};
+    }
+    for (auto& [name, entry] : entries)
+      BRAID_TRY(assign(update, name, {std::move(entry), &item, value.is_element()}));
+    return Unit{};
+  }
+
+  Status assign(PendingUpdate& update, const std::string& name, PendingUpdate::Assigned value) {
+    const bool is_new = update.assigned.insert_or_assign(name, std::move(value)).second;
+    return is_new ? memory_.grow(kEntryBytes + name.size()) : Status(Unit{});
+  }
+
+  Status write(PendingUpdate update) {
+    GraphWriter& writer = *context_.writer;
+    if (const UpdateItem* const item = update.replaced_by) {
+      BRAID_TRY(located(context_.graph.check_exists(update.element), item->span));
+      BRAID_ASSIGN(const Datum::Map old, context_.graph.properties(update.element));
+      for (const auto& entry : old)
+        update.assigned.try_emplace(entry.first, PendingUpdate::Assigned{{}, item});
+    }
+    for (auto& [name, assigned] : update.assigned) {
+      writer.set_span(assigned.item->span);
+      BRAID_TRY(located(
+          writer.set_property(update.element, name, std::move(assigned.value), assigned.is_copied),
+          assigned.item->span));
+    }
+    for (const UpdateItem* const item : update.label_changes) {
+      writer.set_span(item->span);
+      const bool adds = item->kind == UpdateItem::Kind::add_labels;
+      BRAID_TRY(located(writer.set_labels(update.element, item->names, adds), item->span));
+    }
+    return Unit{};
+  }
+
+  const std::vector<UpdateItem>& items_;
+  std::vector<PendingUpdate> pending_;
+  std::unordered_map<Element, std::size_t> positions_;
+  datum::Reservation memory_;
+};
+
+}  // namespace
+
+StagePointer make_update(Context& context, const Operator& op) {
+  return std::make_unique<UpdateStage>(context, op);
+}
+
+}  // namespace braid::runtime

@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_layer(recovery DEPS base env log state archive schema table manifest commit LIBS fmt::fmt)

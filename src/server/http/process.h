@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the main thread of a server needs from its process.
+// Layer: http. Threads: one thread.
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+
+namespace braid::net {
+
+/// From now on the first SIGINT or SIGTERM is only recorded. Repeating it ends the process.
+void catch_stop_signals();
+/// True if such a signal has arrived by the end of the wait.
+bool wait_for_stop_signal(int milliseconds);
+/// From now on SIGHUP is only recorded.
+void catch_hangup_signal();
+/// True if it has arrived since the last call.
+bool take_hangup_signal();
+
+/// Writes to standard error until that would block. Returns the number of bytes written.
+std::size_t write_log(std::string_view text);
+
+}  // namespace braid::net

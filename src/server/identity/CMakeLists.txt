@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+braid_layer(identity DEPS util env value config http LIBS OpenSSL::Crypto fmt::fmt)

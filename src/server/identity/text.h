@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Small helpers for reading credentials.
+// Layer: identity. Threads: pure; any thread.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "server/config/document.h"
+
+namespace braid::identity {
+
+inline Error unauthenticated(std::string message) {
+  return {ErrorCode::unauthenticated, std::move(message)};
+}
+
+/// Empty unless the member is a string.
+inline std::string_view text_member(const Value::Object& members, std::string_view name) {
+  const Value* const value = config::find(members, name);
+  const std::string* const text = value != nullptr ? value->as<std::string>() : nullptr;
+  return text != nullptr ? std::string_view(*text) : std::string_view();
+}
+
+inline std::string_view trimmed(std::string_view text) {
+  constexpr std::string_view kSpace = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
+  return text.substr(0, text.find_last_not_of(kSpace) + 1);
+}
+
+inline std::string lower_case(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  }
+  return lower;
+}
+
+inline bool is_printable_ascii(std::string_view text) {
+  return std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c <= '~'; });
+}
+
+/// Of an actor or a tenant: 1 to 512 bytes without control characters.
+inline bool is_valid_name(std::string_view name) {
+  return !name.empty() && name.size() <= 512 &&
+         std::none_of(name.begin(), name.end(),
+                      [](unsigned char c) { return c < ' ' || c == 0x7f; });
+}
+
+}  // namespace braid::identity

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides what one request may do: its route must declare the action, and the policy must allow it.
+// Layer: pipeline. Threads: any.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <string>
+
+#include "server/cluster/cluster.h"
+#include "server/pipeline/route.h"
+
+namespace braid::server {
+
+constexpr bool is_server_action(Action action) {
+  return action == Action::kGraphList || action == Action::kConfigManage;
+}
+
+/// Shared with the request's graph handle, which may outlive the request.
+class Permissions {
+ public:
+  explicit Permissions(const cluster::Cluster& cluster) : cluster_(cluster) {}
+
+  /// Checks the route and the policy.
+  Status authorise(const ActionRequest& request);
+  /// Checks only the policy.
+  Status check_policy(const ActionRequest& request);
+  /// Refuses a schema that would break a row rule of the present policy, also on the local socket.
+  Status check_schema(const SchemaTransition& transition) const;
+  /// Whether one of the route's actions was checked.
+  bool was_asked() const { return was_asked_; }
+  /// Whether a write was authorised since the last call.
+  bool take_allowed_write() { return allowed_write_.exchange(false); }
+  bool is_local() const { return who.proof == identity::Identity::Proof::kLocal; }
+
+  // These are set before the handler runs.
+  const Route* route = nullptr;
+  identity::Identity who;
+  /// Null if the route concerns no graph.
+  std::shared_ptr<const cluster::ServedGraph> graph;
+  /// The graph's policy when the handler began. Null if it has none.
+  std::shared_ptr<const policy::Policy> rules;
+  /// The request came through the socket of one graph.
+  bool is_confined = false;
+
+ private:
+  bool declares(Action action) const;
+
+  const cluster::Cluster& cluster_;
+  std::atomic<bool> was_asked_ = false;
+  std::atomic<bool> allowed_write_ = false;
+};
+
+}  // namespace braid::server

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/pipeline/pipeline.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/env/real.h"
+#include "server/config/document.h"
+#include "server/http/text.h"
+#include "server/pipeline/fields.h"
+#include "server/pipeline/memory_exchange.h"
+#include "server/pipeline/openapi.h"
+#include "server/pipeline/route_call.h"
+#include "server/pipeline/service_routes.h"
+
+namespace braid::server {
+
+Routes complete_routes(Routes table, Pipeline* pipeline) {
+  Routes all = service_routes(pipeline);
+  for (Route& route : table) {
+    for (const std::string_view name : placeholders_of(route)) {
+      if (find_field(route.request, name) == nullptr) route.request.push_back({std::string(name)});
+      for (Field& field : route.request) field.is_required |= field.name == name;
+    }
+    all.push_back(std::move(route));
+  }
+  return all;
+}
+
+std::string socket_path_of(const std::string& graph_path) {
+  return env::join(graph_path, "server.sock");
+}
+
+Pipeline::Pipeline(cluster::Cluster& graphs, Routes table, PipelineOptions settings)
+    : cluster_(graphs),
+      options_(std::move(settings)),
+      routes_(complete_routes(std::move(table), this)),
+      router_(routes_),
+      openapi_text_(config::to_json(openapi_document(routes_)) + '\n'),
+      admission_(options_.limits),
+      memory_(std::make_shared<MemoryPool>(options_.limits.memory_bytes_max == 0
+                                               ? env::memory_bytes() / 2
+                                               : options_.limits.memory_bytes_max)) {}
+
+void Pipeline::handle(net::Exchange& exchange) {
+  RouteCall call(*this, exchange);
+  call.conclude(call.run_http());
+}
+
+void Pipeline::refuse(net::Exchange& exchange, const Error& error) {
+  RouteCall(*this, exchange).conclude(error);
+}
+
+InnerResponse Pipeline::dispatch(const identity::Identity& who, InnerRequest request,
+                                 const Cancellation& cancellation, const net::RequestHead* outer) {
+  const auto found = std::find_if(routes_.begin(), routes_.end(),
+                                  [&](const Route& one) { return one.name == request.route; });
+  const Route* const route = found == routes_.end() ? nullptr : &*found;
+  net::RequestHead head = outer == nullptr ? net::RequestHead() : *outer;
+  if (route != nullptr) {
+    head.method = route->method;
+    head.target = route->path;
+  }
+  head.headers = std::move(request.headers);
+  for (auto& header : head.headers) header.first = net::lower_case(header.first);
+  head.content_length = request.body.size();
+  MemoryExchange exchange(std::move(head), request, cancellation);
+  RouteCall call(*this, exchange);
+  call.conclude(call.run_inner(route, who, std::move(request.fields)));
+  InnerResponse response = exchange.take_response();
+  response.may_have_written = call.may_have_written();
+  response.needs_writer_of = call.needs_writer_of();
+  return response;
+}
+
+void Pipeline::record(const RequestRecord& request) {
+  metrics_.count(request.route, request.status, request.duration_ns);
+  if (options_.log != nullptr) options_.log->add_request(request);
+}
+
+}  // namespace braid::server

@@ -1,0 +1,377 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/pipeline/route_call.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/util/assert.h"
+#include "engine/core/signed_write.h"
+#include "server/cluster/shared_graph.h"
+#include "server/config/document.h"
+#include "server/http/status.h"
+#include "server/pipeline/error_response.h"
+#include "server/pipeline/fields.h"
+#include "server/pipeline/header_checks.h"
+
+namespace braid::server {
+namespace {
+
+/// A JSON body is parsed in memory, so it cannot be as large as a streamed load.
+constexpr std::uint64_t kLargeJsonBytesMax = std::uint64_t{32} << 20U;
+
+std::uint64_t body_limit(const Route& route, bool is_raw, const Limits& limits) {
+  if (route.body == Route::Body::kLargeJson && !is_raw) {
+    return std::min(limits.load_bytes_max, std::max(kLargeJsonBytesMax, limits.request_bytes_max));
+  }
+  const bool is_load =
+      is_raw && route.body != Route::Body::kJson && route.admission != Route::Admission::kAdapter;
+  return is_load ? limits.load_bytes_max : limits.request_bytes_max;
+}
+
+/// A load balancer addresses each machine by its own name.
+bool is_probe(const Route& route) { return route.name == "health" || route.name == "readiness"; }
+
+Lane lane_of(const Route& route) {
+  if (route.admission == Route::Admission::kRead) return Lane::kRead;
+  return route.admission == Route::Admission::kWrite ? Lane::kWrite : Lane::kStream;
+}
+
+}  // namespace
+
+RouteCall::RouteCall(Pipeline& pipeline, net::Exchange& transport)
+    : pipeline_(pipeline),
+      transport_(transport),
+      started_ns_(pipeline.options().clock->steady_ns()),
+      is_omnigraph_(net::find_header(transport.head().headers, kOmnigraphHeader) != nullptr),
+      permissions_(std::make_shared<Permissions>(pipeline.cluster())),
+      ticket_(pipeline.admission()),
+      exchange_(transport, *this, ticket_) {}
+
+Status RouteCall::run_http() {
+  const net::RequestHead& head = transport_.head();
+  const PipelineOptions& options = pipeline_.options();
+  Result<Match> routed = pipeline_.router().match(head.method, head.target);
+  if (head.socket_path.empty()) {
+    const bool allows_any_host =
+        (routed && is_probe(*routed->route)) ||
+        (options.authenticator != nullptr && options.allowed_hosts.empty());
+    BRAID_TRY(check_host_and_origin(head.headers, options.allowed_hosts, allows_any_host));
+  }
+  BRAID_ASSIGN(const Match match, std::move(routed));
+  permissions_->route = match.route;
+  if (match.route->admission == Route::Admission::kPublic) return run_handler();
+  BRAID_TRY(identify());
+  BRAID_TRY(check_api_version(head.headers));
+  BRAID_TRY(check_asserted_actor(head.headers, identity().actor));
+  BRAID_TRY(find_graph(net::find_header(match.placeholders, "graph")));
+  BRAID_TRY(pipeline_.forwarder().check_recipient(head, permissions_->graph.get()));
+  BRAID_TRY(admit());
+  BRAID_TRY(check_nonce());
+  if (const auto& digest = identity().body_digest) BRAID_TRY(exchange_.verify_body(*digest));
+  const bool may_need_writer = permissions_->graph
+                                   ? !served().is_writer && !match.route->commit_owners.empty()
+                                   : match.route->admission == Route::Admission::kAdapter;
+  return may_need_writer ? run_or_forward(match) : run_here(match);
+}
+
+Status RouteCall::run_or_forward(const Match& match) {
+  exchange_.record_body();
+  for (;;) {
+    Status outcome = run_here(match);
+    cluster::SharedGraph* const target = std::exchange(needs_writer_of_, nullptr);
+    if (target == nullptr) return outcome;
+    exchange_.set_muted(false);
+    error_.reset();
+    // A promotion waits for the users of the read-only handle.
+    graph_.reset();
+    permissions_->graph.reset();
+    forwarded_graph_ = target->status().name;
+    BRAID_ASSIGN(net::Spool* const body, exchange_.rewind_body());
+    BRAID_TRY(ticket_.enter(Lane::kWrite, identity()));
+    BRAID_ASSIGN(const auto status, pipeline_.forwarder().forward(*target, transport_, *body));
+    if (status) {
+      exchange_.set_status(*status);
+      return Unit{};
+    }
+    BRAID_TRY(find_graph(net::find_header(match.placeholders, "graph")));
+    BRAID_TRY(check_nonce());  // only the writer knows the stored nonces
+  }
+}
+
+Status RouteCall::require_writer() {
+  if (!permissions_->graph || served().is_writer) {
+    may_have_written_ = true;
+    return Unit{};
+  }
+  needs_writer_of_ = served().shared;
+  exchange_.set_muted(!is_inner_);
+  return not_the_writer();
+}
+
+Status RouteCall::admit_write() {
+  BRAID_TRY(require_writer());
+  return ticket_.enter(Lane::kWrite, identity());
+}
+
+Status RouteCall::run_here(const Match& match) {
+  if (match.route->admission == Route::Admission::kWrite) BRAID_TRY(require_writer());
+  BRAID_TRY(read_fields(match));
+  BRAID_TRY(admit());  // a slow body has moved the request out of its lane
+  return run_handler();
+}
+
+Status RouteCall::run_inner(const Route* route, const identity::Identity& who,
+                            Value::Object given) {
+  is_inner_ = is_identified_ = true;
+  permissions_->route = route;
+  permissions_->who = who;
+  fields_ = std::move(given);
+  if (route == nullptr) return Error(ErrorCode::not_found, "no route has this name");
+  BRAID_TRY(check_fields(*route, fields_));
+  const std::string name = text("graph");
+  BRAID_TRY(find_graph(route->path.find("{graph}") == std::string::npos ? nullptr : &name));
+  BRAID_TRY(admit());
+  if (route->admission == Route::Admission::kWrite) BRAID_TRY(require_writer());
+  BRAID_TRY(check_nonce());
+  return run_handler();
+}
+
+Status RouteCall::identify() {
+  identity::Identity& who = permissions_->who;
+  if (!transport_.head().socket_path.empty()) {
+    const std::string* const actor = header("braid-actor");
+    who.proof = identity::Identity::Proof::kLocal;
+    who.actor = actor == nullptr || actor->empty() ? "local" : *actor;
+  } else if (identity::Authenticator* const authenticator = pipeline_.options().authenticator) {
+    BRAID_ASSIGN(who, authenticator->authenticate(transport_.head()));
+  }
+  is_identified_ = true;
+  return Unit{};
+}
+
+Status RouteCall::find_graph(const std::string* name) {
+  const auto& actions = permissions_->route->actions;
+  const bool needs_graph = name != nullptr && (actions.empty() || !is_server_action(actions[0]));
+  const std::string& socket = transport_.head().socket_path;
+  if (socket.empty()) {
+    if (!needs_graph) return Unit{};
+    BRAID_ASSIGN(permissions_->graph, cluster().find(identity().tenant, *name));
+    return Unit{};
+  }
+  if (!needs_graph && socket == socket_path_of(cluster().catalog_path())) return Unit{};
+  permissions_->is_confined = true;
+  if (!needs_graph) {
+    return Error(ErrorCode::denied, "a graph's socket gives access only to that graph");
+  }
+  for (auto& candidate : cluster().graphs()) {
+    if (socket_path_of(candidate->path) != socket) continue;
+    permissions_->who.tenant = candidate->tenant;
+    permissions_->graph = std::move(candidate);
+    return Unit{};
+  }
+  return Error(ErrorCode::unavailable, "the graph of this socket is not being served");
+}
+
+Status RouteCall::admit() {
+  const Route& route = *permissions_->route;
+  if (!permissions_->is_local()) {
+    if (route.needs_signature && identity().proof != identity::Identity::Proof::kSignature) {
+      return Error(ErrorCode::unauthenticated, "this route accepts only signed requests");
+    }
+    BRAID_TRY(exchange_.limit_body(body_limit(route, has_raw_body(), pipeline_.options().limits)));
+  }
+  // A slow client counts as a stream, so that it cannot use up the capacity for reads and writes.
+  transport_.on_stall([this] { return ticket_.enter(Lane::kStream, identity()).ok(); });
+  return ticket_.enter(lane_of(route), identity());
+}
+
+bool RouteCall::has_raw_body() {
+  const Route& route = *permissions_->route;
+  const std::string* const type = header("content-type");
+  return route.body == Route::Body::kBytes ||
+         (type != nullptr &&
+          std::count(route.request_types.begin(), route.request_types.end(), *type) > 0);
+}
+
+Status RouteCall::read_fields(const Match& match) {
+  if (has_raw_body()) {
+    BRAID_ASSIGN(fields_, parse_fields(match, ""));
+    return has_json_body(*match.route) ? Unit{} : check_fields(*match.route, fields_);
+  }
+  BRAID_ASSIGN(const std::string body, exchange_.read_all());
+  if (match.route->body == Route::Body::kNone && !body.empty() && body != "{}") {
+    return Error(ErrorCode::bad_request, "this route takes no body; put its fields in the URL");
+  }
+  if (!body.empty()) {
+    const std::string* const type = header("content-type");
+    const std::string* const coding = header("content-encoding");
+    // Otherwise the type is ignored, so that a plain `curl -d` works.
+    const bool is_json = !is_omnigraph_ || (type != nullptr &&
+                                            net::lower_case(*type).starts_with("application/json"));
+    if (!is_json || (coding != nullptr && *coding != "identity")) {
+      return net::http_error(415, ErrorCode::bad_request,
+                             "send uncompressed JSON with Content-Type: application/json");
+    }
+  }
+  BRAID_ASSIGN(fields_, parse_fields(match, body));
+  return check_fields(*match.route, fields_);
+}
+
+Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permissions) {
+  const auto& target = permissions->graph;
+  permissions->rules = cluster().policy_of(*target);
+  auto caller = std::make_shared<Caller>();
+  caller->authorise = [permissions](const ActionRequest& request) {
+    return permissions->authorise(request);
+  };
+  if (std::ranges::count(permissions->route->actions, Action::kSchemaApply) > 0) {
+    caller->check_schema = [permissions](const SchemaTransition& transition) {
+      return permissions->check_schema(transition);
+    };
+  }
+  if (permissions == permissions_) caller->nonce = identity().nonce;
+  caller->cancellation = transport_.cancellation();
+  caller->memory = pipeline_.memory();
+  if (!permissions->is_local()) {
+    caller->actor = identity().actor;
+    if (permissions->rules) caller->rows = permissions->rules->rows(identity(), target->name);
+    if (permissions->route->admission != Route::Admission::kStream) {
+      caller->time_ms_max = pipeline_.options().limits.time_ms_max;
+    }
+  }
+  return target->graph.as(std::move(caller));
+}
+
+Result<Graph> RouteCall::other_graph(std::string_view name) {
+  if (permissions_->is_confined)
+    return Error(ErrorCode::denied, "a graph's socket gives access only to that graph");
+  const auto permissions = std::make_shared<Permissions>(cluster());
+  permissions->route = permissions_->route;
+  permissions->who = identity();
+  BRAID_ASSIGN(permissions->graph, cluster().find(identity().tenant, name));
+  return handle_under(permissions);
+}
+
+Status RouteCall::run_handler() {
+  const Route& route = *permissions_->route;
+  if (const auto& target = permissions_->graph) {
+    if (permissions_->is_confined) config::set(fields_, "graph", target->name);
+    BRAID_ASSIGN(graph_, handle_under(permissions_));
+  }
+  BRAID_TRY(route.handle(*this));
+  if (exchange_.status() == 0) return Error(ErrorCode::internal, "the route sent no response");
+  return exchange_.finish();
+}
+
+void RouteCall::conclude(const Status& outcome) {
+  exchange_.set_muted(false);
+  store_nonce();
+  if (!outcome) {
+    // A handler may have rewrapped the failure of its exchange.
+    const Error error = exchange_.failure().value_or(outcome.error());
+    error_ = error;
+    if (exchange_.status() == 0 || is_inner_) static_cast<void>(reply_error(error, {}));
+  }
+  transport_.on_stall({});
+  constexpr int kClientClosed = 499;  // as in nginx
+  pipeline_.record({.route = permissions_->route,
+                    .status = exchange_.status() == 0 ? kClientClosed : exchange_.status(),
+                    .duration_ns = pipeline_.options().clock->steady_ns() - started_ns_,
+                    .peer = transport_.head().peer,
+                    .who = is_identified_ ? &identity() : nullptr,
+                    .graph = permissions_->graph ? served().name : forwarded_graph_,
+                    .error = error_ ? &*error_ : nullptr});
+}
+
+Error RouteCall::report(const Error& error) {
+  error_ = error;
+  if (permissions_->is_local()) return error;
+  if (is_deposed(error) && permissions_->graph && served().shared != nullptr) {
+    served().shared->poll_soon();
+    // To a client, `fenced` would mean that its own fence or lease is outdated.
+    return without_server_paths(
+        {ErrorCode::unavailable, not_the_writer().message(), error.details()}, served().path);
+  }
+  return without_server_paths(error, permissions_->graph ? served().path : "");
+}
+
+Status RouteCall::check_authorised() {
+  const Route::Admission kind = permissions_->route->admission;
+  if (kind == Route::Admission::kPublic || kind == Route::Admission::kAdapter ||
+      permissions_->was_asked()) {
+    return Unit{};
+  }
+  return Error(ErrorCode::internal, "the route answered without checking a permission");
+}
+
+Status RouteCall::check_still_allowed() {
+  // The response to a write reports what is already committed.
+  if (is_inner_ || permissions_->route->admission == Route::Admission::kWrite) return Unit{};
+  if (!is_identified_ || permissions_->is_local()) return Unit{};
+  const identity::Identity& who = identity();
+  if (identity::Authenticator* const authenticator = pipeline_.options().authenticator) {
+    BRAID_ASSIGN(const identity::Identity now, authenticator->reauthenticate(transport_.head()));
+    if (now.actor != who.actor || now.tenant != who.tenant || now.groups != who.groups ||
+        now.attributes != who.attributes) {
+      return Error(ErrorCode::unauthenticated, "the identity has changed; send the request again");
+    }
+  }
+  if (!permissions_->graph) return Unit{};
+  BRAID_ASSIGN(const auto current, cluster().find(who.tenant, served().name));
+  const auto& before = permissions_->rules;
+  const auto after = cluster().policy_of(*current);
+  const bool is_same = before && after ? before->version() == after->version()
+                                       : before == after && !cluster().has_policies();
+  if (is_same && current->path == served().path) return Unit{};
+  return Error(ErrorCode::unavailable, "the policy has changed; send the request again");
+}
+
+Status RouteCall::check_nonce() {
+  if (!identity().nonce || !permissions_->graph) return Unit{};
+  BRAID_ASSIGN(
+      const Graph handle,
+      served().graph.as(std::make_shared<const Caller>(Caller{.nonce = identity().nonce})));
+  return engine::check_nonce(handle);
+}
+
+void RouteCall::store_nonce() {
+  if (!identity().nonce || !graph_ || !permissions_->take_allowed_write()) return;
+  // If the log cannot be written, the client must still learn the outcome of its request.
+  static_cast<void>(engine::store_nonce(*graph_).ok());
+}
+
+Graph& RouteCall::graph() {
+  BRAID_ASSERT(graph_.has_value());
+  return *graph_;
+}
+
+const cluster::ServedGraph& RouteCall::served() const {
+  BRAID_ASSERT(permissions_->graph != nullptr);
+  return *permissions_->graph;
+}
+
+std::string_view RouteCall::policy_version() const {
+  return permissions_->rules ? std::string_view(permissions_->rules->version()) : "";
+}
+
+Result<WriteOptions> RouteCall::write_options() const {
+  BRAID_ASSIGN(WriteOptions write, parse_write_headers(transport_.head().headers));
+  write.branch = text("branch", write.branch);
+  write.actor = identity().actor;
+  return write;
+}
+
+InnerResponse RouteCall::dispatch(InnerRequest request) {
+  if (needs_writer_of_ != nullptr) return {503, ""};  // the writer runs the whole batch
+  InnerResponse response = pipeline_.dispatch(identity(), std::move(request),
+                                              transport_.cancellation(), &transport_.head());
+  // Forwarding would repeat the earlier writes of a batch.
+  if (response.needs_writer_of != nullptr && !may_have_written_ && !is_inner_) {
+    needs_writer_of_ = response.needs_writer_of;
+    exchange_.set_muted(true);
+  }
+  may_have_written_ = may_have_written_ || response.may_have_written;
+  return response;
+}
+
+}  // namespace braid::server

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+// One request on its way through the pipeline, and the Call that its handler gets.
+// Layer: pipeline. Threads: one at a time.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "server/pipeline/checked_exchange.h"
+#include "server/pipeline/permissions.h"
+#include "server/pipeline/pipeline.h"
+
+namespace braid::server {
+
+class RouteCall final : public Call, private ResponseChecks {
+ public:
+  RouteCall(Pipeline& pipeline, net::Exchange& transport);
+
+  /// Runs a request from a connection.
+  Status run_http();
+  /// Runs an InnerRequest. `route` is null if its name is unknown.
+  Status run_inner(const Route* route, const identity::Identity& who, Value::Object given);
+  /// Sends the error, if there is one, and counts and logs the request.
+  void conclude(const Status& outcome);
+  bool may_have_written() const { return may_have_written_; }
+  cluster::SharedGraph* needs_writer_of() const { return needs_writer_of_; }
+
+  const identity::Identity& identity() const override { return permissions_->who; }
+  bool is_omnigraph() const override { return is_omnigraph_; }
+  const Value::Object& fields() const override { return fields_; }
+  net::Exchange& exchange() override { return exchange_; }
+  Graph& graph() override;
+  Result<Graph> other_graph(std::string_view name) override;
+  const cluster::ServedGraph& served() const override;
+  std::string_view policy_version() const override;
+  cluster::Cluster& cluster() override { return pipeline_.cluster(); }
+  Status authorise(const ActionRequest& request) override {
+    return permissions_->authorise(request);
+  }
+  bool is_allowed(const ActionRequest& request) override {
+    return permissions_->check_policy(request).ok();
+  }
+  Status admit_write() override;
+  Result<WriteOptions> write_options() const override;
+  const Routes& routes() const override { return pipeline_.routes(); }
+  InnerResponse dispatch(InnerRequest request) override;
+  Error report(const Error& error) override;
+
+ private:
+  Status identify();
+  /// `name` is null if the path has none.
+  Status find_graph(const std::string* name);
+  Status admit();
+  /// Whether the handler reads the body itself.
+  bool has_raw_body();
+  Status read_fields(const Match& match);
+  Status run_here(const Match& match);
+  /// Forwards the request if it turns out to need the writer.
+  Status run_or_forward(const Match& match);
+  /// Fails, and marks the request for forwarding, unless this server is the graph's writer.
+  Status require_writer();
+  Status run_handler();
+  Result<Graph> handle_under(const std::shared_ptr<Permissions>& permissions);
+  Status check_authorised() override;
+  Status check_still_allowed() override;
+  /// Call it before the body is read: a slow body could outlast the stored nonce.
+  Status check_nonce();
+  void store_nonce() override;
+
+  Pipeline& pipeline_;
+  net::Exchange& transport_;
+  const std::int64_t started_ns_;
+  const bool is_omnigraph_;
+  bool is_inner_ = false;
+  bool is_identified_ = false;
+  bool may_have_written_ = false;
+  cluster::SharedGraph* needs_writer_of_ = nullptr;
+  std::string_view forwarded_graph_;
+  std::shared_ptr<Permissions> permissions_;
+  Admission::Ticket ticket_;
+  CheckedExchange exchange_;
+  Value::Object fields_;
+  std::optional<Graph> graph_;
+  std::optional<Error> error_;
+};
+
+}  // namespace braid::server

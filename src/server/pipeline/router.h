@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the route of a URL. The path is split before it is decoded, and is never normalised, so a
+// placeholder can hold `/` and `..`.
+// Layer: pipeline. Threads: any.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "server/pipeline/route.h"
+
+namespace braid::server {
+
+/// Decoded names and values.
+using UrlParameters = std::vector<std::pair<std::string, std::string>>;
+
+/// Also parses a body of type application/x-www-form-urlencoded.
+Result<UrlParameters> parse_query_string(std::string_view text);
+
+struct Match {
+  const Route* route = nullptr;
+  UrlParameters placeholders = {};
+  UrlParameters query = {};
+};
+
+class Router {
+ public:
+  /// `routes` must outlive the router.
+  explicit Router(const Routes& routes);
+  /// A literal segment takes precedence over a placeholder. HEAD also matches a GET route.
+  Result<Match> match(std::string_view method, std::string_view target) const;
+
+ private:
+  struct Pattern {
+    const Route* route;
+    std::vector<std::string_view> segments;
+  };
+  std::vector<Pattern> patterns_;
+};
+
+std::vector<std::string_view> placeholders_of(const Route& route);
+
+}  // namespace braid::server

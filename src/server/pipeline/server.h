@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs a server: opens the graphs, listens, and shuts down on SIGINT or SIGTERM.
+// Layer: pipeline. Threads: the main thread.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "server/pipeline/pipeline.h"
+
+namespace braid::server {
+
+struct ServerOptions {
+  std::string listen;
+  std::string identities_file;
+  std::string certificate_file;
+  std::string key_file;
+  /// Allows plain HTTP on an address other than loopback.
+  bool allows_plain_http = false;
+  std::size_t connections_max = 10'000;
+  std::uint32_t client_timeout_ms = 10'000;
+  EventLog::Requests logged_requests = EventLog::Requests::kAll;
+  /// The server supplies the callbacks and pointers of these two.
+  cluster::ClusterOptions cluster;
+  PipelineOptions pipeline;
+  RetentionPolicy retention = {};
+  /// SIGHUP reads the policy and the identities again, instead of ending the process.
+  bool reloads_on_hangup = false;
+};
+
+/// Calls `on_ready` once requests are accepted. Returns after the graphs are closed.
+Status serve(ServerOptions options, Routes routes,
+             const std::function<Status(const std::string& url)>& on_ready);
+
+}  // namespace braid::server

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/pipeline/service_routes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "engine/core/clock_status.h"
+#include "server/cluster/shared_graph.h"
+#include "server/cluster/watched_policy.h"
+#include "server/config/document.h"
+#include "server/pipeline/pipeline.h"
+#include "server/pipeline/policy_watch.h"
+#include "server/pipeline/storage_metrics.h"
+#include "storage/directory/graph_directory.h"
+
+namespace braid::server {
+namespace {
+
+Status send_health(Call& call) {
+  return call.reply(config::object({{"status", "ok"},
+                                    {"version", BRAID_VERSION},
+                                    {"internal_schema_version", backend::kFormat}}));
+}
+
+/// Of the graphs in shared storage. Readiness is public, so it names none of them.
+struct PlacementSummary {
+  std::uint64_t writers = 0;
+  std::uint64_t readers = 0;
+  std::uint64_t unreachable = 0;
+  std::uint64_t epoch_max = 0;
+
+  explicit PlacementSummary(const cluster::Cluster& graphs) {
+    for (const auto& graph : graphs.graphs()) {
+      if (graph->shared == nullptr) continue;
+      const cluster::Placement now = graph->shared->placement();
+      ++(graph->is_writer ? writers : readers);
+      if (!now.is_reachable) ++unreachable;
+      epoch_max = std::max(epoch_max, now.lease.placement_epoch);
+    }
+  }
+
+  Value::Object added_to(Value::Object body) const {
+    if (writers + readers == 0) return body;
+    const char* const role = writers > 0 ? "writer" : "reader";
+    config::set(body, "role", writers > 0 && readers > 0 ? "mixed" : role);
+    config::set(body, "placement_epoch", epoch_max);
+    Value::Object requests;
+    for (const auto& [kind, count] : storage_requests()) config::set(requests, kind, count);
+    config::set(body, "storage_requests", std::move(requests));
+    return body;
+  }
+};
+
+/// The server answers only after it has opened its graphs, so none is loading.
+Status send_readiness(const Pipeline& pipeline, Call& call) {
+  std::uint64_t ready = 0;
+  std::uint64_t blocked = 0;
+  for (const cluster::GraphStatus& graph : call.cluster().statuses())
+    ++(graph.failure ? blocked : ready);
+  const PlacementSummary shared(call.cluster());
+  ready -= shared.unreachable;
+  blocked += shared.unreachable;
+  // The route is public, so only the log has the causes.
+  Value::List faults;
+  const PipelineOptions& options = pipeline.options();
+  if (options.authenticator != nullptr && !options.authenticator->check_file())
+    faults.emplace_back("identities_invalid");
+  if (const auto rules = call.cluster().default_policy().get(); rules && !rules->validity())
+    faults.emplace_back("policy_invalid");
+  const bool is_ready = faults.empty() && (ready > 0 || blocked == 0);
+  if (options.policies != nullptr && options.policies->has_unfit_rules())
+    faults.emplace_back("row_rule_unfit");
+  const char* const status = blocked == 0 && faults.empty() ? "serving" : "degraded";
+  Value::Object body = config::object({{"ready", is_ready},
+                                       {"status", is_ready ? status : "blocked"},
+                                       {"shutdown_grace_seconds", options.shutdown_grace_ms / 1000},
+                                       {"served_graph_count", ready + blocked},
+                                       {"ready_graph_count", ready},
+                                       {"loading_graph_count", 0},
+                                       {"blocked_graph_count", blocked}});
+  if (!faults.empty()) config::set(body, "faults", std::move(faults));
+  return call.reply(shared.added_to(std::move(body)), is_ready ? 200 : 503);
+}
+
+std::uint64_t commit_time_ahead_seconds(const cluster::Cluster& graphs, std::string_view tenant) {
+  std::uint64_t most_ms = 0;
+  for (const auto& served : graphs.graphs()) {
+    if (served->tenant != tenant) continue;
+    if (const auto ahead_ms = engine::commit_time_ahead_ms(served->graph))
+      most_ms = std::max(most_ms, *ahead_ms);
+  }
+  return most_ms / 1000;
+}
+
+Status send_metrics(Pipeline& pipeline, Call& call) {
+  BRAID_TRY(call.authorise({.action = Action::kGraphList}));
+  std::string text = pipeline.metrics().text();
+  const auto gauge = [&](std::string_view name, std::string_view help, std::uint64_t value) {
+    text += fmt::format("# HELP braid_{0} {1}.\n# TYPE braid_{0} gauge\nbraid_{0} {2}\n", name,
+                        help, value);
+  };
+  const LaneCounts running = pipeline.admission().running();
+  for (std::size_t lane = 0; lane < running.size(); ++lane) {
+    gauge(fmt::format("running_{}s", kLaneNames[lane]), "Admitted requests", running[lane]);
+  }
+  if (const auto& connections = pipeline.options().connection_count) {
+    gauge("http_connections", "Open connections", connections());
+  }
+  gauge("graphs", "Served graphs", call.cluster().graphs().size());
+  gauge("commit_time_ahead_seconds", "The largest lead of a graph's commit time over the clock",
+        commit_time_ahead_seconds(call.cluster(), call.identity().tenant));
+  gauge("query_memory_bytes", "Memory of running statements", pipeline.memory()->bytes_used);
+  gauge("query_memory_limit_bytes", "The limit of that memory", pipeline.memory()->bytes_max);
+  text += storage_metrics(pipeline, call.identity().tenant);
+  return call.exchange().send(200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}},
+                              text);
+}
+
+}  // namespace
+
+Routes service_routes(Pipeline* pipeline) {
+  using Type = Field::Type;
+  return {{.name = "health",
+           .method = "GET",
+           .path = "/healthz",
+           .summary = "Check that the server is running",
+           .admission = Route::Admission::kPublic,
+           .response = {{"status"}, {"version"}, {"internal_schema_version", Type::kInteger}},
+           .handle = send_health},
+          {.name = "readiness",
+           .method = "GET",
+           .path = "/readyz",
+           .summary = "Check that the server accepts requests",
+           .admission = Route::Admission::kPublic,
+           .response = {{"ready", Type::kBoolean},
+                        {"status"},
+                        {"shutdown_grace_seconds", Type::kInteger},
+                        {"served_graph_count", Type::kInteger},
+                        {"ready_graph_count", Type::kInteger},
+                        {"loading_graph_count", Type::kInteger},
+                        {"blocked_graph_count", Type::kInteger},
+                        {.name = "faults",
+                         .help = "identities_invalid, policy_invalid or row_rule_unfit",
+                         .is_list = true},
+                        {"role", Type::kString, "With shared storage: writer, reader or mixed"},
+                        {"placement_epoch", Type::kInteger},
+                        {"storage_requests", Type::kObject}},
+           .handle = [pipeline](Call& call) { return send_readiness(*pipeline, call); }},
+          {.name = "openapi",
+           .method = "GET",
+           .path = "/openapi.json",
+           .summary = "Get the OpenAPI document",
+           .admission = Route::Admission::kPublic,
+           .handle =
+               [pipeline](Call& call) {
+                 return call.exchange().send(200, {{"Content-Type", "application/json"}},
+                                             pipeline->openapi_text());
+               }},
+          {.name = "metrics",
+           .method = "GET",
+           .path = "/metrics",
+           .summary = "Get metrics for Prometheus",
+           .admission = Route::Admission::kStream,  // so that it answers while reads are overloaded
+           .actions = {Action::kGraphList},
+           .response_types = {"text/plain"},
+           .handle = [pipeline](Call& call) { return send_metrics(*pipeline, call); }}};
+}
+
+}  // namespace braid::server

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+// The routes about the server itself: health, readiness, metrics and the OpenAPI document.
+// Layer: pipeline. Threads: any.
+#pragma once
+
+#include "server/pipeline/route.h"
+
+namespace braid::server {
+
+class Pipeline;
+
+/// Only the handlers use `pipeline`.
+Routes service_routes(Pipeline* pipeline);
+
+}  // namespace braid::server

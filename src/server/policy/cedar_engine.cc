@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/policy/cedar_engine.h"
+
+#include <algorithm>
+#include <charconv>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "base/util/utf8.h"
+#include "server/config/document.h"
+
+namespace braid::policy {
+namespace {
+
+using Function = env::CedarInstance::Function;
+
+const Value& member_of(const Value& value, const char* name) {
+  static const Value kAbsent;
+  const auto* const members = value.as<Value::Object>();
+  const Value* const found = members == nullptr ? nullptr : config::find(*members, name);
+  return found == nullptr ? kAbsent : *found;
+}
+
+std::span<const Value> list_in(const Value& value, const char* name) {
+  const auto* const list = member_of(value, name).as<Value::List>();
+  return list == nullptr ? std::span<const Value>() : std::span<const Value>(*list);
+}
+
+std::string text_in(const Value& value, const char* name) {
+  const auto* const text = member_of(value, name).as<std::string>();
+  return text == nullptr ? std::string() : *text;
+}
+
+/// Of an offset, or of an id such as "policy7".
+std::size_t number_in(const Value& value) {
+  const std::string json = config::to_json(value);
+  const std::size_t first = std::min(json.find_first_of("0123456789"), json.size());
+  std::size_t number = 0;
+  std::from_chars(json.data() + first, json.data() + json.size(), number);
+  return number;
+}
+
+Error cedar_error(const Value& error, std::string_view policies) {
+  std::string message = text_in(error, "message");
+  std::string help = text_in(error, "help");
+  std::size_t offset = 0;
+  if (const auto places = list_in(error, "sourceLocations"); !places.empty()) {
+    offset = number_in(member_of(places.front(), "start"));
+    if (help.empty()) help = text_in(places.front(), "label");
+  }
+  if (!help.empty()) message.append("; ").append(help);
+  return Error(ErrorCode::bad_request, message)
+      .with("line", std::to_string(1 + std::ranges::count(policies.substr(0, offset), '\n')));
+}
+
+Result<Value> call_cedar(env::CedarInstance& instance, Function function, const Value& request,
+                         std::string_view policies) {
+  BRAID_ASSIGN(const std::string json, instance.call(function, config::to_json(request)));
+  BRAID_ASSIGN(Value answer, config::parse_json(json));
+  if (text_in(answer, "type") == "success") return answer;
+  const auto errors = list_in(answer, "errors");
+  return cedar_error(errors.empty() ? answer : errors.front(), policies);
+}
+
+Value policy_set(const std::string& policies) {
+  return config::object({{"staticPolicies", policies}});
+}
+
+}  // namespace
+
+Status validate_cedar(const std::string& policies, const std::string& schema) {
+  if (base::utf8_end(policies) != policies.size())
+    return Error(ErrorCode::bad_request, "the policy is not UTF-8; save it as UTF-8");
+  env::CedarInstance instance;
+  const Value request = config::object({{"schema", schema}, {"policies", policy_set(policies)}});
+  BRAID_ASSIGN(const Value answer, call_cedar(instance, Function::kValidate, request, policies));
+  const auto errors = list_in(answer, "validationErrors");
+  if (errors.empty()) return Unit{};
+  return cedar_error(member_of(errors.front(), "error"), policies);
+}
+
+Status CedarEngine::parse(const std::string& policies) {
+  if (parsed_ == policies) return Unit{};
+  parsed_.reset();
+  BRAID_TRY(call_cedar(instance_, Function::kPreparse, policy_set(policies), policies));
+  parsed_ = policies;
+  return Unit{};
+}
+
+Status CedarEngine::prepare(const std::string& policies) {
+  const env::Lock lock(mutex_);
+  return parse(policies);
+}
+
+Result<CedarAnswer> CedarEngine::decide(const std::string& policies, Value::Object request) {
+  config::set(request, "preparsedPolicySetId", "p");
+  const env::Lock lock(mutex_);
+  BRAID_TRY(parse(policies));
+  auto kept = std::exchange(parsed_, std::nullopt);  // a failed call discards the parsed policies
+  BRAID_ASSIGN(const Value answer,
+               call_cedar(instance_, Function::kAuthorize, std::move(request), {}));
+  parsed_ = std::move(kept);
+  const Value& response = member_of(answer, "response");
+  const Value& diagnostics = member_of(response, "diagnostics");
+  CedarAnswer out;
+  for (const Value& failure : list_in(diagnostics, "errors")) {
+    out.errors.push_back(text_in(member_of(failure, "error"), "message"));
+    out.policies.push_back(number_in(member_of(failure, "policyId")));
+  }
+  if (out.errors.empty()) {
+    out.is_allowed = text_in(response, "decision") == "allow";
+    for (const Value& id : list_in(diagnostics, "reason")) out.policies.push_back(number_in(id));
+  }
+  std::ranges::sort(out.policies);
+  return out;
+}
+
+}  // namespace braid::policy

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides a request as Cedar would for cedar_policies(). It evaluates the rules that name the
+// principal itself, and gives Cedar only the hand-written policies whose scope can match.
+// Layer: policy. Threads: any. Rules need no lock; calls of Cedar run one at a time.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "server/policy/cedar_engine.h"
+#include "server/policy/policy_file.h"
+
+namespace braid::policy {
+
+/// Keeps two generations, so that a decision in use survives when the older one is dropped.
+class DecisionCache {
+ public:
+  std::optional<bool> find(const std::string& key) BRAID_EXCLUDES(mutex_);
+  void add(const std::string& key, bool is_allowed) BRAID_EXCLUDES(mutex_);
+
+ private:
+  void insert(const std::string& key, bool is_allowed) BRAID_REQUIRES(mutex_);
+
+  env::Mutex mutex_;
+  std::unordered_map<std::string, bool> recent_ BRAID_GUARDED_BY(mutex_);
+  std::unordered_map<std::string, bool> older_ BRAID_GUARDED_BY(mutex_);
+  std::size_t recent_bytes_ BRAID_GUARDED_BY(mutex_) = 0;
+};
+
+class Decider {
+ public:
+  /// `file` outlives it.
+  explicit Decider(const PolicyFile& file);
+
+  /// Loads Cedar and lets it parse the hand-written policies.
+  Status prepare() const;
+  Result<Decision> explain(const identity::Identity& who, const Question& question) const;
+  /// As explain(), with a cache for what needs Cedar.
+  Result<bool> allows(const identity::Identity& who, const Question& question) const;
+  /// Whether it allows the question for one of the scopes that the actor's rules suggest.
+  Result<bool> allows_any_scope(const identity::Identity& who, Question question) const;
+
+ private:
+  /// Positions in the file, in order.
+  struct Matches {
+    std::vector<std::size_t> allowing = {};
+    std::vector<std::size_t> denying = {};
+    /// Hand-written policies whose conditions remain to be evaluated.
+    std::vector<std::size_t> statements = {};
+  };
+  std::vector<std::string> principals_of(const identity::Identity& who) const;
+  std::vector<std::size_t> rules_of(const std::vector<std::string>& principals,
+                                    std::string_view action) const;
+  Result<Matches> match(const identity::Identity& who, const Question& question) const;
+  Result<CedarAnswer> ask_cedar(const identity::Identity& who, const Question& question,
+                                const std::vector<std::size_t>& statements) const;
+  Result<Decision> conclude(const identity::Identity& who, const Question& question,
+                            const Matches& found) const;
+
+  const PolicyFile& file_;
+  std::vector<CedarStatement> statements_;
+  std::unordered_map<std::string, std::vector<std::size_t>> rules_by_principal_;
+  /// One keeps all hand-written policies parsed, and the other parses a few for each request.
+  mutable CedarEngine whole_;
+  mutable CedarEngine slice_;
+  mutable DecisionCache cache_;
+};
+
+}  // namespace braid::policy

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// The routes that list, create and delete graphs, and those of deployments.
+// Layer: routes. Threads: any.
+#pragma once
+
+#include <memory>
+
+#include "server/pipeline/call.h"
+
+namespace braid::api {
+
+void add_cluster_routes(server::Routes& routes);
+
+// For listings, which have no graph of their own.
+bool may_invoke_queries(server::Call& call,
+                        const std::shared_ptr<const cluster::ServedGraph>& graph);
+/// Whether the caller may read or change its main branch or domain data, or run its stored queries.
+bool may_use(server::Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph);
+
+}  // namespace braid::api

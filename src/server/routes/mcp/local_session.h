@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Answers one message of `braid mcp DIRECTORY`, either in that process or in the server that holds
+// the graph. Both run the same routes with the session's own actor, policy and stored queries.
+// Layer: routes. Threads: any.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "server/cluster/cluster.h"
+#include "server/pipeline/route.h"
+
+namespace braid::api::mcp {
+
+struct LocalSession {
+  std::string actor;
+  bool is_read_only = false;
+  /// If given, these two replace the graph's.
+  cluster::SourceFile policy = {};
+  std::vector<cluster::SourceFile> queries = {};
+  /// The schema that the queries were checked against.
+  std::string schema = {};
+
+  /// Empty if the message needs no answer.
+  Result<std::string> answer(cluster::ServedGraph graph, const server::Routes& routes,
+                             const std::string& message,
+                             const Cancellation& cancellation = {}) const;
+  /// The body of a request to local_session_route().
+  Value request(const std::string& message) const;
+};
+
+/// POST /graphs/{graph}/mcp-session, which only the graph's socket may use.
+server::Route local_session_route();
+
+/// Whether the message calls a tool that needs the graph open for writing.
+bool calls_writing_tool(const Value& message, const cluster::StoredQueries& queries);
+
+}  // namespace braid::api::mcp

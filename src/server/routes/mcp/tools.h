@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// The MCP tools of one caller. They reach a graph only through Call::dispatch(), so the permissions
+// and limits of the HTTP API apply.
+// Layer: routes. Threads: as the call.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "server/pipeline/call.h"
+#include "server/routes/mcp/tool_table.h"
+
+namespace braid::api::mcp {
+
+class Tools {
+ public:
+  /// The call's fields `graph` and `read_only` restrict the tools.
+  explicit Tools(server::Call& call);
+
+  Value::List list();
+  /// A failure of the tool is a result with `isError`. Only an unknown tool is an error.
+  Result<Value> run(const std::string& name, const Value::Object& arguments);
+  /// The names of the graphs that the caller may use.
+  std::vector<std::string> graphs();
+
+ private:
+  struct StoredTool {
+    std::string name;
+    const cluster::ServedGraph* graph;
+    const cluster::StoredQuery* query;
+  };
+  const server::Route* route_of(const BuiltInTool& tool) const;
+  std::vector<StoredTool> stored_tools();
+  Value describe(const BuiltInTool& tool, const server::Route& route) const;
+  Value run_built_in(const BuiltInTool& tool, const server::Route& route, Value::Object arguments);
+  Value run_stored(const StoredTool& tool, const Value::Object& arguments);
+  Value dispatch(std::string route, const Value::Object& arguments, bool writes);
+
+  server::Call& call_;
+  bool is_read_only_;
+  std::vector<std::shared_ptr<const cluster::ServedGraph>> graphs_;
+  /// Empty if each call must name its graph.
+  std::string default_graph_;
+};
+
+/// The name of a stored query's tool where there is only one graph.
+std::string stored_tool_name(const std::string& query);
+
+}  // namespace braid::api::mcp

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Converts values, ids, parameters and columns for requests with OmniGraph's version header
+// (docs/user/omnigraph.md).
+// Layer: routes. Threads: pure functions.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/graph.h"
+#include "storage/schema/schema.h"
+
+namespace braid::api {
+
+/// Valid as long as the snapshot.
+const schema::Schema& schema_of(const Snapshot& snapshot);
+/// Null if the schema does not declare the type.
+const schema::RecordType* declared_type(const schema::Schema& types, std::string_view name,
+                                        bool is_edge);
+
+namespace omnigraph {
+
+/// Without null members, and with each DateTime in OmniGraph's form.
+Value convert_value(const Value& value);
+/// With the members of a composite key sorted by name.
+std::string convert_id(const schema::Schema& types, const schema::RecordType& type,
+                       const std::string& id);
+/// Whole lines of Snapshot::export_jsonl().
+Result<std::string> convert_records(const schema::Schema& types, std::string_view lines);
+
+/// Removes the parameters that the .gq query does not declare, and returns its name. A text that
+/// does not parse is left for the engine to report.
+std::string drop_undeclared(std::string_view text, const std::string& name, Parameters& parameters);
+
+struct ResultColumn {
+  std::string name;
+  bool is_float = false;
+};
+/// Empty unless the text is a valid .gq read that returns its own columns.
+std::vector<ResultColumn> result_columns(const Snapshot& snapshot, std::string_view text,
+                                         const QueryOptions& options);
+
+}  // namespace omnigraph
+}  // namespace braid::api

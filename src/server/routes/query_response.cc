@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/routes/query_response.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "base/util/coding.h"
+#include "base/value/value_text.h"
+#include "braid/export.h"
+#include "braid/query_warnings.h"
+#include "server/routes/header_values.h"
+#include "server/routes/omnigraph.h"
+#include "server/routes/response.h"
+#include "server/routes/typed_json.h"
+
+namespace braid::api {
+namespace {
+
+constexpr std::string_view kRowMedia[] = {kJsonMedia, kNdjsonMedia, kArrowMedia, kArrowStreamMedia,
+                                          kParquetMedia};
+/// A longer JSON response is sent in pieces of about this size.
+constexpr std::size_t kJsonPieceBytes = std::size_t{256} << 10U;
+
+/// Of a response with warnings. Proxies refuse large headers.
+constexpr std::size_t kHeadersMax = 8;
+
+std::string header_text(std::string_view warning) {
+  std::string text(warning.substr(0, 400));
+  std::ranges::replace_if(text, [](char c) { return c < ' ' || c > '~'; }, '?');
+  return text;
+}
+
+struct ReadRequest {
+  Call& call;
+  const StatementText& statement;
+  Snapshot snapshot;
+  QueryOptions options;
+};
+
+class RowEncoder {
+ public:
+  RowEncoder(const ReadRequest& read, const std::vector<std::string>& names)
+      : is_omnigraph_(read.call.is_omnigraph()),
+        is_typed_(read.call.flag(kTypedValues)),
+        options_{.safe_integers = read.call.flag("safe_integers")} {
+    if (is_omnigraph_)
+      columns_ = omnigraph::result_columns(read.snapshot, read.statement.text, read.options);
+    if (!columns_.empty()) return;
+    columns_.reserve(names.size());
+    for (const std::string& name : names) columns_.push_back({name});
+  }
+
+  void append_names(std::string& out) const {
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+      if (i > 0) out += ',';
+      columnar::append_json_string(out, columns_[i].name);
+    }
+  }
+
+  void append_row(std::string& out, const std::vector<Value>& row) const {
+    if (is_typed_) {
+      append_typed_row(out, row);
+      return;
+    }
+    out += '{';
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      if (is_omnigraph_ && row[i].is_null()) continue;
+      if (out.back() != '{') out += ',';
+      columnar::append_json_string(out, columns_[i].name);
+      out += ':';
+      if (!is_omnigraph_) {
+        columnar::append_json(out, row[i], options_);
+        continue;
+      }
+      const std::size_t start = out.size();
+      columnar::append_json(out, omnigraph::convert_value(row[i]));
+      const bool is_float = columns_[i].is_float || row[i].is<double>() || row[i].is<float>();
+      if (is_float && out.find_first_not_of("-0123456789", start) == std::string::npos) out += ".0";
+    }
+    out += '}';
+  }
+
+ private:
+  bool is_omnigraph_;
+  bool is_typed_;
+  columnar::JsonOptions options_;
+  std::vector<omnigraph::ResultColumn> columns_;
+};
+
+Result<QueryOptions> query_options(const Call& call, const StatementText& statement) {
+  QueryOptions options;
+  options.name = statement.name;
+  options.language = statement.language;
+  options.exact_search = call.flag("exact");
+  if (call.flag("profile")) options.mode = QueryOptions::Mode::kProfile;
+  if (call.flag("explain")) options.mode = QueryOptions::Mode::kExplain;
+  BRAID_ASSIGN(options.rows_max, count_field(call, "max_rows", 0));
+  BRAID_ASSIGN(options.time_ms_max, count_field(call, "timeout_ms", 0, INT32_MAX));
+  BRAID_ASSIGN(
+      options.memory_bytes_max,
+      count_field(call, "max_memory_bytes", options.memory_bytes_max, options.memory_bytes_max));
+  return options;
+}
+
+// Writes the text directly: building a Value first would copy each column name for each row.
+Status send_json_rows(const ReadRequest& read) {
+  Call& call = read.call;
+  BRAID_ASSIGN(const engine::TypedResult rows,
+               engine::query_with_types(
+                   read.snapshot, {read.statement.text, read.options.name, read.options.language},
+                   read.statement.parameters, read.options));
+  const QueryResult& result = rows.result;
+  const RowEncoder encoder(read, result.columns);
+  std::string out;
+  out.reserve(512);
+  out += "{\"query_name\":";
+  columnar::append_json_string(out, read.statement.shown_name);
+  const bool is_past = call.field("snapshot") != nullptr;
+  out += is_past ? R"(,"target":{"snapshot":)" : R"(,"target":{"branch":)";
+  columnar::append_json_string(out, call.text(is_past ? "snapshot" : "branch", "main"));
+  out += "},\"graph_commit_id\":";
+  columnar::append_json(out, commit_id_value(call, head_of(read.snapshot)));
+  if (!call.is_omnigraph())
+    out.append(",\"version\":").append(std::to_string(read.snapshot.version().value));
+  out.append(",\"row_count\":").append(std::to_string(result.rows.size())).append(",\"columns\":[");
+  encoder.append_names(out);
+  out += ']';
+  if (call.flag(kTypedValues)) append_column_types(out, rows.types);
+  if (!rows.warnings.empty())
+    out.append(",\"warnings\":").append(config::to_json(text_list(rows.warnings)));
+  out += ",\"rows\":[";
+  static const net::Headers headers{{"Content-Type", std::string(kJsonMedia)}};
+  bool has_begun = false;
+  for (std::size_t i = 0; i < result.rows.size(); ++i) {
+    if (i > 0) out += ',';
+    encoder.append_row(out, result.rows[i]);
+    if (out.size() < kJsonPieceBytes) continue;
+    if (!std::exchange(has_begun, true)) BRAID_TRY(call.exchange().begin(200, headers));
+    BRAID_TRY(call.exchange().write(out));
+    out.clear();
+  }
+  out += "]}\n";
+  return has_begun ? call.exchange().write(out) : call.exchange().send(200, headers, out);
+}
+
+Status write_ndjson_rows(const ReadRequest& read, BodyStream& body) {
+  BRAID_ASSIGN(QueryCursor cursor,
+               read.snapshot.stream(read.statement.text, read.statement.parameters, read.options));
+  const RowEncoder encoder(read, cursor.columns());
+  for (std::string out;; out.clear()) {
+    BRAID_ASSIGN(const auto rows, cursor.next());
+    if (rows.empty()) return Unit{};
+    for (const std::vector<Value>& row : rows) {
+      encoder.append_row(out, row);
+      out += '\n';
+    }
+    BRAID_TRY(body.write(out));
+  }
+}
+
+/// An Arrow file is a signature, a stream, a footer, the footer's length and a second signature.
+Status write_arrow_stream(const ReadRequest& read, BodyStream& body) {
+  constexpr std::size_t kTrailerBytes = 10;
+  constexpr std::size_t kHeldBytes = std::size_t{1} << 20U;
+  std::size_t start = 8;
+  std::string held;
+  const auto sink = [&](std::string_view piece) -> Status {
+    held += piece;
+    if (held.size() < 2 * kHeldBytes) return Unit{};
+    const std::size_t ready = held.size() - kHeldBytes;
+    BRAID_TRY(body.write(std::string_view(held).substr(start, ready - start)));
+    held.erase(0, ready);
+    start = 0;
+    return Unit{};
+  };
+  BRAID_TRY(read.snapshot.query_arrow(read.statement.text, read.statement.parameters, read.options,
+                                      sink));
+  base::ByteReader trailer(std::string_view(held).substr(held.size() - kTrailerBytes));
+  const std::size_t footer_bytes = trailer.u32() + kTrailerBytes;
+  if (start + footer_bytes > held.size())
+    return Error(ErrorCode::resource_limit,
+                 "the result has too many columns for an Arrow stream; request an Arrow file");
+  return body.write(std::string_view(held).substr(start, held.size() - footer_bytes - start));
+}
+
+}  // namespace
+
+shape::Fields limit_fields() {
+  return {shape::integer("timeout_ms", "A time limit below the server's"),
+          shape::integer("max_memory_bytes", "A memory limit below the server's")};
+}
+
+shape::Fields read_option_fields() {
+  using shape::branch, shape::flag, shape::integer, shape::join, shape::snapshot;
+  return join({branch(), snapshot(), flag("explain", "Return the plan instead of the rows"),
+               flag("profile", "Run the query, and return the plan with row counts"),
+               flag("exact", "Compare every vector instead of using an approximate index"),
+               flag("safe_integers", "Write integers beyond 2^53 as strings"),
+               integer("max_rows", "Fail if the result has more rows")},
+              limit_fields());
+}
+
+shape::Fields read_shape() {
+  using shape::integer, shape::list, shape::nullable, shape::object, shape::required, shape::text;
+  return {required(text("query_name")),
+          required(object("target", {text("branch"), text("snapshot")})),
+          required(nullable(text("graph_commit_id", "The commit that was read"))),
+          integer("version"),
+          required(integer("row_count")),
+          required(list(text("columns"))),
+          column_types_field(),
+          list(text("warnings", "Probable mistakes in the query; absent if there are none")),
+          required(list(object("rows")))};
+}
+
+std::vector<std::string> row_media_types() {
+  return {std::next(std::begin(kRowMedia)), std::end(kRowMedia)};
+}
+
+Status reply_with_rows(Call& call, const StatementText& statement) {
+  BRAID_ASSIGN(Snapshot snapshot, requested_snapshot(call));
+  BRAID_ASSIGN(QueryOptions options, query_options(call, statement));
+  const ReadRequest read{call, statement, std::move(snapshot), std::move(options)};
+  const std::string_view media = preferred_media(call.header("accept"), kRowMedia);
+  if (media == kJsonMedia) return send_json_rows(read);
+  net::Headers headers = snapshot_headers(read.snapshot);
+  for (const std::string& warning :
+       query_warnings(read.snapshot, statement.text, statement.parameters, statement.language)) {
+    if (headers.size() < kHeadersMax) headers.emplace_back("Braid-Notice", header_text(warning));
+  }
+  BodyStream body(call, media, std::move(headers));
+  if (media == kNdjsonMedia) return body.end(write_ndjson_rows(read, body));
+  if (media == kArrowStreamMedia) return body.end(write_arrow_stream(read, body));
+  if (media == kArrowMedia)
+    return body.end(
+        read.snapshot.query_arrow(statement.text, statement.parameters, read.options, body.sink()));
+  return body.end(query_parquet(read.snapshot, statement.text, statement.parameters, read.options,
+                                body.sink()));
+}
+
+void add_rows(Value::Object& body, QueryResult result) {
+  Value::List rows;
+  for (std::vector<Value>& row : result.rows)
+    rows.emplace_back(Value::Object{result.columns, std::move(row)});
+  config::set(body, "row_count", std::uint64_t{rows.size()});
+  config::set(body, "columns", text_list(result.columns));
+  config::set(body, "rows", std::move(rows));
+}
+
+}  // namespace braid::api

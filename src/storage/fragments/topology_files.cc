@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+// Topology files: `objects/index/<2 hex>/<operation>-<ordinal>.<16 hex>.csr`.
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "storage/fragments/fragment_store.h"
+#include "storage/index/topology_builder.h"
+
+namespace braid::fragments {
+namespace {
+
+struct MissingTopology {
+  TableId edges;
+  TableId sources;
+  TableId targets;
+  index::TopologyKey key;
+
+  std::uint64_t build_bytes() const { return 32 * key.edges + 8 * (key.sources + key.targets); }
+  std::uint64_t resolver_bytes() const {
+    return 32 * (key.sources + (sources == targets ? 0 : key.targets));
+  }
+};
+
+// Edge types that are built at the same time and share the hash tables of their nodes.
+class TopologyRound {
+ public:
+  /// False if the round would then need too much memory. The largest type must come first.
+  bool add(const MissingTopology& type, const FragmentStore::TopologyOptions& options) {
+    std::uint64_t more = types_.size() < options.crew.threads() ? type.build_bytes() : 0;
+    if (!nodes_.contains(type.sources) || !nodes_.contains(type.targets))
+      more += type.resolver_bytes();
+    if (bytes_ + more > options.memory_bytes) return false;
+    bytes_ += more;
+    nodes_[type.sources].lookups += type.key.edges;
+    nodes_[type.targets].lookups += type.key.edges;
+    types_.push_back(type);
+    return true;
+  }
+
+  template <class Write>
+  void run(const table::Image& image, const FragmentStore::TopologyOptions& options,
+           const Write& write) {
+    options.crew.run(nodes_.size(), [&](std::size_t i) {
+      auto& [table, nodes] = *std::next(nodes_.begin(), static_cast<std::ptrdiff_t>(i));
+      const auto rows = table::FragmentRows::of(image, table, options.may_go_on);
+      if (!rows) return;
+      if (auto made = index::NodeResolver::of(*rows, nodes.lookups, options.may_go_on))
+        nodes.resolver = *std::move(made);
+    });
+    options.crew.run(types_.size(), [&](std::size_t i) {
+      const MissingTopology& type = types_[i];
+      const auto& sources = nodes_.at(type.sources).resolver;
+      const auto& targets = nodes_.at(type.targets).resolver;
+      const auto edges = table::FragmentRows::of(image, type.edges, options.may_go_on);
+      if (!edges || !sources || !targets) return;
+      const auto built = index::build_topology(**edges, *sources, *targets, options.may_go_on);
+      if (built && options.may_go_on())
+        write(type.key, index::TopologyFile::encode(*built, type.key));
+    });
+  }
+
+ private:
+  struct Nodes {
+    std::uint64_t lookups = 0;
+    std::optional<index::NodeResolver> resolver;
+  };
+
+  std::vector<MissingTopology> types_;
+  std::map<TableId, Nodes> nodes_;
+  std::uint64_t bytes_ = 0;
+};
+
+}  // namespace
+
+std::string FragmentStore::topology_path_of(const table::Pin& pin, std::uint64_t identity) const {
+  const std::string adjacency = index_path_of(pin.object);
+  return fmt::format("{}.{:016x}{}", adjacency.substr(0, adjacency.rfind('.')), identity,
+                     kTopologySuffix);
+}
+
+columnar::arrow::Buffer FragmentStore::topology_file(const table::Pin& pin,
+                                                     std::uint64_t identity) const {
+  return map_derived(topology_path_of(pin, identity));
+}
+
+bool FragmentStore::store_topologies(const table::Image& image, const TopologyOptions& options) {
+  const schema::Schema& schema = image.schema();
+  std::vector<MissingTopology> missing;
+  for (const schema::EdgeType& edge : schema.edge_types()) {
+    const auto key = index::TopologyKey::of(image, edge);
+    if (!key || key->edges + (key->sources + key->targets) / 16 > options.edges_max) continue;
+    const columnar::arrow::Buffer file = topology_file(*key->owner, key->identity.low);
+    if (options.repairs ? index::TopologyFile::open(file, *key).has_value() : !file.empty())
+      continue;
+    const MissingTopology type{edge.id, schema.from_type(edge).id, schema.to_type(edge).id, *key};
+    if (TopologyRound().add(type, options)) missing.push_back(type);
+  }
+  std::ranges::stable_sort(missing, std::greater<>(), &MissingTopology::build_bytes);
+  for (std::size_t next = 0; next < missing.size();) {
+    TopologyRound round;
+    while (next < missing.size() && round.add(missing[next], options)) ++next;
+    round.run(image, options, [this](const index::TopologyKey& key, std::string_view bytes) {
+      static_cast<void>(replace_index(topology_path_of(*key.owner, key.identity.low), bytes).ok());
+    });
+  }
+  return !missing.empty() && options.may_go_on().ok();
+}
+
+void FragmentStore::prune_topologies(const std::function<std::vector<table::Image>()>& heads) {
+  // The files are listed first, so that a file of a later commit is not taken for a stale one.
+  std::vector<FoundFile> files;
+  if (!env::refuse_link(files_, directory_) || !env::refuse_link(files_, indexes_) ||
+      !find_files_in(indexes_, files))
+    return;
+  std::set<std::string> stale;
+  for (const FoundFile& file : files) {
+    if (file.path.ends_with(kTopologySuffix)) stale.insert(file.path);
+  }
+  if (stale.empty()) return;
+  for (const table::Image& image : heads()) {
+    for (const schema::EdgeType& edge : image.schema().edge_types()) {
+      if (const auto key = index::TopologyKey::of(image, edge))
+        stale.erase(topology_path_of(*key->owner, key->identity.low));
+    }
+  }
+  for (const std::string& path : stale) static_cast<void>(files_.remove(path).ok());
+}
+
+Status FragmentStore::verify_topologies(const table::Pin& pin) const {
+  const std::string adjacency = index_path_of(pin.object);
+  const std::string stem = adjacency.substr(0, adjacency.rfind('.') + 1);
+  const auto names = files_.list(env::parent_of(stem));
+  if (!names) return Unit{};
+  for (const std::string& name : *names) {
+    const std::string path = env::join(env::parent_of(stem), name);
+    if (!path.starts_with(stem) || !path.ends_with(kTopologySuffix)) continue;
+    const auto file = files_.map(path);
+    if (file ? index::TopologyFile::is_intact((*file)->bytes())
+             : file.error().code() == ErrorCode::not_found)
+      continue;
+    return Error(ErrorCode::corrupt, "a topology file is damaged")
+        .with("file", path)
+        .with("remedy", "run optimize, which rebuilds this file from the rows");
+  }
+  return Unit{};
+}
+
+}  // namespace braid::fragments

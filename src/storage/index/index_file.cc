@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/index/index_file.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace braid::index {
+namespace {
+
+constexpr std::string_view kIndexMagic = "BRAIDIX1";
+constexpr std::size_t kIdentityBytes = 56;
+constexpr std::size_t kIndexHeaderBytes = 80;
+constexpr std::size_t kWordBytes = 8;
+
+std::uint64_t checksum_of(std::string_view bytes, std::uint64_t seed = 0) {
+  return base::xxh3_128(bytes, seed).low;
+}
+
+std::string encode_identity(const IndexIdentity& identity) {
+  base::ByteWriter writer;
+  writer.raw(kIndexMagic);
+  writer.array(identity.fragment);
+  writer.u64(identity.rows);
+  writer.u64(identity.index);
+  return std::move(writer).take();
+}
+
+std::string index_header(std::string identity, std::uint64_t entries, std::uint64_t size_bytes) {
+  base::ByteWriter writer(std::move(identity));
+  writer.u64(entries);
+  writer.u64(size_bytes);
+  writer.u64(checksum_of(writer.view()));
+  return std::move(writer).take();
+}
+
+Error damaged_block(std::uint64_t number) {
+  return Error(ErrorCode::corrupt, "a block of an index file is damaged").with("block", number);
+}
+
+}  // namespace
+
+IndexFileWriter::IndexFileWriter(const IndexIdentity& identity)
+    : out_(index_header(encode_identity(identity), 0, 0)),
+      seed_(checksum_of(encode_identity(identity))),
+      block_begin_(kIndexHeaderBytes) {
+  offsets_.u64(block_begin_);
+}
+
+void IndexFileWriter::append(std::string_view key, std::uint32_t ordinal) {
+  const auto shared = static_cast<std::size_t>(
+      std::mismatch(key.begin(), key.end(), previous_.begin(), previous_.end()).first -
+      key.begin());
+  out_.varint(shared);
+  out_.bytes(key.substr(shared));
+  out_.varint(ordinal);
+  previous_ = key;
+  if (++entries_ % kBlockEntries == 0) end_block();
+}
+
+void IndexFileWriter::end_block() {
+  const std::uint64_t number = (entries_ - 1) / kBlockEntries;
+  out_.u64(checksum_of(std::string_view(out_.view()).substr(block_begin_), seed_ + number));
+  block_begin_ = out_.size();
+  offsets_.u64(block_begin_);
+  previous_.clear();
+}
+
+std::string IndexFileWriter::finish() && {
+  if (entries_ % kBlockEntries != 0) end_block();
+  out_.raw(offsets_.view());
+  std::string bytes = std::move(out_).take();
+  index_header(bytes.substr(0, kIdentityBytes), entries_, bytes.size())
+      .copy(bytes.data(), kIndexHeaderBytes);
+  return bytes;
+}
+
+Result<IndexFile> IndexFile::open(std::string_view bytes, std::shared_ptr<const void> owner,
+                                  const IndexIdentity& identity) {
+  base::ByteReader reader(bytes);
+  IndexFile file;
+  file.seed_ = checksum_of(reader.raw(kIdentityBytes));
+  file.entries_ = reader.u64();
+  const bool is_valid =
+      bytes.starts_with(index_header(encode_identity(identity), file.entries_, bytes.size())) &&
+      file.entries_ <= bytes.size() &&
+      (file.blocks() + 1) * kWordBytes <= bytes.size() - kIndexHeaderBytes;
+  if (!is_valid)
+    return Error(ErrorCode::corrupt, "an index file is damaged or belongs to another data file");
+  file.owner_ = std::move(owner);
+  file.bytes_ = bytes;
+  file.offsets_begin_ = bytes.size() - (file.blocks() + 1) * kWordBytes;
+  file.rows_ = identity.rows;
+  return file;
+}
+
+Result<std::string_view> IndexFile::checked_block(std::uint64_t number) const {
+  base::ByteReader offsets(bytes_.substr(offsets_begin_ + number * kWordBytes));
+  const std::uint64_t begin = offsets.u64();
+  const std::uint64_t end = offsets.u64();
+  if (end > offsets_begin_ || begin > end || end - begin < kWordBytes) return damaged_block(number);
+  base::ByteReader reader(bytes_.substr(begin));
+  const std::string_view block = reader.raw(end - begin - kWordBytes);
+  if (reader.u64() != checksum_of(block, seed_ + number)) return damaged_block(number);  // I6
+  return block;
+}
+
+Status IndexFile::read(std::uint64_t number, IndexBlock& block) const {
+  BRAID_ASSIGN(const std::string_view encoded, checked_block(number));
+  block.keys_.clear();
+  block.keys_.reserve(2 * encoded.size());
+  block.entries_.resize(std::min(kBlockEntries, entries_ - number * kBlockEntries));
+  base::ByteReader reader(encoded);
+  IndexBlock::Entry previous;
+  for (IndexBlock::Entry& entry : block.entries_) {
+    const std::uint64_t shared = reader.varint();
+    const std::string_view rest = reader.bytes();
+    const std::uint64_t ordinal = reader.varint();
+    if (reader.failed() || shared > previous.size || ordinal >= rows_) return damaged_block(number);
+    entry = {block.keys_.size(), shared + rest.size(), static_cast<std::uint32_t>(ordinal)};
+    block.keys_.append(block.keys_, previous.offset, shared).append(rest);
+    previous = entry;
+  }
+  return reader.finish("a block of an index file");
+}
+
+Result<std::uint64_t> IndexFile::rank(std::string_view key, std::uint64_t from) const {
+  if (from >= entries_) return entries_;
+  // Finds the last block that starts below the key. Most ranges end in the block they begin in.
+  std::uint64_t low = from / kBlockEntries;
+  std::uint64_t high = blocks();
+  for (bool is_near = from != 0; high - low > 1; is_near = false) {
+    const std::uint64_t middle = low + (is_near ? 1 : (high - low) / 2);
+    BRAID_ASSIGN(const std::string_view encoded, checked_block(middle));
+    base::ByteReader reader(encoded);
+    reader.varint();  // the first key shares nothing
+    (reader.bytes() < key ? low : high) = middle;
+  }
+  IndexBlock block;
+  BRAID_TRY(read(low, block));
+  std::size_t at = 0;
+  while (at < block.size() && block.key(at) < key) ++at;
+  return std::max(from, low * kBlockEntries + at);
+}
+
+Status IndexFile::check() const {
+  if (base::ByteReader(bytes_.substr(offsets_begin_)).u64() != kIndexHeaderBytes)
+    return damaged_block(0);
+  IndexBlock block;
+  for (std::uint64_t number = 0; number < blocks(); ++number) BRAID_TRY(read(number, block));
+  return Unit{};
+}
+
+}  // namespace braid::index

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+// The sorted (key, row ordinal) entries of one secondary index of one fragment, read in place
+// (docs/formats/indexes.md). Opening reads only the header.
+//
+// Invariants
+//   I6  A block is compared with its checksum whenever it is read. The checksum depends on the
+//       fragment, the index and the block's number, so misplaced data is `corrupt` as well.
+// Threads: an IndexFile is immutable; a writer or a block belongs to one thread.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/util/coding.h"
+#include "base/util/hash.h"
+#include "braid/result.h"
+
+namespace braid::index {
+
+/// Every block but the last has exactly this many entries.
+inline constexpr std::uint64_t kBlockEntries = 32;
+
+/// What a file belongs to.
+struct IndexIdentity {
+  base::Digest fragment{};
+  std::uint64_t rows = 0;
+  std::uint64_t index = 0;
+};
+
+class IndexFileWriter {
+ public:
+  explicit IndexFileWriter(const IndexIdentity& identity);
+  /// Requires: entries ascend by key, then by ordinal.
+  void append(std::string_view key, std::uint32_t ordinal);
+  std::string finish() &&;
+
+ private:
+  void end_block();
+
+  base::ByteWriter out_;
+  base::ByteWriter offsets_;
+  std::uint64_t seed_ = 0;
+  std::size_t block_begin_ = 0;
+  std::uint64_t entries_ = 0;
+  std::string previous_;
+};
+
+/// The decoded entries of a block.
+class IndexBlock {
+ public:
+  std::size_t size() const { return entries_.size(); }
+  std::string_view key(std::size_t at) const {
+    return std::string_view(keys_).substr(entries_[at].offset, entries_[at].size);
+  }
+  std::uint32_t ordinal(std::size_t at) const { return entries_[at].ordinal; }
+
+ private:
+  friend class IndexFile;
+  struct Entry {
+    std::size_t offset = 0;
+    std::size_t size = 0;
+    std::uint32_t ordinal = 0;
+  };
+  std::string keys_;
+  std::vector<Entry> entries_;
+};
+
+/// Errors: `corrupt`. Copies share the bytes.
+class IndexFile {
+ public:
+  /// `owner` keeps `bytes` alive.
+  static Result<IndexFile> open(std::string_view bytes, std::shared_ptr<const void> owner,
+                                const IndexIdentity& identity);
+
+  std::string_view bytes() const { return bytes_; }
+  std::uint64_t entries() const { return entries_; }
+  /// The number of entries whose key is below `key`. The search starts near the entry `from`, if
+  /// that is not 0. Requires: all entries before `from` are below `key`.
+  Result<std::uint64_t> rank(std::string_view key, std::uint64_t from = 0) const;
+  /// Requires: number * kBlockEntries < entries().
+  Status read(std::uint64_t number, IndexBlock& block) const;
+  /// Reads every block.
+  Status check() const;
+
+ private:
+  IndexFile() = default;
+  std::uint64_t blocks() const { return (entries_ + kBlockEntries - 1) / kBlockEntries; }
+  Result<std::string_view> checked_block(std::uint64_t number) const;
+
+  std::shared_ptr<const void> owner_;
+  std::string_view bytes_;
+  std::size_t offsets_begin_ = 0;
+  std::uint64_t seed_ = 0;
+  std::uint64_t entries_ = 0;
+  std::uint64_t rows_ = 0;
+};
+
+}  // namespace braid::index

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/index/index_store.h"
+
+namespace braid::index {
+namespace {
+
+// A handle that cannot save a missing file filters the rows for its first lookups, which is several
+// times faster than sorting them all.
+constexpr int kPartialBuildsMax = 4;
+
+}  // namespace
+
+void IndexStore::set_writable(bool is_writable) {
+  const env::Lock lock(build_mutex_);
+  is_writable_ = is_writable;
+}
+
+bool IndexStore::is_writable() {
+  const env::Lock lock(build_mutex_);
+  return is_writable_;
+}
+
+Result<IndexFile> IndexStore::map(const table::Pin& pin, std::uint64_t index) const {
+  if (directory_ == nullptr) return Error(ErrorCode::not_found, "there are no index files");
+  BRAID_ASSIGN(const auto mapped, directory_->map(pin, index));
+  return IndexFile::open(mapped->bytes(), mapped, {pin.digest, pin.summary.rows, index});
+}
+
+IndexStore::Slot IndexStore::slot_of(const FragmentIndex& target) {
+  const SlotName name(target.pin.object, target.definition.id);
+  const env::Lock lock(mutex_);
+  return slots_[name];
+}
+
+IndexFile IndexStore::keep(const FragmentIndex& target, Slot slot) {
+  const env::Lock lock(mutex_);
+  Slot& kept = slots_[{target.pin.object, target.definition.id}];
+  kept = std::move(slot);
+  return *kept.file;
+}
+
+Result<IndexFile> IndexStore::file(const FragmentIndex& target, const KeyRange& range) {
+  Slot slot = slot_of(target);
+  if (slot.file && slot.range.begin <= range.begin && range.end <= slot.range.end)
+    return *std::move(slot.file);
+  if (const auto mapped = map(target.pin, target.definition.id)) return keep(target, {*mapped});
+  if (slot.partial_builds >= kPartialBuildsMax || is_writable()) return repair(target);  // I7
+  BRAID_ASSIGN(const IndexFile partial, build_index(target, range));
+  return keep(target, {partial, range, slot.partial_builds + 1, true});
+}
+
+Result<IndexFile> IndexStore::repair(const FragmentIndex& target) {
+  const env::Lock lock(build_mutex_);
+  const auto map_if_sound = [&] {
+    auto mapped = map(target.pin, target.definition.id);
+    return mapped && mapped->check() ? std::optional(*std::move(mapped)) : std::nullopt;
+  };
+  if (const auto sound = map_if_sound()) return keep(target, {sound});
+  Slot slot = slot_of(target);
+  if (!slot.is_in_memory || slot.range != KeyRange()) {
+    BRAID_ASSIGN(slot.file, build_index(target));
+  }
+  if (is_writable_ && directory_->write(target.pin, target.definition.id, slot.file->bytes())) {
+    if (const auto saved = map_if_sound()) return keep(target, {saved});
+  }
+  return keep(target, {.file = slot.file, .is_in_memory = true});
+}
+
+Status IndexStore::create(const FragmentIndex& target) {
+  BRAID_ASSIGN(const IndexFile built, build_index(target));
+  return directory_->write(target.pin, target.definition.id, built.bytes());
+}
+
+Status IndexStore::backfill_table(const table::Image& image, const schema::RecordType& type,
+                                  std::set<SlotName>& done) {
+  for (const table::IndexDefinition& definition : table::indexes_of(type)) {
+    if (!definition.has_files()) continue;
+    BRAID_ASSIGN(const auto fragments, image.fragments(type.id));
+    for (const table::PinnedFragment& pinned : fragments) {
+      if (!done.emplace(pinned.pin->object, definition.id).second) continue;
+      if (!is_writable()) return Unit{};  // the graph is being closed
+      BRAID_ASSIGN(const auto rows, image.open(pinned));
+      BRAID_TRY(repair({*pinned.pin, *rows, type, definition}));
+    }
+  }
+  return Unit{};
+}
+
+void IndexStore::backfill(const std::vector<table::Image>& images) {
+  std::set<SlotName> done;  // branches share fragments
+  for (const table::Image& image : images) {
+    for (const auto& type : image.schema().node_types())
+      static_cast<void>(backfill_table(image, type, done).ok());
+    for (const auto& type : image.schema().edge_types())
+      static_cast<void>(backfill_table(image, type, done).ok());
+  }
+}
+
+Status IndexStore::verify(const table::Pin& pin, const table::Fragment& rows,
+                          const schema::RecordType& type) const {
+  const auto check = [&](std::uint64_t index) -> Status {
+    BRAID_ASSIGN(const IndexFile stored, map(pin, index));
+    BRAID_TRY(stored.check());
+    for (const table::IndexDefinition& definition : table::indexes_of(type)) {
+      if (definition.id != index) continue;
+      BRAID_ASSIGN(const IndexFile built, build_index({pin, rows, type, definition}));
+      if (built.bytes() != stored.bytes())
+        return Error(ErrorCode::corrupt, "an index file does not match the rows of its data file");
+    }
+    return Unit{};
+  };
+  BRAID_ASSIGN(const std::vector<std::uint64_t> indexes, directory_->list(pin));
+  for (const std::uint64_t index : indexes) {
+    const Status checked = check(index);
+    if (checked) continue;
+    return checked.error()
+        .with("file", directory_->path(pin, index))
+        .with("remedy", "delete this file, then run optimize to rebuild it");
+  }
+  return Unit{};
+}
+
+void IndexStore::close(const std::function<bool(const std::string&)>& is_removed) {
+  const env::Lock lock(mutex_);
+  std::erase_if(slots_, [&](const auto& slot) { return is_removed(slot.first.first); });
+}
+
+}  // namespace braid::index

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/index/packed_adjacency.h"
+
+#include <algorithm>
+#include <bit>
+#include <cstring>
+#include <numeric>
+#include <string>
+#include <utility>
+
+#include "base/columns/packed/text_page.h"
+
+namespace braid::index {
+namespace {
+
+using columnar::arrow::Buffer;
+using table::IdColumn;
+
+constexpr std::string_view kPackedMagic = "BRAIDAD2";
+constexpr std::size_t kDirectoryOffset = 40;
+constexpr std::size_t kOrdinalsPerPage = 256;
+
+struct OrdinalPage {
+  std::uint64_t last_key = 0;
+  std::uint64_t offset = 0;
+  std::uint32_t size_bytes = 0;
+  std::uint32_t sum = 0;
+};
+static_assert(sizeof(OrdinalPage) == 24);
+
+std::size_t pages_per_side(const table::Fragment& fragment) {
+  return (fragment.rows() - 1) / kOrdinalsPerPage + 1;
+}
+
+std::size_t directory_end(const table::Fragment& fragment) {
+  return kDirectoryOffset + 2 * pages_per_side(fragment) * sizeof(OrdinalPage);
+}
+
+// A stable radix sort that skips the bits in which all keys agree. Returns where each key was.
+std::vector<std::uint32_t> sort_keys(std::vector<std::uint64_t>& keys) {
+  constexpr std::uint64_t kDigitMask = 2047;
+  std::vector<std::uint32_t> rows(keys.size());
+  std::iota(rows.begin(), rows.end(), 0U);
+  if (std::is_sorted(keys.begin(), keys.end())) return rows;
+  std::uint64_t varying = 0;
+  for (const std::uint64_t key : keys) varying |= key ^ keys.front();
+  std::vector<std::uint64_t> next_keys(keys.size());
+  std::vector<std::uint32_t> next_rows(keys.size());
+  while (varying != 0) {
+    const auto shift = static_cast<unsigned>(std::countr_zero(varying));
+    varying &= ~(kDigitMask << shift);
+    std::array<std::uint32_t, kDigitMask + 1> places{};
+    for (const std::uint64_t key : keys) ++places[(key >> shift) & kDigitMask];
+    std::uint32_t begin = 0;
+    for (std::uint32_t& place : places) begin += std::exchange(place, begin);
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      const std::uint32_t place = places[(keys[i] >> shift) & kDigitMask]++;
+      next_keys[place] = keys[i];
+      next_rows[place] = rows[i];
+    }
+    keys.swap(next_keys);
+    rows.swap(next_rows);
+  }
+  return rows;
+}
+
+struct EndpointSearch {
+  const table::Fragment& fragment;
+  IdColumn column;
+  std::string_view node;
+  std::uint64_t key = columnar::packed::text_key(node);
+
+  static Error damage() { return {ErrorCode::corrupt, "an adjacency index is damaged"}; }
+
+  Result<table::FragmentPlace> place_of(std::uint64_t ordinal) const {
+    if (ordinal >= fragment.rows()) return damage();
+    return fragment.place_of(static_cast<std::uint32_t>(ordinal));
+  }
+
+  Status in_page(std::string_view bytes, std::size_t count, std::vector<std::uint32_t>& out) const {
+    base::ByteReader in(bytes);
+    const columnar::packed::Integers ordinals(in, count);
+    if (in.failed()) return damage();
+    std::size_t at = 0;
+    for (std::size_t high = count; at < high;) {
+      const std::size_t middle = (at + high) / 2;
+      BRAID_ASSIGN(const table::FragmentPlace place, place_of(ordinals[middle]));
+      BRAID_ASSIGN(const std::uint64_t found, fragment.key(place, column));
+      if (found < key) {
+        at = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    for (std::string scratch; at < count; ++at) {
+      BRAID_ASSIGN(const table::FragmentPlace place, place_of(ordinals[at]));
+      BRAID_ASSIGN(const std::string_view found, fragment.text(place, column, scratch));
+      if (found == node) {
+        out.push_back(static_cast<std::uint32_t>(ordinals[at]));
+      } else if (columnar::packed::text_key(found) != key) {
+        break;
+      }
+    }
+    return Unit{};
+  }
+
+  Status in_file(const Buffer& file, std::vector<std::uint32_t>& out) const {
+    out.clear();
+    const std::size_t count = pages_per_side(fragment);
+    const auto* const directory =
+        reinterpret_cast<const OrdinalPage*>(file.data() + kDirectoryOffset);
+    const std::span pages(directory + (column == IdColumn::src ? 0 : count), count);
+    for (auto page = std::ranges::lower_bound(pages, key, {}, &OrdinalPage::last_key);
+         page != pages.end(); ++page) {
+      if (page->offset > file.size()) return damage();
+      const std::string_view bytes = file.bytes().substr(page->offset, page->size_bytes);
+      if (base::crc32c(bytes) != page->sum) return damage();
+      const std::size_t first = static_cast<std::size_t>(page - pages.begin()) * kOrdinalsPerPage;
+      BRAID_TRY(
+          in_page(bytes, std::min<std::size_t>(kOrdinalsPerPage, fragment.rows() - first), out));
+      if (page->last_key != key) break;
+    }
+    return Unit{};
+  }
+};
+
+}  // namespace
+
+Result<Buffer> PackedAdjacency::build(const table::Fragment& fragment, const base::Digest& digest) {
+  if (fragment.rows() > UINT32_MAX)
+    return Error(ErrorCode::resource_limit, "a fragment is too large for an adjacency index");
+  base::ByteWriter directory;
+  directory.raw(kPackedMagic);
+  directory.array(digest);
+  base::ByteWriter out(std::string(directory_end(fragment) + 4, '\0'));
+  std::vector<std::uint64_t> keys;
+  keys.reserve(fragment.rows());
+  for (const IdColumn column : {IdColumn::src, IdColumn::dst}) {
+    keys.clear();
+    for (std::size_t batch = 0; batch < fragment.batch_count(); ++batch)
+      BRAID_TRY(fragment.append_keys(batch, column, keys));
+    const std::vector<std::uint32_t> rows = sort_keys(keys);
+    for (std::size_t first = 0; first < rows.size(); first += kOrdinalsPerPage) {
+      const std::size_t count = std::min(kOrdinalsPerPage, rows.size() - first);
+      std::array<std::uint64_t, kOrdinalsPerPage> run{};
+      std::copy_n(&rows[first], count, run.begin());
+      const std::size_t offset = out.size();
+      columnar::packed::write_integers({run.data(), count}, out);
+      directory.u64(keys[first + count - 1]);
+      directory.u64(offset);
+      directory.u32(static_cast<std::uint32_t>(out.size() - offset));
+      directory.u32(base::crc32c(std::string_view(out.view()).substr(offset)));
+    }
+  }
+  directory.u32(base::crc32c(directory.view()));
+  const auto bytes = std::make_shared<std::string>(std::move(out).take());
+  directory.view().copy(bytes->data(), directory.size());
+  return Buffer(*bytes, bytes);
+}
+
+PackedAdjacency::PackedAdjacency(std::shared_ptr<const table::Fragment> fragment,
+                                 const base::Digest& digest, Buffer file)
+    : fragment_(std::move(fragment)), digest_(digest) {
+  base::ByteReader in(file.bytes());
+  const std::string_view directory = in.raw(directory_end(*fragment_));
+  if (in.u32() == base::crc32c(directory) && directory.starts_with(kPackedMagic) &&
+      directory.substr(kPackedMagic.size()).starts_with(base::as_view(digest)))
+    file_ = std::move(file);
+}
+
+bool PackedAdjacency::is_file_intact() const {
+  if (file_.empty()) return false;
+  const auto* const directory =
+      reinterpret_cast<const OrdinalPage*>(file_.data() + kDirectoryOffset);
+  const std::span pages(directory, 2 * pages_per_side(*fragment_));
+  return pages.back().offset + pages.back().size_bytes == file_.size() &&
+         std::ranges::all_of(pages, [this](const OrdinalPage& page) {
+           return page.offset <= file_.size() &&
+                  base::crc32c(file_.bytes().substr(page.offset, page.size_bytes)) == page.sum;
+         });
+}
+
+Result<std::span<const std::uint32_t>> PackedAdjacency::edges_of(
+    std::string_view node, state::Direction direction, std::vector<std::uint32_t>& scratch) const {
+  const EndpointSearch search{
+      *fragment_, direction == state::Direction::kOut ? IdColumn::src : IdColumn::dst, node};
+  if (file_.empty() || !search.in_file(file_, scratch)) {
+    const env::Lock lock(mutex_);
+    if (rebuilt_.empty()) {
+      BRAID_ASSIGN(rebuilt_, build(*fragment_, digest_));
+    }
+    BRAID_TRY(search.in_file(rebuilt_, scratch));
+  }
+  return std::span<const std::uint32_t>(scratch);
+}
+
+}  // namespace braid::index

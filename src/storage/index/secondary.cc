@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/index/secondary.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "base/util/assert.h"
+#include "storage/index/entry_source.h"
+#include "storage/index/key_range.h"
+#include "storage/index/unique_lookup.h"
+
+namespace braid::index {
+namespace {
+
+class SingleRowCursor final : public Cursor {
+ public:
+  explicit SingleRowCursor(std::optional<Match> row) : row_(std::move(row)) {}
+  Result<std::optional<Match>> next() override { return std::exchange(row_, std::nullopt); }
+  std::uint64_t entries_read() const override { return 1; }
+
+ private:
+  std::optional<Match> row_;
+};
+
+// Merges the sources of each range in turn.
+class MergingCursor final : public Cursor {
+ public:
+  MergingCursor(IndexRead read, std::vector<KeyRange> ranges)
+      : read_(std::move(read)), ranges_(std::move(ranges)), is_later_{read_.descending} {}
+
+  Result<std::optional<Match>> next() override {
+    while (ties_.empty()) {
+      if (heap_.empty()) {
+        if (ranges_opened_ == ranges_.size()) return std::optional<Match>();
+        BRAID_TRY(open_next_range());
+      } else if (read_.definition.has_files() &&
+                 heap_.front()->key().size() == table::kIndexKeyBytesMax) {
+        BRAID_TRY(sort_truncated_ties());
+      } else {
+        BRAID_ASSIGN(auto row, pop());
+        if (row) return row;
+      }
+    }
+    std::optional<Match> row = std::move(ties_.back().row);
+    ties_.pop_back();
+    return row;
+  }
+
+  std::uint64_t entries_read() const override { return entries_read_; }
+
+ private:
+  struct Tie {
+    std::string key;
+    Match row;
+  };
+  struct IsLater {
+    bool descending = false;
+    bool operator()(std::string_view left, std::string_view right) const {
+      return descending ? left < right : left > right;
+    }
+    bool operator()(const EntrySource* left, const EntrySource* right) const {
+      return (*this)(left->key(), right->key());
+    }
+    bool operator()(const Tie& left, const Tie& right) const {
+      return (*this)(left.key, right.key);
+    }
+  };
+
+  Status open_next_range() {
+    const KeyRange range = stored_range(read_.definition, ranges_[ranges_opened_++]);
+    BRAID_ASSIGN(sources_, open_sources(read_, range));
+    for (const auto& source : sources_) BRAID_TRY(push_next_entry(*source));
+    return Unit{};
+  }
+
+  Status push_next_entry(EntrySource& source) {
+    BRAID_ASSIGN(const bool has_entry, source.advance());
+    if (!has_entry) return Unit{};
+    ++entries_read_;
+    heap_.push_back(&source);
+    std::push_heap(heap_.begin(), heap_.end(), is_later_);
+    return Unit{};
+  }
+
+  // Takes the first entry, and returns its row if that is live.
+  Result<std::optional<Match>> pop() {
+    EntrySource& source = *heap_.front();
+    std::pop_heap(heap_.begin(), heap_.end(), is_later_);
+    heap_.pop_back();
+    BRAID_ASSIGN(auto row, source.live_row());
+    BRAID_TRY(push_next_entry(source));
+    return row;
+  }
+
+  // Takes all entries with the first stored key, and filters and orders them by complete keys.
+  Status sort_truncated_ties() {
+    const std::string truncated(heap_.front()->key());
+    const KeyRange& range = ranges_[ranges_opened_ - 1];
+    while (!heap_.empty() && heap_.front()->key() == truncated) {
+      BRAID_ASSIGN(const auto row, pop());
+      if (!row) continue;
+      BRAID_ASSIGN(const table::StoredRow stored, read_.image.read(read_.type.id, row->pointer));
+      const auto keep_if_in_range = [&](std::string_view head, std::string_view tail) {
+        std::string key = std::string(head).append(tail);
+        if (range.contains(key)) ties_.push_back({std::move(key), *row});
+      };
+      table::for_each_key(read_.definition, stored.row.values, std::string::npos, keep_if_in_range);
+    }
+    std::sort(ties_.begin(), ties_.end(), is_later_);
+    return Unit{};
+  }
+
+  IndexRead read_;
+  const std::vector<KeyRange> ranges_;
+  const IsLater is_later_;
+  std::size_t ranges_opened_ = 0;
+  EntrySources sources_;
+  /// The sources that stand on an entry.
+  std::vector<EntrySource*> heap_;
+  /// The next row to return is the last one.
+  std::vector<Tie> ties_;
+  std::uint64_t entries_read_ = 0;
+};
+
+// Skips the rows that row-level security hides.
+class VisibleRowCursor final : public Cursor {
+ public:
+  VisibleRowCursor(std::unique_ptr<Cursor> all, table::Image image, TableId table)
+      : all_(std::move(all)), image_(std::move(image)), table_(table) {}
+
+  Result<std::optional<Match>> next() override {
+    while (true) {
+      BRAID_ASSIGN(auto row, all_->next());
+      if (!row) return row;
+      BRAID_ASSIGN(const bool is_visible, image_.is_visible(table_, row->id, row->pointer));
+      if (is_visible) return row;
+    }
+  }
+  std::uint64_t entries_read() const override { return all_->entries_read(); }
+
+ private:
+  std::unique_ptr<Cursor> all_;
+  table::Image image_;
+  TableId table_;
+};
+
+Result<IndexRead> begin_read(const table::Image& image, const Lookup& lookup, IndexStore& store) {
+  const schema::RecordType* const type = table::type_of(image.schema(), lookup.table);
+  BRAID_ASSERT(type != nullptr);
+  BRAID_ASSIGN(table::IndexDefinition definition, choose_index(*type, lookup));
+  BRAID_ASSIGN(TableParts parts, TableParts::of(image.whole(), lookup.table));
+  return IndexRead{image.whole(),    store, *type, std::move(definition), std::move(parts),
+                   lookup.descending};
+}
+
+}  // namespace
+
+std::vector<std::vector<std::size_t>> indexed_tuples(const schema::RecordType& type) {
+  std::vector<std::vector<std::size_t>> tuples;
+  if (type.is_schemaless) return tuples;
+  for (table::IndexDefinition& index : table::indexes_of(type))
+    tuples.push_back(std::move(index.properties));
+  return tuples;
+}
+
+Result<std::unique_ptr<Cursor>> open(const table::Image& image, const Lookup& lookup,
+                                     IndexStore& store) {
+  BRAID_ASSIGN(IndexRead read, begin_read(image, lookup, store));
+  if (const auto unique = as_unique_lookup(read.type, lookup)) {
+    BRAID_ASSIGN(auto row, find_unique(image, lookup.table, *unique));
+    return std::unique_ptr<Cursor>(std::make_unique<SingleRowCursor>(std::move(row)));
+  }
+  std::vector<KeyRange> ranges = ranges_of(read.type, read.definition, lookup);
+  std::unique_ptr<Cursor> cursor =
+      std::make_unique<MergingCursor>(std::move(read), std::move(ranges));
+  if (image.may_hide(lookup.table))
+    cursor = std::make_unique<VisibleRowCursor>(std::move(cursor), image, lookup.table);
+  return cursor;
+}
+
+Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, IndexStore& store) {
+  BRAID_ASSIGN(IndexRead read, begin_read(image, lookup, store));
+  if (as_unique_lookup(read.type, lookup)) return std::uint64_t{1};
+  read.descending = false;  // the faster direction
+  std::uint64_t total = 0;
+  for (const KeyRange& range : ranges_of(read.type, read.definition, lookup)) {
+    BRAID_ASSIGN(const EntrySources sources,
+                 open_sources(read, stored_range(read.definition, range)));
+    for (const auto& source : sources) {
+      BRAID_ASSIGN(const std::uint64_t rows, source->estimate());
+      total += rows;
+    }
+  }
+  return total;
+}
+
+}  // namespace braid::index

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// The arrays of a FragmentTopology, and the file that stores them (docs/formats/adjacency.md).
+// Layer: index. Threads: values.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/table/row_numbers.h"
+
+namespace braid::index {
+
+/// The topology of fewer edges is not stored, because building it is quick.
+inline constexpr std::uint64_t kStoredEdgesMin = 4096;
+
+/// The arrays of one direction. Those of outgoing edges come first.
+enum TopologyArray : std::uint8_t { kOffsets, kNodes, kEdges, kArraysPerSide };
+inline constexpr std::size_t kTopologyArrays = std::size_t{2} * kArraysPerSide;
+
+struct TopologyFacts {
+  bool has_parallel = false;
+  /// The nodes with an edge to the node of the same number, ascending.
+  std::vector<table::RowNumber> loops;
+  std::vector<table::RowNumber> unresolved;
+};
+
+struct TopologyArrays {
+  TopologyFacts facts;
+  std::array<std::vector<std::uint32_t>, kTopologyArrays> arrays;
+};
+
+/// Identifies the files that a topology is derived from.
+struct TopologyKey {
+  /// Nothing if no such topology is stored. Opens no file.
+  static std::optional<TopologyKey> of(const table::Image& image, const schema::EdgeType& type);
+
+  /// The edge fragment after which the file is named, and with which it is deleted.
+  std::shared_ptr<const table::Pin> owner;
+  base::Hash128 identity;
+  /// The rows of the three tables.
+  std::uint64_t edges = 0;
+  std::uint64_t sources = 0;
+  std::uint64_t targets = 0;
+};
+
+class TopologyFile {
+ public:
+  static std::string encode(const TopologyArrays& topology, const TopologyKey& key);
+  /// Whether the checksum matches.
+  static bool is_intact(std::string_view bytes);
+  /// Nothing unless the file is intact and has this key.
+  static std::optional<TopologyFile> open(columnar::arrow::Buffer bytes, const TopologyKey& key);
+
+  const TopologyFacts& facts() const { return facts_; }
+  std::size_t size(std::size_t array) const { return sections_[array].size; }
+  /// Writes size() numbers. Whatever the bytes are, offsets ascend and all numbers are in range.
+  void unpack(std::size_t array, std::uint32_t* out) const;
+
+ private:
+  struct PackedArray {
+    std::string_view runs;
+    std::size_t size = 0;
+    std::uint64_t value_max = 0;
+  };
+
+  columnar::arrow::Buffer bytes_;
+  TopologyFacts facts_;
+  std::array<PackedArray, kTopologyArrays> sections_;
+};
+
+}  // namespace braid::index

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/manifest/branch_map.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace braid::manifest {
+
+std::uint64_t BranchMap::HashOfIncarnation::operator()(BranchIncarnation incarnation) const {
+  // The finalizer of SplitMix64 (G. Steele, D. Lea, C. Flood, 2014).
+  std::uint64_t mixed = incarnation.value + 0x9E3779B97F4A7C15;
+  mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9;
+  mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EB;
+  return mixed ^ (mixed >> 31);
+}
+
+const Branch* BranchMap::find(std::string_view name) const {
+  const BranchIncarnation* const incarnation = names_.find(name);
+  return incarnation == nullptr ? nullptr : find(*incarnation);
+}
+
+const Branch* BranchMap::find(BranchIncarnation incarnation) const {
+  return branches_.find(incarnation);
+}
+
+std::vector<const Branch*> BranchMap::list() const {
+  std::vector<const Branch*> out;
+  out.reserve(size());
+  branches_.for_each([&](BranchIncarnation, const Branch& branch) { out.push_back(&branch); });
+  std::ranges::sort(out, {}, &Branch::name);
+  return out;
+}
+
+void BranchMap::put(Branch branch) {
+  const BranchIncarnation incarnation = branch.incarnation;
+  const Branch* const same = find(incarnation);
+  if (same == nullptr || same->name != branch.name) {
+    const BranchIncarnation* const present = names_.find(branch.name);
+    if (present != nullptr) branches_.erase(*present);
+    names_.put(branch.name, incarnation);
+  }
+  branches_.put(incarnation, std::move(branch));
+}
+
+void BranchMap::erase(std::string_view name) {
+  const std::string kept(name);  // it may be that of a branch in here
+  const BranchIncarnation* const incarnation = names_.find(kept);
+  if (incarnation == nullptr) return;
+  branches_.erase(*incarnation);
+  names_.erase(kept);
+}
+
+bool operator==(const BranchMap& a, const BranchMap& b) {
+  const auto all = a.list();
+  const auto others = b.list();
+  return std::equal(all.begin(), all.end(), others.begin(), others.end(),
+                    [](const Branch* x, const Branch* y) { return *x == *y; });
+}
+
+}  // namespace braid::manifest

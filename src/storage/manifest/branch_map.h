@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// The living branches of a graph, by name and by incarnation. Each commit makes a new one and each
+// reader holds one: copies share what they have in common, so that neither depends on how many
+// branches there are.
+// Threads: as the standard containers; copies may be used from different threads at once.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/util/hash.h"
+#include "base/util/persistent_map.h"
+#include "storage/manifest/branch.h"
+
+namespace braid::manifest {
+
+class BranchMap {
+ public:
+  std::size_t size() const { return branches_.size(); }
+  bool empty() const { return branches_.empty(); }
+
+  /// nullptr if there is none. Valid as long as this map, or a copy of it, is not changed.
+  const Branch* find(std::string_view name) const;
+  const Branch* find(BranchIncarnation incarnation) const;
+  /// All of them, in order of their names. Valid as what find() returns.
+  std::vector<const Branch*> list() const;
+
+  /// Adds the branch, or replaces the one of its name.
+  void put(Branch branch);
+  /// Nothing if there is none.
+  void erase(std::string_view name);
+
+  friend bool operator==(const BranchMap& a, const BranchMap& b);
+
+ private:
+  struct HashOfName {
+    std::uint64_t operator()(std::string_view name) const { return base::xxh3_128(name).low; }
+  };
+  struct HashOfIncarnation {
+    std::uint64_t operator()(BranchIncarnation incarnation) const;
+  };
+
+  base::PersistentMap<BranchIncarnation, Branch, HashOfIncarnation> branches_;
+  base::PersistentMap<std::string, BranchIncarnation, HashOfName> names_;
+};
+
+}  // namespace braid::manifest

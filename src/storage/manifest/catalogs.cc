@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/manifest/catalogs.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/util/assert.h"
+
+namespace braid::manifest {
+
+Catalogs::Catalogs(schema::Catalog first) : next_id_(first.next_id()) {
+  versions_[kFirstCatalog] = std::make_shared<const table::SchemaVersion>(table::SchemaVersion{
+      kFirstCatalog, std::make_shared<const schema::Catalog>(std::move(first)), nullptr});
+}
+
+void Catalogs::add(Position position, std::shared_ptr<const schema::Catalog> catalog,
+                   Position previous) {
+  BRAID_ASSERT(position > newest());
+  next_id_ = std::max(next_id_, catalog->next_id());
+  versions_[position] = std::make_shared<const table::SchemaVersion>(
+      table::SchemaVersion{position, std::move(catalog), at(previous)});
+}
+
+const std::shared_ptr<const table::SchemaVersion>& Catalogs::at(Position position) const {
+  const auto found = versions_.find(position);
+  BRAID_ASSERT(found != versions_.end());
+  return found->second;
+}
+
+}  // namespace braid::manifest

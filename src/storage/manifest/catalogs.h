@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Every schema that a branch of the graph has or had, by the position of the record that stores it.
+// Threads: immutable; any thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+
+#include "braid/ids.h"
+#include "storage/table/schema_version.h"
+
+namespace braid::manifest {
+
+/// The record that creates the graph stores its first schema.
+inline constexpr Position kFirstCatalog{1};
+
+class Catalogs {
+ public:
+  explicit Catalogs(schema::Catalog first);
+
+  /// Requires: has(previous), and `position` is newer than all others.
+  void add(Position position, std::shared_ptr<const schema::Catalog> catalog, Position previous);
+
+  bool has(Position position) const { return versions_.contains(position); }
+  /// Requires: has(position).
+  const std::shared_ptr<const table::SchemaVersion>& at(Position position) const;
+  const schema::Schema& schema_at(Position position) const {
+    return at(position)->catalog->schema();
+  }
+  /// The position of the last schema change on any branch.
+  Position newest() const { return versions_.rbegin()->first; }
+  /// An id for types and properties that no branch has used yet.
+  std::uint64_t next_id() const { return next_id_; }
+  const std::map<Position, std::shared_ptr<const table::SchemaVersion>>& versions() const {
+    return versions_;
+  }
+
+ private:
+  std::map<Position, std::shared_ptr<const table::SchemaVersion>> versions_;
+  std::uint64_t next_id_;
+};
+
+}  // namespace braid::manifest

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/remote/storage.h"
+
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/env/real.h"
+#include "base/util/coding.h"
+#include "storage/remote/shared_checkpoints.h"
+#include "storage/remote/shared_reader_leases.h"
+
+namespace braid::shared {
+namespace {
+
+/// The log mirror gets a quarter of the cache.
+constexpr std::uint64_t kMirrorShare = 4;
+/// In a cache directory: the slot of an entry that the back end has lost in the middle of the log.
+constexpr std::string_view kGapName = "GAP";
+
+Status check_owner(store::ObjectStore& objects, const EntryHeader& head) {
+  if (head.objects.empty()) return Unit{};
+  BRAID_ASSIGN(const auto owner, objects.get(kOwnerKey));
+  if (owner == head.storage.to_string()) return Unit{};
+  return Error(ErrorCode::corrupt, fmt::format("{} does not hold this graph's files", head.objects))
+      .with("remedy",
+            "check that the AWS_* settings name the store that the graph was created with");
+}
+
+/// A writer with a warm cache would not notice that no other machine can read the log.
+Status check_beginning(store::LogStore& log, const EntryHeader& head) {
+  BRAID_ASSIGN(const auto slot, log.last_up_to({head.first.value, UINT32_MAX}));
+  if (slot && slot->position == head.first.value) return Unit{};
+  BRAID_ASSIGN(const EntryHeader latest, read_head_after(log, head));
+  if (latest.first > head.first) return Unit{};  // truncated meanwhile
+  return damaged_entry({head.first.value, 0}, "was lost by the back end");
+}
+
+/// A writer with a warm cache does not read the log, and would go on after the gap.
+Status check_no_gap(env::FileSystem& files, const CacheDirectory& cache, store::LogStore& log,
+                    const EntryHeader& head) {
+  const auto bytes = env::read_file(files, env::join(cache.path, kGapName), 64);
+  if (!bytes) return Unit{};
+  base::ByteReader in(*bytes);
+  const store::Slot slot{in.u64(), in.u32()};
+  if (in.failed() || slot.position < head.first.value || slot > head.slot) return Unit{};
+  BRAID_ASSIGN(const bool is_there, log.contains(slot));
+  return is_there ? Status(Unit{}) : damaged_entry(slot, "was lost by the back end");
+}
+
+/// The cache may hold the only copy of commits that a failover or a restore has lost.
+Status check_cache_not_ahead(LogMirror& mirror, const CacheDirectory& cache, store::LogStore& log) {
+  Status whole = check_mirror(mirror, log);
+  if (whole || whole.error().code() != ErrorCode::corrupt ||
+      whole.error().detail("remedy") != nullptr)
+    return whole;
+  return whole.error()
+      .with("cache", cache.graph_path)
+      .with("remedy",
+            fmt::format("bring back the server that has them, or stop Braid on this machine and go "
+                        "on without them after \"mv {0} {0}.lost\", which keeps its copy; before "
+                        "that, \"braid repair --into\" can salvage them into a new graph",
+                        cache.graph_path));
+}
+
+}  // namespace
+
+Result<std::shared_ptr<store::ObjectStore>> connect_objects(const env::Env& env,
+                                                            const store::Stores& stores,
+                                                            const std::string& location,
+                                                            store::Creation creation) {
+  if (location.empty()) return stores.objects;
+  if (store::kind_of(location) != store::LocationKind::kS3) {
+    return Error(ErrorCode::bad_request, "the location of the objects must be s3://BUCKET/PREFIX")
+        .with("objects", store::printable(location));
+  }
+  BRAID_ASSIGN(const store::Stores separate, store::connect(env, location, creation));
+  return separate.objects;
+}
+
+Result<std::shared_ptr<Storage>> Storage::prepare(const env::Env& env, store::Stores stores,
+                                                  std::shared_ptr<store::ObjectStore> objects,
+                                                  const Ulid& storage, const OpenOptions& options) {
+  auto self = std::make_shared<Storage>(env);
+  self->stores_ = std::move(stores);
+  self->objects_ = std::move(objects);
+  BRAID_ASSIGN(self->options_, with_defaults(options.storage));
+  BRAID_ASSIGN(self->cache_, lock_cache_directory(env, self->options_.cache_directory, storage));
+  self->mirror_ = std::make_unique<LogMirror>(env.files, env::join(self->cache_.path, "mirror"),
+                                              self->options_.cache_bytes_max / kMirrorShare);
+  self->candidate_ = {.cache = self->cache_.id,
+                      .period_ms = self->options_.lease_ms,
+                      .holder = options.process_name,
+                      .address = self->options_.advertised_address};
+  return self;
+}
+
+Result<std::shared_ptr<Storage>> Storage::open(const env::Env& env, std::string_view location,
+                                               const OpenOptions& options) {
+  BRAID_ASSIGN(const store::Stores stores, store::connect(env, location, store::Creation::kNone));
+  BRAID_ASSIGN(auto head, read_head(*stores.log));
+  if (!head || !head->stamp.ready) {
+    const std::string shown = store::printable(location);
+    if (const auto owner = stores.objects->size(kOwnerKey); owner && owner->has_value()) {
+      return Error(ErrorCode::bad_request, shown + " holds only the objects of a graph")
+          .with("remedy", "open the graph by its postgresql:// URL");
+    }
+    return Error(ErrorCode::not_found,
+                 head ? fmt::format("the creation of the graph at {} has not finished; if it was "
+                                    "interrupted, repeat that command",
+                                    shown)
+                      : fmt::format("there is no graph at {}; make one with init", shown))
+        .with("path", shown);
+  }
+  BRAID_ASSIGN(auto objects, connect_objects(env, stores, head->objects, store::Creation::kNone));
+  BRAID_TRY(check_owner(*objects, *head));
+  BRAID_ASSIGN(auto self, prepare(env, stores, std::move(objects), head->storage, options));
+  BRAID_TRY(check_cache_not_ahead(*self->mirror_, self->cache_, *stores.log));
+  if (options.read_only) {
+    self->start(std::make_unique<SharedLog>(self->log_parts(), *std::move(head)), false);
+    return self;
+  }
+  BRAID_TRY(check_beginning(*stores.log, *head));
+  BRAID_TRY(check_no_gap(env.files, self->cache_, *stores.log, *head));
+  // A separate object store gets conditional writes only while the graph is created.
+  if (!stores.log->checks_predecessor())
+    BRAID_TRY(store::recheck_conditional_writes(*stores.objects));
+  BRAID_ASSIGN(const HeldLease lease,
+               take_lease(env, stores, *std::move(head), self->candidate_, options.lock_wait_ms));
+  self->start_writer(lease);
+  return self;
+}
+
+Storage::~Storage() {
+  if (owned_log_ != nullptr) std::ignore = owned_log_->close();
+}
+
+SharedLog::Parts Storage::log_parts() {
+  // Older checkpoints may hold values that are now deleted.
+  const auto remove_copies = [this](Position first) {
+    return remove_checkpoints_before(*objects_, first);
+  };
+  const auto note_gap = [this](store::Slot slot) {
+    base::ByteWriter out;
+    out.u64(slot.position);
+    out.u32(slot.step);
+    std::ignore = env::replace_file(env_.files, env::join(cache_.path, kGapName), out.view());
+  };
+  return {.env = env_,
+          .stores = stores_,
+          .mirror = *mirror_,
+          .on_truncated = remove_copies,
+          .on_gap = note_gap};
+}
+
+void Storage::start_writer(const HeldLease& lease) {
+  start(std::make_unique<SharedLog>(log_parts(), lease), true);
+}
+
+void Storage::start(std::unique_ptr<SharedLog> log, bool is_writer) {
+  log_ = log.get();
+  owned_log_ = std::move(log);
+  const std::uint64_t bytes_max = options_.cache_bytes_max;
+  files_ = std::make_unique<SharedFiles>(env_, cache_.path, *objects_, *log_, is_writer,
+                                         bytes_max - bytes_max / kMirrorShare);
+}
+
+std::unique_ptr<backend::ReaderLeases> Storage::reader_leases() const {
+  return make_reader_leases(env_, stores_.objects, options_.lease_ms, cache_.id);
+}
+
+}  // namespace braid::shared

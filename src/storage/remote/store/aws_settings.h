@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// The AWS_* environment variables and the shared `credentials` and `config` files. Threads: any.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "braid/result.h"
+#include "storage/remote/store/requests.h"
+
+namespace braid::store {
+
+struct AwsCredentials {
+  std::string access_key;
+  std::string secret_key;
+  std::string session_token;
+  friend bool operator==(const AwsCredentials&, const AwsCredentials&) = default;
+};
+
+/// Where the credentials come from.
+struct CredentialSource {
+  enum class Kind : std::uint8_t { kKeys, kWebIdentity, kProcess, kContainer, kInstance };
+  Kind kind = Kind::kKeys;
+  AwsCredentials keys = {};
+  /// The URL of STS, of the container endpoint or of the metadata service; or the command.
+  std::string address = {};
+  /// The web identity token or the container's authorization token. The file takes precedence.
+  std::string token_file = {};
+  std::string token = {};
+  std::string role_arn = {};
+  std::string session_name = {};
+};
+
+/// The URL that the two AWS_CONTAINER_CREDENTIALS_*_URI variables name. Plain HTTP is accepted only
+/// for loopback and for the addresses of ECS and EKS. Sends no request.
+Result<std::string> container_url(std::string_view relative_uri, std::string_view full_uri);
+
+struct AwsSettings {
+  CredentialSource source;
+  std::string region;
+  /// Empty for AWS itself.
+  std::string endpoint;
+  std::string ca_file;
+  RetryPolicy retry;
+};
+Result<AwsSettings> load_aws_settings();
+
+using AwsProfile = std::map<std::string, std::string, std::less<>>;
+/// The settings of `[name]` and `[profile name]`. A nested setting is called `parent.child`.
+/// `bad_request` {line} for a malformed line, which the error does not quote.
+Result<AwsProfile> parse_aws_profile(std::string_view text, std::string_view name);
+
+}  // namespace braid::store

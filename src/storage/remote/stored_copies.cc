@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checks the copies of files in the back end, and repairs the back end and the cache from each
+// other.
+#include <algorithm>
+#include <atomic>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/env/crew.h"
+#include "base/util/coding.h"
+#include "base/util/hash.h"
+#include "storage/remote/shared_files.h"
+
+namespace braid::shared {
+namespace {
+
+constexpr std::size_t kCheckThreads = 8;
+constexpr std::uint64_t kCheckedBytesMax = std::uint64_t{1} << 30;
+
+/// The stored objects that were read and found intact, each as a hash of its key, size and
+/// fingerprint. Damage to this list only causes downloads.
+class CheckedObjects {
+ public:
+  CheckedObjects(env::FileSystem& files, std::string path,
+                 const std::map<std::string, store::ObjectInfo>& inventory)
+      : files_(files), path_(std::move(path)) {
+    const auto bytes = env::read_file(files_, path_, kCheckedBytesMax);
+    std::set<std::uint64_t> earlier;
+    for (base::ByteReader in(bytes ? std::string_view(*bytes) : ""); in.remaining() >= 8;)
+      earlier.insert(in.u64());
+    for (const auto& [name, object] : inventory) {
+      if (object.fingerprint.empty()) continue;
+      const std::uint64_t hash =
+          base::xxh3_128(fmt::format("{} {}", object.key, object.fingerprint), object.size_bytes)
+              .low;
+      objects_[name] = {hash, earlier.contains(hash)};
+    }
+  }
+
+  bool is_intact(const std::string& name) const {
+    const auto found = objects_.find(name);
+    return found != objects_.end() && found->second.is_intact;
+  }
+  void set_intact(const std::string& name, bool is_intact) {
+    if (const auto found = objects_.find(name); found != objects_.end())
+      found->second.is_intact = is_intact;
+  }
+  void save() const {
+    base::ByteWriter out;
+    for (const auto& [name, object] : objects_) {
+      if (object.is_intact) out.u64(object.hash);
+    }
+    if (!env::replace_file(files_, path_, out.view())) std::ignore = files_.remove(path_);
+  }
+
+ private:
+  struct Object {
+    std::uint64_t hash = 0;
+    bool is_intact = false;
+  };
+
+  env::FileSystem& files_;
+  const std::string path_;
+  std::map<std::string, Object> objects_;
+};
+
+Error with_remedy(const Error& loss, bool is_cached) {
+  return loss.with("remedy", is_cached ? "this machine's cache has an intact copy; run \"braid "
+                                         "repair\" here to upload it"
+                                       : "run \"braid repair\" on a machine whose cache has the "
+                                         "file, or restore it from a backup");
+}
+
+}  // namespace
+
+Status SharedFiles::read_stored(const env::ExpectedFile& file, bool fills_cache) {
+  const auto name = name_of(file.path);
+  if (!name) return Error(ErrorCode::internal, "not a shared file").with("file", file.path);
+  const auto stored = [&] {
+    const bool has_room = !copies_.is_over_limit() || local_.stat(file.path);
+    if (!fills_cache || !has_room || is_usable(*name, &file))
+      return download(*name, &file, nullptr);
+    const env::Lock lock(mutex_of(*name));
+    return is_usable(*name, &file) ? download(*name, &file, nullptr) : fetch(*name, &file);
+  }();
+  if (stored && stored->sum.is_verified) {
+    for (const std::string& root : cache_roots()) mark_last_copy(local_, root, *name, false);
+    return Unit{};
+  }
+  const ErrorCode code = stored ? ErrorCode::corrupt : stored.error().code();
+  if (code != ErrorCode::corrupt && code != ErrorCode::not_found) return stored.error();
+  return Error(ErrorCode::corrupt, fmt::format("{} is {} in the back end", *name,
+                                               code == ErrorCode::corrupt ? "damaged" : "missing"))
+      .with("file", file.path);
+}
+
+std::vector<std::string> SharedFiles::cache_roots() {
+  const std::string parent = env::parent_of(root_.substr(0, root_.size() - 1));
+  std::vector<std::string> roots{root_};
+  const auto numbers = local_.list(parent);
+  for (const std::string& number : numbers ? *numbers : std::vector<std::string>()) {
+    if (std::string root = env::join(parent, number) + '/'; root != root_)
+      roots.push_back(std::move(root));
+  }
+  return roots;
+}
+
+std::shared_ptr<const env::MappedFile> SharedFiles::keep_cached_copy(
+    const env::ExpectedFile& file) {
+  const std::string name = file.path.substr(root_.size());
+  for (const std::string& root : cache_roots()) {
+    const auto copy = local_.map(root + name);
+    if (!copy || base::sha256((*copy)->bytes()) != file.digest) continue;
+    mark_last_copy(local_, root, name, true);
+    return *copy;
+  }
+  return nullptr;
+}
+
+Result<std::vector<env::DamagedFile>> SharedFiles::check_stored(
+    std::span<const env::ExpectedFile> files, env::Recheck recheck) {
+  const bool reads_all = recheck == env::Recheck::kAlways;
+  // Listed first: a file that changes during the check then differs from what is noted.
+  std::optional<CheckedObjects> checked;
+  if (files.size() > (reads_all ? 1U : 0U)) {
+    BRAID_ASSIGN(const auto inventory, remote_.inventory());
+    checked.emplace(local_, root_ + std::string(kCheckedName), inventory);
+  }
+  std::vector<const env::ExpectedFile*> unknown;
+  for (const env::ExpectedFile& file : files) {
+    const std::string name = name_of(file.path).value_or("");
+    if (reads_all || !checked || !checked->is_intact(name) || copies_.is_last_copy(name))
+      unknown.push_back(&file);
+  }
+  std::vector<std::optional<Status>> outcomes(unknown.size());
+  std::atomic<bool> has_failed = false;
+  env::Crew(workers_, kCheckThreads).run(unknown.size(), [&](std::size_t i) {
+    if (has_failed) return;
+    Status whole = read_stored(*unknown[i], reads_all);
+    if (!whole && whole.error().code() == ErrorCode::corrupt) {
+      whole = with_remedy(whole.error(), keep_cached_copy(*unknown[i]) != nullptr);
+    } else if (!whole) {
+      has_failed = true;
+    }
+    outcomes[i] = std::move(whole);
+  });
+  std::vector<env::DamagedFile> damaged;
+  Status failure = Unit{};
+  for (std::size_t i = 0; i < unknown.size(); ++i) {
+    const std::optional<Status>& whole = outcomes[i];
+    if (!whole) continue;
+    if (checked) checked->set_intact(name_of(unknown[i]->path).value_or(""), whole->ok());
+    if (whole->ok()) continue;
+    if (whole->error().code() != ErrorCode::corrupt) failure = *whole;
+    damaged.push_back({*unknown[i], whole->error()});
+  }
+  if (checked && !unknown.empty()) checked->save();
+  BRAID_TRY(failure);
+  return damaged;
+}
+
+Status SharedFiles::repair(const env::ExpectedFile& file) {
+  Status whole = read_stored(file, true);
+  if (whole || whole.error().code() != ErrorCode::corrupt) return whole;
+  const auto copy = keep_cached_copy(file);
+  if (copy == nullptr || !is_writer_) return with_remedy(whole.error(), copy != nullptr);
+  BRAID_TRY(log_.check_lease());
+  BRAID_TRY(remote_.put(file.path.substr(root_.size()), copy->bytes()));
+  return read_stored(file, true);
+}
+
+}  // namespace braid::shared

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// Requests vectors from the configured endpoint, in batches and with retries. A batch that the
+// endpoint refuses is split until its parts are accepted or are single texts.
+// Threads: any.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/env/env.h"
+#include "base/env/http.h"
+#include "base/env/mutex.h"
+#include "braid/embedding.h"
+#include "storage/search/embedding/diagnosis.h"
+#include "storage/search/embedding/protocol.h"
+
+namespace braid::embedding {
+
+/// Called while waiting. An error ends the wait and is returned.
+using Poll = std::function<Status()>;
+
+inline constexpr const char* kConfigureEndpoint =
+    "set BRAID_EMBED_URL (in C++, OpenOptions::embedding) to an OpenAI-compatible endpoint";
+
+/// `bad_request` {option}.
+Status validate(const EmbeddingOptions& options);
+
+/// Whether the other texts are still wanted once the endpoint has refused one.
+enum class AfterRefusal : std::uint8_t { kStop, kContinue };
+
+struct Job {
+  /// None is empty.
+  std::span<const std::string_view> texts;
+  /// Empty: the configured one.
+  std::string_view model;
+  std::size_t dimensions = 0;
+  AfterRefusal after_refusal = AfterRefusal::kStop;
+  Poll poll;
+  /// Receives the index of a text, and its vector or the reason why the endpoint refuses it.
+  std::function<void(std::size_t, Result<Value::Vector>)> deliver;
+};
+
+class Client {
+ public:
+  /// Requires: valid options. Opens no connection.
+  Client(const env::Env& env, EmbeddingOptions options);
+
+  /// An error concerns all texts that were not delivered. Errors never contain the API key.
+  Status embed(const Job& job);
+
+ private:
+  class Splitter;
+
+  struct Batch {
+    std::vector<std::string_view> texts;
+    std::string model;
+    std::size_t dimensions = 0;
+    /// Whether Cause::kServerError is retried.
+    bool is_patient = true;
+  };
+  struct Reply {
+    Result<Vectors> vectors;
+    /// Of an error.
+    Cause cause = Cause::kSettings;
+  };
+  /// What the endpoint's refusals have shown about a model.
+  struct Limits {
+    bool accepts_dimensions = true;
+    std::size_t batch_texts = 0;
+    /// How many batches of that size were accepted since it was set.
+    std::uint32_t full_batches = 0;
+  };
+
+  Reply request(const Batch& batch, const Poll& poll);
+  Result<env::HttpResponse> post(const Batch& batch, bool sends_dimensions, const Poll& poll);
+  /// Returns the outcome of the last attempt.
+  Result<env::HttpResponse> post_as(Api api, const Batch& batch, bool sends_dimensions,
+                                    const Poll& poll);
+  Status wait(std::int64_t delay_ms, const Poll& poll) const;
+  Error status_error(int status, const Diagnosis& diagnosis) const;
+  /// Names the endpoint, and adds a remedy if there is none.
+  Error explained(const Error& error) const;
+  std::string redacted(std::string_view text) const;
+
+  Limits limits(const std::string& model) BRAID_EXCLUDES(mutex_);
+  Limits& limits_locked(const std::string& model) BRAID_REQUIRES(mutex_);
+  void note_accepted(const Batch& batch, bool had_dimensions) BRAID_EXCLUDES(mutex_);
+  void limit_batches(const std::string& model, std::size_t texts) BRAID_EXCLUDES(mutex_);
+
+  const env::Clock& clock_;
+  env::Random& random_;
+  EmbeddingOptions options_;
+  std::atomic<Api> api_;
+  env::HttpClient http_;
+  env::Mutex mutex_;
+  std::map<std::string, Limits> limits_ BRAID_GUARDED_BY(mutex_);
+};
+
+}  // namespace braid::embedding

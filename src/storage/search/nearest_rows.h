@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// Returns every row of a table once, nearest to a vector first. The search widens as more rows are
+// taken and ends as an exact scan, so a caller that discards rows never runs out of them.
+// Layer: search. Threads: one.
+#pragma once
+
+#include "storage/search/vector_segment.h"
+
+namespace braid::search {
+
+/// Reads the vectors of live rows.
+class VectorReader {
+ public:
+  VectorReader(const table::NumberedRows& rows, const Field& field) : rows_(rows), field_(field) {}
+  /// Returns nullptr for a null vector.
+  Result<const float*> at(RowNumber row);
+
+ private:
+  const table::NumberedRows& rows_;
+  const Field field_;
+  const table::RowBlock* block_ = nullptr;
+  const columnar::arrow::Array* column_ = nullptr;
+};
+
+/// One for each fragment; null where the fragment must be scanned.
+using VectorSegments = std::vector<std::shared_ptr<const VectorSegment>>;
+
+class NearestRows {
+ public:
+  /// An empty query is equally far from all rows. `segments` may be empty.
+  NearestRows(const table::NumberedRows& rows, const Field& field, std::vector<float> query,
+              VectorSegments segments);
+
+  /// kNoRow after the last. Rows without a vector come after all others.
+  Result<RowNumber> next(const MayGoOn& may_go_on);
+  std::size_t memory_bytes() const { return waiting_.capacity() * sizeof(Hit); }
+
+ private:
+  struct Part {
+    bool is_scanned = false;
+    /// Sorted: the rows that its graph has given.
+    std::vector<RowNumber> found = {};
+  };
+  bool is_in_fragment(RowNumber row) const;
+  Status widen(const MayGoOn& may_go_on);
+  bool search_graph(std::size_t fragment);
+  Status scan(std::size_t fragment, const MayGoOn& may_go_on);
+  Status add(RowNumber row);
+
+  const table::NumberedRows& rows_;
+  VectorReader vectors_;
+  const Metric metric_;
+  const Distance distance_;
+  const std::vector<float> query_;
+  VectorSegments segments_;
+  std::vector<Part> parts_;
+  /// A heap with the nearest row on top.
+  std::vector<Hit> waiting_;
+  std::size_t taken_ = 0;
+  /// How many rows may be taken before the search widens, and how often it has.
+  std::size_t depth_ = 0;
+  std::size_t rounds_ = 0;
+  RowNumber next_null_ = 0;
+};
+
+}  // namespace braid::search

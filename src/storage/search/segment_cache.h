@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives a search the segments of its snapshot, and keeps them for later searches. It never writes:
+// text without a file is indexed in memory, and vectors without one are scanned.
+// Layer: search. Threads: any.
+#pragma once
+
+#include <map>
+
+#include "base/env/mutex.h"
+#include "storage/search/nearest_rows.h"
+#include "storage/search/segment_files.h"
+#include "storage/search/text_search.h"
+
+namespace braid::search {
+
+class SegmentCache {
+ public:
+  explicit SegmentCache(SegmentFiles files) : files_(std::move(files)) {}
+
+  Result<std::shared_ptr<const TextView>> text(
+      const std::shared_ptr<const table::NumberedRows>& rows, const Field& field,
+      const MayGoOn& may_go_on);
+  Result<VectorSegments> vectors(const table::NumberedRows& rows, const Field& field);
+
+ private:
+  struct Entry {
+    /// The entry is dropped some time after the rows that last used it.
+    std::weak_ptr<const void> user;
+    std::shared_ptr<const void> value;
+  };
+  /// A fragment's digest, or the address of a snapshot's rows; and Field::identity.
+  using Key = std::pair<std::string, std::uint64_t>;
+
+  /// Calls `make` without the lock if there is no entry. Null results are not kept.
+  template <class T, class Make>
+  Result<std::shared_ptr<const T>> cached(const Key& key, const std::shared_ptr<const void>& user,
+                                          const Make& make) BRAID_EXCLUDES(mutex_);
+
+  const SegmentFiles files_;
+  env::Mutex mutex_;
+  std::map<Key, Entry> entries_ BRAID_GUARDED_BY(mutex_);
+};
+
+}  // namespace braid::search

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the rows that match a text query, with their BM25 scores. All statistics count only the
+// rows of the snapshot, so a score does not depend on how those rows are stored.
+// Layer: search. Threads: any.
+#pragma once
+
+#include "storage/search/field.h"
+#include "storage/search/text_segment.h"
+
+namespace braid::search {
+
+inline constexpr std::size_t kQueryBytesMax = 65'536;
+inline constexpr std::size_t kQueryWordsMax = 1'024;
+inline constexpr std::int64_t kEditsMax = 4;
+
+struct TextQuery {
+  enum class Mode : std::uint8_t { any, all, phrase, prefix, fuzzy };
+  std::string text;
+  Mode mode = Mode::any;
+  std::size_t edits = 2;
+  friend bool operator==(const TextQuery&, const TextQuery&) = default;
+};
+Result<TextQuery::Mode> text_mode_named(std::string_view name);
+
+/// One text property of one table in one snapshot. Its *documents* are the rows of the fragments,
+/// followed by the unflushed rows.
+struct TextView {
+  struct Part {
+    std::uint32_t first = 0;
+    std::shared_ptr<const TextSegment> segment;
+  };
+  std::string_view language;
+  /// The last one has the unflushed rows, whose numbers are in `unflushed`.
+  std::vector<Part> parts = {};
+  std::vector<RowNumber> unflushed = {};
+  /// The documents that the snapshot shows, and totals of those that are not null.
+  table::RowBits is_current = {};
+  std::uint64_t documents = 0;
+  std::uint64_t words = 0;
+};
+
+/// Sorted by row. Every score is positive.
+Result<std::vector<Hit>> find_text(const TextView& view, const TextQuery& query,
+                                   const MayGoOn& may_go_on);
+
+}  // namespace braid::search

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// How bytes that are stored as chunks are described (docs/formats/blobs.md). The blob domain and
+// the large Blob values of fragments share this.
+// Threads: values; a BlobSource may be used from any thread.
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/util/hash.h"
+#include "braid/result.h"
+
+namespace braid::table {
+
+/// The size of every chunk of a blob except its last. Part of the disk format.
+inline constexpr std::size_t kBlobChunkBytes = std::size_t{1} << 20U;
+/// A fragment stores a larger Blob value as chunks.
+inline constexpr std::size_t kInlineBlobBytesMax = std::size_t{256} << 10U;
+/// The disk format that introduced chunks.
+inline constexpr std::uint32_t kBlobChunksFormat = 4;
+
+struct BlobManifest {
+  /// The SHA-256 of all bytes.
+  base::Digest digest{};
+  std::uint64_t size_bytes = 0;
+  /// The SHA-256 of each chunk.
+  std::vector<base::Digest> chunks = {};
+};
+
+std::string encode_blob_manifest(const BlobManifest& manifest);
+/// `corrupt` unless encode_blob_manifest() writes these bytes, and the chunks match the size.
+Result<BlobManifest> decode_blob_manifest(std::string_view bytes);
+
+struct FragmentCell {
+  std::uint64_t batch = 0;
+  std::uint64_t row = 0;
+  std::uint64_t column = 0;
+  friend auto operator<=>(const FragmentCell&, const FragmentCell&) = default;
+};
+/// The values of a fragment that are stored as chunks.
+using ChunkedCells = std::map<FragmentCell, BlobManifest>;
+
+/// With a checksum.
+std::string encode_chunked_cells(const ChunkedCells& cells);
+/// `corrupt` unless encode_chunked_cells() writes these bytes.
+Result<ChunkedCells> decode_chunked_cells(std::string_view bytes);
+
+/// The chunk store, as the layers that do not own it see it.
+class BlobSource {
+ public:
+  virtual ~BlobSource() = default;
+  /// `corrupt` {file} if a chunk is missing or damaged.
+  virtual Result<std::string> read_all(const BlobManifest& manifest) const = 0;
+  /// Whether the chunks of this encoded manifest are durable and protected from the sweep. Does no
+  /// I/O.
+  virtual bool is_staged(std::string_view manifest) const = 0;
+};
+
+}  // namespace braid::table

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// From what a client wants written to what changes: resolves ids, compares with the image, builds
+// whole rows, validates the final image, sums the content hash and notes the footprint.
+//
+// Invariants
+//   T6  Building is a pure function of (writes, image): the committer repeats it on a newer image
+//       and gets what a client that came later would have got.
+//   T7  Whatever build() returns satisfies every constraint of the schema on the image with the
+//       changes in it.
+// Threads: pure functions.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/env/crew.h"
+#include "braid/result.h"
+#include "storage/table/change_set.h"
+#include "storage/table/footprint.h"
+#include "storage/table/image.h"
+#include "storage/table/row_set.h"
+#include "storage/table/row_source.h"
+
+namespace braid::table {
+
+enum class WriteMode : std::uint8_t {
+  append,     ///< a row that exists is `key_conflict`
+  merge,      ///< upsert: named properties are set, others keep their value
+  overwrite,  ///< the tables that have rows here have these rows and no others afterwards
+  replace,    ///< upsert of the whole row: omitted properties become null, and an edge can move
+};
+
+struct RowCounts {
+  std::uint64_t nodes_inserted = 0;
+  std::uint64_t nodes_updated = 0;
+  std::uint64_t edges_inserted = 0;
+  std::uint64_t edges_updated = 0;
+  /// With those that went because their node did.
+  std::uint64_t nodes_deleted = 0;
+  std::uint64_t edges_deleted = 0;
+  friend bool operator==(const RowCounts&, const RowCounts&) = default;
+};
+
+/// An edge that a change gives other endpoints.
+struct EdgeMove {
+  TableId table;
+  std::string id;
+  /// Empty if that endpoint stays.
+  std::string old_src;
+  std::string old_dst;
+};
+
+struct BuiltChanges {
+  /// Empty when every row is already as the client wants it.
+  ChangeSet changes;
+  Footprint footprint;
+  RowCounts counts;
+  /// The rows whose ids the client chose, as BuildOptions::named asks for them.
+  std::vector<base::Hash128> named;
+  /// Only with WriteMode::replace. The commit must record them (commit::MovedEdge).
+  std::vector<EdgeMove> moved = {};
+};
+
+struct BuildOptions {
+  WriteMode mode = WriteMode::append;
+  /// content_hash_salt() of the graph.
+  std::uint64_t hash_salt = 0;
+  /// Who builds: what comes out, errors too, is the same whoever does.
+  env::Crew crew = {};
+  /// Of a change that is built in pieces: what the other pieces write, as far as edges may end
+  /// there.
+  const RowSet* others = nullptr;
+  /// If given: whoever finds rows that occur in two pieces wants their hashes.
+  const RowSet* named = nullptr;
+};
+
+inline constexpr std::size_t kRowIdBytesMax = 16 * 1024;
+
+/// Errors, each with detail "row", "type" and where it applies "id" and "field": `type_error`,
+/// `constraint_violation` {constraint}, `key_conflict`, `resource_limit` (an id over
+/// kRowIdBytesMax).
+Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& options,
+                                   const Image& image);
+inline Result<BuiltChanges> build_changes(const std::vector<RowWrite>& writes,
+                                          const BuildOptions& options, const Image& image) {
+  return build_changes(PlainRows(writes), options, image);
+}
+
+/// The row that a write makes of nothing, with its id; takes the write's ends and values. Errors:
+/// as of build_changes(), but for constraints.
+Status make_row(RowWrite& write, RowImage& row);
+/// Turns `change`, which has the row from make_row(), into an update of `stored`. Returns false if
+/// nothing changes. `key_conflict` if the mode does not allow the update.
+Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& stored,
+                      RowChange& change);
+/// Whether WriteMode::replace can move an edge of this type to another of the type's tables.
+bool can_change_table(const schema::EdgeType& type);
+/// `type_error` unless the value is null or one of the property's type.
+Status check_assigned(const schema::RecordType& type, std::size_t property, const Value& value);
+/// Whether two rows of a type have the same values.
+bool same_values(const RowImage& left, const RowImage& right);
+/// `key_conflict`: an edge cannot be moved to other ends.
+Error other_ends(const RowWrite& write, const RowImage& stored);
+/// `key_conflict`: the row is there.
+Error exists_already(const RowWrite& write, std::string_view id);
+/// The id that a row comes to have; errors as of build_changes().
+Result<std::string> id_of(RowWrite write);
+/// `key_conflict`: the row's id is one of an earlier row of the same load.
+Error occurs_twice(const schema::RecordType& type, std::string_view id, std::size_t ordinal);
+
+/// The id of a row under its type's key (docs/languages/jsonl.md); nullopt for an unkeyed type.
+/// `constraint_violation` if a member is null, `type_error` if a float member is not finite.
+Result<std::optional<std::string>> key_id(const schema::RecordType& type, const RowImage& row);
+
+}  // namespace braid::table

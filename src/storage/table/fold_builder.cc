@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/table/fold_builder.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/util/assert.h"
+
+namespace braid::table {
+namespace {
+
+constexpr std::uint64_t kRowsBetween = 4'096;
+
+/// The rows of a table, several versions of some.
+struct Source {
+  PinnedFragment pinned;
+  std::shared_ptr<const Fragment> fragment;
+  std::shared_ptr<const DeletionVector> deletes;
+  /// Of an earlier fold: no row of it replaces another.
+  bool is_folded = false;
+  bool is_rewritten = false;
+  /// Rows that do not count any more, found by this fold; in no order.
+  std::vector<std::uint32_t> dead;
+
+  std::uint64_t live_rows() const {
+    return pinned.pin->summary.rows - (deletes == nullptr ? 0 : deletes->count());
+  }
+  bool is_small(const FoldOptions& options) const { return live_rows() < options.small_rows; }
+};
+
+void choose_rewritten(std::vector<Source>& sources, bool has_deltas, const FoldOptions& options) {
+  const auto is_small = [&](const Source& source) { return source.is_small(options); };
+  const bool many_small =
+      static_cast<std::size_t>(std::count_if(sources.begin(), sources.end(), is_small)) >
+      options.small_fragments_max;
+  for (Source& source : sources) {
+    const bool is_sparse =
+        source.live_rows() * 100 < source.pinned.pin->summary.rows * options.live_percent_min;
+    source.is_rewritten = options.compact_all || is_sparse || (many_small && is_small(source));
+  }
+  // One fragment alone with all of its rows is as compact as it gets.
+  if (sources.size() == 1 && sources.front().deletes == nullptr && !has_deltas) {
+    sources.front().is_rewritten = false;
+  }
+  for (Source& source : sources) {
+    if (std::ranges::count(options.rewritten, source.pinned.pin->object) > 0)
+      source.is_rewritten = true;
+  }
+}
+
+/// Writes rows into fragments of limited size.
+class RowsOut {
+ public:
+  RowsOut(FoldSink& sink, std::shared_ptr<const schema::RecordType> type, bool is_edge,
+          const FoldOptions& options)
+      : sink_(sink), type_(std::move(type)), is_edge_(is_edge), options_(options) {}
+
+  Status append(RowImage row, Position stamp) {
+    if (target_ == nullptr) {
+      BRAID_ASSIGN(target_, sink_.begin_fragment(type_, is_edge_, {.with_stamps = true}));
+    }
+    BRAID_TRY(target_->append({std::move(row), {}, stamp, false}));
+    return ++rows_ < options_.fragment_rows_max ? Status(Unit{}) : end_fragment();
+  }
+  Result<std::vector<Pin>> finish() && {
+    if (target_ != nullptr) BRAID_TRY(end_fragment());
+    return std::move(pins_);
+  }
+
+ private:
+  Status end_fragment() {
+    BRAID_ASSIGN(Pin pin, target_->finish());
+    pins_.push_back(std::move(pin));
+    target_ = nullptr;
+    rows_ = 0;
+    return Unit{};
+  }
+
+  FoldSink& sink_;
+  const std::shared_ptr<const schema::RecordType> type_;
+  const bool is_edge_;
+  const FoldOptions& options_;
+  std::unique_ptr<FragmentTarget> target_;
+  std::uint64_t rows_ = 0;
+  std::vector<Pin> pins_;
+};
+
+}  // namespace
+
+class FoldBuilder {
+ public:
+  FoldBuilder(const Image& image, TableId table, const FoldOptions& options, FoldSink& sink)
+      : image_(image), table_(table), options_(options), sink_(sink) {}
+
+  Result<std::optional<Fold>> build() {
+    BRAID_ASSIGN(deltas_, image_.uncached().delta_versions(table_));
+    BRAID_TRY(collect_sources());
+    choose_rewritten(sources_, !deltas_.empty(), options_);
+    if (!is_worth_it()) return std::optional<Fold>();
+    const schema::Schema& schema = image_.schema();
+    const std::shared_ptr<const schema::RecordType> type(image_.schema_, type_of(schema, table_));
+    BRAID_ASSERT(type != nullptr);
+    RowsOut out(sink_, type, schema.edge_type(table_) != nullptr, options_);
+    BRAID_TRY(merge(out));
+    BRAID_ASSIGN(std::vector<Pin> pins, std::move(out).finish());
+    return make_fold(std::move(pins));
+  }
+
+ private:
+  struct Cursor {
+    Source* source;
+    FragmentCursor rows;
+    bool is_live() const {
+      return source->deletes == nullptr || !source->deletes->contains(rows.ordinal());
+    }
+  };
+
+  Status collect_sources() {
+    const auto add = [&](std::span<const PinnedFragment> layer, bool is_folded) -> Status {
+      for (const PinnedFragment& pinned : layer) {
+        BRAID_ASSIGN(auto fragment, image_.open(pinned));
+        BRAID_ASSIGN(auto deletes, image_.deletes_of(pinned));
+        sources_.push_back({pinned, std::move(fragment), std::move(deletes), is_folded, false, {}});
+      }
+      return Unit{};
+    };
+    BRAID_TRY(image_.for_each_step(
+        table_, [&](const LineageStep&, std::size_t, const LayersAt& layers) -> Status {
+          BRAID_TRY(add(layers.pinned, false));
+          return layers.fold == nullptr ? Status(Unit{}) : add(layers.fold->fragments, true);
+        }));
+    std::stable_sort(sources_.begin(), sources_.end(), [](const Source& a, const Source& b) {
+      return a.pinned.position < b.pinned.position;
+    });
+    return Unit{};
+  }
+
+  bool is_worth_it() const {
+    const auto changes = [](const Source& source) {
+      return source.is_rewritten || !source.is_folded;
+    };
+    return !deltas_.empty() || std::any_of(sources_.begin(), sources_.end(), changes);
+  }
+
+  // Row by row, ascending by id, all versions that this pass meets of one id together.
+  Status merge(RowsOut& out) {
+    BRAID_TRY(open_cursors());
+    auto delta = deltas_.begin();
+    for (std::uint64_t count = 0; delta != deltas_.end() || !heap_.empty(); ++count) {
+      if (count % kRowsBetween == 0) BRAID_TRY(sink_.go_on());
+      const bool is_delta =
+          delta != deltas_.end() && (heap_.empty() || delta->first <= heap_.front()->rows.id());
+      const std::string id(is_delta ? std::string_view(delta->first) : heap_.front()->rows.id());
+      const Image::Version* newest_delta = nullptr;
+      if (delta != deltas_.end() && delta->first == id) newest_delta = &(delta++)->second;
+      BRAID_TRY(settle(id, newest_delta, out));
+    }
+    return Unit{};
+  }
+
+  Status open_cursors() {
+    for (Source& source : sources_) {
+      if (source.is_folded && !source.is_rewritten) continue;
+      // Damage must not pass for what was committed.
+      if (source.is_rewritten) {
+        BRAID_TRY(image_.pinned_.source->check_whole(*source.pinned.pin));
+      }
+      auto cursor = std::make_unique<Cursor>(Cursor{&source, FragmentCursor(source.fragment)});
+      BRAID_TRY(cursor->rows.seek(""));
+      if (!cursor->rows.valid()) continue;
+      heap_.push_back(std::move(cursor));
+      std::push_heap(heap_.begin(), heap_.end(), is_later);
+    }
+    return Unit{};
+  }
+
+  static bool is_later(const std::unique_ptr<Cursor>& a, const std::unique_ptr<Cursor>& b) {
+    return a->rows.id() > b->rows.id();
+  }
+
+  struct Candidate {
+    Source* source = nullptr;
+    std::uint32_t ordinal = 0;
+    Position stamp;
+  };
+  /// All that this pass meets of one row.
+  struct Versions {
+    Position newest;
+    bool may_replace = false;
+    /// The newest that a fragment has says that the row is gone.
+    bool is_removed = false;
+    std::vector<Candidate> candidates;
+    /// The newest, if it stands in a fragment that is written again.
+    std::unique_ptr<FragmentRow> row;
+  };
+
+  Status take_fragment_rows(const std::string& id, Versions& versions) {
+    while (!heap_.empty() && heap_.front()->rows.id() == id) {
+      std::pop_heap(heap_.begin(), heap_.end(), is_later);
+      Cursor& cursor = *heap_.back();
+      if (cursor.is_live()) {
+        BRAID_ASSIGN(FragmentRow found, cursor.rows.row());
+        const Position stamp = found.stamp.value_or(cursor.source->pinned.position);
+        versions.may_replace = versions.may_replace || found.previous != Position{};
+        versions.candidates.push_back({cursor.source, cursor.rows.ordinal(), stamp});
+        if (stamp > versions.newest) {
+          versions.newest = stamp;
+          versions.is_removed = found.removed;
+          versions.row.reset();
+          if (cursor.source->is_rewritten && !found.removed) {
+            versions.row = std::make_unique<FragmentRow>(std::move(found));
+          }
+        }
+      }
+      BRAID_TRY(cursor.rows.next());
+      if (cursor.rows.valid()) {
+        std::push_heap(heap_.begin(), heap_.end(), is_later);
+      } else {
+        heap_.pop_back();
+      }
+    }
+    return Unit{};
+  }
+
+  // The newest version of the row stays or is written, all others die.
+  Status settle(const std::string& id, const Image::Version* delta, RowsOut& out) {
+    Versions versions;
+    versions.may_replace = delta != nullptr;
+    if (delta != nullptr) versions.newest = delta->stamp;
+    BRAID_TRY(take_fragment_rows(id, versions));
+    for (const Candidate& candidate : versions.candidates) {
+      const bool counts = candidate.stamp == versions.newest && !versions.is_removed;
+      if (!counts) candidate.source->dead.push_back(candidate.ordinal);  // T15
+    }
+    if (versions.may_replace) BRAID_TRY(bury_folded(id, versions.newest));
+    if (versions.row != nullptr) return out.append(std::move(versions.row->row), versions.newest);
+    if (delta == nullptr || delta->stamp != versions.newest || !delta->place) return Unit{};
+    BRAID_ASSIGN(StoredRow stored, image_.read(table_, {delta->stamp, *delta->place}));
+    if (stored.row.id != id) {
+      return Error(ErrorCode::corrupt, "the state names a row that the log does not hold")
+          .with("id", id)
+          .with("position", delta->stamp.value);
+    }
+    return out.append(std::move(stored.row), versions.newest);
+  }
+
+  // What an earlier fold has of the row is older than anything met here.
+  Status bury_folded(const std::string& id, Position newest) {
+    for (Source& source : sources_) {
+      if (!source.is_folded || source.is_rewritten || !source.pinned.pin->may_have(id)) continue;
+      BRAID_ASSIGN(const auto place, source.fragment->find(id));
+      if (!place) continue;
+      BRAID_ASSIGN(const std::uint32_t ordinal, source.fragment->ordinal_of(*place));
+      if (source.deletes != nullptr && source.deletes->contains(ordinal)) continue;
+      BRAID_ASSIGN(const auto stamp, source.fragment->stamp(*place));
+      if (stamp.value_or(source.pinned.position) >= newest) continue;
+      source.dead.push_back(ordinal);
+    }
+    return Unit{};
+  }
+
+  Result<std::optional<Fold>> make_fold(std::vector<Pin> pins) {
+    Fold fold{table_, image_.branch(), image_.lineage_.front().up_to, {}};
+    for (Source& source : sources_) {
+      if (source.is_rewritten) continue;
+      PinnedFragment kept = source.pinned;
+      kept.ordinal = 0;
+      if (!source.dead.empty()) {
+        if (source.dead.size() == source.live_rows()) continue;  // none is left
+        if (source.deletes != nullptr) {
+          const std::vector<std::uint32_t> before = source.deletes->ordinals();
+          source.dead.insert(source.dead.end(), before.begin(), before.end());
+        }
+        std::sort(source.dead.begin(), source.dead.end());
+        BRAID_ASSIGN(DeletesPin deletes, sink_.put_deletes(*DeletionVector::of(source.dead)));
+        kept.deletes = std::make_shared<const DeletesPin>(std::move(deletes));
+      }
+      fold.fragments.push_back(std::move(kept));
+    }
+    for (Pin& pin : pins) {
+      fold.fragments.push_back({fold.up_to, std::make_shared<const Pin>(std::move(pin))});
+    }
+    return std::optional(std::move(fold));
+  }
+
+  const Image& image_;
+  const TableId table_;
+  const FoldOptions& options_;
+  FoldSink& sink_;
+  Image::DeltaVersions deltas_;
+  std::vector<Source> sources_;
+  std::vector<std::unique_ptr<Cursor>> heap_;
+};
+
+Result<std::optional<Fold>> build_fold(const Image& image, TableId table,
+                                       const FoldOptions& options, FoldSink& sink) {
+  return FoldBuilder(image, table, options, sink).build();
+}
+
+}  // namespace braid::table

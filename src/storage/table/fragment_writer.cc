@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "base/columns/arrow/property_column.h"
+#include "base/columns/packed/column.h"
+#include "base/util/assert.h"
+#include "base/value/base64.h"
+#include "storage/table/fragment.h"
+#include "storage/table/fragment_columns.h"
+#include "storage/table/fragment_sums.h"
+#include "storage/table/statistics_builder.h"
+
+namespace braid::table {
+namespace {
+
+namespace arrow = columnar::arrow;
+
+// Bounds the footer to about 15 MiB. Later values of the fragment are stored in their column.
+constexpr std::size_t kFragmentChunksMax = 131'072;
+
+arrow::Field required_field(std::string_view name, arrow::TypeId type) {
+  return {.name = std::string(name), .type = type, .nullable = false};
+}
+
+Status append_text(arrow::ArrayBuilder& builder, std::string_view text) {
+  BRAID_ASSERT(builder.type().id() == arrow::TypeId::utf8);
+  return static_cast<arrow::BytesBuilder&>(builder).append(text);
+}
+
+void append_number(arrow::ArrayBuilder& builder, std::uint64_t number) {
+  BRAID_ASSERT(builder.type().id() == arrow::TypeId::u64);
+  static_cast<arrow::FixedBuilder<std::uint64_t>&>(builder).append(number);
+}
+
+bool is_nullable_vector(const schema::Property& property) {
+  return property.type.shape == columnar::Shape::vector && property.type.nullable;
+}
+
+Status append_property(arrow::ArrayBuilder& builder, const columnar::PropertyType& type,
+                       const Value& value) {
+  const auto* const vector = value.as<Value::Vector>();
+  if (vector == nullptr || builder.type().id() != arrow::TypeId::list) {
+    return arrow::append_value(builder, type, value);
+  }
+  BRAID_ASSERT(vector->size() == type.vector_size);
+  auto& list = static_cast<arrow::ListBuilder&>(builder);
+  static_cast<arrow::FixedBuilder<float>&>(list.element()).append(std::span(*vector));
+  return list.close();
+}
+
+}  // namespace
+
+bool has_nullable_vector(const schema::RecordType& type) {
+  return std::ranges::any_of(type.properties, is_nullable_vector);
+}
+
+arrow::DataType compact_vector_type() {
+  return arrow::DataType::list({.name = "item", .type = arrow::TypeId::f32, .nullable = false});
+}
+
+arrow::Schema fragment_schema(const schema::RecordType& type, bool is_edge,
+                              const FragmentOptions& options) {
+  arrow::Schema schema;
+  schema.fields.push_back(required_field("id", arrow::TypeId::utf8));
+  if (is_edge) {
+    schema.fields.push_back(required_field("src", arrow::TypeId::utf8));
+    schema.fields.push_back(required_field("dst", arrow::TypeId::utf8));
+  }
+  for (const schema::Property& property : type.properties) {
+    schema.fields.push_back(arrow::field_of(property.name, property.id, property.type));
+    if (options.with_compact_vectors && is_nullable_vector(property)) {
+      schema.fields.back().type = compact_vector_type();
+    }
+    // A row that goes has no values.
+    if (options.with_removed) schema.fields.back().nullable = true;
+  }
+  if (options.with_previous) {
+    schema.fields.push_back(required_field(kPreviousField, arrow::TypeId::u64));
+  }
+  if (options.with_stamps) {
+    schema.fields.push_back(required_field(kStampField, arrow::TypeId::u64));
+  }
+  if (options.with_removed) {
+    schema.fields.push_back(required_field(kRemovedField, arrow::TypeId::u64));
+  }
+  schema.metadata.emplace_back(arrow::kTableKey, std::to_string(type.id.value));
+  return schema;
+}
+
+FragmentWriter::FragmentWriter(Token, arrow::Sink& sink, const schema::RecordType& type,
+                               bool is_edge, const FragmentOptions& options)
+    : sink_(sink),
+      type_(type),
+      is_edge_(is_edge),
+      options_(options),
+      schema_(std::make_shared<const arrow::Schema>(fragment_schema(type, is_edge, options))) {
+  for (const arrow::Field& field : schema_->fields) {
+    builders_.push_back(arrow::make_builder(field.type));
+  }
+  if (options.with_statistics) statistics_ = std::make_unique<StatisticsBuilder>(type, is_edge);
+}
+
+FragmentWriter::~FragmentWriter() = default;
+
+Result<std::unique_ptr<FragmentWriter>> FragmentWriter::begin(arrow::Sink& sink,
+                                                              const schema::RecordType& type,
+                                                              bool is_edge,
+                                                              const FragmentOptions& options) {
+  BRAID_ASSERT(options.batch_rows > 0);
+  auto writer = std::make_unique<FragmentWriter>(Token{}, sink, type, is_edge, options);
+  BRAID_ASSIGN(writer->writer_,
+               arrow::IpcWriter::begin(writer->sink_, writer->schema_,
+                                       {arrow::Container::file, options.compression}));
+  return writer;
+}
+
+Status FragmentWriter::append(const FragmentRow& row) {
+  BRAID_ASSERT(summary_.rows == 0 || summary_.last_id < row.row.id);  // T8
+  BRAID_ASSERT(row.row.values.size() == type_.properties.size());
+  BRAID_ASSERT(options_.with_previous || row.previous == Position{});
+  BRAID_ASSERT(options_.with_stamps == row.stamp.has_value());
+  BRAID_ASSERT(!row.removed || (options_.with_removed && row.previous != Position{}));
+  BRAID_TRY(append_values(row));
+  if (summary_.rows == 0) summary_.first_id = row.row.id;
+  summary_.last_id = row.row.id;
+  ++summary_.rows;
+  ++batch_rows_;
+  if (batch_rows_ < options_.batch_rows && memory_bytes() < options_.batch_bytes) return Unit{};
+  return write_batch();
+}
+
+Status FragmentWriter::append_values(const FragmentRow& row) {
+  std::size_t column = 0;
+  BRAID_TRY(append_text(*builders_[column++], row.row.id));
+  if (is_edge_) {
+    BRAID_TRY(append_text(*builders_[column++], row.row.src));
+    BRAID_TRY(append_text(*builders_[column++], row.row.dst));
+  }
+  for (std::size_t i = 0; i < type_.properties.size(); ++i) {
+    const Blob* const blob = row.row.values[i].as<Blob>();
+    if (blob != nullptr && blob->bytes.size() > kInlineBlobBytesMax && options_.store_blob &&
+        type_.properties[i].type.kind == columnar::ScalarKind::blob &&
+        chunk_count_ < kFragmentChunksMax) {
+      BRAID_ASSIGN(BlobManifest manifest, options_.store_blob(blob->bytes));
+      chunk_count_ += manifest.chunks.size();
+      const FragmentCell cell{batches_, batch_rows_, column};
+      chunked_.emplace(cell, std::move(manifest));
+      BRAID_TRY(append_property(*builders_[column++], type_.properties[i].type, Blob{}));
+      continue;
+    }
+    BRAID_TRY(append_property(*builders_[column++], type_.properties[i].type, row.row.values[i]));
+  }
+  if (options_.with_previous) append_number(*builders_[column++], row.previous.value);
+  if (options_.with_stamps) append_number(*builders_[column++], row.stamp->value);
+  if (options_.with_removed) append_number(*builders_[column++], row.removed ? 1 : 0);
+  return Unit{};
+}
+
+std::size_t FragmentWriter::memory_bytes() const {
+  std::size_t sum = 0;
+  for (const auto& builder : builders_) sum += builder->memory_bytes();
+  return sum;
+}
+
+// The columns lie between the schema and the footer of an Arrow file without record batches.
+Status FragmentWriter::write_packed(std::span<const arrow::ArrayPointer> columns) {
+  base::ByteWriter directory(std::move(directory_));
+  if (directory.size() == 0) {
+    const std::size_t begin = arrow::padded(writer_->size_bytes());
+    BRAID_TRY(sink_.append(std::string(begin - writer_->size_bytes(), '\0')));
+    directory.varint(begin);
+  }
+  directory.varint(std::exchange(batch_rows_, 0));
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    BRAID_ASSIGN(const std::string bytes,
+                 columnar::packed::encode_column(columns[i], i < leading_columns(is_edge_)));
+    BRAID_TRY(sink_.append(bytes));
+    directory.varint(bytes.size());
+  }
+  directory_ = std::move(directory).take();
+  return Unit{};
+}
+
+Status FragmentWriter::write_batch() {
+  std::vector<arrow::ArrayPointer> columns;
+  for (const auto& builder : builders_) columns.push_back(builder->finish());
+  if (statistics_ != nullptr) statistics_->add(columns);
+  if (batches_++ == 0) {
+    is_packed_ = batch_rows_ >= options_.packed_rows_min &&
+                 options_.batch_rows <= columnar::packed::kColumnRowsMax;
+  }
+  if (is_packed_) return write_packed(columns);
+  for (const arrow::ArrayPointer& column : columns) {
+    BRAID_ASSIGN(const std::uint32_t sum, sum_of(*column));
+    sums_.push_back(sum);
+  }
+  BRAID_ASSIGN(
+      const arrow::RecordBatch batch,
+      arrow::RecordBatch::make(schema_, std::exchange(batch_rows_, 0), std::move(columns)));
+  return writer_->append(batch);
+}
+
+Result<FragmentSummary> FragmentWriter::finish() {
+  BRAID_ASSERT(summary_.rows > 0);
+  if (batch_rows_ > 0) BRAID_TRY(write_batch());
+  arrow::Metadata footer = {
+      {std::string(kFragmentFormatKey),
+       std::string(options_.with_removed ? kRemovingFragmentFormat : kFragmentFormat)},
+      {std::string(kFragmentRowsKey), std::to_string(summary_.rows)}};
+  if (is_packed_) {
+    footer.front().second += kPackedFormatSuffix;
+    footer.emplace_back(kFragmentColumnsKey, encode_checked(directory_));
+  } else {
+    footer.emplace_back(kFragmentSumsKey, encode_sums(sums_));
+  }
+  if (statistics_ != nullptr) {
+    footer.emplace_back(kFragmentStatisticsKey,
+                        encode_checked(encode_statistics(std::move(*statistics_).finish(), type_)));
+  }
+  if (!chunked_.empty()) {
+    footer.front().second += kChunkedFormatSuffix;
+    std::string list;
+    columnar::append_base64(list, encode_chunked_cells(chunked_));
+    footer.emplace_back(kFragmentBlobsKey, std::move(list));
+  }
+  BRAID_TRY(writer_->finish(footer));
+  return summary_;
+}
+
+}  // namespace braid::table

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/table/index_definition.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/util/coding.h"
+#include "base/util/hash.h"
+#include "storage/schema/schemaless.h"
+#include "storage/state/keys.h"
+#include "storage/table/sort_key.h"
+
+namespace braid::table {
+namespace {
+
+bool is_keyed_by_one_string(const schema::RecordType& type) {
+  if (type.key.size() != 1 || type.key[0].kind != schema::Member::Kind::property) return false;
+  const columnar::PropertyType& key = type.properties[type.key[0].property].type;
+  return key.kind == columnar::ScalarKind::string && key.shape != columnar::Shape::list;
+}
+
+// Indexes the members before the first endpoint or vector.
+void add_definition(const schema::RecordType& type, const std::vector<schema::Member>& members,
+                    IndexDefinition::Kind kind, std::vector<IndexDefinition>& out) {
+  IndexDefinition index{kind, 0, {}};
+  base::ByteWriter ids;
+  for (const schema::Member& member : members) {
+    if (member.kind != schema::Member::Kind::property) break;
+    const schema::Property& property = type.properties[member.property];
+    if (property.type.shape == columnar::Shape::vector) break;
+    index.properties.push_back(member.property);
+    ids.u64(property.id.value);
+  }
+  const auto is_same = [&](const IndexDefinition& other) {
+    return other.properties == index.properties;
+  };
+  if (index.properties.empty() || std::any_of(out.begin(), out.end(), is_same)) return;
+  index.id = base::xxh3_128(ids.view()).low;
+  out.push_back(std::move(index));
+}
+
+void for_each_schemaless_key(const std::vector<Value>& values, std::size_t size_max,
+                             const KeyVisitor& visit) {
+  const auto visit_truncated = [&](std::string_view head, std::string_view tail) {
+    head = head.substr(0, size_max);
+    visit(head, tail.substr(0, size_max - head.size()));
+  };
+  const auto visit_label = [&](const Value& label) {
+    if (const auto* const text = label.as<std::string>()) visit_truncated(label_key(*text), {});
+  };
+  if (const auto* const labels = values[schema::kLabelsProperty].as<Value::List>()) {
+    for (const Value& label : *labels) visit_label(label);
+  } else {
+    visit_label(values[schema::kTypeProperty]);
+  }
+  const auto* const properties = values[schema::kPropertiesProperty].as<Value::Object>();
+  if (properties == nullptr) return;
+  std::string key;
+  for (std::size_t i = 0; i < properties->names.size(); ++i) {
+    key.clear();
+    append_sort_key(key, properties->values[i], size_max);
+    visit_truncated(property_key_prefix(properties->names[i]), key);
+  }
+}
+
+}  // namespace
+
+std::vector<IndexDefinition> indexes_of(const schema::RecordType& type) {
+  using enum IndexDefinition::Kind;
+  if (type.is_schemaless)
+    return {IndexDefinition{schemaless, 0, {schema::kLabelsProperty, schema::kPropertiesProperty}}};
+  std::vector<IndexDefinition> out;
+  if (is_keyed_by_one_string(type)) add_definition(type, type.key, id_order, out);
+  for (const auto& members : type.indexes) add_definition(type, members, declared, out);
+  add_definition(type, type.key, constraint, out);
+  for (const auto& members : type.uniques) add_definition(type, members, constraint, out);
+  return out;
+}
+
+std::string label_key(std::string_view label) {
+  std::string key = "L";
+  append_text_key(key, label);
+  return key;
+}
+
+std::string property_key_prefix(std::string_view name) {
+  std::string key;
+  append_text_key(key, name);
+  return key;
+}
+
+void for_each_key(const IndexDefinition& index, const std::vector<Value>& values,
+                  std::size_t size_max, const KeyVisitor& visit) {
+  if (index.kind == IndexDefinition::Kind::schemaless)
+    return for_each_schemaless_key(values, size_max, visit);
+  std::string key;
+  for (const std::size_t property : index.properties)
+    append_sort_key(key, values[property], size_max);
+  visit({}, std::string_view(key).substr(0, size_max));
+}
+
+void append_index_entries(const IndexDefinition& index, TableId table, const RowImage& row,
+                          RecordPlace place, std::vector<state::StateWrite>& writes) {
+  state::IndexKey entry{table, place.branch, index.id, {}, row.id, place.position};
+  for_each_key(index, row.values, kIndexKeyBytesMax,
+               [&](std::string_view head, std::string_view tail) {
+                 entry.values.assign(head).append(tail);
+                 writes.push_back({state::index_key(entry), std::string()});
+               });
+}
+
+}  // namespace braid::table

@@ -1,0 +1,380 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/table/mutation_builder.h"
+
+#include <algorithm>
+#include <unordered_set>
+
+#include <fmt/format.h>
+
+#include "base/util/assert.h"
+#include "base/value/value_codec.h"
+#include "storage/state/keys.h"
+#include "storage/table/edge_tables.h"
+#include "storage/table/embedded_vectors.h"
+#include "storage/table/endpoint_ids.h"
+
+namespace braid::table {
+namespace {
+
+using state::Direction;
+
+// Of so many removed nodes of a table, each one's edges are noted as read; of more, all edges.
+constexpr std::size_t kNodesNotedMax = 4'096;
+
+// About so many rows are gone over in the time of one look-up of a node's edges. Fewer look-ups
+// than the least are made without asking how many rows there are: delta rows are not counted.
+constexpr std::uint64_t kRowsALookUp = 32;
+constexpr std::size_t kLookUpsMin = 1'024;
+
+const std::string& end_of(const RowImage& edge, Direction direction) {
+  return direction == Direction::kOut ? edge.src : edge.dst;
+}
+
+bool is_key_member(const schema::RecordType& type, std::size_t property) {
+  return std::any_of(type.key.begin(), type.key.end(), [&](const schema::Member& member) {
+    return member.kind == schema::Member::Kind::property && member.property == property;
+  });
+}
+
+/// Returns the ends whose types are still unknown.
+UnknownEndpoints resolve_endpoint_keys(const schema::Schema& schema, RowWrite& row,
+                                       UnknownEndpoints unknown) {
+  const schema::EdgeType* edge = schema.edge_type(row.type->id);
+  resolve_endpoint_key(schema, true, row.src, edge, unknown);
+  resolve_endpoint_key(schema, false, row.dst, edge, unknown);
+  if (edge->id != row.type->id) row.type = edge;
+  return unknown;
+}
+
+}  // namespace
+
+MutationBuilder::MutationBuilder(const Image& image, const Options& options)
+    : image_(image), vectors_(options.vectors), hash_(options.hash_salt) {}
+
+MutationBuilder::Table& MutationBuilder::table_of(TableId table) {
+  Table& found = tables_[table];
+  if (found.type != nullptr) return found;
+  found.type = type_of(image_.schema(), table);
+  BRAID_ASSERT(found.type != nullptr);
+  found.is_edge = edge_type_of(image_.schema(), table) != nullptr;
+  return found;
+}
+
+const MutationBuilder::Pending& MutationBuilder::pending(TableId table) const {
+  static const Pending kNone;
+  const auto found = tables_.find(table);
+  return found == tables_.end() ? kNone : found->second.rows;
+}
+
+void MutationBuilder::read_key(TableId table, std::string_view id) {
+  if (tables_read_.contains(table)) return;  // whoever writes to it matters anyhow
+  footprint_.keys.push_back(state::row_version_prefix(table, image_.branch(), id));
+}
+
+void MutationBuilder::read_edges(TableId table, std::string_view node, Direction direction) {
+  footprint_.keys.push_back(
+      state::adjacency_endpoint_prefix(direction, table, image_.branch(), node));
+}
+
+std::optional<MutationBuilder::Row> MutationBuilder::known(Table& table, std::string_view id) {
+  const auto found = table.rows.find(id);
+  if (found == table.rows.end()) return std::nullopt;
+  return Row{found->first, found->second, table.before.at(found->first)};
+}
+
+MutationBuilder::Row MutationBuilder::enter(Table& table, std::string_view id,
+                                            std::optional<StoredRow> stored) {
+  const auto added = table.rows.emplace(std::string(id), std::nullopt).first;
+  Before& before = table.before[added->first];
+  before.ordinal = kNoOrdinal;
+  if (stored) {
+    before.stamp = stored->stamp;
+    before.row = std::move(stored->row);
+  }
+  return {added->first, added->second, before};
+}
+
+// T17: from the image only what no statement has looked at.
+Result<MutationBuilder::Row> MutationBuilder::row_of(Table& table, std::string_view id) {
+  if (const auto row = known(table, id)) return *row;
+  BRAID_ASSIGN(auto stored, image_.row(table.type->id, id));
+  const bool is_there = stored.has_value();
+  const Row row = enter(table, id, std::move(stored));
+  if (is_there) row.now = row.before.row;
+  return row;
+}
+
+const schema::NodeType* MutationBuilder::embedding_type(TableId table) const {
+  const schema::NodeType* const type =
+      vectors_ == nullptr ? nullptr : image_.schema().node_type(table);
+  return type == nullptr || type->embeds.empty() ? nullptr : type;
+}
+
+Status MutationBuilder::insert(const RowWrite& row) {
+  RowWrite write = row;
+  if (row.is_edge) resolve_endpoint_keys(image_.schema(), write, {});
+  RowImage made;
+  BRAID_TRY(make_row(write, made));
+  Table& table = table_of(row.type->id);
+  // Nobody else can write a row whose id was drawn for it.
+  if (row.id || row.type->is_keyed()) read_key(row.type->id, made.id);
+  // Checked now, because removing the new row again would cascade to the edges of the hidden one.
+  BRAID_ASSIGN(const bool is_hidden, image_.hides(row.type->id, made.id));
+  if (is_hidden) return exists_already(row, made.id);
+  BRAID_ASSIGN(const Row found, row_of(table, made.id));
+  const bool is_stored = found.before.stamp != Position{};
+  if (found.now && !row.type->is_keyed()) return exists_already(row, made.id);
+  const RowImage* const other = found.now ? &*found.now : is_stored ? &found.before.row : nullptr;
+  if (other != nullptr && (other->src != made.src || other->dst != made.dst)) {
+    return other_ends(row, *other);
+  }
+  found.before.ordinal = row.ordinal;
+  if (const schema::NodeType* const node = embedding_type(row.type->id)) {
+    write = row;
+    BRAID_TRY(assign_embedded_vectors(*node, found.now ? &*found.now : nullptr, *vectors_,
+                                      write.assigned));
+    BRAID_TRY(make_row(write, made));
+  }
+  if (found.now) {
+    for (const auto& [index, value] : write.assigned) {
+      found.now->values[index] = std::move(made.values[index]);
+    }
+    return Unit{};
+  }
+  if (found.before.is_out_of_hash) BRAID_TRY(bring_back(table, found.before));
+  if (table.is_edge && !is_stored) {
+    table.new_edges[0].emplace(made.src, made.id);
+    table.new_edges[1].emplace(made.dst, made.id);
+  }
+  found.now = std::move(made);
+  return Unit{};
+}
+
+Status MutationBuilder::insert_resolving_endpoints(const RowWrite& row) {
+  const schema::EdgeType* const edge = image_.schema().edge_type(row.type->id);
+  if (edge == nullptr || edge->table_count == 1) return insert(row);
+  const auto exists = [this](TableId nodes, std::string_view id) -> Result<bool> {
+    read_key(nodes, id);
+    const Pending& rows = pending(nodes);
+    if (const auto found = rows.find(id); found != rows.end()) return found->second.has_value();
+    BRAID_ASSIGN(const auto stored, image_.find(nodes, id));
+    return stored.has_value();
+  };
+  RowWrite resolved = row;
+  const UnknownEndpoints unknown =
+      resolve_endpoint_keys(image_.schema(), resolved, {.source = true, .target = true});
+  BRAID_ASSIGN(
+      resolved.type,
+      choose_edge_table(image_.schema(), resolved, unknown, exists,
+                        R"(create the edge in Cypher, or load it with "from_type" and "to_type")"));
+  return insert(resolved);
+}
+
+Status MutationBuilder::bring_back(const Table& table, Before& before) {
+  BRAID_ASSIGN(auto stored, image_.row(table.type->id, before.row.id));
+  BRAID_ASSERT(stored.has_value());
+  before.row = std::move(stored->row);
+  before.is_out_of_hash = false;
+  hash_.replace(*table.type, table.is_edge, nullptr, &before.row);
+  return Unit{};
+}
+
+Status MutationBuilder::update(TableId table_id, std::string_view id,
+                               const std::vector<std::pair<std::size_t, Value>>& assigned) {
+  Table& table = table_of(table_id);
+  const schema::RecordType& type = *table.type;
+  read_key(table_id, id);
+  BRAID_ASSIGN(const Row row, row_of(table, id));
+  if (!row.now) {
+    return row_error(ErrorCode::not_found, fmt::format("there is no {} \"{}\"", type.name, id),
+                     type, kNoOrdinal, id);
+  }
+  std::vector<std::pair<std::size_t, Value>> with_vectors;
+  if (const schema::NodeType* const node = embedding_type(table_id)) {
+    with_vectors = assigned;
+    BRAID_TRY(assign_embedded_vectors(*node, &*row.now, *vectors_, with_vectors));
+  }
+  for (const auto& [index, value] : with_vectors.empty() ? assigned : with_vectors) {
+    BRAID_ASSERT(index < type.properties.size());
+    BRAID_TRY(check_assigned(type, index, value));
+    Value& now = row.now->values[index];
+    if (is_key_member(type, index) && !columnar::same_value(now, value)) {
+      return row_error(ErrorCode::constraint_violation,
+                       fmt::format("{} of {} \"{}\" is part of its key and cannot change",
+                                   type.properties[index].name, type.name, id),
+                       type, kNoOrdinal, id)
+          .with("constraint", "key")
+          .with("field", type.properties[index].name);
+    }
+    now = value;
+  }
+  return Unit{};
+}
+
+Status MutationBuilder::remove(TableId table, std::string_view id) {
+  const std::string one(id);  // it may be the row's own, which goes
+  return remove_all(table, std::span(&one, 1));
+}
+
+Status MutationBuilder::remove_all(TableId table_id, std::span<const std::string> ids) {
+  Table& table = table_of(table_id);
+  Nodes gone;
+  for (const std::string& id : ids) {
+    read_key(table_id, id);
+    BRAID_ASSIGN(const Row row, row_of(table, id));
+    if (!row.now) continue;
+    take_away(table, row);
+    gone.push_back(row.id);
+  }
+  if (table.is_edge || gone.empty()) return Unit{};
+  const schema::Schema& schema = image_.schema();
+  for (const schema::EdgeType& type : schema.edge_types()) {
+    Directions directions;
+    if (schema.from_type(type).id == table_id) directions.push_back(Direction::kOut);
+    if (schema.to_type(type).id == table_id) directions.push_back(Direction::kIn);
+    if (directions.empty()) continue;
+    BRAID_TRY(remove_edges(type, directions, gone, table.removed <= kNodesNotedMax));  // T18
+  }
+  return Unit{};
+}
+
+void MutationBuilder::take_away(Table& table, Row row) {
+  row.now.reset();
+  table.removed += 1;
+  if (row.before.stamp == Position{} || row.before.is_out_of_hash) return;
+  // Many may go: of what is gone, only where it was is kept.
+  hash_.replace(*table.type, table.is_edge, &row.before.row, nullptr);
+  row.before.row.values = {};
+  row.before.is_out_of_hash = true;
+}
+
+Status MutationBuilder::remove_edges(const schema::EdgeType& type, const Directions& directions,
+                                     const Nodes& nodes, bool by_node) {
+  Table& edges = table_of(type.id);
+  if (!by_node) read_table(type.id);
+  for (const Direction direction : directions) {
+    for (const std::string_view node : nodes) {
+      remove_new_edges(edges, node, direction);
+      if (!by_node) continue;
+      read_edges(type.id, node, direction);
+    }
+  }
+  if (!edges.is_unwritten) {
+    BRAID_ASSIGN(edges.is_unwritten, image_.never_written(type.id));
+  }
+  if (*edges.is_unwritten) return Unit{};
+  BRAID_ASSIGN(const bool scans, is_scan_less(type.id, nodes.size() * directions.size()));
+  if (scans) return remove_by_scan(edges, directions, nodes);
+  for (const Direction direction : directions) {
+    for (const std::string_view node : nodes) {
+      BRAID_TRY(remove_stored_edges(edges, node, direction));
+    }
+  }
+  return Unit{};
+}
+
+void MutationBuilder::remove_new_edges(Table& edges, std::string_view node, Direction direction) {
+  const auto [begin, end] = edges.new_edges[direction == Direction::kOut ? 0 : 1].equal_range(node);
+  for (auto edge = begin; edge != end; ++edge) {
+    const Row row = *known(edges, edge->second);
+    // One that was removed and made again may have other ends by now.
+    if (row.now && end_of(*row.now, direction) == node) take_away(edges, row);
+  }
+}
+
+Status MutationBuilder::remove_stored_edges(Table& edges, std::string_view node,
+                                            Direction direction) {
+  const TableId table = edges.type->id;
+  return image_.whole().edges(table, node, direction, [&](const AdjacentEdge& edge) -> Status {
+    const auto row = known(edges, edge.id);
+    if (row && !row->now) return Unit{};
+    read_key(table, edge.id);
+    if (row) {
+      take_away(edges, *row);
+      return Unit{};
+    }
+    BRAID_ASSIGN(StoredRow stored, image_.read(table, edge.pointer));
+    take_away(edges, enter(edges, edge.id, std::move(stored)));
+    return Unit{};
+  });
+}
+
+Status MutationBuilder::remove_by_scan(Table& edges, const Directions& directions,
+                                       const Nodes& nodes) {
+  const TableId table = edges.type->id;
+  const std::unordered_set<std::string_view> gone(nodes.begin(), nodes.end());
+  const auto remove = [&](const StoredRow& edge) -> Status {
+    const bool loses_an_end = std::any_of(
+        directions.begin(), directions.end(),
+        [&](Direction direction) { return gone.contains(end_of(edge.row, direction)); });
+    if (!loses_an_end) return Unit{};
+    const auto row = known(edges, edge.row.id);
+    if (row && !row->now) return Unit{};
+    read_key(table, edge.row.id);
+    take_away(edges, row ? *row : enter(edges, edge.row.id, edge));
+    return Unit{};
+  };
+  return image_.whole().scan(table, remove);
+}
+
+Result<bool> MutationBuilder::is_scan_less(TableId edges, std::size_t look_ups) const {
+  if (look_ups < kLookUpsMin) return false;
+  BRAID_ASSIGN(const auto fragments, image_.fragments(edges));
+  std::uint64_t rows = 0;
+  for (const PinnedFragment& fragment : fragments) rows += fragment.pin->summary.rows;
+  return rows <= look_ups * kRowsALookUp;
+}
+
+Status MutationBuilder::settle(const Table& table, std::string_view id,
+                               std::optional<RowImage>& now, PendingRows::Table& out) {
+  const schema::RecordType& type = *table.type;
+  const Before& before = table.before.at(id);
+  const bool was_there = before.stamp != Position{};
+  RowChange change{ChangeKind::insert, before.stamp, {}};
+  if (!now) {
+    if (!was_there) return Unit{};
+    change.kind = ChangeKind::remove;
+    out.removes = true;
+    change.row = {std::string(id), before.row.src, before.row.dst, {}};
+    change.row.values.resize(type.properties.size());
+    BRAID_ASSIGN(const bool is_hidden, image_.hides(type.id, id));
+    if (!is_hidden) (table.is_edge ? counts_.edges_deleted : counts_.nodes_deleted) += 1;
+  } else {
+    if (was_there && same_values(*now, before.row)) return Unit{};
+    hash_.replace(type, table.is_edge, was_there ? &before.row : nullptr, &*now);
+    change.row = *std::move(now);
+    if (was_there) {
+      change.kind = ChangeKind::update;
+      (table.is_edge ? counts_.edges_updated : counts_.nodes_updated) += 1;
+    } else {
+      (table.is_edge ? counts_.edges_inserted : counts_.nodes_inserted) += 1;
+    }
+    BRAID_TRY(validate_row({type, change, before.ordinal}));
+  }
+  out.changes.push_back(std::move(change));
+  out.ordinals.push_back(before.ordinal);
+  return Unit{};
+}
+
+Result<BuiltChanges> MutationBuilder::finish() && {
+  PendingRows pending(image_);
+  for (auto& [id, table] : tables_) {
+    PendingRows::Table rows;
+    rows.type = table.type;
+    for (auto& [row, now] : table.rows) BRAID_TRY(settle(table, row, now, rows));
+    if (!rows.changes.empty()) pending.add_table(id, std::move(rows));
+  }
+  pending.index();
+  BuiltChanges out;
+  out.footprint = std::move(footprint_);
+  BRAID_TRY(validate_image(pending, out.footprint, {}, EdgesOfRemoved::kRemovedToo));  // T7 T18
+  out.footprint.tables.insert(out.footprint.tables.end(), tables_read_.begin(), tables_read_.end());
+  for (auto& [id, table] : std::move(pending).take()) {
+    out.changes.tables.push_back({id, std::move(table.changes)});
+  }
+  out.changes.hash_parts = hash_.parts();
+  out.counts = counts_;
+  return out;
+}
+
+}  // namespace braid::table

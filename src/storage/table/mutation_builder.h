@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+// Collects what the statements of one mutation do to rows, one after another, and makes one
+// validated change set of it. Reading, resolving and checking of single rows is change_builder's.
+//
+// Invariants
+//   T17 Each statement finds what the earlier ones left: pending() over the image. What comes out
+//       depends on where the rows end, not on the way there.
+//   T18 No row stays without what it rests on: an edge goes with either of its ends.
+// Threads: one.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "braid/result.h"
+#include "storage/table/change_builder.h"
+#include "storage/table/image.h"
+#include "storage/table/row_hash.h"
+#include "storage/table/validators.h"
+
+namespace braid::table {
+
+class VectorSource;
+
+class MutationBuilder {
+ public:
+  struct Options {
+    /// content_hash_salt() of the graph.
+    std::uint64_t hash_salt = 0;
+    /// Computes the `@embed` vectors of inserts and updates. Null: none is computed.
+    VectorSource* vectors = nullptr;
+  };
+  /// The image outlives the builder.
+  MutationBuilder(const Image& image, const Options& options);
+
+  /// Of a keyed type an upsert by id: named properties are set, others keep their value. Of another
+  /// type a new row, with row.fresh_id unless row.id is given; `key_conflict` if it is there.
+  /// Errors: as build_changes().
+  Status insert(const RowWrite& row);
+  /// As insert(), but `row.type` may be any table of an edge type: the table is chosen by the types
+  /// in which the endpoints exist now. Errors: also those of choose_edge_table().
+  Status insert_resolving_endpoints(const RowWrite& row);
+  /// Sets the assigned properties, by index; null clears. `constraint_violation` {constraint: key}
+  /// for another value of a member of the row's key, `type_error`, `not_found`.
+  Status update(TableId table, std::string_view id,
+                const std::vector<std::pair<std::size_t, Value>>& assigned);
+  /// A node goes with its edges of every type, both ways. Nothing if the row is not there.
+  Status remove(TableId table, std::string_view id);
+  /// As remove() of each. Of many nodes, the edges are found by going over each type of them once,
+  /// where that is less than to look each node up.
+  Status remove_all(TableId table, std::span<const std::string> ids);
+
+  /// Where the rows stand that statements have looked at or changed; nullopt: not there.
+  using Pending = std::map<std::string, std::optional<RowImage>, std::less<>>;
+  /// Until the next statement changes something.
+  const Pending& pending(TableId table) const;
+
+  /// The caller looked at more than single rows of the table: whoever writes it meanwhile matters.
+  void read_table(TableId table) { tables_read_.insert(table); }
+  /// The caller looked at all rows of a table for such as these, and will update or remove each
+  /// that it found.
+  void read_rows_like(Predicate predicate) {
+    footprint_.predicates.push_back(std::move(predicate));
+  }
+  /// The caller looked at this row, or saw that it is not there.
+  void read_key(TableId table, std::string_view id);
+  /// The caller looked for all edges of the table that leave the node (kOut) or reach it (kIn).
+  void read_edges(TableId table, std::string_view node, state::Direction direction);
+
+  /// The table's type if this builder computes `@embed` vectors for it, otherwise null.
+  const schema::NodeType* embedding_type(TableId table) const;
+
+  /// Checks every constraint on the final image (T7). No changes if every row ends as it was.
+  Result<BuiltChanges> finish() &&;
+
+ private:
+  /// A row as the image has it.
+  struct Before {
+    /// 0: it has none.
+    Position stamp;
+    /// Without values once the row was removed: then they are out of the content hash already.
+    RowImage row;
+    bool is_out_of_hash = false;
+    /// The client's ordinal of the write that was last.
+    std::size_t ordinal = 0;
+  };
+  struct Table {
+    const schema::RecordType* type = nullptr;
+    bool is_edge = false;
+    Pending rows;
+    /// Of each of `rows`, whose ids these are.
+    std::unordered_map<std::string_view, Before> before;
+    /// Edges that the image does not have, by source and by destination.
+    std::multimap<std::string, std::string, std::less<>> new_edges[2];
+    /// The image has no row of it. Absent: nobody looked.
+    std::optional<bool> is_unwritten;
+    std::size_t removed = 0;
+  };
+  struct Row {
+    /// Stays where it is.
+    const std::string& id;
+    std::optional<RowImage>& now;
+    Before& before;
+  };
+  /// Of one table, by ids that stay.
+  using Nodes = std::vector<std::string_view>;
+  using Directions = std::vector<state::Direction>;
+
+  Table& table_of(TableId table);
+  /// The row if a statement has looked at it.
+  static std::optional<Row> known(Table& table, std::string_view id);
+  /// Notes how the image has a row that no statement has looked at; `now` is left to the caller.
+  static Row enter(Table& table, std::string_view id, std::optional<StoredRow> stored);
+  /// The row, from the image when it is first asked for.
+  Result<Row> row_of(Table& table, std::string_view id);
+  /// A row that was removed comes back: its values count again.
+  Status bring_back(const Table& table, Before& before);
+  void take_away(Table& table, Row row);
+
+  // The edges that nodes have which go.
+  /// `directions`: in which the type's edges may lie from such a node.
+  Status remove_edges(const schema::EdgeType& type, const Directions& directions,
+                      const Nodes& nodes, bool by_node);
+  void remove_new_edges(Table& edges, std::string_view node, state::Direction direction);
+  Status remove_stored_edges(Table& edges, std::string_view node, state::Direction direction);
+  Status remove_by_scan(Table& edges, const Directions& directions, const Nodes& nodes);
+  /// Whether to go over all edges is less than so many look-ups of a node's.
+  Result<bool> is_scan_less(TableId edges, std::size_t look_ups) const;
+  /// Appends the row unless it ends as it was.
+  Status settle(const Table& table, std::string_view id, std::optional<RowImage>& now,
+                PendingRows::Table& out);
+
+  const Image& image_;
+  VectorSource* vectors_;
+  std::map<TableId, Table> tables_;
+  std::set<TableId> tables_read_;
+  Footprint footprint_;
+  RowHash hash_;
+  RowCounts counts_;
+};
+
+}  // namespace braid::table

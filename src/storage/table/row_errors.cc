@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/table/row_errors.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "storage/table/schemaless_row.h"
+
+namespace braid::table {
+namespace {
+
+std::string names_of(const schema::RecordType& type, const std::vector<schema::Member>& members) {
+  std::string names;
+  for (const schema::Member& member : members) {
+    if (!names.empty()) names += ", ";
+    switch (member.kind) {
+      case schema::Member::Kind::source: names += "src"; break;
+      case schema::Member::Kind::target: names += "dst"; break;
+      case schema::Member::Kind::property: names += type.properties[member.property].name; break;
+    }
+  }
+  return names;
+}
+
+}  // namespace
+
+Error row_violation(std::string constraint, std::string message, const RowRef& row) {
+  return row_error(ErrorCode::constraint_violation, std::move(message), row.type, row.ordinal,
+                   row.change.row.id)
+      .with("constraint", std::move(constraint));
+}
+
+Error not_unique(const RowRef& row, std::uint32_t unique, const std::string& holder) {
+  const schema::RecordType& type = row.type;
+  const std::string names = names_of(type, type.uniques[unique]);
+  return row_violation("unique",
+                       fmt::format("{} \"{}\" has the same ({}) as \"{}\", which must be unique",
+                                   type.name, row.change.row.id, names, holder),
+                       row)
+      .with("field", names)
+      .with("holder", holder);
+}
+
+Error missing_endpoint(const RowRef& edge, const schema::NodeType& node_type, std::string_view id,
+                       std::string_view which) {
+  Error error =
+      row_violation("endpoint",
+                    fmt::format("there is no {} \"{}\" for the edge {} to {}", node_type.name, id,
+                                shown_type_name(edge.type, edge.change.row),
+                                which == "from" ? "leave" : "reach"),
+                    edge)
+          .with("field", std::string(which))
+          .with("value", std::string(id));
+  const bool has_date_key = std::ranges::any_of(node_type.key, [&](const schema::Member& member) {
+    return node_type.properties[member.property].type.kind == columnar::ScalarKind::date;
+  });
+  if (!has_date_key) return error;
+  return error.with(
+      "remedy",
+      "in an identity, a Date is written as days since 1970-01-01: \"19787\" for 2024-03-05");
+}
+
+Error wrong_cardinality(const RowRef& row, const schema::EdgeType& type,
+                        const schema::NodeType& from, std::string_view source,
+                        std::uint64_t degree) {
+  const std::string upper =
+      type.cardinality.max ? std::to_string(*type.cardinality.max) : std::string();
+  Error error =
+      row_violation("cardinality",
+                    fmt::format("{} \"{}\" would have {} {} edges; allowed are {}..{}", from.name,
+                                source, degree, type.name, type.cardinality.min, upper),
+                    row)
+          .with("source", std::string(source))
+          .with("actual", degree);
+  if (degree >= type.cardinality.min) return error;
+  return error.with(
+      "remedy",
+      fmt::format("write the missing edges in the same commit, or declare {} with @card(0..{})",
+                  type.name, upper));
+}
+
+}  // namespace braid::table

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Row-level security as the storage layers see it: a predicate on single rows, for one schema.
+// Image::restricted() applies it, and adds that an edge is hidden if either endpoint is.
+// Layer: table. Threads: any.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/env/mutex.h"
+#include "storage/table/footprint.h"
+#include "storage/table/row_numbers.h"
+
+namespace braid::table {
+
+struct RowRef;
+
+class RowFilter {
+ public:
+  /// A decoded row, or a position in a batch of a fragment.
+  struct Row {
+    const RowImage* image = nullptr;
+    const RowBlock* block = nullptr;
+    std::size_t offset = 0;
+  };
+
+  virtual ~RowFilter() = default;
+  virtual bool has_rules(TableId table) const = 0;
+  /// Whether each row satisfies the rules. The answer depends on that row alone.
+  virtual Result<std::vector<bool>> test(const Image& image, TableId table,
+                                         std::span<const Row> rows) const = 0;
+  /// The same for all live rows of a table's fragments. The result is cached.
+  virtual Result<RowBits> test_fragments(const Image& image, TableId table,
+                                         const std::shared_ptr<const FragmentRows>& rows,
+                                         const MayGoOn& may_go_on) const = 0;
+};
+
+/// The rows whose visibility a transaction has tested. They belong to its read set: a concurrent
+/// update of a node can reveal or hide an edge without writing that edge.
+class VisibilityReads {
+ public:
+  void add_row(TableId table, std::string_view id) BRAID_EXCLUDES(mutex_);
+  void add_table(TableId table) BRAID_EXCLUDES(mutex_);
+  void append_to(Footprint& footprint, BranchIncarnation branch) BRAID_EXCLUDES(mutex_);
+
+ private:
+  env::Mutex mutex_;
+  std::map<TableId, std::set<std::string>> rows_ BRAID_GUARDED_BY(mutex_);
+  std::set<TableId> tables_ BRAID_GUARDED_BY(mutex_);
+};
+
+/// `denied` if the writer could not see the row that it writes; `key_conflict` if a hidden row has
+/// the id of an inserted one.
+Status check_row_security(const Image& image, const RowRef& row);
+
+/// For a restricted image, removes the ids and counts from a unique or cardinality violation.
+Error without_hidden_rows(const Image& image, const Error& error);
+
+}  // namespace braid::table

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/table/row_hash.h"
+
+#include <algorithm>
+
+#include "base/util/assert.h"
+#include "base/value/document.h"
+#include "base/value/value_codec.h"
+
+namespace braid::table {
+std::uint64_t content_hash_salt(const GraphId& graph) {
+  const base::Digest digest = base::sha256({"braid content hash 1\n", graph.to_string()});
+  base::ByteReader reader(base::as_view(digest));
+  return reader.u64();
+}
+
+void RowHash::begin(const schema::RecordType& type) {
+  if (type_ == &type) return;
+  add_open_to(sums_);
+  open_ = {};
+  type_ = &type;
+}
+
+void RowHash::add_open_to(columnar::ContentHash& sums) const {
+  if (type_ == nullptr) return;
+  sums.add({type_->id, {}}, open_[0]);
+  for (std::size_t i = 0; i < type_->properties.size() && i + 1 < kSumsMax; ++i) {
+    sums.add({type_->id, type_->properties[i].id}, open_[i + 1]);
+  }
+}
+
+void RowHash::add(RowHash&& other) {
+  other.add_open_to(other.sums_);
+  other.open_ = {};
+  sums_ += std::move(other.sums_);
+}
+
+void RowHash::replace(const schema::RecordType& type, bool is_edge, const RowImage* before,
+                      const RowImage* after) {
+  BRAID_ASSERT(before != nullptr || after != nullptr);
+  if (before != nullptr && after != nullptr &&
+      (before->src != after->src || before->dst != after->dst)) {
+    // The endpoints are part of the identity that every cell is hashed with.
+    replace(type, is_edge, before, nullptr);
+    return replace(type, is_edge, nullptr, after);
+  }
+  const columnar::HashScope scope{salt_, type.id};
+  const RowImage& row = before != nullptr ? *before : *after;
+  if (is_edge) {
+    identity_.set_edge(row.id, row.src, row.dst);
+  } else {
+    identity_.set_node(row.id);
+  }
+  begin(type);
+  if (!type.properties.empty()) cells_.begin_row(scope, identity_);
+  if (before == nullptr) open_[0] += columnar::row_hash(scope, identity_);
+  if (after == nullptr) open_[0] -= columnar::row_hash(scope, identity_);
+  for (std::size_t i = 0; i < type.properties.size(); ++i) {
+    const Value* old_value = before != nullptr ? &before->values[i] : nullptr;
+    const Value* new_value = after != nullptr ? &after->values[i] : nullptr;
+    const bool same = old_value != nullptr && new_value != nullptr &&
+                      columnar::same_value(*old_value, *new_value);
+    if (same) continue;
+    const PropertyId property = type.properties[i].id;
+    const bool is_json = type.properties[i].type.kind == columnar::ScalarKind::json;
+    const auto hash = [&](const Value& value) {
+      if (!is_json || value.is_null()) return cells_.hash(property, value);
+      return cells_.hash(property, columnar::encode_document(value));
+    };
+    base::Hash128 change;
+    if (new_value != nullptr) change += hash(*new_value);
+    if (old_value != nullptr) change -= hash(*old_value);
+    if (i + 1 < kSumsMax) {
+      open_[i + 1] += change;
+    } else {
+      sums_.add({type.id, property}, change);
+    }
+  }
+}
+
+void RowHash::drop(const schema::RecordType& type, bool is_edge, const RowImage& row,
+                   const schema::RecordType* after) {
+  if (after == nullptr) return replace(type, is_edge, &row, nullptr);
+  RowImage kept = row;
+  for (std::size_t i = 0; i < type.properties.size(); ++i) {
+    if (after->property(type.properties[i].id) == nullptr) kept.values[i] = Value();
+  }
+  replace(type, is_edge, &row, &kept);
+}
+
+bool drops_values(const schema::RecordType& before, const schema::RecordType* after) {
+  return after == nullptr ||
+         std::ranges::any_of(before.properties, [&](const schema::Property& property) {
+           return after->property(property.id) == nullptr;
+         });
+}
+
+std::vector<HashPart> RowHash::parts() const {
+  columnar::ContentHash sums = sums_;
+  add_open_to(sums);
+  std::vector<HashPart> out;
+  out.reserve(sums.parts().size());
+  for (const auto& [part, sum] : sums.parts()) out.push_back({part.table, part.property, sum});
+  return out;
+}
+
+}  // namespace braid::table

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the changes of a commit add to the content hash (columnar/content_hash.h). Threads: values.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "base/value/content_hash.h"
+#include "braid/ids.h"
+#include "storage/table/change_set.h"
+
+namespace braid::table {
+
+/// The salt of a graph's content hashes; a function of its id.
+std::uint64_t content_hash_salt(const GraphId& graph);
+
+/// Whether a schema change drops the type (`after` is null) or one of its properties.
+bool drops_values(const schema::RecordType& before, const schema::RecordType* after);
+
+class RowHash {
+ public:
+  explicit RowHash(std::uint64_t salt) : salt_(salt) {}
+
+  /// `before` becomes `after`; nullptr: the row is not there. Only cells that differ are hashed.
+  void replace(const schema::RecordType& type, bool is_edge, const RowImage* before,
+               const RowImage* after);
+  /// Takes out what a schema change removes from a row: the values of dropped properties, or the
+  /// whole row if `after`, the new version of its type, is null.
+  void drop(const schema::RecordType& type, bool is_edge, const RowImage& row,
+            const schema::RecordType* after);
+  /// Adds what another one of the same salt has summed.
+  void add(RowHash&& other);
+  std::vector<HashPart> parts() const;
+
+ private:
+  /// Sums that stand in this object: of the rows of one type and of its first properties.
+  static constexpr std::size_t kSumsMax = 8;
+
+  /// From now on the sums are this type's.
+  void begin(const schema::RecordType& type);
+  void add_open_to(columnar::ContentHash& sums) const;
+
+  std::uint64_t salt_;
+  /// Rows of a type come together, and each changes the same few sums. Small memory of one thread
+  /// often lies beside that of another: in it, they would wait for each other at every row.
+  const schema::RecordType* type_ = nullptr;
+  std::array<base::Hash128, kSumsMax> open_{};
+  columnar::ContentHash sums_;
+  /// Of the row at hand; kept for their memory.
+  columnar::RowIdentity identity_;
+  columnar::CellHasher cells_;
+};
+
+}  // namespace braid::table

@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/table/row_numbers.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "base/util/assert.h"
+#include "base/util/hash.h"
+#include "storage/table/statistics.h"
+
+namespace braid::table {
+namespace {
+
+// A binary search costs about as much as adding this many rows to a hash table.
+constexpr std::uint64_t kRowsPerSearch = 16;
+
+}  // namespace
+
+const Zone* RowBlock::zone(std::size_t property) const {
+  const FragmentStatistics* const statistics = source->statistics();
+  if (statistics == nullptr || !statistics->properties[property]) return nullptr;
+  return &statistics->properties[property]->zones[batch];
+}
+
+std::string_view RowBlock::id(std::size_t offset) const {
+  const Result<std::string_view> text = source->text({batch, offset}, IdColumn::id);
+  return text ? *text : std::string_view();
+}
+
+IdTable::IdTable(std::size_t ids) : slots_(ids + ids / 2 + 2) {}
+
+std::uint32_t IdTable::hash_of(std::string_view id) {
+  return static_cast<std::uint32_t>(base::xxh3_128(id).low >> 32U);
+}
+
+void IdTable::add(std::string_view id, RowNumber row) {
+  const std::uint32_t hash = hash_of(id);
+  std::size_t at = place_of(hash);
+  while (slots_[at].row != kNoRow) at = next(at);
+  slots_[at] = {hash, row};
+}
+
+void IdTable::replace(std::string_view id, RowNumber before, RowNumber row) {
+  std::size_t at = place_of(hash_of(id));
+  while (slots_[at].row != before) at = next(at);
+  slots_[at].row = row;
+}
+
+Result<std::string> FragmentRows::signature(const Image& image, TableId table) {
+  BRAID_ASSIGN(const auto fragments, image.fragments(table));
+  std::string out = std::to_string(type_of(image.schema(), table)->layout()) + '\n';
+  for (const PinnedFragment& pinned : fragments) {
+    out += pinned.pin->object;
+    out += '\n';
+    if (pinned.deletes != nullptr) out += pinned.deletes->object;
+    out += '\n';
+  }
+  return out;
+}
+
+Result<std::vector<PinnedFragment>> FragmentRows::ordered_fragments(const Image& image,
+                                                                    TableId table) {
+  BRAID_ASSIGN(auto fragments, image.fragments(table));
+  std::sort(fragments.begin(), fragments.end(), [](const auto& a, const auto& b) {
+    return std::tie(a.pin->summary.first_id, a.position, a.pin->object) <
+           std::tie(b.pin->summary.first_id, b.position, b.pin->object);
+  });
+  return fragments;
+}
+
+Result<std::shared_ptr<const FragmentRows>> FragmentRows::of(const Image& image, TableId table,
+                                                             const MayGoOn& may_go_on) {
+  auto rows = std::make_shared<FragmentRows>(Token{});
+  BRAID_ASSIGN(rows->fragments_, ordered_fragments(image, table));
+  for (const PinnedFragment& pinned : rows->fragments_) {
+    BRAID_TRY(may_go_on());
+    BRAID_TRY(rows->add(image, pinned));
+  }
+  rows->live_ = RowBits(rows->end_);
+  rows->counts_ = RowBits(rows->end_);
+  rows->live_count_ = rows->end_;
+  BRAID_TRY(rows->drop_deleted(image));
+  if (overlap_of(rows->fragments_) > 1) BRAID_TRY(rows->drop_replaced(image, table, may_go_on));
+  BRAID_TRY(rows->drop_removed());
+  return std::shared_ptr<const FragmentRows>(std::move(rows));
+}
+
+Status FragmentRows::add(const Image& image, const PinnedFragment& pinned) {
+  BRAID_ASSIGN(const auto fragment, image.open(pinned));
+  if (fragment->rows() >= kNoRow - end_) {
+    return Error(ErrorCode::resource_limit, "a table has more rows than can be numbered")
+        .with("resource", "table_rows")
+        .with("limit", kNoRow - 1);
+  }
+  firsts_.push_back(end_);
+  for (std::size_t batch = 0; batch < fragment->batch_count(); ++batch) {
+    RowBlock block;
+    BRAID_TRY(fragment->check_ids(batch));
+    BRAID_ASSIGN(const std::size_t rows, fragment->batch_rows(batch));
+    block.source = fragment;
+    block.batch = batch;
+    block.first = end_;
+    block.rows = static_cast<std::uint32_t>(rows);
+    block.pinned = pinned.position;
+    block.ordinal = end_ - firsts_.back();
+    block.fragment = static_cast<std::uint32_t>(firsts_.size() - 1);
+    end_ += block.rows;
+    blocks_.push_back(std::move(block));
+  }
+  return Unit{};
+}
+
+Status FragmentRows::drop_deleted(const Image& image) {
+  for (std::size_t i = 0; i < fragments_.size(); ++i) {
+    BRAID_ASSIGN(const auto deletes, image.deletes_of(fragments_[i]));
+    if (deletes == nullptr) continue;
+    for (const std::uint32_t ordinal : deletes->ordinals()) {
+      remove(firsts_[i] + ordinal);
+      counts_.clear(firsts_[i] + ordinal);
+    }
+  }
+  return Unit{};
+}
+
+Status FragmentRows::drop_removed() {
+  for (const RowBlock& block : blocks_) {
+    for (std::uint32_t i = 0; block.source->has_removed() && i < block.rows; ++i) {
+      BRAID_ASSIGN(const bool is_removed, block.source->is_removed({block.batch, i}));
+      if (is_removed) remove(block.first + i);
+    }
+  }
+  return Unit{};
+}
+
+// An id occurs once among the fragments of one record, and once among those of a fold (T15). So
+// only the rows outside the largest such group have to be searched for.
+Status FragmentRows::drop_replaced(const Image& image, TableId table, const MayGoOn& may_go_on) {
+  std::set<const Pin*> unfolded;
+  BRAID_TRY(image.for_each_step(
+      table, [&](const LineageStep&, std::size_t, const LayersAt& layers) -> Status {
+        for (const PinnedFragment& pinned : layers.pinned) unfolded.insert(pinned.pin.get());
+        return Unit{};
+      }));
+  std::vector<Position> groups;
+  std::map<Position, std::uint64_t> sizes;
+  Position largest;
+  for (const PinnedFragment& pinned : fragments_) {
+    groups.push_back(unfolded.contains(pinned.pin.get()) ? pinned.position : Position{});
+    sizes[groups.back()] += pinned.pin->summary.rows;
+    if (sizes[groups.back()] > sizes[largest]) largest = groups.back();
+  }
+  if ((end_ - sizes[largest]) * (fragments_.size() - 1) * kRowsPerSearch > end_)
+    return keep_newest(may_go_on);
+  for (const RowBlock& block : blocks_) {
+    for (std::uint32_t i = 0; groups[block.fragment] != largest && i < block.rows; ++i) {
+      if (i % kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+      for (std::size_t other = 0; other < groups.size() && counts_[block.first + i]; ++other) {
+        if (groups[other] != groups[block.fragment])
+          drop_older(block.first + i, find_in(other, block.id(i)));
+      }
+    }
+  }
+  return Unit{};
+}
+
+void FragmentRows::drop_older(RowNumber row, RowNumber other) {
+  if (other == kNoRow) return;
+  const RowNumber older = stamp(other) < stamp(row) ? other : row;
+  remove(older);
+  counts_.clear(older);
+}
+
+// T11: of rows with one id that of the newest stamp counts.
+Status FragmentRows::keep_newest(const MayGoOn& may_go_on) {
+  auto ids = std::make_shared<IdTable>(end_);
+  const auto id_of = [this](RowNumber row) { return id(row); };
+  for (RowNumber row = 0; row < end_; ++row) {
+    if (row % kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+    if (!counts_[row]) continue;
+    const std::string_view text = id(row);
+    const RowNumber other = ids->find(text, id_of);
+    drop_older(row, other);
+    if (other == kNoRow) {
+      ids->add(text, row);
+    } else if (counts_[row]) {
+      ids->replace(text, other, row);
+    }
+  }
+  ids_ = std::move(ids);
+  has_ids_ = true;
+  return Unit{};
+}
+
+void FragmentRows::index_ids() const {
+  auto ids = std::make_shared<IdTable>(end_);
+  for (const RowBlock& block : blocks_) {
+    for (std::uint32_t i = 0; i < block.rows; ++i) {
+      if (counts_[block.first + i]) ids->add(block.id(i), block.first + i);
+    }
+  }
+  ids_ = std::move(ids);
+  has_ids_ = true;
+}
+
+const RowBlock& FragmentRows::block_of(RowNumber row) const {
+  BRAID_ASSERT(row < end_);
+  const auto behind =
+      std::upper_bound(blocks_.begin(), blocks_.end(), row,
+                       [](RowNumber at, const RowBlock& block) { return at < block.first; });
+  return *std::prev(behind);
+}
+
+std::string_view FragmentRows::id(RowNumber row) const {
+  const RowBlock& block = block_of(row);
+  return block.id(row - block.first);
+}
+
+Position FragmentRows::stamp(RowNumber row) const {
+  const RowBlock& block = block_of(row);
+  const auto own = block.source->stamp({block.batch, row - block.first});  // add() verified it
+  return own ? own->value_or(block.pinned) : block.pinned;
+}
+
+RowNumber FragmentRows::find_in(std::size_t fragment, std::string_view id) const {
+  if (!fragments_[fragment].pin->may_have(id)) return kNoRow;
+  const RowBlock* const blocks = &block_of(firsts_[fragment]);
+  const auto place = blocks->source->find(id);  // add() verified the ids
+  if (!place || !*place) return kNoRow;
+  const RowNumber row = blocks[(*place)->batch].first + static_cast<RowNumber>((*place)->row);
+  return counts_[row] ? row : kNoRow;
+}
+
+RowNumber FragmentRows::newest(std::string_view id) const {
+  // Exactly one thread builds the table. The others go on searching in the meantime.
+  if (!has_ids_ && searches_++ == end_ / kRowsPerSearch) index_ids();
+  if (has_ids_) return ids_->find(id, [this](RowNumber row) { return this->id(row); });
+  RowNumber row = kNoRow;
+  for (std::size_t i = 0; i < fragments_.size() && row == kNoRow; ++i) row = find_in(i, id);
+  return row;
+}
+
+}  // namespace braid::table

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/table/row_source.h"
+
+#include <algorithm>
+#include <iterator>
+#include <limits>
+
+#include "base/util/assert.h"
+#include "base/value/value_codec.h"
+
+namespace braid::table {
+namespace {
+
+// The first byte of a packed row. What follows: 16 bytes of a ULID if it is drawn, the number of
+// the type, the id if it is given, the ends of an edge, the number of values, each as its index
+// times two (plus one: null) and its encoding.
+constexpr std::uint8_t kIsEdge = 1;
+constexpr std::uint8_t kIdGiven = 2;
+constexpr std::uint8_t kIdDrawn = 4;
+constexpr std::uint8_t kSourceUnknown = 8;
+constexpr std::uint8_t kTargetUnknown = 16;
+
+using UlidBytes = decltype(Ulid::bytes);
+
+}  // namespace
+
+std::uint64_t PackedBlock::number_of(const schema::RecordType& type) {
+  const auto found = std::find(types_.begin(), types_.end(), &type);
+  if (found == types_.end()) {
+    types_.push_back(&type);
+    return types_.size() - 1;
+  }
+  return static_cast<std::uint64_t>(found - types_.begin());
+}
+
+void PackedBlock::add(const schema::RecordType& type, bool is_edge,
+                      const std::optional<std::string>& id, std::string_view src,
+                      std::string_view dst, const Assigned& assigned, UnknownEndpoints unknown) {
+  BRAID_ASSERT(bytes_.size() <= std::numeric_limits<std::uint32_t>::max());
+  begins_.push_back(static_cast<std::uint32_t>(bytes_.size()));
+  const bool is_drawn = !id && !type.is_keyed();
+  undrawn_ += is_drawn ? 1 : 0;
+  base::ByteWriter writer(std::move(bytes_));
+  writer.u8(static_cast<std::uint8_t>(
+      (is_edge ? kIsEdge : 0) | (id ? kIdGiven : 0) | (is_drawn ? kIdDrawn : 0) |
+      (unknown.source ? kSourceUnknown : 0) | (unknown.target ? kTargetUnknown : 0)));
+  if (is_drawn) writer.array(UlidBytes{});
+  writer.varint(number_of(type));
+  if (id) writer.bytes(*id);
+  if (is_edge) {
+    writer.bytes(src);
+    writer.bytes(dst);
+  }
+  writer.varint(assigned.size());
+  for (const auto& [index, value] : assigned) {
+    writer.varint(index * 2 + (value.is_null() ? 1 : 0));
+    if (!value.is_null()) columnar::encode_value(writer, type.properties[index].type, value);
+  }
+  bytes_ = std::move(writer).take();
+}
+
+UnknownEndpoints PackedBlock::unknown_endpoints(std::size_t index) const {
+  const auto flags = static_cast<std::uint8_t>(bytes_[begins_[index]]);
+  return {(flags & kSourceUnknown) != 0, (flags & kTargetUnknown) != 0};
+}
+
+void PackedBlock::add_as(const schema::RecordType& type, const PackedBlock& from,
+                         std::size_t index) {
+  const std::size_t end = index + 1 < from.size() ? from.begins_[index + 1] : from.bytes_.size();
+  base::ByteReader reader(std::string_view(from.bytes_).substr(0, end).substr(from.begins_[index]));
+  begins_.push_back(static_cast<std::uint32_t>(bytes_.size()));
+  base::ByteWriter writer(std::move(bytes_));
+  const std::uint8_t flags = reader.u8();
+  writer.u8(static_cast<std::uint8_t>(flags & (kIsEdge | kIdGiven | kIdDrawn)));
+  if ((flags & kIdDrawn) != 0) writer.raw(reader.raw(sizeof(UlidBytes)));
+  reader.varint();  // the earlier type
+  writer.varint(number_of(type));
+  writer.raw(reader.raw(reader.remaining()));
+  bytes_ = std::move(writer).take();
+}
+
+void PackedBlock::draw_ids(const std::function<Ulid()>& draw) {
+  for (const std::uint32_t begin : begins_) {
+    if ((static_cast<std::uint8_t>(bytes_[begin]) & kIdDrawn) == 0) continue;
+    const Ulid id = draw();
+    std::copy(id.bytes.begin(), id.bytes.end(), bytes_.begin() + begin + 1);
+  }
+}
+
+void PackedBlock::shrink() {
+  begins_.shrink_to_fit();
+  bytes_.shrink_to_fit();
+}
+
+void PackedBlock::read(std::size_t index, RowWrite& out) const {
+  base::ByteReader reader(std::string_view(bytes_).substr(begins_[index]));
+  const std::uint8_t flags = reader.u8();
+  out.is_edge = (flags & kIsEdge) != 0;
+  out.fresh_id.clear();
+  if ((flags & kIdDrawn) != 0) out.fresh_id = Ulid{reader.array<UlidBytes>()}.to_string();
+  out.type = types_[reader.varint()];
+  out.id.reset();
+  if ((flags & kIdGiven) != 0) out.id.emplace(reader.bytes());
+  out.src = out.is_edge ? reader.bytes() : std::string_view();
+  out.dst = out.is_edge ? reader.bytes() : std::string_view();
+  out.assigned.clear();
+  const std::uint64_t count = reader.varint();
+  out.assigned.reserve(std::min<std::uint64_t>(count, out.type->properties.size()));
+  for (std::uint64_t i = 0; i < count; ++i) {
+    const std::uint64_t head = reader.varint();
+    if (head % 2 == 1) {
+      out.assigned.emplace_back(head / 2, Value());
+      continue;
+    }
+    auto decoded = columnar::decode_value(reader, out.type->properties[head / 2].type);
+    BRAID_ASSERT(decoded.ok());  // T13: add() encoded it
+    out.assigned.emplace_back(head / 2, *std::move(decoded));
+  }
+  BRAID_ASSERT(!reader.failed());
+}
+
+bool PackedBlock::is_edge(std::size_t index) const {
+  return (static_cast<std::uint8_t>(bytes_[begins_[index]]) & kIsEdge) != 0;
+}
+
+bool PackedBlock::is_drawn(std::size_t index) const {
+  return (static_cast<std::uint8_t>(bytes_[begins_[index]]) & kIdDrawn) != 0;
+}
+
+const schema::RecordType& PackedBlock::type(std::size_t index) const {
+  base::ByteReader reader(std::string_view(bytes_).substr(begins_[index]));
+  if ((reader.u8() & kIdDrawn) != 0) reader.raw(sizeof(UlidBytes));
+  return *types_[reader.varint()];
+}
+
+std::string PackedBlock::packed() const {
+  base::ByteWriter writer;
+  writer.reserve(bytes_.size() + 4 * begins_.size());
+  for (const std::uint32_t begin : begins_) writer.u32(begin);
+  writer.raw(bytes_);
+  return std::move(writer).take();
+}
+
+PackedBlock PackedBlock::unpacked(std::vector<const schema::RecordType*> types, std::size_t rows,
+                                  std::string_view bytes) {
+  PackedBlock block;
+  block.types_ = std::move(types);
+  base::ByteReader reader(bytes);
+  block.begins_.reserve(rows);
+  for (std::size_t i = 0; i < rows; ++i) block.begins_.push_back(reader.u32());
+  block.bytes_ = reader.raw(reader.remaining());
+  BRAID_ASSERT(!reader.failed());
+  return block;
+}
+
+void PackedRows::add(PackedBlock block) {
+  add(std::make_shared<const PackedBlock>(std::move(block)), size_);
+}
+
+void PackedRows::add(std::shared_ptr<const PackedBlock> block, std::size_t first) {
+  if (block->size() == 0) return;
+  const std::size_t rows = block->size();
+  parts_.push_back({std::move(block), first, size_, {}});
+  size_ += rows;
+}
+
+void PackedRows::add(std::shared_ptr<const PackedBlock> block, std::size_t first,
+                     std::vector<std::uint32_t> indexes) {
+  if (indexes.empty()) return;
+  const std::size_t rows = indexes.size();
+  if (rows == block->size()) indexes = {};
+  parts_.push_back({std::move(block), first, size_, std::move(indexes)});
+  size_ += rows;
+}
+
+PackedRows::Place PackedRows::place_of(std::size_t index) const {
+  BRAID_ASSERT(index < size_);
+  const auto after =
+      std::upper_bound(parts_.begin(), parts_.end(), index,
+                       [](std::size_t left, const Part& right) { return left < right.begin; });
+  const Part& part = *std::prev(after);
+  const std::size_t at = index - part.begin;
+  return {part, part.indexes.empty() ? at : part.indexes[at]};
+}
+
+void PackedRows::read(std::size_t index, RowWrite& out) const {
+  const Place place = place_of(index);
+  place.part.block->read(place.at, out);
+  out.ordinal = place.part.first_ordinal + place.at;
+}
+
+const schema::RecordType& PackedRows::type(std::size_t index) const {
+  const Place place = place_of(index);
+  return place.part.block->type(place.at);
+}
+
+}  // namespace braid::table

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a client wants written, row by row: as plain values, or packed into few bytes each for loads
+// of many rows.
+//
+// Invariants
+//   T13  A packed row reads as the row that was added, value by value (columnar::same_value).
+// Threads: read() from any thread, beside other readers.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/util/coding.h"
+#include "braid/ids.h"
+#include "braid/value.h"
+#include "storage/schema/types.h"
+
+namespace braid::table {
+
+/// One row that a client wants written.
+struct RowWrite {
+  const schema::RecordType* type = nullptr;
+  bool is_edge = false;
+  /// As given; of an unkeyed row without one, `fresh_id` is taken.
+  std::optional<std::string> id;
+  /// A ULID drawn beforehand, so that building again gives the same row (T6).
+  std::string fresh_id;
+  std::string src;
+  std::string dst;
+  /// Index of the property and its value; null clears.
+  std::vector<std::pair<std::size_t, Value>> assigned;
+  /// The client's ordinal of the row; errors carry it as detail "row".
+  std::size_t ordinal = 0;
+};
+
+/// The endpoints of an edge whose node types must still be found from their ids (edge_tables.h).
+struct UnknownEndpoints {
+  bool source = false;
+  bool target = false;
+  bool any() const { return source || target; }
+};
+
+class RowSource {
+ public:
+  virtual ~RowSource() = default;
+  virtual std::size_t size() const = 0;
+  /// Fills `out`, all of it. Requires: index < size().
+  virtual void read(std::size_t index, RowWrite& out) const = 0;
+  /// The row's type. Requires: index < size().
+  virtual const schema::RecordType& type(std::size_t index) const = 0;
+};
+
+/// Borrows the rows.
+class PlainRows final : public RowSource {
+ public:
+  explicit PlainRows(const std::vector<RowWrite>& rows) : rows_(rows) {}
+  std::size_t size() const override { return rows_.size(); }
+  void read(std::size_t index, RowWrite& out) const override { out = rows_[index]; }
+  const schema::RecordType& type(std::size_t index) const override { return *rows_[index].type; }
+
+ private:
+  const std::vector<RowWrite>& rows_;
+};
+
+/// Some rows, one behind the other in one string. At most 4 GiB.
+class PackedBlock {
+ public:
+  using Assigned = std::vector<std::pair<std::size_t, Value>>;
+
+  /// Of an unkeyed type, a row without `id` keeps room for one that draw_ids() fills in; of a keyed
+  /// type, `id` may be left out. Requires: values of their types; `type` outlives the block.
+  void add(const schema::RecordType& type, bool is_edge, const std::optional<std::string>& id,
+           std::string_view src, std::string_view dst, const Assigned& assigned,
+           UnknownEndpoints unknown = {});
+  /// Requires: index < size().
+  UnknownEndpoints unknown_endpoints(std::size_t index) const;
+  /// Adds a row of another block under `type`, which has the same properties. Its endpoint types
+  /// count as known.
+  void add_as(const schema::RecordType& type, const PackedBlock& from, std::size_t index);
+  /// Calls `draw` for each row that needs an id, in order.
+  void draw_ids(const std::function<Ulid()>& draw);
+  /// How many rows were added that need one.
+  std::size_t undrawn() const { return undrawn_; }
+
+  std::size_t size() const { return begins_.size(); }
+  std::size_t size_bytes() const { return bytes_.size(); }
+  /// What it takes in memory.
+  std::size_t memory_bytes() const { return bytes_.capacity() + 4 * begins_.capacity(); }
+  const std::vector<const schema::RecordType*>& types() const { return types_; }
+  /// Requires: index < size().
+  bool is_edge(std::size_t index) const;
+  /// Whether the row's id is drawn, and not the client's. Requires: index < size().
+  bool is_drawn(std::size_t index) const;
+  /// Requires: index < size().
+  const schema::RecordType& type(std::size_t index) const;
+  /// Lets go of spare room.
+  void shrink();
+  /// All but the ordinal. Requires: index < size().
+  void read(std::size_t index, RowWrite& out) const;
+
+  /// All that it has but its types, as bytes: to be kept elsewhere.
+  std::string packed() const;
+  /// The block that was packed. Requires: `bytes` is what packed() gave of a block with these types
+  /// and so many rows.
+  static PackedBlock unpacked(std::vector<const schema::RecordType*> types, std::size_t rows,
+                              std::string_view bytes);
+
+ private:
+  std::uint64_t number_of(const schema::RecordType& type);
+
+  std::vector<const schema::RecordType*> types_;
+  std::vector<std::uint32_t> begins_;
+  std::string bytes_;
+  std::size_t undrawn_ = 0;
+};
+
+/// Blocks in order; a row's ordinal is its index, unless its block was added with another one.
+class PackedRows final : public RowSource {
+ public:
+  void add(PackedBlock block);
+  /// `first`: the ordinal of the block's first row.
+  void add(std::shared_ptr<const PackedBlock> block, std::size_t first);
+  /// Of the block only the rows at these indexes.
+  void add(std::shared_ptr<const PackedBlock> block, std::size_t first,
+           std::vector<std::uint32_t> indexes);
+  std::size_t size() const override { return size_; }
+  void read(std::size_t index, RowWrite& out) const override;
+  const schema::RecordType& type(std::size_t index) const override;
+
+ private:
+  struct Part {
+    std::shared_ptr<const PackedBlock> block;
+    std::size_t first_ordinal = 0;
+    /// The index here of its first row.
+    std::size_t begin = 0;
+    /// Empty: all rows of the block.
+    std::vector<std::uint32_t> indexes;
+  };
+  struct Place {
+    const Part& part;
+    /// In its block.
+    std::size_t at = 0;
+  };
+  Place place_of(std::size_t index) const;
+
+  std::vector<Part> parts_;
+  std::size_t size_ = 0;
+};
+
+}  // namespace braid::table

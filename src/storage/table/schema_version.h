@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// The schemas that a branch has had, and how a row that was written under one reads under a later
+// one. A schema change rewrites no rows: they are converted by property id when they are read.
+//
+// Invariants
+//   T19 Along one chain of versions, an id that was dropped never returns, and the type of a
+//       property only changes to one that reads its stored values (columnar::is_readable_as).
+// Threads: immutable; any thread.
+#pragma once
+
+#include <memory>
+
+#include "braid/ids.h"
+#include "storage/schema/catalog.h"
+#include "storage/table/change_set.h"
+
+namespace braid::table {
+
+struct SchemaVersion {
+  /// The record that stores the catalog.
+  Position position;
+  std::shared_ptr<const schema::Catalog> catalog;
+  /// The version of the record's first parent; null for the graph's first schema.
+  std::shared_ptr<const SchemaVersion> previous;
+
+  /// The version of this chain that was current at `at`.
+  const SchemaVersion& as_of(Position at) const;
+  /// The schema, sharing ownership of the catalog.
+  std::shared_ptr<const schema::Schema> schema() const { return {catalog, &catalog->schema()}; }
+};
+
+/// A row of `from` as a row of `to`, another version of the same type. Added properties are null.
+RowImage convert_row(RowImage row, const schema::RecordType& from, const schema::RecordType& to);
+
+}  // namespace braid::table

@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_layer(temporal DEPS base LIBS fmt::fmt ${CCTZ_LIBRARY})

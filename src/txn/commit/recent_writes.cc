@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/commit/recent_writes.h"
+
+#include <algorithm>
+#include <bit>
+#include <optional>
+
+#include "base/util/assert.h"
+#include "base/util/coding.h"
+#include "base/util/hash.h"
+#include "storage/state/keys.h"
+#include "txn/commit/written_keys.h"
+
+namespace braid::commit {
+namespace {
+
+constexpr std::size_t kSlotsMin = 1024;
+constexpr std::size_t kTableWritesMax = 1024;
+constexpr std::size_t kTablesMax = 16'384;
+
+}  // namespace
+
+KeySet::KeySet(std::vector<std::uint64_t> hashes) : hashes_(std::move(hashes)) {
+  std::sort(hashes_.begin(), hashes_.end());
+}
+
+std::uint64_t KeySet::hash_of(std::string_view key) { return base::xxh3_128(key).high; }
+
+bool KeySet::may_have(std::uint64_t hash) const {
+  return std::binary_search(hashes_.begin(), hashes_.end(), hash);
+}
+
+RecentWrites::RecentWrites(Position floor, std::size_t slots_max)
+    : floor_(floor), slots_max_(slots_max), slots_(std::min(kSlotsMin, slots_max)) {
+  BRAID_ASSERT(std::has_single_bit(slots_max));
+}
+
+std::size_t RecentWrites::slot_of(std::string_view key) const {
+  return base::xxh3_128(key).low & (slots_.size() - 1);
+}
+
+// Twice the slots means one more bit of each key's hash: both halves inherit what the whole knew.
+void RecentWrites::grow() {
+  const std::size_t size = slots_.size();
+  slots_.resize(2 * size);
+  std::copy_n(slots_.begin(), size, slots_.begin() + static_cast<std::ptrdiff_t>(size));
+}
+
+void RecentWrites::add(Position position, std::span<const state::StateWrite> writes,
+                       std::span<const TableId> tables, BranchIncarnation branch) {
+  keys_noted_ += writes.size();
+  while (keys_noted_ > slots_.size() && slots_.size() < slots_max_) grow();
+  const auto note = [&](std::string_view key) {
+    Position& slot = slots_[slot_of(key)];
+    slot = std::max(slot, position);
+  };
+  for (const state::StateWrite& write : writes) {
+    note(state::version_prefix_of(write.key).value_or(write.key));
+    if (const auto node = state::endpoint_prefix_of(write.key)) note(*node);
+  }
+  for (const TableId table : tables) {
+    TableWrites& written = tables_[{table, branch}];
+    written.last = std::max(written.last, position);
+    std::deque<Position>& positions = written.positions;
+    // What stood from there on did not come to be.
+    while (!positions.empty() && positions.back() >= position) positions.pop_back();
+    positions.push_back(position);
+    if (positions.size() <= kTableWritesMax) continue;
+    written.forgotten = positions.front();
+    positions.pop_front();
+  }
+  forget_old_tables();
+}
+
+void RecentWrites::forget_before(Position position) {
+  floor_ = std::max(floor_, position);
+  std::erase_if(tables_, [&](const auto& table) { return table.second.last <= floor_; });
+}
+
+void RecentWrites::forget_old_tables() {
+  if (tables_.size() <= kTablesMax) return;
+  std::vector<Position> last;
+  for (const auto& [table, written] : tables_) last.push_back(written.last);
+  const auto middle = last.begin() + static_cast<std::ptrdiff_t>(last.size() / 2);
+  std::nth_element(last.begin(), middle, last.end());
+  forget_before(*middle);
+}
+
+void RecentWrites::forget_rows_of(const Staged& staged) {
+  for (const TableId table : staged.tables) {
+    const auto found = tables_.find({table, staged.branch});
+    if (found == tables_.end()) continue;  // all of it is below the floor
+    found->second.any_row = std::max(found->second.any_row, staged.position);
+  }
+}
+
+void RecentWrites::add_staged(Position position, std::shared_ptr<const KeySet> rows,
+                              std::span<const TableId> tables, BranchIncarnation branch) {
+  last_staged_ = std::max(last_staged_, position);
+  Staged staged{position, std::move(rows), {tables.begin(), tables.end()}, branch};
+  if (staged.rows == nullptr) return forget_rows_of(staged);
+  staged_rows_ += staged.rows->size();
+  staged_.push_back(std::move(staged));
+  while (staged_rows_ > kStagedRowsMax) {
+    forget_rows_of(staged_.front());
+    staged_rows_ -= staged_.front().rows->size();
+    staged_.pop_front();
+  }
+}
+
+bool RecentWrites::may_be_staged_after(Position since, std::string_view key,
+                                       const Confirm& in_files) const {
+  if (last_staged_ <= since) return false;
+  const auto table = state::table_of_versioned_key(key);
+  const auto written = table ? tables_.find(*table) : tables_.end();
+  if (written == tables_.end() || written->second.last <= since) return false;
+  if (state::endpoint_prefix_of(key) == key) return true;  // whose edges they are is not remembered
+  if (written->second.any_row > since && (!in_files || in_files(key))) return true;
+  const std::uint64_t hash = KeySet::hash_of(key);
+  return std::any_of(staged_.rbegin(), staged_.rend(), [&](const Staged& staged) {
+    return staged.position > since && staged.rows->may_have(hash);
+  });
+}
+
+std::optional<std::vector<Position>> RecentWrites::writes_to(TableId table,
+                                                             BranchIncarnation branch,
+                                                             Position since) const {
+  if (since < floor_) return std::nullopt;
+  const auto found = tables_.find({table, branch});
+  if (found == tables_.end()) return std::vector<Position>();
+  if (since < found->second.forgotten) return std::nullopt;
+  const std::deque<Position>& all = found->second.positions;
+  return std::vector<Position>(std::upper_bound(all.begin(), all.end(), since), all.end());
+}
+
+bool RecentWrites::may_be_written_after(Position since, std::string_view key) const {
+  return since < floor_ || slots_[slot_of(key)] > since;
+}
+
+std::string RecentWrites::touched(const table::Footprint& footprint, Position since,
+                                  const Confirm& confirm, BranchIncarnation branch,
+                                  const Confirm& in_files) const {
+  if (since < floor_) return kForgottenHistory;  // too old to check counts as touched (C2)
+  for (const std::string& key : footprint.keys) {
+    if (may_be_staged_after(since, key, in_files)) return "key " + base::hex(key);
+    if (!may_be_written_after(since, key)) continue;
+    if (!confirm || confirm(key)) return "key " + base::hex(key);
+  }
+  for (const TableId table : footprint.tables) {
+    const auto found = tables_.find({table, branch});
+    if (found != tables_.end() && found->second.last > since) {
+      return "table " + std::to_string(table.value);
+    }
+  }
+  return {};
+}
+
+std::string touched_part(const RecentWrites& recent, const table::Footprint& footprint,
+                         BranchIncarnation branch, Position since, Position up_to,
+                         const std::function<state::StateView()>& view,
+                         const RecentWrites::Confirm& in_files) {
+  std::optional<state::StateView> seen;
+  const auto may_be_written = [&](std::string_view key) {
+    if (!seen) seen = view();
+    const Result<bool> is_written = was_written(*seen, key, since, up_to);
+    return !is_written || *is_written;
+  };
+  return recent.touched(footprint, since, may_be_written, branch, in_files);
+}
+
+}  // namespace braid::commit

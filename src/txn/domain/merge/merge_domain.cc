@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/domain/merge/merge_domain.h"
+
+#include <string>
+#include <utility>
+
+#include "base/util/coding.h"
+#include "base/value/fields.h"
+#include "txn/domain/arguments.h"
+
+namespace braid::domain {
+namespace {
+
+constexpr const char* kMergeDomain = "merge";
+
+class MergeHandler final : public commit::DomainHandler {
+ public:
+  std::string_view name() const override { return kMergeDomain; }
+  commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
+
+  Status validate(const DomainRequest& request) const override {
+    return request.operation == "set" ? Status(Unit{}) : unknown_operation(request);
+  }
+
+  Result<commit::Decision> decide(const DomainRequest& request,
+                                  const commit::DecideContext& /*context*/) const override {
+    return commit::Decision{.effect = request.arguments, .emits_event = false};
+  }
+
+  Status apply(std::string_view scope, const Value::Object& effect,
+               commit::DomainWrites& writes) const override {
+    for (std::size_t i = 0; i < effect.names.size(); ++i) {
+      if (effect.values[i].is_null()) {
+        writes.remove(scope, effect.names[i]);
+        continue;
+      }
+      base::ByteWriter writer;
+      columnar::put_fields(writer, {{""}, {effect.values[i]}});
+      writes.put(scope, effect.names[i], writer.view());
+    }
+    return Unit{};
+  }
+
+  Result<QueryResult> read(const DomainRequest& request,
+                           const commit::DomainView& /*view*/) const override {
+    return unknown_operation(request).with("remedy", "use Graph::pending_merge()");
+  }
+};
+
+}  // namespace
+
+const commit::DomainHandler* merge_handler() {
+  static const MergeHandler handler;
+  return &handler;
+}
+
+DomainRequest set_merge_state(BranchIncarnation target, Value::Object values) {
+  return {kMergeDomain, "set", std::to_string(target.value), std::move(values)};
+}
+
+Result<Value::Object> merge_state(const state::StateView& state, Position position,
+                                  BranchIncarnation target) {
+  Value::Object values;
+  Status status = Unit{};
+  const commit::DomainView view(state, kMergeDomain, position);
+  BRAID_TRY(view.scan(std::to_string(target.value), {},
+                      [&](std::string_view key, std::string_view stored) {
+                        base::ByteReader reader(stored);
+                        Value::Object one = columnar::read_fields(reader);
+                        if (one.values.size() != 1) reader.fail();
+                        status = reader.finish("the state of a merge");
+                        if (!status) return false;
+                        values.names.emplace_back(key);
+                        values.values.push_back(std::move(one.values.front()));
+                        return true;
+                      }));
+  BRAID_TRY(std::move(status));
+  return values;
+}
+
+}  // namespace braid::domain

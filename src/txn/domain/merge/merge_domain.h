@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// The state of manual merges: named values that the merge layer stores for a target branch, so that
+// they survive a restart and are removed by the merge's own commit.
+// Threads: any.
+#pragma once
+
+#include "txn/commit/domain.h"
+
+namespace braid::domain {
+
+const commit::DomainHandler* merge_handler();
+
+/// Sets the values; null removes one.
+DomainRequest set_merge_state(BranchIncarnation target, Value::Object values);
+/// All values of the branch, by name.
+Result<Value::Object> merge_state(const state::StateView& state, Position position,
+                                  BranchIncarnation target);
+
+}  // namespace braid::domain

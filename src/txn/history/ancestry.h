@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// The graph of commits: parents, merge bases and revisions.
+// Threads: any.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "braid/history.h"
+#include "txn/history/store.h"
+
+namespace braid::history {
+
+/// A commit, or none: the empty graph before the first commit.
+using Revision = std::optional<manifest::CommitRef>;
+
+struct CommitLinks {
+  manifest::CommitMeta meta;
+  /// As `meta.parents`, but a merge into an empty branch has its source here.
+  std::vector<manifest::CommitRef> parents;
+  /// Whether it is a merge whose base is its first parent, or that has no first parent.
+  bool is_fast_forward = false;
+
+  Revision first_parent() const { return meta.parents.empty() ? Revision() : meta.parents.front(); }
+};
+Result<CommitLinks> links_of(const log::Record& record);
+Result<CommitLinks> links_at(const log::CommitLog& log, Position position);
+
+/// The common ancestor, over all parents, that was committed last. No other common ancestor
+/// descends from it. Reads the commits of both sides since then.
+Result<Revision> merge_base(const log::CommitLog& log, const Revision& first,
+                            const Revision& second);
+
+/// The common ancestors from which no other common ancestor descends, newest first. There are
+/// several after two branches have each merged the other.
+Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
+                                                     const Revision& first, const Revision& second);
+/// The same between a merge of the commits `merged`, which need not exist, and `other`.
+Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
+                                                     std::span<const manifest::CommitRef> merged,
+                                                     const manifest::CommitRef& other);
+
+/// The merge bases of all pairs of the commits, and possibly a few more commits.
+Result<std::vector<manifest::Fork>> meeting_points(const log::CommitLog& log,
+                                                   const std::set<Position>& commits);
+
+/// The commit that a revision text names (braid/history.h). It may be one that changed only domain
+/// data. `not_found`; `bad_request` for an ambiguous prefix, and if a branch or tag has a name that
+/// check_is_no_revision() refuses and the text also reads as another commit.
+Result<Revision> resolve(const Store& store, const manifest::Root& root, std::string_view text,
+                         std::string_view head_branch = manifest::kMainBranch);
+/// The same for a commit id or its prefix, even if a branch or tag has that name.
+Result<Revision> find_by_prefix(const manifest::Root& root, std::string_view prefix);
+/// `bad_request` {field, value} for a name that could take the place of a revision or a time. Only
+/// new names are checked: a stored graph may have any. `field`: "branch" or "tag".
+Status check_is_no_revision(std::string_view name, std::string_view field);
+/// The commit at which a listing starts.
+Result<Revision> start_of(const Store& store, const manifest::Root& root,
+                          const HistoryOptions& options);
+
+}  // namespace braid::history

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/history/visible_history.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/value/fields.h"
+#include "txn/history/diff.h"
+
+namespace braid::history {
+namespace {
+
+Result<Diff> diff_from_parent(const Store& store, const manifest::Root& root,
+                              const ReadCommit& read, const DiffOptions& options) {
+  BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
+  return diff_commits(store, root, links.first_parent(),
+                      manifest::CommitRef{links.meta.id, read.record.position}, options);
+}
+
+RowChange as_row_change(const RowDiff& diff) {
+  const RowState before = diff.before.value_or(RowState());
+  const RowState& row = diff.after ? *diff.after : before;
+  RowChange out{diff.kind, diff.type, diff.is_edge, diff.id, row.from, row.to, {}};
+  out.labels = row.labels;
+  out.from_type = row.from_type;
+  out.to_type = row.to_type;
+  if (!diff.after) {
+    out.before = row.properties;
+    return out;
+  }
+  out.after = row.properties;
+  if (!diff.before) return out;
+  if (before.labels != row.labels) out.labels_before = before.labels;
+  Value::Object& old = out.before.emplace();
+  for (std::size_t i = 0; i < diff.changed.size(); ++i) {
+    const Value* const was = columnar::find_field(before.properties, diff.changed_before[i]);
+    if (was == nullptr && columnar::find_field(row.properties, diff.changed[i]) == nullptr)
+      continue;
+    old.names.push_back(diff.changed[i]);
+    old.values.push_back(was == nullptr ? Value() : *was);
+  }
+  return out;
+}
+
+struct VisibleVersion {
+  schema::TypeRef type;
+  std::optional<table::StoredRow> stored = {};
+
+  TypedRow typed() const { return {type, stored ? &stored->row : nullptr}; }
+};
+
+Result<VisibleVersion> visible_version(const Store& store, const manifest::Root& root,
+                                       const Revision& at, TableId table, const RowName& row) {
+  if (!at) return VisibleVersion{};
+  BRAID_ASSIGN(const CommitView view, view_of(store, root, at));
+  const schema::Schema& schema = root.catalogs->schema_at(view.branch.catalog);
+  VisibleVersion version{{table::type_of(schema, table), row.is_edge}};
+  if (version.type) {
+    BRAID_ASSIGN(version.stored, view.image.row(table, row.id));
+  }
+  return version;
+}
+
+}  // namespace
+
+std::vector<TypeChange> visible_totals(const Store& store, const manifest::Root& root,
+                                       const ReadCommit& read) {
+  Result<Diff> diff = diff_from_parent(store, root, read, {.totals_only = true});
+  return diff ? std::move(diff->totals) : std::vector<TypeChange>();
+}
+
+Result<std::vector<RowChange>> visible_changes(const Store& store, const manifest::Root& root,
+                                               const ReadCommit& read) {
+  BRAID_ASSIGN(const Diff diff, diff_from_parent(store, root, read, {}));
+  std::vector<RowChange> rows(diff.rows.size());
+  std::ranges::transform(diff.rows, rows.begin(), as_row_change);
+  return rows;
+}
+
+Result<RowHistory> visible_row_history(const Store& store, const manifest::Root& root, Revision at,
+                                       TableId table, const RowName& row, std::uint64_t limit) {
+  RowHistory history;
+  BRAID_ASSIGN(VisibleVersion after, visible_version(store, root, at, table, row));
+  while (at && after.type && (limit == 0 || history.entries.size() < limit)) {
+    BRAID_ASSIGN(const ReadCommit read, read_commit(store, at->position));
+    BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
+    at = links.first_parent();
+    Result<VisibleVersion> before = visible_version(store, root, at, table, row);
+    history.is_truncated = !before && before.error().code() == ErrorCode::history_reclaimed;
+    if (history.is_truncated) break;
+    if (!before) return before.error();
+    const schema::Pairing properties =
+        before->type ? schema::pair_properties(*before->type.record, *after.type.record)
+                     : schema::Pairing();
+    if (auto change = compare_rows(before->typed(), after.typed(), properties))
+      history.entries.push_back({to_info(store, root, read), *std::move(change)});
+    after = *std::move(before);
+  }
+  return history;
+}
+
+}  // namespace braid::history

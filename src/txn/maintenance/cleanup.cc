@@ -1,0 +1,412 @@
+// SPDX-License-Identifier: Apache-2.0
+// Maintenance::cleanup: raises floors, then removes the files and erases the entries below them.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "storage/archive/archived_log.h"
+#include "storage/manifest/hidden_branch.h"
+#include "storage/state/keys.h"
+#include "storage/table/effects.h"
+#include "txn/history/history.h"
+#include "txn/history/topologies.h"
+#include "txn/maintenance/maintenance.h"
+#include "txn/maintenance/sweeper.h"
+#include "txn/recovery/image.h"
+#include "txn/write/intent_recovery.h"
+#include "txn/write/write_operation.h"
+
+namespace braid::maintenance {
+
+namespace {
+
+constexpr std::size_t kEraseKeysMax = 4'096;
+
+/// A step that needs disk space must not keep the other steps from freeing some.
+Status unless_full(Status status, CleanupReport& report) {
+  if (status || status.error().code() != ErrorCode::no_space) return status;
+  report.lacked_space = true;
+  return Unit{};
+}
+
+// The floor and gaps of a table whose entries no held root can read. A reader that began just
+// before they were published sees all of its version, or is refused.
+class UnreadGaps {
+ public:
+  explicit UnreadGaps(const Roots& held) {
+    for (const auto& root : held) {
+      Reader& reader = readers_.emplace_back(Reader{root->layers, root->position, {}});
+      for (const manifest::Branch* const branch : root->branches.list()) {
+        for (const manifest::Fork& fork : branch->forks)
+          reader.forks[fork.branch].insert(fork.position);
+      }
+    }
+  }
+  std::vector<table::Gap> of(const table::Layers::Key& key,
+                             const table::Layers::Table& layers) const {
+    std::vector<table::Gap> gaps = layers.expired();
+    std::erase_if(gaps, [&](const table::Gap& gap) {
+      return std::ranges::any_of(readers_, [&](const Reader& one) { return one.reads(key, gap); });
+    });
+    return gaps;
+  }
+
+ private:
+  struct Reader {
+    std::shared_ptr<const table::Layers> layers;
+    Position position;
+    std::map<BranchIncarnation, std::set<Position>> forks;
+
+    bool reads(const table::Layers::Key& key, const table::Gap& gap) const {
+      if (layers->of(key.first, key.second).expiry_of(gap.until) == gap) return false;
+      if (position < gap.until) return true;
+      const auto points = forks.find(key.second);
+      if (points == forks.end()) return false;
+      const auto point = points->second.upper_bound(gap.after);
+      return point != points->second.end() && *point < gap.until;
+    }
+  };
+  std::vector<Reader> readers_;
+};
+
+Result<Position> earliest_confirmed(const history::Store& store, const manifest::Root& root) {
+  BRAID_ASSIGN(const std::vector<Hold> writes, confirmed_writes(store, root));
+  Position earliest = root.position;
+  for (const Hold& write : writes) earliest = std::min(earliest, write.span.first);
+  return earliest;
+}
+
+}  // namespace
+
+Result<RetentionPlan> Maintenance::plan_cleanup(const CleanupOptions& options) const {
+  if (!options.keep_commits && !options.older_than_ms) return RetentionPlan{};
+  const auto root = parts_.roots.get();
+  Horizons horizons;
+  for (const manifest::Branch* const branch : root->branches.list()) {
+    if (manifest::is_hidden(branch->name)) continue;
+    BRAID_ASSIGN(horizons[branch->incarnation], horizon_of(*branch, options));
+  }
+  std::optional<Position> last_old;
+  if (options.older_than_ms) {
+    BRAID_ASSIGN(last_old, parts_.writer.last_older_than(*options.older_than_ms));
+  }
+  return plan_retention(parts_.log, *root, std::move(horizons), last_old);
+}
+
+Result<KeptVersions> Maintenance::kept_now(const Roots& held, Confirmed confirmed) {
+  Position since = held.back()->position;
+  if (confirmed == Confirmed::kKept && plan_.expires()) {
+    BRAID_ASSIGN(since, earliest_confirmed(parts_.writer.store(), *held.back()));
+  }
+  return kept_versions(parts_.log, plan_, held, since);
+}
+
+Result<std::vector<table::Floor>> Maintenance::floors_to_raise(Confirmed confirmed) {
+  const auto held = parts_.roots.held();
+  BRAID_ASSIGN(const KeptVersions kept, kept_now(held, confirmed));
+  std::vector<table::Floor> floors;
+  for (const auto& [key, layers] : held.back()->layers->tables()) {
+    const auto spans = kept.find(key.second);
+    if (spans == kept.end()) continue;
+    Position after;
+    for (const Span& span : spans->second) {
+      for (auto fold = layers->fold_at(span.first); fold != nullptr && fold->up_to > after;
+           fold = layers->fold_at(Position{fold->up_to.value - 1})) {
+        const table::Floor floor{key.first, key.second, fold->up_to, after};
+        if (const auto gap = layers->expiry_of(fold->up_to); gap && gap->after <= after) break;
+        const auto knows = [&](const auto& other) { return other->layers->can_raise(floor); };
+        if (!std::ranges::all_of(held, knows)) continue;  // G7
+        floors.push_back(floor);
+        break;
+      }
+      after = span.last;
+    }
+  }
+  return floors;
+}
+
+Status Maintenance::prepare_floors() {
+  if (!plan_.expires()) return Unit{};
+  BRAID_ASSIGN(const KeptVersions kept, kept_now(parts_.roots.held(), Confirmed::kKept));
+  BRAID_TRY(fold_at_horizons(kept));
+  let_readers_finish();
+  return Unit{};
+}
+
+Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) {
+  const bool expires = options.keep_commits || options.older_than_ms;
+  const manifest::Root root = *parts_.roots.get();
+  // The erasure that wrote the newest image may have been interrupted.
+  const bool follows_erasure = root.layers->erased_at() > archive::image_position(parts_.log);
+  if ((!expires && !follows_erasure) || yields()) return Unit{};
+  BRAID_ASSIGN(const Position confirmed, earliest_confirmed(parts_.writer.store(), root));
+  if (expires) BRAID_TRY(truncate_log(options, confirmed, report));
+  // Without an image, verify expects these entries.
+  if (archive::image_position(parts_.log) == Position{}) return Unit{};
+  recovery::ObsoleteEntries obsolete(root, parts_.log, parts_.writer.fragments());
+  Status looked = Unit{};
+  std::vector<table::Gap> gaps;
+  const auto is_dead = [&](std::string_view versions, Position position, std::string_view value) {
+    if (table::find_gap(gaps, position) == nullptr) return false;
+    const auto found =
+        obsolete.contains(std::string(versions) + state::version_suffix(position), value);
+    if (!found) looked = found.error();
+    return found && *found;
+  };
+  const UnreadGaps unread(parts_.roots.held());
+  for (const auto& [key, layers] : root.layers->tables()) {
+    gaps = unread.of(key, *layers);
+    if (gaps.empty()) continue;
+    const std::string uniques = state::unique_prefix(key.first, key.second, 0);
+    BRAID_ASSIGN(const std::uint64_t count,
+                 erase_if(uniques.substr(0, state::kTablePrefixBytes), is_dead));
+    report.entries_erased += count;
+  }
+  BRAID_TRY(looked);
+  // On a full disk the state store is in memory, and its files are still those of before.
+  if (!parts_.checkpoints && parts_.checkpoints.error().code() == ErrorCode::no_space)
+    return parts_.checkpoints.error();
+  return parts_.state.purge();
+}
+
+Status Maintenance::raise(std::vector<table::Floor> floors) {
+  constexpr std::size_t kFloorsPerRecord = 8'192;  // a record must fit into a commit group
+  for (std::size_t next = 0; next < floors.size();) {
+    commit::LayersRequest request;
+    request.includes_ancestors = true;
+    const auto layers = parts_.roots.get()->layers;
+    for (; next < floors.size() && request.based_on.size() < kFloorsPerRecord; ++next) {
+      const table::Floor& floor = request.change.floors.emplace_back(floors[next]);
+      request.based_on.push_back(
+          commit::LayersRequest::basis_of(*layers, floor.table, floor.branch));
+    }
+    BRAID_TRY(parts_.sequencer.publish_layers(std::move(request)));
+  }
+  return Unit{};
+}
+
+Status Maintenance::show_what_went() {
+  parts_.log.show(parts_.roots.get()->position);  // who published it may not have come to that
+  const Status sealed = parts_.log.seal();
+  if (sealed || sealed.error().code() != ErrorCode::outcome_unknown) return sealed;
+  BRAID_TRY(parts_.sequencer.recover_log());
+  return parts_.log.seal();
+}
+
+Result<std::uint64_t> Maintenance::raise_floors(Confirmed confirmed) {
+  for (int attempt = 1;; ++attempt) {
+    BRAID_ASSIGN(std::vector<table::Floor> floors, floors_to_raise(confirmed));
+    BRAID_TRY(check_folds(floors));
+    std::set<Table> tables;
+    for (const table::Floor& floor : floors) tables.emplace(floor.table, floor.branch);
+    const std::uint64_t count = tables.size();
+    const Status raised = raise(std::move(floors));
+    if (raised) return count;
+    // Branches came or went meanwhile.
+    const bool is_touched = raised.error().code() == ErrorCode::read_set_changed;
+    if (!is_touched || attempt == write::kAttemptsMax) return raised.error();
+  }
+}
+
+Status Maintenance::give_history_up(Confirmed confirmed, CleanupReport& report) {
+  BRAID_ASSIGN(const std::uint64_t tables, raise_floors(confirmed));
+  report.tables_cleaned += tables;
+  if (tables > 0) let_readers_finish();
+  return sweep(report);
+}
+
+Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options, const RetentionPlan& plan,
+                                           const ShouldYield& should_yield) {
+  const env::Lock lock(mutex_);
+  plan_ = plan;
+  BRAID_TRY(check_running());
+  should_yield_ = should_yield;
+  const auto forget = [](ShouldYield* callback) { *callback = nullptr; };
+  const std::unique_ptr<ShouldYield, decltype(forget)> until_return(&should_yield_, forget);
+  CleanupReport report;
+  // Before any record is written, too: on a full disk that makes the room for the rest; a seal
+  // needs none. What stops it, a log that cannot be recovered say, is told by the second one.
+  static_cast<void>(sweep(report).ok());
+  BRAID_TRY(unless_full(remove_truncated(report), report));
+  BRAID_TRY(unless_full(prepare_floors(), report));
+  BRAID_TRY(give_history_up(Confirmed::kKept, report));
+  if (std::exchange(report.lacked_space, false)) {
+    BRAID_TRY(compact_file_by_file(report));
+    BRAID_TRY(unless_full(prepare_floors(), report));
+    BRAID_TRY(give_history_up(Confirmed::kKept, report));
+  }
+  // A write that waits for room must not keep what alone would make it.
+  const Status ended = parts_.writer.intents().end_all();
+  if (!ended && ended.error().code() == ErrorCode::no_space) {
+    BRAID_TRY(give_history_up(Confirmed::kGivenUp, report));
+  }
+  history::prune_topologies(parts_.writer.store());
+  // Before this, entries may still come that are to be erased.
+  BRAID_TRY(parts_.applier.drain());
+  BRAID_ASSIGN(const std::uint64_t below_floors, erase_below_floors());
+  BRAID_ASSIGN(const std::uint64_t of_branches, erase_deleted_branches());
+  BRAID_ASSIGN(const std::uint64_t of_domains, erase_domain_history());
+  report.entries_erased = below_floors + of_branches + of_domains;
+  BRAID_TRY(unless_full(purge(options, report), report));
+  return report;
+}
+
+Status Maintenance::sweep(CleanupReport& report) {
+  const auto sealed = [this]() -> Result<Roots> {
+    Roots held = parts_.roots.held();
+    // After the look: whatever these do not name any more was given up before the seal.
+    BRAID_TRY(show_what_went());
+    return held;
+  };
+  const auto settled = [&]() -> Result<Roots> {
+    // Waits for the commits that are already decided, and settles any whose outcome is unknown.
+    BRAID_TRY(parts_.sequencer.recover_log());
+    return sealed();
+  };
+  report.kept_for_reader.reset();
+  BRAID_TRY(parts_.sweeper->sweep_fragments(sealed, report));
+  return parts_.sweeper->sweep_chunks(settled, report);
+}
+
+Result<std::uint64_t> Maintenance::erase_below_floors() {
+  std::uint64_t erased = 0;
+  const auto root = parts_.roots.get();
+  const UnreadGaps unread(parts_.roots.held());
+  for (const auto& [key, layers] : root->layers->tables()) {
+    const std::vector<table::Gap> gaps = unread.of(key, *layers);
+    if (gaps.empty()) continue;
+    BRAID_ASSIGN(const std::uint64_t count, erase_below(key, gaps));
+    erased += count;
+  }
+  return erased;
+}
+
+Result<std::uint64_t> Maintenance::erase_below(const Table& table,
+                                               const std::vector<table::Gap>& gaps) {
+  using state::Direction;
+  std::uint64_t erased = 0;
+  std::vector<std::string> prefixes = {state::row_prefix(table.first, table.second)};
+  for (const Direction direction : {Direction::kOut, Direction::kIn}) {
+    prefixes.push_back(state::adjacency_prefix(direction, table.first, table.second));
+  }
+  prefixes.push_back(state::index_prefix(table.first, table.second, 0));
+  prefixes.back().resize(state::kTablePrefixBytes);  // of all indexes that the table has had
+  for (const std::string& prefix : prefixes) {
+    BRAID_ASSIGN(const std::uint64_t count, erase_versions(prefix, gaps, false));
+    erased += count;
+  }
+  // Unique values have no other place: the last one that took a value stays.
+  std::string uniques = state::unique_prefix(table.first, table.second, 0);
+  uniques.resize(state::kTablePrefixBytes);  // of all constraints that the table has had
+  BRAID_ASSIGN(const std::uint64_t count, erase_versions(uniques, gaps, true));
+  return erased + count;
+}
+
+Result<std::uint64_t> Maintenance::erase_deleted_branches() {
+  table::Readers readers;  // whoever holds a root reads all branches that it has
+  const auto held = parts_.roots.held();
+  for (const auto& root : held) {
+    for (const auto& [branch, up_to] : manifest::readers_of(root->branches)) {
+      readers[branch] = std::max(readers[branch], up_to);
+    }
+  }
+  const Position seen = held.back()->position;
+  using state::KeyFamily;
+  std::uint64_t erased = 0;
+  for (const KeyFamily family : {KeyFamily::row, KeyFamily::unique, KeyFamily::out_adjacency,
+                                 KeyFamily::in_adjacency, KeyFamily::index}) {
+    const std::string all(1, static_cast<char>(family));
+    std::optional<std::string> from = all;
+    while (from) {
+      // From one table of one branch to the next. A seek would cache all that was just erased.
+      std::optional<std::string> next;
+      BRAID_TRY(parts_.state.scan_uncached(*from, all, [&](std::string_view key, auto) {
+        next = key;
+        return false;
+      }));
+      const auto table = next ? state::table_of_versioned_key(*next) : std::nullopt;
+      if (!table) break;
+      const std::string here = next->substr(0, state::kTablePrefixBytes);
+      from = state::after_prefix(here);
+      // A branch is named by the position that created it (C11): later ones are not known here.
+      if (table->second.value > seen.value) continue;
+      const auto reader = readers.find(table->second);
+      const Position up_to = reader == readers.end() ? Position{} : reader->second;
+      if (up_to == table::kNoLimit) continue;
+      const auto is_unread = [&](std::string_view, Position position, auto) {
+        return position > up_to;
+      };
+      BRAID_ASSIGN(const std::uint64_t count, erase_if(here, is_unread));  // C12
+      erased += count;
+    }
+  }
+  return erased;
+}
+
+Result<std::uint64_t> Maintenance::erase_domain_history() {  // G17
+  // Not beyond the state: both passes must see the same versions up to the horizon.
+  Position horizon = parts_.state.applied().position;
+  for (const auto& root : parts_.roots.held()) horizon = std::min(horizon, root->position);
+  // Other processes have their own view of the state, but the sweep finds their blobs in this one.
+  BRAID_TRY(show_what_went());
+  BRAID_ASSIGN(const auto oldest, parts_.oldest_reader());
+  if (oldest) horizon = std::min(horizon, *oldest);
+  const std::string all(1, static_cast<char>(state::KeyFamily::domain_entry));
+  BRAID_ASSIGN(const std::uint64_t superseded,
+               erase_versions(all, {table::Gap{{}, horizon}}, true));
+  const auto is_tombstone = [&](std::string_view, Position position, std::string_view value) {
+    return position <= horizon && commit::is_domain_tombstone(value);
+  };
+  BRAID_ASSIGN(const std::uint64_t tombstones, erase_if(all, is_tombstone));
+  return superseded + tombstones;
+}
+
+Result<std::uint64_t> Maintenance::erase_versions(const std::string& prefix,
+                                                  const std::vector<table::Gap>& gaps,
+                                                  bool keeps_newest) {
+  // The version prefix and the gap of the last entry that was kept as the newest.
+  std::string kept;
+  const table::Gap* kept_in = nullptr;
+  return erase_if(prefix, [&](std::string_view versions, Position position, auto) {
+    const table::Gap* const gap = table::find_gap(gaps, position);
+    if (gap == nullptr) return false;
+    if (keeps_newest && (kept != versions || kept_in != gap)) {
+      kept = versions;
+      kept_in = gap;
+      return false;
+    }
+    return true;
+  });
+}
+
+Result<std::uint64_t> Maintenance::erase_if(const std::string& prefix, const IsDoomed& is_doomed) {
+  std::uint64_t erased = 0;
+  std::string from = prefix;
+  for (bool more = true; more && !yields();) {
+    more = false;
+    std::vector<std::string> keys;
+    BRAID_TRY(
+        parts_.state.scan_uncached(from, prefix, [&](std::string_view key, std::string_view value) {
+          if (keys.size() == kEraseKeysMax) {
+            from = key;
+            more = true;
+            return false;
+          }
+          const auto versions = state::version_prefix_of(key);
+          if (!versions) return true;
+          const Position position = state::position_of_suffix(key.substr(versions->size()));
+          if (is_doomed(*versions, position, value)) keys.emplace_back(key);
+          return true;
+        }));
+    if (keys.empty()) continue;
+    erased += keys.size();
+    Status status = Unit{};
+    parts_.applier.while_paused([&] { status = parts_.state.erase(keys); });  // G8 C12
+    BRAID_TRY(std::move(status));
+  }
+  return erased;
+}
+
+}  // namespace braid::maintenance

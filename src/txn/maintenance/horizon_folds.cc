@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/maintenance/horizon_folds.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "storage/state/keys.h"
+#include "storage/table/row_hash.h"
+#include "txn/history/history.h"
+
+namespace braid::maintenance {
+namespace {
+
+void add_kept_files(const table::Layers::Table& layers, const std::vector<Span>& spans,
+                    std::set<std::string>& files) {
+  for (const Span& span : spans) {
+    const auto base = layers.fold_at(span.first);
+    const Position start = base == nullptr ? Position{} : base->up_to;
+    for (const table::PinnedFragment& pinned : layers.pinned) {
+      if (start < pinned.position && pinned.position <= span.last) files.insert(pinned.pin->object);
+    }
+    for (const auto& fold : layers.folds) {
+      if (fold->up_to < start || fold->up_to > span.last) continue;
+      for (const table::PinnedFragment& pinned : fold->fragments) files.insert(pinned.pin->object);
+    }
+  }
+}
+
+/// Old versions share their files: a compaction for each of them would copy the same rows.
+table::FoldOptions for_old_version(table::FoldOptions options) {
+  constexpr std::uint64_t kCopiedRowsMax = 1'024;
+  options.live_percent_min = 0;
+  options.small_rows = std::min(options.small_rows, kCopiedRowsMax);
+  return options;
+}
+
+std::vector<HorizonFolds::Folds> split_into_records(const HorizonFolds::Folds& folds) {
+  constexpr std::size_t kRecordBytesMax = std::size_t{512} << 10;  // it must fit a commit group
+  std::vector<HorizonFolds::Folds> records;
+  std::size_t record_bytes = 0;
+  for (const auto& fold : folds) {
+    const std::size_t bytes = table::encode_folds({fold}).size();
+    if (records.empty() || record_bytes + bytes > kRecordBytesMax) {
+      records.emplace_back();
+      record_bytes = 0;
+    }
+    records.back().push_back(fold);
+    record_bytes += bytes;
+  }
+  return records;
+}
+
+}  // namespace
+
+HorizonFolds::HorizonFolds(const history::Store& store, const manifest::Root& root,
+                           const manifest::Branch& branch, TableId table, const KeptVersions& kept,
+                           table::FoldSink& sink)
+    : store_(store),
+      root_(root),
+      branch_(branch),
+      table_(table),
+      layers_(root.layers->of(table, branch.incarnation)),
+      spans_(kept.at(branch.incarnation)),
+      sink_(sink) {
+  for (const manifest::Fork& fork : branch.forks) {
+    if (const auto spans = kept.find(fork.branch); spans != kept.end())
+      add_kept_files(root.layers->of(table, fork.branch), spans->second, settled_);
+  }
+}
+
+const schema::RecordType* HorizonFolds::type_at(Position position) const {
+  return table::type_of(root_.catalogs->at(branch_.catalog)->as_of(position).catalog->schema(),
+                        table_);
+}
+
+Result<bool> HorizonFolds::has_rows(Position after, Position up_to) {
+  const auto pinned =
+      std::ranges::upper_bound(layers_.pinned, after, {}, &table::PinnedFragment::position);
+  if (pinned != layers_.pinned.end() && pinned->position <= up_to) return true;
+  if (!written_) {
+    std::set<Position>& written = written_.emplace();
+    const std::string prefix = state::row_prefix(table_, branch_.incarnation);
+    const Position last = spans_.back().first;
+    BRAID_TRY(root_.view().uncached().scan(prefix, prefix, [&](std::string_view key, auto) {
+      const Position at =
+          state::position_of_suffix(key.substr(key.size() - state::kVersionSuffixBytes));
+      if (at <= after || at > last) return true;
+      written.insert(at);
+      return up_to < last;  // for the last span, one row answers
+    }));
+  }
+  const auto first = written_->upper_bound(after);
+  return first != written_->end() && *first <= up_to;
+}
+
+Result<bool> HorizonFolds::needs_flush(const FoldPointer& base, Position after, Position start) {
+  if (base == nullptr) return has_rows({}, start);
+  if (base->up_to == start) return false;
+  const schema::RecordType* const folded = type_at(base->up_to);
+  if (folded == nullptr) return false;
+  if (table::drops_values(*folded, type_at(start))) return true;
+  if (base->up_to > after) {
+    // If the commit wrote no rows, no other table makes the versions before it expire.
+    BRAID_ASSIGN(const manifest::CommitMeta meta, history::meta_at(store_.log, start));
+    if (meta.tables.empty()) return true;
+  }
+  return has_rows(base->up_to, start);
+}
+
+Result<HorizonFolds::FoldPointer> HorizonFolds::flush(const FoldPointer& base, Position up_to,
+                                                      const table::FoldOptions& options) const {
+  table::Fold fold{table_, branch_.incarnation, up_to, {}};
+  if (type_at(up_to) == nullptr) return std::make_shared<const table::Fold>(std::move(fold));
+  const auto root = std::make_shared<manifest::Root>(root_);
+  if (base != nullptr) root->layers = root->layers->with(base);
+  manifest::Branch then = branch_;
+  then.catalog = root->catalogs->at(branch_.catalog)->as_of(up_to).position;
+  BRAID_ASSIGN(auto built, table::build_fold(history::image_of(store_, root, then, up_to), table_,
+                                             options, sink_));
+  if (built) return std::make_shared<const table::Fold>(*std::move(built));
+  if (base == nullptr) return Error(ErrorCode::internal, "a table with rows gave no fold");
+  fold.fragments = base->fragments;
+  return std::make_shared<const table::Fold>(std::move(fold));
+}
+
+bool HorizonFolds::has_expired_data(const table::Fold& fold,
+                                    const table::PinnedFragment& file) const {
+  // The version that wrote the file shows all of its rows.
+  const auto span = std::ranges::lower_bound(spans_, file.position, {}, &Span::last);
+  if (span != spans_.end() && span->first < file.position &&
+      file.position.value > branch_.incarnation.value)
+    return false;
+  const schema::RecordType* const written = type_at(file.position);
+  return file.deletes != nullptr ||
+         (written != nullptr && table::drops_values(*written, type_at(fold.up_to)));
+}
+
+Result<HorizonFolds::Replacement> HorizonFolds::rewrite(const table::Fold& fold,
+                                                        const table::PinnedFragment& file) const {
+  constexpr std::uint32_t kRowsBetweenChecks = 4'096;
+  const auto schema = root_.catalogs->at(branch_.catalog)->as_of(fold.up_to).schema();
+  const std::shared_ptr<const schema::RecordType> type(schema, table::type_of(*schema, table_));
+  if (type == nullptr) return Error(ErrorCode::corrupt, "a fold of a dropped table has rows");
+  const bool is_edge = schema->edge_type(table_) != nullptr;
+  BRAID_TRY(store_.fragments.check_whole(*file.pin));  // a copy must not give damage a digest
+  BRAID_ASSIGN(const auto rows, store_.fragments.fragment(*file.pin, type, is_edge));
+  Replacement out;
+  if (file.deletes != nullptr) {
+    BRAID_ASSIGN(const auto deletes, store_.fragments.deletes(file));
+    out.dropped = deletes->ordinals();
+  }
+  BRAID_ASSIGN(const auto target, sink_.begin_fragment(type, is_edge, {.with_stamps = true}));
+  auto dropped = out.dropped.begin();
+  table::FragmentCursor cursor(rows);
+  BRAID_TRY(cursor.seek(""));
+  while (cursor.valid()) {
+    if (cursor.ordinal() % kRowsBetweenChecks == 0) BRAID_TRY(sink_.go_on());
+    if (dropped != out.dropped.end() && *dropped == cursor.ordinal()) {
+      ++dropped;
+    } else {
+      BRAID_ASSIGN(table::FragmentRow row, cursor.row());
+      BRAID_TRY(target->append({std::move(row.row), {}, row.stamp.value_or(file.position), false}));
+    }
+    BRAID_TRY(cursor.next());
+  }
+  BRAID_ASSIGN(table::Pin pin, target->finish());
+  out.file = {fold.up_to, std::make_shared<const table::Pin>(std::move(pin))};
+  return out;
+}
+
+Result<HorizonFolds::FoldPointer> HorizonFolds::with_replacements(const table::Fold& fold) {
+  table::Fold replaced = fold;
+  for (table::PinnedFragment& file : replaced.fragments) {
+    const auto found = replacements_.find(file.pin->object);
+    if (found == replacements_.end()) continue;
+    const table::PinnedFragment old = std::exchange(file, found->second.file);
+    const std::vector<std::uint32_t>& dropped = found->second.dropped;
+    if (old.deletes == nullptr && dropped.empty()) continue;
+    std::vector<std::uint32_t> dead;
+    if (old.deletes != nullptr) {
+      BRAID_ASSIGN(const auto deletes, store_.fragments.deletes(old));
+      dead = deletes->ordinals();
+    }
+    if (!std::ranges::includes(dead, dropped)) {  // T15
+      return Error(ErrorCode::corrupt, "a fold has a row that an earlier fold has deleted")
+          .with("object", old.pin->object);
+    }
+    if (dead.size() == dropped.size()) continue;
+    auto& renumbered = renumbered_[old.deletes->object];
+    if (renumbered == nullptr) {
+      std::vector<std::uint32_t> ordinals;
+      std::ranges::set_difference(dead, dropped, std::back_inserter(ordinals));
+      for (std::uint32_t& ordinal : ordinals) {
+        ordinal -= static_cast<std::uint32_t>(std::ranges::lower_bound(dropped, ordinal) -
+                                              dropped.begin());
+      }
+      BRAID_ASSIGN(table::DeletesPin pin, sink_.put_deletes(*table::DeletionVector::of(ordinals)));
+      renumbered = std::make_shared<const table::DeletesPin>(std::move(pin));
+    }
+    file.deletes = renumbered;
+  }
+  return std::make_shared<const table::Fold>(std::move(replaced));
+}
+
+Result<std::vector<HorizonFolds::Folds>> HorizonFolds::build(const table::FoldOptions& options) {
+  // The folds that kept versions read, ascending, and those at which a span starts.
+  Folds kept;
+  std::set<Position> starts;
+  Position after;
+  for (const Span& span : spans_) {
+    FoldPointer base = layers_.fold_at(span.first);
+    if (!kept.empty() && (base == nullptr || base->up_to < kept.back()->up_to)) base = kept.back();
+    if (span.first != Position{}) {
+      BRAID_ASSIGN(const bool is_needed, needs_flush(base, after, span.first));
+      if (is_needed) {
+        const bool is_old = span.last != table::kNoLimit;
+        BRAID_ASSIGN(base, flush(base, span.first, is_old ? for_old_version(options) : options));
+      }
+    }
+    if (base != nullptr) {
+      starts.insert(base->up_to);
+      if (kept.empty() || kept.back()->up_to < base->up_to) kept.push_back(base);
+    }
+    std::ranges::copy_if(layers_.folds, std::back_inserter(kept), [&](const FoldPointer& fold) {
+      return span.first < fold->up_to && fold->up_to <= span.last;
+    });
+    after = span.last;
+  }
+  // A published fold removes the later ones, so all after the first that changes are published.
+  Folds published;
+  for (const FoldPointer& fold : kept) {
+    bool has_replaced = false;
+    for (const table::PinnedFragment& file : fold->fragments) {
+      if (settled_.insert(file.pin->object).second && has_expired_data(*fold, file)) {
+        BRAID_ASSIGN(Replacement replacement, rewrite(*fold, file));
+        replacements_.emplace(file.pin->object, std::move(replacement));
+      }
+      has_replaced = has_replaced || replacements_.contains(file.pin->object);
+    }
+    if (!has_replaced) {
+      if (!published.empty() || fold != layers_.fold_at(fold->up_to)) published.push_back(fold);
+    } else if (published.empty() || starts.contains(fold->up_to) || fold == kept.back()) {
+      // The others only speed up reads of the past, and are not worth new deletion vectors.
+      BRAID_ASSIGN(published.emplace_back(), with_replacements(*fold));
+    }
+  }
+  return split_into_records(published);
+}
+
+}  // namespace braid::maintenance

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes the next image of the archive: the previous one, merged with the effects of later records.
+// Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "storage/archive/entry_file.h"
+#include "txn/maintenance/truncation.h"
+
+namespace braid::maintenance {
+
+/// The arguments outlive it. ArchivedLog::remove_replaced() deletes its spill files.
+class ImageWriter {
+ public:
+  ImageWriter(const archive::Folder& folder, const archive::Manifest& previous,
+              const TruncationPlan& plan);
+
+  /// A later write to a key replaces an earlier one.
+  Status add(std::vector<state::StateWrite> writes);
+  /// Sets `image` and `keys`.
+  Status finish(archive::Manifest& next);
+
+ private:
+  Status add_key(const state::StateWrite& entry);
+  Status merge_small_key_files();
+  Status spill();
+  /// Call it in key order.
+  Result<bool> is_kept(const state::StateWrite& entry);
+  Result<archive::FileRef> merge();
+
+  const archive::Folder& folder_;
+  const TruncationPlan& plan_;
+  std::vector<archive::FileRef> key_files_;
+  std::unique_ptr<archive::EntryWriter> new_keys_;
+  /// Sorted files, oldest first.
+  std::vector<archive::FileRef> sorted_;
+  std::map<std::string, std::optional<std::string>> buffer_;
+  std::uint64_t buffer_bytes_ = 0;
+  /// The version prefix of the last domain entry whose oldest needed version was seen.
+  std::string settled_;
+};
+
+}  // namespace braid::maintenance

@@ -1,0 +1,405 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/maintenance/maintenance.h"
+
+#include <algorithm>
+#include <span>
+#include <string>
+#include <utility>
+
+#include "base/env/real.h"
+#include "storage/index/index_store.h"
+#include "storage/manifest/hidden_branch.h"
+#include "storage/state/keys.h"
+#include "storage/table/effects.h"
+#include "txn/commit/record.h"
+#include "txn/history/topologies.h"
+#include "txn/maintenance/horizon_folds.h"
+
+namespace braid::maintenance {
+namespace {
+
+// After a fold that failed: the disk may be full for a while.
+constexpr std::int64_t kRetryDelayMs = 10'000;
+
+/// Hands on, until it is told to stop.
+class StoppableFolds final : public table::FoldSink {
+ public:
+  StoppableFolds(fragments::FragmentStore& store, const Ulid& operation,
+                 const std::atomic<bool>& stopped)
+      : files_(store, operation), stopped_(stopped) {}
+
+  Result<std::unique_ptr<table::FragmentTarget>> begin_fragment(
+      const std::shared_ptr<const schema::RecordType>& type, bool is_edge,
+      const table::FragmentOptions& options) override {
+    BRAID_TRY(go_on());
+    return files_.begin_fragment(type, is_edge, options);
+  }
+  Result<table::DeletesPin> put_deletes(const table::DeletionVector& deletes) override {
+    BRAID_TRY(go_on());
+    return files_.put_deletes(deletes);
+  }
+  Status go_on() override {
+    if (!stopped_) return Unit{};
+    return Error(ErrorCode::cancelled, "the graph is being closed");
+  }
+
+ private:
+  fragments::FoldFiles files_;
+  const std::atomic<bool>& stopped_;
+};
+
+// T15: a fold of a fork copies what its parent has; not before the fork has something of its own.
+Result<bool> has_own_changes(const manifest::Root& root, TableId table, BranchIncarnation branch) {
+  BRAID_ASSIGN(const table::LayersAt layers, root.layers->at(table, branch, root.position));
+  if (!layers.pinned.empty()) return true;
+  if (layers.fold != nullptr) return true;  // the builder sees what is to be gained
+  bool found = false;
+  const std::string prefix = state::row_prefix(table, branch);
+  BRAID_TRY(root.view().scan(prefix, prefix, [&](std::string_view, std::string_view) {
+    found = true;
+    return false;
+  }));
+  return found;
+}
+
+// Of a delta row and its entry.
+std::uint64_t row_bytes(std::string_view key, std::string_view value) {
+  const auto place = table::decode_row_value(value);
+  return key.size() + (place && *place ? (*place)->size_bytes : 0);
+}
+
+// Whoever holds the root itself keeps all files of that time from a cleanup, also for the moment
+// that copying takes.
+manifest::Root copy_of_root(Maintenance& maintenance, const manifest::RootHolder& roots) {
+  manifest::Root copy;
+  maintenance.while_paused([&] { copy = *roots.get(); });
+  return copy;
+}
+
+// A background flush does not rebuild larger topologies, so that it keeps up with the commits.
+constexpr std::uint64_t kFlushTopologyEdgesMax = std::uint64_t{8} << 20;
+
+fragments::FragmentStore::TopologyOptions topology_options(const write::Writer& writer) {
+  return {[&writer] { return writer.check_open(); }, env::memory_bytes() / 4};
+}
+
+void backfill_indexes(const history::Store& store) {
+  const auto root = store.roots.get();
+  std::vector<table::Image> heads;
+  for (const manifest::Branch* const branch : root->branches.list())
+    heads.push_back(history::image_of(store, root, *branch));
+  store.fragments.indexes().backfill(heads);
+}
+
+}  // namespace
+
+Maintenance::Maintenance(const Parts& parts, const MaintenanceOptions& options)
+    : parts_(parts), options_(options) {
+  if (parts_.checkpoints) {
+    plan_checkpoint_after(
+        std::max((*parts_.checkpoints)->last_attempt(), options_.shared_checkpoint));
+  }
+  job_ = parts_.writer.env().workers.start("maintenance", [this] { return step(); });
+  if (options_.in_background) job_->wake();
+}
+
+Maintenance::~Maintenance() { stop(); }
+
+void Maintenance::stop() {
+  stopped_ = true;
+  job_->stop();
+  const env::Lock lock(mutex_);  // a caller's work ends before the graph has another owner
+}
+
+Status Maintenance::check_running() const {
+  return stopped_ ? Status(Error(ErrorCode::unavailable, "the graph is closed")) : Unit{};
+}
+
+void Maintenance::while_paused(const std::function<void()>& work) {
+  const env::Lock lock(mutex_);
+  work();
+}
+
+// ---- folds --------------------------------------------------------------------------------------
+
+Status Maintenance::publish(const table::Fold& fold, const manifest::Root& root) {
+  commit::LayersRequest request;
+  request.based_on.push_back(
+      commit::LayersRequest::basis_of(*root.layers, fold.table, fold.branch));  // G6
+  request.change.folds.push_back(std::make_shared<const table::Fold>(fold));
+  return parts_.sequencer.publish_layers(std::move(request));
+}
+
+Result<std::optional<Maintenance::Folded>> Maintenance::fold(const Table& table,
+                                                             const table::FoldOptions& options) {
+  const auto root = parts_.roots.get();
+  const manifest::Branch* branch = root->branch(table.second);
+  if (branch == nullptr || !branch->head ||
+      table::type_of(root->catalogs->schema_at(branch->catalog), table.first) == nullptr)
+    return std::optional<Folded>();
+  BRAID_ASSIGN(const bool has_own, has_own_changes(*root, table.first, table.second));
+  if (!has_own) return std::optional<Folded>();
+  fragments::FragmentStore& fragments = parts_.writer.fragments();
+  env::Env& env = parts_.writer.env();
+  fragments::FragmentStore::Operation operation(fragments, env::make_ulid(env.clock, env.random));
+  StoppableFolds sink(fragments, operation.id(), stopped_);
+  // As of the head, which readers of the past name, and not of what came after it elsewhere.
+  const table::Image image =
+      history::image_of(parts_.writer.store(), root, *branch, branch->head->position);
+  auto built = table::build_fold(image, table.first, options, sink);
+  if (built && !*built) return std::optional<Folded>();
+  Status published = built ? publish(**built, *root) : Status(built.error());
+  if (!published) {
+    const ErrorCode code = published.error().code();
+    if (code == ErrorCode::outcome_unknown) {
+      operation.keep();
+    } else {
+      fragments.discard(operation.id());
+    }
+    // Nobody else folds: an earlier fold, of unknown outcome, has turned out to be there.
+    if (code == ErrorCode::read_set_changed) return std::optional<Folded>();
+    if (parts_.roots.get()->branch(table.second) == nullptr) return std::optional<Folded>();
+    return std::move(published).error();
+  }
+  BRAID_ASSIGN(const table::LayersAt before,
+               root->layers->at(table.first, table.second, root->position));
+  const std::size_t in_fold = before.fold == nullptr ? 0 : before.fold->fragments.size();
+  return std::optional(Folded{before.pinned.size() + in_fold, (*built)->fragments.size()});
+}
+
+Result<bool> Maintenance::fold_at_horizon(const Table& table, const KeptVersions& kept) {
+  const auto root = parts_.roots.get();
+  const auto branch = manifest::branch_or_ancestor(root->branches, table.second);
+  const std::vector<Span>& spans = kept.at(table.second);
+  if (!branch || spans.empty()) return false;
+  const bool was_cut_short = branch->name.empty() &&
+                             spans.back().last > manifest::readers_of(root->branches)[table.second];
+  if (was_cut_short) return false;  // a branch was deleted meanwhile
+  fragments::FragmentStore& fragments = parts_.writer.fragments();
+  const env::Env& env = parts_.writer.env();
+  fragments::FragmentStore::Operation operation(fragments, env::make_ulid(env.clock, env.random));
+  StoppableFolds sink(fragments, operation.id(), stopped_);
+  const auto records = HorizonFolds(parts_.writer.store(), *root, *branch, table.first, kept, sink)
+                           .build(options_.fold);
+  if (records && records->empty()) return false;
+  Status published = records ? Status(Unit{}) : Status(records.error());
+  std::size_t count = 0;
+  for (auto layers = root->layers; published && count < records->size();) {
+    const auto basis = commit::LayersRequest::basis_of(*layers, table.first, table.second);
+    published = parts_.sequencer.publish_layers({{(*records)[count], {}}, {basis}, true});
+    if (published) ++count;
+    layers = parts_.roots.get()->layers;
+  }
+  if (published) return true;
+  if (published.error().code() == ErrorCode::outcome_unknown) {
+    operation.keep();
+  } else if (count == 0) {  // otherwise a sweep deletes the files that no record names
+    fragments.discard(operation.id());
+  }
+  if (published.error().code() == ErrorCode::read_set_changed) return count > 0;
+  return published.error();
+}
+
+Status Maintenance::fold_at_horizons(const KeptVersions& kept) {
+  const manifest::Root root = *parts_.roots.get();
+  for (const auto& [incarnation, spans] : kept) {  // ancestors first
+    const auto branch = manifest::branch_or_ancestor(root.branches, incarnation);
+    if (!branch) continue;
+    std::set<TableId> tables;  // including dropped ones
+    for (const auto* version = root.catalogs->at(branch->catalog).get(); version != nullptr;
+         version = version->previous.get()) {
+      for (const auto& type : version->catalog->schema().node_types()) tables.insert(type.id);
+      for (const auto& type : version->catalog->schema().edge_types()) tables.insert(type.id);
+    }
+    bool has_folded = false;
+    for (const TableId table : tables) {
+      if (yields()) return Unit{};
+      BRAID_ASSIGN(const bool is_folded, fold_at_horizon({table, incarnation}, kept));
+      has_folded = has_folded || is_folded;
+    }
+    if (has_folded && !branch->name.empty())
+      history::store_topologies(parts_.writer.store(), branch->name,
+                                topology_options(parts_.writer));
+  }
+  return Unit{};
+}
+
+Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
+  const env::Lock lock(mutex_);
+  BRAID_TRY(check_running());
+  if (options.checkpoint && !parts_.checkpoints) return parts_.checkpoints.error();
+  table::FoldOptions fold_options = options_.fold;
+  fold_options.compact_all = options.compact_all;
+  OptimizeReport report;
+  auto loan = parts_.writer.borrow_space();
+  const bool is_low = loan != nullptr;
+  std::map<Table, std::uint64_t> metered;
+  {
+    const env::Lock metering(meter_mutex_);
+    metered = delta_bytes_;
+  }
+  const auto root = parts_.roots.get();
+  for (const manifest::Branch* const branch : root->branches.list()) {
+    if (manifest::is_hidden(branch->name)) continue;
+    const schema::Schema& schema = root->catalogs->schema_at(branch->catalog);
+    std::vector<TableId> tables;
+    for (const auto& type : schema.node_types()) tables.push_back(type.id);
+    for (const auto& type : schema.edge_types()) tables.push_back(type.id);
+    for (const TableId table : tables) {
+      BRAID_ASSIGN(const auto folded,
+                   fold_within_space({table, branch->incarnation}, fold_options, is_low));
+      if (!folded) continue;
+      report.tables_folded += 1;
+      report.fragments_before += folded->fragments_before;
+      report.fragments_after += folded->fragments_after;
+    }
+    if (is_low) continue;
+    auto topologies = topology_options(parts_.writer);
+    topologies.repairs = true;
+    history::store_topologies(parts_.writer.store(), branch->name, topologies);
+  }
+  history::prune_topologies(parts_.writer.store());
+  forget_metered(metered);
+  loan.reset();  // indexes and checkpoints free nothing
+  backfill_indexes(parts_.writer.store());
+  if (options.checkpoint) {
+    BRAID_TRY(parts_.applier.drain());
+    BRAID_ASSIGN(report.checkpoint, checkpoint());
+  }
+  return report;
+}
+
+Result<Position> Maintenance::checkpoint() {
+  BRAID_ASSIGN(const recovery::Checkpoints* const checkpoints, parts_.checkpoints);
+  // Also if this one fails: a disk that has no room for it is not filled again and again.
+  plan_checkpoint_after(parts_.roots.get()->position.next());
+  return checkpoints->make(parts_.state, [this](const commit::Checkpoint& made) {
+    return parts_.sequencer.record_checkpoint(made);
+  });
+}
+
+void Maintenance::plan_checkpoint_after(Position last) {
+  checkpoint_at_ =
+      last.value + std::max(options_.checkpoint_records, last.value / options_.checkpoint_divisor);
+}
+
+bool Maintenance::is_checkpoint_due() const {
+  return parts_.state.applied().position.value >= checkpoint_at_;
+}
+
+// ---- in the background --------------------------------------------------------------------------
+
+void Maintenance::note_applied(const std::vector<state::StateWrite>& writes) {
+  if (!options_.in_background) return;
+  bool is_urgent = is_checkpoint_due();
+  {
+    const env::Lock lock(meter_mutex_);
+    for (const state::StateWrite& write : writes) {
+      const auto table = state::table_of_row_key(write.key);
+      if (!table || !write.value) continue;
+      std::uint64_t& bytes = delta_bytes_[*table];
+      bytes += row_bytes(write.key, *write.value);
+      is_urgent = is_urgent || bytes >= options_.fold_bytes;
+    }
+    for (const state::StateWrite& write : writes) {
+      is_urgent = is_urgent || write.key.front() == static_cast<char>(state::KeyFamily::pin);
+    }
+  }
+  if (is_urgent) job_->wake();
+}
+
+void Maintenance::survey() {
+  const manifest::Root root = copy_of_root(*this, parts_.roots);
+  const auto& tables = root.layers->tables();
+  std::map<Table, std::uint64_t> bytes;
+  const std::string rows(1, static_cast<char>(state::KeyFamily::row));
+  const auto meter = [&](std::string_view key, std::string_view value) {
+    const auto table = state::table_of_row_key(key);
+    const auto versions = state::version_prefix_of(key);
+    if (!table || !versions) return false;
+    const auto layers = tables.find(*table);
+    const bool has_fold = layers != tables.end() && !layers->second->folds.empty();
+    const Position folded = has_fold ? layers->second->folds.back()->up_to : Position{};
+    if (state::position_of_suffix(key.substr(versions->size())) > folded) {
+      bytes[*table] += row_bytes(key, value);
+    }
+    return !stopped_;
+  };
+  // What cannot be read now is not metered: it is folded when more comes, or when asked.
+  static_cast<void>(root.state->scan_uncached(rows, rows, meter).ok());
+  const env::Lock lock(meter_mutex_);
+  for (const auto& [table, size] : bytes) delta_bytes_[table] += size;
+}
+
+std::optional<Maintenance::Table> Maintenance::most_urgent() {
+  const std::int64_t now_ns = parts_.writer.env().clock.steady_ns();
+  std::erase_if(not_before_ns_, [&](const auto& table) { return table.second <= now_ns; });
+  const manifest::Root root = copy_of_root(*this, parts_.roots);
+  for (const auto& [key, layers] : root.layers->tables()) {
+    if (not_before_ns_.contains(key) || root.branch(key.second) == nullptr) continue;
+    const Position folded = layers->folds.empty() ? Position{} : layers->folds.back()->up_to;
+    const auto unfolded =
+        std::find_if(layers->pinned.begin(), layers->pinned.end(),
+                     [&](const auto& pinned) { return pinned.position > folded; });
+    const std::span<const table::PinnedFragment> pinned(unfolded, layers->pinned.end());
+    if (pinned.size() >= options_.fold_fragments_apart) return key;
+    if (pinned.size() < options_.fold_fragments) continue;
+    if (table::overlap_of(pinned) >= options_.fold_fragments) return key;
+  }
+  const env::Lock lock(meter_mutex_);
+  std::erase_if(delta_bytes_,
+                [&](const auto& metered) { return root.branch(metered.first.second) == nullptr; });
+  std::optional<Table> most;
+  std::uint64_t most_bytes = 0;
+  for (const auto& [table, bytes] : delta_bytes_) {
+    if (bytes < options_.fold_bytes || bytes <= most_bytes || not_before_ns_.contains(table)) {
+      continue;
+    }
+    most = table;
+    most_bytes = bytes;
+  }
+  return most;
+}
+
+env::NextStep Maintenance::step() {
+  if (stopped_ || !options_.in_background) return env::NextStep::when_woken();
+  if (is_checkpoint_due() && parts_.writer.check_writable()) {
+    const env::Lock lock(mutex_);
+    if (is_checkpoint_due()) static_cast<void>(checkpoint().ok());  // R4: nothing depends on it
+  }
+  if (!std::exchange(surveyed_, true)) survey();
+  const auto table = most_urgent();
+  if (!table) {
+    return not_before_ns_.empty() ? env::NextStep::when_woken()
+                                  : env::NextStep::after_ms(kRetryDelayMs);
+  }
+  // Where the log would refuse the fold, its files would be written in vain, time after time.
+  if (!parts_.writer.check_writable()) return env::NextStep::after_ms(kRetryDelayMs);
+  std::uint64_t counted = 0;
+  {
+    const env::Lock lock(meter_mutex_);
+    counted = delta_bytes_[*table];
+  }
+  const env::Lock lock(mutex_);
+  const auto folded = fold(*table, options_.fold);
+  if (folded) forget_metered({{*table, counted}});
+  // One that cannot be folded, or need not be, keeps no other one from it.
+  if (!folded || !*folded) {
+    not_before_ns_[*table] = parts_.writer.env().clock.steady_ns() + kRetryDelayMs * 1'000'000;
+  } else if (const auto root = parts_.roots.get(); root->branch(table->second) != nullptr) {
+    auto topologies = topology_options(parts_.writer);
+    topologies.edges_max = kFlushTopologyEdgesMax;
+    history::store_topologies(parts_.writer.store(), root->branch(table->second)->name, topologies);
+  }
+  return env::NextStep::now();
+}
+
+void Maintenance::forget_metered(const std::map<Table, std::uint64_t>& folded) {
+  const env::Lock lock(meter_mutex_);
+  for (const auto& [table, bytes] : folded) {
+    std::uint64_t& metered = delta_bytes_[table];
+    metered -= std::min(bytes, metered);
+  }
+}
+
+}  // namespace braid::maintenance

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps a graph compact: folds delta rows into fragments and merges small or sparse fragments, in
+// the background or when asked (`optimize`); gives up history and removes what nobody can read any
+// more (`cleanup`); has checkpoints made. Content never changes (docs/decisions/0010).
+//
+// Invariants
+//   G6  A fold is published only if no other changed the table's layers since it was worked out.
+//   G7  A floor or gap ends only at a fold that every held root knows, and covers no version that
+//       they, living forks, the asked-for retention and, unless the disk stays full, confirmed
+//       writes with whole records may read. The fold's files are, byte for byte, what was written:
+//       what they were made from goes.
+//   G8  An entry of the state is erased only if a durable record has put it below a floor or in a
+//       gap, or has deleted its branch and nobody was forked from it later (C12).
+//   G17 A version of a domain entry is erased only if every held root sees a later one; a
+//       tombstone only after all earlier versions.
+// Threads: any, for every public function; one piece of work at a time.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "base/env/env.h"
+#include "base/env/mutex.h"
+#include "braid/graph_types.h"
+#include "storage/fragments/fragment_store.h"
+#include "storage/manifest/root.h"
+#include "storage/table/fold_builder.h"
+#include "txn/commit/sequencer.h"
+#include "txn/commit/state_applier.h"
+#include "txn/maintenance/kept_versions.h"
+#include "txn/recovery/checkpoints.h"
+#include "txn/write/writer.h"
+
+namespace braid::maintenance {
+
+struct MaintenanceOptions {
+  /// Folds without being asked.
+  bool in_background = true;
+  /// Bytes of a table's delta rows at which it is folded; of the fragments pinned since its last
+  /// fold, how many that may have the same id, and how many in all: a large load makes many that
+  /// are apart, of which a look-up asks one.
+  std::uint64_t fold_bytes = std::uint64_t{32} << 20;
+  std::size_t fold_fragments = 16;
+  std::size_t fold_fragments_apart = 256;
+  table::FoldOptions fold = {};
+  /// TruncationPlan::file_bytes; a quarter of its `sort_bytes`.
+  std::uint64_t archive_file_bytes = std::uint64_t{16} << 20;
+  /// A checkpoint is due so many records after the last one, or half as many as that one covers:
+  /// each copies the whole state, and all together cost no more than a few times the last.
+  std::uint64_t checkpoint_records = 500'000;
+  /// The 2 of "half as many" above.
+  std::uint64_t checkpoint_divisor = 2;
+  /// The newest checkpoint in shared storage, which this handle may not have a copy of.
+  Position shared_checkpoint = {};
+};
+
+class Sweeper;
+
+/// Asked between the steps of a cleanup. If true, the cleanup returns what it has done so far.
+/// Once true, it must stay true.
+using ShouldYield = std::function<bool()>;
+
+class Maintenance {
+ public:
+  /// What it works on outlives it.
+  struct Parts {
+    const write::Writer& writer;
+    const manifest::RootHolder& roots;
+    commit::Sequencer& sequencer;
+    commit::StateApplier& applier;
+    state::State& state;
+    log::CommitLog& log;
+    /// Or why this state can have none.
+    Result<const recovery::Checkpoints*> checkpoints;
+    /// The oldest root that another handle holds. Call show_what_went() first.
+    std::function<Result<std::optional<Position>>()> oldest_reader;
+    std::shared_ptr<Sweeper> sweeper;
+  };
+
+  Maintenance(const Parts& parts, const MaintenanceOptions& options);
+  ~Maintenance();
+
+  /// Folds every table of every branch that gains by it.
+  Result<OptimizeReport> optimize(const OptimizeOptions& options) BRAID_EXCLUDES(mutex_);
+  /// Decides which versions the options keep. No merge may run meanwhile, and no job may be
+  /// submitted or resumed until the cleanup ends.
+  Result<RetentionPlan> plan_cleanup(const CleanupOptions& options) const;
+  /// What the plan keeps stays readable, as does everything that readers hold.
+  Result<CleanupReport> cleanup(const CleanupOptions& options, const RetentionPlan& plan,
+                                const ShouldYield& should_yield = {}) BRAID_EXCLUDES(mutex_);
+  /// Runs `work` while nothing is folded or cleaned.
+  void while_paused(const std::function<void()>& work) BRAID_EXCLUDES(mutex_);
+
+  /// Told of what the state has applied, in order. Threads: one.
+  void note_applied(const std::vector<state::StateWrite>& writes) BRAID_EXCLUDES(meter_mutex_);
+  /// Ends a fold that is under way, which is discarded, and waits for other work. Whoever comes
+  /// later hears `unavailable`.
+  void stop() BRAID_EXCLUDES(mutex_);
+
+ private:
+  using Table = std::pair<TableId, BranchIncarnation>;
+
+  /// What the folding of a table came to.
+  struct Folded {
+    std::size_t fragments_before = 0;
+    std::size_t fragments_after = 0;
+  };
+  /// nullopt: nothing is gained.
+  Result<std::optional<Folded>> fold(const Table& table, const table::FoldOptions& options)
+      BRAID_REQUIRES(mutex_);
+  /// Only flushes, if the disk `is_low` on space or the compaction does not fit.
+  Result<std::optional<Folded>> fold_within_space(const Table& table,
+                                                  const table::FoldOptions& options, bool is_low)
+      BRAID_REQUIRES(mutex_);
+  /// Rewrites the files that have deleted rows, and deletes each before it writes the next.
+  Status compact_file_by_file(CleanupReport& report) BRAID_REQUIRES(mutex_);
+  Status publish(const table::Fold& fold, const manifest::Root& root) BRAID_REQUIRES(mutex_);
+
+  /// Publishes the folds that let all other versions expire (horizon_folds.h).
+  Status fold_at_horizons(const KeptVersions& kept) BRAID_REQUIRES(mutex_);
+  /// Returns whether it published any.
+  Result<bool> fold_at_horizon(const Table& table, const KeptVersions& kept) BRAID_REQUIRES(mutex_);
+  Status prepare_floors() BRAID_REQUIRES(mutex_);
+  /// Gives short reads and writes a moment to release the roots from before this call.
+  void let_readers_finish();
+  /// Moves the log into the archive. No record after `whole_after` is reduced.
+  Status truncate_log(const CleanupOptions& options, Position whole_after, CleanupReport& report)
+      BRAID_REQUIRES(mutex_);
+  Status remove_truncated(CleanupReport& report) BRAID_REQUIRES(mutex_);
+  /// Truncates the log, and removes the remaining expired data from the state store's files.
+  Status purge(const CleanupOptions& options, CleanupReport& report) BRAID_REQUIRES(mutex_);
+
+  /// Whether the history stays that confirmed writes need to be published.
+  enum class Confirmed : std::uint8_t { kKept, kGivenUp };
+  /// What the plan, the readers and the bulk writes keep.
+  Result<KeptVersions> kept_now(const std::vector<std::shared_ptr<const manifest::Root>>& held,
+                                Confirmed confirmed) BRAID_REQUIRES(mutex_);
+  /// The floors and gaps that cover the other versions, as far as folds allow (G7).
+  Result<std::vector<table::Floor>> floors_to_raise(Confirmed confirmed) BRAID_REQUIRES(mutex_);
+  /// The last position of the branch's history that retention lets go, 0: none.
+  Result<Position> horizon_of(const manifest::Branch& branch, const CleanupOptions& options) const;
+  /// `corrupt` {file} unless all files of the folds at these floors are what was written (G7).
+  /// If it yields, it drops the floors that it has not checked.
+  Status check_folds(std::vector<table::Floor>& floors) BRAID_REQUIRES(mutex_);
+  Status raise(std::vector<table::Floor> floors) BRAID_REQUIRES(mutex_);
+  /// Both; how many tables it was.
+  Result<std::uint64_t> raise_floors(Confirmed confirmed) BRAID_REQUIRES(mutex_);
+  /// Raises floors and removes the files below them.
+  Status give_history_up(Confirmed confirmed, CleanupReport& report) BRAID_REQUIRES(mutex_);
+  /// Whoever opens the graph to read from here on knows the floors, and which branches are gone.
+  Status show_what_went();
+  /// Removes the files that nobody can reach.
+  Status sweep(CleanupReport& report) BRAID_REQUIRES(mutex_);
+  /// Of all tables, but for what somebody reads still.
+  Result<std::uint64_t> erase_below_floors() BRAID_REQUIRES(mutex_);
+  /// Erases what the state has of a table in these gaps (G8); returns how many entries.
+  Result<std::uint64_t> erase_below(const Table& table, const std::vector<table::Gap>& gaps)
+      BRAID_REQUIRES(mutex_);
+  /// `keeps_newest`: but for the newest version of each key in each gap.
+  Result<std::uint64_t> erase_versions(const std::string& prefix,
+                                       const std::vector<table::Gap>& gaps, bool keeps_newest)
+      BRAID_REQUIRES(mutex_);
+  /// Erases what the state has of deleted branches beyond what others were forked from.
+  Result<std::uint64_t> erase_deleted_branches() BRAID_REQUIRES(mutex_);
+  /// Erases the versions of domain entries that no snapshot reads (G17).
+  Result<std::uint64_t> erase_domain_history() BRAID_REQUIRES(mutex_);
+  /// Asked about each entry, in order: its version prefix, its position and its value.
+  using IsDoomed =
+      std::function<bool(std::string_view versions, Position position, std::string_view value)>;
+  Result<std::uint64_t> erase_if(const std::string& prefix, const IsDoomed& is_doomed)
+      BRAID_REQUIRES(mutex_);
+
+  bool yields() const BRAID_REQUIRES(mutex_) { return should_yield_ && should_yield_(); }
+  /// After stop() the state may be gone.
+  Status check_running() const BRAID_REQUIRES(mutex_);
+  /// Returns the position of its record.
+  Result<Position> checkpoint() BRAID_REQUIRES(mutex_);
+  void plan_checkpoint_after(Position last);
+  bool is_checkpoint_due() const;
+
+  env::NextStep step() BRAID_EXCLUDES(mutex_);
+  /// Meters what the state had when the graph was opened.
+  void survey() BRAID_EXCLUDES(meter_mutex_);
+  std::optional<Table> most_urgent() BRAID_EXCLUDES(meter_mutex_);
+  /// So many metered bytes of each table are folded.
+  void forget_metered(const std::map<Table, std::uint64_t>& folded) BRAID_EXCLUDES(meter_mutex_);
+
+  Parts parts_;
+  const MaintenanceOptions options_;
+  env::Mutex mutex_;
+  /// Of the cleanup that is running.
+  RetentionPlan plan_ BRAID_GUARDED_BY(mutex_);
+  ShouldYield should_yield_ BRAID_GUARDED_BY(mutex_);
+  std::atomic<bool> stopped_{false};
+  /// The position of the state from which on a checkpoint is due.
+  std::atomic<std::uint64_t> checkpoint_at_{UINT64_MAX};
+  env::Mutex meter_mutex_;
+  // The job's alone.
+  bool surveyed_ = false;
+  /// Tables whose fold failed, or gained nothing: they wait, and the others do not wait for them.
+  std::map<Table, std::int64_t> not_before_ns_;
+  /// About how many bytes of delta rows came since the last fold.
+  std::map<Table, std::uint64_t> delta_bytes_ BRAID_GUARDED_BY(meter_mutex_);
+  std::unique_ptr<env::Job> job_;
+};
+
+}  // namespace braid::maintenance

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/maintenance/record_reducer.h"
+
+#include <algorithm>
+#include <optional>
+
+#include <fmt/format.h>
+
+#include "txn/domain/outbox/consumer.h"
+#include "txn/history/history.h"
+#include "txn/history/stored_totals.h"
+#include "txn/maintenance/kept_versions.h"
+
+namespace braid::maintenance {
+namespace {
+
+using state::SectionTag;
+
+/// Sorts after every id, which is UTF-8.
+constexpr std::string_view kAfterAllIds = "\xff";
+
+void reduce_to(std::optional<std::string> body, log::Section& section, Reduction& out) {
+  section.reduced = true;
+  section.erased = !body;
+  section.replaced = body.has_value();
+  section.body = std::move(body).value_or("");
+  section.salt = {};
+  out.is_changed = true;
+}
+
+bool may_hold_data(const DomainResult& result) {
+  return std::ranges::any_of(result.values.values, [](const Value& value) {
+    return value.as<std::string>() != nullptr || value.as<Blob>() != nullptr ||
+           value.as<Value::List>() != nullptr || value.as<Value::Object>() != nullptr;
+  });
+}
+
+/// The commit that made the oldest of the domain's last `count` versions; 0 if it has fewer.
+Result<Position> oldest_kept_version(const history::Store& store, const std::string& domain,
+                                     Position at, std::uint64_t count) {
+  for (; count > 1 && at != Position{}; --count) {
+    BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, at));
+    if (!read.commit.transaction) return commit::does_not_follow(at, "domain");
+    const auto& sections = read.commit.transaction->sections;
+    const auto section = std::ranges::find(sections, domain, &commit::DomainSection::domain);
+    if (section == sections.end()) return commit::does_not_follow(at, "domain");
+    at = section->previous;
+  }
+  return at;
+}
+
+}  // namespace
+
+void Retention::keep(const commit::Heads& heads, Position position) {
+  up_to = views.empty() ? position : std::min(up_to, position);
+  for (const manifest::Intent& intent : heads.intents->all()) confirmed.insert(intent.confirmed);
+  View view{heads.layers, manifest::readers_of(heads.branches)};
+  if (!views.empty() && views.back().layers == view.layers && views.back().readers == view.readers)
+    return;
+  for (const auto& [branch, gaps] : expired_versions(*heads.layers)) {
+    for (const table::Gap& gap : gaps) view.starts.emplace(branch, gap.until);
+  }
+  for (const table::PinnedFragment& fragment : heads.layers->all())
+    objects.insert(fragment.pin->object);
+  views.push_back(std::move(view));
+}
+
+Status Retention::expire_domains(const write::Writer& writer, const manifest::Root& root,
+                                 const CleanupOptions& options) {
+  const history::Store& store = writer.store();
+  now_ms = store.log.now_ms();
+  BRAID_ASSIGN(effects_up_to, writer.last_older_than(options.older_than_ms.value_or(0)));
+  BRAID_ASSIGN(receipts_up_to, writer.last_older_than(commit::kKeyValidMs));
+  std::vector<std::string> keys;
+  const std::string prefix = state::domain_head_prefix();
+  BRAID_TRY(root.view().scan(prefix, prefix, [&](std::string_view key, std::string_view) {
+    keys.emplace_back(key);
+    return true;
+  }));
+  for (const std::string& key : keys) {
+    BRAID_ASSIGN(const std::string name, state::decode_domain_head_key(key));
+    commit::DomainHead& limit = domains[name];
+    BRAID_ASSIGN(limit, commit::domain_head(root.view(), name));
+    BRAID_ASSIGN(limit.position, oldest_kept_version(store, name, limit.position,
+                                                     options.keep_commits.value_or(1)));
+  }
+  const commit::DomainView consumers(root.view(), outbox::kDomain, root.position);
+  BRAID_ASSIGN(const auto names, consumers.scopes());
+  for (const std::string& name : names) {
+    BRAID_ASSIGN(const domain::Consumer consumer, domain::get_consumer(consumers, name));
+    Sequence& limit = domains[consumer.stream.domain].sequence;
+    limit = std::min(limit, consumer.cursor);
+  }
+  return Unit{};
+}
+
+bool RecordReducer::needs_rows(const manifest::CommitMeta& meta, Position position) const {
+  if (position > retention_.up_to) return true;
+  return std::ranges::any_of(retention_.views, [&](const Retention::View& view) {
+    const auto reader = view.readers.find(meta.branch);
+    if (reader == view.readers.end() || position > reader->second) return false;
+    for (const manifest::TableCounts& counts : meta.tables) {
+      if (!view.layers->of(counts.table, meta.branch).expiry_of(position)) return true;
+    }
+    // A retained commit can still be shown.
+    return view.starts.contains({meta.branch, position});
+  });
+}
+
+Status RecordReducer::reduce_rows(log::Record& record, const manifest::CommitMeta& meta,
+                                  Reduction& out) const {
+  const bool is_staged = record.section(state::number_of(SectionTag::pins)) != nullptr;
+  for (log::Section& section : record.sections) {
+    const bool has_rows = section.tag == state::number_of(SectionTag::changes) && !is_staged;
+    const bool has_endpoints = section.tag == state::number_of(SectionTag::moved_edges);
+    if (section.reduced || meta.tables.empty() || (!has_rows && !has_endpoints)) continue;
+    if (needs_rows(meta, record.position)) {
+      std::string& reason = out.holds.emplace_back(fmt::format("rows {}", meta.branch.value));
+      for (const manifest::TableCounts& counts : meta.tables) {
+        // The commits on each side of a gap expire independently.
+        const auto& gaps = root_.layers->of(counts.table, meta.branch).gaps;
+        const auto next = std::ranges::lower_bound(gaps, record.position, {}, &table::Gap::after);
+        reason += fmt::format(" {}/{}", counts.table.value, next - gaps.begin());
+      }
+    } else if (has_rows && root_.catalogs->schema_at(meta.catalog).is_schemaless()) {
+      BRAID_ASSIGN(commit::CommitRecord decoded, commit::decode_commit(record, store_.graph));
+      const CommitInfo info = history::to_info(store_, root_, {record, std::move(decoded)});
+      reduce_to(history::encode_totals(info.changes), section, out);
+    } else {
+      reduce_to(std::nullopt, section, out);
+    }
+  }
+  return Unit{};
+}
+
+Status RecordReducer::reduce_pins(Position position, log::Section& section, Reduction& out) const {
+  BRAID_ASSIGN(std::vector<table::Pin> pins, table::decode_pins(section.body));
+  bool is_changed = false;
+  for (table::Pin& pin : pins) {
+    if (pin.summary.last_id == kAfterAllIds) continue;
+    if (position > retention_.up_to || retention_.objects.contains(pin.object)) {
+      out.holds.push_back(pin.object);
+      continue;
+    }
+    pin.summary.first_id.clear();
+    pin.summary.last_id = kAfterAllIds;
+    is_changed = true;
+  }
+  if (is_changed) reduce_to(table::encode_pins(pins), section, out);
+  return Unit{};
+}
+
+Status RecordReducer::reduce_effects(const log::Record& record, log::Section& section,
+                                     Reduction& out) const {
+  BRAID_ASSIGN(commit::DomainSection effects, commit::decode_domain_section(section.body));
+  // The manifest of a cross-modal transaction has only counts and a digest.
+  if (!effects.has_effect() || effects.domain == "cross_modal") return Unit{};
+  const auto limit = retention_.domains.find(effects.domain);
+  if (limit == retention_.domains.end() ||
+      record.position > std::min(retention_.up_to, limit->second.position) ||
+      effects.sequence > limit->second.sequence || record.position > retention_.effects_up_to) {
+    out.holds.push_back("effects " + effects.domain);
+    return Unit{};
+  }
+  for (commit::DomainEffect& operation : effects.operations) {
+    if (operation.effect) operation.effect = Value::Object{};
+  }
+  reduce_to(commit::encode(effects), section, out);
+  return Unit{};
+}
+
+Status RecordReducer::reduce_receipt(Position position, log::Section& section,
+                                     Reduction& out) const {
+  BRAID_ASSIGN(commit::StoredReceipt receipt, commit::decode_receipt(section.body));
+  if (std::ranges::none_of(receipt.results, may_hold_data)) return Unit{};
+  if (position > std::min(retention_.up_to, retention_.receipts_up_to) ||
+      receipt.key_valid_until_ms >= retention_.now_ms) {
+    out.holds.emplace_back("receipt");
+    return Unit{};
+  }
+  for (DomainResult& result : receipt.results) result.values = {};
+  reduce_to(commit::encode(receipt), section, out);
+  return Unit{};
+}
+
+Result<Reduction> RecordReducer::reduce(log::Record& record) const {
+  Reduction out;
+  const Position position = record.position;
+  if (const std::string* const bound = record.section(state::number_of(SectionTag::bound))) {
+    BRAID_ASSIGN(const manifest::CommitMeta meta, manifest::decode_commit_meta(*bound));
+    BRAID_TRY(reduce_rows(record, meta, out));
+  }
+  const bool confirms = record.type == state::number_of(state::RecordType::intent_confirmed);
+  for (log::Section& section : record.sections) {
+    const auto tag = static_cast<SectionTag>(section.tag);
+    if (section.erased) continue;
+    if (tag == SectionTag::folds || tag == SectionTag::archive ||
+        (confirms && tag != SectionTag::intent)) {
+      if (position > retention_.up_to || retention_.confirmed.contains(position)) {
+        out.holds.push_back(confirms ? fmt::format("intent {}", position.value) : "replay");
+      } else {
+        reduce_to(std::nullopt, section, out);
+      }
+    } else if (tag == SectionTag::pins) {
+      BRAID_TRY(reduce_pins(position, section, out));
+    } else if (tag == SectionTag::domain && !section.reduced) {
+      BRAID_TRY(reduce_effects(record, section, out));
+    } else if (tag == SectionTag::receipt) {
+      BRAID_TRY(reduce_receipt(position, section, out));
+    }
+  }
+  return out;
+}
+
+}  // namespace braid::maintenance

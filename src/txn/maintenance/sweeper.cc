@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/maintenance/sweeper.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "base/util/coding.h"
+#include "base/util/hash.h"
+#include "storage/fragments/chunk_store.h"
+#include "txn/domain/blob/blob_domain.h"
+
+namespace braid::maintenance {
+namespace {
+
+constexpr std::uint64_t kPendingDeletesBytesMax = std::uint64_t{256} << 20;
+constexpr std::size_t kIntactFilesMax = 1'000'000;
+constexpr std::size_t kObjectTimeDigits = 10;
+
+std::vector<std::shared_ptr<const table::Layers>> layers_of_roots(const Roots& roots) {
+  std::vector<std::shared_ptr<const table::Layers>> layers;
+  for (const auto& root : roots) layers.push_back(root->layers);
+  return layers;
+}
+
+}  // namespace
+
+std::string encode_pending_deletes(const PendingDeletes& pending) {
+  base::ByteWriter writer;
+  writer.varint(pending.size());
+  for (const auto& [object, position] : pending) {
+    writer.bytes(object);
+    writer.u64(position.value);
+  }
+  const std::string body = std::move(writer).take();
+  return body + base::hex_of(base::sha256(body));
+}
+
+PendingDeletes decode_pending_deletes(std::string_view bytes) {
+  base::ByteReader reader(bytes);
+  PendingDeletes pending;
+  for (std::uint64_t left = reader.varint(); left > 0 && !reader.failed(); --left) {
+    const std::string object(reader.bytes());
+    pending[object] = Position{reader.u64()};
+  }
+  if (encode_pending_deletes(pending) != bytes) pending.clear();
+  return pending;
+}
+
+Sweeper::Sweeper(fragments::FragmentStore& store, env::FileSystem& files,
+                 const std::string& directory, OldestReader oldest_reader)
+    : store_(store),
+      files_(files),
+      directory_(directory),
+      pending_path_(directory.empty() ? "" : env::join(directory, "PENDING_DELETES")),
+      oldest_reader_(std::move(oldest_reader)) {}
+
+Status Sweeper::spare_for_readers(fragments::FragmentStore::ObjectNames& dead, Position present,
+                                  CleanupReport& report) {
+  if (dead.empty() || pending_path_.empty()) return Unit{};
+  BRAID_ASSIGN(const auto oldest, oldest_reader_());
+  if (!pending_) {
+    const auto stored = env::read_file(files_, pending_path_, kPendingDeletesBytesMax);
+    pending_ = stored ? decode_pending_deletes(*stored) : PendingDeletes{};
+  }
+  PendingDeletes spared;
+  for (const std::string& object : dead) {
+    const auto known = pending_->find(object);
+    const Position since = known == pending_->end() ? present : std::min(present, known->second);
+    if (oldest && *oldest < since) spared.emplace(object, since);
+  }
+  for (const auto& entry : spared) dead.erase(entry.first);
+  if (!spared.empty()) report.kept_for_reader = oldest;
+  if (spared == *pending_) return Unit{};
+  const Status saved =
+      spared.empty() ? files_.remove(pending_path_)
+                     : env::replace_file(files_, pending_path_, encode_pending_deletes(spared));
+  static_cast<void>(saved.ok());  // without the file, the next process keeps the objects longer
+  pending_ = std::move(spared);
+  return Unit{};
+}
+
+Status Sweeper::ensure_files(const ExpectedFiles& files, env::Recheck recheck) {
+  if (directory_.empty() || files.empty()) return Unit{};
+  if (env::cache_of(files_) != nullptr) return env::ensure_stored(files_, files, recheck);
+  if (intact_.size() > kIntactFilesMax) intact_.clear();
+  for (const env::ExpectedFile& file : files) {
+    if (intact_.erase(file.path) == 0 || recheck == env::Recheck::kAlways ||
+        !files_.stat(file.path))
+      BRAID_TRY(env::check_file(files_, file));
+    intact_.insert(file.path);
+  }
+  return Unit{};
+}
+
+Status Sweeper::ensure_fragments(const manifest::Root& root,
+                                 std::span<const table::PinnedFragment> fragments,
+                                 env::Recheck recheck) {
+  if (directory_.empty() || fragments.empty()) return Unit{};
+  BRAID_TRY(ensure_files(data_files(directory_, fragments), recheck));
+  BRAID_ASSIGN(const ExpectedFiles chunks, value_chunks(files_, directory_, root, fragments));
+  return ensure_files(chunks, recheck);
+}
+
+Status Sweeper::ensure_back_end(const manifest::Root& root) {
+  if (env::cache_of(files_) == nullptr) return Unit{};
+  return check_graph_files(files_, directory_, root, nullptr, [this](const ExpectedFiles& files) {
+    return ensure_files(files, env::Recheck::kIfChanged);
+  });
+}
+
+// A compaction or an erasure replaces files without raising a floor.
+Status Sweeper::ensure_replacements(const manifest::Root& root,
+                                    const fragments::FragmentStore::ObjectNames& dead) {
+  if (env::cache_of(files_) != nullptr) return ensure_back_end(root);
+  // A directory is also swept when it is opened, and the remains of a crash must not make that read
+  // the whole graph. Names begin with the time at which the file was written.
+  const std::string_view oldest = std::string_view(*dead.begin()).substr(0, kObjectTimeDigits);
+  std::vector<table::PinnedFragment> later = root.layers->all();
+  std::erase_if(later, [oldest](const table::PinnedFragment& fragment) {
+    return fragment.pin->object < oldest &&
+           (fragment.deletes == nullptr || fragment.deletes->object < oldest);
+  });
+  return ensure_fragments(root, later, env::Recheck::kIfChanged);
+}
+
+Status Sweeper::sweep_fragments(const Readable& readable, CleanupReport& report) {
+  manifest::Root present;  // a copy, which does not count as held
+  const auto live = [&]() -> fragments::FragmentStore::LiveLayers::result_type {
+    BRAID_ASSIGN(const Roots roots, readable());
+    present = *roots.back();
+    return layers_of_roots(roots);
+  };
+  const auto spare = [&](fragments::FragmentStore::ObjectNames& dead) -> Status {
+    BRAID_TRY(spare_for_readers(dead, present.position, report));
+    return dead.empty() ? Status(Unit{}) : ensure_replacements(present, dead);
+  };
+  BRAID_ASSIGN(const auto swept, store_.sweep(live, spare));
+  report.files_removed += swept.files;
+  report.bytes_removed += swept.bytes;
+  return Unit{};
+}
+
+Status Sweeper::sweep_chunks(const Readable& readable, CleanupReport& report) {
+  const auto erase_reachable = [&](fragments::ChunkNames& names) -> Status {
+    const auto keep = [&](const table::BlobManifest& blob) {
+      fragments::erase_chunks(names, blob);
+    };
+    BRAID_ASSIGN(const Roots roots, readable());
+    for (const auto& root : roots) {
+      if (names.empty()) return Unit{};
+      BRAID_TRY(domain::for_each_blob(*root, keep));
+    }
+    // This includes the chunks of fragments that were spared for readers.
+    BRAID_TRY(store_.erase_named_chunks(names, layers_of_roots(roots)));
+    if (names.empty()) return Unit{};
+    BRAID_ASSIGN(const auto oldest, oldest_reader_());
+    const std::size_t unreachable = names.size();
+    if (oldest) BRAID_TRY(domain::for_each_blob_since(*roots.back(), *oldest, keep));
+    if (names.size() < unreachable) report.kept_for_reader = oldest;
+    return names.empty() ? Status(Unit{}) : ensure_back_end(*roots.back());
+  };
+  BRAID_ASSIGN(const auto swept, store_.chunks().sweep(erase_reachable));
+  report.files_removed += swept.files;
+  report.bytes_removed += swept.bytes;
+  return Unit{};
+}
+
+}  // namespace braid::maintenance

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/maintenance/verify/verify_domains.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "txn/commit/conditions.h"
+#include "txn/commit/replay.h"
+
+namespace braid::verify {
+
+Status VerifiedDomains::add(const commit::CommitRecord& record, Position position) {
+  Status status = Unit{};
+  const commit::TransactionPart& part = *record.transaction;
+  for (const commit::DomainSection& section : part.sections) {
+    commit::DomainHead& head = domains_[section.domain];
+    const auto events = static_cast<std::uint64_t>(
+        std::ranges::count(part.events, section.domain, &commit::OutboxEvent::domain));
+    if (section.previous != head.position ||
+        section.sequence.value != head.sequence.value + events) {
+      status = commit::does_not_follow(position, "domain sequence").with("domain", section.domain);
+    }
+    head = {section.has_effect() ? position : head.position, section.sequence};
+    if (!add_scopes(section, commit::fence_of(record.batch))) {
+      status = commit::does_not_follow(position, "scope version or fence")
+                   .with("domain", section.domain);
+    }
+  }
+  return status;
+}
+
+bool VerifiedDomains::add_scopes(const commit::DomainSection& section,
+                                 const manifest::StoredFence& fence) {
+  std::map<std::string, std::uint64_t> steps;
+  for (const commit::DomainEffect& one : section.operations)
+    steps[one.scope] |= one.effect ? 1U : 0U;
+  bool follows = true;
+  for (const commit::DomainEffect& one : section.operations) {
+    commit::ScopeHead& head = scopes_[{section.domain, one.scope}];
+    const std::uint64_t step = std::exchange(steps[one.scope], 0);
+    follows = follows && one.scope_version == head.version + step && !(fence < head.fence);  // C24
+    head = {one.scope_version, fence};
+  }
+  return follows;
+}
+
+}  // namespace braid::verify

@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/draft.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/schema/evolution.h"
+#include "storage/state/keys.h"
+#include "storage/table/effects.h"
+#include "storage/table/schemaless_row.h"
+#include "storage/table/validators.h"
+
+namespace braid::merge {
+namespace {
+
+bool has_new_required(const schema::RecordType& before, const schema::RecordType& after) {
+  return std::ranges::any_of(after.properties, [&](const schema::Property& property) {
+    return !property.type.nullable && before.property(property.id) == nullptr;
+  });
+}
+
+bool has_other_endpoints(const schema::Schema& before, const schema::Schema& after, TableId table) {
+  const schema::EdgeType* const was = before.edge_type(table);
+  const schema::EdgeType* const is = after.edge_type(table);
+  return was != nullptr && is != nullptr &&
+         (before.from_type(*was).id != after.from_type(*is).id ||
+          before.to_type(*was).id != after.to_type(*is).id);
+}
+
+}  // namespace
+
+Status check_values(const schema::RecordType& type, const table::RowImage& row) {
+  for (std::size_t i = 0; i < row.values.size(); ++i)
+    BRAID_TRY(table::check_assigned(type, i, row.values[i]));
+  const table::RowChange change{table::ChangeKind::insert, {}, row};
+  return table::validate_row({type, change, table::kNoOrdinal});
+}
+
+Status Draft::adopt_schema() {
+  const schema::Schema& before = stored_.schema();
+  if (&before == &schema_) return Unit{};
+  const std::vector<SchemaChange> changes = schema::list_changes(before, schema_);
+  for (const schema::TypeRef type : schema::types_of(before)) {
+    const schema::RecordType* const after = table::type_of(schema_, type->id);
+    const bool is_tightened =
+        after != nullptr && (has_new_required(*type.record, *after) ||
+                             std::ranges::any_of(changes, [&](const SchemaChange& change) {
+                               return change.kind == SchemaChange::Kind::kTighten &&
+                                      change.type == after->name &&
+                                      change.is_edge == type.is_edge && !change.property.empty();
+                             }));
+    BRAID_TRY(adopt_table(*type.record, type.is_edge, is_tightened));
+  }
+  for (const schema::EdgeType& edge : schema_.edge_types()) {
+    const schema::EdgeType* const was = before.edge_type(edge.id);
+    const bool is_same_source = was != nullptr && !has_other_endpoints(before, schema_, edge.id);
+    const schema::Cardinality held = is_same_source ? was->cardinality : schema::Cardinality{};
+    const bool has_lower_max =
+        was != nullptr && edge.cardinality.max && (!held.max || edge.cardinality.max < held.max);
+    const bool may_lose_edges =
+        was != nullptr && edge.cardinality.min > 0 &&
+        std::ranges::any_of(before.tables_of(*was), [&](const schema::EdgeType& other) {
+          const schema::EdgeType* const kept = schema_.edge_type(other.id);
+          return kept == nullptr || kept->first_table != edge.first_table;
+        });
+    if (edge.cardinality.min > held.min || has_lower_max || may_lose_edges)
+      new_cardinalities_.insert(edge.id);
+  }
+  return Unit{};
+}
+
+// The state keys a unique index by the ordinal of its constraint. The newest entry of a tuple is
+// trusted only if that row still has the tuple (T5), so an ordinal may change its meaning, provided
+// that every row with a tuple is written again.
+bool Draft::is_index_kept(TableId table, std::uint32_t constraint) const {
+  const schema::RecordType* const before = table::type_of(stored_.schema(), table);
+  const schema::RecordType& after = *table::type_of(schema_, table);
+  if (before == nullptr || constraint >= before->uniques.size()) return false;
+  return std::ranges::equal(before->uniques[constraint], after.uniques[constraint],
+                            [&](const schema::Member& a, const schema::Member& b) {
+                              if (a.kind != schema::Member::Kind::property || b.kind != a.kind)
+                                return a.kind == b.kind;
+                              const schema::Property& was = before->properties[a.property];
+                              const schema::Property& is = after.properties[b.property];
+                              return was.id == is.id && was.type.kind == is.type.kind;
+                            });
+}
+
+Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, bool is_tightened) {
+  const schema::RecordType* const after = table::type_of(schema_, before.id);
+  std::vector<std::uint32_t> new_indexes;
+  for (std::uint32_t i = 0; after != nullptr && i < after->uniques.size(); ++i) {
+    if (!is_index_kept(before.id, i)) new_indexes.push_back(i);
+  }
+  const bool drops = table::drops_values(before, after);
+  const bool has_new_endpoints = has_other_endpoints(stored_.schema(), schema_, before.id);
+  if (!drops && !is_tightened && !has_new_endpoints && new_indexes.empty()) return Unit{};
+  depend_on(before.id);
+  return stored_.uncached().scan(before.id, [&](const table::StoredRow& stored) -> Status {
+    if (drops) {
+      hash_.drop(before, is_edge, stored.row, after);
+      note_dropped(before, after, stored.row);
+    }
+    if (after == nullptr) return Unit{};
+    const table::RowImage converted = table::convert_row(stored.row, before, *after);
+    const bool is_reindexed = std::ranges::any_of(new_indexes, [&](std::uint32_t i) {
+      return table::unique_tuple(*after, after->uniques[i], converted).has_value();
+    });
+    if (is_reindexed || has_new_endpoints || (is_tightened && !check_values(*after, converted))) {
+      Row& row = enter(before.id, stored.row.id, stored);
+      row.is_rechecked = true;
+      row.is_reindexed = is_reindexed;
+    }
+    return Unit{};
+  });
+}
+
+void Draft::note_dropped(const schema::RecordType& before, const schema::RecordType* after,
+                         const table::RowImage& row) {
+  const auto note = [&](const std::string& name) {
+    if (std::ranges::find(dropped_data_, name) == dropped_data_.end())
+      dropped_data_.push_back(name);
+  };
+  if (after == nullptr) {
+    const schema::Schema& earlier = stored_.schema();
+    const schema::EdgeType* const edge = earlier.edge_type(before.id);
+    if (edge == nullptr || edge->table_count == 1) return note(before.name);
+    return note(before.name + " (" + earlier.from_type(*edge).name + " -> " +
+                earlier.to_type(*edge).name + ")");
+  }
+  for (std::size_t i = 0; i < row.values.size(); ++i) {
+    const schema::Property& property = before.properties[i];
+    if (!row.values[i].is_null() && after->property(property.id) == nullptr)
+      note(before.name + "." + property.name);
+  }
+}
+
+void Draft::note_key(TableId table, std::string key) {
+  if (!tables_read_.contains(table)) keys_read_.push_back(std::move(key));
+}
+
+Draft::Row& Draft::enter(TableId table, const std::string& id,
+                         std::optional<table::StoredRow> stored) {
+  const auto [found, is_new] = tables_[table].try_emplace(id);
+  Row& row = found->second;
+  if (!is_new) return row;
+  if (is_stored(table)) note_key(table, state::row_version_prefix(table, stored_.branch(), id));
+  if (stored) {
+    stored->row =
+        table::convert_row(std::move(stored->row), *table::type_of(stored_.schema(), table),
+                           *table::type_of(schema_, table));
+    row.after = stored->row;
+    row.before = std::move(stored);
+  }
+  return row;
+}
+
+Result<Draft::Row*> Draft::row(TableId table, const std::string& id) {
+  std::optional<table::StoredRow> stored;
+  if (is_stored(table) && !tables_[table].contains(id)) {
+    BRAID_ASSIGN(stored, stored_.row(table, id));
+  }
+  return &enter(table, id, std::move(stored));
+}
+
+Result<bool> Draft::exists(TableId table, const std::string& id) {
+  const Rows& known = tables_[table];
+  if (const auto found = known.find(id); found != known.end())
+    return found->second.after.has_value();
+  if (!is_stored(table)) return false;
+  note_key(table, state::row_version_prefix(table, stored_.branch(), id));
+  BRAID_ASSIGN(const auto pointer, stored_.find(table, id));
+  return pointer.has_value();
+}
+
+Result<std::vector<std::string>> Draft::stored_edges(TableId table, const std::string& node,
+                                                     state::Direction direction) {
+  std::vector<std::string> ids;
+  if (!is_stored(table)) return ids;
+  note_key(table, state::adjacency_endpoint_prefix(direction, table, stored_.branch(), node));
+  BRAID_TRY(stored_.edges(table, node, direction, [&](const table::AdjacentEdge& edge) -> Status {
+    ids.emplace_back(edge.id);
+    return Unit{};
+  }));
+  return ids;
+}
+
+Result<std::optional<std::string>> Draft::stored_holder(TableId table, std::uint32_t constraint,
+                                                        const std::string& tuple) {
+  if (!is_index_kept(table, constraint)) return std::optional<std::string>();
+  note_key(table, state::unique_version_prefix(table, stored_.branch(), constraint, tuple));
+  return stored_.unique_holder(table, constraint, tuple);
+}
+
+void Draft::finish_row(const schema::RecordType& type, Row& row, Finished& out,
+                       history::TypeTotals& totals) {
+  const bool is_changed = row.is_changed();
+  if (!is_changed && !(row.is_reindexed && row.after)) return;
+  const bool is_edge = schema_.edge_type(type.id) != nullptr;
+  std::vector<table::TableChanges>& tables = out.built.changes.tables;
+  if (tables.empty() || tables.back().table != type.id) tables.push_back({type.id, {}});
+  const table::RowImage* const before = row.before ? &row.before->row : nullptr;
+  TypeChange& total =
+      totals.of(table::shown_type_name(type, row.after ? *row.after : *before), is_edge);
+  hash_.replace(type, is_edge, before, row.after ? &*row.after : nullptr);
+  table::RowChange& change = tables.back().rows.emplace_back();
+  if (before == nullptr) {
+    total.inserted += 1;
+    change.row = *std::move(row.after);
+    return;
+  }
+  change.previous = row.before->stamp;
+  if (!row.after) {
+    total.deleted += 1;
+    change.kind = table::ChangeKind::remove;
+    change.row = {before->id, before->src, before->dst, std::vector<Value>(type.properties.size())};
+    return;
+  }
+  total.updated += is_changed ? 1 : 0;
+  if (before->src != row.after->src)
+    out.moved_edges.push_back({type.id, before->id, before->src, state::Direction::kOut});
+  if (before->dst != row.after->dst)
+    out.moved_edges.push_back({type.id, before->id, before->dst, state::Direction::kIn});
+  change.kind = table::ChangeKind::update;
+  change.row = *std::move(row.after);
+}
+
+Draft::Finished Draft::finish() && {
+  Finished out;
+  history::TypeTotals totals;
+  for (auto& [table, rows] : tables_) {
+    const schema::RecordType& type = *table::type_of(schema_, table);
+    for (auto& [id, row] : rows) finish_row(type, row, out, totals);
+  }
+  out.totals = std::move(totals).take();
+  std::erase_if(out.totals, [](const TypeChange& total) {
+    return total.inserted + total.updated + total.deleted == 0;
+  });
+  table::RowCounts& counts = out.built.counts;
+  for (const TypeChange& total : out.totals) {
+    (total.is_edge ? counts.edges_inserted : counts.nodes_inserted) += total.inserted;
+    (total.is_edge ? counts.edges_updated : counts.nodes_updated) += total.updated;
+    (total.is_edge ? counts.edges_deleted : counts.nodes_deleted) += total.deleted;
+  }
+  out.built.changes.hash_parts = hash_.parts();
+  out.built.footprint.keys = std::move(keys_read_);
+  out.built.footprint.tables.assign(tables_read_.begin(), tables_read_.end());
+  return out;
+}
+
+}  // namespace braid::merge

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rows that a merge or schema change will write, on top of the branch's stored rows and under
+// the schema that the commit will have. Unlike table::MutationBuilder it checks nothing as it goes,
+// so that violations.h can list every broken constraint instead of the first.
+// Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "braid/graph_types.h"
+#include "storage/table/change_builder.h"
+#include "storage/table/row_hash.h"
+#include "txn/commit/revision_change.h"
+#include "txn/history/shown_rows.h"
+
+namespace braid::merge {
+
+class Draft {
+ public:
+  /// Both outlive the draft. A table or property of `schema` with an id that `stored` has is the
+  /// same one, and reads its stored values (T19).
+  Draft(const table::Image& stored, const schema::Schema& schema, std::uint64_t hash_salt)
+      : stored_(stored), schema_(schema), hash_(hash_salt) {}
+
+  struct Row {
+    /// As it is stored, converted to the new schema.
+    std::optional<table::StoredRow> before;
+    std::optional<table::RowImage> after;
+    /// Check it although it may be unchanged: the schema's rules have changed.
+    bool is_rechecked = false;
+    /// Write it although it may be unchanged: that adds it to a new unique index.
+    bool is_reindexed = false;
+
+    bool is_changed() const { return before ? !after || before->row != *after : after.has_value(); }
+  };
+  using Rows = std::map<std::string, Row, std::less<>>;
+
+  /// Accounts for the difference between the schemas. It scans the tables that lose values or get a
+  /// stricter constraint, and no others. Call it once, first.
+  Status adopt_schema();
+
+  /// The row, loaded from the stored rows when it is first used.
+  Result<Row*> row(TableId table, const std::string& id);
+  /// The same for a caller that has read the row from stored() already.
+  Row& enter(TableId table, const std::string& id, std::optional<table::StoredRow> stored);
+  /// Whether the row exists in the result, without loading it.
+  Result<bool> exists(TableId table, const std::string& id);
+  /// The stored edges at a node, whatever the draft does to them.
+  Result<std::vector<std::string>> stored_edges(TableId table, const std::string& node,
+                                                state::Direction direction);
+  /// The stored row with this tuple, whatever the draft does to it. Nullopt for an index that is
+  /// rebuilt, because all of its rows are in the draft.
+  Result<std::optional<std::string>> stored_holder(TableId table, std::uint32_t constraint,
+                                                   const std::string& tuple);
+  /// Makes a concurrent write to a stored table a conflict.
+  void depend_on(TableId table) { tables_read_.insert(table); }
+
+  const table::Image& stored() const { return stored_; }
+  const schema::Schema& schema() const { return schema_; }
+  bool is_stored(TableId table) const { return table::type_of(stored_.schema(), table) != nullptr; }
+  /// Empty for a table that has no rows in the draft.
+  const Rows& rows(TableId table) { return tables_[table]; }
+  /// Whether the number of edges must be checked at every node, not only at those that changed.
+  bool has_new_cardinality(TableId edge_table) const {
+    return new_cardinalities_.contains(edge_table);
+  }
+  /// "Type" or "Type.property" for each one that is dropped while it holds data.
+  const std::vector<std::string>& dropped_data() const { return dropped_data_; }
+
+  struct Finished {
+    table::BuiltChanges built;
+    std::vector<commit::MovedEdge> moved_edges;
+    /// Without rows that are only reindexed.
+    std::vector<TypeChange> totals;
+  };
+  /// Requires: there are no violations.
+  Finished finish() &&;
+
+ private:
+  Status adopt_table(const schema::RecordType& before, bool is_edge, bool is_tightened);
+  bool is_index_kept(TableId table, std::uint32_t constraint) const;
+  void note_dropped(const schema::RecordType& before, const schema::RecordType* after,
+                    const table::RowImage& row);
+  void note_key(TableId table, std::string key);
+  void finish_row(const schema::RecordType& type, Row& row, Finished& out,
+                  history::TypeTotals& totals);
+
+  const table::Image& stored_;
+  const schema::Schema& schema_;
+  table::RowHash hash_;
+  std::map<TableId, Rows> tables_;
+  std::set<TableId> new_cardinalities_;
+  std::vector<std::string> dropped_data_;
+  std::set<TableId> tables_read_;
+  std::vector<std::string> keys_read_;
+};
+
+/// `type_error` or `constraint_violation` {constraint, field} unless the row's own values are
+/// valid.
+Status check_values(const schema::RecordType& type, const table::RowImage& row);
+
+}  // namespace braid::merge

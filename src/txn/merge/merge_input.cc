@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/merge_input.h"
+
+#include <algorithm>
+#include <span>
+
+#include "txn/merge/schema_merge.h"
+
+namespace braid::merge {
+namespace {
+
+/// HasNewValues, against one version of the base. `ids`: the candidates.
+Result<bool> has_values_beyond(const MergeInput& base, schema::TypeRef before,
+                               const MergeInput& side, schema::TypeRef after,
+                               std::optional<std::size_t> property,
+                               const std::set<std::string>& ids) {
+  const schema::Pairing pairing = schema::pair_properties(*before.record, *after.record);
+  for (const std::string& id : ids) {
+    BRAID_ASSIGN(const MaybeRow is, side.row(after->id, id));
+    if (!is) continue;
+    BRAID_ASSIGN(const MaybeRow was, base.row(before->id, id));
+    const auto diff =
+        history::compare_rows({before, was ? &*was : nullptr}, {after, &*is}, pairing);
+    if (!diff) continue;
+    if (!property) return true;
+    if (!is->values[*property].is_null() &&
+        (!was || std::ranges::count(diff->changed, after->properties[*property].name) > 0))
+      return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+Result<MaybeRow> CommitInput::row(TableId table, const std::string& id) const {
+  BRAID_ASSIGN(auto stored, view_.image.row(table, id));
+  return stored ? MaybeRow(std::move(stored->row)) : MaybeRow();
+}
+
+Result<std::vector<std::string>> CommitInput::edges_from(TableId table,
+                                                         const std::string& node) const {
+  std::vector<std::string> ids;
+  BRAID_TRY(view_.image.edges(table, node, state::Direction::kOut,
+                              [&](const table::AdjacentEdge& edge) -> Status {
+                                ids.emplace_back(edge.id);
+                                return Unit{};
+                              }));
+  return ids;
+}
+
+schema::TypeRef SideChanges::counterpart(const schema::Schema& from, const schema::Schema& to,
+                                         schema::TypeRef type) {
+  if (&from == &to) return type;
+  const auto [known, is_new] = counterparts_.try_emplace({&from, &to});
+  if (is_new) {
+    const std::vector<schema::TypeRef> earlier = schema::types_of(from);
+    const std::vector<schema::TypeRef> later = schema::types_of(to);
+    const schema::Pairing pairing = schema::pair_types(earlier, later);
+    for (std::size_t i = 0; i < later.size(); ++i) {
+      if (const auto index = pairing[i]) known->second[later[i]->id] = earlier[*index];
+    }
+  }
+  return known->second[type->id];
+}
+
+Result<const history::WrittenRows*> SideChanges::written_between(const View& from, const View& to) {
+  auto found = written_.find({&from, &to});
+  if (found == written_.end()) {
+    BRAID_ASSIGN(auto written, history::WrittenRows::between(store_, root_, from, to));
+    found = written_.emplace(std::pair(&from, &to), std::move(written)).first;
+  }
+  return &found->second;
+}
+
+Result<std::set<std::string>> SideChanges::candidates(const MergeInputs& inputs, Side side,
+                                                      schema::TypeRef type) {
+  std::set<std::string> ids;
+  if (!type) return ids;
+  std::set<const View*> bases;
+  for (const MergeInput* const base : inputs.bases) {
+    for (const View* const commit : base->commits()) bases.insert(commit);
+  }
+  for (const View* const commit : inputs.of(side).commits()) {
+    const schema::Schema& schema = commit->image.schema();
+    const schema::TypeRef own = counterpart(schema, inputs.of(side).schema(), type);
+    if (!own) continue;
+    for (const View* const base : bases) {
+      BRAID_ASSIGN(const history::WrittenRows* const written, written_between(*base, *commit));
+      BRAID_ASSIGN(auto more,
+                   written->candidates(counterpart(base->image.schema(), schema, own), own));
+      if (more.size() > ids.size()) ids.swap(more);
+      ids.merge(more);
+    }
+  }
+  return ids;
+}
+
+Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& changes,
+                                   const std::map<std::size_t, Side>& relaxed,
+                                   const IdSupply& supply, Conflicts& conflicts) {
+  std::vector<const schema::Schema*> bases;
+  std::vector<Interfaces> base_interfaces;
+  for (const MergeInput* const base : inputs.bases) {
+    bases.push_back(&base->schema());
+    base_interfaces.push_back(interfaces_of(base->schema()));
+  }
+  MergedSchema merged;
+  merged.slots = align_schemas({bases.front(), &inputs.ours->schema(), &inputs.theirs->schema()},
+                               std::span(bases).subspan(1));
+  const HasNewValues has_new = [&](Side side, const TypeSlot& slot,
+                                   std::optional<std::size_t> property) -> Result<bool> {
+    BRAID_ASSIGN(const auto ids, changes.candidates(inputs, side, slot.types[side]));
+    static constexpr std::optional<std::size_t> kWholeRow;
+    const auto& index = property ? slot.properties[*property].index[side] : kWholeRow;
+    for (std::size_t i = 0; i < inputs.bases.size(); ++i) {
+      if (!slot.base_type(i)) continue;
+      BRAID_ASSIGN(const bool is_new,
+                   has_values_beyond(*inputs.bases[i], slot.base_type(i), inputs.of(side),
+                                     slot.types[side], index, ids));
+      if (is_new) return true;
+    }
+    return false;
+  };
+  BRAID_TRY(merge_definitions(merged.slots, has_new, relaxed, conflicts));
+  const Interfaces interfaces =
+      merge_interfaces(base_interfaces, interfaces_of(inputs.ours->schema()),
+                       interfaces_of(inputs.theirs->schema()), merged.slots, conflicts);
+  BRAID_ASSIGN(merged.catalog, merged_catalog(merged.slots, interfaces,
+                                              {inputs.of(kBase).catalog(), inputs.ours->catalog(),
+                                               inputs.theirs->catalog()},
+                                              supply));
+  return merged;
+}
+
+}  // namespace braid::merge

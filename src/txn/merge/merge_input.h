@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a merge reads: the schemas and rows of commits, or of merges that are never stored.
+// Threads: one.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "txn/history/branches.h"
+#include "txn/history/diff.h"
+#include "txn/merge/conflicts.h"
+#include "txn/merge/merged_catalog.h"
+
+namespace braid::merge {
+
+using MaybeRow = std::optional<table::RowImage>;
+
+class MergeInput {
+ public:
+  MergeInput() = default;
+  MergeInput(const MergeInput&) = delete;
+  MergeInput& operator=(const MergeInput&) = delete;
+  virtual ~MergeInput() = default;
+
+  virtual const std::shared_ptr<const schema::Catalog>& catalog() const = 0;
+  virtual Result<MaybeRow> row(TableId table, const std::string& id) const = 0;
+  /// The ids of the edges that leave a node.
+  virtual Result<std::vector<std::string>> edges_from(TableId table,
+                                                      const std::string& node) const = 0;
+  /// The commits that it merges. A row on which they all agree is its own.
+  virtual std::vector<const history::CommitView*> commits() const = 0;
+
+  const schema::Schema& schema() const { return catalog()->schema(); }
+};
+
+class CommitInput final : public MergeInput {
+ public:
+  explicit CommitInput(history::CommitView view) : view_(std::move(view)) {}
+
+  const std::shared_ptr<const schema::Catalog>& catalog() const override {
+    return view_.version().catalog;
+  }
+  Result<MaybeRow> row(TableId table, const std::string& id) const override;
+  Result<std::vector<std::string>> edges_from(TableId table,
+                                              const std::string& node) const override;
+  std::vector<const history::CommitView*> commits() const override { return {&view_}; }
+
+ private:
+  history::CommitView view_;
+};
+
+/// The versions of a merge base. There are several if it is a merge of commits (virtual_base.h).
+using BaseVersions = std::vector<const MergeInput*>;
+
+struct MergeInputs {
+  BaseVersions bases;
+  const MergeInput* ours = nullptr;
+  const MergeInput* theirs = nullptr;
+
+  /// kBase is the first version of the base.
+  const MergeInput& of(Side side) const {
+    if (side == kBase) return *bases.front();
+    return side == kOurs ? *ours : *theirs;
+  }
+};
+
+/// Finds the rows that a side may have changed, and remembers what it has read for that.
+class SideChanges {
+ public:
+  /// Both outlive this, as do the inputs that it is given.
+  SideChanges(const history::Store& store, const manifest::Root& root)
+      : store_(store), root_(root) {}
+
+  /// The ids of the rows of `type`, a type of the side, that may differ from a version of the base.
+  Result<std::set<std::string>> candidates(const MergeInputs& inputs, Side side,
+                                           schema::TypeRef type);
+
+ private:
+  using View = history::CommitView;
+  /// Null if `from` has no counterpart of `type`, a type of `to`.
+  schema::TypeRef counterpart(const schema::Schema& from, const schema::Schema& to,
+                              schema::TypeRef type);
+  Result<const history::WrittenRows*> written_between(const View& from, const View& to);
+
+  const history::Store& store_;
+  const manifest::Root& root_;
+  std::map<std::pair<const View*, const View*>, history::WrittenRows> written_;
+  std::map<std::pair<const schema::Schema*, const schema::Schema*>,
+           std::map<TableId, schema::TypeRef>>
+      counterparts_;
+};
+
+struct MergedSchema {
+  std::vector<TypeSlot> slots;
+  std::shared_ptr<const schema::Catalog> catalog;
+};
+
+/// Merges the definitions, as merge_definitions() does, into a catalog. Errors: merged_catalog().
+Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& changes,
+                                   const std::map<std::size_t, Side>& relaxed,
+                                   const IdSupply& supply, Conflicts& conflicts);
+
+}  // namespace braid::merge

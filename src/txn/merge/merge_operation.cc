@@ -1,0 +1,329 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/merge_operation.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "txn/commit/conditions.h"
+#include "txn/history/history.h"
+#include "txn/merge/merge_session.h"
+#include "txn/merge/schema_operation.h"
+#include "txn/merge/three_way.h"
+#include "txn/merge/virtual_base.h"
+#include "txn/write/branch_operation.h"
+#include "txn/write/write_operation.h"
+
+namespace braid::merge {
+namespace {
+
+using history::CommitView;
+using history::Revision;
+using Outcome = MergeResult::Outcome;
+
+struct MergePlan {
+  MergeResult result;
+  /// Absent if a conflict is unresolved.
+  std::optional<PlannedCommit> commit;
+};
+
+std::optional<CommitId> id_of(const Revision& commit) {
+  return commit ? std::optional(commit->id) : std::nullopt;
+}
+
+/// `base`: the commit that the result names as its base.
+Result<MergePlan> plan_three_way(const history::Store& store, const Revision& base,
+                                 const BaseVersions& bases, const CommitView& ours,
+                                 const CommitView& theirs, MergeStrategy strategy,
+                                 const Resolutions& resolutions) {
+  BRAID_ASSIGN(ThreeWayResult merged, three_way(store, bases, ours, theirs, strategy, resolutions));
+  MergePlan plan{
+      {Outcome::kConflicts, id_of(base), id_of(theirs.branch.head), std::move(merged.conflicts)},
+      std::move(merged.commit)};
+  if (!plan.commit) return plan;
+  plan.result.outcome = Outcome::kMerged;
+  plan.result.schema = std::move(merged.schema);
+  plan.result.changes = plan.commit->rows.totals;
+  return plan;
+}
+
+/// The branch that `source` names, which the merge is to delete.
+Result<const manifest::Branch*> branch_to_delete(const CommitView& target,
+                                                 std::string_view source) {
+  Result<const manifest::Branch*> branch = history::find_branch(*target.root, source);
+  if (branch && source != manifest::kMainBranch && source != target.branch.name) return branch;
+  return Error(ErrorCode::bad_request,
+               "only a source branch other than main and the target can be deleted")
+      .with("source", std::string(source));
+}
+
+/// Whether the source is only a fast-forward to the target's own head. Merging that back would add
+/// nothing, and two branches that merge each other would never be up to date.
+Result<bool> is_own_head(const history::Store& store, const manifest::CommitRef& source,
+                         const Revision& head) {
+  BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, source.position));
+  return links.is_fast_forward && links.parents.back() == head;
+}
+
+Error base_error(const Error& error) {
+  const std::string* const commit = error.detail("commit");
+  if (error.code() != ErrorCode::history_reclaimed || commit == nullptr) return error;
+  return Error(ErrorCode::history_reclaimed, "cleanup has removed the merge base")
+      .with("commit", *commit)
+      .with("remedy", "cherry-pick the commits of the source instead");
+}
+
+Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitView& target,
+                                    const MergeSession& session, MergeStrategy strategy) {
+  const manifest::Root& root = *target.root;
+  BRAID_ASSIGN(const Revision source,
+               history::resolve(store, root, session.source, target.branch.name));
+  BranchIncarnation deleted;
+  if (session.delete_source) {
+    BRAID_ASSIGN(const manifest::Branch* const branch, branch_to_delete(target, session.source));
+    deleted = branch->incarnation;
+  }
+  BRAID_ASSIGN(const auto bases, history::merge_bases(store.log, target.branch.head, source));
+  const Revision base = bases.empty() ? Revision() : bases.front();
+  bool is_up_to_date = base == source;
+  if (!is_up_to_date && base == target.branch.head) {
+    BRAID_ASSIGN(is_up_to_date, is_own_head(store, *source, base));
+  }
+  if (is_up_to_date) {
+    return MergePlan{
+        {.base = id_of(base), .source = id_of(source), .source_deleted = session.delete_source},
+        PlannedCommit{}};
+  }
+  BRAID_ASSIGN(const CommitView theirs, history::view_of(store, root, source));
+  VirtualBases virtual_bases(store, root);
+  const Result<BaseVersions> versions = virtual_bases.of(bases);
+  if (!versions) return base_error(versions.error());
+  BRAID_ASSIGN(MergePlan plan, plan_three_way(store, base, *versions, target, theirs, strategy,
+                                              session.resolutions));
+  if (!plan.commit) return plan;
+  if (base == target.branch.head) plan.result.outcome = Outcome::kFastForward;
+  plan.result.source_deleted = session.delete_source;
+  plan.commit->merge = commit::MergeSource{theirs.branch, base, deleted};
+  return plan;
+}
+
+/// The pending session if it is of this source, otherwise a new one.
+Result<MergeSession> session_for(const std::optional<MergeSession>& pending,
+                                 std::string_view source, const MergeOptions& options) {
+  MergeSession session = pending.value_or(MergeSession{std::string(source)});
+  session.delete_source = session.delete_source || options.delete_source;
+  if (session.source == source) return session;
+  return Error(ErrorCode::already_exists,
+               "a manual merge of another source is pending on this branch")
+      .with("branch", options.branch)
+      .with("source", session.source)
+      .with("remedy", "finish that merge, or abort it");
+}
+
+Result<MergeSession> required_session(const CommitView& target) {
+  BRAID_ASSIGN(std::optional<MergeSession> session, find_session(target));
+  if (session) return *std::move(session);
+  return Error(ErrorCode::not_found, "no manual merge is pending on this branch")
+      .with("branch", target.branch.name)
+      .with("remedy", "start one by merging with the manual strategy");
+}
+
+/// Commits a change to the session. It is idempotent, so it takes no key of the caller.
+Status write_session(const write::Gateway& gateway, const CommitView& target,
+                     const DomainRequest& operation, const WriteOptions& options) {
+  WriteOptions native;
+  native.actor = options.actor;
+  native.purpose = options.purpose;
+  native.fence = options.fence;
+  native.caller = options.caller;
+  BRAID_ASSIGN(const commit::MutationBatch batch,
+               gateway.make_batch(gateway.method(), target.branch, native));
+  BRAID_TRY(commit::check_fence(batch, target.branch));
+  BRAID_TRY(write::commit_operations(gateway, {&operation, 1}, native));
+  return Unit{};
+}
+
+base::Digest request_digest(write::Method method, std::string_view source,
+                            const MergeOptions& options) {
+  const std::string flags{static_cast<char>(options.strategy), options.delete_source ? '1' : '0'};
+  return base::sha256({write::traits_of(method).surface, "\n", flags, source});
+}
+
+/// Completes the result from the record, which also serves a retry that has planned nothing.
+Result<MergeResult> with_receipt(const history::Store& store, MergeResult result, Receipt receipt,
+                                 std::size_t callers_operations = 0) {
+  const bool is_replayed = receipt.replayed;
+  const bool is_commit = receipt.sequence != Sequence{};
+  const Position position = receipt.position;
+  if (is_replayed) result = {};
+  if (!is_commit && callers_operations == 0)
+    receipt.commit.reset();  // at most a session was removed
+  receipt.results.resize(callers_operations);
+  result.receipt = std::move(receipt);
+  if (!is_commit) result.outcome = Outcome::kAlreadyUpToDate;
+  // A concurrent commit turns a fast-forward into a merge.
+  if (!is_commit || (!is_replayed && result.outcome != Outcome::kFastForward)) return result;
+  BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, position));
+  BRAID_ASSIGN(const history::CommitLinks links, history::links_of(read.record));
+  result.outcome = links.is_fast_forward ? Outcome::kFastForward : Outcome::kMerged;
+  if (!is_replayed) return result;
+  const auto root = store.roots.get();
+  result.changes = history::to_info(store, *root, read).changes;
+  result.schema = schema_changes_at(*root, position);
+  if (read.commit.transaction && read.commit.transaction->revision.merge) {
+    const commit::MergeSource& merged = *read.commit.transaction->revision.merge;
+    result.base = id_of(merged.base);
+    result.source = id_of(merged.fork.head);
+    result.source_deleted = merged.deleted != BranchIncarnation{};
+  }
+  return result;
+}
+
+Status check_resolution(const ConflictResolution& resolution,
+                        const std::vector<MergeConflict>& conflicts, const schema::Schema& schema) {
+  using Kind = MergeConflict::Kind;
+  const auto conflict = std::ranges::find(conflicts, resolution.conflict, &MergeConflict::id);
+  if (conflict == conflicts.end()) {
+    return Error(ErrorCode::not_found, "the pending merge has no conflict with this id")
+        .with("conflict", resolution.conflict)
+        .with("remedy", "list the conflicts again; an id changes when one of its values does");
+  }
+  const bool is_about_a_value = conflict->kind == Kind::kDivergentInsert ||
+                                conflict->kind == Kind::kDivergentUpdate ||
+                                conflict->kind == Kind::kValueConstraintViolation;
+  // The name of a schemaless property may contain a comma.
+  const bool is_about_several = schema.is_schemaless()
+                                    ? conflict->is_edge && conflict->property == "from, to"
+                                    : conflict->property.find(',') != std::string::npos;
+  if (resolution.choice != ConflictResolution::Choice::kValue ||
+      (is_about_a_value && !is_about_several))
+    return Unit{};
+  return Error(ErrorCode::bad_request,
+               "this conflict is not about the value of one property; choose ours or theirs")
+      .with("conflict", resolution.conflict);
+}
+
+}  // namespace
+
+Result<MergeResult> plan_merge(const history::Store& store, const CommitView& target,
+                               std::string_view source, const MergeOptions& options) {
+  BRAID_ASSIGN(const auto pending, find_session(target));
+  BRAID_ASSIGN(
+      const MergeSession session,
+      session_for(pending && pending->source == source ? pending : std::nullopt, source, options));
+  BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy));
+  return std::move(plan.result);
+}
+
+Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view source,
+                                 const MergeOptions& options,
+                                 std::span<const DomainRequest> operations) {
+  BRAID_ASSIGN(const write::Gateway gateway,
+               writer.enter(write::Method::merge, options, operations));
+  WriteOptions on_source = static_cast<const WriteOptions&>(options);
+  on_source.branch = source;
+  MergeResult result;
+  std::optional<manifest::Branch> merged_before;  // to be deleted although there is no commit
+  const Planner planner = [&](const CommitView& target) -> Result<std::optional<PlannedCommit>> {
+    BRAID_ASSIGN(const auto pending, find_session(target));
+    BRAID_ASSIGN(const MergeSession session, session_for(pending, source, options));
+    if (session.delete_source) BRAID_TRY(writer.authorise(write::Method::delete_branch, on_source));
+    BRAID_ASSIGN(MergePlan plan,
+                 plan_branch_merge(writer.store(), target, session, options.strategy));
+    result = std::move(plan.result);
+    merged_before.reset();
+    if (plan.commit && !plan.commit->merge && session.delete_source)
+      merged_before = *target.root->branch(source);
+    if (plan.commit && pending) plan.commit->operations.push_back(remove_session(target, session));
+    if (!plan.commit && options.strategy == MergeStrategy::kManual &&
+        (!pending || pending->delete_source != session.delete_source)) {
+      BRAID_TRY(write_session(gateway, target, store_session(target, session), options));
+    }
+    return std::move(plan.commit);
+  };
+  BRAID_ASSIGN(std::optional<Receipt> receipt,
+               commit_revision(gateway, request_digest(write::Method::merge, source, options),
+                               options, planner, operations));
+  if (!receipt) return result;
+  if (merged_before && !receipt->replayed)
+    BRAID_TRY(write::delete_if_unmoved(gateway, *merged_before, options));
+  return with_receipt(writer.store(), std::move(result), *std::move(receipt), operations.size());
+}
+
+Result<MergeResult> replay_commit(const write::Writer& writer, write::Method method,
+                                  std::string_view revision, const MergeOptions& options) {
+  BRAID_ASSIGN(const write::Gateway gateway, writer.enter(method, options));
+  if (options.strategy == MergeStrategy::kManual || options.delete_source) {
+    return Error(ErrorCode::unsupported,
+                 "only a merge can be resolved manually or delete its source")
+        .with("remedy", "choose ours or theirs, or do this on a new branch and merge that");
+  }
+  const history::Store& store = writer.store();
+  MergeResult result;
+  const Planner planner = [&](const CommitView& target) -> Result<std::optional<PlannedCommit>> {
+    BRAID_ASSIGN(const Revision commit,
+                 history::resolve(store, *target.root, revision, options.branch));
+    if (!commit)
+      return Error(ErrorCode::not_found, "the branch has no commit")
+          .with("revision", std::string(revision));
+    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, commit->position));
+    BRAID_ASSIGN(const CommitView before,
+                 history::view_of(store, *target.root, links.first_parent()));
+    BRAID_ASSIGN(const CommitView after, history::view_of(store, *target.root, commit));
+    const bool is_revert = method == write::Method::revert;
+    const CommitView& base = is_revert ? after : before;
+    const CommitInput input(base);
+    BRAID_ASSIGN(MergePlan plan, plan_three_way(store, base.branch.head, {&input}, target,
+                                                is_revert ? before : after, options.strategy, {}));
+    result = std::move(plan.result);
+    return std::move(plan.commit);
+  };
+  BRAID_ASSIGN(
+      std::optional<Receipt> receipt,
+      commit_revision(gateway, request_digest(method, revision, options), options, planner));
+  if (!receipt) return result;
+  return with_receipt(store, std::move(result), *std::move(receipt));
+}
+
+Result<PendingMerge> pending_merge(const history::Store& store, const CommitView& target) {
+  BRAID_ASSIGN(const MergeSession session, required_session(target));
+  if (const auto source = history::resolve(store, *target.root, session.source, target.branch.name);
+      !source && source.error().code() == ErrorCode::not_found) {
+    return Error(ErrorCode::not_found, "the source of the pending merge no longer exists")
+        .with("source", session.source)
+        .with("remedy", "abort the merge");
+  }
+  BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, MergeStrategy::kManual));
+  return PendingMerge{session.source, session.delete_source, std::move(plan.result)};
+}
+
+Result<PendingMerge> resolve_conflicts(const write::Writer& writer,
+                                       const std::vector<ConflictResolution>& resolutions,
+                                       const WriteOptions& options) {
+  BRAID_ASSIGN(const write::Gateway gateway,
+               writer.enter(write::Method::resolve_conflicts, options));
+  BRAID_ASSIGN(auto root, writer.root());
+  BRAID_ASSIGN(const CommitView target, head_view(writer.store(), std::move(root), options.branch));
+  BRAID_ASSIGN(MergeSession session, required_session(target));
+  BRAID_ASSIGN(MergePlan plan,
+               plan_branch_merge(writer.store(), target, session, MergeStrategy::kManual));
+  MergeSession added{session.source, session.delete_source};
+  for (const ConflictResolution& resolution : resolutions) {
+    BRAID_TRY(check_resolution(resolution, plan.result.conflicts, target.image.schema()));
+    added.resolutions[resolution.conflict] = session.resolutions[resolution.conflict] = resolution;
+  }
+  // Before it is stored, so that a value of the wrong type is refused.
+  BRAID_ASSIGN(plan, plan_branch_merge(writer.store(), target, session, MergeStrategy::kManual));
+  BRAID_TRY(write_session(gateway, target, store_session(target, added), options));
+  return PendingMerge{session.source, session.delete_source, std::move(plan.result)};
+}
+
+Status abort_merge(const write::Writer& writer, const WriteOptions& options) {
+  BRAID_ASSIGN(const write::Gateway gateway, writer.enter(write::Method::abort_merge, options));
+  BRAID_ASSIGN(auto root, writer.root());
+  BRAID_ASSIGN(const CommitView target, head_view(writer.store(), std::move(root), options.branch));
+  BRAID_ASSIGN(const MergeSession session, required_session(target));
+  return write_session(gateway, target, remove_session(target, session), options);
+}
+
+}  // namespace braid::merge

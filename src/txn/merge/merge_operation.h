@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// The methods of Graph that merge, revert and cherry-pick, and those of pending manual merges.
+// Threads: any; those that write as commit_revision().
+#pragma once
+
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "braid/merge.h"
+#include "txn/history/branches.h"
+#include "txn/write/writer.h"
+
+namespace braid::merge {
+
+/// `operations` commit in the record of the merge, even if there is nothing to merge.
+Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view source,
+                                 const MergeOptions& options,
+                                 std::span<const DomainRequest> operations);
+Result<MergeResult> plan_merge(const history::Store& store, const history::CommitView& target,
+                               std::string_view source, const MergeOptions& options);
+/// `method`: Method::revert or Method::cherry_pick.
+Result<MergeResult> replay_commit(const write::Writer& writer, write::Method method,
+                                  std::string_view revision, const MergeOptions& options);
+
+Result<PendingMerge> pending_merge(const history::Store& store, const history::CommitView& target);
+Result<PendingMerge> resolve_conflicts(const write::Writer& writer,
+                                       const std::vector<ConflictResolution>& resolutions,
+                                       const WriteOptions& options);
+Status abort_merge(const write::Writer& writer, const WriteOptions& options);
+
+}  // namespace braid::merge

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/merge_session.h"
+
+#include <utility>
+
+#include "base/value/document.h"
+#include "base/value/fields.h"
+#include "txn/domain/merge/merge_domain.h"
+
+namespace braid::merge {
+namespace {
+
+using Choice = ConflictResolution::Choice;
+
+/// A list of the one value, or a Blob with its encoded document. Fields keep no temporal tags and
+/// nest less deeply than documents.
+Value stored_resolution(const history::CommitView& target, const Value& value) {
+  Value plain = Value::List{value};
+  if (!target.image.schema().is_schemaless() && columnar::check_fields({{""}, {plain}}))
+    return plain;
+  const Result<Value> document = columnar::canonical_document(value);
+  if (!document) return plain;
+  return Blob{columnar::encode_document(*document)};
+}
+
+// A resolution is stored under its conflict's id as "ours", "theirs", or stored_resolution().
+Value::Object session_fields(const history::CommitView& target, const MergeSession& session) {
+  Value::Object fields =
+      columnar::make_fields({{"source", session.source}, {"delete_source", session.delete_source}});
+  for (const auto& [id, resolution] : session.resolutions) {
+    fields.names.push_back(id);
+    if (resolution.choice == Choice::kValue) {
+      fields.values.push_back(stored_resolution(target, resolution.value));
+    } else {
+      fields.values.emplace_back(resolution.choice == Choice::kOurs ? "ours" : "theirs");
+    }
+  }
+  return fields;
+}
+
+}  // namespace
+
+Result<std::optional<MergeSession>> find_session(const history::CommitView& target) {
+  BRAID_ASSIGN(
+      const Value::Object fields,
+      domain::merge_state(target.root->view(), target.root->position, target.branch.incarnation));
+  const std::string* const source = columnar::find_field_as<std::string>(fields, "source");
+  const bool* const delete_source = columnar::find_field_as<bool>(fields, "delete_source");
+  if (source == nullptr || delete_source == nullptr) return std::optional<MergeSession>();
+  MergeSession session{*source, *delete_source};
+  for (std::size_t i = 0; i < fields.names.size(); ++i) {
+    const std::string& id = fields.names[i];
+    const Value& stored = fields.values[i];
+    if (id == "source" || id == "delete_source") continue;
+    const auto* const list = stored.as<Value::List>();
+    if (list != nullptr && list->size() == 1) {
+      session.resolutions[id] = {id, Choice::kValue, list->front()};
+    } else if (const Blob* const encoded = stored.as<Blob>()) {
+      BRAID_ASSIGN(Value document, columnar::decode_document(encoded->bytes));
+      session.resolutions[id] = {id, Choice::kValue, std::move(document)};
+    } else {
+      session.resolutions[id] = {id, stored == Value("theirs") ? Choice::kTheirs : Choice::kOurs};
+    }
+  }
+  return std::optional(std::move(session));
+}
+
+DomainRequest store_session(const history::CommitView& target, const MergeSession& session) {
+  return domain::set_merge_state(target.branch.incarnation, session_fields(target, session));
+}
+
+DomainRequest remove_session(const history::CommitView& target, const MergeSession& session) {
+  Value::Object fields = session_fields(target, session);
+  for (Value& value : fields.values) value = Value();
+  return domain::set_merge_state(target.branch.incarnation, std::move(fields));
+}
+
+}  // namespace braid::merge

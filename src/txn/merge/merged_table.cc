@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/merged_table.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "base/value/convert.h"
+#include "base/value/value_codec.h"
+#include "storage/schema/schemaless.h"
+#include "storage/table/schemaless_row.h"
+#include "txn/history/history.h"
+
+namespace braid::merge {
+namespace {
+
+using MemberKind = schema::Member::Kind;
+
+std::string member_name(const schema::RecordType& type, const schema::Member& member) {
+  if (member.kind == MemberKind::property) return type.properties[member.property].name;
+  return member.kind == MemberKind::source ? "from" : "to";
+}
+
+Value member_value(const table::RowImage& row, const schema::Member& member) {
+  if (member.kind == MemberKind::property) return row.values[member.property];
+  return member.kind == MemberKind::source ? row.src : row.dst;
+}
+
+}  // namespace
+
+MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type, const MergeInputs& inputs)
+    : slot_(slot), type_(type), inputs_(inputs) {
+  const auto columns_of = [&](const auto& index_of) {
+    Columns columns(type->properties.size());
+    for (const PropertySlot& property : slot.properties) {
+      if (property.merged)
+        columns[*type->property_index(property.merged->name)] = index_of(property);
+    }
+    return columns;
+  };
+  for (const Side side : {kOurs, kTheirs})
+    columns_[side] = columns_of([&](const PropertySlot& one) { return one.index[side]; });
+  for (std::size_t i = 0; i < inputs.bases.size(); ++i) {
+    if (!slot.base_type(i)) continue;
+    bases_.push_back(
+        {inputs.bases[i], slot.base_type(i)->id, columns_of([&](const PropertySlot& one) {
+           return i == 0 ? one.index[kBase] : one.rivals[i - 1].index;
+         })});
+  }
+  // With one side alone, nothing can be in dispute.
+  if (bases_.size() > 1 && (!slot.types[kOurs] || !slot.types[kTheirs])) bases_.resize(1);
+  if (type.is_edge) cells_.push_back({{MemberKind::source}, {MemberKind::target}});
+  for (std::size_t i = 0; i < type->properties.size(); ++i) {
+    if (!type.is_edge && type.node()->embed_of(i) != nullptr) continue;
+    Cell& cell = cells_.emplace_back(Cell{{MemberKind::property, i}});
+    if (type.is_edge) continue;
+    for (const schema::Embed& embed : type.node()->embeds) {
+      if (embed.source == i) cell.push_back({MemberKind::property, embed.property});
+    }
+  }
+}
+
+table::RowImage MergedTable::convert(const table::RowImage& stored, const Columns& columns,
+                                     const MaybeRow& fallback) const {
+  table::RowImage out{stored.id, stored.src, stored.dst, std::vector<Value>(columns.size())};
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    if (const std::optional<std::size_t>& index = columns[i]) {
+      out.values[i] =
+          columnar::convert_exactly(stored.values[*index], type_->properties[i].type.kind);
+    } else if (fallback) {
+      out.values[i] = fallback->values[i];
+    }
+  }
+  return out;
+}
+
+void MergedTable::share_undisputed(std::vector<MaybeRow>& versions) const {
+  for (std::size_t column = 0; column < type_->properties.size(); ++column) {
+    std::size_t source = 0;
+    while (source < versions.size() && !(versions[source] && bases_[source].columns[column]))
+      ++source;
+    if (source == versions.size()) continue;
+    const bool is_on_both_sides = columns_[kOurs][column] && columns_[kTheirs][column];
+    for (std::size_t i = 0; i < versions.size(); ++i) {
+      if (i != source && versions[i] && !(is_on_both_sides && bases_[i].columns[column]))
+        versions[i]->values[column] = versions[source]->values[column];
+    }
+  }
+}
+
+Result<BaseRow> MergedTable::base_row(const std::string& id) const {
+  std::vector<MaybeRow> versions;
+  for (const BaseTable& base : bases_) {
+    BRAID_ASSIGN(MaybeRow stored, base.input->row(base.table, id));
+    if (stored) stored = convert(*stored, base.columns, std::nullopt);
+    if (bases_.size() == 1) return BaseRow{std::move(stored)};
+    versions.push_back(std::move(stored));
+  }
+  BaseRow base;
+  if (versions.empty()) return base;
+  share_undisputed(versions);
+  const auto present =
+      std::ranges::find_if(versions, [](const MaybeRow& one) { return one.has_value(); });
+  if (present != versions.end()) base.row = *present;
+  std::erase(versions, base.row);
+  base.rivals = std::move(versions);
+  return base;
+}
+
+bool MergedTable::continues_ours() const {
+  return slot_.types[kOurs] && slot_.types[kOurs]->id == type_->id;
+}
+
+bool MergedTable::needs_rewrite() const {
+  if (!continues_ours()) return slot_.types[kOurs] || !bases_.empty();
+  for (std::size_t i = 0; i < type_->properties.size(); ++i) {
+    const std::optional<std::size_t>& ours = columns_[kOurs][i];
+    const auto has_it = [i](const BaseTable& base) { return base.columns[i].has_value(); };
+    if (ours ? slot_.types[kOurs]->properties[*ours].id != type_->properties[i].id
+             : std::ranges::any_of(bases_, has_it))
+      return true;
+  }
+  return false;
+}
+
+bool MergedTable::takes_from_base() const {
+  return std::ranges::any_of(std::array{kOurs, kTheirs}, [&](Side side) {
+    return !slot_.types[side] ||
+           std::ranges::any_of(columns_[side], [](const auto& index) { return !index; });
+  });
+}
+
+MaybeRow MergedTable::project(Side side, const table::RowImage* stored,
+                              const MaybeRow& base) const {
+  if (!slot_.types[side]) return base;
+  if (stored == nullptr) return std::nullopt;
+  return convert(*stored, columns_[side], base);
+}
+
+Result<MaybeRow> MergedTable::row(Side side, const std::string& id, const MaybeRow& base) const {
+  if (!slot_.types[side]) return base;
+  BRAID_ASSIGN(const MaybeRow stored, inputs_.of(side).row(slot_.types[side]->id, id));
+  return project(side, stored ? &*stored : nullptr, base);
+}
+
+Result<Sides<MaybeRow>> MergedTable::rows(const std::string& id) const {
+  Sides<MaybeRow> out;
+  BRAID_ASSIGN(BaseRow base, base_row(id));
+  out[kBase] = std::move(base.row);
+  for (const Side side : {kOurs, kTheirs}) {
+    BRAID_ASSIGN(out[side], row(side, id, out[kBase]));
+  }
+  return out;
+}
+
+Result<std::vector<std::string>> MergedTable::edges_from(Side side, const std::string& node) const {
+  if (side != kBase && slot_.types[side])
+    return inputs_.of(side).edges_from(slot_.types[side]->id, node);
+  if (bases_.empty()) return std::vector<std::string>();
+  return bases_.front().input->edges_from(bases_.front().table, node);
+}
+
+std::string MergedTable::type_name(const Sides<std::optional<table::RowImage>>& rows) const {
+  for (const std::optional<table::RowImage>& row : rows) {
+    if (row) return table::shown_type_name(*type_.record, *row);
+  }
+  return type_->name;
+}
+
+std::string MergedTable::pair_note() const {
+  if (!type_.is_edge || type_.edge()->table_count == 1) return {};
+  for (const Side side : {kOurs, kTheirs}) {
+    if (!slot_.types[side]) continue;
+    const schema::Schema& schema = inputs_.of(side).schema();
+    const schema::EdgeType& edge = *slot_.types[side].edge();
+    return " (" + schema.from_type(edge).name + " -> " + schema.to_type(edge).name + ")";
+  }
+  return {};
+}
+
+Value MergedTable::row_value(const std::optional<table::RowImage>& row) const {
+  if (!row) return {};
+  Value::Object object = type_->is_schemaless ? table::schemaless_properties(*row)
+                                              : history::object_of(row->values, *type_.record);
+  if (type_->is_schemaless && type_.is_edge) {  // a property may be called "from"
+    object.names.insert(object.names.begin(), {"@type", "@src", "@dst"});
+    object.values.insert(object.values.begin(),
+                         {row->values[schema::kTypeProperty], row->src, row->dst});
+  } else if (type_->is_schemaless) {
+    object.names.insert(object.names.begin(), "@labels");
+    object.values.insert(object.values.begin(), row->values[schema::kLabelsProperty]);
+  } else if (type_.is_edge) {
+    object.names.insert(object.names.begin(), {"from", "to"});
+    object.values.insert(object.values.begin(), {row->src, row->dst});
+  }
+  return object;
+}
+
+Value MergedTable::cell_value(const std::optional<table::RowImage>& row, const Cell& cell) const {
+  if (!row) return {};
+  if (cell.size() == 1) return member_value(*row, cell.front());
+  Value::Object object;
+  for (const schema::Member& member : cell) {
+    object.names.push_back(member_name(*type_.record, member));
+    object.values.push_back(member_value(*row, member));
+  }
+  return object;
+}
+
+std::string MergedTable::cell_name(const Cell& cell) const {
+  std::string names;
+  for (const schema::Member& member : cell)
+    names += (names.empty() ? "" : ", ") + member_name(*type_.record, member);
+  return names;
+}
+
+bool keeps_cell(const table::RowImage& row, const std::optional<table::RowImage>& base,
+                const Cell& cell) {
+  if (base) return same_cell(row, *base, cell);
+  return std::ranges::all_of(cell, [&](const schema::Member& member) {
+    return member.kind == MemberKind::property && row.values[member.property].is_null();
+  });
+}
+
+bool same_cell(const table::RowImage& left, const table::RowImage& right, const Cell& cell) {
+  return std::ranges::all_of(cell, [&](const schema::Member& member) {
+    if (member.kind == MemberKind::property)
+      return columnar::same_value(left.values[member.property], right.values[member.property]);
+    return member.kind == MemberKind::source ? left.src == right.src : left.dst == right.dst;
+  });
+}
+
+void copy_cell(const table::RowImage& from, table::RowImage& to, const Cell& cell) {
+  for (const schema::Member& member : cell) {
+    if (member.kind == MemberKind::property)
+      to.values[member.property] = from.values[member.property];
+    if (member.kind == MemberKind::source) to.src = from.src;
+    if (member.kind == MemberKind::target) to.dst = from.dst;
+  }
+}
+
+}  // namespace braid::merge

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Commits what a merge, revert, cherry-pick or schema change has planned on a snapshot. If a
+// concurrent commit changes something that the plan read, it plans again.
+// Threads: any, but one at a time for each graph: a concurrent merge could move the merge base.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "txn/history/branches.h"
+#include "txn/merge/draft.h"
+#include "txn/write/writer.h"
+
+namespace braid::merge {
+
+struct PlannedCommit {
+  Draft::Finished rows = {};
+  /// Null if the schema stays.
+  std::shared_ptr<const schema::Catalog> catalog = nullptr;
+  std::optional<commit::MergeSource> merge = {};
+  std::vector<DomainRequest> operations = {};
+};
+
+/// Plans on the head of the target branch. Nullopt: nothing is to be written.
+using Planner =
+    std::function<Result<std::optional<PlannedCommit>>(const history::CommitView& target)>;
+
+/// The head of a branch at `root`.
+Result<history::CommitView> head_view(const history::Store& store,
+                                      std::shared_ptr<const manifest::Root> root,
+                                      std::string_view branch);
+
+/// Returns the receipt, which may be a replayed one; nullopt if the planner wrote nothing.
+/// `operations` are part of the request, and are decided before those of the plan.
+Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
+                                               const base::Digest& request,
+                                               const WriteOptions& options, const Planner& plan,
+                                               std::span<const DomainRequest> operations = {});
+
+}  // namespace braid::merge

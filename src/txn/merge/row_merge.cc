@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/row_merge.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "txn/merge/constraint_resolver.h"
+#include "txn/merge/schemaless_columns.h"
+
+namespace braid::merge {
+namespace {
+
+class RowMerger {
+ public:
+  RowMerger(const MergedTable& table, const std::string& id, Sides<MaybeRow> rows,
+            std::vector<MaybeRow> rivals, Conflicts& conflicts)
+      : table_(table),
+        id_(id),
+        rows_(std::move(rows)),
+        rivals_(std::move(rivals)),
+        conflicts_(conflicts) {}
+
+  Result<MaybeRow> run() && {
+    if ((rivals_.empty() && rows_[kTheirs] == rows_[kBase]) || rows_[kTheirs] == rows_[kOurs])
+      return std::move(rows_[kOurs]);
+    if (rivals_.empty() && rows_[kOurs] == rows_[kBase]) return std::move(rows_[kTheirs]);
+    type_name_ = table_.type_name(rows_);
+    if (!rows_[kOurs] || !rows_[kTheirs]) {
+      const char* const message = rows_[kOurs] ? "theirs deleted the row, and ours updated it"
+                                               : "ours deleted the row, and theirs updated it";
+      return std::move(
+          rows_[winner_of(report(MergeConflict::Kind::kDeleteVsUpdate, nullptr, message))]);
+    }
+    if (conflicts_.strategy() == MergeStrategy::kWholeRows) {
+      const auto kind = rows_[kBase] ? MergeConflict::Kind::kDivergentUpdate
+                                     : MergeConflict::Kind::kDivergentInsert;
+      return std::move(rows_[winner_of(report(kind, nullptr, "the two sides' rows differ"))]);
+    }
+    if (table_.type()->is_schemaless) return merge_schemaless();
+    table::RowImage merged = *rows_[kOurs];
+    for (const Cell& cell : table_.cells()) BRAID_TRY(merge_cell(cell, merged));
+    return MaybeRow(std::move(merged));
+  }
+
+ private:
+  Result<MaybeRow> merge_schemaless() {
+    std::vector<MaybeRow*> versions{&rows_[kBase], &rows_[kOurs], &rows_[kTheirs]};
+    for (MaybeRow& rival : rivals_) versions.push_back(&rival);
+    const SchemalessColumns& columns = columns_.emplace(table_.type().is_edge, versions);
+    table::RowImage merged = *rows_[kOurs];
+    for (const Cell& cell : columns.cells()) BRAID_TRY(merge_cell(cell, merged));
+    columns.restore(merged);
+    return MaybeRow(std::move(merged));
+  }
+
+  std::string cell_name(const Cell& cell) const {
+    return columns_ && cell.size() == 1 ? columns_->name(cell.front().property)
+                                        : table_.cell_name(cell);
+  }
+
+  Status merge_cell(const Cell& cell, table::RowImage& merged) {
+    const table::RowImage& ours = *rows_[kOurs];
+    const table::RowImage& theirs = *rows_[kTheirs];
+    if (same_cell(ours, theirs, cell) || is_unchanged(theirs, cell)) return Unit{};
+    std::optional<ConflictResolution> resolution;
+    if (!is_unchanged(ours, cell)) {
+      resolution = rows_[kBase] ? report(MergeConflict::Kind::kDivergentUpdate, &cell,
+                                         "both sides changed the value differently")
+                                : report(MergeConflict::Kind::kDivergentInsert, &cell,
+                                         "both sides inserted the row with different values");
+      if (resolution && resolution->choice == ConflictResolution::Choice::kValue &&
+          cell.size() == 1) {
+        const std::size_t property = cell.front().property;
+        BRAID_ASSIGN(merged.values[property],
+                     columns_
+                         ? columns_->resolved_value(property, resolution->value)
+                         : resolution_value(*table_.type().record, property, resolution->value));
+      }
+      if (winner_of(resolution) == kOurs) return Unit{};
+    }
+    copy_cell(theirs, merged, cell);
+    return Unit{};
+  }
+
+  bool is_unchanged(const table::RowImage& row, const Cell& cell) const {
+    return keeps_cell(row, rows_[kBase], cell) &&
+           std::ranges::all_of(rivals_, [&](const MaybeRow& rival) {
+             return !rival || same_cell(row, *rival, cell);
+           });
+  }
+
+  /// `cell` is null for a conflict about the whole row.
+  std::optional<ConflictResolution> report(MergeConflict::Kind kind, const Cell* cell,
+                                           const char* message) {
+    const auto value = [&](Side side) {
+      return cell == nullptr ? table_.row_value(rows_[side])
+                             : table_.cell_value(rows_[side], *cell);
+    };
+    return conflicts_.report({{},
+                              kind,
+                              type_name_,
+                              table_.type().is_edge,
+                              id_,
+                              cell == nullptr ? "" : cell_name(*cell),
+                              value(kBase),
+                              value(kOurs),
+                              value(kTheirs),
+                              message + table_.pair_note()});
+  }
+
+  const MergedTable& table_;
+  const std::string& id_;
+  Sides<MaybeRow> rows_;
+  std::vector<MaybeRow> rivals_;
+  Conflicts& conflicts_;
+  std::string type_name_;
+  /// Set while the rows of a schemaless table have one column for each label and property.
+  std::optional<SchemalessColumns> columns_;
+};
+
+}  // namespace
+
+Result<MaybeRow> merge_row(const MergedTable& table, const std::string& id, Sides<MaybeRow> rows,
+                           std::vector<MaybeRow> rivals, Conflicts& conflicts) {
+  return RowMerger(table, id, std::move(rows), std::move(rivals), conflicts).run();
+}
+
+}  // namespace braid::merge

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/schema_operation.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/value/convert.h"
+#include "txn/merge/revision_commit.h"
+#include "txn/merge/violations.h"
+
+namespace braid::merge {
+namespace {
+
+constexpr std::size_t kViolationsListed = 10;
+
+Result<bool> has_rows(const table::Image& image, TableId table) {
+  const Status scanned = image.scan(table, [](const table::StoredRow&) -> Status {
+    return Error(ErrorCode::cancelled, "a row exists");
+  });
+  if (!scanned && scanned.error().code() != ErrorCode::cancelled) return scanned.error();
+  return !scanned;
+}
+
+Error cannot_change(std::string message, const schema::RecordType& type, std::string remedy,
+                    const SourceSpan& span) {
+  return Error(ErrorCode::unsupported, std::move(message))
+      .with("code", "OG-MF-106")
+      .with("type", type.name)
+      .with("remedy", std::move(remedy))
+      .at(span);
+}
+
+/// `unsupported` unless the stored rows of `before` are rows of `after`.
+Status check_evolution(const schema::RecordType& before, const schema::RecordType& after) {
+  if (!schema::has_same_key(before, after)) {
+    return cannot_change(
+        fmt::format("the key of {} cannot change while it has rows, because their ids would change",
+                    after.name),
+        after,
+        "add a type with the new key, copy the rows with export and load, then drop this type",
+        after.span);
+  }
+  for (const schema::Property& property : after.properties) {
+    const schema::Property* const was = before.property(property.id);
+    if (was == nullptr || columnar::is_readable_as(was->type, property.type)) continue;
+    return cannot_change(
+               fmt::format("{}.{} cannot change from {} to {} while the type has rows", after.name,
+                           property.name, to_string(was->type), to_string(property.type)),
+               after,
+               "add a property of the new type, copy the values, then drop this one and rename the "
+               "new one",
+               property.span)
+        .with("field", property.name);
+  }
+  return Unit{};
+}
+
+/// A type that cannot evolve, but has no rows, starts again under new ids.
+Result<std::shared_ptr<const schema::Catalog>> next_catalog(const history::CommitView& target,
+                                                            std::string_view text) {
+  const std::shared_ptr<const schema::Catalog>& current = target.version().catalog;
+  BRAID_ASSIGN(const schema::Catalog catalog,
+               schema::make_catalog(text, {current.get(), target.root->catalogs->next_id()}));
+  if (catalog.text() == current->text()) return current;
+  if (current->schema().is_schemaless() || catalog.schema().is_schemaless()) {
+    return Error(ErrorCode::unsupported,
+                 current->schema().is_schemaless()
+                     ? "the graph is schemaless, so it has no schema to change"
+                     : "a typed graph cannot become schemaless")
+        .with("remedy", "create a new graph with init, and load the rows into it");
+  }
+  schema::StableIds ids = catalog.ids();
+  std::size_t index = 0;
+  for (const schema::TypeRef type : schema::types_of(catalog.schema())) {
+    schema::StableIds::OfType& of_type =
+        index < ids.nodes.size() ? ids.nodes[index] : ids.edges[index - ids.nodes.size()];
+    ++index;
+    const schema::RecordType* const before = table::type_of(current->schema(), type->id);
+    const Status evolves =
+        before == nullptr ? Status(Unit{}) : check_evolution(*before, *type.record);
+    if (evolves) continue;
+    BRAID_ASSIGN(const bool is_in_use, has_rows(target.image, type->id));
+    if (is_in_use) return evolves.error();
+    of_type.id = TableId{ids.next_id++};
+    for (PropertyId& property : of_type.properties) property = PropertyId{ids.next_id++};
+  }
+  BRAID_ASSIGN(schema::Schema schema, schema::resolve(catalog.schema().document()));
+  BRAID_ASSIGN(schema::Catalog made, schema::Catalog::make(std::move(schema), ids));
+  return std::make_shared<const schema::Catalog>(std::move(made));
+}
+
+struct Migration {
+  SchemaPlan plan;
+  PlannedCommit commit;
+};
+
+Result<Migration> plan_migration(const history::Store& store, const history::CommitView& target,
+                                 std::string_view text) {
+  Migration migration;
+  BRAID_ASSIGN(const auto catalog, next_catalog(target, text));
+  if (catalog == target.version().catalog) return migration;
+  migration.plan.changes = schema::list_changes(target.image.schema(), catalog->schema());
+  Draft draft(target.image, catalog->schema(), table::content_hash_salt(store.graph));
+  BRAID_TRY(draft.adopt_schema());
+  BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
+  migration.plan.violation_count = violations.size();
+  for (const Violation& one : violations) {
+    if (migration.plan.violations.size() == kViolationsListed) break;
+    const bool is_of_node = one.kind == Violation::Kind::kCardinality;
+    const std::string& type =
+        is_of_node ? catalog->schema().from_type(*one.type.edge()).name : one.type->name;
+    migration.plan.violations.push_back(
+        {one.constraint, type, one.id, one.property(), one.message});
+  }
+  migration.plan.dropped_data = draft.dropped_data();
+  if (violations.empty()) migration.commit = {std::move(draft).finish(), catalog};
+  return migration;
+}
+
+Error violated(const SchemaPlan& plan) {
+  const SchemaViolation& first = plan.violations.front();
+  const bool is_added = std::ranges::any_of(plan.changes, [&](const SchemaChange& change) {
+    return change.kind == SchemaChange::Kind::kAdd && change.type == first.type &&
+           !first.property.empty() && change.property == first.property;
+  });
+  Error error =
+      Error(ErrorCode::constraint_violation, "existing rows do not satisfy the new schema")
+          .with("code", is_added ? "OG-MF-103" : "OG-MF-104")
+          .with("constraint", first.constraint)
+          .with("type", first.type)
+          .with("id", first.id)
+          .with("violations", plan.violation_count);
+  for (std::size_t i = 0; i < plan.violations.size(); ++i) {
+    const SchemaViolation& one = plan.violations[i];
+    error = error.with(fmt::format("violation_{}", i + 1),
+                       fmt::format("{} {}: {}", one.type, one.id, one.message));
+  }
+  return error.with("remedy",
+                    is_added ? "add the property as nullable, set its values, then make it required"
+                             : "update or delete these rows, then apply the schema again");
+}
+
+}  // namespace
+
+Result<SchemaPlan> plan_schema(const history::Store& store, const history::CommitView& target,
+                               std::string_view text) {
+  BRAID_ASSIGN(Migration migration, plan_migration(store, target, text));
+  return std::move(migration.plan);
+}
+
+std::vector<SchemaChange> schema_changes_at(const manifest::Root& root, Position position) {
+  if (position == manifest::kFirstCatalog || !root.catalogs->has(position)) return {};
+  const table::SchemaVersion& version = *root.catalogs->at(position);
+  return schema::list_changes(version.previous->catalog->schema(), version.catalog->schema());
+}
+
+Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view text,
+                                  const SchemaOptions& options) {
+  BRAID_ASSIGN(const write::Gateway gateway, writer.enter(write::Method::apply_schema, options));
+  const Planner plan =
+      [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
+    BRAID_ASSIGN(Migration migration, plan_migration(writer.store(), target, text));
+    if (!migration.plan.violations.empty()) return violated(migration.plan);
+    if (!migration.plan.dropped_data.empty() && !options.allow_drop) {
+      const std::string& first = migration.plan.dropped_data.front();
+      const bool is_node = target.image.schema().node_type(first) != nullptr;
+      return Error(ErrorCode::confirmation_required,
+                   fmt::format("the new schema drops {} with the data in it",
+                               fmt::join(migration.plan.dropped_data, ", ")))
+          .with("code", first.find('.') != std::string::npos ? "OG-DS-104"
+                        : is_node                            ? "OG-DS-102"
+                                                             : "OG-DS-103")
+          .with("remedy",
+                "if you meant to rename it, add @rename_from(\"OldName\") to the new declaration");
+    }
+    return std::optional(std::move(migration.commit));
+  };
+  // `allow_drop` is consent and not part of the request, so a retry may omit it.
+  BRAID_ASSIGN(std::optional<Receipt> receipt,
+               commit_revision(gateway, base::sha256({"schema apply\n", text}), options, plan));
+  SchemaResult result{{}, *std::move(receipt)};
+  // Not Writer::root(), which fails once the graph is closing: the commit has succeeded.
+  if (result.receipt.commit)
+    result.changes = schema_changes_at(*writer.store().roots.get(), result.receipt.position);
+  return result;
+}
+
+}  // namespace braid::merge

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// Graph::plan_schema() and Graph::apply_schema().
+// Threads: any; apply_schema() as commit_revision().
+#pragma once
+
+#include <string_view>
+
+#include "braid/merge.h"
+#include "txn/history/branches.h"
+#include "txn/write/writer.h"
+
+namespace braid::merge {
+
+Result<SchemaPlan> plan_schema(const history::Store& store, const history::CommitView& target,
+                               std::string_view text);
+Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view text,
+                                  const SchemaOptions& options);
+
+/// What the commit at `position` changed in the schema.
+std::vector<SchemaChange> schema_changes_at(const manifest::Root& root, Position position);
+
+}  // namespace braid::merge

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/three_way.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "txn/history/diff.h"
+#include "txn/merge/constraint_resolver.h"
+#include "txn/merge/row_merge.h"
+
+namespace braid::merge {
+namespace {
+
+class ThreeWay {
+ public:
+  ThreeWay(const history::Store& store, const BaseVersions& bases, const history::CommitView& ours,
+           const history::CommitView& theirs)
+      : store_(store),
+        ours_(ours),
+        theirs_(theirs),
+        our_input_(ours),
+        their_input_(theirs),
+        inputs_{bases, &our_input_, &their_input_},
+        changes_(store, *ours.root) {}
+
+  /// Nullopt if constraints had to be relaxed; then it must run again.
+  Result<std::optional<ThreeWayResult>> run(Conflicts conflicts) {
+    const IdSupply supply{ours_.root->catalogs->next_id(), ours_.version().previous.get()};
+    BRAID_ASSIGN(const MergedSchema merged,
+                 merge_schemas(inputs_, changes_, relaxed_, supply, conflicts));
+    const std::shared_ptr<const schema::Catalog>& catalog = merged.catalog;
+    Draft draft(ours_.image, catalog->schema(), table::content_hash_salt(store_.graph));
+    BRAID_TRY(draft.adopt_schema());
+    MergedTables tables;
+    for (const TypeSlot& slot : merged.slots) {
+      if (!slot.merged) continue;
+      const schema::TypeRef type = type_for(catalog->schema(), merged.slots, slot);
+      const MergedTable& table = tables.try_emplace(type->id, slot, type, inputs_).first->second;
+      BRAID_TRY(merge_rows(table, draft, conflicts));
+    }
+    BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft, tables, conflicts));
+    if (deadlock) {
+      const std::size_t slot = deadlock->table->slot().group;
+      if (may_relax(deadlock->table->slot(), deadlock->winner) &&
+          relaxed_.emplace(slot, deadlock->winner).second)
+        return std::optional<ThreeWayResult>();
+      conflicts.add(std::move(deadlock->conflict));
+    }
+    ThreeWayResult result;
+    result.schema = schema::list_changes(ours_.image.schema(), catalog->schema());
+    if (conflicts.are_all_resolved()) {
+      result.commit = PlannedCommit{std::move(draft).finish(),
+                                    catalog == ours_.version().catalog ? nullptr : catalog};
+    }
+    result.conflicts = std::move(conflicts).take();
+    return std::optional(std::move(result));
+  }
+
+ private:
+  /// With equal declarations there is nothing to relax: the resolutions contradict each other.
+  static bool may_relax(const TypeSlot& slot, Side winner) {
+    return slot.merged != slot.sides[winner] ||
+           std::ranges::any_of(slot.properties, [&](const PropertySlot& property) {
+             return property.merged != property.sides[winner];
+           });
+  }
+
+  Status merge_rows(const MergedTable& table, Draft& draft, Conflicts& conflicts) {
+    const Sides<schema::TypeRef>& types = table.slot().types;
+    BRAID_ASSIGN(std::set<std::string> ids, changes_.candidates(inputs_, kTheirs, types[kTheirs]));
+    const bool is_rewritten = table.needs_rewrite();
+    if (is_rewritten) {
+      if (table.continues_ours()) draft.depend_on(table.type()->id);
+      BRAID_TRY(history::add_all_ids(ours_.image, types[kOurs], ids));
+      BRAID_TRY(history::add_all_ids(theirs_.image, types[kTheirs], ids));
+    }
+    for (const std::string& id : ids) {
+      BRAID_ASSIGN(BaseRow base, table.base_row(id));
+      Sides<MaybeRow> rows;
+      rows[kBase] = std::move(base.row);
+      BRAID_ASSIGN(rows[kTheirs], table.row(kTheirs, id, rows[kBase]));
+      if (!is_rewritten && base.rivals.empty() && rows[kTheirs] == rows[kBase]) continue;
+      std::optional<table::StoredRow> stored;
+      if (types[kOurs]) {
+        BRAID_ASSIGN(stored, ours_.image.row(types[kOurs]->id, id));
+      }
+      rows[kOurs] = table.project(kOurs, stored ? &stored->row : nullptr, rows[kBase]);
+      if (!table.continues_ours()) stored.reset();
+      BRAID_ASSIGN(MaybeRow merged,
+                   merge_row(table, id, std::move(rows), std::move(base.rivals), conflicts));
+      draft.enter(table.type()->id, id, std::move(stored)).after = std::move(merged);
+    }
+    return Unit{};
+  }
+
+  const history::Store& store_;
+  const history::CommitView& ours_;
+  const history::CommitView& theirs_;
+  CommitInput our_input_;
+  CommitInput their_input_;
+  MergeInputs inputs_;
+  SideChanges changes_;
+  std::map<std::size_t, Side> relaxed_;
+};
+
+}  // namespace
+
+Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions& bases,
+                                 const history::CommitView& ours, const history::CommitView& theirs,
+                                 MergeStrategy strategy, const Resolutions& resolutions) {
+  ThreeWay merge(store, bases, ours, theirs);
+  for (;;) {  // each further round relaxes one more type
+    BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(Conflicts(strategy, resolutions)));
+    if (result) return *std::move(result);
+  }
+}
+
+}  // namespace braid::merge

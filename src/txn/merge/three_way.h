@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// Applies the change from `base` to `theirs` to `ours`: the computation behind merge, revert and
+// cherry-pick. It reads only the rows that theirs wrote, unless the schema changes in a way that
+// affects a whole table.
+// Threads: any.
+#pragma once
+
+#include <vector>
+
+#include "txn/history/branches.h"
+#include "txn/merge/conflicts.h"
+#include "txn/merge/merge_input.h"
+#include "txn/merge/revision_commit.h"
+
+namespace braid::merge {
+
+struct ThreeWayResult {
+  std::vector<MergeConflict> conflicts;
+  std::vector<SchemaChange> schema;
+  /// Absent if a conflict is unresolved.
+  std::optional<PlannedCommit> commit;
+};
+
+/// `ours` is the head of the target branch at its root.
+Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions& bases,
+                                 const history::CommitView& ours, const history::CommitView& theirs,
+                                 MergeStrategy strategy, const Resolutions& resolutions);
+
+}  // namespace braid::merge

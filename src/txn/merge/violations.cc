@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/violations.h"
+
+#include <map>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "storage/table/edge_tables.h"
+#include "storage/table/effects.h"
+#include "txn/history/diff.h"
+
+namespace braid::merge {
+namespace {
+
+using state::Direction;
+
+bool needs_check(const Draft::Row& row) {
+  return row.after && (row.is_rechecked || row.is_changed());
+}
+
+/// Checks one type.
+class TypeCheck {
+ public:
+  TypeCheck(Draft& draft, schema::TypeRef type, std::vector<Violation>& out)
+      : draft_(draft), type_(type), rows_(draft.rows(type->id)), out_(out) {}
+
+  Status run() {
+    for (const auto& [id, row] : rows_) {
+      if (needs_check(row)) check_row(*row.after);
+    }
+    for (std::uint32_t i = 0; i < type_->uniques.size(); ++i) BRAID_TRY(check_unique(i));
+    if (!type_.is_edge) return Unit{};
+    BRAID_TRY(check_endpoints());
+    return type_.edge()->cardinality.limits() ? check_cardinality() : Status(Unit{});
+  }
+
+ private:
+  void check_row(const table::RowImage& row) {
+    const Status valid = check_values(*type_.record, row);
+    if (valid) return;
+    const Error& error = valid.error();
+    const std::string* const constraint = error.detail("constraint");
+    const std::size_t property = *type_->property_index(*error.detail("field"));
+    const std::string& name = type_->properties[property].name;
+    // A value of another type cannot be encoded into a tuple.
+    if (constraint == nullptr) mistyped_.insert(row.id);
+    out_.push_back({Violation::Kind::kValue,
+                    constraint != nullptr ? *constraint : "type",
+                    type_,
+                    row.id,
+                    {{schema::Member::Kind::property, property}},
+                    {},
+                    constraint != nullptr
+                        ? error.message()
+                        : fmt::format("{} of {} is not a value of {}", name, type_->name,
+                                      to_string(type_->properties[property].type))});
+  }
+
+  Status check_unique(std::uint32_t constraint) {
+    const std::vector<schema::Member>& members = type_->uniques[constraint];
+    struct Holders {
+      std::set<std::string> ids;
+      bool is_new = false;
+    };
+    std::map<std::string, Holders> by_tuple;
+    for (const auto& [id, row] : rows_) {
+      if (!row.after || mistyped_.contains(id)) continue;
+      const auto tuple = table::unique_tuple(*type_.record, members, *row.after);
+      if (!tuple) continue;
+      Holders& holders = by_tuple[*tuple];
+      holders.ids.insert(id);
+      holders.is_new = holders.is_new || !row.before ||
+                       table::unique_tuple(*type_.record, members, row.before->row) != tuple;
+    }
+    std::map<std::string, Violation> found;
+    for (auto& [tuple, holders] : by_tuple) {
+      if (holders.is_new) {
+        BRAID_ASSIGN(const auto stored, draft_.stored_holder(type_->id, constraint, tuple));
+        if (stored && !rows_.contains(*stored)) holders.ids.insert(*stored);
+      }
+      if (holders.ids.size() < 2) continue;
+      Violation violation{
+          Violation::Kind::kUnique, "unique", type_,
+          *holders.ids.begin(),     members,  {holders.ids.begin(), holders.ids.end()}};
+      violation.message = fmt::format(
+          "{} \"{}\" and \"{}\"{} have the same ({}), which must be unique", type_->name,
+          violation.rows[0], violation.rows[1],
+          violation.rows.size() > 2 ? fmt::format(" and {} more", violation.rows.size() - 2) : "",
+          violation.property());
+      found.emplace(violation.rows.front(), std::move(violation));
+    }
+    for (auto& [id, violation] : found) out_.push_back(std::move(violation));
+    return Unit{};
+  }
+
+  const schema::NodeType& end_type(Direction direction) const {
+    const schema::Schema& schema = draft_.schema();
+    return direction == Direction::kOut ? schema.from_type(*type_.edge())
+                                        : schema.to_type(*type_.edge());
+  }
+
+  Status check_endpoints() {
+    std::map<std::string, std::string> orphans;  // edge to message
+    for (const Direction direction : {Direction::kOut, Direction::kIn}) {
+      const schema::NodeType& nodes = end_type(direction);
+      const auto end = direction == Direction::kOut ? &table::RowImage::src : &table::RowImage::dst;
+      const auto report = [&](const std::string& edge, const std::string& node) {
+        orphans.try_emplace(edge, fmt::format("the {} of the edge, {} \"{}\", does not exist",
+                                              direction == Direction::kOut ? "source" : "target",
+                                              nodes.name, node));
+      };
+      for (const auto& [id, row] : rows_) {
+        if (!row.after) continue;
+        BRAID_ASSIGN(const bool exists, draft_.exists(nodes.id, *row.after.*end));
+        if (!exists) report(id, *row.after.*end);
+      }
+      for (const auto& [node, row] : draft_.rows(nodes.id)) {
+        if (row.after || !row.before) continue;
+        BRAID_ASSIGN(const auto edges, draft_.stored_edges(type_->id, node, direction));
+        for (const std::string& edge : edges) {
+          if (!rows_.contains(edge)) report(edge, node);
+        }
+      }
+    }
+    for (auto& [id, message] : orphans) {
+      out_.push_back(
+          {Violation::Kind::kEndpoint, "endpoint", type_, id, {}, {}, std::move(message)});
+    }
+    return Unit{};
+  }
+
+  /// The nodes whose number of edges may be wrong.
+  Result<std::set<std::string>> sources_to_check() {
+    const schema::NodeType& nodes = end_type(Direction::kOut);
+    std::set<std::string> sources;
+    if (draft_.has_new_cardinality(type_->id) && draft_.is_stored(nodes.id)) {
+      draft_.depend_on(nodes.id);
+      if (draft_.is_stored(type_->id)) draft_.depend_on(type_->id);
+      BRAID_TRY(history::add_all_ids(draft_.stored(), {&nodes, false}, sources));
+    }
+    for (const auto& [id, row] : rows_) {
+      if (!row.is_rechecked && row.before && row.after && row.before->row.src == row.after->src)
+        continue;
+      if (row.before) sources.insert(row.before->row.src);
+      if (row.after) sources.insert(row.after->src);
+    }
+    if (type_.edge()->cardinality.min == 0) return sources;
+    for (const auto& [id, row] : draft_.rows(nodes.id)) {
+      if (row.after && !row.before) sources.insert(id);
+    }
+    return sources;
+  }
+
+  Status check_cardinality() {
+    const schema::Cardinality& allowed = type_.edge()->cardinality;
+    const schema::NodeType& nodes = end_type(Direction::kOut);
+    const auto tables = table::tables_with_same_source(draft_.schema(), *type_.edge());
+    if (tables.front() != type_.edge()) return Unit{};  // the check of the first table covers all
+    std::multimap<std::string_view, std::pair<TableId, std::string_view>> drafted;
+    std::set<std::string> sources;
+    for (const schema::EdgeType* counted : tables) {
+      for (const auto& [id, row] : draft_.rows(counted->id)) {
+        if (row.after)
+          drafted.emplace(row.after->src, std::pair(counted->id, std::string_view(id)));
+      }
+      BRAID_ASSIGN(auto more, TypeCheck(draft_, {counted, true}, out_).sources_to_check());
+      sources.merge(more);
+    }
+    for (const std::string& source : sources) {
+      std::vector<std::pair<TableId, std::string>> edges;
+      for (const schema::EdgeType* counted : tables) {
+        BRAID_ASSIGN(auto stored, draft_.stored_edges(counted->id, source, Direction::kOut));
+        for (std::string& id : stored) {
+          if (!draft_.rows(counted->id).contains(id))
+            edges.emplace_back(counted->id, std::move(id));
+        }
+      }
+      for (auto [edge, end] = drafted.equal_range(source); edge != end; ++edge)
+        edges.emplace_back(edge->second);
+      if (edges.size() >= allowed.min && (!allowed.max || edges.size() <= *allowed.max)) continue;
+      BRAID_ASSIGN(const bool exists, draft_.exists(nodes.id, source));
+      if (!exists) continue;
+      std::string message =
+          fmt::format("{} \"{}\" has {} {} edges, but the type has {}", nodes.name, source,
+                      edges.size(), type_->name, schema::cardinality_text(allowed));
+      out_.push_back({Violation::Kind::kCardinality,
+                      "cardinality",
+                      type_,
+                      source,
+                      {},
+                      {},
+                      std::move(message),
+                      std::move(edges)});
+    }
+    return Unit{};
+  }
+
+  Draft& draft_;
+  schema::TypeRef type_;
+  const Draft::Rows& rows_;
+  std::vector<Violation>& out_;
+  std::set<std::string> mistyped_;
+};
+
+}  // namespace
+
+std::string Violation::property() const {
+  std::string names;
+  for (const schema::Member& member : members) {
+    if (!names.empty()) names += ", ";
+    if (member.kind == schema::Member::Kind::property) {
+      names += type->properties[member.property].name;
+    } else {
+      names += member.kind == schema::Member::Kind::source ? "src" : "dst";
+    }
+  }
+  return names;
+}
+
+Result<std::vector<Violation>> find_violations(Draft& draft) {
+  std::vector<Violation> violations;
+  for (const schema::TypeRef type : schema::types_of(draft.schema())) {
+    BRAID_TRY(TypeCheck(draft, type, violations).run());
+  }
+  return violations;
+}
+
+}  // namespace braid::merge

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists every constraint that the result of a draft breaks. The stored rows are valid under their
+// own schema, so only what the draft changes or rechecks is examined.
+// Threads: one.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "storage/schema/evolution.h"
+#include "txn/merge/draft.h"
+
+namespace braid::merge {
+
+struct Violation {
+  enum class Kind : std::uint8_t { kValue, kEndpoint, kUnique, kCardinality };
+  Kind kind = Kind::kValue;
+  /// As SchemaViolation::constraint.
+  std::string constraint;
+  schema::TypeRef type;
+  /// The row. For kCardinality, `type` is the edge type and this is the source node.
+  std::string id;
+  /// The members whose values break the constraint; none for kEndpoint and kCardinality.
+  std::vector<schema::Member> members = {};
+  /// For kUnique, all rows with the tuple.
+  std::vector<std::string> rows = {};
+  std::string message = {};
+  /// For kCardinality, the edges that leave the node, each with its table.
+  std::vector<std::pair<TableId, std::string>> edges = {};
+
+  /// The members' names, separated by commas.
+  std::string property() const;
+};
+
+/// By type in schema order, then by kind and row.
+Result<std::vector<Violation>> find_violations(Draft& draft);
+
+}  // namespace braid::merge

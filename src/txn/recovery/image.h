@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the heads from the archive's image, and decides which state entries an image leaves out.
+// Threads: each object belongs to one thread.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include "storage/archive/block_file.h"
+#include "storage/state/keys.h"
+#include "txn/commit/replay.h"
+
+namespace braid::recovery {
+
+/// The heads at the state's position. The schemas are read from the log.
+Result<commit::Heads> heads_of_state(const state::State& state, const log::CommitLog& log);
+/// The same at the manifest's position; empty heads for an empty manifest.
+Result<commit::Heads> heads_of_image(const archive::Folder& folder,
+                                     const archive::Manifest& manifest, const log::CommitLog& log);
+
+/// The entries of tables that neither a root nor any later root reads. The arguments outlive it.
+class ObsoleteEntries {
+ public:
+  ObsoleteEntries(const manifest::Root& root, const log::CommitLog& log,
+                  const table::FragmentSource& fragments)
+      : root_(root),
+        log_(log),
+        fragments_(fragments),
+        readers_(manifest::readers_of(root.branches)) {}
+
+  Result<bool> contains(std::string_view key, std::string_view value);
+
+ private:
+  /// Whether the fold lacks the row, or has a version from after `written`.
+  Result<bool> is_superseded(const table::Fold& fold, std::string_view id, Position written);
+
+  const manifest::Root& root_;
+  const log::CommitLog& log_;
+  const table::FragmentSource& fragments_;
+  const table::Readers readers_;
+  /// By the position of a fold.
+  std::map<Position, std::shared_ptr<const schema::Schema>> schemas_;
+};
+
+}  // namespace braid::recovery

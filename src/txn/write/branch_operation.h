@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Creates and deletes branches and tags, also for a load that creates its branch.
+// Threads: any.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string_view>
+
+#include "braid/graph_types.h"
+#include "txn/write/gateway.h"
+
+namespace braid::write {
+
+/// Graph::create_branch().
+Result<BranchReceipt> create_branch(const Writer& writer, std::string_view name,
+                                    const BranchOptions& options);
+/// Graph::delete_branch().
+Result<BranchReceipt> delete_branch(const Writer& writer, std::string_view name,
+                                    const BranchOptions& options);
+
+/// Graph::create_tag().
+Result<BranchReceipt> create_tag(const Writer& writer, std::string_view name,
+                                 const BranchOptions& options);
+/// Graph::delete_tag().
+Result<BranchReceipt> delete_tag(const Writer& writer, std::string_view name,
+                                 const BranchOptions& options);
+/// Deletes a branch, hidden or not, as part of another operation, with that operation's actor,
+/// purpose and fence. `precondition_failed` if its head has moved.
+Status delete_if_unmoved(const Gateway& gateway, const manifest::Branch& branch,
+                         const WriteOptions& options);
+
+/// The branch that a load writes to. It has no incarnation if the load must create it.
+Result<manifest::Branch> target_of(const Writer& writer, const manifest::Root& root,
+                                   const LoadOptions& options);
+
+using CommitOnRoot =
+    std::function<Result<commit::Outcome>(std::shared_ptr<const manifest::Root> root)>;
+/// Creates the branch of a load, commits the load, and deletes the branch again if the load is
+/// refused. `gateway` is one of Method::create_branch.
+Result<commit::Outcome> commit_on_new_branch(const Gateway& gateway, commit::MutationBatch& batch,
+                                             const LoadOptions& options,
+                                             const CommitOnRoot& commit);
+
+}  // namespace braid::write

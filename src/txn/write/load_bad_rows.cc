@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/load_bad_rows.h"
+
+#include <set>
+
+#include "storage/table/row_screen.h"
+#include "txn/write/callers_function.h"
+#include "txn/write/load_endpoints.h"
+#include "txn/write/load_vectors.h"
+
+namespace braid::write {
+namespace {
+
+std::set<TableId> overwritten_tables(const LoadRows& rows, const schema::Schema& schema) {
+  std::set<TableId> tables;
+  if (schema.is_schemaless()) return tables;  // an overwrite deletes by label
+  for (const schema::RecordType* type : rows.types()) {
+    tables.insert(type->id);
+    if (const schema::EdgeType* edge = schema.edge_type(type->id)) {
+      for (const schema::EdgeType& table : schema.tables_of(*edge)) tables.insert(table.id);
+    }
+  }
+  return tables;
+}
+
+}  // namespace
+
+Status BadRows::add(BadRow row) {
+  if (options_.skip_bad_rows) {
+    row.header = headers_[row.source];
+    return deliver(row);
+  }
+  report_.push_back({std::move(row.error), row.source});
+  if (are_wanted() && report_.size() < kBadRowsReported) return Unit{};
+  return report_.front().error;
+}
+
+void BadRows::add_node(const tabular::BadNode& node) {
+  if (node.type == nullptr) {
+    has_unidentified_node_ = true;
+  } else {
+    nodes_.emplace(node.type->id, node.id);
+  }
+}
+
+Status BadRows::reject(LoadRows& rows, std::size_t ordinal, const Error& error) {
+  is_rejected_.resize(rows.size());
+  is_rejected_[ordinal] = true;
+  BRAID_ASSIGN(BadRow row, rows.bad_row(ordinal, error));
+  return add(std::move(row));
+}
+
+Status BadRows::remove_rejected(LoadRows& rows) {
+  if (is_rejected_.empty()) return Unit{};
+  return rows.remove(std::exchange(is_rejected_, {}));
+}
+
+Status BadRows::screen(LoadRows& rows, const table::Image& image, table::WriteMode mode,
+                       std::uint64_t seed, LoadVectors* vectors) {
+  if (std::exchange(has_unidentified_node_, false) && rows.has_unknown_endpoints() &&
+      options_.warn) {
+    BRAID_TRY(call_out("warn", [&]() -> Status {
+      options_.warn({"unidentified_node",
+                     "a bad row has no readable id, so its edges may attach to a node of another "
+                     "type with that id; " +
+                         std::string(kAmbiguousEndpointRemedy)});
+      return Unit{};
+    }));
+  }
+  table::ScreenOptions options{.mode = mode,
+                               .named_rows = rows.named(false) + rows.named(true),
+                               .seed = seed,
+                               .ambiguity_remedy = kAmbiguousEndpointRemedy};
+  options.rejected_nodes = std::exchange(nodes_, {});
+  if (mode == table::WriteMode::overwrite)
+    options.overwritten = overwritten_tables(rows, image.schema());
+  options.reject = [&](std::size_t ordinal, const Error& error) {
+    return reject(rows, ordinal, error);
+  };
+  table::RowScreen checks(image, std::move(options));
+  BRAID_TRY(checks.begin());
+  const auto check = [&](table::RowWrite& row, table::UnknownEndpoints unknown) -> Status {
+    if (is_rejected(row.ordinal)) return Unit{};
+    if (vectors != nullptr) BRAID_TRY(vectors->add_placeholders(row));
+    return checks.add(row, unknown);
+  };
+  for (const bool of_edges : {false, true}) {
+    BRAID_TRY(rows.for_each(of_edges, check));
+    BRAID_TRY(checks.settle());
+  }
+  return Unit{};
+}
+
+void BadRows::report() const {
+  std::multimap<std::pair<std::size_t, std::uint64_t>, const BadRow*> by_position;
+  for (const BadRow& row : report_) {
+    const std::string* const line = row.error.detail("line");
+    by_position.insert({{row.source, line == nullptr ? 0 : std::stoull(*line)}, &row});
+  }
+  for (const auto& [position, row] : by_position) {
+    if (!deliver(*row)) return;  // the load has failed in any case
+  }
+}
+
+Status BadRows::deliver(const BadRow& row) const {
+  if (!options_.bad_row) return Unit{};
+  return call_out("bad_row", [&] { return options_.bad_row(row); });
+}
+
+}  // namespace braid::write

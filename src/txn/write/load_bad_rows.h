@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Collects the bad rows of a load and passes them to LoadOptions::bad_row.
+// Layer: write.
+// Threads: the caller of the load.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "braid/graph_types.h"
+#include "formats/input/tabular/bad_node.h"
+#include "storage/table/change_builder.h"
+#include "txn/write/load_rows.h"
+
+namespace braid::write {
+
+class LoadVectors;
+
+class BadRows {
+ public:
+  explicit BadRows(const LoadOptions& options) : options_(options) {}
+
+  /// Whether the load looks for more bad rows after the first.
+  bool are_wanted() const { return options_.skip_bad_rows || options_.bad_row != nullptr; }
+  void set_header(std::size_t source, std::string header) { headers_[source] = std::move(header); }
+  /// Returns an error if the search must stop, because the report is full or the callback failed.
+  Status add(BadRow row);
+  /// Remembers the node of a row that could not be parsed.
+  void add_node(const tabular::BadNode& node);
+  bool has_node(TableId table, const std::string& id) const { return nodes_.contains({table, id}); }
+  /// add() for one of `rows`, which stays there until remove_rejected().
+  Status reject(LoadRows& rows, std::size_t ordinal, const Error& error);
+  bool is_rejected(std::size_t ordinal) const {
+    return ordinal < is_rejected_.size() && is_rejected_[ordinal];
+  }
+  Status remove_rejected(LoadRows& rows);
+  /// Rejects the rows that violate a constraint once the rejected ones are left out. `seed`
+  /// is random. `vectors` is null unless the load computes some. Errors: those of add(), of the
+  /// image and of the spill files.
+  Status screen(LoadRows& rows, const table::Image& image, table::WriteMode mode,
+                std::uint64_t seed, LoadVectors* vectors);
+
+  /// The error of the first row that was added and not skipped, or null.
+  const Error* failure() const { return report_.empty() ? nullptr : &report_.front().error; }
+  /// Reports the rows that were not skipped, in the order of the input.
+  void report() const;
+
+ private:
+  Status deliver(const BadRow& row) const;
+
+  const LoadOptions& options_;
+  std::map<std::size_t, std::string> headers_;
+  std::vector<BadRow> report_;
+  /// By ordinal; empty while no row is rejected.
+  std::vector<bool> is_rejected_;
+  std::set<std::pair<TableId, std::string>> nodes_;
+  bool has_unidentified_node_ = false;
+};
+
+}  // namespace braid::write

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/load_endpoints.h"
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "storage/table/edge_tables.h"
+
+namespace braid::write {
+namespace {
+
+/// The node types at the ends of the load's edge types that have several tables.
+std::set<const schema::RecordType*> candidate_node_types(const LoadRows& rows,
+                                                         const schema::Schema& schema) {
+  std::set<const schema::RecordType*> types;
+  for (const schema::EdgeType& edge : schema.edge_types()) {
+    if (edge.table_count == 1 || !rows.types().contains(&edge)) continue;
+    for (const schema::EdgeType& table : schema.tables_of(edge))
+      types.insert({&schema.from_type(table), &schema.to_type(table)});
+  }
+  return types;
+}
+
+}  // namespace
+
+Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::RecordType*>& types,
+                            table::RowSet& out) {
+  out.reserve(rows.named(false));
+  for (const LoadRows::Piece& piece : rows.pieces(false, {.rows = 1})) {
+    BRAID_ASSIGN(const table::PackedRows nodes, rows.rows_of(piece, false));
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      const schema::RecordType& type = nodes.type(i);
+      if (!types.contains(&type)) continue;
+      table::RowWrite node;
+      nodes.read(i, node);
+      if (!node.id && !type.is_keyed()) continue;
+      BRAID_ASSIGN(const std::string id, table::id_of(std::move(node)));
+      out.add(out.hash_of(type.id, id));
+    }
+  }
+  return Unit{};
+}
+
+Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
+                              const table::BuildOptions& options, std::uint64_t seed) {
+  const std::set<const schema::RecordType*> types = candidate_node_types(rows, image.schema());
+  table::RowSet loaded(seed);
+  BRAID_TRY(collect_loaded_nodes(rows, types, loaded));
+  std::set<TableId> with_stored_rows;
+  for (const schema::RecordType* type : types) {
+    if (options.mode == table::WriteMode::overwrite && rows.types().contains(type)) continue;
+    BRAID_ASSIGN(const bool is_empty, image.never_written(type->id));
+    if (!is_empty) with_stored_rows.insert(type->id);
+  }
+  const table::NodeExists exists = [&](TableId nodes, std::string_view id) -> Result<bool> {
+    if (loaded.contains(nodes, id)) return true;
+    if (!with_stored_rows.contains(nodes)) return false;
+    BRAID_ASSIGN(const auto stored, image.find(nodes, id));
+    return stored.has_value();
+  };
+  const auto choose = [&](const table::RowWrite& edge, table::UnknownEndpoints unknown) {
+    return table::choose_edge_table(image.schema(), edge, unknown, exists,
+                                    kAmbiguousEndpointRemedy);
+  };
+  return rows.assign_edge_tables(choose, options.crew);
+}
+
+}  // namespace braid::write

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the node types of edge endpoints that a load names only by their ids.
+// Layer: write.
+// Threads: runs on the caller's thread and its crew.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string_view>
+
+#include "storage/table/change_builder.h"
+#include "txn/write/load_rows.h"
+
+namespace braid::write {
+
+inline constexpr std::string_view kAmbiguousEndpointRemedy =
+    R"(name the node type in the record with "from_type" or "to_type", )"
+    "or for a table with --from-type or --to-type";
+
+/// Adds the load's nodes of these types to an empty set.
+Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::RecordType*>& types,
+                            table::RowSet& out);
+
+/// Assigns each edge to the table whose node types hold its endpoints, in `image` or in the load
+/// itself. `seed` is random. Errors: those of table::choose_edge_table() and of the spill file.
+Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
+                              const table::BuildOptions& options, std::uint64_t seed);
+
+}  // namespace braid::write

@@ -1,0 +1,331 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/load_input.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "formats/input/row_elements.h"
+#include "formats/input/tabular/open_input.h"
+#include "formats/input/tabular/partitions.h"
+#include "formats/input/tabular/row_mapper.h"
+#include "txn/write/callers_function.h"
+#include "txn/write/load_nodes.h"
+#include "txn/write/load_request.h"
+#include "txn/write/load_table.h"
+
+namespace braid::write {
+namespace {
+
+// A single row must not pay for a large buffer; a large text is cut for several threads.
+constexpr std::size_t kFirstBytes = 512;
+constexpr std::size_t kSegmentBytes = std::size_t{256} << 10;
+// How much is read before somebody is told.
+constexpr std::size_t kToldBytes = std::size_t{1} << 20;
+// A line that is longer does not stand in a segment of its own.
+constexpr std::size_t kLineBytesMax = std::size_t{8} << 20;
+constexpr std::size_t kGrowthBytesMax = std::size_t{64} << 20;
+
+// The text of a source as it comes, cut behind the ends of lines.
+class Segments {
+ public:
+  explicit Segments(load::ByteSource read) : read_(std::move(read)) {}
+
+  Result<std::optional<std::string>> next() {
+    while (!ended_) {
+      if (used_ == open_.size()) {
+        if (auto segment = cut()) return segment;
+        if (used_ >= kLineBytesMax) return cut_line();
+        open_.resize(open_.size() + std::clamp(open_.size(), kFirstBytes, kGrowthBytesMax));
+      }
+      BRAID_ASSIGN(const std::size_t size, read_(open_.data() + used_, open_.size() - used_));
+      ended_ = size == 0;
+      used_ += size;
+    }
+    open_.resize(std::exchange(used_, 0));
+    if (open_.empty()) return std::optional<std::string>();
+    return std::optional(std::exchange(open_, {}));
+  }
+
+ private:
+  // Whatever follows is read without segments: memory does not grow with what has no line ends.
+  std::optional<std::string> cut_line() {
+    used_ = 0;
+    return std::exchange(open_, {});
+  }
+
+  std::optional<std::string> cut() {
+    const std::size_t end = used_ < kSegmentBytes ? std::string::npos : open_.rfind('\n');
+    if (end == std::string::npos) return std::nullopt;
+    std::string next;
+    next.reserve(kSegmentBytes);
+    next.append(open_, end + 1);
+    open_.resize(end + 1);
+    std::string segment = std::exchange(open_, std::move(next));
+    used_ = open_.size();
+    open_.resize(std::max(kSegmentBytes, used_ * 2));
+    return segment;
+  }
+
+  load::ByteSource read_;
+  std::string open_;
+  std::size_t used_ = 0;
+  bool ended_ = false;
+};
+
+// Segments that are parsed beside one another: for each thread so many, that none waits long for
+// the others.
+constexpr std::size_t kThreadSegments = 16;
+
+// While a record is read, its text, the text of its largest value and the row are all in memory.
+constexpr std::uint64_t kRecordParts = 4;
+// Readers use the memory that building the rows needs later.
+constexpr std::uint64_t kReaderParts = 4;
+constexpr std::uint64_t kWindowParts = 64;
+
+Result<tabular::Input> guarded_input(LoadSource source) {
+  source.read = [read = std::move(source.read)](char* out,
+                                                std::size_t size) -> Result<std::size_t> {
+    BRAID_ASSIGN(const std::size_t got, call_out("source", [&] { return read(out, size); }));
+    if (got <= size) return got;
+    return Error(ErrorCode::bad_request, "a source says that it wrote more than there was room")
+        .with("limit", size)
+        .with("actual", got);
+  };
+  return tabular::input_of(std::move(source));
+}
+
+/// Hashes the bytes of an input as they are read, and reports the progress.
+class HashedBytes {
+ public:
+  HashedBytes(load::ByteSource source, ProgressTeller& progress)
+      : source_(std::move(source)), progress_(progress) {}
+
+  Result<std::size_t> read(char* out, std::size_t size) {
+    if (ended_ || size == 0) return std::size_t{0};
+    BRAID_ASSIGN(const std::size_t got, source_(out, size));
+    ended_ = got == 0;
+    digest_.update({out, got});
+    size_bytes_ += got;
+    unreported_ += got;
+    if (unreported_ >= kToldBytes || (ended_ && unreported_ > 0))
+      BRAID_TRY(progress_.read_bytes(std::exchange(unreported_, 0)));
+    return got;
+  }
+  std::uint64_t size_bytes() const { return size_bytes_; }
+
+  /// Reads the remaining bytes.
+  Result<base::Digest> finish() {
+    for (std::string buffer; !ended_;) {
+      buffer.resize(std::clamp(buffer.size() * 2, kFirstBytes, kSegmentBytes));
+      BRAID_TRY(read(buffer.data(), buffer.size()));
+    }
+    return digest_.finish();
+  }
+
+ private:
+  load::ByteSource source_;
+  ProgressTeller& progress_;
+  base::Sha256 digest_;
+  std::uint64_t size_bytes_ = 0;
+  std::uint64_t unreported_ = 0;
+  bool ended_ = false;
+};
+
+/// Reads the sources of one load in order.
+class SourceReader {
+ public:
+  explicit SourceReader(const LoadTarget& target)
+      : target_(target), opener_(target.env), mapper_(target.schema) {}
+
+  /// Returns the digest of the source's bytes.
+  Result<base::Digest> read(std::size_t index, LoadSource source) {
+    index_ = index;
+    name_ = source.name;
+    target_.rows.begin_file(name_);
+    // The next process to open the graph waits for this load, and its input may be long.
+    source.read = [this, next = std::move(source.read)](char* out,
+                                                        std::size_t size) -> Result<std::size_t> {
+      BRAID_TRY(target_.check_open());
+      return next(out, size);
+    };
+    BRAID_ASSIGN(tabular::Input input, guarded_input(std::move(source)));
+    const InputOptions options = input.options;
+    if (options.create_nodes) {
+      if (target_.options.mode != LoadMode::kAppend && target_.options.mode != LoadMode::kMerge)
+        return Error(ErrorCode::bad_request, "--create-nodes requires --mode append or merge");
+      creating_nodes_[index] = options;
+    }
+    HashedBytes bytes(std::move(input.bytes), target_.progress);
+    input.bytes = [&bytes](char* out, std::size_t size) { return bytes.read(out, size); };
+    input.record_bytes_max = record_bytes_max();
+    input.elements_max = elements_max();
+    input.memory_bytes = target_.options.memory_bytes / kReaderParts;
+    BRAID_TRY(mapper_.begin(input));
+    load::Warnings warnings;
+    BRAID_ASSIGN(tabular::OpenedInput opened, opener_.open(std::move(input), warnings));
+    BRAID_TRY(warn(warnings));
+    if (opened.table != nullptr) {
+      depends_on_paths_ =
+          depends_on_paths_ || options.type.empty() || !tabular::partitions_of(name_).empty();
+      BRAID_TRY(read_table(*opened.table, bytes));
+      if (mapper_.has_implied_label()) with_implied_label_.insert(index);
+    } else {
+      BRAID_TRY(read_records(std::move(opened.records), options));
+    }
+    BRAID_TRY(warn(warnings));
+    return bytes.finish();
+  }
+
+  /// Call it after the last source.
+  Status finish() const {
+    const bool may_update = target_.options.mode != LoadMode::kAppend;
+    if (may_update && !with_implied_label_.empty())
+      BRAID_TRY(check_implied_labels(target_.rows, target_.image(), with_implied_label_));
+    if (creating_nodes_.empty()) return Unit{};
+    return create_missing_nodes(target_, target_.image(), creating_nodes_);
+  }
+
+  void announce(const std::vector<LoadSource>& sources) { opener_.announce(sources); }
+  bool depends_on_paths() const { return depends_on_paths_; }
+
+ private:
+  std::uint64_t elements_max() const {
+    return target_.options.memory_bytes / load::kElementPeakBytes;
+  }
+
+  std::size_t record_bytes_max() const {
+    return std::min<std::uint64_t>(load::kRecordBytesMax,
+                                   target_.options.memory_bytes / kRecordParts);
+  }
+
+  Status read_records(load::ByteSource records, const InputOptions& options) {
+    if (!options.type.empty() || !options.rename.empty() || !options.skip.empty()) {
+      BRAID_TRY(warn({.kind = "ignored_option",
+                      .message = "--type, --rename and --skip-column have no effect on records in "
+                                 "Braid's own format"}));
+    }
+    Segments segments(std::move(records));
+    load::Text text{name_, [&segments] { return segments.next(); }, record_bytes_max(),
+                    options.values, target_.options.skip_bad_rows};
+    text.elements_max = elements_max();
+    text.window_bytes = target_.options.memory_bytes / kWindowParts;
+    if (target_.bad_rows.are_wanted()) {
+      text.bad_record = [&](Error error, std::string record) {
+        if (target_.options.skip_bad_rows && !target_.schema.is_schemaless()) {
+          if (const auto node = tabular::bad_node_of_record(target_.schema, record, options.values))
+            target_.bad_rows.add_node(*node);
+        }
+        return target_.bad_rows.add({std::move(error), index_, std::move(record)});
+      };
+    }
+    load::TextReader reader(target_.schema, std::move(text), {kLoadRowsMax, target_.rows.size()},
+                            target_.crew, kThreadSegments);
+    for (;;) {
+      BRAID_ASSIGN(auto blocks, reader.next());
+      if (blocks.empty()) return Unit{};
+      BRAID_TRY(warn(reader.warnings()));
+      BRAID_TRY(add(std::move(blocks)));
+    }
+  }
+
+  Status read_table(tabular::TableSource& table, const HashedBytes& bytes) {
+    const auto take = [&](DecodedRows decoded) -> Status {
+      BRAID_TRY(target_.check_open());
+      target_.bad_rows.set_header(index_, table.header());
+      for (const tabular::BadNode& node : decoded.bad_nodes) target_.bad_rows.add_node(node);
+      for (BadRow& row : decoded.bad) {
+        row.source = index_;
+        BRAID_TRY(target_.bad_rows.add(std::move(row)));
+      }
+      BRAID_TRY(warn(decoded.warnings));
+      return add(std::move(decoded.blocks));
+    };
+    return decode_table(
+        table, mapper_,
+        {target_.crew, target_.options.skip_bad_rows, target_.options.memory_bytes / kWindowParts,
+         [&bytes] { return bytes.size_bytes(); }, take});
+  }
+
+  Status add(std::vector<load::RowBlock> blocks) {
+    std::uint64_t count = 0;
+    for (const load::RowBlock& block : blocks) {
+      const std::uint64_t left = kLoadRowsMax - target_.rows.size() - count;
+      if (block.rows.size() > left)
+        return load::too_many_rows(name_, block.place_of(left).line, {kLoadRowsMax});
+      count += block.rows.size();
+    }
+    BRAID_TRY(target_.rows.add(std::move(blocks), target_.crew));
+    return target_.progress.parsed_rows(count);
+  }
+
+  Status warn(const load::Warnings& warnings) {
+    for (const LoadWarning& warning : warnings.all()) BRAID_TRY(warn(warning));
+    return Unit{};
+  }
+
+  Status warn(LoadWarning warning) {
+    if (!target_.options.warn || !reported_.add(warning)) return Unit{};
+    if (warning.file.empty()) warning.file = name_;
+    return call_out("warn", [&]() -> Status {
+      target_.options.warn(warning);
+      return Unit{};
+    });
+  }
+
+  const LoadTarget& target_;
+  tabular::InputOpener opener_;
+  tabular::RowMapper mapper_;
+  load::Warnings reported_;
+  bool depends_on_paths_ = false;
+  /// By the index of the source.
+  std::map<std::size_t, InputOptions> creating_nodes_;
+  std::set<std::size_t> with_implied_label_;
+  /// The current source.
+  std::size_t index_ = 0;
+  std::string name_;
+};
+
+}  // namespace
+
+Status ProgressTeller::read_bytes(std::uint64_t size) {
+  if (!told_) return Unit{};
+  const env::Lock lock(mutex_);
+  progress_.bytes_read += size;
+  return tell();
+}
+
+Status ProgressTeller::parsed_rows(std::uint64_t count) {
+  if (!told_) return Unit{};
+  const env::Lock lock(mutex_);
+  progress_.rows_parsed += count;
+  return tell();
+}
+
+Status ProgressTeller::tell() const {
+  const LoadProgress progress = progress_;
+  return call_out("progress", [&]() -> Status {
+    told_(progress);
+    return Unit{};
+  });
+}
+
+Result<base::Digest> digest_of(LoadSource source, ProgressTeller& progress) {
+  BRAID_ASSIGN(tabular::Input input, guarded_input(std::move(source)));
+  return HashedBytes(std::move(input.bytes), progress).finish();
+}
+
+Result<base::Digest> read_sources(std::vector<LoadSource> sources, const LoadTarget& target) {
+  LoadRequest request(sources, target.options);
+  SourceReader reader(target);
+  reader.announce(sources);
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    BRAID_ASSIGN(const base::Digest content, reader.read(i, std::move(sources[i])));
+    request.add_content(content);
+  }
+  BRAID_TRY(reader.finish());
+  return request.digest(reader.depends_on_paths());
+}
+
+}  // namespace braid::write

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/load_nodes.h"
+
+#include <optional>
+#include <string>
+#include <unordered_set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "formats/input/tabular/cell_value.h"
+#include "formats/input/tabular/mapping/cells.h"
+#include "storage/schema/schemaless.h"
+#include "storage/table/schemaless_row.h"
+#include "txn/write/load_endpoints.h"
+
+namespace braid::write {
+namespace {
+
+/// The value whose key text is `id`.
+std::optional<Value> value_of_id(const std::string& id, const columnar::PropertyType& type) {
+  using Kind = tabular::Cell::Kind;
+  load::Warnings unused;
+  Value value;
+  const tabular::Cell cell{.kind = tabular::is_plain_integer(id) ? Kind::kJson : Kind::kString,
+                           .text = id};
+  if (tabular::read_cell(cell, {}, type, 0, unused, value)) return std::nullopt;
+  return value;
+}
+
+class NodeCreator {
+ public:
+  NodeCreator(const LoadTarget& target, const table::Image& image)
+      : target_(target), image_(image), loaded_(target.env.random.u64()) {}
+
+  Status run(const std::map<std::size_t, InputOptions>& sources) {
+    LoadRows& rows = target_.rows;
+    BRAID_TRY(collect_loaded_nodes(rows, rows.types(), loaded_));
+    BRAID_TRY(
+        rows.for_each(true, [&](table::RowWrite& edge, table::UnknownEndpoints unknown) -> Status {
+          const auto source = sources.find(rows.file_of(edge.ordinal));
+          if (source == sources.end()) return Unit{};
+          Status added = add_endpoint(edge, true, unknown.source, source->second.from_type);
+          if (added) added = add_endpoint(edge, false, unknown.target, source->second.to_type);
+          return added ? added : rows.locate(added.error().with("row", edge.ordinal));
+        }));
+    for (auto& [file, nodes] : created_) {
+      rows.resume_file(file);
+      BRAID_TRY(rows.add(std::move(nodes).take(), target_.crew));
+    }
+    return Unit{};
+  }
+
+ private:
+  static constexpr std::uint64_t kIdBytes = 96;
+
+  static Error cannot_create(const std::string& id, std::string_view cause, std::string remedy) {
+    return Error(ErrorCode::type_error,
+                 fmt::format("cannot create the node \"{}\": {}", tabular::excerpt_of(id), cause))
+        .with("remedy", std::move(remedy));
+  }
+
+  Result<bool> exists(TableId table, const std::string& id) {
+    if (ids_[table].contains(id) || loaded_.contains(table, id) ||
+        target_.bad_rows.has_node(table, id))
+      return true;
+    BRAID_ASSIGN(const auto stored, image_.find(table, id));
+    return stored.has_value();
+  }
+
+  Status add_endpoint(const table::RowWrite& edge, bool is_source, bool is_unknown,
+                      const std::string& label) {
+    const schema::Schema& schema = target_.schema;
+    const schema::EdgeType& given = *schema.edge_type(edge.type->id);
+    const schema::NodeType& type = is_source ? schema.from_type(given) : schema.to_type(given);
+    const std::string& id = is_source ? edge.src : edge.dst;
+    bool is_ambiguous = false;
+    for (const schema::EdgeType& pair : schema.tables_of(given)) {
+      if (!is_unknown && pair.id != given.id) continue;
+      const TableId nodes = (is_source ? schema.from_type(pair) : schema.to_type(pair)).id;
+      BRAID_ASSIGN(const bool is_present, exists(nodes, id));
+      if (is_present) return Unit{};
+      is_ambiguous = is_ambiguous || nodes != type.id;
+    }
+    if (is_ambiguous)
+      return cannot_create(id, "several node types are possible",
+                           std::string(kAmbiguousEndpointRemedy));
+    bytes_ += kIdBytes + 2 * id.size();
+    if (bytes_ > target_.options.memory_bytes / 2)
+      return Error(ErrorCode::resource_limit, "the nodes to create do not fit in memory")
+          .with("remedy", "raise --memory");
+    load::LoadRow node;
+    node.node_type = &type;
+    node.id = id;
+    BRAID_TRY(assign_values(id, label, node));
+    ids_[type.id].insert(id);
+    created_[target_.rows.file_of(edge.ordinal)].add(
+        node, target_.options.skip_bad_rows ? std::optional<std::string_view>("") : std::nullopt);
+    return Unit{};
+  }
+
+  static Status assign_values(const std::string& id, const std::string& label,
+                              load::LoadRow& node) {
+    const schema::RecordType& type = node.type();
+    if (type.is_schemaless) {
+      columnar::PropertyType held;
+      if (tabular::is_plain_integer(id)) held.kind = columnar::ScalarKind::i64;
+      node.assigned.emplace_back(schema::kLabelsProperty,
+                                 Value::List(1, Value(label.empty() ? "Node" : label)));
+      node.assigned.emplace_back(
+          schema::kPropertiesProperty,
+          Value::Object{{"id"}, Value::List(1, value_of_id(id, held).value_or(Value(id)))});
+      return Unit{};
+    }
+    if (type.key.size() > 1)
+      return cannot_create(id, type.name + " has a composite key", "load the nodes from a file");
+    for (std::size_t i = 0; i < type.properties.size(); ++i) {
+      const schema::Property& property = type.properties[i];
+      if (type.is_keyed() && type.key.front().property == i) {
+        std::optional<Value> key = value_of_id(id, property.type);
+        if (!key)
+          return cannot_create(id, "it is not a valid key of " + type.name, "correct the endpoint");
+        node.assigned.emplace_back(i, *std::move(key));
+      } else if (!property.type.nullable) {
+        return cannot_create(id, fmt::format("{}.{} is required", type.name, property.name),
+                             "make the property optional with '?', or load the nodes from a file");
+      }
+    }
+    return Unit{};
+  }
+
+  const LoadTarget& target_;
+  const table::Image& image_;
+  table::RowSet loaded_;
+  /// The new nodes by their table, and by the source that first names them.
+  std::map<TableId, std::unordered_set<std::string>> ids_;
+  std::map<std::size_t, load::BlockBuilder> created_;
+  std::uint64_t bytes_ = 0;
+};
+
+}  // namespace
+
+Status create_missing_nodes(const LoadTarget& target, const table::Image& image,
+                            const std::map<std::size_t, InputOptions>& sources) {
+  return NodeCreator(target, image).run(sources);
+}
+
+Status check_implied_labels(const LoadRows& rows, const table::Image& image,
+                            const std::set<std::size_t>& sources) {
+  return rows.for_each(false, [&](table::RowWrite& node, table::UnknownEndpoints) -> Status {
+    if (!node.id || !sources.contains(rows.file_of(node.ordinal))) return Unit{};
+    BRAID_ASSIGN(const auto pointer, image.find(node.type->id, *node.id));
+    if (!pointer) return Unit{};
+    BRAID_ASSIGN(const auto stored, image.read(node.type->id, *pointer));
+    table::RowImage given;
+    given.values.resize(node.type->properties.size());
+    for (auto& [index, value] : node.assigned) given.values[index] = std::move(value);
+    const std::vector<std::string> labels = table::labels_or_type(stored.row);
+    if (labels.empty() || table::has_label_or_type(given, labels)) return Unit{};
+    const std::string label = table::shown_type_name(*node.type, given);
+    return rows.locate(
+        Error(ErrorCode::key_conflict,
+              fmt::format("the id \"{}\" of this {} belongs to a node labelled {}",
+                          tabular::excerpt_of(*node.id), label, labels.front()))
+            .with("row", node.ordinal)
+            .with("remedy",
+                  fmt::format(
+                      "all labels share one set of ids; give this table an ID space, as in "
+                      "--rename 'id=id:ID({})', or add a :LABEL column if these are the same nodes",
+                      label)));
+  });
+}
+
+}  // namespace braid::write

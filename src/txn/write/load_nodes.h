@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// The steps of a load that compare its node ids with the graph before its rows are built.
+// Layer: write.
+// Threads: the caller of the load.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <set>
+
+#include "braid/input.h"
+#include "txn/write/load_input.h"
+
+namespace braid::write {
+
+/// Adds a node for each endpoint that is neither in `image` nor in the load. `sources` has the
+/// options of the sources with InputOptions::create_nodes, by their indexes.
+Status create_missing_nodes(const LoadTarget& target, const table::Image& image,
+                            const std::map<std::size_t, InputOptions>& sources);
+
+/// Fails if a schemaless node of these sources has the id of a stored node with other labels.
+Status check_implied_labels(const LoadRows& rows, const table::Image& image,
+                            const std::set<std::size_t>& sources);
+
+}  // namespace braid::write

@@ -1,0 +1,435 @@
+// SPDX-License-Identifier: Apache-2.0
+// Graph::load: look the key up, read and parse, build on a snapshot; commit inline what one record
+// carries, and what is larger by fragments that the record pins.
+#include "txn/write/load_operation.h"
+
+#include <algorithm>
+#include <limits>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "base/env/real.h"
+#include "txn/commit/conditions.h"
+#include "txn/history/branches.h"
+#include "txn/history/topologies.h"
+#include "txn/history/visible_domains.h"
+#include "txn/write/branch_operation.h"
+#include "txn/write/embedded_write.h"
+#include "txn/write/load_endpoints.h"
+#include "txn/write/load_input.h"
+#include "txn/write/load_pieces.h"
+#include "txn/write/load_request.h"
+#include "txn/write/load_vectors.h"
+#include "txn/write/staged_write.h"
+#include "txn/write/write_operation.h"
+#include "txn/write/writer.h"
+
+namespace braid::write {
+namespace {
+
+table::WriteMode write_mode_of(LoadMode mode) {
+  switch (mode) {
+    case LoadMode::kAppend: return table::WriteMode::append;
+    case LoadMode::kMerge: return table::WriteMode::merge;
+    case LoadMode::kReplace: return table::WriteMode::replace;
+    case LoadMode::kOverwrite: return table::WriteMode::overwrite;
+  }
+  return table::WriteMode::append;
+}
+
+// Parts of the memory that a load may take: for rows that wait, pieces that are being built, ids
+// that are remembered, keys of the footprint.
+constexpr std::uint64_t kBaseBytes = std::uint64_t{16} << 20;  // of the process, whatever it loads
+static_assert(kBaseBytes < kLoadMemoryBytesMin);
+constexpr std::uint64_t kShares = 16;
+constexpr std::uint64_t kRowsShare = 4;
+constexpr std::uint64_t kPiecesShare = 6;
+constexpr std::uint64_t kIdsShare = 4;
+constexpr std::uint64_t kKeysShare = 1;
+static_assert(kRowsShare + kPiecesShare + kIdsShare + kKeysShare < kShares);
+
+std::uint64_t share_of(const LoadOptions& options, std::uint64_t shares) {
+  return (options.memory_bytes - kBaseBytes) / kShares * shares;
+}
+
+// A key of the footprint with its memory.
+constexpr std::uint64_t kKeyBytes = 112;
+// So few rows are built at once, unless they are large.
+constexpr std::size_t kPieceRowsMin = 16'384;
+// More rows are built faster in pieces, however much memory there is.
+constexpr std::size_t kOnePieceRowsMax = 262'144;
+// Rows that are all built at once, in a load that cannot be built in pieces.
+constexpr std::uint64_t kWholeRowsMax = std::uint64_t{4} << 20;
+
+/// Sorted, so that the record does not depend on the number of threads.
+std::vector<commit::MovedEdge> moved_edges_of(std::vector<table::EdgeMove> moves) {
+  std::sort(moves.begin(), moves.end(), [](const auto& left, const auto& right) {
+    return std::tie(left.table, left.id) < std::tie(right.table, right.id);
+  });
+  std::vector<commit::MovedEdge> edges;
+  for (const table::EdgeMove& move : moves) {
+    if (!move.old_src.empty())
+      edges.push_back({move.table, move.id, move.old_src, state::Direction::kOut});
+    if (!move.old_dst.empty())
+      edges.push_back({move.table, move.id, move.old_dst, state::Direction::kIn});
+  }
+  return edges;
+}
+
+/// A load that has been read and parsed: prepared and committed as often as it takes.
+class LoadAttempts {
+ public:
+  /// The rows point into `catalog`.
+  LoadAttempts(const Gateway& gateway, const LoadOptions& options, LoadRows& rows,
+               std::shared_ptr<const schema::Catalog> catalog, const table::BuildOptions& build)
+      : writer_(gateway.writer()),
+        gateway_(gateway),
+        options_(options),
+        rows_(rows),
+        catalog_(std::move(catalog)),
+        build_(build) {}
+
+  Result<commit::Outcome> run(commit::MutationBatch& batch,
+                              std::shared_ptr<const manifest::Root> root) {
+    const auto commit = [this](commit::PreparedChange& change,
+                               const table::Image& image) -> Result<commit::Outcome> {
+      BRAID_TRY(resolve_endpoints(image));
+      // Under row rules, an edge also depends on the values of its endpoints.
+      if (!image.is_restricted()) change.reliance = reliance(image.schema());
+      if (is_one_piece(image.schema())) return commit_whole(change, image);
+      BRAID_TRY(writer_.claim_space(/*only_deletes=*/false));
+      return commit_pieces(change, image);
+    };
+    return commit_attempts(gateway_, batch, options_, std::move(root),
+                           {when_touched(), commit, catalog_.get()});
+  }
+
+  /// Builds the rows as run() does, and writes nothing.
+  Result<commit::Outcome> dry_run(const table::Image& image, const manifest::Branch& branch) {
+    BRAID_TRY(resolve_endpoints(image));
+    BRAID_TRY(check_size(image.schema()));
+    commit::Outcome outcome;
+    outcome.receipt.version = branch.version;
+    if (is_one_piece(image.schema())) {
+      BRAID_ASSIGN(const table::PackedRows all, rows_.all());
+      BRAID_ASSIGN(const table::BuiltChanges built, table::build_changes(all, build_, image));
+      outcome.receipt.counts = built.counts;
+    } else {
+      BRAID_ASSIGN(const StagedPieces staged,
+                   stage_pieces(rows_, piece_options(), image, writer_.fragments(), {}));
+      outcome.receipt.counts = staged.built.counts;
+    }
+    return outcome;
+  }
+
+  /// Removes the bad rows if the load skips them, and adds the `@embed` vectors.
+  Status prepare_rows(const table::Image& image, BadRows& bad_rows) {
+    Status prepared = screen_and_embed(image, bad_rows);
+    if (const Error* const failure = bad_rows.failure()) {
+      bad_rows.report();
+      return with_embedding_remedy(*failure, image.schema(), writer_);
+    }
+    return prepared ? bad_rows.remove_rejected(rows_) : prepared;
+  }
+
+  bool needs_vectors() const { return LoadVectors::are_needed(writer_, rows_, catalog_->schema()); }
+
+  /// Reports the bad rows of a load that has failed with `error`, and returns the error.
+  Error fail(Error error, const table::Image& image, BadRows& bad_rows) {
+    error = with_embedding_remedy(error, image.schema(), writer_);
+    if (!options_.bad_row || options_.skip_bad_rows) return error;
+    std::optional<LoadVectors> vectors = make_vectors(image);
+    static_cast<void>(screen(image, bad_rows, vectors).ok());  // an error only ends the search
+    bad_rows.report();
+    return error;
+  }
+
+ private:
+  std::optional<LoadVectors> make_vectors(const table::Image& image) const {
+    if (!needs_vectors()) return std::nullopt;
+    return std::optional<LoadVectors>(std::in_place, writer_, options_, image);
+  }
+
+  Status screen(const table::Image& image, BadRows& bad_rows, std::optional<LoadVectors>& vectors) {
+    BRAID_TRY(check_size(image.schema()));
+    return bad_rows.screen(rows_, image, build_.mode, writer_.env().random.u64(),
+                           vectors ? &*vectors : nullptr);
+  }
+
+  /// Checks the rows first, so that an invalid load sends no text to the endpoint.
+  Status screen_and_embed(const table::Image& image, BadRows& bad_rows) {
+    std::optional<LoadVectors> vectors = make_vectors(image);
+    BRAID_TRY(screen(image, bad_rows, vectors));
+    if (!vectors || bad_rows.failure() != nullptr) return Unit{};
+    if (!can_be_pieces(rows_, build_.mode, image.schema()))
+      BRAID_TRY(check_size(image.schema(), vectors->added_bytes()));
+    BRAID_TRY(vectors->fill(rows_, bad_rows));
+    if (!vectors->has_refusals() || !options_.skip_bad_rows) return Unit{};
+    // Other rows may depend on the refused ones, as their edges do.
+    return bad_rows.screen(rows_, image, build_.mode, writer_.env().random.u64(), nullptr);
+  }
+
+  Status resolve_endpoints(const table::Image& image) {
+    if (!rows_.has_unknown_endpoints()) return Unit{};
+    return resolve_endpoint_types(rows_, image, build_, writer_.env().random.u64());
+  }
+
+  std::size_t ids_max() const {
+    return share_of(options_, kIdsShare) / table::RowSet::kBytesPerRow;
+  }
+
+  Status check_size(const schema::Schema& schema, std::uint64_t added_bytes = 0) const {
+    if (!is_one_piece(schema)) return check_id_count(rows_, ids_max());
+    added_bytes += rows_.element_bytes();
+    const bool fits = (rows_.is_in_memory() && added_bytes == 0) ||
+                      rows_.bytes() + added_bytes <= options_.memory_bytes;
+    if (!fits || rows_.size() > kWholeRowsMax) {
+      return Error(ErrorCode::resource_limit,
+                   "a load that overwrites, or with unique constraints or limits of cardinality, "
+                   "must fit into memory: load fewer rows at a time")
+          .with("resource", "load_rows")
+          .with("limit", kWholeRowsMax)
+          .with("actual", rows_.size());
+    }
+    return Unit{};
+  }
+
+  PieceOptions piece_options() const {
+    const std::size_t keys_max = writer_.options().load.keys_max;
+    return {build_,
+            piece_size(),
+            ids_max(),
+            keys_max != 0 ? keys_max : share_of(options_, kKeysShare) / kKeyBytes,
+            writer_.env().random.u64(),
+            [this] { return writer_.check_open(); },
+            options_.dry_run};
+  }
+
+  /// Who overwrites means the rows that were there, and not those that came meanwhile.
+  WhenTouched when_touched() const {
+    return build_.mode == table::WriteMode::overwrite ? WhenTouched::kRefused
+                                                      : WhenTouched::kPreparedAgain;
+  }
+
+  /// Before it is known whether all of its rows are written. Rows that can be built in pieces
+  /// depend on nothing but rows of the same ids, and the ends of edges.
+  commit::Reliance reliance(const schema::Schema& schema) const {
+    if (!can_be_pieces(rows_, build_.mode, schema)) return commit::Reliance::kAnyRow;
+    return build_.mode == table::WriteMode::append ? commit::Reliance::kOwnRows
+                                                   : commit::Reliance::kOwnAndPresentRows;
+  }
+
+  LoadRows::PieceSize piece_size() const {
+    constexpr std::uint64_t kAny = std::numeric_limits<std::uint64_t>::max();
+    if (writer_.options().load.piece_rows != 0) return {writer_.options().load.piece_rows, kAny};
+    if (rows_.size() <= kPieceRowsMin && rows_.is_one_piece({kAny, options_.memory_bytes / 2}))
+      return {kAny, kAny};
+    return {std::max(rows_.size() / build_.crew.threads(), kOnePieceRowsMax),
+            share_of(options_, kPiecesShare) / build_.crew.threads()};
+  }
+
+  bool is_one_piece(const schema::Schema& schema) const {
+    if (!can_be_pieces(rows_, build_.mode, schema)) return true;
+    return rows_.size() <= kOnePieceRowsMax && rows_.is_in_memory() &&
+           rows_.is_one_piece(piece_size());
+  }
+
+  Result<commit::Outcome> commit_whole(commit::PreparedChange& change, const table::Image& image) {
+    BRAID_TRY(check_size(image.schema()));
+    if (all_ == nullptr) {
+      BRAID_ASSIGN(table::PackedRows all, rows_.all());
+      all_ = std::make_shared<const table::PackedRows>(std::move(all));
+    }
+    if (build_.mode == table::WriteMode::replace && rows_.named(true) > 0) {
+      // The sequencer cannot rebuild the list of moved edges, so commit_attempts() retries instead.
+      BRAID_ASSIGN(table::BuiltChanges built, table::build_changes(*all_, build_, image));
+      change.revision.moved_edges = moved_edges_of(std::move(built.moved));
+      change.build = [&built](const table::Image&) -> Result<table::BuiltChanges> {
+        return std::move(built);
+      };
+      return commit_built(gateway_, change, image, WhenTouched::kRefused, build_.crew);
+    }
+    change.build = [rows = all_, build = build_, kept_alive = catalog_](const table::Image& of) {
+      return table::build_changes(*rows, build, of);
+    };
+    return commit_built(gateway_, change, image, when_touched(), build_.crew);
+  }
+
+  Result<commit::Outcome> commit_pieces(commit::PreparedChange& change, const table::Image& image) {
+    StagedWrite write(gateway_);
+    BRAID_ASSIGN(auto answered, write.arm(change.batch));
+    if (answered) return *std::move(answered);
+    BRAID_ASSIGN(StagedPieces staged,
+                 stage_pieces(rows_, piece_options(), image, writer_.fragments(), write.id()));
+    change.built = std::move(staged.built);
+    change.revision.moved_edges = moved_edges_of(std::move(change.built.moved));
+    std::uint64_t written = 0;
+    for (const table::Pin& pin : staged.pins) written += pin.summary.rows;
+    if (written == rows_.size() && !image.is_restricted())
+      change.reliance = commit::Reliance::kOwnRows;
+    if (!staged.pins.empty()) {
+      commit::prepare_staged(change, std::move(staged.pins), std::move(staged.tables),
+                             std::move(staged.rows), image.schema(), writer_.env().random);
+    }
+    return write.commit(change);
+  }
+
+  const Writer& writer_;
+  const Gateway gateway_;
+  const LoadOptions& options_;
+  LoadRows& rows_;
+  const std::shared_ptr<const schema::Catalog> catalog_;
+  const table::BuildOptions build_;
+  /// Once they are wanted in one piece; whoever builds again may outlive this.
+  std::shared_ptr<const table::PackedRows> all_;
+};
+
+/// The branch went meanwhile, and the load says where it is to begin.
+bool may_begin_again(const Result<commit::Outcome>& outcome, const LoadOptions& options) {
+  if (outcome || options.from.empty() || outcome.error().code() != ErrorCode::not_found) {
+    return false;
+  }
+  const std::string* const gone = outcome.error().detail("branch");
+  return gone != nullptr && *gone == options.branch;
+}
+
+/// `forking` is set if the load may create its branch.
+Result<commit::Outcome> commit_rows(LoadAttempts& load, const std::optional<Gateway>& forking,
+                                    commit::MutationBatch& batch, const LoadOptions& options,
+                                    const std::shared_ptr<const manifest::Root>& root) {
+  const auto commit = [&](std::shared_ptr<const manifest::Root> on) {
+    return load.run(batch, std::move(on));
+  };
+  const bool is_new = batch.scope.branch == BranchIncarnation{};
+  auto outcome = is_new ? commit_on_new_branch(*forking, batch, options, commit) : commit(root);
+  for (int attempt = 1; attempt < kAttemptsMax && may_begin_again(outcome, options); ++attempt) {
+    batch.scope.branch = {};
+    outcome = commit_on_new_branch(*forking, batch, options, commit);
+  }
+  return outcome;
+}
+
+Status check_load_options(const LoadOptions& options) {
+  if (options.mode == LoadMode::kOverwrite)
+    BRAID_TRY(history::require_all_rows(options.caller.get(), "overwrite a type"));
+  if (options.skip_bad_rows && options.mode == LoadMode::kOverwrite && !options.dry_run) {
+    return Error(ErrorCode::bad_request,
+                 "an overwrite cannot skip bad rows: it would delete their stored versions")
+        .with("field", "skip_bad_rows")
+        .with("remedy", "add --dry-run to collect the bad rows, or use --mode replace");
+  }
+  if (options.memory_bytes >= kLoadMemoryBytesMin) return Unit{};
+  return Error(ErrorCode::bad_request, "a load needs more memory than that")
+      .with("field", "memory_bytes")
+      .with("limit", kLoadMemoryBytesMin)
+      .with("actual", options.memory_bytes);
+}
+
+// The limit on the edges keeps the work proportional to the load, so that many small loads into a
+// large graph do not rebuild its topology each time.
+void store_load_topologies(const Writer& writer, const LoadOptions& options, std::uint64_t rows) {
+  constexpr std::uint64_t kRowsMin = 1024;
+  constexpr std::uint64_t kEdgesPerRow = 8;
+  if (options.dry_run || rows < kRowsMin) return;
+  history::store_topologies(
+      writer.store(), options.branch,
+      {[&writer] { return writer.check_open(); }, share_of(options, kPiecesShare + kIdsShare),
+       rows * kEdgesPerRow, env::Crew(writer.env().workers, options.threads)});
+}
+
+// A retry is answered before anything is parsed; nothing: the key is unused.
+Result<std::optional<Receipt>> answered(const Gateway& gateway, const commit::MutationBatch& batch,
+                                        std::vector<LoadSource>& sources,
+                                        const LoadOptions& options, ProgressTeller& progress) {
+  BRAID_ASSIGN(const auto root, gateway.root_for_key(batch));
+  BRAID_ASSIGN(const auto used, root->view().get(commit::idempotency_state_key(batch.batch_id)));
+  if (!used) return std::optional<Receipt>();
+  LoadRequest request(sources, options);
+  for (LoadSource& source : sources) {
+    BRAID_ASSIGN(const base::Digest content, digest_of(std::move(source), progress));
+    request.add_content(content);
+  }
+  const auto find = [&](bool with_file_names) {
+    commit::MutationBatch retry = batch;
+    retry.request_digest = request.digest(with_file_names);
+    // On the same root: the graph may have been closed while the texts were read.
+    return commit::find_outcome(*root, gateway.writer().store().log, retry);
+  };
+  // Only parsing shows whether the file names count, so both digests are tried.
+  auto found = find(false);
+  const std::string* const differs = found ? nullptr : found.error().detail("differs");
+  if (differs != nullptr && *differs == "request") found = find(true);
+  BRAID_ASSIGN(const auto outcome, std::move(found));
+  BRAID_ASSERT(outcome.has_value());  // the key is in there
+  return std::optional(to_receipt(*outcome, batch.idempotency_key));
+}
+
+}  // namespace
+
+Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> sources,
+                            const LoadOptions& options) {
+  const std::uint64_t allowed =
+      std::max(env::within_group_limit(options.memory_bytes), kLoadMemoryBytesMin);
+  if (allowed < options.memory_bytes) {
+    LoadOptions limited = options;
+    limited.memory_bytes = allowed;
+    return commit_load(writer, std::move(sources), limited);
+  }
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::load, options));
+  std::optional<Gateway> forking;
+  if (!options.from.empty()) {  // whether the branch is there or not (G14)
+    BRAID_ASSIGN(forking, writer.enter(Method::create_branch, options));
+  }
+  BRAID_TRY(check_load_options(options));
+  ProgressTeller progress(options.progress);
+  BRAID_ASSIGN(const auto root, writer.root());
+  manifest::Branch branch = history::branch_or_name(*root, options.branch);
+  if (!options.from.empty()) branch.incarnation = {};  // the branch is meant by its name
+  BRAID_ASSIGN(commit::MutationBatch batch, gateway.make_batch(Method::load, branch, options));
+  if (!options.key.empty()) {
+    BRAID_ASSIGN(auto receipt, answered(gateway, batch, sources, options, progress));
+    if (receipt) return *std::move(receipt);
+  }
+  // Not before the key is known to be unused: a retry may come when all of it is gone.
+  BRAID_ASSIGN(branch, target_of(writer, *root, options));
+  batch.scope.branch = branch.incarnation;
+  BRAID_TRY(commit::check_conditions(batch, options.if_commit, branch));
+  if (!options.dry_run)
+    BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
+
+  const std::shared_ptr<const schema::Catalog> catalog =
+      root->catalogs->at(branch.catalog)->catalog;
+  const env::Crew crew(writer.env().workers, options.threads);
+  const std::uint64_t rows_bytes = writer.options().load.rows_bytes != 0
+                                       ? writer.options().load.rows_bytes
+                                       : share_of(options, kRowsShare);
+  LoadRows rows(writer.env(), writer.fragments(), rows_bytes);
+  BadRows bad_rows(options);
+  const auto image = [&] {
+    return history::image_seen_by(writer.store(), options.caller.get(), root, branch);
+  };
+  const Result<base::Digest> request = read_sources(
+      std::move(sources), {writer.env(), catalog->schema(), options, crew, progress, rows, bad_rows,
+                           [&writer] { return writer.check_open(); }, image});
+  if (!request) {
+    bad_rows.report();
+    return bad_rows.failure() != nullptr ? *bad_rows.failure() : request.error();
+  }
+  batch.request_digest = *request;
+  LoadAttempts load(gateway, options, rows, catalog,
+                    {write_mode_of(options.mode), writer.hash_salt(), crew});
+  if (bad_rows.failure() != nullptr) return load.fail(*bad_rows.failure(), image(), bad_rows);
+  if (options.skip_bad_rows || load.needs_vectors())
+    BRAID_TRY(load.prepare_rows(image(), bad_rows));
+  // Lets the caller sync the skipped rows before the commit.
+  if (options.skip_bad_rows) BRAID_TRY(progress.parsed_rows(0));
+  const auto outcome = options.dry_run ? load.dry_run(image(), branch)
+                                       : commit_rows(load, forking, batch, options, root);
+  if (outcome) store_load_topologies(writer, options, rows.size());
+  if (outcome) return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
+  if (outcome.error().detail("row") == nullptr) return outcome.error();
+  return load.fail(rows.locate(outcome.error()), image(), bad_rows);
+}
+
+}  // namespace braid::write

@@ -1,0 +1,395 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/load_rows.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/env/random.h"
+#include "base/util/assert.h"
+#include "base/util/coding.h"
+
+namespace braid::write {
+namespace {
+
+// Of a place in the private file: line and byte.
+constexpr std::size_t kPlaceBytes = 8;
+
+std::string encode_places(const std::vector<load::RowBlock::Offset>& places) {
+  base::ByteWriter writer;
+  writer.reserve(places.size() * kPlaceBytes);
+  for (const load::RowBlock::Offset& place : places) {
+    writer.u32(place.line);
+    writer.u32(place.byte);
+  }
+  return std::move(writer).take();
+}
+
+// The id that comes so many after this one.
+Ulid after(Ulid id, std::uint64_t count) {
+  for (auto byte = id.bytes.rbegin(); byte != id.bytes.rend() && count > 0; ++byte) {
+    count += *byte;
+    *byte = static_cast<std::uint8_t>(count & 0xFF);
+    count >>= 8;
+  }
+  return id;
+}
+
+// While a row is built it is there as bytes, as a whole row with the memory of each of its texts,
+// and, of an edge, in the index; with an id that the client chose, in sets of ids and keys, too.
+constexpr std::uint64_t kBuiltRowBytes = 320;
+constexpr std::uint64_t kBuiltIdBytes = 320;
+constexpr std::uint64_t kBuiltTimesPacked = 3;
+
+// Of a block. Pairs: of its nodes, of its edges.
+struct Counts {
+  /// Ids that the blocks before it need.
+  std::uint64_t drawn_before = 0;
+  bool has_unknown_endpoints = false;
+  std::size_t rows[2] = {0, 0};
+  std::size_t named[2] = {0, 0};
+  std::uint64_t built_bytes[2] = {0, 0};
+};
+
+void count(const table::PackedBlock& block, Counts& counts) {
+  for (std::size_t i = 0; i < block.size(); ++i) {
+    const std::size_t kind = block.is_edge(i) ? 1 : 0;
+    const bool is_named = !block.is_drawn(i);
+    counts.rows[kind] += 1;
+    if (block.unknown_endpoints(i).any()) counts.has_unknown_endpoints = true;
+    counts.named[kind] += is_named ? 1 : 0;
+    counts.built_bytes[kind] += kBuiltRowBytes + (is_named ? kBuiltIdBytes : 0) +
+                                block.type(i).properties.size() * sizeof(Value);
+  }
+  for (const std::size_t kind : {0U, 1U}) {
+    // As if rows of both kinds were equally long.
+    counts.built_bytes[kind] += kBuiltTimesPacked * block.size_bytes() * counts.rows[kind] /
+                                std::max<std::size_t>(block.size(), 1);
+  }
+}
+
+}  // namespace
+
+Status LoadRows::add(std::vector<load::RowBlock> blocks, const env::Crew& crew) {
+  // Ids ascend with the rows, whoever writes them down.
+  std::vector<Counts> counts(blocks.size());
+  for (std::size_t i = 0; i < blocks.size(); ++i) {
+    const std::size_t undrawn = blocks[i].rows.undrawn();
+    if (undrawn > 0 && !first_id_) first_id_ = env::make_ulid(env_.clock, env_.random);
+    counts[i].drawn_before = std::exchange(drawn_, drawn_ + undrawn);
+  }
+  crew.run(blocks.size(), [&](std::size_t i) {
+    std::uint64_t number = counts[i].drawn_before;
+    blocks[i].rows.draw_ids([&] { return after(*first_id_, number++); });
+    Counts own = counts[i];  // which no other thread writes beside
+    count(blocks[i].rows, own);
+    counts[i] = own;
+  });
+  for (std::size_t i = 0; i < blocks.size(); ++i) {
+    load::RowBlock& from = blocks[i];
+    if (from.rows.size() == 0) continue;
+    BRAID_TRY(texts_.add(size_, std::move(from.texts)));
+    Block block;
+    block.file = file_;
+    block.first_row = size_;
+    block.first = from.first;
+    block.rows = from.rows.size();
+    const std::uint64_t element_bytes = from.elements * sizeof(Value);
+    element_bytes_ += element_bytes;
+    block.edges = counts[i].rows[1];
+    block.has_unknown_endpoints = counts[i].has_unknown_endpoints;
+    for (const std::size_t kind : {0U, 1U}) {
+      block.built_bytes[kind] =
+          counts[i].built_bytes[kind] + element_bytes * counts[i].rows[kind] / block.rows;
+      block.named[kind] = counts[i].named[kind];
+      named_[kind] += counts[i].named[kind];
+    }
+    types_.insert(from.rows.types().begin(), from.rows.types().end());
+    size_ += block.rows;
+    const std::uint64_t bytes = from.rows.memory_bytes() + from.places.capacity() * kPlaceBytes;
+    bytes_ += bytes;
+    block.places = std::move(from.places);
+    block.packed = std::make_shared<const table::PackedBlock>(std::move(from.rows));
+    if (bytes_in_memory_ + bytes <= memory_bytes_max_) {
+      bytes_in_memory_ += bytes;
+    } else {
+      BRAID_TRY(spill(block));  // G9
+    }
+    blocks_.push_back(std::move(block));
+  }
+  return Unit{};
+}
+
+bool LoadRows::has_unknown_endpoints() const {
+  return std::ranges::any_of(blocks_, &Block::has_unknown_endpoints);
+}
+
+Status LoadRows::assign_edge_tables(const ChooseTable& choose, const env::Crew& crew) {
+  std::vector<Block*> pending;
+  for (Block& block : blocks_) {
+    if (block.has_unknown_endpoints) pending.push_back(&block);
+  }
+  const std::size_t step = pending.size() > 1 ? crew.threads() : 1;  // G9
+  for (std::size_t begin = 0; begin < pending.size(); begin += step) {
+    std::vector<Result<table::PackedBlock>> results(std::min(step, pending.size() - begin),
+                                                    table::PackedBlock());
+    crew.run(results.size(),
+             [&](std::size_t i) { results[i] = with_edge_tables(*pending[begin + i], choose); });
+    for (std::size_t i = 0; i < results.size(); ++i) {
+      BRAID_ASSIGN(table::PackedBlock rows, std::move(results[i]));
+      BRAID_TRY(replace_rows(*pending[begin + i], std::move(rows)));
+    }
+  }
+  return Unit{};
+}
+
+Result<table::PackedBlock> LoadRows::with_edge_tables(const Block& block,
+                                                      const ChooseTable& choose) const {
+  BRAID_ASSIGN(const auto rows, packed(block));
+  table::PackedBlock out;
+  table::RowWrite edge;
+  for (std::size_t i = 0; i < rows->size(); ++i) {
+    const schema::RecordType* type = &rows->type(i);
+    if (const table::UnknownEndpoints unknown = rows->unknown_endpoints(i); unknown.any()) {
+      rows->read(i, edge);
+      edge.ordinal = block.first_row + i;
+      BRAID_ASSIGN(type, choose(edge, unknown));
+    }
+    out.add_as(*type, *rows, i);
+  }
+  out.shrink();
+  return out;
+}
+
+Status LoadRows::replace_rows(Block& block, table::PackedBlock rows) {
+  types_.insert(rows.types().begin(), rows.types().end());
+  if (block.packed != nullptr) {
+    block.packed = std::make_shared<const table::PackedBlock>(std::move(rows));
+  } else {
+    BRAID_ASSIGN(const std::string places,
+                 run_->read(block.at + block.packed_bytes, block.rows * kPlaceBytes));
+    const std::string bytes = rows.packed();
+    BRAID_ASSIGN(block.at, run_->append(bytes + places));
+    block.packed_bytes = bytes.size();
+    block.spilled_types = rows.types();
+  }
+  block.has_unknown_endpoints = false;
+  return Unit{};
+}
+
+Status LoadRows::spill(Block& block) {
+  if (run_ == nullptr) {
+    operation_.emplace(store_, env::make_ulid(env_.clock, env_.random));
+    BRAID_ASSIGN(run_, store_.begin_run(operation_->id()));
+  }
+  std::string bytes = block.packed->packed();
+  block.packed_bytes = bytes.size();
+  bytes += encode_places(block.places);
+  BRAID_ASSIGN(block.at, run_->append(bytes));
+  block.spilled_types = block.packed->types();
+  block.packed.reset();
+  std::vector<load::RowBlock::Offset>().swap(block.places);
+  return Unit{};
+}
+
+Result<std::shared_ptr<const table::PackedBlock>> LoadRows::packed(const Block& block) const {
+  if (block.packed != nullptr) return block.packed;
+  BRAID_ASSIGN(const std::string bytes, run_->read(block.at, block.packed_bytes));
+  return std::make_shared<const table::PackedBlock>(
+      table::PackedBlock::unpacked(block.spilled_types, block.rows, bytes));
+}
+
+Result<load::RowBlock::Offset> LoadRows::place(const Block& block, std::size_t row) const {
+  if (block.packed != nullptr) return block.places[row];
+  const std::uint64_t at = block.at + block.packed_bytes + row * kPlaceBytes;
+  BRAID_ASSIGN(const std::string bytes, run_->read(at, kPlaceBytes));
+  base::ByteReader reader(bytes);
+  load::RowBlock::Offset place;
+  place.line = reader.u32();
+  place.byte = reader.u32();
+  return place;
+}
+
+Result<table::PackedRows> LoadRows::all() const {
+  table::PackedRows rows;
+  for (const Block& block : blocks_) {
+    BRAID_ASSIGN(auto packed, this->packed(block));
+    rows.add(std::move(packed), block.first_row);
+  }
+  return rows;
+}
+
+std::vector<LoadRows::Piece> LoadRows::pieces(bool of_edges, const PieceSize& size) const {
+  std::vector<Piece> out;
+  Piece piece;
+  std::size_t rows = 0;
+  std::uint64_t bytes = 0;
+  // A piece of this many rows also ends where a new type begins, so that few tables are split.
+  constexpr std::size_t kRowsBeforeNewType = 16'384;
+  std::set<const schema::RecordType*> seen;
+  for (const Block& block : blocks_) {
+    const std::size_t known = seen.size();
+    seen.insert(block.types().begin(), block.types().end());
+    if (rows >= kRowsBeforeNewType && seen.size() > known) {
+      out.push_back(piece);
+      rows = 0;
+    }
+    if (rows == 0) {
+      piece = {piece.end, piece.end, 0};
+      bytes = 0;
+    }
+    rows += of_edges ? block.edges : block.rows - block.edges;
+    bytes += block.built_bytes[of_edges ? 1 : 0];
+    piece.named += block.named[of_edges ? 1 : 0];
+    piece.end += 1;
+    if (rows == 0 || (rows < size.rows && bytes < size.built_bytes)) continue;
+    out.push_back(piece);
+    rows = 0;
+  }
+  if (rows > 0) out.push_back(piece);
+  return out;
+}
+
+std::set<const schema::RecordType*> LoadRows::types(const Piece& piece) const {
+  std::set<const schema::RecordType*> out;
+  for (std::size_t i = piece.begin; i < piece.end; ++i) {
+    out.insert(blocks_[i].types().begin(), blocks_[i].types().end());
+  }
+  return out;
+}
+
+bool LoadRows::is_one_piece(const PieceSize& size) const {
+  std::uint64_t bytes = 0;
+  for (const Block& block : blocks_) bytes += block.built_bytes[0] + block.built_bytes[1];
+  return size_ <= size.rows && bytes <= size.built_bytes;
+}
+
+Result<table::PackedRows> LoadRows::rows_of(const Piece& piece, bool of_edges) const {
+  table::PackedRows rows;
+  for (std::size_t i = piece.begin; i < piece.end; ++i) {
+    const Block& block = blocks_[i];
+    if ((of_edges ? block.edges : block.rows - block.edges) == 0) continue;
+    BRAID_ASSIGN(auto packed, this->packed(block));
+    std::vector<std::uint32_t> indexes;
+    for (std::uint32_t row = 0; row < block.rows; ++row) {
+      if (packed->is_edge(row) == of_edges) indexes.push_back(row);
+    }
+    rows.add(std::move(packed), block.first_row, std::move(indexes));
+  }
+  return rows;
+}
+
+const LoadRows::Block& LoadRows::block_of(std::size_t row) const {
+  const auto after =
+      std::upper_bound(blocks_.begin(), blocks_.end(), row,
+                       [](std::size_t left, const Block& right) { return left < right.first_row; });
+  return *std::prev(after);
+}
+
+Result<std::vector<load::RowBlock::Offset>> LoadRows::places(const Block& block) const {
+  if (block.packed != nullptr) return block.places;
+  BRAID_ASSIGN(const std::string bytes,
+               run_->read(block.at + block.packed_bytes, block.rows * kPlaceBytes));
+  base::ByteReader reader(bytes);
+  std::vector<load::RowBlock::Offset> offsets(block.rows);
+  for (load::RowBlock::Offset& offset : offsets) offset = {reader.u32(), reader.u32()};
+  return offsets;
+}
+
+Status LoadRows::for_each(bool of_edges, const RowVisitor& visit) const {
+  table::RowWrite row;
+  for (const Block& block : blocks_) {
+    if ((of_edges ? block.edges : block.rows - block.edges) == 0) continue;
+    BRAID_ASSIGN(const auto rows, packed(block));
+    for (std::size_t i = 0; i < block.rows; ++i) {
+      if (rows->is_edge(i) != of_edges) continue;
+      rows->read(i, row);
+      row.ordinal = block.first_row + i;
+      BRAID_TRY(visit(row, rows->unknown_endpoints(i)));
+    }
+  }
+  return Unit{};
+}
+
+std::vector<LoadRows::Block> LoadRows::take_blocks() {
+  types_.clear();
+  size_ = named_[0] = named_[1] = 0;
+  bytes_ = bytes_in_memory_ = 0;
+  return std::exchange(blocks_, {});
+}
+
+Status LoadRows::rewrite(std::size_t group_rows, const GroupEditor& edit) {
+  std::vector<table::RowWrite> group;
+  for (Block& old : take_blocks()) {
+    const Block block = std::move(old);  // G9: frees each block after it is copied
+    BRAID_ASSIGN(const auto rows, packed(block));
+    BRAID_ASSIGN(const auto offsets, places(block));
+    file_ = block.file;
+    for (std::size_t begin = 0; begin < block.rows; begin += group.size()) {
+      group.resize(std::min(group_rows, block.rows - begin));
+      for (std::size_t i = 0; i < group.size(); ++i) rows->read(begin + i, group[i]);
+      BRAID_TRY(edit(group));
+      std::vector<load::RowBlock> blocks(1);
+      load::RowBlock& edited = blocks.front();
+      edited.first = block.first;
+      for (std::size_t i = 0; i < group.size(); ++i) {
+        const table::RowWrite& row = group[i];
+        edited.rows.add(*row.type, row.is_edge, row.id, row.src, row.dst, row.assigned,
+                        rows->unknown_endpoints(begin + i));
+        edited.places.push_back(offsets[begin + i]);
+      }
+      edited.rows.shrink();
+      BRAID_TRY(add(std::move(blocks), env::Crew()));
+    }
+  }
+  return Unit{};
+}
+
+Status LoadRows::remove(const std::vector<bool>& is_removed) {
+  table::RowWrite row;
+  for (Block& old : take_blocks()) {
+    const Block block = std::move(old);  // G9: frees each block after it is copied
+    BRAID_ASSIGN(const auto rows, packed(block));
+    BRAID_ASSIGN(const auto offsets, places(block));
+    std::vector<load::RowBlock> blocks(1);
+    load::RowBlock& kept = blocks.front();
+    kept.first = block.first;
+    kept.places.reserve(block.rows);
+    for (std::size_t i = 0; i < block.rows; ++i) {
+      if (is_removed[block.first_row + i]) continue;
+      rows->read(i, row);
+      kept.rows.add(*row.type, row.is_edge, row.id, row.src, row.dst, row.assigned,
+                    rows->unknown_endpoints(i));
+      kept.places.push_back(offsets[i]);
+    }
+    kept.rows.shrink();
+    file_ = block.file;
+    BRAID_TRY(add(std::move(blocks), env::Crew()));
+  }
+  return Unit{};
+}
+
+Result<BadRow> LoadRows::bad_row(std::size_t row, const Error& error) {
+  BRAID_ASSIGN(std::string text, texts_.text_of(row));
+  return BadRow{locate(error.detail("row") != nullptr ? error : error.with("row", row)),
+                block_of(row).file, std::move(text)};
+}
+
+Error LoadRows::locate(const Error& error) const {
+  const std::string* ordinal = error.detail("row");
+  if (ordinal == nullptr) return error;
+  const std::size_t row = std::stoull(*ordinal);
+  if (row >= size_) return error;
+  const Block& block = block_of(row);
+  const auto place = this->place(block, row - block.first_row);
+  if (!place) return error;
+  const std::uint64_t line = block.first.line + place->line;
+  return error.prefixed(fmt::format("{}:{}", files_[block.file], line))
+      .with("file", files_[block.file])
+      .with("line", line)
+      .with("byte", block.first.byte + place->byte);
+}
+
+}  // namespace braid::write

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rows of a load, packed, as they come from its texts: in memory as far as they may be, else in
+// a private file. Each knows where it came from.
+//
+// Invariants
+//   G9  Of the rows, no more bytes stand in memory than they may, but for the blocks that are being
+//       added or built.
+// Layer: write.
+// Threads: the const methods from any, while no other method runs.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/env/crew.h"
+#include "base/env/env.h"
+#include "braid/result.h"
+#include "formats/input/text_rows.h"
+#include "storage/fragments/fragment_store.h"
+#include "storage/table/row_source.h"
+#include "txn/write/load_texts.h"
+
+namespace braid::write {
+
+class LoadRows {
+ public:
+  /// `memory_bytes`: how much of the rows may stand in memory.
+  LoadRows(env::Env& env, fragments::FragmentStore& store, std::uint64_t memory_bytes)
+      : env_(env), store_(store), memory_bytes_max_(memory_bytes), texts_(env, store) {}
+
+  /// The rows that are added from here on come from this file.
+  void begin_file(std::string name) {
+    file_ = files_.size();
+    files_.push_back(std::move(name));
+  }
+  /// The same for a file that was begun earlier.
+  void resume_file(std::size_t file) { file_ = file; }
+  /// The index of the file that has the row with this ordinal.
+  std::size_t file_of(std::size_t row) const { return block_of(row).file; }
+  /// Draws the ids that rows need. Errors: those of the private file.
+  Status add(std::vector<load::RowBlock> blocks, const env::Crew& crew);
+
+  /// Whether the table of some edge depends on the types in which its endpoints exist.
+  bool has_unknown_endpoints() const;
+  using ChooseTable = std::function<Result<const schema::EdgeType*>(const table::RowWrite&,
+                                                                    table::UnknownEndpoints)>;
+  /// Moves each such edge to the table that `choose` returns, which runs on the crew's threads.
+  Status assign_edge_tables(const ChooseTable& choose, const env::Crew& crew);
+
+  std::size_t size() const { return size_; }
+  bool is_in_memory() const { return run_ == nullptr; }
+  /// What the rows take, wherever they are.
+  std::uint64_t bytes() const { return bytes_; }
+  /// What the elements of lists and objects take in addition, once the rows are built.
+  std::uint64_t element_bytes() const { return element_bytes_; }
+  /// How many nodes, or edges, have ids that the client chose.
+  std::size_t named(bool of_edges) const { return named_[of_edges ? 1 : 0]; }
+  /// The types of the rows.
+  const std::set<const schema::RecordType*>& types() const { return types_; }
+
+  /// All rows. Errors: those of the private file.
+  Result<table::PackedRows> all() const;
+
+  /// Blocks [begin, end) that have so many nodes, or edges, between them.
+  struct Piece {
+    std::size_t begin = 0;
+    std::size_t end = 0;
+    /// How many of its rows have ids that the client chose.
+    std::size_t named = 0;
+  };
+  /// A piece ends behind the block with which it has so many rows, or takes so much memory while
+  /// it is built, by an estimate on the high side.
+  struct PieceSize {
+    std::size_t rows = 0;
+    std::uint64_t built_bytes = 0;
+  };
+  /// Whether all rows together are no more than one piece.
+  bool is_one_piece(const PieceSize& size) const;
+  /// All nodes, or all edges, in pieces of at most that size.
+  std::vector<Piece> pieces(bool of_edges, const PieceSize& size) const;
+  /// The types of all rows between its ends.
+  std::set<const schema::RecordType*> types(const Piece& piece) const;
+  /// The nodes, or edges, of a piece. Errors: those of the private file.
+  Result<table::PackedRows> rows_of(const Piece& piece, bool of_edges) const;
+
+  /// Says where the row of a validation error stands: it has a detail "row".
+  Error locate(const Error& error) const;
+  /// The row with this ordinal as a BadRow, without the header.
+  Result<BadRow> bad_row(std::size_t row, const Error& error);
+
+  using RowVisitor = std::function<Status(table::RowWrite&, table::UnknownEndpoints)>;
+  /// Visits all nodes, or all edges, in order.
+  Status for_each(bool of_edges, const RowVisitor& visit) const;
+  /// Removes the rows whose ordinals are marked. The others get new ordinals, after which bad_row()
+  /// must not be called.
+  Status remove(const std::vector<bool>& is_removed);
+  using GroupEditor = std::function<Status(std::span<table::RowWrite>)>;
+  /// Lets `edit` change the values of all rows, in groups of at most `group_rows`. The rows keep
+  /// their ordinals. After an error this object must not be used.
+  Status rewrite(std::size_t group_rows, const GroupEditor& edit);
+
+ private:
+  struct Block {
+    std::size_t file = 0;
+    std::size_t first_row = 0;
+    load::RowPlace first;
+    std::size_t rows = 0;
+    std::size_t edges = 0;
+    bool has_unknown_endpoints = false;
+    /// Of its nodes and of its edges.
+    std::size_t named[2] = {0, 0};
+    /// The same; an estimate.
+    std::uint64_t built_bytes[2] = {0, 0};
+    /// In memory; nullptr: not there any more.
+    std::shared_ptr<const table::PackedBlock> packed;
+    std::vector<load::RowBlock::Offset> places;
+    /// Else: where they are in the private file, one behind the other.
+    std::uint64_t at = 0;
+    std::size_t packed_bytes = 0;
+    std::vector<const schema::RecordType*> spilled_types;
+
+    const std::vector<const schema::RecordType*>& types() const {
+      return packed != nullptr ? packed->types() : spilled_types;
+    }
+  };
+
+  /// Empties this object, so that its rows can be added again.
+  std::vector<Block> take_blocks();
+  const Block& block_of(std::size_t row) const;
+  Result<std::vector<load::RowBlock::Offset>> places(const Block& block) const;
+  Status spill(Block& block);
+  Result<table::PackedBlock> with_edge_tables(const Block& block, const ChooseTable& choose) const;
+  Status replace_rows(Block& block, table::PackedBlock rows);
+  Result<std::shared_ptr<const table::PackedBlock>> packed(const Block& block) const;
+  Result<load::RowBlock::Offset> place(const Block& block, std::size_t row) const;
+
+  env::Env& env_;
+  fragments::FragmentStore& store_;
+  const std::uint64_t memory_bytes_max_;
+  RowTexts texts_;
+  std::vector<std::string> files_;
+  /// The file whose rows are being added.
+  std::size_t file_ = 0;
+  std::vector<Block> blocks_;
+  std::set<const schema::RecordType*> types_;
+  std::size_t size_ = 0;
+  std::uint64_t bytes_ = 0;
+  std::uint64_t element_bytes_ = 0;
+  std::uint64_t bytes_in_memory_ = 0;
+  /// Nodes and edges.
+  std::size_t named_[2] = {0, 0};
+  /// Of the first row that needed one; how many rows have.
+  std::optional<Ulid> first_id_;
+  std::uint64_t drawn_ = 0;
+  /// Before the file, which goes first (G4).
+  std::optional<fragments::FragmentStore::Operation> operation_;
+  std::unique_ptr<fragments::RunFile> run_;
+};
+
+}  // namespace braid::write

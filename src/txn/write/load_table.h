@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decodes the chunks of a table into packed rows, on several threads.
+// Layer: write.
+// Threads: runs on the caller's thread and its crew.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "base/env/crew.h"
+#include "braid/graph_types.h"
+#include "formats/input/tabular/row_mapper.h"
+#include "formats/input/text_rows.h"
+
+namespace braid::write {
+
+/// What consecutive chunks contain, in the order of the input.
+struct DecodedRows {
+  std::vector<load::RowBlock> blocks;
+  /// Without their source and header.
+  std::vector<BadRow> bad;
+  std::vector<tabular::BadNode> bad_nodes;
+  load::Warnings warnings;
+};
+
+struct TableDecoding {
+  env::Crew crew;
+  /// Keeps the text of every row, and all bad rows instead of the first kBadRowsReported of a
+  /// chunk.
+  bool skips_bad_rows = false;
+  /// How much input may be decoded at once. As much again is read ahead.
+  std::uint64_t window_bytes = 0;
+  /// How many bytes the table has read so far.
+  std::function<std::uint64_t()> bytes_read;
+  /// Runs on the caller's thread, while the table is not being read.
+  std::function<Status(DecodedRows)> take;
+};
+
+/// The rows before an error are delivered first, whatever the number of threads.
+Status decode_table(tabular::TableSource& table, tabular::RowMapper& mapper,
+                    const TableDecoding& decoding);
+
+}  // namespace braid::write

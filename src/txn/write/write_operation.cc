@@ -1,0 +1,307 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/write_operation.h"
+
+#include <algorithm>
+
+#include "storage/table/effects.h"
+#include "txn/commit/conditions.h"
+#include "txn/history/branches.h"
+#include "txn/write/embedded_write.h"
+#include "txn/write/restricted_write.h"
+#include "txn/write/staged_write.h"
+#include "txn/write/writer.h"
+
+namespace braid::write {
+namespace {
+
+/// Puts the rows of a change that was built into fragments, which the change pins then.
+Status stage(const Writer& writer, commit::PreparedChange& change, const schema::Schema& schema,
+             const Ulid& operation, const env::Crew& crew) {
+  std::vector<table::TableChanges>& tables = change.built.changes.tables;
+  commit::StagedRows rows(change.built.changes, change.token.branch);
+  const auto written = [&](std::size_t i) {
+    rows.note(i);
+    const schema::RecordType* type = table::type_of(schema, tables[i].table);
+    if (table::has_index_effects(*type)) return;  // the committer needs its rows
+    std::vector<table::RowChange>().swap(tables[i].rows);
+  };
+  BRAID_ASSIGN(auto pins,
+               writer.fragments().stage(operation, tables, schema, {crew.for_files(), 0, written}));
+  commit::prepare_staged(change, std::move(pins), rows.counts(), rows.keys(), schema,
+                         writer.env().random);
+  return Unit{};
+}
+
+/// Whether the operations delete data, or let cleanup delete it.
+bool only_delete(std::span<const DomainRequest> operations) {
+  return std::ranges::all_of(operations, [](const DomainRequest& request) {
+    constexpr std::string_view kDeleting[] = {"ack",  "cancel", "delete", "discard",
+                                              "drop", "purge",  "unref",  "unsubscribe"};
+    return std::ranges::count(kDeleting, std::string_view(request.operation)) > 0;
+  });
+}
+
+bool only_deletes(const commit::PreparedChange& change) {
+  const table::RowCounts& counts = change.built.counts;
+  return counts.nodes_inserted + counts.nodes_updated + counts.edges_inserted +
+                 counts.edges_updated ==
+             0 &&
+         only_delete(change.operations);
+}
+
+/// It is not yet known whether the write only deletes, so a new actor's name may use the reserve.
+Status remember_actor(const Writer& writer, std::string_view principal, std::string_view actor) {
+  Status stored = writer.store().names.remember(principal, actor);
+  if (stored || stored.error().code() != ErrorCode::no_space) return stored;
+  const auto loan = writer.borrow_space();
+  return loan == nullptr ? stored : writer.store().names.remember(principal, actor);
+}
+
+Status check_without_branch(std::span<const DomainRequest> operations,
+                            const WriteOptions& options) {
+  if (operations.empty()) {
+    return Error(ErrorCode::bad_request, "the transaction has no operation and no mutation");
+  }
+  if (options.branch != manifest::kMainBranch || options.if_commit) {
+    return Error(ErrorCode::bad_request,
+                 "domain data is shared by all branches; a branch or head commit can be given only "
+                 "with a graph mutation")
+        .with("field", options.if_commit ? "if_commit" : "branch");
+  }
+  const auto is_in_first_scope = [&](const DomainRequest& request) {
+    return request.domain == operations.front().domain && request.scope == operations.front().scope;
+  };
+  if (!options.if_version || std::ranges::all_of(operations, is_in_first_scope)) return Unit{};
+  return Error(ErrorCode::bad_request,
+               "an expected version is ambiguous: the operations address several scopes")
+      .with("field", "if_version");
+}
+
+}  // namespace
+
+commit::PreparedChange begin_change(commit::MutationBatch&& batch, const CommitId& commit,
+                                    const WriteOptions& options, const manifest::Root& root,
+                                    const manifest::Branch& branch, int attempt) {
+  commit::PreparedChange change;
+  change.batch = std::move(batch);
+  change.commit_id = commit;
+  change.token = {root.position, branch.incarnation,
+                  branch.head ? std::optional(branch.head->id) : std::nullopt, branch.catalog};
+  change.if_commit = options.if_commit;
+  change.key_is_callers = !options.key.empty();
+  // A chosen key was looked up in the first root or a later one; one that was drawn is new. Of a
+  // later attempt, nobody looked it up.
+  change.key_unused_at = attempt == 1 ? root.position : Position{};
+  return change;
+}
+
+Receipt to_receipt(const commit::Outcome& outcome, const std::string& key) {
+  const commit::StoredReceipt& stored = outcome.receipt;
+  Receipt receipt;
+  receipt.commit = stored.commit;
+  receipt.version = stored.version;
+  receipt.position = stored.position;
+  receipt.sequence = stored.sequence;
+  receipt.nodes_inserted = stored.counts.nodes_inserted;
+  receipt.nodes_updated = stored.counts.nodes_updated;
+  receipt.edges_inserted = stored.counts.edges_inserted;
+  receipt.edges_updated = stored.counts.edges_updated;
+  receipt.nodes_deleted = stored.counts.nodes_deleted;
+  receipt.edges_deleted = stored.counts.edges_deleted;
+  receipt.key = key;
+  receipt.key_valid_until_ms = stored.key_valid_until_ms;
+  receipt.replayed = outcome.replayed;
+  receipt.results = stored.results;
+  return receipt;
+}
+
+Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedChange& change,
+                                     const table::Image& image, WhenTouched when_touched,
+                                     const env::Crew& crew) {
+  const Writer& writer = gateway.writer();
+  env::Env& env = writer.env();
+  if (image.is_restricted())
+    change.build = restricted_build(std::move(change.build), image.filter());
+  BRAID_ASSIGN(const bool is_inline,
+               commit::prepare_inline(change, image, env.random, writer.options().inline_budget));
+  if (when_touched == WhenTouched::kRefused) change.build = nullptr;
+  BRAID_ASSIGN(const auto loan, writer.claim_space(only_deletes(change)));
+  if (is_inline) return gateway->commit(std::move(change));
+  StagedWrite staged(gateway);
+  BRAID_ASSIGN(auto answered, staged.arm(change.batch));
+  if (answered) return *std::move(answered);
+  BRAID_TRY(writer.check_open());  // whoever opens the graph next waits for this call
+  BRAID_TRY(stage(writer, change, change.schema(image), staged.id(), crew));
+  return staged.commit(change);
+}
+
+Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::MutationBatch& batch,
+                                        const WriteOptions& options,
+                                        std::shared_ptr<const manifest::Root> root,
+                                        const Attempts& attempts) {
+  const Writer& writer = gateway.writer();
+  const CommitId commit{env::make_ulid(writer.env().clock, writer.env().random)};
+  std::unique_ptr<commit::Sequencer::Barrier> barrier;
+  for (int attempt = 1;; ++attempt) {
+    const manifest::Branch* branch = root->branch(batch.scope.branch);  // C11
+    if (branch == nullptr) {
+      return Error(ErrorCode::not_found, "the branch is not there any more")
+          .with("branch", batch.scope.name);
+    }
+    commit::PreparedChange change =
+        begin_change(std::move(batch), commit, options, *root, *branch, attempt);
+    if (root->catalogs->at(branch->catalog)->catalog.get() != attempts.catalog) {
+      batch = std::move(change.batch);
+      return commit::read_set_changed(change, commit::kSchemaMember, root->position);
+    }
+    const table::Image image =
+        history::image_seen_by(writer.store(), options.caller.get(), root, *branch);
+    auto outcome = attempts.commit(change, image);
+    if (!outcome && image.is_restricted()) outcome = without_conflicting_key(outcome.error());
+    const bool is_repeated = !outcome && outcome.error().code() == ErrorCode::read_set_changed &&
+                             attempts.when_touched == WhenTouched::kPreparedAgain &&
+                             attempt < kAttemptsMax;
+    if (is_repeated && attempt == kAttemptsBesideOthers) barrier = gateway->hold(change);
+    batch = std::move(change.batch);
+    if (!is_repeated) return outcome;
+    BRAID_ASSIGN(root, writer.root());
+    // Nobody held the key meanwhile. Whoever used it has written the rows that are to be built now:
+    // they would be in the way.
+    BRAID_ASSIGN(auto answered, gateway.stored_answer(batch));
+    if (answered) return *std::move(answered);
+  }
+}
+
+namespace {
+
+/// Plans the request for the schema that its branch has at `root`, and commits it.
+Result<commit::Outcome> commit_planned(const Gateway& gateway, const WriteRequest& request,
+                                       const WriteOptions& options, commit::MutationBatch& batch,
+                                       std::shared_ptr<const manifest::Root> root) {
+  const Writer& writer = gateway.writer();
+  BRAID_ASSIGN(const manifest::Branch* branch, history::find_branch(*root, options.branch));
+  BRAID_TRY(commit::check_conditions(batch, options.if_commit, *branch));
+  const auto catalog = root->catalogs->at(branch->catalog)->catalog;
+  BRAID_ASSIGN(WriteRequest::Plan plan, request.plan(catalog));
+  if (request.vectors != nullptr)
+    plan.build = rejecting_placeholders(std::move(plan.build), request.vectors);
+  BRAID_TRY(remember_actor(writer, batch.context.principal, options.actor));
+  const auto commit = [&](commit::PreparedChange& change, const table::Image& image) {
+    change.build = plan.build;
+    change.domain_reads = plan.domain_reads;
+    change.operations = request.operations;
+    return commit_built(gateway, change, image, plan.when_touched,
+                        env::Crew(writer.env().workers, 0));
+  };
+  const auto commit_on = [&](std::shared_ptr<const manifest::Root> on) {
+    // A copy of the function would be allocated.
+    return commit_attempts(gateway, batch, options, std::move(on),
+                           {plan.when_touched, std::cref(commit), catalog.get()});
+  };
+  auto outcome = request.vectors == nullptr ? commit_on(std::move(root))
+                                            : commit_with_vectors(gateway, batch, *request.vectors,
+                                                                  std::move(root), commit_on);
+  if (!outcome) return with_embedding_remedy(outcome.error(), catalog->schema(), writer);
+  return outcome;
+}
+
+}  // namespace
+
+Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request,
+                               const WriteOptions& options) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(request.method, options, request.operations));
+  BRAID_ASSIGN(auto root, writer.root());
+  if (request.snapshot != nullptr) root = request.snapshot;
+  BRAID_ASSIGN(
+      commit::MutationBatch batch,
+      gateway.make_batch(request.method, history::branch_or_name(*root, options.branch), options));
+  batch.request_digest = request.digest;
+  if (!request.operations.empty()) BRAID_TRY(gateway.add_operations(batch, request.operations));
+  if (request.digest_covers_operations) batch.request_digest = request.digest;
+  if (!options.key.empty()) {
+    BRAID_ASSIGN(const auto answered, gateway.find_answer(batch));
+    if (answered) return to_receipt(*answered, options.key);
+  }
+  for (int attempt = 1;; ++attempt) {
+    auto outcome = commit_planned(gateway, request, options, batch, std::move(root));
+    if (outcome) return to_receipt(*outcome, batch.idempotency_key);
+    const std::string* const member = outcome.error().detail("member");
+    if (member == nullptr || *member != commit::kSchemaMember || attempt == kAttemptsMax ||
+        request.snapshot != nullptr)
+      return std::move(outcome).error();
+    BRAID_ASSIGN(root, writer.root());
+    BRAID_ASSIGN(const auto answered, gateway.stored_answer(batch));
+    if (answered) return to_receipt(*answered, batch.idempotency_key);
+  }
+}
+
+Result<Receipt> commit_operations(const Writer& writer, std::span<const DomainRequest> operations,
+                                  const WriteOptions& options) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::commit, options, operations));
+  return commit_operations(gateway, operations, options);
+}
+
+namespace {
+
+/// Fills in the batch of a transaction without a mutation. Returns the receipt of a known key.
+Result<std::optional<Receipt>> begin_operations(const Gateway& gateway,
+                                                std::span<const DomainRequest> operations,
+                                                const WriteOptions& options,
+                                                commit::PreparedChange& change) {
+  BRAID_TRY(check_without_branch(operations, options));
+  manifest::Branch scope;
+  scope.name = operations.front().domain;
+  BRAID_ASSIGN(change.batch, gateway.make_batch(Method::commit, scope, options));
+  BRAID_TRY(gateway.add_operations(change.batch, operations));
+  BRAID_ASSIGN(const auto root, gateway.writer().root());
+  change.key_unused_at = root->position;
+  change.key_is_callers = !options.key.empty();
+  if (change.key_is_callers) {
+    BRAID_ASSIGN(const auto answered, gateway.find_answer(change.batch));
+    if (answered) return std::optional(to_receipt(*answered, options.key));
+  }
+  return std::optional<Receipt>();
+}
+
+Result<Receipt> finish_operations(const Gateway& gateway, std::span<const DomainRequest> operations,
+                                  const WriteOptions& options, commit::PreparedChange& change) {
+  const Writer& writer = gateway.writer();
+  BRAID_ASSIGN(const auto loan, writer.claim_space(only_delete(operations)));
+  BRAID_TRY(writer.store().names.remember(change.batch.context.principal, options.actor));
+  change.commit_id = CommitId{env::make_ulid(writer.env().clock, writer.env().random)};
+  change.operations = operations;
+  const std::string key = change.batch.idempotency_key;
+  BRAID_ASSIGN(const commit::Outcome outcome, gateway->commit(std::move(change)));
+  return to_receipt(outcome, key);
+}
+
+}  // namespace
+
+Result<Receipt> commit_operations(const Gateway& gateway, std::span<const DomainRequest> operations,
+                                  const WriteOptions& options) {
+  commit::PreparedChange change;
+  BRAID_ASSIGN(auto stored, begin_operations(gateway, operations, options, change));
+  if (stored) return *std::move(stored);
+  return finish_operations(gateway, operations, options, change);
+}
+
+Result<std::optional<Receipt>> commit_resolved(const Writer& writer, const DomainRequest& request,
+                                               const WriteOptions& options,
+                                               const ResolveOperation& resolve) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::commit, options, {&request, 1}));
+  commit::PreparedChange change;
+  BRAID_ASSIGN(auto stored, begin_operations(gateway, {&request, 1}, options, change));
+  if (stored) return stored;
+  const Result<std::optional<DomainRequest>> resolved = resolve();
+  if (resolved && *resolved) {
+    BRAID_ASSIGN(Receipt receipt, finish_operations(gateway, {&**resolved, 1}, options, change));
+    return std::optional(std::move(receipt));
+  }
+  // `resolve` may have seen the effect of a concurrent call with the same key.
+  BRAID_ASSIGN(const auto answered, gateway.stored_answer(change.batch));
+  if (answered) return std::optional(to_receipt(*answered, options.key));
+  if (!resolved) return resolved.error();
+  return std::optional<Receipt>();
+}
+
+}  // namespace braid::write

@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a query may hold, answer and take, whoever of its operators it is that does.
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <gtest/gtest.h>
+
+#include "base/env/env.h"
+#include "base/env/manual.h"
+#include "query/lang/gq/ir/text_form.h"
+#include "query/runtime/run_query.h"
+#include "query/runtime/slow_clock.h"
+#include "query/runtime/small_graph.h"
+
+namespace braid::query_test {
+namespace {
+
+constexpr std::size_t kItems = 100;
+constexpr std::size_t kTextBytes = 10'000;
+
+/// Each with a text so long that one for each of a batch of matches is much more than all of them.
+SmallGraph items() {
+  SmallGraph graph;
+  for (const auto& type : schema()->node_types()) graph[type.id];
+  for (const auto& type : schema()->edge_types()) graph[type.id];
+  const schema::NodeType& item = *schema()->node_type("Item");
+  for (std::size_t i = 0; i < kItems; ++i) {
+    Row row{"k" + std::to_string(i), {}, {}, std::vector<Value>(item.properties.size())};
+    row.values[0] = row.id;
+    for (std::size_t p = 0; p < item.properties.size(); ++p) {
+      if (item.properties[p].name == "text") row.values[p] = std::string(kTextBytes, 'a');
+    }
+    graph[item.id].push_back(std::move(row));
+  }
+  return graph;
+}
+
+struct Settings : runtime::Options {
+  datum::Budget::Limits limits;
+  std::uint64_t rows_max = 0;
+};
+
+/// What a read of items $a and $b fails with, if it does.
+std::optional<Error> fault_of(const std::string& text, const Settings& options,
+                              const env::Clock& clock) {
+  const auto query = ir::parse(
+      "(read \"q\" (variables (\"a\" node Item) (\"b\" node Item)) " + text + ")", *schema());
+  if (!query) return query.error();
+  Chance chance(1);
+  const SmallWorld world(items(), chance);
+  const table::Image image = world.image();
+  exec::Views views;
+  const runtime::Request request{clock, {}, options, options.limits, options.rows_max};
+  const auto answer = run_query(std::get<ir::ReadQuery>(*query), {}, request, image, views);
+  if (answer) return std::nullopt;
+  return answer.error();
+}
+
+/// The limit that it hits: "" if none.
+std::string limit_hit(const std::string& text, const Settings& options,
+                      const env::Clock& clock = env::real_env().clock) {
+  const std::optional<Error> fault = fault_of(text, options, clock);
+  if (!fault) return "";
+  const std::string* const resource = fault->detail("resource");
+  return resource == nullptr ? to_string(*fault) : *resource;
+}
+
+constexpr const char* kPairs = "(match (nodes $a $b) (filter (= (id $a) (id $b)))) ";
+constexpr const char* kId = "(columns (\"x\" (id $a)))";
+
+TEST(QueryLimits, WhoeverKeepsRowsAsksForItsMemory) {
+  Settings small;
+  small.limits.memory_bytes = 3'000;
+  small.switches.use_keys = false;  // pairs are joined
+  Settings large;
+  for (const std::string& results :
+       {std::string(kId), std::string(kId) + " (distinct)",
+        std::string(kId) + " (order (desc (id $a)))",
+        std::string("(group (key (id $a))) (columns (\"x\" (key 0)))"),
+        std::string("(group (count (distinct) (id $a))) (columns (\"x\" (aggregate 0)))"),
+        std::string("(group (collect (id $a))) (columns (\"x\" (aggregate 0)))"),
+        std::string("(group (count (variable $a))) (columns (\"x\" (aggregate 0)))")}) {
+    EXPECT_EQ(limit_hit(kPairs + results, small), "query_memory_bytes") << results;
+    EXPECT_EQ(limit_hit(kPairs + results, large), "") << results;
+  }
+}
+
+// 100 times 100 matches, which need not all stand somewhere before they are collected.
+TEST(QueryLimits, WhatIsCollectedCountsAsOftenAsItIsKept) {
+  const std::string all = "(match (nodes $a $b)) (group (collect ";
+  const std::string rest = "(id $a))) (columns (\"x\" (aggregate 0)))";
+  Settings options;
+  options.limits.memory_bytes = 200'000;
+  EXPECT_EQ(limit_hit(all + rest, options), "query_memory_bytes");
+  EXPECT_EQ(limit_hit(all + "(distinct) " + rest, options), "");
+}
+
+TEST(QueryLimits, TheAnswerHasNoMoreRowsThanItMay) {
+  Settings options;
+  options.rows_max = 5;
+  const std::string all = std::string(kPairs) + kId;
+  EXPECT_EQ(limit_hit(all, options), "query_rows");
+  EXPECT_EQ(limit_hit(all + " (limit 5)", options), "");
+  EXPECT_EQ(limit_hit(all + " (limit 6)", options), "query_rows");
+  EXPECT_EQ(limit_hit(all + " (offset 95)", options), "");
+  EXPECT_EQ(limit_hit(all + " (order (asc (id $a))) (offset 10) (limit 5)", options), "");
+}
+
+TEST(QueryLimits, ItEndsWhenItsTimeIsOver) {
+  Settings options;
+  options.batch_rows = 2;
+  options.limits.time_ms = 30;
+  const std::string all = std::string(kPairs) + kId;
+  EXPECT_EQ(limit_hit(all, options, SlowClock()), "query_time_ms");
+  options.limits.time_ms = 10'000;
+  EXPECT_EQ(limit_hit(all, options, SlowClock()), "");
+}
+
+constexpr const char* kAllPairs = "(match (nodes $a $b)) ";
+
+TEST(QueryLimits, TheLastSortIsWorkThatTheClockSees) {
+  Settings options;
+  options.batch_rows = 100;
+  options.limits.time_ms = 1'000'000;  // without one, nobody looks at the clock
+  const std::string ordered = std::string(kAllPairs) + kId + " (order (desc (id $a)))";
+  const SlowClock first_of_all;
+  EXPECT_EQ(limit_hit(ordered + " (limit 1)", options, first_of_all), "");
+  const std::int64_t without_sorting = first_of_all.looks();
+  const SlowClock all;
+  EXPECT_EQ(limit_hit(ordered, options, all), "");
+  // 100 pieces are sorted, and merged in as many steps.
+  EXPECT_GT(all.looks(), without_sorting + 150);
+}
+
+/// Says how many matches have such a value.
+std::string count_of(const std::string& value) {
+  return "(group (count " + value + ")) (columns (\"x\" (aggregate 0)))";
+}
+
+TEST(QueryLimits, WhatFunctionsMakeOfOneBatchCountsWhileItIsMade) {
+  Settings options;
+  options.limits.memory_bytes = kItems * kTextBytes / 2;
+  Settings in_parts = options;
+  in_parts.batch_rows = 10;
+  for (const std::string value :
+       {"(lower (property $a text))", "(length (upper (property $a text)))",
+        "(list (lower (property $a text)))", "(coalesce (lower (property $a text)) \"\")"}) {
+    const std::string text = kPairs + count_of(value);
+    const auto fault = fault_of(text, options, env::real_env().clock);
+    ASSERT_TRUE(fault) << value;
+    const std::string* const actual = fault->detail("actual");
+    ASSERT_NE(actual, nullptr) << to_string(*fault);
+    EXPECT_LT(std::stoull(*actual), options.limits.memory_bytes + 2 * kTextBytes) << value;
+    EXPECT_EQ(limit_hit(text, in_parts), "") << value;  // no longer than its batch is there
+  }
+}
+
+TEST(QueryLimits, LongTextsOfOneBatchAreWorkThatTheClockSees) {
+  Settings options;
+  options.limits.time_ms = 40;  // looks: some for each of five batches, 100 for 100 MB of text
+  const std::string cells = "(columns (\"x\" (property $a text)))";
+  for (const std::string& text :
+       {count_of("(lower (property $a text))"), count_of("(length (property $a text))"),
+        count_of("(substring (property $a text) 9000)"),
+        count_of("(contains-text (property $a text) \"b\")"), cells}) {
+    EXPECT_EQ(limit_hit(kAllPairs + text, options, SlowClock()), "query_time_ms") << text;
+  }
+  EXPECT_EQ(limit_hit(kAllPairs + count_of("(property $a text)"), options, SlowClock()), "");
+}
+
+TEST(QueryLimits, OfRowsBeyondTheLimitNothingIsMade) {
+  Settings options;
+  options.limits.memory_bytes = 30 * kTextBytes;
+  options.rows_max = 50;
+  const std::string texts = "(columns (\"x\" (property $a text)))";
+  const std::string made = "(columns (\"x\" (lower (property $a text))))";
+  EXPECT_EQ(limit_hit(kPairs + texts, options), "query_rows");
+  EXPECT_EQ(limit_hit(kPairs + made + " (limit 5)", options), "");
+  options.rows_max = 0;
+  EXPECT_EQ(limit_hit(kPairs + texts, options), "query_memory_bytes");
+}
+
+// With so little time for each, all would fail for ever.
+TEST(QueryLimits, WhatAQueryHasNoTimeToMakeIsThereForTheNext) {
+  const auto query = ir::parse(
+      "(read \"q\" (variables (\"a\" node Item) (\"b\" node Item)) (match (nodes $a $b)"
+      " (step $a Link $b)) (group (count (variable $b))) (columns (\"n\" (aggregate 0))))",
+      *schema());
+  ASSERT_TRUE(query.ok()) << to_string(query.error());
+  Chance chance(1);
+  const SmallWorld world(items(), chance);
+  const table::Image image = world.image();
+  env::ManualClock manual;
+  env::ManualWorkers workers(manual);
+  exec::Views views(&workers);
+  const auto read = [&](std::uint64_t time_ms) {
+    const SlowClock clock;
+    runtime::Request request{clock};
+    request.limits.time_ms = time_ms;
+    return run_query(std::get<ir::ReadQuery>(*query), {}, request, image, views);
+  };
+  std::uint64_t time_ms = 1;
+  std::size_t steps = 0;
+  while (!read(time_ms) && steps == 0) {
+    steps = workers.run_until_idle();
+    ++time_ms;
+  }
+  EXPECT_GT(steps, 0U);
+
+  const std::uint64_t made = views.made();
+  EXPECT_TRUE(read(0).ok());
+  EXPECT_EQ(views.made(), made);
+}
+
+}  // namespace
+}  // namespace braid::query_test

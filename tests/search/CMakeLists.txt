@@ -1,9 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-braid_test(search_suite LAYERS engine LABELS unit)
-braid_label_tests(search_suite threads writers)
-
-foreach(name IN ITEMS calls model index_files examples)
-  add_test(NAME search.${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
-  set_tests_properties(search.${name} PROPERTIES LABELS "process;search" TIMEOUT 900 SKIP_RETURN_CODE 77
-    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cli")
-endforeach()
