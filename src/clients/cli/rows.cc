@@ -109,11 +109,11 @@ Status write_csv(Console& console, const QueryResult& result, const RowOptions& 
   const bool is_terminal = console.prints_to_terminal();
   std::string line;
   const auto append = [&](const Value& value) {
-    std::string text = engine::field_text(value);
-    if (for_excel && !is_number(value) && engine::looks_like_formula(text)) text.insert(0, 1, '\'');
+    std::string text = output::field_text(value);
+    if (for_excel && !is_number(value) && output::looks_like_formula(text)) text.insert(0, 1, '\'');
     if (is_terminal) text = printable(text);
     // Spreadsheets may also split at semicolons and tabs.
-    engine::append_csv_field(line, text, for_excel ? ",\"\r\n;\t" : ",\"\r\n");
+    output::append_csv_field(line, text, for_excel ? ",\"\r\n;\t" : ",\"\r\n");
   };
   for (std::size_t i = 0; i < result.columns.size(); ++i) {
     if (i > 0) line += ',';
@@ -163,7 +163,7 @@ std::optional<Format> format_named(std::string_view name) {
 
 std::string cell_text(const Value& value) {
   if (!value.is<Value::List>() && !value.is<Value::Object>())
-    return printable(engine::field_text(value));
+    return printable(output::field_text(value));
   std::string text;
   append_readable(text, value);
   return printable(text);
@@ -180,7 +180,7 @@ std::string object_lines(const Value::Object& object) {
 bool has_formula_text(const QueryResult& result) {
   const auto is_formula = [](const Value& value) {
     const auto* const text = value.as<std::string>();
-    return text != nullptr && engine::looks_like_formula(*text);
+    return text != nullptr && output::looks_like_formula(*text);
   };
   return std::ranges::any_of(result.rows,
                              [&](const auto& row) { return std::ranges::any_of(row, is_formula); });

@@ -74,7 +74,7 @@ class Exporter {
     return image_.uncached().scan(table, [&](const table::StoredRow& stored) -> Status {
       if (is_filtered && !table::has_label_or_type(stored.row, options_.types)) return Unit{};
       append(stored.row);
-      return piece_.size() < BufferedSink::kPieceBytes ? Status(Unit{}) : flush();
+      return piece_.size() < output::BufferedSink::kPieceBytes ? Status(Unit{}) : flush();
     });
   }
 
@@ -146,7 +146,7 @@ Status SnapshotCore::query_arrow(std::string_view text, const Parameters& parame
   BRAID_ASSIGN(const auto started,
                QueryRun::start(*this, {text, options.name, options.language}, parameters, options));
   BRAID_ASSIGN(const TypedResult answer, started->collect_with_types());
-  BufferedSink pieces(sink);
+  output::BufferedSink pieces(sink);
   BRAID_ASSIGN(AnswerFile file, AnswerFile::begin(pieces, answer));
   for (const std::vector<Value>& row : answer.result.rows) BRAID_TRY(file.append(row));
   BRAID_TRY(file.finish());
@@ -155,14 +155,15 @@ Status SnapshotCore::query_arrow(std::string_view text, const Parameters& parame
 
 Status SnapshotCore::export_arrow(std::string_view type, const ExportSink& sink) const {
   BRAID_TRY(check(Action::kExport));
-  BRAID_ASSIGN(const ExportTable rows, ExportTable::named(image_, std::string(type)));
-  return write_arrow(rows, permit().interruptible(sink));
+  BRAID_ASSIGN(const output::ExportTable rows,
+               output::ExportTable::named(image_, std::string(type)));
+  return output::write_arrow(rows, permit().interruptible(sink));
 }
 
 Status SnapshotCore::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
   const schema::Schema& schema = image_.schema();
   BRAID_TRY(check(Action::kExport));
-  BRAID_TRY(check_export_types(options, schema));
+  BRAID_TRY(output::check_export_types(options, schema));
   const ExportSink output = permit().interruptible(sink);
   Exporter exporter(image_, options, output);
   for (const auto* type : sorted(schema.node_types(), options)) BRAID_TRY(exporter.nodes(*type));

@@ -46,8 +46,8 @@ class ExportRun {
     const std::string extension(kExportExtensions[static_cast<std::size_t>(format_)]);
     BRAID_TRY(files.create_directory(directory));
     if (!is_table_format(format_)) return to_file(files, env::join(directory, "graph" + extension));
-    BRAID_ASSIGN(const auto tables, ExportTable::select(snapshot_.image(), options_));
-    for (const ExportTable& rows : tables) {
+    BRAID_ASSIGN(const auto tables, output::ExportTable::select(snapshot_.image(), options_));
+    for (const output::ExportTable& rows : tables) {
       report_.files.push_back(env::join(directory, rows.file_stem() + extension));
       BRAID_TRY(files.write(report_.files.back(),
                             [&](const ExportSink& sink) { return write_table(rows, sink); }));
@@ -61,21 +61,22 @@ class ExportRun {
   Status write_single_file(const ExportSink& sink) {
     if (format_ == ExportFormat::kJsonl) return snapshot_.export_jsonl(options_, sink);
     if (format_ == ExportFormat::kGraphml)
-      return write_graphml(snapshot_.image(), options_, snapshot_.permit().interruptible(sink),
-                           report_.warnings);
+      return output::write_graphml(snapshot_.image(), options_,
+                                   snapshot_.permit().interruptible(sink), report_.warnings);
     if (options_.types.size() != 1) {
       return Error(ErrorCode::bad_request, "a file of this format holds exactly one type")
           .with("remedy", "name one type, or export to a directory");
     }
-    BRAID_ASSIGN(const auto rows, ExportTable::named(snapshot_.image(), options_.types.front()));
+    BRAID_ASSIGN(const auto rows,
+                 output::ExportTable::named(snapshot_.image(), options_.types.front()));
     return write_table(rows, sink);
   }
 
-  Status write_table(const ExportTable& rows, const ExportSink& output) {
+  Status write_table(const output::ExportTable& rows, const ExportSink& output) {
     const ExportSink sink = snapshot_.permit().interruptible(output);
-    if (format_ == ExportFormat::kArrow) return write_arrow(rows, sink);
-    if (format_ == ExportFormat::kParquet) return write_parquet(rows, sink);
-    return write_csv(rows, format_ == ExportFormat::kCsvExcel, sink, report_.warnings);
+    if (format_ == ExportFormat::kArrow) return output::write_arrow(rows, sink);
+    if (format_ == ExportFormat::kParquet) return output::write_parquet(rows, sink);
+    return output::write_csv(rows, format_ == ExportFormat::kCsvExcel, sink, report_.warnings);
   }
 
   Status warn_of_other_files(OutputTarget& files, const std::string& directory) {

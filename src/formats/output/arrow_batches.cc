@@ -6,7 +6,7 @@
 #include "base/columns/arrow/property_column.h"
 #include "storage/table/fragment_columns.h"
 
-namespace braid::engine {
+namespace braid::output {
 
 ArrowBatches::ArrowBatches(const ExportTable& rows,
                            const std::vector<columnar::arrow::Field>& extra)
@@ -55,4 +55,4 @@ Result<columnar::arrow::RecordBatch> ArrowBatches::take(
   return columnar::arrow::RecordBatch::make(schema_, std::exchange(size_, 0), std::move(arrays));
 }
 
-}  // namespace braid::engine
+}  // namespace braid::output

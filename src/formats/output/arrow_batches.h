@@ -12,7 +12,7 @@
 #include "base/columns/arrow/record_batch.h"
 #include "formats/output/export_table.h"
 
-namespace braid::engine {
+namespace braid::output {
 
 class ArrowBatches {
  public:
@@ -41,4 +41,4 @@ class ArrowBatches {
   std::size_t size_ = 0;
 };
 
-}  // namespace braid::engine
+}  // namespace braid::output

@@ -10,7 +10,7 @@
 #include "base/columns/arrow/ipc_writer.h"
 #include "braid/graph_types.h"
 
-namespace braid::engine {
+namespace braid::output {
 
 class BufferedSink final : public columnar::arrow::Sink {
  public:
@@ -34,4 +34,4 @@ class BufferedSink final : public columnar::arrow::Sink {
   std::string piece_;
 };
 
-}  // namespace braid::engine
+}  // namespace braid::output

@@ -8,7 +8,7 @@
 #include "base/value/document_text.h"
 #include "storage/table/schemaless_row.h"
 
-namespace braid::engine {
+namespace braid::output {
 
 Status check_export_types(const ExportOptions& options, const schema::Schema& schema) {
   if (schema.is_schemaless()) return Unit{};
@@ -158,4 +158,4 @@ std::string ExportTable::json_text(const Value& value) const {
   return text;
 }
 
-}  // namespace braid::engine
+}  // namespace braid::output

@@ -11,7 +11,7 @@
 #include "braid/graph_types.h"
 #include "storage/table/image.h"
 
-namespace braid::engine {
+namespace braid::output {
 
 /// `bad_request` if the options name a type that the schema does not have.
 Status check_export_types(const ExportOptions& options, const schema::Schema& schema);
@@ -65,4 +65,4 @@ class ExportTable {
   std::vector<std::string> labels_;
 };
 
-}  // namespace braid::engine
+}  // namespace braid::output

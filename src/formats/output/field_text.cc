@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/output/field_text.h"
 
-namespace braid::engine {
+namespace braid::output {
 
 std::string field_text(const Value& value, const columnar::JsonOptions& options) {
   if (const auto* text = value.as<std::string>()) return *text;
@@ -33,4 +33,4 @@ void append_csv_field(std::string& out, std::string_view text, std::string_view 
   out += '"';
 }
 
-}  // namespace braid::engine
+}  // namespace braid::output

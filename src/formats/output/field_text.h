@@ -8,7 +8,7 @@
 
 #include "base/value/value_text.h"
 
-namespace braid::engine {
+namespace braid::output {
 
 /// The value's JSON, without quotes or escapes if that is a string.
 std::string field_text(const Value& value, const columnar::JsonOptions& options = {});
@@ -19,4 +19,4 @@ bool looks_like_formula(std::string_view text);
 /// Quotes text that is empty, has outer spaces, or contains one of the `special` characters.
 void append_csv_field(std::string& out, std::string_view text, std::string_view special);
 
-}  // namespace braid::engine
+}  // namespace braid::output

@@ -13,7 +13,7 @@
 #include "formats/output/writers.h"
 #include "storage/table/schemaless_row.h"
 
-namespace braid::engine {
+namespace braid::output {
 namespace {
 
 /// The length of the first character if XML 1.0 cannot hold it, otherwise 0.
@@ -228,4 +228,4 @@ Status write_graphml(const table::Image& image, const ExportOptions& options,
   return Unit{};
 }
 
-}  // namespace braid::engine
+}  // namespace braid::output

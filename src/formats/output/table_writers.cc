@@ -11,7 +11,7 @@
 #include "formats/output/writers.h"
 #include "storage/table/fragment.h"
 
-namespace braid::engine {
+namespace braid::output {
 namespace {
 
 bool is_json_column(const ExportTable::Column& column) {
@@ -124,4 +124,4 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
   return out.flush();
 }
 
-}  // namespace braid::engine
+}  // namespace braid::output

@@ -8,7 +8,7 @@
 
 #include "formats/output/export_table.h"
 
-namespace braid::engine {
+namespace braid::output {
 
 Status write_arrow(const ExportTable& rows, const ExportSink& sink);
 Status write_parquet(const ExportTable& rows, const ExportSink& sink);
@@ -18,4 +18,4 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
 Status write_graphml(const table::Image& image, const ExportOptions& options,
                      const ExportSink& sink, std::vector<std::string>& warnings);
 
-}  // namespace braid::engine
+}  // namespace braid::output

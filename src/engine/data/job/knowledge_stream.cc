@@ -19,7 +19,7 @@
 namespace braid::job {
 namespace {
 
-Result<engine::ExportTable> streamed_table(const Definition& definition, const table::Image& image,
+Result<output::ExportTable> streamed_table(const Definition& definition, const table::Image& image,
                                            const StreamOptions& options) {
   if (options.type.empty() == options.edge.empty())
     return Error(ErrorCode::bad_request, "a stream needs either a node type or an edge type");
@@ -29,8 +29,8 @@ Result<engine::ExportTable> streamed_table(const Definition& definition, const t
   const bool is_all = name == "*" && image.schema().is_schemaless();
   if (is_all || selected.empty() || std::ranges::count(selected, name) > 0) {
     BRAID_ASSIGN(const auto tables,
-                 engine::ExportTable::select(image, {is_all ? selected : std::vector{name}}));
-    for (const engine::ExportTable& rows : tables) {
+                 output::ExportTable::select(image, {is_all ? selected : std::vector{name}}));
+    for (const output::ExportTable& rows : tables) {
       if (rows.is_edge() == is_edge) return rows;
     }
   }
@@ -41,7 +41,7 @@ Result<engine::ExportTable> streamed_table(const Definition& definition, const t
 
 class KnowledgeStream {
  public:
-  KnowledgeStream(const engine::ExportTable& rows, std::string key, domain::StreamIdentity identity,
+  KnowledgeStream(const output::ExportTable& rows, std::string key, domain::StreamIdentity identity,
                   const ExportSink& sink)
       : rows_(rows),
         key_(std::move(key)),
@@ -51,7 +51,7 @@ class KnowledgeStream {
                {{.name = "@cursor", .type = columnar::arrow::TypeId::utf8, .nullable = true}}) {}
 
   Result<StreamProgress> write(const StreamOptions& options) {
-    engine::ExportTable::Start start{};
+    output::ExportTable::Start start{};
     if (!options.cursor.empty()) {
       BRAID_ASSIGN(last_, domain::verify_cursor(key_, identity_, options.cursor));
       start = {last_.table, last_.id + '\0'};
@@ -92,11 +92,11 @@ class KnowledgeStream {
     return sink_.flush();
   }
 
-  const engine::ExportTable& rows_;
+  const output::ExportTable& rows_;
   const std::string key_;
   const domain::StreamIdentity identity_;
-  engine::BufferedSink sink_;
-  engine::ArrowBatches batch_;
+  output::BufferedSink sink_;
+  output::ArrowBatches batch_;
   std::unique_ptr<columnar::arrow::IpcWriter> writer_;
   domain::StreamCursor last_;
   std::uint64_t batches_ = 0;

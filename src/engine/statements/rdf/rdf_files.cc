@@ -36,7 +36,7 @@ Result<std::string> read_rdf_text(LoadSource source, datum::Budget& budget,
     BRAID_ASSIGN(bytes, tabular::transcoded(std::move(bytes), encoding, input.name));
   }
   std::string text;
-  std::string piece(BufferedSink::kPieceBytes, '\0');
+  std::string piece(output::BufferedSink::kPieceBytes, '\0');
   while (true) {
     BRAID_ASSIGN(const std::size_t count, bytes(piece.data(), piece.size()));
     if (count == 0) return text;
@@ -145,7 +145,7 @@ Status write_rdf_export(rdf::QuadStore& store, datum::Budget& budget,
     }
   }
   rdf::DocumentWriter writer(options.syntax);
-  BufferedSink out(sink);
+  output::BufferedSink out(sink);
   BRAID_TRY(out.append(writer.begin()));
   BRAID_TRY(stored.stream(pattern[3], [&](rdf::Statement statement) -> Status {
     BRAID_TRY(budget.step());

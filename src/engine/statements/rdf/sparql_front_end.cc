@@ -91,7 +91,7 @@ Status write_sparql_result(const sparql::Request& request, const sparql::Context
   }
   rdf::DocumentWriter triples(options.syntax);
   rdf::SolutionWriter solutions(options.format, sparql_columns(request));
-  BufferedSink out(sink);
+  output::BufferedSink out(sink);
   BRAID_TRY(out.append(is_graph ? triples.begin() : solutions.begin()));
   const auto add = [&](std::span<const rdf::Term* const> row) -> Status {
     if (is_graph) return out.append(triples.add({*row[0], *row[1], *row[2]}));
