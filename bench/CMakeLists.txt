@@ -3,7 +3,6 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc)
 add_executable(braid_bench ${sources})
 target_include_directories(braid_bench PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/bench)
 target_link_libraries(braid_bench PRIVATE braid_engine braid_index braid_policy fmt::fmt)
-braid_program(braid_bench)
 
 # Built on request, because it compiles hnswlib for this processor and links SQLite.
 find_package(SQLite3 QUIET)
@@ -11,10 +10,8 @@ if(SQLite3_FOUND)
   add_executable(search_bench EXCLUDE_FROM_ALL search/main.cc search/text.cc search/vectors.cc)
   set_source_files_properties(search/vectors.cc PROPERTIES COMPILE_OPTIONS -march=native)
   target_link_libraries(search_bench PRIVATE braid_engine SQLite::SQLite3 fmt::fmt)
-  braid_program(search_bench)
 endif()
 
 add_executable(cypher_bench snb/cypher_bench.cc)
 target_include_directories(cypher_bench PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(cypher_bench PRIVATE braid_engine fmt::fmt)
-braid_program(cypher_bench)

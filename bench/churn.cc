@@ -15,7 +15,6 @@
 
 #include <fmt/format.h>
 
-#include "base/env/allocator_tuning.h"
 #include "base/env/env.h"
 #include "base/env/manual.h"
 #include "base/env/real.h"
@@ -332,7 +331,6 @@ class Churn {
 }  // namespace
 
 Status bench_churn(const ChurnOptions& options) {
-  env::tune_allocator_for_long_run();
   env::FileSystem& files = env::real_env().files;
   BRAID_TRY(files.create_directory(options.directory));
   BRAID_ASSIGN(auto graph, Graph::init(env::join(options.directory, "graph"), kSchema));

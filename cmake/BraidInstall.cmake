@@ -41,7 +41,7 @@ if(SKBUILD)
 endif()
 
 braid_install_runtime(${CMAKE_INSTALL_BINDIR} ${CMAKE_INSTALL_LIBDIR} ${CMAKE_INSTALL_DOCDIR})
-install(PROGRAMS tools/braid-lay-out tools/braid-verify-proof TYPE BIN)
+install(PROGRAMS tools/braid-verify-proof TYPE BIN)
 if(TARGET braid-ros2)
   install(TARGETS braid-ros2 RUNTIME OPTIONAL)
 endif()

@@ -17,7 +17,7 @@ function(braid_layer name)
   set(tests ${sources})
   list(FILTER sources EXCLUDE REGEX "_test\\.cc$")
   list(FILTER tests INCLUDE REGEX "_test\\.cc$")
-  list(FILTER sources EXCLUDE REGEX "/(main|allocator|sql/worker/[a-z_]+)\\.cc$")  # of programs
+  list(FILTER sources EXCLUDE REGEX "/(main|sql/worker/[a-z_]+)\\.cc$")  # of programs
 
   braid_group_sources(${name} sources)
   add_library(braid_${name} STATIC ${sources})

@@ -41,6 +41,13 @@ class Configure(unittest.TestCase):
         for name in ("prefix", "bin", "CPackConfig.cmake"):
             self.assertFalse((self.build / name).exists(), name)
 
+    def test_retired_options_only_warn(self):
+        retired = ("BRAID_STATIC", "BRAID_JEMALLOC", "BRAID_LAYOUT")
+        output = self.run_tool("cmake", "-GNinja", "-B.", "-S", ROOT, "-DBRAID_TESTS=OFF",
+                               *(f"-D{name}=ON" for name in retired))
+        for name in retired:
+            self.assertIn(f"{name} is retired", output)
+
     def test_missing_libraries_are_named_together(self):
         output = self.run_tool("cmake", "-GNinja", "-B.", "-S", ROOT, "-DBRAID_TESTS=OFF",
                                "-DCMAKE_DISABLE_FIND_PACKAGE_fmt=ON", status=1,

@@ -3,7 +3,6 @@
 
 import os
 import pathlib
-import platform
 import shutil
 import subprocess
 import sys
@@ -158,40 +157,6 @@ class CompileFail(Scratch):
     def test_a_control_that_does_not_compile_fails(self):
         done = self.run_case("// expect: y\nint x = y;\n#ifdef BRAID_MISTAKE\n#endif\n")
         self.assertIn("the control does not compile", done.stderr)
-
-
-@unittest.skipUnless(platform.machine() == "x86_64" and shutil.which("llvm-bolt-22"),
-                     "needs BOLT on x86-64")
-class LayOut(Scratch):
-    SOURCE = """namespace braid { [[gnu::noinline]] void check(int n) { if (n > 1) throw n; } }
-                int main(int n, char**) { try { braid::check(n); } catch (int e) { return e; } }"""
-
-    def link(self, *options):
-        program = self.folder / "program"
-        subprocess.run(["g++", "-O2", "-fno-reorder-blocks-and-partition", *options,
-                        self.write("program.cc", self.SOURCE), "-o", program], check=True)
-        return program
-
-    def lay_out(self, program, *training):
-        """What it says. The program is another one exactly if it succeeds."""
-        before = program.read_bytes()
-        done = subprocess.run([ROOT / "tools/braid-lay-out", program, *training],
-                              capture_output=True, text=True, check=False)
-        self.assertEqual(program.read_bytes() != before, done.returncode == 0, done.stderr)
-        self.assertEqual(len(list(self.folder.iterdir())), 2)
-        return done.stderr
-
-    def test_what_the_training_never_ran_works_still(self):
-        program = self.link("-Wl,--emit-relocs")
-        self.assertEqual(self.lay_out(program, "program"), "")
-        self.assertEqual(subprocess.run([program, "a", "b"], check=False).returncode, 3)
-        self.assertIn("laid out already", self.lay_out(program, "program"))
-
-    def test_a_failure_leaves_the_program_as_it_was(self):
-        self.assertIn("--emit-relocs", self.lay_out(self.link(), "program"))
-        program = self.link("-Wl,--emit-relocs")
-        self.assertIn("training failed", self.lay_out(program, "program", "a"))
-        self.assertIn("did not run", self.lay_out(program, "true"))
 
 
 if __name__ == "__main__":

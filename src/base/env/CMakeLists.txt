@@ -1,13 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 braid_layer(env DEPS util LIBS Threads::Threads OpenSSL::Crypto fmt::fmt)
 braid_label_tests(env threads)
-if(BRAID_JEMALLOC)
-  target_compile_definitions(braid_env PRIVATE BRAID_JEMALLOC)
-  if(BRAID_TESTS)
-    target_compile_definitions(env_test PRIVATE BRAID_JEMALLOC)
-    target_link_libraries(env_test PRIVATE ${JEMALLOC_LIBRARY})
-  endif()
-endif()
 target_link_libraries(braid_env PRIVATE duckdb_api ${CMAKE_DL_LIBS})
 target_compile_definitions(braid_env PRIVATE "BRAID_CEDAR_PATHS=${BRAID_CEDAR_PATHS}")
 if(BRAID_DUCKDB_FOUND)

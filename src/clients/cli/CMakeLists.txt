@@ -15,11 +15,9 @@ braid_embed_studio(braid_cli)
 add_executable(braid main.cc)
 target_include_directories(braid PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(braid PRIVATE braid_cli)
-braid_program(braid)
 if(TARGET braid-sql)
   add_dependencies(braid braid-sql)
 endif()
-braid_lay_out(braid ${PROJECT_SOURCE_DIR}/tools/train)
 # Checks what `braid show --proof` prints, and stands beside it.
 configure_file(${PROJECT_SOURCE_DIR}/tools/braid-verify-proof
   ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/braid-verify-proof COPYONLY)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 pkg_check_modules(cyclonedds QUIET IMPORTED_TARGET CycloneDDS>=0.10)
-if(NOT cyclonedds_FOUND OR BRAID_STATIC)
+if(NOT cyclonedds_FOUND)
   message(STATUS "braid-ros2 is not built: it needs the shared library of Cyclone DDS")
   return()
 endif()

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/env/allocator_tuning.h"
 #include "clients/cli/commands.h"
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
@@ -432,10 +431,7 @@ class Shell {
 };
 
 /// At a terminal the exit status is 0. Otherwise the first failure ends the shell with its status.
-Result<int> run_shell(Context& context) {
-  env::tune_allocator_for_long_run();  // it may stay open for days
-  return Shell(context).run();
-}
+Result<int> run_shell(Context& context) { return Shell(context).run(); }
 
 }  // namespace
 
