@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is probably a mistake in a statement that nevertheless runs, such as a comparison that the
-// schema shows can never be true. Only Cypher on a typed graph has warnings.
+// schema shows can never be true. Cypher on a typed graph and SPARQL queries have warnings.
 //
 // Layer: engine.
 #pragma once
@@ -13,7 +13,7 @@
 
 namespace braid {
 
-// Each warning begins with its line and column. There are none for a statement that does not
+// A warning of Cypher begins with its line and column. There are none for a statement that does not
 // compile, or that the caller may not run. Neither function runs the statement.
 
 std::vector<std::string> query_warnings(const Snapshot& snapshot, std::string_view text,

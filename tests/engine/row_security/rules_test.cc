@@ -90,33 +90,41 @@ TEST(RowRules, IncomparableValuesShowNoRow) {
       {"toString(row.level) <> '2'", {"a"}},
       {"none(x IN row.tags WHERE x = '2')", {"a"}},
       {"coalesce(row.level <> null, true)", {"a", "b"}}};
-  for (const std::string_view schema :
-       {std::string_view("node Doc { name: String @key owner: String level: I64 tags: [String] }"),
-        std::string_view(kSchemaless)}) {
-    Graph whole = must(Graph::in_memory(schema));
-    must(run(whole,
-             "CREATE (:Doc {name: 'a', owner: 'ann', level: 1, tags: ['1']}), "
-             "(:Doc {name: 'b', owner: 'bob', level: 2, tags: ['2']})"));
-    for (const auto& [condition, visible] : cases) {
-      const RowPolicy policy{{{"Doc", condition}}, {{"actor"}, {Value("ann")}}};
-      EXPECT_TRUE(check_row_policy(policy, schema).ok()) << condition;
-      EXPECT_EQ(ask(restricted(whole, policy.rules), kNames), visible) << condition << schema;
-    }
-    Graph ann = restricted(whole, {{"Doc", "row.level <> '2'"}});
-    EXPECT_TRUE(fails(run(ann, "CREATE (:Doc {name: 'c', owner: 'ann', level: 2, tags: []})"),
-                      ErrorCode::denied));
+  const std::string_view schema =
+      "node Doc { name: String @key owner: String level: I64 tags: [String] }";
+  Graph whole = must(Graph::in_memory(schema));
+  must(run(whole,
+           "CREATE (:Doc {name: 'a', owner: 'ann', level: 1, tags: ['1']}), "
+           "(:Doc {name: 'b', owner: 'bob', level: 2, tags: ['2']})"));
+  for (const auto& [condition, visible] : cases) {
+    const RowPolicy policy{{{"Doc", condition}}, {{"actor"}, {Value("ann")}}};
+    EXPECT_TRUE(check_row_policy(policy, schema).ok()) << condition;
+    EXPECT_EQ(ask(restricted(whole, policy.rules), kNames), visible) << condition;
   }
+  Graph ann = restricted(whole, {{"Doc", "row.level <> '2'"}});
+  EXPECT_TRUE(fails(run(ann, "CREATE (:Doc {name: 'c', owner: 'ann', level: 2, tags: []})"),
+                    ErrorCode::denied));
 }
 
-TEST(RowRules, MixedTypesHideOnlyTheIncomparableRows) {
+TEST(RowRules, WithoutASchemaValuesThatReadAlikeShowNoRow) {
   Graph whole = must(Graph::in_memory(kSchemaless));
   must(run(whole,
            "CREATE (:Doc {name: 'a', level: 1}), (:Doc {name: 'b', level: 2}), "
-           "(:Doc {name: 'c', level: '2'}), (:Doc {name: 'd', level: 'low'})"));
-  EXPECT_EQ(ask(restricted(whole, {{"Doc", "row.level <> 2"}}), kNames), Lines{"a"});
-  EXPECT_EQ(ask(restricted(whole, {{"Doc", "(row.level = 2) = false"}}), kNames), Lines{"a"});
-  EXPECT_EQ(ask(restricted(whole, {{"Doc", "toString(row.level) <> '2'"}}), kNames),
-            (Lines{"a", "d"}));
+           "(:Doc {name: 'c', level: '2'}), (:Doc {name: 'd', level: 'low'}), "
+           "(:Doc {name: 'e', level: ['2']})"));
+  const std::pair<const char*, Lines> cases[] = {
+      {"row.level <> 2", {"a", "d"}},
+      {"row.level <> '2'", {"a", "d"}},
+      {"row.level <> [2]", {"a", "d"}},
+      {"row.level <> 2 AND row.level <> '2'", {"a", "d"}},
+      {"(row.level = 2) = false", {"a", "d"}},
+      {"{x: row.level} <> {x: 2}", {"a", "d"}},
+      {"NOT row.level IN ['1', 2]", {"d"}},
+      {"row.level <> 3", {"a", "b", "c", "d", "e"}},
+      {"row.level = 2", {"b"}},
+      {"coalesce(row.level < 2, true)", {"a"}}};
+  for (const auto& [condition, visible] : cases)
+    EXPECT_EQ(ask(restricted(whole, {{"Doc", condition}}), kNames), visible) << condition;
 }
 
 TEST(RowRules, EveryLabelOfANodeMustAllowIt) {

@@ -2,7 +2,6 @@
 #include "engine/core/row_security/row_condition.h"
 
 #include <algorithm>
-#include <memory>
 #include <optional>
 #include <utility>
 
@@ -10,6 +9,7 @@
 
 #include "braid/row_security.h"
 #include "engine/core/guarded.h"
+#include "engine/core/row_security/comparison_guard.h"
 #include "engine/core/row_security/rule_fit.h"
 #include "query/lang/cypher/compile.h"
 #include "query/lang/cypher/warnings.h"
@@ -61,115 +61,6 @@ std::string rule_statement(const RowPolicy::Rule& rule, schema::TypeRef type) {
   return rule_prefix(type) + rule.condition + "\n) AS visible";
 }
 
-/// Whether the values, or members that their comparison pairs, have incomparable types.
-bool types_clash(const datum::Datum& left, const datum::Datum& right) {
-  if (left.is_null() || right.is_null() || (left.is_number() && right.is_number())) return false;
-  if (left.type() != right.type()) return true;
-  if (left.is(datum::Type::list)) {
-    for (std::size_t i = 0; i < std::min(left.elements().size(), right.elements().size()); ++i) {
-      if (types_clash(left.elements()[i], right.elements()[i])) return true;
-    }
-  } else if (left.is(datum::Type::map)) {
-    for (const auto& [name, value] : left.entries()) {
-      const auto other =
-          std::ranges::find(right.entries(), name, &datum::Datum::Map::value_type::first);
-      if (other != right.entries().end() && types_clash(value, other->second)) return true;
-    }
-  }
-  return false;
-}
-
-/// For IN, which an equal member decides whatever the others are.
-bool members_clash(const datum::Datum& value, const datum::Datum& list) {
-  if (!list.is(datum::Type::list)) return false;
-  const auto clashes = [&](const datum::Datum& member) { return types_clash(value, member); };
-  const auto is_equal = [&](const datum::Datum& member) {
-    return datum::compare(datum::Comparison::equal, value, member).value_or(false);
-  };
-  return std::ranges::any_of(list.elements(), clashes) &&
-         std::ranges::none_of(list.elements(), is_equal);
-}
-
-bool texts_clash(const datum::Datum& left, const datum::Datum& right) {
-  return !left.is_null() && !right.is_null() &&
-         !(left.is(datum::Type::string) && right.is(datum::Type::string));
-}
-
-using ClashTest = bool (*)(const datum::Datum&, const datum::Datum&);
-
-/// Null unless the expression is a comparison.
-ClashTest clash_test_of(const algebra::Expression& expression) {
-  using Form = algebra::Expression::Kind;
-  if (expression.kind == Form::compare) return types_clash;
-  if (expression.kind == Form::in_list) return members_clash;
-  if (expression.kind == Form::starts_with) return texts_clash;
-  if (expression.function == nullptr) return nullptr;
-  const std::string& name = expression.function->name;
-  return name == "ends with" || name == "contains" || name == "=~" ? texts_clash : nullptr;
-}
-
-std::shared_ptr<const datum::Function> clash_function(ClashTest test, bool fails) {
-  const auto apply = [test, fails](std::span<const datum::ColumnPointer> arguments,
-                                   std::size_t rows, datum::CallContext&) -> Result<datum::Column> {
-    std::vector<std::int64_t> clashes(rows);
-    for (std::size_t row = 0; row < rows; ++row) {
-      if (!test((*arguments[0])[row], (*arguments[1])[row])) continue;
-      if (fails) return Error(ErrorCode::type_error, "a row rule compares incomparable values");
-      clashes[row] = 1;
-    }
-    return datum::Column(datum::Type::boolean, std::move(clashes));
-  };
-  return std::make_shared<const datum::Function>(
-      datum::Function{.name = "incomparable", .apply = apply});
-}
-
-/// The truth value of an operand that can only hide rows, given that of the whole expression.
-/// Nothing if either value might show a row.
-std::optional<bool> hiding_value_of(const algebra::Expression& whole, std::size_t operand,
-                                    bool hiding) {
-  using Form = algebra::Expression::Kind;
-  const Form kind = whole.kind;
-  if (kind == Form::all_of || kind == Form::any_of || kind == Form::coalesce) return hiding;
-  if (kind == Form::negation || (kind == Form::for_none && operand == 1)) return !hiding;
-  if (operand == 1 && (kind == Form::let || kind == Form::for_all || kind == Form::for_any))
-    return hiding;
-  if (kind != Form::choice) return std::nullopt;
-  if (operand % 2 == 1 || operand + 1 == whole.operands.size()) return hiding;
-  const algebra::Expression& then = whole.operands[operand + 1];
-  if (then.kind != Form::literal || !then.value.is(datum::Type::boolean)) return std::nullopt;
-  return (then.value.bits() != 0) == hiding;
-}
-
-/// Cypher calls values of different types unequal, so `row.level <> '2'` would show every row.
-/// This gives such a comparison the value `hiding`, or makes it fail if there is none. Null would
-/// not do, since CASE and coalesce() can turn it into true.
-void guard_comparisons(algebra::Expression& expression, std::optional<bool> hiding,
-                       algebra::Statement& statement) {
-  using Form = algebra::Expression::Kind;
-  for (std::size_t i = 0; i < expression.operands.size(); ++i) {
-    guard_comparisons(expression.operands[i],
-                      hiding ? hiding_value_of(expression, i, *hiding) : std::nullopt, statement);
-  }
-  const ClashTest test = clash_test_of(expression);
-  const bool is_equality =
-      expression.kind == Form::in_list ||
-      (expression.kind == Form::compare && expression.comparison == datum::Comparison::equal);
-  // The usual rule, `row.owner = $actor`, needs no guard.
-  if (test == nullptr || (is_equality && !hiding.value_or(true))) return;
-  const algebra::Slots slots{statement.add_slot(), statement.add_slot()};
-  const std::vector reads{algebra::slot_value(slots[0]), algebra::slot_value(slots[1])};
-  std::vector<algebra::Expression> operands = std::exchange(expression.operands, reads);
-  algebra::Expression choice =
-      algebra::binary(Form::choice, algebra::call(clash_function(test, !hiding.has_value()), reads),
-                      algebra::literal(datum::Datum::boolean(hiding.value_or(false))));
-  choice.operands.push_back(std::move(expression));
-  for (const std::size_t i : {1U, 0U}) {
-    choice = algebra::binary(Form::let, std::move(operands[i]), std::move(choice));
-    choice.slot = slots[i];
-  }
-  expression = std::move(choice);
-}
-
 }  // namespace
 
 Result<RowCondition> RowCondition::compile(const RowPolicy::Rule& rule,
@@ -198,7 +89,7 @@ Status RowCondition::parse(const RowPolicy::Rule& rule, const schema::Schema& sc
   const auto& names = statement_.slot_names;
   BRAID_TRY(extract_fields(
       condition_, static_cast<algebra::Slot>(std::ranges::find(names, "row") - names.begin())));
-  guard_comparisons(condition_, false, statement_);
+  guard_comparisons(condition_, type_->is_schemaless, statement_);
   return Unit{};
 }
 
