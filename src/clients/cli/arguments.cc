@@ -123,9 +123,9 @@ void bind_option(CLI::App& app, ParsedOption& slot) {
   }
 }
 
-void bind_command(CLI::App& parent, const Command& command, ParsedCommand& slot) {
+void bind_command(CLI::App& app, const Command& command, ParsedCommand& slot) {
   slot.declared = &command;
-  slot.app = parent.add_subcommand(std::string(command.last_word()), std::string(command.summary));
+  slot.app = &app;
   slot.app->footer(example_text(command.examples));
   slot.app->require_subcommand(command.run == nullptr ? 1 : 0, 1);
   for (const Option& option : accepted_options(command)) {
@@ -328,10 +328,16 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
   version.declared = kVersionFlag;
   bind_option(program, version);
   std::map<std::string_view, ParsedCommand> bound;
+  // Binding the options of all commands would take a third of a short command's time.
   for (const Command& command : commands) {
     const std::string_view parent = command.parent_name();
-    BRAID_ASSERT(!bound.contains(command.name) && (parent.empty() || bound.contains(parent)));
-    bind_command(parent.empty() ? program : *bound[parent].app, command, bound[command.name]);
+    if (!parent.empty() && !bound.contains(parent)) continue;
+    BRAID_ASSERT(!bound.contains(command.name));
+    CLI::App& above = parent.empty() ? program : *bound[parent].app;
+    const std::string word(command.last_word());
+    CLI::App* const app = above.add_subcommand(word, std::string(command.summary));
+    if (word == "version" || std::ranges::count(words, word) > 0)  // --version runs it too
+      bind_command(*app, command, bound[command.name]);
   }
 
   WordList leading = words;
