@@ -12,7 +12,9 @@ from checks import demand
 
 # name: bytes of input, at least; memory
 SIZES = {"2GB": (2 << 30, "1G"), "100MB": (100 << 20, "64M")}
-NOTE = "a note of some length " * 20
+NOTE = "a note of some length " * 17
+# Its multiples do not compress. A load is confirmed only if its files have 64 MiB.
+NOISE = 3 ** 161
 NEXT_WRITER = ["mutate", "graph", "--json", "-e",
                'query q() { insert Person { slug: "l1-next", name: "Next", count: 1 } }']
 
@@ -23,8 +25,9 @@ def write_input(path, size):
     with open(path, "w", encoding="ascii") as file:
         while file.tell() < size:
             file.write("".join(
-                f'{{"type":"Person","data":{{"slug":"l{i}","name":"L","note":"{i} {NOTE}",'
-                f'"count":{i}}}}}\n{{"edge":"Knows","from":"l{i}","to":"l{i // 2}","data":{{}}}}\n'
+                f'{{"type":"Person","data":{{"slug":"l{i}","name":"L","count":{i},'
+                f'"note":"{i} {NOTE}{i * NOISE % 2 ** 256:064x}"}}}}\n'
+                f'{{"edge":"Knows","from":"l{i}","to":"l{i // 2}","data":{{}}}}\n'
                 for i in range(people, people + 1000)))
             people += 1000
     return people
@@ -56,7 +59,9 @@ def kill(arena, subject, name):
             arena.traces[subject] = tracing.record(command, arena.folder, arena.answer)
         calls = arena.traces[subject]
         arena.copy_fixture()
-        _arm, confirm, publish = crashes.groups(calls)[:3]
+        groups = crashes.groups(calls)
+        demand(len(groups) >= 3, "takeover", "the load was not confirmed")
+        _arm, confirm, publish = groups[:3]
         index = confirm if name == "abandoned" else publish
         status = arena.run_struck(command, calls, index, tracing.KILL)
     finally:

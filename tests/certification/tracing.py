@@ -18,7 +18,7 @@ import signal
 import subprocess
 
 SOURCE = pathlib.Path(__file__).resolve().with_name("striker.cc")
-DRAWN = re.compile(r"[0-9A-HJKMNP-TV-Z]{26}|(?<=/)[0-9a-f]{2}(?=/|$)|[0-9a-f]{64}")
+DRAWN = re.compile(r"[0-9A-HJKMNP-TV-Z]{26}|(?<=/)[0-9a-f]{2}(?=/|$)|(?:[0-9a-f]{32}){1,2}")
 # RocksDB numbers its files as its threads happen to ask.
 VARYING = re.compile(rf"{DRAWN.pattern}|(?<=[/-])\d{{6}}(?=\.|$)")
 
