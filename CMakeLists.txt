@@ -70,7 +70,7 @@ foreach(layer IN ITEMS
     base/util base/env base/temporal base/value base/columns
     storage/log storage/directory storage/remote storage/state storage/archive storage/schema
     storage/table storage/index storage/search storage/fragments storage/manifest
-    formats/input formats/output
+    formats/input formats/json formats/output
     txn/commit txn/recovery txn/history txn/projection txn/write txn/domain txn/merge txn/maintenance
     query/datum query/plan query/runtime query/algorithms
     query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql

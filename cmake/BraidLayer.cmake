@@ -3,17 +3,23 @@
 # A release build compiles the layers with -O2, except these. Hot layers have loops over columns,
 # which g++ 12 vectorises only with -O3. No commit or query spends much time in a cold layer.
 set(BRAID_HOT_LAYERS util value columns table index search datum runtime)
-set(BRAID_COLD_LAYERS directory schema gq graphql sql config identity policy cluster cli ros2)
+set(BRAID_COLD_LAYERS directory schema gq graphql sql operations config identity policy cluster cli ros2)
 
 # braid_layer(NAME DEPS lower… [LIBS system…]): one folder, with its subfolders, becomes one static
 # library, one link test, and one test program made of the *_test.cc files (see braid_test).
-# Its tests have the labels `unit` and `layer`.
+# A subfolder with a CMakeLists.txt is a layer of its own. The tests have the labels `unit` and `layer`.
 #
 # The link test loads the whole archive into a program: a call upwards, hidden from the
 # includes, ends in an undefined reference there.
 function(braid_layer name)
   cmake_parse_arguments(arg "" "" "DEPS;LIBS" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
+  file(GLOB inner_layers */CMakeLists.txt)
+  foreach(inner IN LISTS inner_layers)
+    cmake_path(GET inner PARENT_PATH inner)
+    file(GLOB_RECURSE inner_sources ${inner}/*.cc)
+    list(REMOVE_ITEM sources ${inner_sources})
+  endforeach()
   set(tests ${sources})
   list(FILTER sources EXCLUDE REGEX "_test\\.cc$")
   list(FILTER tests INCLUDE REGEX "_test\\.cc$")

@@ -5,7 +5,7 @@
 
 #include "blocking.h"
 #include "clients/cli/statement.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/routes/typed_json.h"
 #include "values.h"
 
@@ -53,7 +53,7 @@ capi::Statement statement_of(py::handle given) {
 }
 
 Value::Object object_of(std::string_view json) {
-  const Value value = unwrap(without_gil([&] { return config::parse_json(json); }));
+  const Value value = unwrap(without_gil([&] { return json::parse(json); }));
   if (!value.is<Value::Object>()) throw py::type_error("expected a JSON object");
   return *value.as<Value::Object>();
 }

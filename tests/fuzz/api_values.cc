@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/util/assert.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/routes/domain_operations.h"
 #include "server/routes/header_values.h"
 #include "server/routes/sparql_messages.h"
@@ -25,7 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
                api::parse_entity_tags(text, true).size());
   const auto parts = api::split_multipart("multipart/form-data; boundary=x", text);
   BRAID_ASSERT(parts || parts.error().code() == ErrorCode::bad_request);
-  if (const auto value = braid::config::parse_json(text); value && value->is<Value::Object>()) {
+  if (const auto value = braid::json::parse(text); value && value->is<Value::Object>()) {
     const auto request = api::parse_domain_operation(*value->as<Value::Object>());
     BRAID_ASSERT(request || request.error().code() == ErrorCode::bad_request);
   }

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "base/util/assert.h"
+#include "formats/json/json.h"
 #include "server/cluster/declaration.h"
 #include "server/cluster/stored_query.h"
 #include "server/config/document.h"
@@ -14,13 +15,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   namespace cluster = braid::cluster;
   namespace config = braid::config;
   const std::string text(reinterpret_cast<const char*>(data), size);
-  if (const auto json = config::parse_json(text))
-    BRAID_ASSERT(config::parse_json(config::to_json(*json)).ok());
+  if (const auto json = json::parse(text)) BRAID_ASSERT(json::parse(json::to_text(*json)).ok());
   if (const auto yaml = config::Node::parse(text, "a.yaml"))
-    BRAID_ASSERT(config::parse_json(config::to_json(yaml->value())).ok());
+    BRAID_ASSERT(json::parse(json::to_text(yaml->value())).ok());
   const char* schema = "node A { n: I32 }";
   auto files = cluster::SourceFiles::from_bundle(
-      config::object({{"a.yaml", text}, {"a.pg", schema}, {"q/a.cypher", "RETURN 1"}}));
+      json::object({{"a.yaml", text}, {"a.pg", schema}, {"q/a.cypher", "RETURN 1"}}));
   std::ignore = cluster::read_declaration(*files, "a.yaml", "default");
   std::ignore = cluster::compile_queries({{"a.cypher", text}}, schema);
   return 0;

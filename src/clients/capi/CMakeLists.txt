@@ -3,7 +3,7 @@ if(NOT TARGET braid_cli)
   return()
 endif()
 braid_layer(capi DEPS util env value columns domain datum runtime engine config http cluster pipeline routes
-  cli LIBS fmt::fmt)
+  cli json LIBS fmt::fmt)
 target_compile_definitions(braid_capi PRIVATE BRAID_VERSION="${PROJECT_VERSION}")
 
 # braid_export_only(TARGET PATTERN): hides every symbol of a shared object that does not match.

@@ -3,7 +3,7 @@
 #include "base/util/utf8.h"
 #include "base/value/document_text.h"
 #include "clients/capi/c_handles.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::capi {
 namespace {
@@ -32,7 +32,7 @@ braid_error* bind_scalar(braid_params* params, const char* name, const Value& va
 
 Result<Value::Object> json_object(const char* text) {
   if (text == nullptr) return Value::Object();
-  BRAID_ASSIGN(const Value value, config::parse_json(text));
+  BRAID_ASSIGN(const Value value, json::parse(text));
   if (const auto* object = value.as<Value::Object>()) return *object;
   return Error(ErrorCode::bad_request, "the JSON text must be an object");
 }
@@ -115,7 +115,7 @@ braid_error* braid_params_set_vector(braid_params* params, const char* name, con
 
 braid_error* braid_params_set_json(braid_params* params, const char* name, const char* json) {
   return bind_made(params, name, json, [&]() -> Result<Value> {
-    BRAID_ASSIGN(const Value document, config::parse_json(json));
+    BRAID_ASSIGN(const Value document, json::parse(json));
     return columnar::from_extended_json(document);
   });
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The C functions that read errors.
 #include "clients/capi/c_handles.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::capi {
 namespace {
@@ -14,12 +14,12 @@ braid_error decoded_error(const std::string& json) {
 template <class T>
 const T& error_member(const braid_error* error, std::string_view name) {
   static const Value::Object kNone;
-  return config::member<T>(error == nullptr ? kNone : error->fields, name);
+  return json::member<T>(error == nullptr ? kNone : error->fields, name);
 }
 
 std::uint32_t span_member(const braid_error* error, std::string_view name) {
   return static_cast<std::uint32_t>(
-      config::member<std::int64_t>(error_member<Value::Object>(error, "span"), name));
+      json::member<std::int64_t>(error_member<Value::Object>(error, "span"), name));
 }
 
 // NOLINTNEXTLINE(bugprone-throwing-static-initialization): it must exist before memory runs out
@@ -60,7 +60,7 @@ const char* braid_error_message(const braid_error* error) {
 
 const char* braid_error_detail(const braid_error* error, const char* name) {
   if (name == nullptr) return nullptr;
-  const Value* value = config::find(error_member<Value::Object>(error, "details"), name);
+  const Value* value = json::find(error_member<Value::Object>(error, "details"), name);
   if (value == nullptr) return nullptr;
   if (const auto* repeated = value->as<Value::List>()) value = &repeated->front();
   return value->as<std::string>()->c_str();

@@ -2,7 +2,7 @@
 // The C functions that use a graph.
 #include "braid/schemaless.h"
 #include "clients/capi/c_handles.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::capi {
 namespace {
@@ -33,10 +33,9 @@ braid_error* c_make(std::initializer_list<const void*> required, Handle** out, c
 
 /// A command has the members of its receipt at the top level, and other routes nest them.
 void read_receipt(const Value::Object& body, braid_result& result) {
-  using config::member;
+  using json::member;
   result.commit = member<std::string>(member<Value::Object>(body, "commit"), "graph_commit_id");
-  if (config::find(body, "replayed") != nullptr)
-    result.commit = member<std::string>(body, "commit");
+  if (json::find(body, "replayed") != nullptr) result.commit = member<std::string>(body, "commit");
   result.replayed = member<bool>(body, "replayed") ||
                     member<bool>(member<Value::Object>(body, "receipt"), "replayed");
 }
@@ -45,8 +44,8 @@ Result<ResultPointer> rows_result(Result<Table> rows, Value::Object body = {}) {
   if (!rows) return rows.error();
   auto result = std::make_unique<braid_result>();
   if (!rows->warnings.empty())
-    config::set(body, "warnings", Value::List(rows->warnings.begin(), rows->warnings.end()));
-  if (!body.names.empty()) result->json = config::to_json(body);
+    json::set(body, "warnings", Value::List(rows->warnings.begin(), rows->warnings.end()));
+  if (!body.names.empty()) result->json = json::to_text(body);
   result->table = std::make_shared<const Table>(*std::move(rows));
   return result;
 }
@@ -146,7 +145,7 @@ braid_error* braid_load_file(braid_graph* graph, const char* path, const char* f
                              const braid_options* options, braid_result** out) {
   return c_make({graph, path}, out, [&]() -> Result<ResultPointer> {
     BRAID_ASSIGN(Value::Object given, json_object(fields));
-    if (config::find(given, "mode") == nullptr) config::set(given, "mode", "append");
+    if (json::find(given, "mode") == nullptr) json::set(given, "mode", "append");
     return route_result(graph, {"load/file", std::move(given), LoadSource::from_file(path)},
                         options);
   });
@@ -156,7 +155,7 @@ braid_error* braid_branch_create(braid_graph* graph, const char* name, const cha
                                  const braid_options* options) {
   return c_make<braid_result>({graph, name}, nullptr, [&] {
     const std::string start = from == nullptr ? options_of(options).statement.branch : from;
-    return route_result(graph, {"branches", config::object({{"name", name}, {"from", start}})},
+    return route_result(graph, {"branches", json::object({{"name", name}, {"from", start}})},
                         options);
   });
 }
@@ -164,9 +163,8 @@ braid_error* braid_branch_create(braid_graph* graph, const char* name, const cha
 braid_error* braid_branch_delete(braid_graph* graph, const char* name,
                                  const braid_options* options) {
   return c_make<braid_result>({graph, name}, nullptr, [&] {
-    return route_result(graph,
-                        {"commands/branch/delete", config::object({{"name", name}, {"yes", true}})},
-                        options);
+    return route_result(
+        graph, {"commands/branch/delete", json::object({{"name", name}, {"yes", true}})}, options);
   });
 }
 
@@ -174,8 +172,8 @@ braid_error* braid_merge(braid_graph* graph, const char* source, const char* str
                          const braid_options* options, braid_result** out) {
   return c_make({graph, source}, out, [&] {
     Value::Object fields =
-        config::object({{"source", source}, {"target", options_of(options).statement.branch}});
-    if (strategy != nullptr) config::set(fields, "strategy", strategy);
+        json::object({{"source", source}, {"target", options_of(options).statement.branch}});
+    if (strategy != nullptr) json::set(fields, "strategy", strategy);
     return route_result(graph, {"branches/merge", std::move(fields)}, options);
   });
 }

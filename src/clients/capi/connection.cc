@@ -15,7 +15,7 @@
 #include "engine/core/guarded.h"
 #include "engine/data/work_branch.h"
 #include "engine/statements/front_end.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/routes/domain_operations.h"
 #include "txn/domain/work/work_requests.h"
 
@@ -161,24 +161,24 @@ bool has_open_graphs() { return open_graphs > 0; }
 Value::Object receipt_fields(const Receipt& receipt) {
   Value::List results;
   for (const DomainResult& result : receipt.results) {
-    results.emplace_back(config::object({{"op", result.domain + '.' + result.operation},
-                                         {"scope", result.scope},
-                                         {"scope_version", result.scope_version},
-                                         {"values", result.values}}));
+    results.emplace_back(json::object({{"op", result.domain + '.' + result.operation},
+                                       {"scope", result.scope},
+                                       {"scope_version", result.scope_version},
+                                       {"values", result.values}}));
   }
   Value id;
-  if (receipt.commit) id = config::object({{"graph_commit_id", receipt.commit->to_string()}});
-  return config::object({{"commit", id},
-                         {"receipt", config::object({{"key", receipt.key},
-                                                     {"replayed", receipt.replayed},
-                                                     {"version", receipt.version.value},
-                                                     {"nodes_inserted", receipt.nodes_inserted},
-                                                     {"nodes_updated", receipt.nodes_updated},
-                                                     {"nodes_deleted", receipt.nodes_deleted},
-                                                     {"edges_inserted", receipt.edges_inserted},
-                                                     {"edges_updated", receipt.edges_updated},
-                                                     {"edges_deleted", receipt.edges_deleted}})},
-                         {"results", std::move(results)}});
+  if (receipt.commit) id = json::object({{"graph_commit_id", receipt.commit->to_string()}});
+  return json::object({{"commit", id},
+                       {"receipt", json::object({{"key", receipt.key},
+                                                 {"replayed", receipt.replayed},
+                                                 {"version", receipt.version.value},
+                                                 {"nodes_inserted", receipt.nodes_inserted},
+                                                 {"nodes_updated", receipt.nodes_updated},
+                                                 {"nodes_deleted", receipt.nodes_deleted},
+                                                 {"edges_inserted", receipt.edges_inserted},
+                                                 {"edges_updated", receipt.edges_updated},
+                                                 {"edges_deleted", receipt.edges_deleted}})},
+                       {"results", std::move(results)}});
 }
 
 Connection::Connection(std::shared_ptr<Shared> shared, std::string actor)
@@ -331,7 +331,7 @@ Status Connection::stage(TransactionId id, const Value::Object& operation) {
   return run_in<Unit>(
       id, [&](const OpenTransaction&, CrossModalTransaction& staged, Graph& graph) -> Status {
         BRAID_ASSIGN(const DomainRequest request, api::parse_domain_operation(operation));
-        if (config::member<std::string>(operation, "op") == "work.finish") {
+        if (json::member<std::string>(operation, "op") == "work.finish") {
           BRAID_ASSIGN(const work::Operation finish, work::parse_operation(request));
           BRAID_TRY(work::check_nothing_to_merge(graph, request.scope, finish.ticket));
         }

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "clients/cli/remote/command_routes.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/fields.h"
 #include "server/pipeline/route_call.h"
@@ -95,7 +95,7 @@ class PipelineRoutes final : public LocalRoutes {
       return Error(ErrorCode::not_found, "there is no such route").with("route", request.path);
     const auto set_default = [&](const char* name, const std::string& value) {
       if (server::find_field(route->request, name) == nullptr) return false;
-      if (config::find(request.fields, name) == nullptr) config::set(request.fields, name, value);
+      if (json::find(request.fields, name) == nullptr) json::set(request.fields, name, value);
       return true;
     };
     set_default("graph", kLocalGraph);
@@ -121,7 +121,7 @@ std::unique_ptr<LocalRoutes> LocalRoutes::of(const Graph& graph, const std::stri
 }
 
 std::string error_json(const Error& error) {
-  return config::to_json(server::error_response(error, false).body);
+  return json::to_text(server::error_response(error, false).body);
 }
 
 }  // namespace braid::capi

@@ -19,7 +19,7 @@
 #include "clients/cli/reports.h"
 #include "clients/cli/words.h"
 #include "formats/input/jsonl_reader.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::cli {
 namespace {
@@ -150,8 +150,8 @@ Result<int> create_inferred_graph(Context& context, const Option& files) {
     print_warnings();
     append_field(object, "schema", proposal.schema);
   }
-  BRAID_TRY(config::find(object, "commit") != nullptr ? context.print_committed(object)
-                                                      : context.print_object(object));
+  BRAID_TRY(json::find(object, "commit") != nullptr ? context.print_committed(object)
+                                                    : context.print_object(object));
   return 0;
 }
 

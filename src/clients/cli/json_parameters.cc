@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "clients/cli/json_parameters.h"
 
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::cli {
 
 Result<Parameters> parse_parameters(std::string_view json) {
-  BRAID_ASSIGN(const Value document, config::parse_json_parameters(json));
+  BRAID_ASSIGN(const Value document, json::parse_parameters(json));
   Parameters out;
   if (const auto* members = document.as<Value::Object>()) {
     for (std::size_t i = 0; i < members->names.size(); ++i) {

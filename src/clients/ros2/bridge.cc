@@ -14,7 +14,7 @@
 #include "base/util/hash.h"
 #include "base/util/utf8.h"
 #include "clients/ros2/discovery.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/http/process.h"
 #include "server/identity/authenticator.h"
 
@@ -34,8 +34,8 @@ struct Attempt {
 };
 
 Attempt failed_attempt(Outcome outcome, const Error& error) {
-  return {outcome, config::object(
-                       {{"code", std::string(name_of(error.code()))}, {"error", error.message()}})};
+  return {outcome,
+          json::object({{"code", std::string(name_of(error.code()))}, {"error", error.message()}})};
 }
 
 Outcome outcome_of(int status, std::string_view code) {
@@ -60,7 +60,7 @@ Outcome outcome_of(int status, std::string_view code) {
 }
 
 Status print_event(const Value::Object& event) {
-  return env::write_standard(env::StandardStream::output, config::to_json(event) + "\n");
+  return env::write_standard(env::StandardStream::output, json::to_text(event) + "\n");
 }
 
 /// Includes the message, so that it can be sent again.
@@ -68,10 +68,10 @@ Status print_failure(const char* event, const Message& message, const Value& key
                      const Value& response) {
   const auto* const text = message.data.as<std::string>();
   const bool is_binary = text != nullptr && base::utf8_end(*text) != text->size();
-  return print_event(config::object({{"event", event},
-                                     {"key", key},
-                                     {"data", is_binary ? Value(Blob{*text}) : message.data},
-                                     {"response", response}}));
+  return print_event(json::object({{"event", event},
+                                   {"key", key},
+                                   {"data", is_binary ? Value(Blob{*text}) : message.data},
+                                   {"response", response}}));
 }
 
 bool is_path_segment(std::string_view name) {
@@ -125,8 +125,8 @@ class Bridge {
     while (!net::wait_for_stop_signal(0)) {
       if (subscription.saw_incompatible_publisher()) {
         BRAID_TRY(print_event(
-            config::object({{"event", "incompatible_publisher"},
-                            {"remedy", "add --best-effort, or remove --transient-local"}})));
+            json::object({{"event", "incompatible_publisher"},
+                          {"remedy", "add --best-effort, or remove --transient-local"}})));
       }
       BRAID_ASSIGN(const auto message, subscription.take(kPollMs));
       if (message) BRAID_TRY(forward(*message));
@@ -156,16 +156,16 @@ class Bridge {
       const bool is_temporary = response.error().kind() == ErrorKind::kUnavailable;
       return failed_attempt(is_temporary ? Outcome::kRetry : Outcome::kFatal, response.error());
     }
-    const auto body = config::parse_json(response->body);
+    const auto body = json::parse(response->body);
     const bool is_json = body && body->is<Value::Object>();
     Attempt attempt;
     attempt.response =
         is_json
             ? *body->as<Value::Object>()
-            : config::object(
+            : json::object(
                   {{"error", fmt::format("HTTP status {} without a JSON body", response->status)}});
     attempt.outcome =
-        outcome_of(response->status, config::member<std::string>(attempt.response, "code"));
+        outcome_of(response->status, json::member<std::string>(attempt.response, "code"));
     if (!is_json && attempt.outcome == Outcome::kDelivered) attempt.outcome = Outcome::kFatal;
     attempt.retry_after_ms = std::clamp<std::int64_t>(response->retry_after_seconds, 0, 60) * 1'000;
     return attempt;
@@ -176,7 +176,7 @@ class Bridge {
     for (std::int64_t delay_ms = kPollMs;; delay_ms = std::min(2 * delay_ms, kRetryMsMax)) {
       Attempt attempt = send(request);
       if (attempt.outcome != Outcome::kRetry) return attempt;
-      BRAID_TRY(print_event(config::object(
+      BRAID_TRY(print_event(json::object(
           {{"event", "retrying"}, {"key", request.key}, {"response", attempt.response}})));
       if (net::wait_for_stop_signal(static_cast<int>(std::max(delay_ms, attempt.retry_after_ms))))
         return attempt;
@@ -191,13 +191,13 @@ class Bridge {
                          : Result<Attempt>(failed_attempt(Outcome::kRefused, request.error())));
     if (attempt.outcome == Outcome::kDelivered)
       return print_event(
-          config::object({{"event", "delivered"}, {"key", key}, {"response", attempt.response}}));
+          json::object({{"event", "delivered"}, {"key", key}, {"response", attempt.response}}));
     const bool is_refused = attempt.outcome == Outcome::kRefused;
     BRAID_TRY(
         print_failure(is_refused ? "refused" : "undelivered", message, key, attempt.response));
     if (is_refused && !options_.stops_on_refusal) return Unit{};
     return Error(ErrorCode::cancelled, "a message was not delivered: " +
-                                           config::member<std::string>(attempt.response, "error"));
+                                           json::member<std::string>(attempt.response, "error"));
   }
 
   BridgeOptions options_;
@@ -222,8 +222,8 @@ Status run_bridge(const BridgeOptions& options) {
                                   "braid-ros2: warning: " + dds.warning + "\n"));
   net::catch_stop_signals();
   BRAID_ASSIGN(const auto subscription, Subscription::open(options.subscription, dds.text));
-  BRAID_TRY(print_event(
-      config::object({{"event", "subscribed"}, {"topic", options.subscription.topic}})));
+  BRAID_TRY(
+      print_event(json::object({{"event", "subscribed"}, {"topic", options.subscription.topic}})));
   Bridge bridge(options, std::move(destination));
   const Status forwarded = bridge.forward_until_stopped(*subscription);
   const Status reported = bridge.report_queued(*subscription);

@@ -7,7 +7,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/util/utf8.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::ros2 {
 namespace {
@@ -23,8 +23,8 @@ Result<Value> parameters_of(const RequestOptions& options, const Value& data) {
   if (data.is<double>() && !std::isfinite(*data.as<double>()))
     return Error(ErrorCode::bad_request, "the message is not a finite number");
   if (text == nullptr || !options.has_json_parameters)
-    return Value(config::object({{options.parameter, data}}));
-  BRAID_ASSIGN(Value parameters, config::parse_json(*text));
+    return Value(json::object({{options.parameter, data}}));
+  BRAID_ASSIGN(Value parameters, json::parse(*text));
   if (!parameters.is<Value::Object>())
     return Error(ErrorCode::bad_request, "with --json-params, the message must be a JSON object");
   return parameters;
@@ -34,7 +34,7 @@ Result<Value> parameters_of(const RequestOptions& options, const Value& data) {
 Result<Value> identity_of(const RequestOptions& options, const Message& message,
                           const Value::Object& parameters) {
   if (!options.key_field.empty()) {
-    const Value* const id = config::find(parameters, options.key_field);
+    const Value* const id = json::find(parameters, options.key_field);
     if (id == nullptr)
       return Error(ErrorCode::bad_request, "the message lacks the field that --key-field names");
     return Value(Value::List{"field", *id});
@@ -55,10 +55,9 @@ Result<Request> make_request(const RequestOptions& options, const std::string& t
                identity_of(options, message, *parameters.as<Value::Object>()));
   // Receipts outlive an upgrade, so this derivation must not change.
   const std::string keyed =
-      config::to_json(Value::List{topic, options.query, options.branch, identity});
-  return Request{
-      "ros2-" + base::hex_of(base::sha256(keyed)),
-      config::to_json(config::object({{"params", parameters}, {"branch", options.branch}}))};
+      json::to_text(Value::List{topic, options.query, options.branch, identity});
+  return Request{"ros2-" + base::hex_of(base::sha256(keyed)),
+                 json::to_text(json::object({{"params", parameters}, {"branch", options.branch}}))};
 }
 
 }  // namespace braid::ros2

@@ -11,7 +11,7 @@
 #include "base/util/hash.h"
 #include "base/util/utf8.h"
 #include "engine/core/signed_write.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::cluster {
 namespace {
@@ -24,8 +24,8 @@ std::string owning_tenant(const Administrator& who) { return who.is_operator ? "
 /// A deployment id belongs to the tenant, and any other key to the actor.
 std::string request_key_of(const Administrator& who, std::string_view kind,
                            const std::string& key) {
-  return config::to_json(kind == kDeploy ? Value::List{owning_tenant(who), key}
-                                         : Value::List{who.tenant, who.actor, key});
+  return json::to_text(kind == kDeploy ? Value::List{owning_tenant(who), key}
+                                       : Value::List{who.tenant, who.actor, key});
 }
 
 Error fixed_graph_error(const std::string& graph) {
@@ -75,13 +75,13 @@ Status check_approval(const Plan& plan, const std::string& approval) {
 
 Value::Object describe(const GraphStatus& graph) {
   const bool is_ready = !graph.failure;
-  auto out = config::object({{"graph_id", graph.name},
-                             {"uri", "/graphs/" + graph.name},
-                             {"state", is_ready ? "ready" : "blocked"},
-                             {"action", is_ready ? "none" : "recover"},
-                             {"read_available", is_ready},
-                             {"write_available", is_ready}});
-  if (!graph.incarnation.empty()) config::set(out, "incarnation", graph.incarnation);
+  auto out = json::object({{"graph_id", graph.name},
+                           {"uri", "/graphs/" + graph.name},
+                           {"state", is_ready ? "ready" : "blocked"},
+                           {"action", is_ready ? "none" : "recover"},
+                           {"read_available", is_ready},
+                           {"write_available", is_ready}});
+  if (!graph.incarnation.empty()) json::set(out, "incarnation", graph.incarnation);
   if (graph.failure) {
     // Clients are not told where the server keeps its files.
     const std::string& message = graph.failure->message();
@@ -92,7 +92,7 @@ Value::Object describe(const GraphStatus& graph) {
       failure += message.substr(from, at - from) + graph.name;
       from = at + graph.path.size();
     }
-    config::set(out, "failure", failure + message.substr(from));
+    json::set(out, "failure", failure + message.substr(from));
   }
   return out;
 }
@@ -190,7 +190,7 @@ Result<Value::Object> Administration::execute(Administrator who, const Request& 
     who.key = env::make_ulid(env::real_env().clock, env::real_env().random).to_string();
   RequestRow row{request_key_of(who, request.kind, who.key), owning_tenant(who), request.kind,
                  base::hex_of(base::sha256(
-                     config::to_json(Value::List{request.kind, request.subject, request.content}))),
+                     json::to_text(Value::List{request.kind, request.subject, request.content}))),
                  contents_.revision + 1};
   BRAID_ASSIGN(auto stored, read_request(catalog, row.key));
   const bool is_replay = stored.has_value();
@@ -205,9 +205,9 @@ Result<Value::Object> Administration::execute(Administrator who, const Request& 
     BRAID_ASSIGN(CatalogChange change, stage(who, row.key, changes));
     if (const auto made = changes.graphs.find({who.tenant, request.subject});
         made != changes.graphs.end()) {
-      config::set(row.result, "incarnation", made->second.incarnation);
+      json::set(row.result, "incarnation", made->second.incarnation);
     }
-    config::set(row.result, "actor_id", who.actor);
+    json::set(row.result, "actor_id", who.actor);
     if (is_keyed || !change.operations.empty()) {
       change.put(row);
       WriteOptions write;
@@ -230,8 +230,8 @@ Result<Value::Object> Administration::execute(Administrator who, const Request& 
     if (id) commit = id->to_string();
   }
   Value::Object result = result_of(stored.value_or(row));
-  config::set(result, "commit", commit);
-  config::set(result, "replayed", is_replay);
+  json::set(result, "commit", commit);
+  json::set(result, "replayed", is_replay);
   return result;
 }
 
@@ -242,8 +242,8 @@ Value::Object Administration::result_of(RequestRow row) const {
         const auto& pending = entry.second.pending;
         return pending && pending->request == row.key;
       });
-  const char* outcome = config::find(row.result, "error") != nullptr ? "failed" : "applied";
-  config::set(row.result, "status", is_pending ? "applying" : outcome);
+  const char* outcome = json::find(row.result, "error") != nullptr ? "failed" : "applied";
+  json::set(row.result, "status", is_pending ? "applying" : outcome);
   return std::move(row.result);
 }
 
@@ -257,7 +257,7 @@ Result<Value::Object> Administration::create_graph(const Administrator& who,
     const auto row = contents_.graphs.find(name);
     const bool is_new = row == contents_.graphs.end() && !registry_.is_fixed(name);
     auto result =
-        config::object({{"graph_id", graph}, {"uri", "/graphs/" + graph}, {"created", is_new}});
+        json::object({{"graph_id", graph}, {"uri", "/graphs/" + graph}, {"created", is_new}});
     if (is_new) {
       changes.graphs[name] = {{}, wanted};
       return result;
@@ -274,7 +274,7 @@ Result<Value::Object> Administration::create_graph(const Administrator& who,
         (row == contents_.graphs.end() || row->second.config.policy.text != wanted.policy.text)) {
       return Error(ErrorCode::already_exists, exists + " without this policy");
     }
-    if (row != contents_.graphs.end()) config::set(result, "incarnation", row->second.incarnation);
+    if (row != contents_.graphs.end()) json::set(result, "incarnation", row->second.incarnation);
     return result;
   };
   return submit(who, {"create_graph", graph, config_text(wanted), decide});
@@ -294,7 +294,7 @@ Result<Value::Object> Administration::delete_graph(const Administrator& who,
           .with("actual", row->second.incarnation);
     }
     changes.deleted.insert(*row);
-    return config::object(
+    return json::object(
         {{"graph_id", graph}, {"deleted", true}, {"incarnation", row->second.incarnation}});
   };
   return submit(who, {"delete_graph", graph, incarnation, decide});
@@ -336,8 +336,8 @@ Result<Value::Object> Administration::deploy(const Administrator& who,
     BRAID_ASSIGN(changes, checked_plan(who, declaration));
     BRAID_TRY(check_approval(changes, approval));
     Value::Object result = changes.describe();
-    config::set(result, "deployment_id", keyed.key);
-    config::set(result, "created_at", DateTime{env::real_env().clock.now_ms()});
+    json::set(result, "deployment_id", keyed.key);
+    json::set(result, "created_at", DateTime{env::real_env().clock.now_ms()});
     return result;
   };
   return submit(who, {kDeploy, {}, std::move(content), decide});
@@ -358,8 +358,8 @@ Result<Value::Object> Administration::status(const Administrator& who) {
   for (const GraphStatus& graph : registry_.statuses()) {
     if (!who.is_operator && graph.tenant != who.tenant) continue;
     Value::Object entry = describe(graph);
-    config::set(entry, "tenant", graph.tenant);
-    if (who.is_operator) config::set(entry, "path", graph.path);
+    json::set(entry, "tenant", graph.tenant);
+    if (who.is_operator) json::set(entry, "path", graph.path);
     graphs.emplace_back(std::move(entry));
   }
   Value::List deployments;
@@ -367,7 +367,7 @@ Result<Value::Object> Administration::status(const Administrator& who) {
     BRAID_ASSIGN(auto rows, read_deployments(catalog_->graph, owning_tenant(who)));
     for (RequestRow& row : rows) deployments.emplace_back(result_of(std::move(row)));
   }
-  return config::object({{"graphs", graphs}, {"deployments", deployments}});
+  return json::object({{"graphs", graphs}, {"deployments", deployments}});
 }
 
 }  // namespace braid::cluster

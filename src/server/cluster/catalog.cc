@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/cluster/catalog.h"
 
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::cluster {
 namespace {
 
-using config::member;
+using json::member;
 
 Value encode_graph(const GraphConfig& graph) {
   Value::List queries;
   for (const SourceFile& file : graph.queries) queries.push_back(encode_file(file));
-  return config::object({{"schema", encode_file(graph.schema)},
-                         {"queries", queries},
-                         {"policy", encode_file(graph.policy)},
-                         {"embedding_url", graph.embedding.url},
-                         {"embedding_model", graph.embedding.model},
-                         {"embedding_key_variable", graph.embedding.key_variable},
-                         {"declared", graph.is_declared}});
+  return json::object({{"schema", encode_file(graph.schema)},
+                       {"queries", queries},
+                       {"policy", encode_file(graph.policy)},
+                       {"embedding_url", graph.embedding.url},
+                       {"embedding_model", graph.embedding.model},
+                       {"embedding_key_variable", graph.embedding.key_variable},
+                       {"declared", graph.is_declared}});
 }
 
 GraphConfig decode_graph(const Value::Object& stored) {
@@ -34,7 +34,7 @@ GraphConfig decode_graph(const Value::Object& stored) {
 }
 
 Result<Value::Object> json_property(const Value::Object& row, std::string_view name) {
-  const auto parsed = config::parse_json(member<std::string>(row, name));
+  const auto parsed = json::parse(member<std::string>(row, name));
   if (parsed && parsed->is<Value::Object>()) return *parsed->as<Value::Object>();
   return Error(ErrorCode::corrupt,
                "a property of the cluster catalog is not a JSON object; revert the commit that "
@@ -81,12 +81,12 @@ node Request { key: String @key  tenant: String  kind: String  digest: String
 )";
 }
 
-std::string config_text(const GraphConfig& graph) { return config::to_json(encode_graph(graph)); }
+std::string config_text(const GraphConfig& graph) { return json::to_text(encode_graph(graph)); }
 
 std::string config_text(const TenantConfig& tenant) {
-  return config::to_json(config::object(
-      {{"policy", encode_file(tenant.policy)},
-       {"endpoints", Value::List(tenant.endpoints.begin(), tenant.endpoints.end())}}));
+  return json::to_text(
+      json::object({{"policy", encode_file(tenant.policy)},
+                    {"endpoints", Value::List(tenant.endpoints.begin(), tenant.endpoints.end())}}));
 }
 
 Result<CatalogContents> read_catalog(const Graph& catalog) {
@@ -98,7 +98,7 @@ Result<CatalogContents> read_catalog(const Graph& catalog) {
     GraphRow row{member<std::string>(node, "incarnation"), decode_graph(stored)};
     if (!Ulid::parse(row.incarnation))
       return Error(ErrorCode::corrupt, "the cluster catalog has an invalid incarnation");
-    if (config::find(node, "pending") != nullptr) {
+    if (json::find(node, "pending") != nullptr) {
       BRAID_ASSIGN(const auto pending, json_property(node, "pending"));
       row.pending =
           PendingConfig{decode_graph(member<Value::Object>(pending, "config")),
@@ -143,10 +143,10 @@ Result<bool> is_deleted(const Graph& catalog, const std::string& incarnation) {
 void CatalogChange::put(const GraphName& name, const GraphRow& row) {
   Value pending;
   if (row.pending) {
-    pending = config::to_json(config::object({{"config", encode_graph(row.pending->config)},
-                                              {"request", row.pending->request},
-                                              {"actor", row.pending->actor},
-                                              {"allow_drop", row.pending->allow_drop}}));
+    pending = json::to_text(json::object({{"config", encode_graph(row.pending->config)},
+                                          {"request", row.pending->request},
+                                          {"actor", row.pending->actor},
+                                          {"allow_drop", row.pending->allow_drop}}));
   }
   operations.emplace_back(AddNode{{"Graph"},
                                   {{"incarnation", row.incarnation},
@@ -168,7 +168,7 @@ void CatalogChange::put(const RequestRow& request) {
                                    {"kind", request.kind},
                                    {"digest", request.digest},
                                    {"revision", request.revision},
-                                   {"result", config::to_json(request.result)}}});
+                                   {"result", json::to_text(request.result)}}});
 }
 
 void CatalogChange::remove(const GraphName& name, const GraphRow& row) {

@@ -8,7 +8,7 @@
 
 #include "base/util/coding.h"
 #include "base/util/hash.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/policy/binding.h"
 
 namespace braid::cluster {
@@ -125,7 +125,7 @@ Status plan_tenant(const std::string& name, const TenantConfig& before, TenantCo
 
 std::string plan_digest(const Plan& plan) {
   base::Sha256 digest;
-  digest.update(config::to_json(plan.describe()));
+  digest.update(json::to_text(plan.describe()));
   for (const auto& [name, row] : plan.graphs) {
     digest.update(row.incarnation + config_text(row.pending ? row.pending->config : row.config));
   }
@@ -145,13 +145,13 @@ bool Plan::is_destructive() const {
 Value::Object Plan::describe() const {
   Value::List list;
   for (const Step& step : steps) {
-    list.emplace_back(config::object({{"tenant", step.graph.first},
-                                      {"graph_id", step.graph.second},
-                                      {"action", step.action},
-                                      {"detail", step.detail},
-                                      {"destructive", step.is_destructive}}));
+    list.emplace_back(json::object({{"tenant", step.graph.first},
+                                    {"graph_id", step.graph.second},
+                                    {"action", step.action},
+                                    {"detail", step.detail},
+                                    {"destructive", step.is_destructive}}));
   }
-  return config::object({{"plan_id", id}, {"destructive", is_destructive()}, {"steps", list}});
+  return json::object({{"plan_id", id}, {"destructive", is_destructive()}, {"steps", list}});
 }
 
 Result<Plan> make_plan(const Declaration& declaration, const CatalogContents& contents,

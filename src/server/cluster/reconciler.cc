@@ -9,7 +9,7 @@
 
 #include "base/env/terminal.h"
 #include "braid/embedding.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/policy/binding.h"
 
 namespace braid::cluster {
@@ -36,9 +36,9 @@ Status finish_pending(Graph& catalog, Graph graph, const GraphName& name, GraphR
     if (!is_refusal) return error;
     BRAID_ASSIGN(auto request, read_request(catalog, pending.request));
     if (request) {
-      config::set(request->result, "error",
-                  fmt::format("the graph {} keeps its earlier configuration: {}", name.second,
-                              error.message()));
+      json::set(request->result, "error",
+                fmt::format("the graph {} keeps its earlier configuration: {}", name.second,
+                            error.message()));
       change.put(*request);
     }
   }

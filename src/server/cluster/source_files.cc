@@ -7,7 +7,7 @@
 
 #include "base/env/real.h"
 #include "base/util/utf8.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/http/text.h"
 
 namespace braid::cluster {
@@ -30,13 +30,12 @@ Error SourceFile::locate(const Error& error) const {
 }
 
 Value encode_file(const SourceFile& file) {
-  return config::object({{"path", file.path}, {"text", file.text}, {"query", file.query}});
+  return json::object({{"path", file.path}, {"text", file.text}, {"query", file.query}});
 }
 
 SourceFile decode_file(const Value::Object& members) {
-  return {config::member<std::string>(members, "path"),
-          config::member<std::string>(members, "text"),
-          config::member<std::string>(members, "query")};
+  return {json::member<std::string>(members, "path"), json::member<std::string>(members, "text"),
+          json::member<std::string>(members, "query")};
 }
 
 SourceFiles SourceFiles::on_disk(std::string directory) {

@@ -9,9 +9,9 @@
 
 #include "base/util/line_ends.h"
 #include "engine/statements/compiled_query.h"
+#include "formats/json/json.h"
 #include "query/lang/gq/syntax_parser.h"
 #include "server/cluster/declaration.h"
-#include "server/config/document.h"
 #include "server/http/text.h"
 #include "storage/schema/catalog.h"
 
@@ -42,14 +42,14 @@ const char* parameter_kind(columnar::ScalarKind kind) {
 
 Value describe_parameter(const StoredQuery::Parameter& parameter) {
   const columnar::PropertyType& type = parameter.type;
-  auto out = config::object(
+  auto out = json::object(
       {{"name", parameter.name}, {"kind", parameter_kind(type.kind)}, {"nullable", type.nullable}});
   if (type.shape == columnar::Shape::list) {
-    config::set(out, "kind", "list");
-    config::set(out, "item_kind", parameter_kind(type.kind));
+    json::set(out, "kind", "list");
+    json::set(out, "item_kind", parameter_kind(type.kind));
   } else if (type.shape == columnar::Shape::vector) {
-    config::set(out, "kind", "vector");
-    config::set(out, "vector_dim", type.vector_size);
+    json::set(out, "kind", "vector");
+    json::set(out, "vector_dim", type.vector_size);
   }
   return out;
 }
@@ -60,13 +60,11 @@ Status add_query(StoredQuery query, const gq::syntax::Query& header, StoredQueri
     query.parameters.push_back({parameter.name.text, parameter.type});
     parameters.push_back(describe_parameter(query.parameters.back()));
   }
-  query.description = config::object(
+  query.description = json::object(
       {{"name", query.name}, {"tool_name", query.name}, {"mutation", query.is_mutation}});
-  if (!header.description.empty())
-    config::set(query.description, "description", header.description);
-  if (!header.instruction.empty())
-    config::set(query.description, "instruction", header.instruction);
-  config::set(query.description, "params", std::move(parameters));
+  if (!header.description.empty()) json::set(query.description, "description", header.description);
+  if (!header.instruction.empty()) json::set(query.description, "instruction", header.instruction);
+  json::set(query.description, "params", std::move(parameters));
   if (queries.size() == kStoredQueriesMax) {
     return Error(ErrorCode::resource_limit, "the graph has too many stored queries")
         .with("limit", kStoredQueriesMax);

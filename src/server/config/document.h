@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// JSON and YAML documents as values, and checked access to their fields.
+// Configuration files in YAML or JSON, with checked access to their fields.
 // Layer: config. Threads: pure; any thread.
 #pragma once
 
@@ -16,27 +16,6 @@
 #include "braid/value.h"
 
 namespace braid::config {
-
-/// `parse_error` with a span, also for a duplicate key; `resource_limit` beyond 256 levels.
-Result<Value> parse_json(std::string_view text);
-/// Query parameters: an object, or null for `null` or a blank text.
-Result<Value> parse_json_parameters(std::string_view text);
-/// One line, without a line end.
-std::string to_json(const Value& value);
-
-Value::Object object(std::initializer_list<std::pair<std::string_view, Value>> members);
-/// Replaces or appends.
-void set(Value::Object& members, std::string_view name, Value value);
-/// Null if there is no such member, or if its value is null.
-const Value* find(const Value::Object& members, std::string_view name);
-
-/// The member if it is a T; otherwise an empty T.
-template <class T>
-const T& member(const Value::Object& members, std::string_view name) {
-  static const T kEmpty{};
-  const Value* value = find(members, name);
-  return value != nullptr && value->is<T>() ? *value->as<T>() : kEmpty;
-}
 
 /// A place in a configuration file. Every error names the file, the line and the field's path.
 class Node {

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "formats/json/json.h"
 #include "server/identity/text.h"
 
 namespace braid::identity {
@@ -14,7 +15,7 @@ namespace {
 
 bool has_any_claim(const Value::Object& claims, std::initializer_list<std::string_view> names) {
   return std::ranges::any_of(
-      names, [&](std::string_view name) { return config::find(claims, name) != nullptr; });
+      names, [&](std::string_view name) { return json::find(claims, name) != nullptr; });
 }
 
 bool is_one_of(std::string_view text, std::initializer_list<std::string_view> choices) {
@@ -37,7 +38,7 @@ bool is_for_another_purpose(const Value::Object& header, const Value::Object& cl
   }
   if (is_marked_as_access) return false;
   if (has_any_claim(claims, {"at_hash", "c_hash", "s_hash"})) return true;
-  if (has_any_claim(config::member<Value::Object>(claims, "events"),
+  if (has_any_claim(json::member<Value::Object>(claims, "events"),
                     {"http://schemas.openid.net/event/backchannel-logout"}))
     return true;
   if (has_any_claim(claims, {"scope", "scp"})) return false;  // some of these have a nonce too
@@ -57,11 +58,11 @@ bool leads_through(std::string_view path, std::string_view name) {
 /// or has one of Entra ID's marks for too many groups.
 bool withholds(const Value::Object& members, std::string_view path) {
   if (path == "groups") {
-    const Value* const mark = config::find(members, "hasgroups");
+    const Value* const mark = json::find(members, "hasgroups");
     if (mark != nullptr && *mark != Value(false) && *mark != Value("false")) return true;
     if (has_any_claim(members, {"groups:src1"})) return true;
   }
-  const Value* const elsewhere = config::find(members, "_claim_names");
+  const Value* const elsewhere = json::find(members, "_claim_names");
   if (elsewhere == nullptr) return false;
   const auto* const sources = elsewhere->as<Value::Object>();
   return sources == nullptr || std::ranges::any_of(sources->names, [path](const std::string& name) {
@@ -80,11 +81,11 @@ Error withheld_claim(std::string_view path) {
 Result<const Value*> find_inside(const Value::Object& members, std::string_view rest,
                                  std::string_view path) {
   if (withholds(members, rest)) return withheld_claim(path);
-  const Value* found = config::find(members, rest);
+  const Value* found = json::find(members, rest);
   bool is_blocked = false;
   for (std::size_t dot = rest.find('.'); found == nullptr && dot != std::string_view::npos;
        dot = rest.find('.', dot + 1)) {
-    const Value* const outer = config::find(members, rest.substr(0, dot));
+    const Value* const outer = json::find(members, rest.substr(0, dot));
     if (outer == nullptr) continue;
     if (const auto* const inner = outer->as<Value::Object>()) {
       BRAID_ASSIGN(found, find_inside(*inner, rest.substr(dot + 1), path));

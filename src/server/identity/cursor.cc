@@ -3,7 +3,7 @@
 #include <set>
 
 #include "base/util/coding.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/identity/authenticator.h"
 #include "server/identity/crypto.h"
 
@@ -18,7 +18,7 @@ std::string seal_cursor(std::string_view secret, const Identity& owner, std::str
   message.bytes(binding);
   message.bytes(cursor);
   // Attributes and groups decide which rows the earlier pages contained.
-  message.bytes(config::to_json(owner.attributes));
+  message.bytes(json::to_text(owner.attributes));
   for (const std::string& group : std::set(owner.groups.begin(), owner.groups.end())) {
     message.bytes(group);
   }

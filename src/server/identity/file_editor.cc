@@ -7,6 +7,7 @@
 
 #include "base/env/permissions.h"
 #include "base/util/coding.h"
+#include "formats/json/json.h"
 #include "server/identity/text.h"
 
 namespace braid::identity {
@@ -56,7 +57,7 @@ Result<FileEditor> FileEditor::open(env::Env& env, std::string path) {
 
 Result<std::string> FileEditor::add_token(Value::Object entry) {
   std::string token = fmt::format("braid_{}", to_base64url(random_bytes(kGeneratedBytes)));
-  config::set(entry, "sha256", token_hash(token));
+  json::set(entry, "sha256", token_hash(token));
   BRAID_TRY(add_credential("tokens", entry));
   return token;
 }
@@ -67,22 +68,21 @@ Result<std::string> FileEditor::add_key(Value::Object entry, std::string_view al
     BRAID_ASSIGN(const Key key, Key::ed25519_private(secret));
     BRAID_TRY(add_public_key(entry, to_base64(key.public_bytes())));
   } else {
-    config::set(entry, "algorithm", std::string(algorithm));
-    config::set(entry, "secret", secret);
+    json::set(entry, "algorithm", std::string(algorithm));
+    json::set(entry, "secret", secret);
     BRAID_TRY(add_credential("keys", entry));
   }
-  return config::to_json(
-             config::object({{"id", std::string(text_member(entry, "id"))},
-                             {"audience", file_.audience},
-                             {"algorithm", std::string(algorithm)},
-                             {algorithm == kEd25519 ? "private_key" : "secret", secret}})) +
+  return json::to_text(json::object({{"id", std::string(text_member(entry, "id"))},
+                                     {"audience", file_.audience},
+                                     {"algorithm", std::string(algorithm)},
+                                     {algorithm == kEd25519 ? "private_key" : "secret", secret}})) +
          '\n';
 }
 
 Status FileEditor::add_public_key(Value::Object entry, std::string_view text) {
   BRAID_ASSIGN(const Key key, Key::ed25519_public(text));
-  config::set(entry, "algorithm", std::string(kEd25519));
-  config::set(entry, "public_key", to_base64(key.public_bytes()));
+  json::set(entry, "algorithm", std::string(kEd25519));
+  json::set(entry, "public_key", to_base64(key.public_bytes()));
   return add_credential("keys", entry);
 }
 
@@ -141,18 +141,18 @@ Status FileEditor::add_credential(std::string_view section, const Value::Object&
 
 Status FileEditor::prepend(std::string_view section, const Value& item) {
   Value::List items;
-  if (const Value* const old = config::find(fields_, section)) {
+  if (const Value* const old = json::find(fields_, section)) {
     items = old->is<Value::List>() ? *old->as<Value::List>() : Value::List(1, *old);
   }
   items.insert(items.begin(), item);
-  return set_field(section, std::move(items), with_item(text_, section, config::to_json(item)));
+  return set_field(section, std::move(items), with_item(text_, section, json::to_text(item)));
 }
 
 Status FileEditor::set_field(std::string_view name, Value value, std::string edited) {
-  config::set(fields_, name, std::move(value));
-  std::string expected = config::to_json(fields_);
+  json::set(fields_, name, std::move(value));
+  std::string expected = json::to_text(fields_);
   const auto root = config::Node::parse(edited, path_);
-  const bool is_faithful = root && config::to_json(root->value()) == expected;
+  const bool is_faithful = root && json::to_text(root->value()) == expected;
   return adopt(is_faithful ? std::move(edited) : std::move(expected));
 }
 

@@ -8,6 +8,7 @@
 #include "base/util/coding.h"
 #include "base/value/base64.h"
 #include "base/value/value_text.h"
+#include "formats/json/json.h"
 #include "server/identity/text.h"
 
 namespace braid::identity {
@@ -105,7 +106,7 @@ class CredentialReader {
     BRAID_ASSIGN(who.tenant, read_name(entry["tenant"], kDefaultTenant));
     BRAID_ASSIGN(who.groups, read_one_or_more(entry["groups"]));
     BRAID_ASSIGN(const auto attributes, entry["attributes"].members());
-    for (const auto& [name, node] : attributes) config::set(who.attributes, name, node.value());
+    for (const auto& [name, node] : attributes) json::set(who.attributes, name, node.value());
     if (const Node expires = entry["expires"]; expires.exists()) {
       BRAID_ASSIGN(const std::string text, expires.text());
       const auto instant = columnar::parse_date_time(text);

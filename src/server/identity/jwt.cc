@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "formats/json/json.h"
 #include "server/identity/claims.h"
 #include "server/identity/text.h"
 
@@ -16,7 +17,7 @@ namespace {
 Error unknown_token() { return unauthenticated("the bearer token is not valid on this server"); }
 
 Result<Value::Object> decode_part(std::string_view part) {
-  const auto value = config::parse_json(parse_base64url(part).value_or(""));
+  const auto value = json::parse(parse_base64url(part).value_or(""));
   if (!value || !value->is<Value::Object>()) return unknown_token();
   return *value->as<Value::Object>();
 }
@@ -42,7 +43,7 @@ Result<std::string> name_claim(const Value::Object& claims, std::string_view pat
 }
 
 Result<double> time_claim_ms(const Value::Object& claims, std::string_view name) {
-  if (const Value* const claim = config::find(claims, name)) {
+  if (const Value* const claim = json::find(claims, name)) {
     if (const auto* const whole = claim->as<std::int64_t>())
       return static_cast<double>(*whole) * 1000;
     if (const auto* const fractional = claim->as<double>()) return *fractional * 1000;
@@ -51,10 +52,10 @@ Result<double> time_claim_ms(const Value::Object& claims, std::string_view name)
 }
 
 Status check_validity(const Value::Object& claims, const Issuer& issuer, std::int64_t now_ms) {
-  const Value* audience = config::find(claims, "aud");
+  const Value* audience = json::find(claims, "aud");
   // An access token of Amazon Cognito names only its client.
   if (audience == nullptr && text_member(claims, "token_use") == "access")
-    audience = config::find(claims, "client_id");
+    audience = json::find(claims, "client_id");
   const std::vector<std::string> audiences = claim_texts(audience);
   if (std::find_first_of(audiences.begin(), audiences.end(), issuer.audiences.begin(),
                          issuer.audiences.end()) == audiences.end()) {
@@ -64,7 +65,7 @@ Status check_validity(const Value::Object& claims, const Issuer& issuer, std::in
   if (end_ms <= static_cast<double>(now_ms - issuer.clock_skew_ms)) {
     return unauthenticated("the token has expired; obtain a new one");
   }
-  if (config::find(claims, "nbf") == nullptr) return Unit{};
+  if (json::find(claims, "nbf") == nullptr) return Unit{};
   BRAID_ASSIGN(const double start_ms, time_claim_ms(claims, "nbf"));
   if (start_ms <= static_cast<double>(now_ms + issuer.clock_skew_ms)) return Unit{};
   return unauthenticated("the token is not valid yet; check the clocks");
@@ -84,7 +85,7 @@ Result<Jwt> Jwt::parse(std::string_view token) {
   if (!is_signature_algorithm(text_member(jwt.header_, "alg"))) {
     return unauthenticated("the token must be signed with an RSA, ECDSA or Ed25519 key");
   }
-  if (config::find(jwt.header_, "crit") != nullptr) {
+  if (json::find(jwt.header_, "crit") != nullptr) {
     return unauthenticated("the token needs an extension (`crit`) that is not supported");
   }
   return jwt;
@@ -106,7 +107,7 @@ Result<Identity> Jwt::identity(const Issuer& trusted, std::int64_t now_ms) const
   BRAID_TRY(check_validity(claims_, trusted, now_ms));
   BRAID_TRY(check_bearer_access_token(header_, claims_));
   BRAID_ASSIGN(const std::string subject, name_claim(claims_, trusted.actor_claim));
-  const Value* const verified = config::find(claims_, "email_verified");
+  const Value* const verified = json::find(claims_, "email_verified");
   if (trusted.actor_claim == "email" && verified != nullptr && *verified != Value(true) &&
       *verified != Value("true")) {
     return unauthenticated("the token's issuer has not verified its email address");
@@ -122,7 +123,7 @@ Result<Identity> Jwt::identity(const Issuer& trusted, std::int64_t now_ms) const
   }
   for (const auto& [name, path] : trusted.attribute_claims) {
     BRAID_ASSIGN(const Value* const claim, find_claim(claims_, path));
-    if (claim != nullptr) config::set(who.attributes, name, *claim);
+    if (claim != nullptr) json::set(who.attributes, name, *claim);
   }
   return who;
 }

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "formats/json/json.h"
 #include "server/identity/text.h"
 
 namespace braid::identity {
@@ -76,7 +77,7 @@ Result<std::vector<IssuerKey>> KeyCache::fetch(const Issuer& issuer) {
     }
   }
   BRAID_ASSIGN(const Value::Object document, fetch_object(url));
-  const Value* const member = config::find(document, "keys");
+  const Value* const member = json::find(document, "keys");
   const auto* const listed = member != nullptr ? member->as<Value::List>() : nullptr;
   if (listed == nullptr || listed->size() > kIssuerKeysMax) {
     return fetch_failure(fmt::format("expected a list of at most {} `keys`", kIssuerKeysMax));
@@ -96,7 +97,7 @@ Result<Value::Object> KeyCache::fetch_object(const std::string& url) {
   request.response_bytes_max = std::size_t{1} << 20U;
   BRAID_ASSIGN(const env::HttpResponse response, http_.send(request));
   if (response.status != 200) return fetch_failure(fmt::format("HTTP status {}", response.status));
-  const auto value = config::parse_json(response.body);
+  const auto value = json::parse(response.body);
   if (!value || !value->is<Value::Object>())
     return fetch_failure("the response is not a JSON object");
   return *value->as<Value::Object>();

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::identity {
 
@@ -18,7 +18,7 @@ inline Error unauthenticated(std::string message) {
 
 /// Empty unless the member is a string.
 inline std::string_view text_member(const Value::Object& members, std::string_view name) {
-  const Value* const value = config::find(members, name);
+  const Value* const value = json::find(members, name);
   const std::string* const text = value != nullptr ? value->as<std::string>() : nullptr;
   return text != nullptr ? std::string_view(*text) : std::string_view();
 }

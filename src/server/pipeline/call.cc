@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/pipeline/error_response.h"
 
 namespace braid::server {
@@ -15,7 +15,7 @@ std::string cursor_binding(const Call& call, std::string_view query) {
 
 }  // namespace
 
-const Value* Call::field(std::string_view name) const { return config::find(fields(), name); }
+const Value* Call::field(std::string_view name) const { return json::find(fields(), name); }
 
 std::string Call::text(std::string_view name, std::string_view fallback) const {
   const Value* const value = field(name);
@@ -58,16 +58,16 @@ const std::string* Call::header(std::string_view name) {
 
 Status Call::reply(const Value& body, int status) {
   static const net::Headers kHeaders = {{"Content-Type", "application/json"}};
-  return exchange().send(status, kHeaders, config::to_json(body) + '\n');
+  return exchange().send(status, kHeaders, json::to_text(body) + '\n');
 }
 
 Status Call::reply_error(const Error& error, const Value::Object& members) {
   ErrorResponse response = error_response(report(error), is_omnigraph());
   for (std::size_t i = 0; i < members.names.size(); ++i) {
-    config::set(response.body, members.names[i], members.values[i]);
+    json::set(response.body, members.names[i], members.values[i]);
   }
   return exchange().send(response.status, response.headers,
-                         config::to_json(std::move(response.body)) + '\n');
+                         json::to_text(std::move(response.body)) + '\n');
 }
 
 std::string Call::seal_cursor(std::string_view query, std::string_view cursor) const {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/util/utf8.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/http/status.h"
 
 namespace braid::server {
@@ -57,7 +57,7 @@ int response_status(const Error& error, bool is_omnigraph) {
 
 Value::Object disposition(const Error& error) {
   const auto make = [](const char* effects, const char* action) {
-    return config::object({{"effects", effects}, {"action", action}});
+    return json::object({{"effects", effects}, {"action", action}});
   };
   if (error.code() == ErrorCode::outcome_unknown) return make("unknown", "reconcile");
   if (detail_number(error, "parts_committed") + detail_number(error, "statements_committed") > 0) {
@@ -76,46 +76,44 @@ Value::Object disposition(const Error& error) {
 Value span_of(const Error& error, bool has_length) {
   const auto& span = error.span();
   if (!span) return {};
-  auto place =
-      config::object({{"line", span->line}, {"column", span->column}, {"byte", span->byte}});
-  if (has_length) config::set(place, "length", span->length);
+  auto place = json::object({{"line", span->line}, {"column", span->column}, {"byte", span->byte}});
+  if (has_length) json::set(place, "length", span->length);
   return place;
 }
 
 void add_omnigraph_detail(const Error& error, Value::Object& body) {
   if (error.code() == ErrorCode::precondition_failed) {
-    config::set(body, "precondition_failure",
-                config::object({{"expected", detail_text(error, "expected")},
-                                {"actual", detail_text(error, "actual")}}));
+    json::set(body, "precondition_failure",
+              json::object({{"expected", detail_text(error, "expected")},
+                            {"actual", detail_text(error, "actual")}}));
   } else if (error.code() == ErrorCode::key_conflict && error.detail("entity_kind") != nullptr) {
-    config::set(body, "key_conflict",
-                config::object({{"entity_kind", detail_text(error, "entity_kind")},
-                                {"type_name", detail_text(error, "type")},
-                                {"entity_id", detail_text(error, "id")}}));
+    json::set(body, "key_conflict",
+              json::object({{"entity_kind", detail_text(error, "entity_kind")},
+                            {"type_name", detail_text(error, "type")},
+                            {"entity_id", detail_text(error, "id")}}));
   } else if (error.code() == ErrorCode::read_set_changed) {
     const std::string* const type = error.detail("type");
-    config::set(body, "read_set_conflict",
-                config::object({{"member", type == nullptr ? "graph" : *type}}));
+    json::set(body, "read_set_conflict",
+              json::object({{"member", type == nullptr ? "graph" : *type}}));
   } else if (error.code() == ErrorCode::schema_conflict && error.detail("commit") != nullptr) {
-    config::set(body, "change_diff_refusal",
-                config::object({{"reason", detail_text(error, "reason")},
-                                {"graph_commit_id", detail_text(error, "commit")}}));
+    json::set(body, "change_diff_refusal",
+              json::object({{"reason", detail_text(error, "reason")},
+                            {"graph_commit_id", detail_text(error, "commit")}}));
   } else if (error.kind() == ErrorKind::kGone && error.detail("commit") != nullptr) {
-    config::set(body, "change_feed_gap",
-                config::object({{"first_unreadable_commit_id", detail_text(error, "commit")}}));
+    json::set(body, "change_feed_gap",
+              json::object({{"first_unreadable_commit_id", detail_text(error, "commit")}}));
   } else if (error.code() == ErrorCode::resource_limit && error.detail("resource") != nullptr) {
-    config::set(body, "resource_limit",
-                config::object({{"resource", detail_text(error, "resource")},
-                                {"limit", detail_number(error, "limit")},
-                                {"actual", detail_number(error, "actual")}}));
+    json::set(body, "resource_limit",
+              json::object({{"resource", detail_text(error, "resource")},
+                            {"limit", detail_number(error, "limit")},
+                            {"actual", detail_number(error, "actual")}}));
   } else if (error.kind() == ErrorKind::kInvalid && error.span()) {
     const std::string* const code = error.detail("code");
-    config::set(
-        body, "diagnostic",
-        config::object({{"code", code == nullptr ? std::string(name_of(error.code())) : *code},
-                        {"expected", valid_utf8(error.message())},
-                        {"position", span_of(error, false)},
-                        {"fix", detail_text(error, "remedy")}}));
+    json::set(body, "diagnostic",
+              json::object({{"code", code == nullptr ? std::string(name_of(error.code())) : *code},
+                            {"expected", valid_utf8(error.message())},
+                            {"position", span_of(error, false)},
+                            {"fix", detail_text(error, "remedy")}}));
   }
 }
 
@@ -131,7 +129,7 @@ Value::Object native_details(const Error& error) {
     const auto entry = values.extract(name);
     if (!entry) continue;
     const Value::List& list = entry.mapped();
-    config::set(details, name, list.size() == 1 ? list.front() : Value(list));
+    json::set(details, name, list.size() == 1 ? list.front() : Value(list));
   }
   return details;
 }
@@ -158,16 +156,16 @@ ErrorResponse error_response(const Error& error, bool is_omnigraph) {
                          std::to_string(detail_number(error, "retry_after_seconds", 1)));
   }
   if (const std::string* const allow = error.detail("allow")) headers.emplace_back("Allow", *allow);
-  Value::Object body = config::object(
+  Value::Object body = json::object(
       {{"error", valid_utf8(error.message())},
        {"code", is_omnigraph ? omnigraph_code(error, status) : std::string(name_of(error.code()))},
        {"disposition", disposition(error)}});
   if (is_omnigraph) {
     add_omnigraph_detail(error, body);
   } else {
-    config::set(body, "kind", std::string(name_of(error.kind())));
-    config::set(body, "details", native_details(error));
-    config::set(body, "span", span_of(error, true));
+    json::set(body, "kind", std::string(name_of(error.kind())));
+    json::set(body, "details", native_details(error));
+    json::set(body, "span", span_of(error, true));
   }
   return {status, std::move(headers), std::move(body)};
 }

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/http/process.h"
 #include "server/pipeline/error_response.h"
 
@@ -18,7 +18,7 @@ void append_member(std::string& line, std::string_view name, std::string_view te
   if (std::all_of(text.begin(), text.end(), is_plain)) {
     line.append("\"").append(text).append("\"");
   } else {
-    line += config::to_json(valid_utf8(std::string(text)));
+    line += json::to_text(valid_utf8(std::string(text)));
   }
 }
 

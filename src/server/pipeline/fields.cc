@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/util/similar_name.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/http/text.h"
 
 namespace braid::server {
@@ -72,7 +72,7 @@ Status check_members(const std::vector<Field>& declared, const Value::Object& me
     if (find_field(declared, name) == nullptr) return unknown_field(declared, prefix, name);
   }
   for (const Field& field : declared) {
-    const Value* const value = config::find(members, field.name);
+    const Value* const value = json::find(members, field.name);
     if (value == nullptr && (!field.is_required || field.is_nullable)) continue;
     const std::string name = prefix + field.name;
     if (value == nullptr) return field_error(name, "is missing");
@@ -100,7 +100,7 @@ Value from_url_text(Field::Type type, const std::string& text) {
     const auto number = net::parse_number<double>(text);
     if (number && std::isfinite(*number)) return *number;
   } else if (type == Field::Type::kObject) {
-    if (auto parsed = config::parse_json(text)) return *std::move(parsed);
+    if (auto parsed = json::parse(text)) return *std::move(parsed);
   }
   return text;
 }
@@ -110,14 +110,14 @@ Status add_url_fields(const Route& route, const UrlParameters& parameters, Value
   for (const auto& [name, text] : parameters) {
     const Field* const field = find_field(route.request, name);
     if (field == nullptr) return unknown_field(route.request, "", name);
-    if (config::find(fields, name) != nullptr) return field_error(name, "is given twice");
+    if (json::find(fields, name) != nullptr) return field_error(name, "is given twice");
     if (field->is_list) {
       lists[name].push_back(from_url_text(field->type, text));
     } else {
-      config::set(fields, name, from_url_text(field->type, text));
+      json::set(fields, name, from_url_text(field->type, text));
     }
   }
-  for (auto& [name, items] : lists) config::set(fields, name, std::move(items));
+  for (auto& [name, items] : lists) json::set(fields, name, std::move(items));
   return Unit{};
 }
 
@@ -143,7 +143,7 @@ Result<Value::Object> parse_fields(const Match& match, std::string_view body) {
   }
   Value::Object fields;
   if (!body.empty()) {
-    const Result<Value> parsed = config::parse_json(body);
+    const Result<Value> parsed = json::parse(body);
     if (!parsed) return parsed.error().prefixed("the request body");
     const auto* const members = parsed->as<Value::Object>();
     if (members == nullptr) {

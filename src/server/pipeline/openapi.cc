@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/http/text.h"
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/fields.h"
@@ -13,7 +13,7 @@
 namespace braid::server {
 namespace {
 
-using config::object;
+using json::object;
 
 struct CommonHeader {
   const char* name;
@@ -48,14 +48,14 @@ Value::Object field_schema(const Field& field) {
   if (field.type == Field::Type::kObject) {
     schema = object_schema(field.members);
   } else if (field.type != Field::Type::kAny) {
-    config::set(schema, "type", std::string(type_name(field.type)));
+    json::set(schema, "type", std::string(type_name(field.type)));
   }
-  if (!field.choices.empty()) config::set(schema, "enum", text_list(field.choices));
+  if (!field.choices.empty()) json::set(schema, "enum", text_list(field.choices));
   if (field.is_list) schema = object({{"type", "array"}, {"items", schema}});
   if (field.is_nullable) {
     schema = object({{"anyOf", Value::List{schema, object({{"type", "null"}})}}});
   }
-  if (!field.help.empty()) config::set(schema, "description", field.help);
+  if (!field.help.empty()) json::set(schema, "description", field.help);
   return schema;
 }
 
@@ -64,10 +64,10 @@ Value::Object content_of(const std::vector<Field>* json, const std::vector<std::
   Value::Object content;
   for (const std::string& type : types) {
     const auto schema = type == "application/json" ? object({}) : object({{"type", "string"}});
-    config::set(content, type, object({{"schema", schema}}));
+    json::set(content, type, object({{"schema", schema}}));
   }
   if (json != nullptr) {
-    config::set(content, "application/json", object({{"schema", object_schema(*json)}}));
+    json::set(content, "application/json", object({{"schema", object_schema(*json)}}));
   }
   return content;
 }
@@ -88,9 +88,9 @@ void add_request(const Route& route, Value::Object& operation) {
                              {"in", is_in_path ? "path" : "query"},
                              {"required", field.is_required}});
     if (field.type == Field::Type::kObject && !field.is_list) {
-      config::set(parameter, "content", content_of(&field.members, {}));
+      json::set(parameter, "content", content_of(&field.members, {}));
     } else {
-      config::set(parameter, "schema", field_schema(field));
+      json::set(parameter, "schema", field_schema(field));
     }
     parameters.emplace_back(std::move(parameter));
   }
@@ -98,11 +98,11 @@ void add_request(const Route& route, Value::Object& operation) {
     if (header.is_for_writes ? route.commit_owners.empty() : route.actions.empty()) continue;
     parameters.emplace_back(reference(std::string("parameters/") + header.name));
   }
-  config::set(operation, "parameters", std::move(parameters));
+  json::set(operation, "parameters", std::move(parameters));
   if (route.body == Route::Body::kNone) return;
   auto content = content_of(has_json_body(route) ? &body : nullptr, route.request_types);
   if (content.names.empty()) content = content_of(nullptr, {"application/octet-stream"});
-  config::set(operation, "requestBody", object({{"required", needs_body}, {"content", content}}));
+  json::set(operation, "requestBody", object({{"required", needs_body}, {"content", content}}));
 }
 
 Value::Object operation_of(const Route& route) {
@@ -122,18 +122,18 @@ Value::Object operation_of(const Route& route) {
     if (!route.needs_signature) security.emplace_back(object({{"bearer", Value::List()}}));
     security.emplace_back(object({{"signature", Value::List()}}));
   }
-  config::set(operation, "security", std::move(security));
+  json::set(operation, "security", std::move(security));
   return operation;
 }
 
 Value::Object components() {
   Value::Object parameters;
   for (const CommonHeader& header : kCommonHeaders) {
-    config::set(parameters, header.name,
-                object({{"name", header.name},
-                        {"in", "header"},
-                        {"description", header.help},
-                        {"schema", object({{"type", "string"}})}}));
+    json::set(parameters, header.name,
+              object({{"name", header.name},
+                      {"in", "header"},
+                      {"description", header.help},
+                      {"schema", object({{"type", "string"}})}}));
   }
   const auto retry = object({{"description", "With 429 and 503: the seconds to wait"},
                              {"schema", object({{"type", "integer"}})}});
@@ -159,26 +159,26 @@ Value::Object object_schema(const std::vector<Field>& members) {
   Value::Object properties;
   Value::List required;
   for (const Field& member : members) {
-    config::set(properties, member.name, field_schema(member));
+    json::set(properties, member.name, field_schema(member));
     if (member.is_required) required.emplace_back(member.name);
   }
   auto schema = object({{"type", "object"}});
-  config::set(schema, "properties", std::move(properties));
-  if (!required.empty()) config::set(schema, "required", std::move(required));
+  json::set(schema, "properties", std::move(properties));
+  if (!required.empty()) json::set(schema, "required", std::move(required));
   return schema;
 }
 
 Value openapi_document(const Routes& routes) {
   std::map<std::string_view, Value::Object> operations;
   for (const Route& route : routes) {
-    config::set(operations[route.path], net::lower_case(route.method), operation_of(route));
+    json::set(operations[route.path], net::lower_case(route.method), operation_of(route));
   }
   Value::Object paths;
-  for (auto& [path, methods] : operations) config::set(paths, path, std::move(methods));
+  for (auto& [path, methods] : operations) json::set(paths, path, std::move(methods));
   auto document = object(
       {{"openapi", "3.1.0"}, {"info", object({{"title", "Braid"}, {"version", BRAID_VERSION}})}});
-  config::set(document, "paths", std::move(paths));
-  config::set(document, "components", components());
+  json::set(document, "paths", std::move(paths));
+  json::set(document, "components", components());
   return document;
 }
 

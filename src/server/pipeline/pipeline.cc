@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/env/real.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/http/text.h"
 #include "server/pipeline/fields.h"
 #include "server/pipeline/memory_exchange.h"
@@ -36,7 +36,7 @@ Pipeline::Pipeline(cluster::Cluster& graphs, Routes table, PipelineOptions setti
       options_(std::move(settings)),
       routes_(complete_routes(std::move(table), this)),
       router_(routes_),
-      openapi_text_(config::to_json(openapi_document(routes_)) + '\n'),
+      openapi_text_(json::to_text(openapi_document(routes_)) + '\n'),
       admission_(options_.limits),
       memory_(std::make_shared<MemoryPool>(options_.limits.memory_bytes_max == 0
                                                ? env::memory_bytes() / 2

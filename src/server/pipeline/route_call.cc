@@ -6,8 +6,8 @@
 
 #include "base/util/assert.h"
 #include "engine/core/signed_write.h"
+#include "formats/json/json.h"
 #include "server/cluster/shared_graph.h"
-#include "server/config/document.h"
 #include "server/http/status.h"
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/fields.h"
@@ -255,7 +255,7 @@ Result<Graph> RouteCall::other_graph(std::string_view name) {
 Status RouteCall::run_handler() {
   const Route& route = *permissions_->route;
   if (const auto& target = permissions_->graph) {
-    if (permissions_->is_confined) config::set(fields_, "graph", target->name);
+    if (permissions_->is_confined) json::set(fields_, "graph", target->name);
     BRAID_ASSIGN(graph_, handle_under(permissions_));
   }
   BRAID_TRY(route.handle(*this));

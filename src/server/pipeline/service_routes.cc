@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "engine/core/clock_status.h"
+#include "formats/json/json.h"
 #include "server/cluster/shared_graph.h"
 #include "server/cluster/watched_policy.h"
-#include "server/config/document.h"
 #include "server/pipeline/pipeline.h"
 #include "server/pipeline/policy_watch.h"
 #include "server/pipeline/storage_metrics.h"
@@ -19,9 +19,9 @@ namespace braid::server {
 namespace {
 
 Status send_health(Call& call) {
-  return call.reply(config::object({{"status", "ok"},
-                                    {"version", BRAID_VERSION},
-                                    {"internal_schema_version", backend::kFormat}}));
+  return call.reply(json::object({{"status", "ok"},
+                                  {"version", BRAID_VERSION},
+                                  {"internal_schema_version", backend::kFormat}}));
 }
 
 /// Of the graphs in shared storage. Readiness is public, so it names none of them.
@@ -44,11 +44,11 @@ struct PlacementSummary {
   Value::Object added_to(Value::Object body) const {
     if (writers + readers == 0) return body;
     const char* const role = writers > 0 ? "writer" : "reader";
-    config::set(body, "role", writers > 0 && readers > 0 ? "mixed" : role);
-    config::set(body, "placement_epoch", epoch_max);
+    json::set(body, "role", writers > 0 && readers > 0 ? "mixed" : role);
+    json::set(body, "placement_epoch", epoch_max);
     Value::Object requests;
-    for (const auto& [kind, count] : storage_requests()) config::set(requests, kind, count);
-    config::set(body, "storage_requests", std::move(requests));
+    for (const auto& [kind, count] : storage_requests()) json::set(requests, kind, count);
+    json::set(body, "storage_requests", std::move(requests));
     return body;
   }
 };
@@ -73,14 +73,14 @@ Status send_readiness(const Pipeline& pipeline, Call& call) {
   if (options.policies != nullptr && options.policies->has_unfit_rules())
     faults.emplace_back("row_rule_unfit");
   const char* const status = blocked == 0 && faults.empty() ? "serving" : "degraded";
-  Value::Object body = config::object({{"ready", is_ready},
-                                       {"status", is_ready ? status : "blocked"},
-                                       {"shutdown_grace_seconds", options.shutdown_grace_ms / 1000},
-                                       {"served_graph_count", ready + blocked},
-                                       {"ready_graph_count", ready},
-                                       {"loading_graph_count", 0},
-                                       {"blocked_graph_count", blocked}});
-  if (!faults.empty()) config::set(body, "faults", std::move(faults));
+  Value::Object body = json::object({{"ready", is_ready},
+                                     {"status", is_ready ? status : "blocked"},
+                                     {"shutdown_grace_seconds", options.shutdown_grace_ms / 1000},
+                                     {"served_graph_count", ready + blocked},
+                                     {"ready_graph_count", ready},
+                                     {"loading_graph_count", 0},
+                                     {"blocked_graph_count", blocked}});
+  if (!faults.empty()) json::set(body, "faults", std::move(faults));
   return call.reply(shared.added_to(std::move(body)), is_ready ? 200 : 503);
 }
 

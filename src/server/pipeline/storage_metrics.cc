@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "formats/json/json.h"
 #include "server/cluster/shared_graph.h"
-#include "server/config/document.h"
 
 namespace braid::server {
 
@@ -25,7 +25,7 @@ std::string storage_metrics(Pipeline& pipeline, std::string_view tenant) {
   for (const auto& graph : pipeline.cluster().graphs()) {
     if (graph->shared == nullptr || graph->tenant != tenant) continue;
     const cluster::Placement now = graph->shared->placement();
-    const std::string label = fmt::format("{{graph={}}}", config::to_json(graph->name));
+    const std::string label = fmt::format("{{graph={}}}", json::to_text(graph->name));
     add("writer", "Whether this server is the writer", graph->is_writer ? 1U : 0U, label);
     add("placement_epoch", "The epoch of the writer's lease", now.lease.placement_epoch, label);
     add("storage_up", "Whether the back end answers", now.is_reachable ? 1U : 0U, label);
@@ -52,7 +52,7 @@ std::string storage_metrics(Pipeline& pipeline, std::string_view tenant) {
             backups.failures);
         add("catalog_backup_last_success_timestamp_seconds", "When one last succeeded", seconds);
       } else if (name.first == tenant) {
-        const std::string label = fmt::format("{{graph={}}}", config::to_json(name.second));
+        const std::string label = fmt::format("{{graph={}}}", json::to_text(name.second));
         add("backup_failures_total", "Scheduled backups that failed", backups.failures, label);
         add("backup_last_success_timestamp_seconds", "When one last succeeded", seconds, label);
       }

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/util/utf8.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::policy {
 namespace {
@@ -18,7 +18,7 @@ using Function = env::CedarInstance::Function;
 const Value& member_of(const Value& value, const char* name) {
   static const Value kAbsent;
   const auto* const members = value.as<Value::Object>();
-  const Value* const found = members == nullptr ? nullptr : config::find(*members, name);
+  const Value* const found = members == nullptr ? nullptr : json::find(*members, name);
   return found == nullptr ? kAbsent : *found;
 }
 
@@ -34,7 +34,7 @@ std::string text_in(const Value& value, const char* name) {
 
 /// Of an offset, or of an id such as "policy7".
 std::size_t number_in(const Value& value) {
-  const std::string json = config::to_json(value);
+  const std::string json = json::to_text(value);
   const std::size_t first = std::min(json.find_first_of("0123456789"), json.size());
   std::size_t number = 0;
   std::from_chars(json.data() + first, json.data() + json.size(), number);
@@ -56,15 +56,15 @@ Error cedar_error(const Value& error, std::string_view policies) {
 
 Result<Value> call_cedar(env::CedarInstance& instance, Function function, const Value& request,
                          std::string_view policies) {
-  BRAID_ASSIGN(const std::string json, instance.call(function, config::to_json(request)));
-  BRAID_ASSIGN(Value answer, config::parse_json(json));
+  BRAID_ASSIGN(const std::string json, instance.call(function, json::to_text(request)));
+  BRAID_ASSIGN(Value answer, json::parse(json));
   if (text_in(answer, "type") == "success") return answer;
   const auto errors = list_in(answer, "errors");
   return cedar_error(errors.empty() ? answer : errors.front(), policies);
 }
 
 Value policy_set(const std::string& policies) {
-  return config::object({{"staticPolicies", policies}});
+  return json::object({{"staticPolicies", policies}});
 }
 
 }  // namespace
@@ -73,7 +73,7 @@ Status validate_cedar(const std::string& policies, const std::string& schema) {
   if (base::utf8_end(policies) != policies.size())
     return Error(ErrorCode::bad_request, "the policy is not UTF-8; save it as UTF-8");
   env::CedarInstance instance;
-  const Value request = config::object({{"schema", schema}, {"policies", policy_set(policies)}});
+  const Value request = json::object({{"schema", schema}, {"policies", policy_set(policies)}});
   BRAID_ASSIGN(const Value answer, call_cedar(instance, Function::kValidate, request, policies));
   const auto errors = list_in(answer, "validationErrors");
   if (errors.empty()) return Unit{};
@@ -94,7 +94,7 @@ Status CedarEngine::prepare(const std::string& policies) {
 }
 
 Result<CedarAnswer> CedarEngine::decide(const std::string& policies, Value::Object request) {
-  config::set(request, "preparsedPolicySetId", "p");
+  json::set(request, "preparsedPolicySetId", "p");
   const env::Lock lock(mutex_);
   BRAID_TRY(parse(policies));
   auto kept = std::exchange(parsed_, std::nullopt);  // a failed call discards the parsed policies

@@ -8,6 +8,7 @@
 
 #include "base/util/coding.h"
 #include "base/util/utf8.h"
+#include "formats/json/json.h"
 #include "server/policy/names.h"
 #include "server/policy/translation.h"
 
@@ -57,7 +58,7 @@ std::string cache_key(const Identity& who, const Question& question) {
     key.bytes(name);
   key.bytes(who.tenant);
   key.bytes(who.actor);
-  key.bytes(config::to_json(who.attributes));
+  key.bytes(json::to_text(who.attributes));
   for (const std::string& group : who.groups) key.bytes(group);
   return std::string(key.view());
 }

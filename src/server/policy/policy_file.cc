@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/util/similar_name.h"
+#include "formats/json/json.h"
 #include "server/policy/names.h"
 
 namespace braid::policy {
@@ -119,7 +120,7 @@ void add_missing_parameters(std::string_view condition, Value::Object& parameter
         rest.starts_with('`')
             ? rest.substr(1, rest.find('`', 1) - 1)
             : std::string_view(rest.begin(), std::ranges::find_if_not(rest, is_letter));
-    if (config::find(parameters, name) == nullptr) config::set(parameters, name, Value());
+    if (json::find(parameters, name) == nullptr) json::set(parameters, name, Value());
   }
 }
 
@@ -360,9 +361,9 @@ RowPolicy PolicyFile::with_parameters(std::vector<RowPolicy::Rule> selected,
   };
   Value::List names;
   for (const std::string& group : groups_of(who)) names.emplace_back(local(group));
-  config::set(out.parameters, "actor", local(qualified(who.tenant, who.actor)));
-  config::set(out.parameters, "tenant", who.tenant);
-  config::set(out.parameters, "groups", std::move(names));
+  json::set(out.parameters, "actor", local(qualified(who.tenant, who.actor)));
+  json::set(out.parameters, "tenant", who.tenant);
+  json::set(out.parameters, "groups", std::move(names));
   for (const RowPolicy::Rule& rule : out.rules)
     add_missing_parameters(rule.condition, out.parameters);
   return out;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "formats/json/json.h"
 #include "server/config/document.h"
 #include "server/policy/names.h"
 
@@ -19,7 +20,7 @@ Result<CaseResult> run_case(const PolicyOfGraph& policy_of, const config::Node& 
   BRAID_ASSIGN(who.tenant, node["tenant"].text(tested->tenant()));
   BRAID_ASSIGN(who.groups, node["groups"].texts());
   BRAID_ASSIGN(const auto attributes, node["attributes"].members());
-  for (const auto& [name, value] : attributes) config::set(who.attributes, name, value.value());
+  for (const auto& [name, value] : attributes) json::set(who.attributes, name, value.value());
   BRAID_ASSIGN(const std::string id, node["id"].text());
   BRAID_ASSIGN(const std::string action, node["action"].text());
   BRAID_ASSIGN(const std::string branch, node["branch"].text(""));

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "formats/json/json.h"
 #include "server/policy/names.h"
 
 namespace braid::policy {
@@ -51,7 +52,7 @@ std::string principal_test(const Actors& actors) {
 }
 
 Value entity_id(const char* type, std::string_view id) {
-  return config::object({{"type", type}, {"id", std::string(id)}});
+  return json::object({{"type", type}, {"id", std::string(id)}});
 }
 
 /// Cedar cannot concatenate strings, so patterns with a variable are matched here.
@@ -75,13 +76,13 @@ Value actor_entity(const PolicyFile& file, const identity::Identity& who, const 
   for (std::size_t i = 0; i < who.attributes.names.size() && !file.cedar.empty(); ++i) {
     const Value& value = who.attributes.values[i];
     if (!value.is_null())
-      config::set(tags, who.attributes.names[i],
-                  value.is<std::string>() ? value : Value(config::to_json(value)));
+      json::set(tags, who.attributes.names[i],
+                value.is<std::string>() ? value : Value(json::to_text(value)));
   }
-  return config::object({{"uid", id},
-                         {"attrs", config::object({{"name", who.actor}, {"tenant", who.tenant}})},
-                         {"parents", std::move(parents)},
-                         {"tags", std::move(tags)}});
+  return json::object({{"uid", id},
+                       {"attrs", json::object({{"name", who.actor}, {"tenant", who.tenant}})},
+                       {"parents", std::move(parents)},
+                       {"tags", std::move(tags)}});
 }
 
 }  // namespace
@@ -155,7 +156,7 @@ Result<Value::Object> cedar_request(const PolicyFile& file, const identity::Iden
   const std::string_view affected =
       subject == Subject::kTargetBranch ? question.target_branch : question.branch;
   const bool is_scope = subject == Subject::kDomain;
-  const Value context = config::object(
+  const Value context = json::object(
       {{"branch", std::string(question.branch)},
        {"target_branch", std::string(question.target_branch)},
        {"affected_branch", std::string(affected)},
@@ -166,14 +167,14 @@ Result<Value::Object> cedar_request(const PolicyFile& file, const identity::Iden
   const Value principal = entity_id("Actor", qualified(who.tenant, who.actor));
   const Value resource = entity_id("Graph", question.graph);
   const Value graph =
-      config::object({{"uid", resource},
-                      {"attrs", config::object({{"name", std::string(question.graph)}})},
-                      {"parents", Value::List()}});
-  return config::object({{"principal", principal},
-                         {"action", entity_id("Action", question.action)},
-                         {"resource", resource},
-                         {"context", context},
-                         {"entities", Value::List{actor_entity(file, who, principal), graph}}});
+      json::object({{"uid", resource},
+                    {"attrs", json::object({{"name", std::string(question.graph)}})},
+                    {"parents", Value::List()}});
+  return json::object({{"principal", principal},
+                       {"action", entity_id("Action", question.action)},
+                       {"resource", resource},
+                       {"context", context},
+                       {"entities", Value::List{actor_entity(file, who, principal), graph}}});
 }
 
 }  // namespace braid::policy

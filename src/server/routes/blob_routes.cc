@@ -9,6 +9,7 @@
 #include "base/util/hash.h"
 #include "engine/data/blob_property.h"
 #include "formats/input/omnigraph_id.h"
+#include "formats/json/json.h"
 #include "server/http/status.h"
 #include "server/pipeline/error_response.h"
 #include "server/routes/header_values.h"
@@ -33,16 +34,16 @@ Result<RowName> selected_row(Call& call) {
 std::string entity_tag(const blob::Info& info) { return '"' + info.digest + '"'; }
 
 Value::Object blob_response(const Call& call, const std::optional<blob::Info>& info) {
-  const Value selector = config::object({{"entity", call.text("entity", "node")},
-                                         {"type", call.text("type")},
-                                         {"id", call.text("id")},
-                                         {"property", call.text("property")}});
-  Value::Object body = config::object({{"selector", selector},
-                                       {"branch", call.text("branch", "main")},
-                                       {"kind", info ? "managed" : "null"}});
+  const Value selector = json::object({{"entity", call.text("entity", "node")},
+                                       {"type", call.text("type")},
+                                       {"id", call.text("id")},
+                                       {"property", call.text("property")}});
+  Value::Object body = json::object({{"selector", selector},
+                                     {"branch", call.text("branch", "main")},
+                                     {"kind", info ? "managed" : "null"}});
   if (!info) return body;
-  config::set(body, "size", info->size_bytes);
-  config::set(body, "etag", entity_tag(*info));
+  json::set(body, "size", info->size_bytes);
+  json::set(body, "etag", entity_tag(*info));
   return body;
 }
 
@@ -58,7 +59,7 @@ Status refuse_range(Call& call, std::uint64_t size) {
                       fmt::format("the range is outside the value, which has {} bytes", size));
   server::ErrorResponse response = server::error_response(call.report(error), call.is_omnigraph());
   response.headers.emplace_back("Content-Range", fmt::format("bytes */{}", size));
-  return call.exchange().send(response.status, response.headers, config::to_json(response.body));
+  return call.exchange().send(response.status, response.headers, json::to_text(response.body));
 }
 
 Status handle_blob_get(Call& call) {

@@ -2,6 +2,7 @@
 // Branches and merges.
 #include <utility>
 
+#include "formats/json/json.h"
 #include "server/routes/response.h"
 #include "server/routes/route_groups.h"
 
@@ -15,13 +16,13 @@ Status handle_branches(Call& call) {
   for (const BranchInfo& branch : branches) {
     names.emplace_back(branch.name);
     if (!call.flag("detailed")) continue;
-    details.emplace_back(config::object({{"name", branch.name},
-                                         {"head", commit_id_value(call, branch.commit)},
-                                         {"version", branch.version.value},
-                                         {"updated_at", branch.committed_ms * 1000}}));
+    details.emplace_back(json::object({{"name", branch.name},
+                                       {"head", commit_id_value(call, branch.commit)},
+                                       {"version", branch.version.value},
+                                       {"updated_at", branch.committed_ms * 1000}}));
   }
-  Value::Object body = config::object({{"branches", std::move(names)}});
-  if (call.flag("detailed")) config::set(body, "details", std::move(details));
+  Value::Object body = json::object({{"branches", std::move(names)}});
+  if (call.flag("detailed")) json::set(body, "details", std::move(details));
   return call.reply(std::move(body));
 }
 
@@ -39,14 +40,14 @@ Result<BranchOptions> branch_options(Call& call) {
 Value::Object branch_response(const Call& call, const BranchReceipt& done,
                               const std::string& actor) {
   Value::Object body =
-      config::object({{"uri", graph_uri(call)}, {"name", done.name}, {"actor_id", actor}});
+      json::object({{"uri", graph_uri(call)}, {"name", done.name}, {"actor_id", actor}});
   if (call.is_omnigraph()) return body;
-  config::set(body, "receipt",
-              config::object({{"key", done.key},
-                              {"replayed", done.replayed},
-                              {"key_valid_until_ms", done.key_valid_until_ms},
-                              {"version", done.version.value},
-                              {"position", done.position.value}}));
+  json::set(body, "receipt",
+            json::object({{"key", done.key},
+                          {"replayed", done.replayed},
+                          {"key_valid_until_ms", done.key_valid_until_ms},
+                          {"version", done.version.value},
+                          {"position", done.position.value}}));
   return body;
 }
 
@@ -57,8 +58,8 @@ Status handle_create_branch(Call& call) {
   options.from = call.text("from_commit", call.text("from", "main"));
   BRAID_ASSIGN(const BranchReceipt done, call.graph().create_branch(call.text("name"), options));
   Value::Object body = branch_response(call, done, options.actor);
-  config::set(body, "from", options.from);
-  config::set(body, "from_commit_id", commit_id_value(call, done.commit));
+  json::set(body, "from", options.from);
+  json::set(body, "from_commit_id", commit_id_value(call, done.commit));
   return call.reply(std::move(body));
 }
 
@@ -90,10 +91,10 @@ void delete_after_merge(Call& call, const MergeOptions& merge, Value::Object& bo
                               .purpose = merge.purpose,
                               .key = merge.key.empty() ? "" : merge.key + ":delete"};
   const Result<BranchReceipt> deleted = call.graph().delete_branch(call.text("source"), options);
-  config::set(body, "branch_deleted", deleted.ok());
+  json::set(body, "branch_deleted", deleted.ok());
   if (!deleted)
-    config::set(body, "branch_delete_error_details",
-                config::object({{"error", deleted.error().message()}}));
+    json::set(body, "branch_delete_error_details",
+              json::object({{"error", deleted.error().message()}}));
 }
 
 Status handle_merge(Call& call) {
@@ -105,15 +106,15 @@ Status handle_merge(Call& call) {
   if (result.outcome == MergeResult::Outcome::kConflicts) {
     return reply_with_conflicts(call, result);
   }
-  Value::Object body = config::object({{"source", source},
-                                       {"target", options.branch},
-                                       {"outcome", merge_outcome(result)},
-                                       {"commit", Value()}});
+  Value::Object body = json::object({{"source", source},
+                                     {"target", options.branch},
+                                     {"outcome", merge_outcome(result)},
+                                     {"commit", Value()}});
   if (result.receipt) add_receipt(body, call, *result.receipt, options);
-  if (is_dry_run) config::set(body, "dry_run", true);
+  if (is_dry_run) json::set(body, "dry_run", true);
   if (!call.is_omnigraph()) {
-    config::set(body, "branch_deleted", result.source_deleted && !is_dry_run);
-    config::set(body, "merge_conflicts", conflict_list(call, result));
+    json::set(body, "branch_deleted", result.source_deleted && !is_dry_run);
+    json::set(body, "merge_conflicts", conflict_list(call, result));
   } else if (call.flag("delete_branch") && !is_dry_run) {
     delete_after_merge(call, options, body);
   }
@@ -134,11 +135,11 @@ Status handle_merge_base(Call& call) {
       ancestor = commit_value(call, commit);
     }
   }
-  return call.reply(config::object({{"source", source},
-                                    {"target", target},
-                                    {"source_commit_id", commit_id_value(call, source_head)},
-                                    {"target_commit_id", commit_id_value(call, target_head)},
-                                    {"merge_base", ancestor}}));
+  return call.reply(json::object({{"source", source},
+                                  {"target", target},
+                                  {"source_commit_id", commit_id_value(call, source_head)},
+                                  {"target_commit_id", commit_id_value(call, target_head)},
+                                  {"merge_base", ancestor}}));
 }
 
 void add_merge_routes(server::Routes& routes) {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/value/base64.h"
+#include "formats/json/json.h"
 #include "server/routes/header_values.h"
 #include "server/routes/omnigraph.h"
 #include "server/routes/response.h"
@@ -32,12 +33,12 @@ const char* change_op(RowChange::Kind kind) {
 
 Value schema_change_value(const SchemaChange& change) {
   constexpr const char* kNames[] = {"add", "drop", "rename", "relax", "tighten", "alter"};
-  return config::object({{"change", kNames[static_cast<std::size_t>(change.kind)]},
-                         {"entity_kind", entity_kind(change.is_edge)},
-                         {"type_name", change.type},
-                         {"property", optional_text(change.property)},
-                         {"before", optional_text(change.before)},
-                         {"after", optional_text(change.after)}});
+  return json::object({{"change", kNames[static_cast<std::size_t>(change.kind)]},
+                       {"entity_kind", entity_kind(change.is_edge)},
+                       {"type_name", change.type},
+                       {"property", optional_text(change.property)},
+                       {"before", optional_text(change.before)},
+                       {"after", optional_text(change.after)}});
 }
 
 Value row_image_value(RowState row, bool is_edge) {
@@ -48,15 +49,15 @@ Value row_image_value(RowState row, bool is_edge) {
     value = std::move(text);
   }
   Value::Object out;
-  config::set(out, "properties", std::move(row.properties));
-  if (!row.labels.empty()) config::set(out, "labels", text_list(row.labels));
+  json::set(out, "properties", std::move(row.properties));
+  if (!row.labels.empty()) json::set(out, "labels", text_list(row.labels));
   if (!is_edge) return out;
-  Value::Object endpoints = config::object({{"from", row.from}, {"to", row.to}});
+  Value::Object endpoints = json::object({{"from", row.from}, {"to", row.to}});
   if (!row.from_type.empty()) {
-    config::set(endpoints, "from_type", row.from_type);
-    config::set(endpoints, "to_type", row.to_type);
+    json::set(endpoints, "from_type", row.from_type);
+    json::set(endpoints, "to_type", row.to_type);
   }
-  config::set(out, "endpoints", std::move(endpoints));
+  json::set(out, "endpoints", std::move(endpoints));
   return out;
 }
 
@@ -80,15 +81,14 @@ Value change_value(RowDiff row, const schema::Schema& types, bool is_omnigraph) 
   const schema::RecordType* const type = declared_type(types, row.type, row.is_edge);
   if (is_omnigraph && type != nullptr) use_omnigraph_ids(row, types, *type);
   const std::string type_id = type == nullptr ? row.type : std::to_string(type->id.value);
-  Value::Object out =
-      config::object({{"kind", entity_kind(row.is_edge)},
-                      {"type", config::object({{"id", type_id}, {"name", row.type}})},
-                      {"id", row.id},
-                      {"op", change_op(row.kind)}});
-  if (row.before) config::set(out, "before", row_image_value(*std::move(row.before), row.is_edge));
-  if (row.after) config::set(out, "after", row_image_value(*std::move(row.after), row.is_edge));
+  Value::Object out = json::object({{"kind", entity_kind(row.is_edge)},
+                                    {"type", json::object({{"id", type_id}, {"name", row.type}})},
+                                    {"id", row.id},
+                                    {"op", change_op(row.kind)}});
+  if (row.before) json::set(out, "before", row_image_value(*std::move(row.before), row.is_edge));
+  if (row.after) json::set(out, "after", row_image_value(*std::move(row.after), row.is_edge));
   if (is_omnigraph) return omnigraph::convert_value(std::move(out));
-  if (!row.changed.empty()) config::set(out, "changed", text_list(row.changed));
+  if (!row.changed.empty()) json::set(out, "changed", text_list(row.changed));
   return out;
 }
 
@@ -140,7 +140,7 @@ void ChangeFilter::apply(Diff& diff) const {
 
 std::string ChangeFilter::binding(Value::List subject) const {
   subject.insert(subject.end(), {text_list(kinds_), text_list(types_), text_list(operations_)});
-  return config::to_json(std::move(subject));
+  return json::to_text(std::move(subject));
 }
 
 shape::Fields page_fields() {
@@ -202,12 +202,12 @@ Status add_changes(Value::Object& body, Call& call, const Diff& diff, std::uint6
     for (std::size_t i = offset; i < diff.rows.size() && changes.size() < limit; ++i)
       changes.push_back(change_value(diff.rows[i], schema_of(snapshot), call.is_omnigraph()));
   }
-  config::set(body, "changes", std::move(changes));
+  json::set(body, "changes", std::move(changes));
   if (offset > 0 || diff.schema.empty()) return Unit{};
   Value::List declarations;
   for (const SchemaChange& change : diff.schema)
     declarations.push_back(schema_change_value(change));
-  config::set(body, "schema_changes", std::move(declarations));
+  json::set(body, "schema_changes", std::move(declarations));
   return Unit{};
 }
 
@@ -220,13 +220,13 @@ shape::Field cause_shape() {
 }
 
 Value cause_value(const CommitInfo& commit) {
-  Value::Object out = config::object({{"graph_commit_id", commit.id.to_string()},
-                                      {"authored_branch", commit.branch},
-                                      {"authored_at", commit.authored_ms * 1000},
-                                      {"actor_id", commit.actor.value_or(commit.principal)}});
-  if (!commit.parents.empty()) config::set(out, "parent_commit_id", commit.parents[0].to_string());
+  Value::Object out = json::object({{"graph_commit_id", commit.id.to_string()},
+                                    {"authored_branch", commit.branch},
+                                    {"authored_at", commit.authored_ms * 1000},
+                                    {"actor_id", commit.actor.value_or(commit.principal)}});
+  if (!commit.parents.empty()) json::set(out, "parent_commit_id", commit.parents[0].to_string());
   if (commit.parents.size() > 1)
-    config::set(out, "merged_parent_commit_id", commit.parents[1].to_string());
+    json::set(out, "merged_parent_commit_id", commit.parents[1].to_string());
   return out;
 }
 

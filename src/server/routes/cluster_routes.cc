@@ -6,8 +6,8 @@
 
 #include "base/env/file_system.h"
 #include "braid/schemaless.h"
+#include "formats/json/json.h"
 #include "server/cluster/administration.h"
-#include "server/config/document.h"
 #include "server/pipeline/permissions.h"
 #include "server/routes/shape.h"
 
@@ -61,16 +61,16 @@ Status list_graphs(Call& call) {
   for (const auto& graph : call.cluster().statuses()) {
     if (graph.tenant == call.identity().tenant) graphs.emplace_back(cluster::describe(graph));
   }
-  return call.reply(config::object({{"graphs", graphs}}));
+  return call.reply(json::object({{"graphs", graphs}}));
 }
 
 Status discover_graphs(Call& call) {
   Value::List graphs;
   for (const auto& graph : call.cluster().graphs()) {
     if (graph->tenant != call.identity().tenant || !may_use(call, graph)) continue;
-    graphs.emplace_back(config::object({{"graph_id", graph->name}, {"display_name", graph->name}}));
+    graphs.emplace_back(json::object({{"graph_id", graph->name}, {"display_name", graph->name}}));
   }
-  return call.reply(config::object({{"graphs", graphs}}));
+  return call.reply(json::object({{"graphs", graphs}}));
 }
 
 Status create_graph(Call& call) {
@@ -95,10 +95,10 @@ Status delete_graph(Call& call) {
 }
 
 Result<cluster::Declaration> sent_declaration(const Call& call) {
-  const auto& deployment = config::member<Value::Object>(call.fields(), "deployment");
-  BRAID_ASSIGN(auto files, cluster::SourceFiles::from_bundle(
-                               config::member<Value::Object>(deployment, "files")));
-  const auto& file = config::member<std::string>(deployment, "config");
+  const auto& deployment = json::member<Value::Object>(call.fields(), "deployment");
+  BRAID_ASSIGN(auto files,
+               cluster::SourceFiles::from_bundle(json::member<Value::Object>(deployment, "files")));
+  const auto& file = json::member<std::string>(deployment, "config");
   return cluster::read_declaration(files, file.empty() ? cluster::kClusterFile : file,
                                    call.identity().tenant);
 }
@@ -111,10 +111,10 @@ Status plan_deployment(Call& call) {
 }
 
 Value deployment_response(const Value::Object& deployment) {
-  const auto& status = config::member<std::string>(deployment, "status");
-  return config::object({{"active", status == "applied"},
-                         {"in_progress", status == "applying"},
-                         {"deployment", deployment}});
+  const auto& status = json::member<std::string>(deployment, "status");
+  return json::object({{"active", status == "applied"},
+                       {"in_progress", status == "applying"},
+                       {"deployment", deployment}});
 }
 
 Status deploy(Call& call) {
@@ -135,7 +135,7 @@ Status get_deployment(Call& call) {
 Status list_deployments(Call& call) {
   BRAID_ASSIGN(const auto who, administrator(call));
   BRAID_ASSIGN(const auto status, call.cluster().administration().status(who));
-  return call.reply(config::object({{"status", status}}));
+  return call.reply(json::object({{"status", status}}));
 }
 
 shape::Fields graph_entry() {

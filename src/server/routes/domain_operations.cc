@@ -17,7 +17,7 @@
 #include "braid/kv_requests.h"
 #include "braid/series_requests.h"
 #include "braid/work_types.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/routes/request.h"
 
 namespace braid::api {
@@ -97,7 +97,7 @@ class OperationReader {
  private:
   const Value* find(std::string_view name) {
     if (std::ranges::count(known_, name) == 0) known_.push_back(name);
-    return config::find(members_, name);
+    return json::find(members_, name);
   }
   template <class T>
   T get(std::string_view name, std::string_view problem) {

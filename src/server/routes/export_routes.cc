@@ -3,6 +3,7 @@
 #include <iterator>
 
 #include "braid/export.h"
+#include "formats/json/json.h"
 #include "server/routes/changes.h"
 #include "server/routes/header_values.h"
 #include "server/routes/omnigraph.h"
@@ -61,10 +62,10 @@ Status handle_baseline(Call& call) {
   BodyStream body(call, kNdjsonMedia, snapshot_headers(snapshot));
   const Status written = write_records(call, snapshot, {call.texts("type")}, body);
   if (!written) return body.end(written);
-  const Value baseline = config::object(
+  const Value baseline = json::object(
       {{"snapshot_commit_id", commit_id_value(call, head_of(snapshot))},
        {"resume_cursor", call.seal_cursor(feed_binding(call), feed_position(snapshot))}});
-  return body.write(config::to_json(config::object({{"baseline", baseline}})) + '\n');
+  return body.write(json::to_text(json::object({{"baseline", baseline}})) + '\n');
 }
 
 }  // namespace

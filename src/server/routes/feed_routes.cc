@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/env/env.h"
+#include "formats/json/json.h"
 #include "server/routes/changes.h"
 #include "server/routes/response.h"
 #include "server/routes/route_groups.h"
@@ -40,7 +41,7 @@ Result<std::string> feed_start(Call& call, const Snapshot& head) {
 
 Result<Value> feed_block(Call& call, const FeedPage::Entry& entry, std::uint64_t offset,
                          std::uint64_t limit) {
-  Value::Object block = config::object({{"cause", cause_value(entry.commit)}});
+  Value::Object block = json::object({{"cause", cause_value(entry.commit)}});
   BRAID_TRY(add_changes(block, call, entry.changes, offset, limit));
   return Value(std::move(block));
 }
@@ -84,12 +85,12 @@ Status handle_poll(Call& call) {
   // The blocks before an error are delivered, and the next page reports it.
   if (!collected && blocks.empty()) return collected.error();
   Value::Object body;
-  config::set(body, "blocks", std::move(blocks));
+  json::set(body, "blocks", std::move(blocks));
   if (page.from == page.to) {
-    config::set(body, "cursor", call.seal_cursor(binding, page.from));
-    config::set(body, "caught_up", page.from == feed_position(head));
+    json::set(body, "cursor", call.seal_cursor(binding, page.from));
+    json::set(body, "caught_up", page.from == feed_position(head));
   } else {
-    config::set(body, "next_page_token", seal_page_token(call, binding, page));
+    json::set(body, "next_page_token", seal_page_token(call, binding, page));
   }
   return call.reply(std::move(body));
 }
@@ -159,8 +160,7 @@ class FeedEvents {
   Status send_event(std::string_view name, const Value& data) {
     sent_ms_ = now_ms();
     return body_.write(fmt::format("event: {}\nid: {}\ndata: {}\n\n", name,
-                                   call_.seal_cursor(binding_, next_.cursor),
-                                   config::to_json(data)));
+                                   call_.seal_cursor(binding_, next_.cursor), json::to_text(data)));
   }
 
   Call& call_;

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "formats/json/json.h"
 #include "server/routes/cypher_name.h"
 #include "server/routes/omnigraph.h"
 #include "server/routes/response.h"
@@ -16,7 +17,7 @@ namespace {
 
 Status handle_schema(Call& call) {
   BRAID_ASSIGN(const Snapshot snapshot, requested_snapshot(call));
-  return call.reply(config::object({{"schema_source", snapshot.schema()}}));
+  return call.reply(json::object({{"schema_source", snapshot.schema()}}));
 }
 
 /// Statements that return type names with their numbers of rows.
@@ -28,7 +29,7 @@ std::vector<std::string> counting_statements(const schema::Schema& types, bool o
   std::vector<std::string> out;
   const auto add = [&](const std::string& pattern, const std::string& name) {
     out.push_back(
-        fmt::format("MATCH {} WITH count(*) AS n RETURN n, {}", pattern, config::to_json(name)));
+        fmt::format("MATCH {} WITH count(*) AS n RETURN n, {}", pattern, json::to_text(name)));
   };
   if (of_edges) {
     for (const auto& type : types.edge_types())
@@ -53,20 +54,20 @@ Status handle_snapshot(Call& call) {
       for (const std::vector<Value>& row : counts.rows) {
         const std::string path =
             fmt::format("{}s/{}", entity_kind(is_edge), *row[1].as<std::string>());
-        datasets.emplace_back(config::object({{"entity_kind", entity_kind(is_edge)},
-                                              {"type_name", row[1]},
-                                              {"entity_count", row[0]},
-                                              {"dataset_path", path},
-                                              {"published_dataset_version", version}}));
+        datasets.emplace_back(json::object({{"entity_kind", entity_kind(is_edge)},
+                                            {"type_name", row[1]},
+                                            {"entity_count", row[0]},
+                                            {"dataset_path", path},
+                                            {"published_dataset_version", version}}));
       }
     }
   }
-  Value::Object body = config::object({{"graph_branch", call.text("branch", "main")},
-                                       {"graph_manifest_version", version},
-                                       {"internal_schema_version", backend::kFormat},
-                                       {"datasets", std::move(datasets)}});
+  Value::Object body = json::object({{"graph_branch", call.text("branch", "main")},
+                                     {"graph_manifest_version", version},
+                                     {"internal_schema_version", backend::kFormat},
+                                     {"datasets", std::move(datasets)}});
   if (!call.is_omnigraph())
-    config::set(body, "graph_commit_id", commit_id_value(call, head_of(snapshot)));
+    json::set(body, "graph_commit_id", commit_id_value(call, head_of(snapshot)));
   return call.reply(std::move(body));
 }
 
@@ -87,10 +88,10 @@ Status handle_access(Call& call) {
   if (!call.is_omnigraph()) {
     for (const Action action : {kTagManage, kDomainRead, kDomainChange}) add(graph_wide, {action});
   }
-  return call.reply(config::object({{"actor_id", call.identity().actor},
-                                    {"graph_id", call.served().name},
-                                    {"graph_wide", std::move(graph_wide)},
-                                    {"actions", std::move(actions)}}));
+  return call.reply(json::object({{"actor_id", call.identity().actor},
+                                  {"graph_id", call.served().name},
+                                  {"graph_wide", std::move(graph_wide)},
+                                  {"actions", std::move(actions)}}));
 }
 
 Status handle_optimize(Call& call) {
@@ -103,13 +104,12 @@ Status handle_optimize(Call& call) {
   BRAID_ASSIGN(
       const OptimizeReport report,
       call.graph().optimize({.compact_all = call.flag("compact_all"), .actor = options.actor}));
-  const Value operation =
-      config::object({{"operation_id", optional_text(call.text("operation_id"))},
-                      {"tables_compacted", report.tables_folded},
-                      {"fragments_before", report.fragments_before},
-                      {"fragments_after", report.fragments_after}});
+  const Value operation = json::object({{"operation_id", optional_text(call.text("operation_id"))},
+                                        {"tables_compacted", report.tables_folded},
+                                        {"fragments_before", report.fragments_before},
+                                        {"fragments_after", report.fragments_after}});
   return call.reply(
-      config::object({{"lookup", "found"}, {"in_progress", false}, {"operation", operation}}));
+      json::object({{"lookup", "found"}, {"in_progress", false}, {"operation", operation}}));
 }
 
 }  // namespace

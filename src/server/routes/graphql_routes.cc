@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "formats/json/json.h"
 #include "query/lang/graphql/syntax.h"
 #include "server/routes/header_values.h"
 #include "server/routes/response.h"
@@ -46,7 +47,7 @@ class GraphqlCall {
     std::array<char, 16'384> buffer{};
     while (body.size() <= kGraphqlBodyBytesMax) {
       BRAID_ASSIGN(const std::size_t count, call_.exchange().read(buffer.data(), buffer.size()));
-      if (count == 0) return config::parse_json(body);
+      if (count == 0) return json::parse(body);
       body.append(buffer.data(), count);
     }
     return graphql::over_limit("body_bytes", kGraphqlBodyBytesMax);
@@ -55,8 +56,8 @@ class GraphqlCall {
   Result<Value> read_url() const {
     Value::Object out = call_.fields();
     for (const char* name : {"variables", "extensions"}) {
-      BRAID_ASSIGN(Value parsed, config::parse_json_parameters(call_.text(name)));
-      config::set(out, name, std::move(parsed));
+      BRAID_ASSIGN(Value parsed, json::parse_parameters(call_.text(name)));
+      json::set(out, name, std::move(parsed));
     }
     return Value(std::move(out));
   }
@@ -64,24 +65,24 @@ class GraphqlCall {
   Status read_request() {
     BRAID_ASSIGN(const Value sent, is_get_ ? read_url() : read_body());
     const auto* const members = sent.as<Value::Object>();
-    if (members == nullptr || config::find(*members, "query") == nullptr)
+    if (members == nullptr || json::find(*members, "query") == nullptr)
       return bad_field("query", "is missing; send one JSON object with this member");
     for (const char* name : {"query", "operationName"}) {
-      const Value* const given = config::find(*members, name);
+      const Value* const given = json::find(*members, name);
       if (given != nullptr && !given->is<std::string>()) return bad_field(name, "must be a string");
     }
     for (const char* name : {"variables", "extensions"}) {
-      const Value* const given = config::find(*members, name);
+      const Value* const given = json::find(*members, name);
       if (given != nullptr && !given->is<Value::Object>())
         return bad_field(name, "must be an object");
     }
     for (const char* name : {"branch", "snapshot"}) {
-      if (!is_get_ && config::find(*members, name) != nullptr)
+      if (!is_get_ && json::find(*members, name) != nullptr)
         return bad_field(name, "belongs in the URL");
     }
-    text_ = config::member<std::string>(*members, "query");
-    name_ = config::member<std::string>(*members, "operationName");
-    const auto& variables = config::member<Value::Object>(*members, "variables");
+    text_ = json::member<std::string>(*members, "query");
+    name_ = json::member<std::string>(*members, "operationName");
+    const auto& variables = json::member<Value::Object>(*members, "variables");
     for (std::size_t i = 0; i < variables.names.size(); ++i)
       variables_.emplace(variables.names[i], variables.values[i]);
     return Unit{};
@@ -95,7 +96,7 @@ class GraphqlCall {
 
   static Value::Object with_data(QueryResult result) {
     Value::Object body;
-    config::set(body, "data", Value::Object{std::move(result.columns), std::move(result.rows[0])});
+    json::set(body, "data", Value::Object{std::move(result.columns), std::move(result.rows[0])});
     return body;
   }
 
@@ -126,7 +127,7 @@ class GraphqlCall {
     if (!result.receipt.key.empty()) {
       Value::Object extensions;
       add_receipt(extensions, call_, result.receipt, options);
-      config::set(body, "extensions", std::move(extensions));
+      json::set(body, "extensions", std::move(extensions));
     }
     return body;
   }
@@ -141,24 +142,24 @@ class GraphqlCall {
 
   Status fail(const Error& cause, int status = 0) {
     const Error error = call_.report(cause);
-    Value::Object item = config::object({{"message", error.message()}});
+    Value::Object item = json::object({{"message", error.message()}});
     if (const auto& span = error.span(); span && status == 0)
-      config::set(item, "locations",
-                  Value::List(1, config::object({{"line", span->line}, {"column", span->column}})));
+      json::set(item, "locations",
+                Value::List(1, json::object({{"line", span->line}, {"column", span->column}})));
     const std::string* const field = error.detail("root_field");
-    if (field != nullptr) config::set(item, "path", Value::List(1, *field));
+    if (field != nullptr) json::set(item, "path", Value::List(1, *field));
     Value::Object extensions;
-    for (const auto& [name, value] : error.details()) config::set(extensions, name, value);
-    config::set(extensions, "code", std::string(name_of(error.code())));
-    config::set(item, "extensions", std::move(extensions));
-    Value::Object body = config::object({{"errors", Value::List(1, std::move(item))}});
-    if (field != nullptr) config::set(body, "data", Value());
+    for (const auto& [name, value] : error.details()) json::set(extensions, name, value);
+    json::set(extensions, "code", std::string(name_of(error.code())));
+    json::set(item, "extensions", std::move(extensions));
+    Value::Object body = json::object({{"errors", Value::List(1, std::move(item))}});
+    if (field != nullptr) json::set(body, "data", Value());
     return send(status != 0 ? status : status_of(error), std::move(body));
   }
 
   Status send(int status, Value::Object body) {
     headers_.emplace_back("Content-Type", std::string(media_) + "; charset=utf-8");
-    return call_.exchange().send(status, headers_, config::to_json(std::move(body)));
+    return call_.exchange().send(status, headers_, json::to_text(std::move(body)));
   }
 
   Call& call_;

@@ -2,6 +2,7 @@
 // Commits and diffs.
 #include <utility>
 
+#include "formats/json/json.h"
 #include "server/routes/changes.h"
 #include "server/routes/response.h"
 #include "server/routes/route_groups.h"
@@ -17,7 +18,7 @@ Status reply_with_page(Call& call, Value::Object body, Diff diff, const std::str
   if (offset + limit < diff.rows.size()) {
     const PageToken next{diff.from ? diff.from->to_string() : "",
                          diff.to ? diff.to->to_string() : "", offset + limit};
-    config::set(body, "next_page_token", seal_page_token(call, binding, next));
+    json::set(body, "next_page_token", seal_page_token(call, binding, next));
   }
   return call.reply(std::move(body));
 }
@@ -34,9 +35,9 @@ Status reply_with_diff(Call& call, const std::string& from, const std::string& t
     return Error(ErrorCode::read_set_changed,
                  "a branch that was empty at the first page has changed; request the diff again");
   }
-  Value::Object body = config::object({{"from_commit_id", commit_id_value(call, diff.from)},
-                                       {"to_commit_id", commit_id_value(call, diff.to)}});
-  if (from_merge_base) config::set(body, "base_commit_id", commit_id_value(call, diff.from));
+  Value::Object body = json::object({{"from_commit_id", commit_id_value(call, diff.from)},
+                                     {"to_commit_id", commit_id_value(call, diff.to)}});
+  if (from_merge_base) json::set(body, "base_commit_id", commit_id_value(call, diff.from));
   return reply_with_page(call, std::move(body), std::move(diff), binding, page.offset);
 }
 
@@ -68,7 +69,7 @@ Status handle_commit_changes(Call& call) {
       const CommitInfo commit,
       find_commit(call, page.to.empty() ? call.text("id") : page.to, call.text("branch", "main")));
   BRAID_ASSIGN(Diff diff, changes_of_commit(call, commit));
-  return reply_with_page(call, config::object({{"cause", cause_value(commit)}}), std::move(diff),
+  return reply_with_page(call, json::object({{"cause", cause_value(commit)}}), std::move(diff),
                          binding, page.offset);
 }
 
@@ -87,15 +88,15 @@ Status handle_commits(Call& call) {
                call.graph().history({.revision = page.from, .branch = branch, .limit = limit + 1}));
   if (page.to.empty() && !found.empty()) page.to = found.front().id.to_string();
   if (call.text("listing", "history") != "history") found.clear();  // all commits are published
-  Value::Object body = config::object({{"head_commit_id", optional_text(page.to)}});
+  Value::Object body = json::object({{"head_commit_id", optional_text(page.to)}});
   if (found.size() > limit) {
     page.from = found.back().id.to_string();
     found.pop_back();
-    config::set(body, "next_page_token", seal_page_token(call, binding, page));
+    json::set(body, "next_page_token", seal_page_token(call, binding, page));
   }
   Value::List commits;
   for (const CommitInfo& commit : found) commits.emplace_back(commit_value(call, commit));
-  config::set(body, "commits", std::move(commits));
+  json::set(body, "commits", std::move(commits));
   return call.reply(std::move(body));
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "braid/input.h"
+#include "formats/json/json.h"
 #include "server/routes/header_values.h"
 #include "server/routes/omnigraph.h"
 #include "server/routes/response.h"
@@ -103,15 +104,15 @@ Result<LoadOptions> load_options(Call& call, LoadNotes& notes) {
   options.dry_run = call.flag("dry_run");
   options.skip_bad_rows = call.flag("skip_bad_rows");
   options.warn = [&notes](const LoadWarning& warning) {
-    notes.warnings.emplace_back(config::object({{"kind", warning.kind},
-                                                {"message", warning.message},
-                                                {"line", warning.line},
-                                                {"column", warning.column}}));
+    notes.warnings.emplace_back(json::object({{"kind", warning.kind},
+                                              {"message", warning.message},
+                                              {"line", warning.line},
+                                              {"column", warning.column}}));
   };
   options.bad_row = [&notes](const BadRow& row) -> Status {
     if (++notes.bad_row_count > kBadRowsReported) return Unit{};
-    Value::Object entry = config::object({{"error", row.error.message()}});
-    for (const auto& [name, value] : row.error.details()) config::set(entry, name, value);
+    Value::Object entry = json::object({{"error", row.error.message()}});
+    for (const auto& [name, value] : row.error.details()) json::set(entry, name, value);
     notes.bad_rows.emplace_back(std::move(entry));
     return Unit{};
   };
@@ -127,16 +128,16 @@ void add_loaded_types(Value::Object& body, Call& call, const Receipt& receipt,
     const Result<Snapshot> snapshot = call.graph().read(branch);
     for (const TypeChange& each : commit->changes) {
       (each.is_edge ? edges : nodes)
-          .emplace_back(config::object(
+          .emplace_back(json::object(
               {{"name", each.type}, {"entities_loaded", each.inserted + each.updated}}));
       if (!call.is_omnigraph() || !snapshot || each.is_edge) continue;
       const schema::NodeType* const type = schema_of(*snapshot).node_type(each.type);
       if (type != nullptr && !type->embeds.empty()) embedding = "unsupported";
     }
   }
-  config::set(body, "nodes", std::move(nodes));
-  config::set(body, "edges", std::move(edges));
-  config::set(body, "embedding_generation", std::move(embedding));
+  json::set(body, "nodes", std::move(nodes));
+  json::set(body, "edges", std::move(edges));
+  json::set(body, "embedding_generation", std::move(embedding));
 }
 
 Status run_load(Call& call, const LoadSource& source, InputOptions input) {
@@ -150,22 +151,22 @@ Status run_load(Call& call, const LoadSource& source, InputOptions input) {
   if (!receipt) {
     if (call.is_omnigraph() || notes.bad_rows.empty())
       return with_entity_kind(call, receipt.error());
-    return call.reply_error(receipt.error(), config::object({{"bad_rows", notes.bad_rows}}));
+    return call.reply_error(receipt.error(), json::object({{"bad_rows", notes.bad_rows}}));
   }
   Value::Object body =
-      config::object({{"uri", graph_uri(call)},
-                      {"branch", options.branch},
-                      {"base_branch", optional_text(options.from)},
-                      {"branch_created", is_new_branch && !receipt->replayed},
-                      {"mode", call.text("mode", "merge")},
-                      {"total_entities", receipt->nodes_inserted + receipt->nodes_updated +
-                                             receipt->edges_inserted + receipt->edges_updated}});
+      json::object({{"uri", graph_uri(call)},
+                    {"branch", options.branch},
+                    {"base_branch", optional_text(options.from)},
+                    {"branch_created", is_new_branch && !receipt->replayed},
+                    {"mode", call.text("mode", "merge")},
+                    {"total_entities", receipt->nodes_inserted + receipt->nodes_updated +
+                                           receipt->edges_inserted + receipt->edges_updated}});
   add_loaded_types(body, call, *receipt, options.branch);
   add_receipt(body, call, *receipt, options);
   if (!call.is_omnigraph()) {
-    config::set(body, "warnings", std::move(notes.warnings));
-    config::set(body, "rows_skipped", notes.bad_row_count);
-    config::set(body, "bad_rows", std::move(notes.bad_rows));
+    json::set(body, "warnings", std::move(notes.warnings));
+    json::set(body, "rows_skipped", notes.bad_row_count);
+    json::set(body, "bad_rows", std::move(notes.bad_rows));
   }
   return call.reply(std::move(body));
 }

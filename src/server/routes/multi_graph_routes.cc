@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "formats/json/json.h"
 #include "server/routes/query_response.h"
 #include "server/routes/response.h"
 
@@ -62,24 +63,24 @@ class ServedTransaction {
 
 Status read_participant(const Value::Object& given, multi_graph::Participant& out) {
   const auto count = [](const Value::Object& members, const char* name) -> Result<std::uint64_t> {
-    const Value& value = *config::find(members, name);
+    const Value& value = *json::find(members, name);
     if (const auto* const large = value.as<std::uint64_t>()) return *large;
     const auto* const number = value.as<std::int64_t>();
     if (number == nullptr || *number < 0) return bad_field(name, "must not be negative");
     return static_cast<std::uint64_t>(*number);
   };
-  if (const Value* const branch = config::find(given, "branch"))
+  if (const Value* const branch = json::find(given, "branch"))
     out.branch = *branch->as<std::string>();
-  if (const Value* const head = config::find(given, "if_commit")) {
+  if (const Value* const head = json::find(given, "if_commit")) {
     const auto id = Ulid::parse(*head->as<std::string>());
     if (!id) return bad_field("if_commit", "must be a commit id");
     out.if_commit = CommitId{*id};
   }
-  if (config::find(given, "if_version") != nullptr) {
+  if (json::find(given, "if_version") != nullptr) {
     BRAID_ASSIGN(const std::uint64_t version, count(given, "if_version"));
     out.if_version = Version{version};
   }
-  if (const Value* const fence = config::find(given, "fence")) {
+  if (const Value* const fence = json::find(given, "fence")) {
     BRAID_ASSIGN(const std::uint64_t epoch, count(*fence->as<Value::Object>(), "epoch"));
     BRAID_ASSIGN(const std::uint64_t token, count(*fence->as<Value::Object>(), "token"));
     out.fence = Fence{epoch, token};
@@ -88,14 +89,14 @@ Status read_participant(const Value::Object& given, multi_graph::Participant& ou
 }
 
 multi_graph::Statement read_graph_statement(const Call& call, const Value::Object& given) {
-  const auto text = [&](const char* name) { return config::member<std::string>(given, name); };
+  const auto text = [&](const char* name) { return json::member<std::string>(given, name); };
   multi_graph::Statement out{
-      config::find(given, "graph") == nullptr ? call.text("graph") : text("graph"), text("query")};
+      json::find(given, "graph") == nullptr ? call.text("graph") : text("graph"), text("query")};
   out.name = text("name");
   if (text("lang") == "gq") out.language = Language::kGq;
   if (text("lang") == "cypher") out.language = Language::kCypher;
   if (text("lang") == "sparql") out.language = Language::kSparql;
-  const auto& values = config::member<Value::Object>(given, "params");
+  const auto& values = json::member<Value::Object>(given, "params");
   for (std::size_t i = 0; i < values.names.size(); ++i)
     out.parameters.emplace(values.names[i], values.values[i]);
   return out;
@@ -104,13 +105,13 @@ multi_graph::Statement read_graph_statement(const Call& call, const Value::Objec
 Status handle_multi_graph(Call& call) {
   BRAID_ASSIGN(const MutateOptions write, requested_mutation(call));
   ServedTransaction transaction(call, write);
-  for (const Value& item : config::member<Value::List>(call.fields(), "graphs")) {
+  for (const Value& item : json::member<Value::List>(call.fields(), "graphs")) {
     const Value::Object& given = *item.as<Value::Object>();
     BRAID_ASSIGN(auto* const participant,
-                 transaction.join(config::member<std::string>(given, "graph")));
+                 transaction.join(json::member<std::string>(given, "graph")));
     BRAID_TRY(read_participant(given, *participant));
   }
-  for (const Value& item : config::member<Value::List>(call.fields(), "statements"))
+  for (const Value& item : json::member<Value::List>(call.fields(), "statements"))
     BRAID_TRY(transaction.add(read_graph_statement(call, *item.as<Value::Object>())));
   BRAID_ASSIGN(const multi_graph::Committed committed, transaction.run());
   return call.reply(committed_value(transaction.participants(), committed));
@@ -136,21 +137,21 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
   Value::List graphs;
   for (const Receipt& receipt : committed.receipts) {
     graphs.emplace_back(
-        config::object({{"graph", participants[graphs.size()].name},
-                        {"commit", receipt.commit ? Value(receipt.commit->to_string()) : Value()},
-                        {"version", receipt.version.value},
-                        {"position", receipt.position.value},
-                        {"nodes_inserted", receipt.nodes_inserted},
-                        {"nodes_updated", receipt.nodes_updated},
-                        {"nodes_deleted", receipt.nodes_deleted},
-                        {"edges_inserted", receipt.edges_inserted},
-                        {"edges_updated", receipt.edges_updated},
-                        {"edges_deleted", receipt.edges_deleted}}));
+        json::object({{"graph", participants[graphs.size()].name},
+                      {"commit", receipt.commit ? Value(receipt.commit->to_string()) : Value()},
+                      {"version", receipt.version.value},
+                      {"position", receipt.position.value},
+                      {"nodes_inserted", receipt.nodes_inserted},
+                      {"nodes_updated", receipt.nodes_updated},
+                      {"nodes_deleted", receipt.nodes_deleted},
+                      {"edges_inserted", receipt.edges_inserted},
+                      {"edges_updated", receipt.edges_updated},
+                      {"edges_deleted", receipt.edges_deleted}}));
   }
-  Value::Object out = config::object({{"transaction", committed.transaction},
-                                      {"key", committed.key},
-                                      {"replayed", committed.replayed},
-                                      {"graphs", std::move(graphs)}});
+  Value::Object out = json::object({{"transaction", committed.transaction},
+                                    {"key", committed.key},
+                                    {"replayed", committed.replayed},
+                                    {"graphs", std::move(graphs)}});
   Value::List results;
   for (std::size_t i = 0; i < committed.returned.size(); ++i) {
     const QueryResult& returned = committed.returned[i];
@@ -158,16 +159,16 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
     Value::List rows;
     for (const auto& row : returned.rows) rows.emplace_back(Value::Object{returned.columns, row});
     results.emplace_back(
-        config::object({{"statement", std::uint64_t{i + 1}}, {"rows", std::move(rows)}}));
+        json::object({{"statement", std::uint64_t{i + 1}}, {"rows", std::move(rows)}}));
   }
-  if (!results.empty()) config::set(out, "results", std::move(results));
+  if (!results.empty()) json::set(out, "results", std::move(results));
   return out;
 }
 
 Value::Object ended_value(const std::optional<multi_graph::TransactionInfo>& info) {
-  return config::object({{"transaction", info ? Value(info->transaction) : Value()},
-                         {"state", info ? Value(info->state) : Value()},
-                         {"applied", info ? Value(info->is_applied) : Value()}});
+  return json::object({{"transaction", info ? Value(info->transaction) : Value()},
+                       {"state", info ? Value(info->state) : Value()},
+                       {"applied", info ? Value(info->is_applied) : Value()}});
 }
 
 shape::Fields spanning_update_shape() {

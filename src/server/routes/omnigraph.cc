@@ -14,8 +14,8 @@
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/compiled_query.h"
 #include "formats/input/omnigraph_id.h"
+#include "formats/json/json.h"
 #include "query/lang/gq/syntax_parser.h"
-#include "server/config/document.h"
 #include "server/routes/header_values.h"
 
 namespace braid::api {
@@ -49,9 +49,9 @@ Value shorten_times(const Value& value) {
 }
 
 std::string member_text(const Value::Object& members, std::string_view name) {
-  const Value* const value = config::find(members, name);
+  const Value* const value = json::find(members, name);
   if (value == nullptr) return {};
-  return value->is<std::string>() ? *value->as<std::string>() : config::to_json(*value);
+  return value->is<std::string>() ? *value->as<std::string>() : json::to_text(*value);
 }
 
 /// Braid's id of an exported row of a keyed type.
@@ -65,12 +65,12 @@ std::string derived_id(const schema::Schema& types, const schema::RecordType& ty
             : member_text(record, member.kind == MemberKind::source ? "from" : "to"));
   }
   const std::string text =
-      members.size() == 1 ? *members[0].as<std::string>() : config::to_json(members);
+      members.size() == 1 ? *members[0].as<std::string>() : json::to_text(members);
   return load::canonical_id(types, type, text, IdStyle::kBraid).value_or(text);
 }
 
 Value::Object convert_record(const schema::Schema& types, const Value::Object& record) {
-  const bool is_edge = config::find(record, "edge") != nullptr;
+  const bool is_edge = json::find(record, "edge") != nullptr;
   const char* const kind = is_edge ? "edge" : "type";
   const schema::RecordType& type = *declared_type(types, member_text(record, kind), is_edge);
   const auto* const exported = columnar::find_field_as<Value::Object>(record, "data");
@@ -85,15 +85,14 @@ Value::Object convert_record(const schema::Schema& types, const Value::Object& r
   const std::string id = type.is_keyed()
                              ? derived_id(types, stored, record, data)
                              : member_text(data, type.property_index("id") ? "@id" : "id");
-  Value::Object out = config::object({{kind, type.name}, {"id", convert_id(types, stored, id)}});
+  Value::Object out = json::object({{kind, type.name}, {"id", convert_id(types, stored, id)}});
   if (is_edge) {
-    config::set(out, "from",
-                convert_id(types, types.from_type(*edge), member_text(record, "from")));
-    config::set(out, "to", convert_id(types, types.to_type(*edge), member_text(record, "to")));
+    json::set(out, "from", convert_id(types, types.from_type(*edge), member_text(record, "from")));
+    json::set(out, "to", convert_id(types, types.to_type(*edge), member_text(record, "to")));
   }
   if (has_pairs) {
     for (const char* name : {"from_type", "to_type"})
-      config::set(out, name, member_text(record, name));
+      json::set(out, name, member_text(record, name));
   }
   Value::Object properties;
   for (std::size_t i = 0; i < data.names.size(); ++i) {
@@ -103,7 +102,7 @@ Value::Object convert_record(const schema::Schema& types, const Value::Object& r
     properties.names.push_back(data.names[i]);
     properties.values.push_back(is_time ? shorten_times(data.values[i]) : data.values[i]);
   }
-  config::set(out, "data", std::move(properties));
+  json::set(out, "data", std::move(properties));
   return out;
 }
 
@@ -130,7 +129,7 @@ Value convert_value(const Value& value) {
 std::string convert_id(const schema::Schema& types, const schema::RecordType& type,
                        const std::string& id) {
   if (type.key.size() < 2) return id;
-  const Result<Value> parsed = config::parse_json(id);
+  const Result<Value> parsed = json::parse(id);
   const auto* const members = parsed ? parsed->as<Value::List>() : nullptr;
   if (members == nullptr || members->size() != type.key.size()) return id;
   std::map<std::pair<MemberKind, std::string_view>, std::string> sorted;
@@ -149,7 +148,7 @@ std::string convert_id(const schema::Schema& types, const schema::RecordType& ty
   }
   Value::List out;
   for (const auto& member : sorted) out.emplace_back(member.second);
-  return config::to_json(out);
+  return json::to_text(out);
 }
 
 Result<std::string> convert_records(const schema::Schema& types, std::string_view lines) {
@@ -157,7 +156,7 @@ Result<std::string> convert_records(const schema::Schema& types, std::string_vie
   std::string out;
   for (const std::string_view line : split_trimmed(lines, '\n')) {
     if (line.empty()) continue;
-    BRAID_ASSIGN(const Value record, config::parse_json(line));
+    BRAID_ASSIGN(const Value record, json::parse(line));
     columnar::append_plain_json(out, convert_record(types, *record.as<Value::Object>()));
     out += '\n';
   }

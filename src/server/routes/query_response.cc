@@ -9,6 +9,7 @@
 #include "base/value/value_text.h"
 #include "braid/export.h"
 #include "braid/query_warnings.h"
+#include "formats/json/json.h"
 #include "server/routes/header_values.h"
 #include "server/routes/omnigraph.h"
 #include "server/routes/response.h"
@@ -128,7 +129,7 @@ Status send_json_rows(const ReadRequest& read) {
   out += ']';
   if (call.flag(kTypedValues)) append_column_types(out, rows.types);
   if (!rows.warnings.empty())
-    out.append(",\"warnings\":").append(config::to_json(text_list(rows.warnings)));
+    out.append(",\"warnings\":").append(json::to_text(text_list(rows.warnings)));
   out += ",\"rows\":[";
   static const net::Headers headers{{"Content-Type", std::string(kJsonMedia)}};
   bool has_begun = false;
@@ -243,9 +244,9 @@ void add_rows(Value::Object& body, QueryResult result) {
   Value::List rows;
   for (std::vector<Value>& row : result.rows)
     rows.emplace_back(Value::Object{result.columns, std::move(row)});
-  config::set(body, "row_count", std::uint64_t{rows.size()});
-  config::set(body, "columns", text_list(result.columns));
-  config::set(body, "rows", std::move(rows));
+  json::set(body, "row_count", std::uint64_t{rows.size()});
+  json::set(body, "columns", text_list(result.columns));
+  json::set(body, "rows", std::move(rows));
 }
 
 }  // namespace braid::api

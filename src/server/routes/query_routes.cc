@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/statements/branch_statement.h"
+#include "formats/json/json.h"
 #include "query/lang/gq/syntax_parser.h"
 #include "server/routes/omnigraph.h"
 #include "server/routes/query_response.h"
@@ -67,7 +68,7 @@ Status reply_with_write(Call& call, const StatementText& statement, CommitHeader
     BRAID_ASSIGN(result, call.graph().execute(statement.text, statement.parameters, options));
   }
   const Receipt& receipt = result.receipt;
-  Value::Object body = config::object(
+  Value::Object body = json::object(
       {{"branch", options.branch},
        {"query_name", statement.shown_name},
        {"affected_nodes", receipt.nodes_inserted + receipt.nodes_updated + receipt.nodes_deleted},
@@ -76,14 +77,14 @@ Status reply_with_write(Call& call, const StatementText& statement, CommitHeader
   engine::TypedResult rows = engine::with_types(std::move(result.returned), call.graph(),
                                                 {statement.text, options.name, options.language},
                                                 statement.parameters, options.branch);
-  if (!rows.warnings.empty()) config::set(body, "warnings", text_list(rows.warnings));
+  if (!rows.warnings.empty()) json::set(body, "warnings", text_list(rows.warnings));
   QueryResult& returned = rows.result;
   if (call.flag(kTypedValues)) {
     return call.exchange().send(200, {{"Content-Type", std::string(kJsonMedia)}},
                                 with_typed_rows(body, rows));
   }
   if (is_branch && !receipt.key.empty() && returned.rows.size() == 1) {
-    config::set(body, "outcome", Value::Object{returned.columns, returned.rows.front()});
+    json::set(body, "outcome", Value::Object{returned.columns, returned.rows.front()});
   } else if (!returned.columns.empty()) {
     add_rows(body, std::move(returned));
   }
@@ -140,7 +141,7 @@ Status handle_queries(Call& call) {
   BRAID_TRY(call.authorise({Action::kRead, call.text("branch", "main")}));
   Value::List queries;
   for (const auto& entry : call.served().queries) queries.emplace_back(entry.second.description);
-  return call.reply(config::object({{"queries", std::move(queries)}}));
+  return call.reply(json::object({{"queries", std::move(queries)}}));
 }
 
 shape::Fields write_shape() {

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "formats/json/json.h"
 #include "server/pipeline/error_response.h"
 #include "server/routes/omnigraph.h"
 
@@ -10,25 +11,25 @@ namespace braid::api {
 namespace {
 
 Value::Object receipt_value(const Receipt& receipt) {
-  return config::object({{"key", receipt.key},
-                         {"replayed", receipt.replayed},
-                         {"key_valid_until_ms", receipt.key_valid_until_ms},
-                         {"version", receipt.version.value},
-                         {"position", receipt.position.value},
-                         {"sequence", receipt.sequence.value},
-                         {"nodes_inserted", receipt.nodes_inserted},
-                         {"nodes_updated", receipt.nodes_updated},
-                         {"nodes_deleted", receipt.nodes_deleted},
-                         {"edges_inserted", receipt.edges_inserted},
-                         {"edges_updated", receipt.edges_updated},
-                         {"edges_deleted", receipt.edges_deleted}});
+  return json::object({{"key", receipt.key},
+                       {"replayed", receipt.replayed},
+                       {"key_valid_until_ms", receipt.key_valid_until_ms},
+                       {"version", receipt.version.value},
+                       {"position", receipt.position.value},
+                       {"sequence", receipt.sequence.value},
+                       {"nodes_inserted", receipt.nodes_inserted},
+                       {"nodes_updated", receipt.nodes_updated},
+                       {"nodes_deleted", receipt.nodes_deleted},
+                       {"edges_inserted", receipt.edges_inserted},
+                       {"edges_updated", receipt.edges_updated},
+                       {"edges_deleted", receipt.edges_deleted}});
 }
 
 Value::Object brief_commit(const CommitId& id, Version version) {
-  return config::object({{"graph_commit_id", id.to_string()},
-                         {"kind", "published"},
-                         {"graph_manifest_version", version.value},
-                         {"created_at", id.ulid.time_ms() * 1000}});
+  return json::object({{"graph_commit_id", id.to_string()},
+                       {"kind", "published"},
+                       {"graph_manifest_version", version.value},
+                       {"created_at", id.ulid.time_ms() * 1000}});
 }
 
 }  // namespace
@@ -81,24 +82,24 @@ shape::Fields commit_shape() {
 
 Value::Object commit_value(const Call& call, const CommitInfo& commit) {
   Value::Object out = brief_commit(commit.id, commit.version);
-  config::set(out, "graph_branch", commit.branch);
-  if (!commit.parents.empty()) config::set(out, "parent_commit_id", commit.parents[0].to_string());
+  json::set(out, "graph_branch", commit.branch);
+  if (!commit.parents.empty()) json::set(out, "parent_commit_id", commit.parents[0].to_string());
   if (commit.parents.size() > 1)
-    config::set(out, "merged_parent_commit_id", commit.parents[1].to_string());
-  config::set(out, "actor_id", commit.actor.value_or(commit.principal));
+    json::set(out, "merged_parent_commit_id", commit.parents[1].to_string());
+  json::set(out, "actor_id", commit.actor.value_or(commit.principal));
   if (call.is_omnigraph()) return out;
-  config::set(out, "committed_at", DateTime{commit.committed_ms});
-  config::set(out, "surface", commit.surface);
-  config::set(out, "purpose", optional_text(commit.purpose));
+  json::set(out, "committed_at", DateTime{commit.committed_ms});
+  json::set(out, "surface", commit.surface);
+  json::set(out, "purpose", optional_text(commit.purpose));
   Value::List totals;
   for (const TypeChange& each : commit.changes) {
-    totals.emplace_back(config::object({{"entity_kind", entity_kind(each.is_edge)},
-                                        {"type_name", each.type},
-                                        {"inserted", each.inserted},
-                                        {"updated", each.updated},
-                                        {"deleted", each.deleted}}));
+    totals.emplace_back(json::object({{"entity_kind", entity_kind(each.is_edge)},
+                                      {"type_name", each.type},
+                                      {"inserted", each.inserted},
+                                      {"updated", each.updated},
+                                      {"deleted", each.deleted}}));
   }
-  config::set(out, "totals", std::move(totals));
+  json::set(out, "totals", std::move(totals));
   return out;
 }
 
@@ -127,13 +128,13 @@ shape::Fields receipt_shape() {
 
 void add_receipt(Value::Object& body, Call& call, const Receipt& receipt,
                  const WriteOptions& options) {
-  config::set(body, "actor_id", options.actor);
-  config::set(body, "commit",
-              receipt.commit ? Value(brief_commit(*receipt.commit, receipt.version)) : Value());
+  json::set(body, "actor_id", options.actor);
+  json::set(body, "commit",
+            receipt.commit ? Value(brief_commit(*receipt.commit, receipt.version)) : Value());
   if (!call.is_omnigraph()) {
-    config::set(body, "receipt", receipt_value(receipt));
+    json::set(body, "receipt", receipt_value(receipt));
   } else if (const auto commit = logged_commit(call, receipt, options.branch)) {
-    config::set(body, "commit", commit_value(call, *commit));
+    json::set(body, "commit", commit_value(call, *commit));
   }
 }
 
@@ -145,18 +146,18 @@ const char* merge_outcome(const MergeResult& result) {
 Value conflict_list(const Call& call, const MergeResult& result) {
   Value::List out;
   for (const MergeConflict& conflict : result.conflicts) {
-    Value::Object entry = config::object({{"kind", name_of(conflict.kind)},
-                                          {"entity_kind", entity_kind(conflict.is_edge)},
-                                          {"type_name", conflict.type},
-                                          {"entity_id", optional_text(conflict.row)},
-                                          {"message", conflict.message}});
+    Value::Object entry = json::object({{"kind", name_of(conflict.kind)},
+                                        {"entity_kind", entity_kind(conflict.is_edge)},
+                                        {"type_name", conflict.type},
+                                        {"entity_id", optional_text(conflict.row)},
+                                        {"message", conflict.message}});
     if (!call.is_omnigraph()) {
-      config::set(entry, "conflict", conflict.id);
-      config::set(entry, "property", optional_text(conflict.property));
-      config::set(entry, "base", conflict.base);
-      config::set(entry, "ours", conflict.ours);
-      config::set(entry, "theirs", conflict.theirs);
-      config::set(entry, "resolved", conflict.resolution.has_value());
+      json::set(entry, "conflict", conflict.id);
+      json::set(entry, "property", optional_text(conflict.property));
+      json::set(entry, "base", conflict.base);
+      json::set(entry, "ours", conflict.ours);
+      json::set(entry, "theirs", conflict.theirs);
+      json::set(entry, "resolved", conflict.resolution.has_value());
     }
     out.emplace_back(std::move(entry));
   }
@@ -166,7 +167,7 @@ Value conflict_list(const Call& call, const MergeResult& result) {
 Status reply_with_conflicts(Call& call, const MergeResult& result) {
   return call.reply_error(Error(ErrorCode::merge_conflicts,
                                 "the merge has unresolved conflicts; the target is unchanged"),
-                          config::object({{"merge_conflicts", conflict_list(call, result)}}));
+                          json::object({{"merge_conflicts", conflict_list(call, result)}}));
 }
 
 Error with_entity_kind(Call& call, const Error& error) {
@@ -207,7 +208,7 @@ net::Headers snapshot_headers(const Snapshot& snapshot) {
 }
 
 std::string late_error_json(Call& call, const Error& error) {
-  return config::to_json(server::error_response(call.report(error), call.is_omnigraph()).body);
+  return json::to_text(server::error_response(call.report(error), call.is_omnigraph()).body);
 }
 
 }  // namespace braid::api

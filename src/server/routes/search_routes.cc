@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "formats/json/json.h"
 #include "server/routes/cypher_name.h"
 #include "server/routes/query_response.h"
 #include "server/routes/response.h"
@@ -48,7 +49,7 @@ class SearchStatement {
 
  private:
   bool has(std::string_view name) const { return call_.field(name) != nullptr; }
-  std::string literal(std::string_view name) const { return config::to_json(call_.text(name)); }
+  std::string literal(std::string_view name) const { return json::to_text(call_.text(name)); }
 
   Status check() const {
     if (!uses_text_ && !uses_vector_)

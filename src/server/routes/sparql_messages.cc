@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "formats/json/json.h"
 #include "server/http/status.h"
 #include "server/routes/header_values.h"
 
@@ -89,7 +90,7 @@ Status reply_with_receipt(Call& call, const Receipt& receipt, const WriteOptions
   Value::Object body;
   add_receipt(body, call, receipt, options);
   headers.emplace_back("Content-Type", kJsonMedia);
-  return call.exchange().send(status, headers, config::to_json(body));
+  return call.exchange().send(status, headers, json::to_text(body));
 }
 
 Result<std::vector<FormPart>> split_multipart(std::string_view content_type,

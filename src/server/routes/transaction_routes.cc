@@ -7,6 +7,7 @@
 
 #include "braid/query_warnings.h"
 #include "engine/data/work_branch.h"
+#include "formats/json/json.h"
 #include "server/routes/domain_operations.h"
 #include "server/routes/query_response.h"
 #include "server/routes/response.h"
@@ -45,17 +46,17 @@ Status handle_transaction(Call& call) {
   BRAID_ASSIGN(const Receipt receipt, call.graph().commit(transaction, options));
   Value::List results;
   for (const DomainResult& result : receipt.results) {
-    results.emplace_back(config::object({{"op", result.domain + '.' + result.operation},
-                                         {"scope", result.scope},
-                                         {"scope_version", result.scope_version},
-                                         {"values", result.values}}));
+    results.emplace_back(json::object({{"op", result.domain + '.' + result.operation},
+                                       {"scope", result.scope},
+                                       {"scope_version", result.scope_version},
+                                       {"values", result.values}}));
   }
-  Value::Object body = config::object({{"results", std::move(results)}});
+  Value::Object body = json::object({{"results", std::move(results)}});
   add_receipt(body, call, receipt, options);
   if (transaction.mutation) {
     const auto warnings =
         mutation_warnings(call.graph(), *transaction.mutation, transaction.parameters, options);
-    if (!warnings.empty()) config::set(body, "warnings", text_list(warnings));
+    if (!warnings.empty()) json::set(body, "warnings", text_list(warnings));
   }
   return call.reply(std::move(body));
 }

@@ -7,6 +7,7 @@
 
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
+#include "formats/json/json.h"
 #include "query/datum/convert.h"
 #include "server/routes/response.h"
 
@@ -73,8 +74,8 @@ Result<Value> decode_typed(const Value& value) {
   const auto* const wrapper = value.as<Value::Object>();
   if (wrapper == nullptr) return value;
   for (const auto& [key, tag] : kObjectWrappers) {
-    if (config::find(*wrapper, key) == nullptr) continue;
-    const auto& object = config::member<Value::Object>(*wrapper, key);
+    if (json::find(*wrapper, key) == nullptr) continue;
+    const auto& object = json::member<Value::Object>(*wrapper, key);
     BRAID_ASSIGN(Value::List members, decode_typed_list(object.values));
     return Value::tagged(tag, Value::Object{object.names, std::move(members)});
   }
@@ -145,10 +146,10 @@ shape::Field column_types_field() {
 
 std::string with_typed_rows(const Value::Object& body, const engine::TypedResult& rows) {
   const QueryResult& result = rows.result;
-  std::string out = config::to_json(body);
+  std::string out = json::to_text(body);
   out.pop_back();
   out.append(",\"row_count\":").append(std::to_string(result.rows.size()));
-  out.append(",\"columns\":").append(config::to_json(text_list(result.columns)));
+  out.append(",\"columns\":").append(json::to_text(text_list(result.columns)));
   append_column_types(out, rows.types);
   out += ",\"rows\":[";
   for (const Value::List& row : result.rows) {
@@ -160,23 +161,23 @@ std::string with_typed_rows(const Value::Object& body, const engine::TypedResult
 
 Result<engine::TypedResult> parse_typed_rows(std::string_view json) {
   const Error malformed(ErrorCode::parse_error, "the response does not hold columns and rows");
-  BRAID_ASSIGN(const Value document, config::parse_json(json));
+  BRAID_ASSIGN(const Value document, json::parse(json));
   const auto* const body = document.as<Value::Object>();
   if (body == nullptr) return malformed;
   engine::TypedResult rows;
-  for (const Value& type : config::member<Value::List>(*body, "column_types"))
+  for (const Value& type : json::member<Value::List>(*body, "column_types"))
     rows.types.push_back(parse_column_type(type));
-  for (const Value& warning : config::member<Value::List>(*body, "warnings")) {
+  for (const Value& warning : json::member<Value::List>(*body, "warnings")) {
     if (const auto* const text = warning.as<std::string>()) rows.warnings.push_back(*text);
   }
   QueryResult& result = rows.result;
-  for (const Value& name : config::member<Value::List>(*body, "columns")) {
+  for (const Value& name : json::member<Value::List>(*body, "columns")) {
     if (!name.is<std::string>()) return malformed;
     result.columns.push_back(*name.as<std::string>());
   }
-  for (const Value& row : config::member<Value::List>(*body, "rows")) {
+  for (const Value& row : json::member<Value::List>(*body, "rows")) {
     if (!row.is<Value::Object>()) return malformed;
-    const auto& cells = config::member<Value::List>(*row.as<Value::Object>(), "values");
+    const auto& cells = json::member<Value::List>(*row.as<Value::Object>(), "values");
     if (cells.size() != result.columns.size()) return malformed;
     BRAID_ASSIGN(result.rows.emplace_back(), decode_typed_list(cells));
   }

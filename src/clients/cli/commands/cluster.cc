@@ -14,13 +14,13 @@
 #include "clients/cli/options.h"
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/remote/json_values.h"
+#include "formats/json/json.h"
 #include "server/cluster/administration.h"
-#include "server/config/document.h"
 
 namespace braid::cli::cluster_group {
 namespace {
 
-using config::member;
+using json::member;
 
 constexpr Option kPath{.name = "CONFIG",
                        .help = "The YAML file, or the directory of cluster.yaml",
@@ -64,7 +64,7 @@ Result<Configuration> read_configuration(const Context& context) {
   BRAID_TRY(cluster::storage_directory(out.directory, out.file));
   for (const std::string& warning : cluster::policy_warnings(out.declaration))
     context.note(warning);
-  out.deployment = config::object({{"config", out.file}, {"files", files.bundle()}});
+  out.deployment = json::object({{"config", out.file}, {"files", files.bundle()}});
   return out;
 }
 
@@ -101,22 +101,21 @@ class Target {
     if (cluster_ != nullptr)
       return cluster_->administration().plan(who_, configuration.declaration);
     return server_.exchange_json(
-        "/cluster/plan",
-        config::to_json(config::object({{"deployment", configuration.deployment}})));
+        "/cluster/plan", json::to_text(json::object({{"deployment", configuration.deployment}})));
   }
 
   Result<Value::Object> deploy(const Configuration& configuration,
                                const std::string& approval) const {
     if (cluster_ != nullptr)
       return cluster_->administration().deploy(who_, configuration.declaration, approval);
-    const auto body = config::object({{"deployment", configuration.deployment},
-                                      {"deployment_id", who_.key},
-                                      {"approve", approval}});
+    const auto body = json::object({{"deployment", configuration.deployment},
+                                    {"deployment_id", who_.key},
+                                    {"approve", approval}});
     env::HttpHeaders headers;
     if (!who_.purpose.empty()) headers["braid-purpose"] = who_.purpose;
     if (server_.directory != nullptr) headers["braid-actor"] = who_.actor;
     BRAID_ASSIGN(const auto response,
-                 server_.exchange_json("/cluster/deployments", config::to_json(body), headers));
+                 server_.exchange_json("/cluster/deployments", json::to_text(body), headers));
     return member<Value::Object>(response, "deployment");
   }
 
@@ -154,7 +153,7 @@ Result<int> run_validate(Context& context) {
   BRAID_ASSIGN(const Configuration configuration, read_configuration(context));
   std::uint64_t graphs = 0;
   for (const auto& tenant : configuration.declaration) graphs += tenant.second.graphs.size();
-  BRAID_TRY(context.print_object(config::object({{"valid", true}, {"graphs", graphs}})));
+  BRAID_TRY(context.print_object(json::object({{"valid", true}, {"graphs", graphs}})));
   return 0;
 }
 
@@ -194,7 +193,7 @@ Result<int> run_apply(Context& context) {
                  "apply again")
         .with("deployment", id);
   }
-  const bool is_committed = config::find(deployment, "commit") != nullptr;
+  const bool is_committed = json::find(deployment, "commit") != nullptr;
   BRAID_TRY(context.print_committed(
       deployment,
       steps_text(deployment) + (is_committed ? "applied deployment " + id + "\n" : "")));
@@ -209,7 +208,7 @@ Result<int> run_status(Context& context) {
   for (const Value::Object& graph : remote::objects_in(status, "graphs")) {
     text += qualified_name(graph);
     for (const char* field : {"state", "path", "failure"}) {
-      if (config::find(graph, field) != nullptr) text += "  " + remote::text_in(graph, field);
+      if (json::find(graph, field) != nullptr) text += "  " + remote::text_in(graph, field);
     }
     text += '\n';
   }

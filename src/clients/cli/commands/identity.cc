@@ -13,6 +13,7 @@
 #include "clients/cli/groups.h"
 #include "clients/cli/options.h"
 #include "clients/cli/words.h"
+#include "formats/json/json.h"
 #include "server/identity/file_editor.h"
 
 namespace braid::cli::identity_group {
@@ -90,25 +91,25 @@ Result<identity::FileEditor> open_editor(const Arguments& arguments) {
 }
 
 Value::Object entry_of(const Arguments& arguments, identity::FileEditor& editor) {
-  Value::Object entry = config::object(
+  Value::Object entry = json::object(
       {{"id", arguments.has(kId) ? arguments.text(kId) : base::hex(editor.random_bytes(6))},
        {"actor", arguments.text(kActor)},
        {"tenant", arguments.text(kTenant)}});
   const std::vector<std::string> groups = arguments.texts(kGroup);
-  if (!groups.empty()) config::set(entry, "groups", Value::List(groups.begin(), groups.end()));
+  if (!groups.empty()) json::set(entry, "groups", Value::List(groups.begin(), groups.end()));
   Value::Object attributes;
   for (const std::string& pair : arguments.texts(kAttribute)) {
     const std::string text = pair.substr(pair.find('=') + 1);
-    const auto json = config::parse_json(text);
-    config::set(attributes, pair.substr(0, pair.find('=')), json ? *json : Value(text));
+    const auto json = json::parse(text);
+    json::set(attributes, pair.substr(0, pair.find('=')), json ? *json : Value(text));
   }
-  if (!attributes.names.empty()) config::set(entry, "attributes", std::move(attributes));
+  if (!attributes.names.empty()) json::set(entry, "attributes", std::move(attributes));
   if (arguments.has(kExpires)) {
     const auto instant = columnar::parse_date_time(arguments.text(kExpires));
     const std::int64_t after_ms = duration_of(arguments.text(kExpires)).value_or(0);
     const DateTime expiry =
         instant ? *instant : DateTime{env::real_env().clock.now_ms() + after_ms};
-    config::set(entry, "expires", columnar::to_text(expiry));
+    json::set(entry, "expires", columnar::to_text(expiry));
   }
   return entry;
 }
@@ -118,7 +119,7 @@ Result<int> run_add_token(Context& context) {
   Value::Object entry = entry_of(context.arguments(), editor);
   BRAID_ASSIGN(const std::string token, editor.add_token(entry));
   BRAID_TRY(editor.save());
-  config::set(entry, "token", token);
+  json::set(entry, "token", token);
   BRAID_TRY(context.print_either(entry, token + '\n'));
   return 0;
 }
@@ -140,7 +141,7 @@ Result<int> run_add_key(Context& context) {
     BRAID_TRY(env::write_private_file(arguments.text(kOut), key_file));
   }
   BRAID_TRY(editor.save());
-  config::set(entry, "audience", editor.file().audience);
+  json::set(entry, "audience", editor.file().audience);
   BRAID_TRY(context.print_object(entry));
   return 0;
 }
@@ -177,7 +178,7 @@ Result<int> run_revoke(Context& context) {
   BRAID_ASSIGN(identity::FileEditor editor, open_editor(context.arguments()));
   BRAID_TRY(editor.revoke(id));
   BRAID_TRY(editor.save());
-  BRAID_TRY(context.print_object(config::object({{"revoked", id}})));
+  BRAID_TRY(context.print_object(json::object({{"revoked", id}})));
   return 0;
 }
 

@@ -13,9 +13,9 @@
 #include "clients/cli/options.h"
 #include "clients/cli/remote/command_routes.h"
 #include "clients/cli/remote/endpoint.h"
+#include "formats/json/json.h"
 #include "server/cluster/directory.h"
 #include "server/cluster/watched_policy.h"
-#include "server/config/document.h"
 #include "server/policy/binding.h"
 #include "server/routes/mcp/local_session.h"
 #include "server/routes/mcp/protocol.h"
@@ -186,19 +186,19 @@ Result<std::string> Relay::ask_directory(const std::string& line, bool writes) {
     if (!holder) return written.error();
   }
   BRAID_ASSIGN(const auto response, holder->exchange_json("/graphs/-/mcp-session",
-                                                          config::to_json(session_.request(line))));
-  needs_server_ = session_.policy.path.empty() && config::member<bool>(response, "has_policy");
-  return config::member<std::string>(response, "answer");
+                                                          json::to_text(session_.request(line))));
+  needs_server_ = session_.policy.path.empty() && json::member<bool>(response, "has_policy");
+  return json::member<std::string>(response, "answer");
 }
 
 std::string Relay::answer(const std::string& line) {
   if (line.find_first_not_of(" \t\r") == std::string::npos) return "";
-  const auto message = config::parse_json(line);
-  if (!message) return config::to_json(api::mcp::error_response({}, message.error()));
+  const auto message = json::parse(line);
+  if (!message) return json::to_text(api::mcp::error_response({}, message.error()));
   Value id;
   if (const auto* members = message->as<Value::Object>()) {
-    if (const Value* given = config::find(*members, "id")) id = *given;
-    if (id.is_null() && config::find(*members, "method") != nullptr) return "";
+    if (const Value* given = json::find(*members, "id")) id = *given;
+    if (id.is_null() && json::find(*members, "method") != nullptr) return "";
   }
   Result<std::string> text = api::mcp::message_too_large();
   if (line.size() <= api::mcp::kMessageBytesMax) {
@@ -208,7 +208,7 @@ std::string Relay::answer(const std::string& line) {
                                          api::mcp::calls_writing_tool(*message, queries_));
   }
   if (!text)
-    return config::to_json(
+    return json::to_text(
         api::mcp::error_response(id, Error(ErrorCode::unavailable, to_string(text.error()))));
   return text->substr(0, text->find_last_not_of('\n') + 1);
 }
@@ -230,7 +230,7 @@ Result<int> run_mcp(Context& context) {
       const std::string answer =
           line.size() <= kLineBytesMax
               ? relay.answer(line)
-              : config::to_json(api::mcp::error_response({}, api::mcp::message_too_large()));
+              : json::to_text(api::mcp::error_response({}, api::mcp::message_too_large()));
       line.clear();
       if (answer.empty()) continue;
       BRAID_TRY(context.print_bytes(answer + '\n'));

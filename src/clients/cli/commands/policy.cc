@@ -9,8 +9,8 @@
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
 #include "clients/cli/options.h"
+#include "formats/json/json.h"
 #include "server/cluster/directory.h"
-#include "server/config/document.h"
 #include "server/policy/binding.h"
 #include "server/policy/names.h"
 #include "server/policy/test_cases.h"
@@ -88,9 +88,9 @@ std::string describe(const policy::Decision& decision) {
 }
 
 Value::Object decision_fields(const policy::Decision& decision) {
-  return config::object({{"decision", verdict(decision.is_allowed)},
-                         {"rules", Value::List(decision.rules.begin(), decision.rules.end())},
-                         {"errors", Value::List(decision.errors.begin(), decision.errors.end())}});
+  return json::object({{"decision", verdict(decision.is_allowed)},
+                       {"rules", Value::List(decision.rules.begin(), decision.rules.end())},
+                       {"errors", Value::List(decision.errors.begin(), decision.errors.end())}});
 }
 
 Result<int> run_validate(Context& context) {
@@ -109,11 +109,11 @@ Result<int> run_validate(Context& context) {
     for (const auto& warning : policy::impossible_comparisons(*served, graph, text))
       context.note(warning);
   }
-  Value::Object report = config::object({{"valid", true}, {"version", parsed->version()}});
-  if (arguments.has(kPrintCedar)) config::set(report, "cedar", parsed->cedar());
+  Value::Object report = json::object({{"valid", true}, {"version", parsed->version()}});
+  if (arguments.has(kPrintCedar)) json::set(report, "cedar", parsed->cedar());
   std::string summary = "The policy is valid.\n";
   if (const auto names = policy::attributes_of(*parsed); !names.empty()) {
-    config::set(report, "attributes", Value::List(names.begin(), names.end()));
+    json::set(report, "attributes", Value::List(names.begin(), names.end()));
     summary += fmt::format("It uses these attributes of identities: {}\n", fmt::join(names, ", "));
   }
   BRAID_TRY(context.print_either(report, arguments.has(kPrintCedar) ? parsed->cedar() : summary));
@@ -133,15 +133,14 @@ Result<int> run_test(Context& context) {
     if (!result.warning.empty()) context.note(result.warning);
     if (result.expects_allow == result.decision.is_allowed) continue;
     Value::Object failure = decision_fields(result.decision);
-    config::set(failure, "id", result.id);
+    json::set(failure, "id", result.id);
     failures.emplace_back(std::move(failure));
     text += fmt::format("{}: expected {}, got {}\n", result.id, verdict(result.expects_allow),
                         describe(result.decision));
   }
   const std::uint64_t passed = results.size() - failures.size();
   text += fmt::format("{} passed, {} failed\n", passed, failures.size());
-  BRAID_TRY(
-      context.print_either(config::object({{"passed", passed}, {"failures", failures}}), text));
+  BRAID_TRY(context.print_either(json::object({{"passed", passed}, {"failures", failures}}), text));
   return failures.empty() ? 0 : 1;
 }
 
@@ -159,9 +158,9 @@ Result<int> run_explain(Context& context) {
   who.groups = arguments.texts(kGroup);
   for (const std::string& attribute : arguments.texts(kAttribute)) {
     const std::size_t sign = attribute.find('=');
-    const Result<Value> json = config::parse_json(attribute.substr(sign + 1));
-    config::set(who.attributes, attribute.substr(0, sign),
-                json ? *json : Value(attribute.substr(sign + 1)));
+    const Result<Value> json = json::parse(attribute.substr(sign + 1));
+    json::set(who.attributes, attribute.substr(0, sign),
+              json ? *json : Value(attribute.substr(sign + 1)));
   }
   BRAID_ASSIGN(const policy::Decision decision,
                parsed->explain(who, {arguments.text(kAction), graph, arguments.text(kAskedBranch),
@@ -172,12 +171,12 @@ Result<int> run_explain(Context& context) {
   if (const auto visible = parsed->rows(who, graph)) {
     Value::List rules;
     for (const RowPolicy::Rule& rule : visible->rules) {
-      rules.emplace_back(config::object({{"type", rule.type}, {"where", rule.condition}}));
+      rules.emplace_back(json::object({{"type", rule.type}, {"where", rule.condition}}));
       text += fmt::format("sees {} where {}\n", rule.type, rule.condition);
     }
-    config::set(report, "row_rules", std::move(rules));
-    config::set(report, "parameters", visible->parameters);
-    text += fmt::format("with {}\n", config::to_json(visible->parameters));
+    json::set(report, "row_rules", std::move(rules));
+    json::set(report, "parameters", visible->parameters);
+    text += fmt::format("with {}\n", json::to_text(visible->parameters));
   }
   BRAID_TRY(context.print_either(report, text));
   return 0;

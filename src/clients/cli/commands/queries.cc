@@ -12,8 +12,8 @@
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/remote/json_values.h"
 #include "clients/cli/remote/remote_graph.h"
+#include "formats/json/json.h"
 #include "server/cluster/stored_query.h"
-#include "server/config/document.h"
 
 namespace braid::cli::queries_group {
 namespace {
@@ -71,23 +71,22 @@ Result<int> run_list(Context& context) {
     for (const Value::Object& parameter : remote::objects_in(query, "params")) {
       parameters.push_back(fmt::format("${}: {}{}", remote::text_in(parameter, "name"),
                                        remote::text_in(parameter, "kind"),
-                                       config::member<bool>(parameter, "nullable") ? "?" : ""));
+                                       json::member<bool>(parameter, "nullable") ? "?" : ""));
     }
     const std::string description = remote::text_in(query, "description");
-    text +=
-        fmt::format("{} {}({}){}\n", config::member<bool>(query, "mutation") ? "write" : "read ",
-                    remote::text_in(query, "name"), fmt::join(parameters, ", "),
-                    description.empty() ? "" : "  " + description);
+    text += fmt::format("{} {}({}){}\n", json::member<bool>(query, "mutation") ? "write" : "read ",
+                        remote::text_in(query, "name"), fmt::join(parameters, ", "),
+                        description.empty() ? "" : "  " + description);
   }
   BRAID_TRY(context.print_either(
-      config::object({{"queries", Value::List(queries.begin(), queries.end())}}), text));
+      json::object({{"queries", Value::List(queries.begin(), queries.end())}}), text));
   return 0;
 }
 
 Result<int> run_validate(Context& context) {
   BRAID_ASSIGN(const Descriptions queries, queries_in_files(context));
   BRAID_TRY(context.print_object(
-      config::object({{"valid", true}, {"queries", std::uint64_t{queries.size()}}})));
+      json::object({{"valid", true}, {"queries", std::uint64_t{queries.size()}}})));
   return 0;
 }
 

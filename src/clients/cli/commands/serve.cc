@@ -10,7 +10,7 @@
 #include "clients/cli/remote/command_routes.h"
 #include "clients/cli/studio/page_routes.h"
 #include "clients/cli/words.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/pipeline/openapi.h"
 #include "server/pipeline/server.h"
 #include "server/routes/routes.h"
@@ -173,12 +173,12 @@ Result<int> run_serve(Context& context) {
   }
   if (context.arguments().has(kPrintOpenApi)) {
     const Value document = server::openapi_document(server::complete_routes(std::move(routes)));
-    BRAID_TRY(context.print_bytes(config::to_json(document) + '\n'));
+    BRAID_TRY(context.print_bytes(json::to_text(document) + '\n'));
     return 0;
   }
   BRAID_TRY(embedding_from_environment());
   const auto announce = [&](const std::string& url) -> Status {
-    BRAID_TRY(context.print_either(config::object({{"url", url}}), "listening on " + url + "\n"));
+    BRAID_TRY(context.print_either(json::object({{"url", url}}), "listening on " + url + "\n"));
     return context.console().flush();
   };
   env::spill_space().bytes_max = memory_of(context.arguments().text(kTotalTempSpace)).value_or(0);

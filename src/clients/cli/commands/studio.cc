@@ -16,7 +16,7 @@
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/studio/bundle.h"
 #include "clients/cli/studio/page_routes.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/identity/crypto.h"
 #include "server/pipeline/server.h"
 #include "server/routes/routes.h"
@@ -71,15 +71,14 @@ class Session final : public identity::Authenticator {
       // Signing in must succeed even if standard output is closed.
       static_cast<void>(replace_link("A browser has signed in. For another tab, use:").ok());
     }
-    return call.reply(config::object({{"token", token_}}));
+    return call.reply(json::object({{"token", token_}}));
   }
 
  private:
   Result<std::string> replace_link(const std::string& message) BRAID_REQUIRES(mutex_) {
     link_token_ = random_token();
     std::string link = url_ + "/#link=" + link_token_;
-    BRAID_TRY(
-        context_.print_either(config::object({{"url", link}}), message + "\n  " + link + "\n"));
+    BRAID_TRY(context_.print_either(json::object({{"url", link}}), message + "\n  " + link + "\n"));
     BRAID_TRY(context_.console().flush());
     return link;
   }

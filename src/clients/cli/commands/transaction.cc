@@ -8,7 +8,7 @@
 #include "clients/cli/options.h"
 #include "clients/cli/query_input.h"
 #include "clients/cli/words.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/routes/multi_graph_routes.h"
 
 namespace braid::cli::transaction_group {
@@ -82,11 +82,11 @@ Result<Request> read_request(Context& context) {
 Status print_transaction(Context& context, const Value::Object& receipt) {
   Value::Object head;
   for (const char* name : {"transaction", "key", "replayed"}) {
-    if (const Value* const value = config::find(receipt, name)) config::set(head, name, *value);
+    if (const Value* const value = json::find(receipt, name)) json::set(head, name, *value);
   }
   std::string text = object_lines(head);
   for (const char* name : {"graphs", "results"}) {
-    for (const Value& item : config::member<Value::List>(receipt, name)) {
+    for (const Value& item : json::member<Value::List>(receipt, name)) {
       if (const auto* const members = item.as<Value::Object>())
         text += "\n" + object_lines(*members);
     }
@@ -115,26 +115,25 @@ Status commit_locally(Context& context, const Request& request) {
 Value::Object request_body(const Request& request, const WriteOptions& write) {
   Value::List graphs;
   for (const GraphSet::Member& member : request.graphs.members()) {
-    Value::Object item = config::object({{"graph", member.name}});
+    Value::Object item = json::object({{"graph", member.name}});
     if (const auto found = request.versions.find(graphs.size()); found != request.versions.end())
-      config::set(item, "if_version", found->second.value);
+      json::set(item, "if_version", found->second.value);
     if (write.fence)
-      config::set(item, "fence",
-                  config::object({{"epoch", write.fence->epoch}, {"token", write.fence->token}}));
+      json::set(item, "fence",
+                json::object({{"epoch", write.fence->epoch}, {"token", write.fence->token}}));
     graphs.emplace_back(std::move(item));
   }
   Value::List statements;
   for (const multi_graph::Statement& one : request.statements) {
     Value::Object values;
-    for (const auto& [name, value] : one.parameters) config::set(values, name, value);
+    for (const auto& [name, value] : one.parameters) json::set(values, name, value);
     Value::Object item =
-        config::object({{"graph", one.graph}, {"query", one.text}, {"params", values}});
+        json::object({{"graph", one.graph}, {"query", one.text}, {"params", values}});
     if (one.language)
-      config::set(item, "lang",
-                  std::string(kLanguageNames[static_cast<std::size_t>(*one.language)]));
+      json::set(item, "lang", std::string(kLanguageNames[static_cast<std::size_t>(*one.language)]));
     statements.emplace_back(std::move(item));
   }
-  return config::object({{"graphs", graphs}, {"statements", statements}, {"branch", write.branch}});
+  return json::object({{"graphs", graphs}, {"statements", statements}, {"branch", write.branch}});
 }
 
 Status commit_remotely(Context& context, const Request& request) {
@@ -142,12 +141,12 @@ Status commit_remotely(Context& context, const Request& request) {
   const env::Env& machine = env::real_env();
   if (write.key.empty()) write.key = env::make_ulid(machine.clock, machine.random).to_string();
   Value::Object body = request_body(request, write);
-  config::set(body, "all", context.arguments().has(kYes));
+  json::set(body, "all", context.arguments().has(kYes));
   env::HttpHeaders headers{{"idempotency-key", write.key}};
   if (!write.purpose.empty()) headers["braid-purpose"] = write.purpose;
   BRAID_ASSIGN(const auto server, request.graphs.endpoint(request.graphs.members()[0].location));
   const auto receipt = server.exchange_json("/graphs/" + server.graph_name + "/multi-graph",
-                                            config::to_json(body), headers);
+                                            json::to_text(body), headers);
   if (receipt) return print_transaction(context, *receipt);
   // The response may have been lost, so a retry needs the key.
   const Error& error = receipt.error();
@@ -215,7 +214,7 @@ Result<int> run_recover(Context& context) {
     if (set.is_remote()) {
       BRAID_ASSIGN(const auto server, set.endpoint(set.members()[i].location));
       return server.exchange_json("/graphs/" + server.graph_name + "/multi-graph/recover",
-                                  config::to_json(config::object({{"roll_back", rolls_back}})));
+                                  json::to_text(json::object({{"roll_back", rolls_back}})));
     }
     using multi_graph::Recovery;
     BRAID_ASSIGN(const auto info,
@@ -227,8 +226,8 @@ Result<int> run_recover(Context& context) {
   result.columns = {"transaction", "state"};
   for (std::size_t i = 0; i < set.members().size(); ++i) {
     BRAID_ASSIGN(const Value::Object ended, recover(i));
-    if (const Value* const id = config::find(ended, "transaction"))
-      result.rows.push_back({*id, config::member<std::string>(ended, "state")});
+    if (const Value* const id = json::find(ended, "transaction"))
+      result.rows.push_back({*id, json::member<std::string>(ended, "state")});
   }
   BRAID_TRY(context.print_rows(result));
   for (Graph& graph : graphs) BRAID_TRY(context.close(graph));

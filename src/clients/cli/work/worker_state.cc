@@ -4,47 +4,47 @@
 #include <iterator>
 
 #include "clients/cli/remote/json_values.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 
 namespace braid::cli::work_group {
 
 std::string json_of(const WorkerState& state) {
-  Value::Object out = config::object({{"stopping", state.is_stopping}, {"answer", state.answer}});
+  Value::Object out = json::object({{"stopping", state.is_stopping}, {"answer", state.answer}});
   if (const std::optional<Attempt>& held = state.attempt) {
-    config::set(out, "attempt",
-                config::object({{"id", held->claim.ticket.id},
-                                {"epoch", held->claim.ticket.epoch},
-                                {"queue", held->claim.queue},
-                                {"payload", held->claim.payload},
-                                {"attempt", held->claim.attempt},
-                                {"branch", held->branch},
-                                {"outcome", static_cast<int>(held->finish.outcome)},
-                                {"reason", held->finish.reason},
-                                {"deferred", held->is_deferred}}));
+    json::set(out, "attempt",
+              json::object({{"id", held->claim.ticket.id},
+                            {"epoch", held->claim.ticket.epoch},
+                            {"queue", held->claim.queue},
+                            {"payload", held->claim.payload},
+                            {"attempt", held->claim.attempt},
+                            {"branch", held->branch},
+                            {"outcome", static_cast<int>(held->finish.outcome)},
+                            {"reason", held->finish.reason},
+                            {"deferred", held->is_deferred}}));
   }
   if (const std::optional<work::Item>& item = state.report) {
-    config::set(out, "report",
-                config::object({{"id", item->id},
-                                {"attempt", item->attempt},
-                                {"state", static_cast<int>(item->state)},
-                                {"reason", item->reason}}));
+    json::set(out, "report",
+              json::object({{"id", item->id},
+                            {"attempt", item->attempt},
+                            {"state", static_cast<int>(item->state)},
+                            {"reason", item->reason}}));
   }
-  return config::to_json(out) + '\n';
+  return json::to_text(out) + '\n';
 }
 
 Result<WorkerState> parse_worker_state(std::string_view json) {
   using remote::text_in;
   const auto number = [](const Value::Object& object, std::string_view name) {
-    return static_cast<std::uint64_t>(config::member<std::int64_t>(object, name));
+    return static_cast<std::uint64_t>(json::member<std::int64_t>(object, name));
   };
   BRAID_ASSIGN(const Value::Object given, remote::parse_json_object(json));
-  const auto& held = config::member<Value::Object>(given, "attempt");
-  const auto& ended = config::member<Value::Object>(given, "report");
+  const auto& held = json::member<Value::Object>(given, "attempt");
+  const auto& ended = json::member<Value::Object>(given, "report");
   if (number(held, "outcome") > static_cast<std::uint64_t>(work::Finish::Outcome::kFailed) ||
       number(ended, "state") >= std::size(work::kStateNames))
     return Error(ErrorCode::bad_request, "the worker's state has an unknown outcome or item state");
-  WorkerState state{.is_stopping = config::member<bool>(given, "stopping"),
-                    .answer = config::member<bool>(given, "answer")};
+  WorkerState state{.is_stopping = json::member<bool>(given, "stopping"),
+                    .answer = json::member<bool>(given, "answer")};
   if (!held.names.empty()) {
     Attempt& attempt = state.attempt.emplace();
     attempt.claim.ticket = {text_in(held, "id"), number(held, "epoch")};
@@ -54,7 +54,7 @@ Result<WorkerState> parse_worker_state(std::string_view json) {
     attempt.branch = text_in(held, "branch");
     attempt.finish.outcome = static_cast<work::Finish::Outcome>(number(held, "outcome"));
     attempt.finish.reason = text_in(held, "reason");
-    attempt.is_deferred = config::member<bool>(held, "deferred");
+    attempt.is_deferred = json::member<bool>(held, "deferred");
   }
   if (!ended.names.empty()) {
     work::Item& item = state.report.emplace();

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "formats/json/json.h"
 #include "server/cluster/declaration.h"
 #include "server/cluster/directory.h"
-#include "server/config/document.h"
 #include "server/pipeline/pipeline.h"
 #include "server/routes/mcp/tools.h"
 #include "server/routes/shape.h"
@@ -14,7 +14,7 @@
 namespace braid::api::mcp {
 namespace {
 
-using config::member;
+using json::member;
 
 Status handle_local_session(server::Call& call) {
   if (call.identity().proof != identity::Identity::Proof::kLocal) {
@@ -34,7 +34,7 @@ Status handle_local_session(server::Call& call) {
   graph.policy = call.cluster().policy_of(graph);
   BRAID_ASSIGN(const auto answer, session.answer(graph, call.routes(), call.text("message"),
                                                  call.exchange().cancellation()));
-  return call.reply(config::object({{"answer", answer}, {"has_policy", graph.policy != nullptr}}));
+  return call.reply(json::object({{"answer", answer}, {"has_policy", graph.policy != nullptr}}));
 }
 
 bool is_used_by_tools(const server::Route& route) {
@@ -73,7 +73,7 @@ Result<std::string> LocalSession::answer(cluster::ServedGraph graph, const serve
   const auto graphs = cluster::Cluster::borrowing(std::move(graph));
   server::Pipeline pipeline(*graphs, std::move(used));
   return pipeline
-      .dispatch(who, {"mcp", config::object({{"read_only", is_read_only}}), {}, message, SIZE_MAX},
+      .dispatch(who, {"mcp", json::object({{"read_only", is_read_only}}), {}, message, SIZE_MAX},
                 cancellation)
       .body;
 }
@@ -81,12 +81,12 @@ Result<std::string> LocalSession::answer(cluster::ServedGraph graph, const serve
 Value LocalSession::request(const std::string& message) const {
   Value::List files;
   for (const cluster::SourceFile& file : queries) files.push_back(cluster::encode_file(file));
-  return config::object({{"message", message},
-                         {"actor", actor},
-                         {"read_only", is_read_only},
-                         {"policy", cluster::encode_file(policy)},
-                         {"queries", files},
-                         {"schema", schema}});
+  return json::object({{"message", message},
+                       {"actor", actor},
+                       {"read_only", is_read_only},
+                       {"policy", cluster::encode_file(policy)},
+                       {"queries", files},
+                       {"schema", schema}});
 }
 
 server::Route local_session_route() {

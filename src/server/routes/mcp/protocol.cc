@@ -7,15 +7,15 @@
 
 #include <fmt/format.h>
 
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/routes/mcp/tools.h"
 #include "server/routes/shape.h"
 
 namespace braid::api::mcp {
 namespace {
 
-using config::member;
-using config::object;
+using json::member;
+using json::object;
 
 /// Newest first.
 constexpr std::string_view kProtocolVersions[] = {"2025-11-25", "2025-06-18", "2025-03-26",
@@ -82,11 +82,11 @@ Result<Value> resource_contents(Tools& tools, const std::string& uri, const Grap
     return Error(ErrorCode::not_found,
                  member<std::string>(member<Value::Object>(body, "error"), "error"));
   }
-  const Value* source = config::find(body, "schema_source");
+  const Value* source = json::find(body, "schema_source");
   const Value contents =
       object({{"uri", uri},
               {"mimeType", resource.media_type},
-              {"text", source != nullptr ? *source : Value(config::to_json(body))}});
+              {"text", source != nullptr ? *source : Value(json::to_text(body))}});
   return object({{"contents", Value::List(1, contents)}});
 }
 
@@ -114,7 +114,7 @@ Result<Value> run_method(server::Call& call, const std::string& method,
   Tools tools(call);
   if (method == "tools/list") return object({{"tools", tools.list()}});
   if (method == "tools/call") {
-    if (!is_object_or_absent(config::find(parameters, "arguments")))
+    if (!is_object_or_absent(json::find(parameters, "arguments")))
       return Error(ErrorCode::bad_request, "\"arguments\" must be an object");
     return tools.run(member<std::string>(parameters, "name"),
                      member<Value::Object>(parameters, "arguments"));
@@ -142,13 +142,13 @@ Value answer_message(server::Call& call, const Value& message) {
       R"(expected a JSON-RPC request, such as {"jsonrpc":"2.0","id":1,"method":"tools/list"})");
   const auto* members = message.as<Value::Object>();
   if (members == nullptr) return error_response({}, invalid);
-  if (config::find(*members, "result") != nullptr || config::find(*members, "error") != nullptr)
+  if (json::find(*members, "result") != nullptr || json::find(*members, "error") != nullptr)
     return {};
-  const Value* id = config::find(*members, "id");
+  const Value* id = json::find(*members, "id");
   const bool has_id = id != nullptr && (id->is<std::string>() || id->is<std::int64_t>());
   const auto& method = member<std::string>(*members, "method");
   if (member<std::string>(*members, "jsonrpc") != "2.0" || method.empty() ||
-      (id != nullptr && !has_id) || !is_object_or_absent(config::find(*members, "params"))) {
+      (id != nullptr && !has_id) || !is_object_or_absent(json::find(*members, "params"))) {
     return error_response(has_id ? *id : Value(), invalid);
   }
   if (id == nullptr) return {};
@@ -177,7 +177,7 @@ Result<Value> read_message(net::Exchange& exchange) {
   std::string piece(std::size_t{16} << 10U, '\0');
   while (text.size() <= kMessageBytesMax) {
     BRAID_ASSIGN(const std::size_t size, exchange.read(piece.data(), piece.size()));
-    if (size == 0) return config::parse_json(text);
+    if (size == 0) return json::parse(text);
     text.append(piece, 0, size);
   }
   return message_too_large();
@@ -198,7 +198,7 @@ Status handle_message(server::Call& call) {
                                                   : answer_message(call, *message);
   if (answer.is_null()) return call.exchange().send(202, {}, "");
   const bool is_unanswerable =
-      answer.is<Value::Object>() && config::find(*answer.as<Value::Object>(), "id") == nullptr;
+      answer.is<Value::Object>() && json::find(*answer.as<Value::Object>(), "id") == nullptr;
   return call.reply(answer, is_unanswerable ? 400 : 200);
 }
 

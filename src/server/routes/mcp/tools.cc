@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/util/hash.h"
-#include "server/config/document.h"
+#include "formats/json/json.h"
 #include "server/pipeline/fields.h"
 #include "server/pipeline/openapi.h"
 #include "server/routes/cluster_routes.h"
@@ -17,8 +17,8 @@
 namespace braid::api::mcp {
 namespace {
 
-using config::member;
-using config::object;
+using json::member;
+using json::object;
 using server::Field;
 
 constexpr std::size_t kReadResultBytesMax = std::size_t{96} << 10U;
@@ -100,7 +100,7 @@ Value describe_stored(const std::string& name, const cluster::StoredQuery& query
 }
 
 Value tool_result(const Value::Object& body, bool is_error) {
-  const Value text = object({{"type", "text"}, {"text", config::to_json(body)}});
+  const Value text = object({{"type", "text"}, {"text", json::to_text(body)}});
   return object(
       {{"content", Value::List(1, text)}, {"structuredContent", body}, {"isError", is_error}});
 }
@@ -231,7 +231,7 @@ Value Tools::dispatch(std::string route, const Value::Object& arguments, bool wr
     }
   }
   const server::InnerResponse response = call_.dispatch(std::move(request));
-  const auto parsed = config::parse_json(response.body);
+  const auto parsed = json::parse(response.body);
   const Value::Object body = parsed && parsed->is<Value::Object>()
                                  ? *parsed->as<Value::Object>()
                                  : object({{"text", response.body}});
@@ -248,11 +248,11 @@ Value Tools::run_built_in(const BuiltInTool& tool, const server::Route& route,
                           Value::Object arguments) {
   if (takes_graph(route)) {
     const auto named = member<std::string>(arguments, "graph");
-    if (config::find(arguments, "graph") == nullptr) {
+    if (json::find(arguments, "graph") == nullptr) {
       if (default_graph_.empty())
         return tool_failure(400, "bad_request",
                             "the argument `graph` is required; the tool `graphs` lists them");
-      config::set(arguments, "graph", default_graph_);
+      json::set(arguments, "graph", default_graph_);
     } else if (call_.field("graph") != nullptr) {
       const auto found = call_.cluster().find(call_.identity().tenant, named);
       if (!found || (*found)->name != default_graph_)
@@ -261,9 +261,9 @@ Value Tools::run_built_in(const BuiltInTool& tool, const server::Route& route,
     }
   }
   const bool writes = tool.effect != Effect::kReads;
-  if (runs_statements(tool) && config::find(arguments, "query") == nullptr &&
-      config::find(arguments, "name") != nullptr) {
-    config::set(arguments, "expect_mutation", writes);
+  if (runs_statements(tool) && json::find(arguments, "query") == nullptr &&
+      json::find(arguments, "name") != nullptr) {
+    json::set(arguments, "expect_mutation", writes);
     return dispatch("queries_invoke", arguments, writes);
   }
   if (tool.name != "graphs") return dispatch(route.name, arguments, writes);
@@ -288,7 +288,7 @@ Value Tools::run_stored(const StoredTool& tool, const Value::Object& arguments) 
     target.names.push_back(name);
     target.values.push_back(arguments.values[i]);
   }
-  config::set(fields, "params", std::move(parameters));
+  json::set(fields, "params", std::move(parameters));
   return dispatch("queries_invoke", fields, query.is_mutation);
 }
 

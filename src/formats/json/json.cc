@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "formats/json/json.h"
+
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
@@ -13,9 +15,8 @@
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
 #include "formats/input/json_text.h"
-#include "server/config/document.h"
 
-namespace braid::config {
+namespace braid::json {
 namespace {
 
 using load::JsonCursor;
@@ -174,11 +175,11 @@ Result<Value> Reader::number(const JsonToken& token) const {
 
 }  // namespace
 
-Result<Value> parse_json(std::string_view text) { return Reader(text, false).run(); }
+Result<Value> parse(std::string_view text) { return Reader(text, false).run(); }
 
-Result<Value> parse_json_parameters(std::string_view text) { return Reader(text, true).run(); }
+Result<Value> parse_parameters(std::string_view text) { return Reader(text, true).run(); }
 
-std::string to_json(const Value& value) {
+std::string to_text(const Value& value) {
   std::string out;
   columnar::append_json(out, value);
   return out;
@@ -212,4 +213,4 @@ const Value* find(const Value::Object& members, std::string_view name) {
   return nullptr;
 }
 
-}  // namespace braid::config
+}  // namespace braid::json

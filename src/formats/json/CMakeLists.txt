@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+braid_layer(json DEPS util value input LIBS fmt::fmt)

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// JSON documents as values, and access to the members of objects.
+// Layer: json. Threads: pure; any thread.
+#pragma once
+
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "braid/result.h"
+#include "braid/value.h"
+
+namespace braid::json {
+
+/// `parse_error` with a span, also for a duplicate key; `resource_limit` beyond 256 levels.
+Result<Value> parse(std::string_view text);
+/// Query parameters: an object, or null for `null` or a blank text.
+Result<Value> parse_parameters(std::string_view text);
+/// One line, without a line end.
+std::string to_text(const Value& value);
+
+Value::Object object(std::initializer_list<std::pair<std::string_view, Value>> members);
+/// Replaces or appends.
+void set(Value::Object& members, std::string_view name, Value value);
+/// Null if there is no such member, or if its value is null.
+const Value* find(const Value::Object& members, std::string_view name);
+
+/// The member if it is a T; otherwise an empty T.
+template <class T>
+const T& member(const Value::Object& members, std::string_view name) {
+  static const T kEmpty{};
+  const Value* value = find(members, name);
+  return value != nullptr && value->is<T>() ? *value->as<T>() : kEmpty;
+}
+
+}  // namespace braid::json
