@@ -152,9 +152,9 @@ Status SharedLog::check_head() {
   const EntryHeader last = head();
   BRAID_ASSIGN(const bool is_there, holds_entry(*parts_.stores.log, last));
   if (is_there) return Unit{};
-  if (head().slot != last.slot) return check_head();  // this writer may have truncated it
-  BRAID_TRY(check_no_successor());                    // which may have truncated the log
-  return end_if_lost(lost_entry(last.slot));
+  if (last.slot.position < first().value) return check_head();  // this writer has truncated it
+  BRAID_TRY(check_no_successor());                              // which may have truncated the log
+  return end_if_lost(lost_entry(last.slot), last.slot);
 }
 
 Result<bool> SharedLog::resolve() {
@@ -165,7 +165,7 @@ Result<bool> SharedLog::resolve() {
   BRAID_ASSIGN(const bool has_last, holds_entry(store, last));
   // Read last: if it shows no truncation, there was none when the other two were read.
   const auto latest = read_head_after(store, last);
-  if (!latest) return end_if_lost(latest.error());
+  if (!latest) return end_if_lost(latest.error(), last.slot);
   if (latest->lease.session != own_->session) {
     const Error fenced = depose(latest->lease);
     if (std::ranges::count(latest->takeovers, slot) > 0) return false;
@@ -173,12 +173,12 @@ Result<bool> SharedLog::resolve() {
     if (latest->first.value > slot.position) return fenced;
   }
   if (!has_last && last.slot.position >= latest->first.value) {
+    const Error lost = end_if_lost(lost_entry(last.slot), last.slot);
     // This writer's entry must not hide the end of the log from the next one.
     if (!store.checks_predecessor() && latest->slot == slot &&
-        latest->lease.session == own_->session &&
-        !parts_.stores.objects->remove(store::key_of_slot(slot)) && parts_.on_gap)
-      parts_.on_gap(last.slot);
-    return end_if_lost(lost_entry(last.slot));
+        latest->lease.session == own_->session)
+      std::ignore = parts_.stores.objects->remove(store::key_of_slot(slot));
+    return lost;
   }
   if (!bytes) return Error(ErrorCode::unavailable, "the log entry is no longer in the back end");
   BRAID_ASSIGN(EntryHeader header, decode_entry_header(slot, *bytes));
@@ -200,11 +200,15 @@ Result<bool> SharedLog::send(EntryHeader header, std::string_view bytes, bool is
     BRAID_TRY(check_head());
     return end_if_lost(
         Error(ErrorCode::corrupt, "the back end has lost files that this writer has just stored")
-            .with("remedy", "open the graph again, and repeat the write"));
+            .with("remedy", "open the graph again, and repeat the write"),
+        header.slot);
   }
   const std::int64_t end_ns = parts_.env.clock.steady_ns();
-  if (!store.checks_predecessor())
-    is_doubtful = is_doubtful || requests.has_retried() || end_ns - start_ns >= kSlowAppendNs;
+  if (!store.checks_predecessor()) {
+    const env::Lock lock(mutex_);
+    is_doubtful = is_doubtful || requests.has_retried() || end_ns - start_ns >= kSlowAppendNs ||
+                  has_seen_loss();
+  }
   if (appended != store::Appended::kWritten || is_doubtful || end_ns >= valid_until_ns_)
     return resolve();
   advance(std::move(header), bytes);
@@ -233,9 +237,10 @@ log::AppendResult SharedLog::put(EntryHeader header, std::span<const log::Record
   }
   const Result<bool> is_written = send(std::move(header), bytes, false);
   const env::Lock lock(mutex_);
-  if (is_written && *is_written) return log::done(head_.tail());
-  if (is_written) return {log::AppendOutcome::kLost, ended_, {}, 0};
-  doubt_ = is_written.error();
+  if (is_written && !*is_written) return {log::AppendOutcome::kLost, ended_, {}, 0};
+  // Another thread may have noticed a loss while the entry was on its way.
+  if (is_written && !has_seen_loss()) return log::done(head_.tail());
+  doubt_ = is_written ? ended_ : is_written.error();
   settled_.notify_all();
   return log::unknown(log::outcome_unknown_error(*doubt_));
 }
@@ -261,7 +266,7 @@ Status SharedLog::settle() {
   {
     const env::Lock lock(mutex_);
     if (!doubt_) return Unit{};
-    if (ended_ && is_loss(*ended_)) return *ended_;
+    if (has_seen_loss()) return *ended_;
   }
   EntryHeader marker = next_header();
   const std::string bytes = encode_entry(marker);
@@ -394,9 +399,10 @@ Error SharedLog::depose(const Lease& successor) {
 }
 
 Status SharedLog::check_no_successor() {
-  const auto latest = read_head_after(*parts_.stores.log, head());
+  const EntryHeader last = head();
+  const auto latest = read_head_after(*parts_.stores.log, last);
   if (latest && latest->lease.session != own_->session) return depose(latest->lease);
-  return latest ? Status(Unit{}) : end_if_lost(latest.error());
+  return latest ? Status(Unit{}) : end_if_lost(latest.error(), last.slot);
 }
 
 // This writer's own appends would hide that the entries before them have gone.
@@ -406,18 +412,30 @@ Status SharedLog::check_nothing_lost() {
   BRAID_ASSIGN(const bool is_there, parts_.stores.log->contains(checked_));
   if (!is_there && checked_.position >= first().value) {
     BRAID_TRY(check_no_successor());  // which may have truncated the log
-    if (parts_.on_gap) parts_.on_gap(checked_);
-    return end_if_lost(damaged_entry(checked_, "was lost by the back end"));
+    return end_if_lost(damaged_entry(checked_, "was lost by the back end"), checked_);
   }
   checked_ = now;
   return Unit{};
 }
 
-Error SharedLog::end_if_lost(const Error& error) {
-  const env::Lock lock(mutex_);
-  // Further entries would follow a gap.
-  if (is_loss(error)) ended_ = error;
-  settled_.notify_all();
+bool SharedLog::has_seen_loss() const { return ended_ && is_loss(*ended_); }
+
+// Further entries would follow a gap, also those of the next writer.
+Error SharedLog::end_if_lost(const Error& error, store::Slot slot) {
+  if (!is_loss(error)) return error;
+  {
+    const env::Lock lock(mutex_);
+    const bool is_known = has_seen_loss();
+    ended_ = error;
+    settled_.notify_all();
+    if (is_known) return error;
+  }
+  // A removed graph gets no note.
+  if (!own_ || error.code() != ErrorCode::corrupt || parts_.stores.log->checks_predecessor())
+    return error;
+  const std::string note = loss_note(*own_, slot);
+  if (parts_.on_loss) parts_.on_loss(note);
+  std::ignore = parts_.stores.objects->put(loss_key(own_->epoch), note);
   return error;
 }
 

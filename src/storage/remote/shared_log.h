@@ -26,8 +26,8 @@ class SharedLog final : public log::CommitLog {
     bool uses_store_clock = true;
     /// Called by truncate_below() with the new first position.
     std::function<Status(Position)> on_truncated = {};
-    /// Called with a slot that the back end has lost, and that later entries follow.
-    std::function<void(store::Slot)> on_gap = {};
+    /// Called with a loss_note() before it is sent to the back end.
+    std::function<void(std::string_view)> on_loss = {};
   };
 
   /// A follower.
@@ -87,7 +87,9 @@ class SharedLog final : public log::CommitLog {
   Error depose(const Lease& successor);
   Status check_no_successor();
   Status check_nothing_lost();
-  Error end_if_lost(const Error& error);
+  /// `error` comes from looking for this writer's entry in `slot`.
+  Error end_if_lost(const Error& error, store::Slot slot);
+  bool has_seen_loss() const BRAID_REQUIRES(mutex_);
   Status renew();
   env::NextStep renewal_step();
   void wake_sweeper();

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "base/env/real.h"
-#include "base/util/coding.h"
 #include "storage/remote/shared_checkpoints.h"
 #include "storage/remote/shared_reader_leases.h"
 
@@ -16,7 +15,7 @@ namespace {
 
 /// The log mirror gets a quarter of the cache.
 constexpr std::uint64_t kMirrorShare = 4;
-/// In a cache directory: the slot of an entry that the back end has lost in the middle of the log.
+/// In a cache directory: a copy of the last loss_note(), which the back end may have refused.
 constexpr std::string_view kGapName = "GAP";
 
 Status check_owner(store::ObjectStore& objects, const EntryHeader& head) {
@@ -35,18 +34,6 @@ Status check_beginning(store::LogStore& log, const EntryHeader& head) {
   BRAID_ASSIGN(const EntryHeader latest, read_head_after(log, head));
   if (latest.first > head.first) return Unit{};  // truncated meanwhile
   return damaged_entry({head.first.value, 0}, "was lost by the back end");
-}
-
-/// A writer with a warm cache does not read the log, and would go on after the gap.
-Status check_no_gap(env::FileSystem& files, const CacheDirectory& cache, store::LogStore& log,
-                    const EntryHeader& head) {
-  const auto bytes = env::read_file(files, env::join(cache.path, kGapName), 64);
-  if (!bytes) return Unit{};
-  base::ByteReader in(*bytes);
-  const store::Slot slot{in.u64(), in.u32()};
-  if (in.failed() || slot.position < head.first.value || slot > head.slot) return Unit{};
-  BRAID_ASSIGN(const bool is_there, log.contains(slot));
-  return is_there ? Status(Unit{}) : damaged_entry(slot, "was lost by the back end");
 }
 
 /// The cache may hold the only copy of commits that a failover or a restore has lost.
@@ -122,7 +109,8 @@ Result<std::shared_ptr<Storage>> Storage::open(const env::Env& env, std::string_
     return self;
   }
   BRAID_TRY(check_beginning(*stores.log, *head));
-  BRAID_TRY(check_no_gap(env.files, self->cache_, *stores.log, *head));
+  if (const auto note = env::read_file(env.files, env::join(self->cache_.path, kGapName), 64))
+    BRAID_TRY(check_no_gap(*stores.log, *head, *note));
   // A separate object store gets conditional writes only while the graph is created.
   if (!stores.log->checks_predecessor())
     BRAID_TRY(store::recheck_conditional_writes(*stores.objects));
@@ -141,17 +129,14 @@ SharedLog::Parts Storage::log_parts() {
   const auto remove_copies = [this](Position first) {
     return remove_checkpoints_before(*objects_, first);
   };
-  const auto note_gap = [this](store::Slot slot) {
-    base::ByteWriter out;
-    out.u64(slot.position);
-    out.u32(slot.step);
-    std::ignore = env::replace_file(env_.files, env::join(cache_.path, kGapName), out.view());
+  const auto keep_note = [this](std::string_view note) {
+    std::ignore = env::replace_file(env_.files, env::join(cache_.path, kGapName), note);
   };
   return {.env = env_,
           .stores = stores_,
           .mirror = *mirror_,
           .on_truncated = remove_copies,
-          .on_gap = note_gap};
+          .on_loss = keep_note};
 }
 
 void Storage::start_writer(const HeldLease& lease) {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/env/mutex.h"
+#include "base/util/coding.h"
 
 namespace braid::shared {
 namespace {
@@ -70,6 +71,11 @@ void remove_keys_before(store::ObjectStore& objects, Epoch epoch) {
 Result<std::optional<HeldLease>> try_take(const env::Env& env, const store::Stores& stores,
                                           const EntryHeader& head, const Lease& lease,
                                           const std::string* expired) {
+  // A writer that has noticed a loss does not release its lease.
+  if (!head.lease.is_released && !stores.log->checks_predecessor()) {
+    BRAID_ASSIGN(const auto note, stores.objects->get(loss_key(head.lease.epoch)));
+    BRAID_TRY(check_no_gap(*stores.log, head, note.value_or("")));
+  }
   HeldLease held{head.next(), env.clock.steady_ns()};
   EntryHeader& marker = held.head;
   marker.lease = lease;
@@ -103,6 +109,27 @@ Result<std::optional<HeldLease>> try_take(const env::Env& env, const store::Stor
 std::string renewal_key(Epoch epoch) { return fmt::format("{}{:020}", kLeaseFolder, epoch.value); }
 
 std::string waiter_key(Epoch epoch) { return renewal_key(epoch) + ".wanted"; }
+
+std::string loss_key(Epoch epoch) { return renewal_key(epoch) + ".lost"; }
+
+std::string loss_note(const Lease& holder, store::Slot slot) {
+  base::ByteWriter out;
+  out.u64(slot.position);
+  out.u32(slot.step);
+  out.raw(holder.session.to_string());
+  return std::string(out.view());
+}
+
+Status check_no_gap(store::LogStore& store, const EntryHeader& head, std::string_view note) {
+  base::ByteReader in(note);
+  const store::Slot slot{in.u64(), in.u32()};
+  if (in.failed() || slot.position < head.first.value || slot > head.slot) return Unit{};
+  // After a lost end of the log, the entries of the next writer may pass over the slot. The notes
+  // of older versions name no session.
+  if (!loss_note(head.lease, slot).starts_with(note)) return Unit{};
+  BRAID_ASSIGN(const bool is_there, store.contains(slot));
+  return is_there ? Status(Unit{}) : damaged_entry(slot, "was lost by the back end");
+}
 
 Result<std::vector<store::Slot>> all_takeovers(store::LogStore& store, const EntryHeader& head) {
   std::vector<store::Slot> slots = head.takeovers;

@@ -25,7 +25,7 @@ struct HeldLease {
 };
 
 /// `lease` has the new holder's cache, period, name and address. `locked` {holder} after `wait_ms`,
-/// or as soon as a holder with an address proves to be alive.
+/// or as soon as a holder with an address proves to be alive. `corrupt` if it has left a gap.
 Result<HeldLease> take_lease(const env::Env& env, const store::Stores& stores, EntryHeader head,
                              const Lease& lease, std::uint32_t wait_ms);
 /// Appends a marker that names a new holder. False if another process was faster. Only the
@@ -40,9 +40,18 @@ Result<bool> has_expired(const env::Clock& clock, store::ObjectStore& objects,
 /// The slots of all takeovers of unreleased leases up to `head`, as far as their markers exist.
 Result<std::vector<store::Slot>> all_takeovers(store::LogStore& store, const EntryHeader& head);
 
+/// Says that the back end has lost the entry of `holder` in `slot`. That is a gap if a later entry
+/// of the holder exists, which it cannot always know: one may be on its way.
+std::string loss_note(const Lease& holder, store::Slot slot);
+/// `corrupt` if `head` follows the loss in `note`, which may be empty. A writer with a warm cache
+/// does not read the log, and would go on after the gap.
+Status check_no_gap(store::LogStore& store, const EntryHeader& head, std::string_view note);
+
 inline constexpr std::string_view kLeaseFolder = "lease/";
 std::string renewal_key(Epoch epoch);
 /// Exists once another writer has waited for the lease.
 std::string waiter_key(Epoch epoch);
+/// Holds a loss_note().
+std::string loss_key(Epoch epoch);
 
 }  // namespace braid::shared

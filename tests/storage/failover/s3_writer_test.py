@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """The writer of a graph in S3: its check of the store, its renewals, and versioned buckets."""
 
+import contextlib
+import itertools
 import pathlib
 import sys
 import unittest
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "server/routes"))
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "storage/remote"))
-from proxies import Proxy, S3Handler, s3_error
+from proxies import OrderedS3Handler, Proxy, S3Handler, s3_error
 from server_case import ServerCase
 from services import Minio
 
@@ -17,20 +19,28 @@ def insert(name):
 
 
 class BucketCase(ServerCase):
+    handler = S3Handler
+
     @classmethod
     def setUpClass(cls):
         cls.minio = cls.enterClassContext(Minio())
 
     def setUp(self):
         super().setUp()
-        self.proxy = self.enterContext(Proxy(self.minio, S3Handler))
+        self.proxy = self.enterContext(Proxy(self.minio, self.handler))
         self.proxy.handle_error = lambda *_: None  # a renewal abandons a slow attempt
         self.environment |= self.minio.env | {
             "AWS_ENDPOINT_URL": f"http://127.0.0.1:{self.proxy.port}",
-            "BRAID_CACHE_DIR": str(self.folder / "cache")}
+            "BRAID_CACHE_DIR": str(self.folder / "cache"), "BRAID_STORAGE_TIMEOUT_MS": "60000"}
         self.location = self.minio.url("g")
         self.name = f"g{self.folder.name}-1"
         self.create(rows=[])
+
+    @contextlib.contextmanager
+    def machine(self, name):
+        self.environment["BRAID_CACHE_DIR"] = str(self.folder / name)
+        yield
+        self.environment["BRAID_CACHE_DIR"] = str(self.folder / "cache")
 
     def serve_graph(self, lease_ms):
         self.environment["BRAID_LEASE_MS"] = str(lease_ms)
@@ -38,7 +48,7 @@ class BucketCase(ServerCase):
 
     def write(self, name):
         body = {"lang": "cypher", "query": insert(name)}
-        return self.request("POST", "/graphs/g/mutate", body).status
+        return self.request("POST", "/graphs/g/mutate", body, {"Idempotency-Key": name}).status
 
     def renewals(self):
         """Of the only lease. Its object holds their number."""
@@ -83,22 +93,54 @@ class Writer(BucketCase):
         self.proxy.take_fault = fail_over
         self.assertEqual(self.write("later"), 503)
         self.server.stop()
-        self.environment["BRAID_CACHE_DIR"] = str(self.folder / "other")
-        self.assertEqual(list(self.people()), ["old"])
+        with self.machine("other"):
+            self.assertEqual(list(self.people()), ["old"])
 
-    def test_writer_does_not_go_on_after_a_gap_that_it_has_seen(self):
-        self.serve_graph(3000)
+    def leave_gap(self):
+        """The entry at position 2 vanishes behind a later one, just as a renewal asks for it."""
+        self.serve_graph(600)
         self.assertEqual(self.write("old"), 200)
         newest = next(key for key in self.minio.keys(self.name) if key.startswith("log/"))
+        entry = self.minio.read(self.name, newest)
         count = self.renewals()
-        self.wait_until(lambda: self.renewals() > count + 1)
-        self.proxy.inject(f"GET /braid/{self.name}/{newest}",
-                          (200, self.minio.read(self.name, newest)))
-        self.minio.remove(self.name, newest)
+        self.wait_until(lambda: self.renewals() > count + 1)  # a whole renewal has seen the entry
+
+        def lose(request):
+            if request == f"GET /braid/{self.name}/{newest} HTTP/1.1 bytes=0-0":
+                self.minio.remove(self.name, newest)
+            return Proxy.take_fault(self.proxy, request)
+
+        self.proxy.take_fault = lose
         self.write("later")
         self.wait_until(lambda: self.events("demoted"))
         self.server.stop()
-        self.refused("corrupt", "mutate --lang cypher -e", insert("next"))
+        del self.proxy.take_fault
+        return newest, entry
+
+    def check_gap_is_refused(self):
+        entries = self.minio.log_entries(self.name)
+        error = self.refused("corrupt", "mutate --wait 100 --lang cypher -e", insert("next"))
+        self.assertEqual(int(error["details"]["position"]), 2)
+        self.assertEqual(self.minio.log_entries(self.name), entries)
+
+    def test_no_writer_goes_on_after_a_gap_that_one_has_seen(self):
+        key, entry = self.leave_gap()
+        self.check_gap_is_refused()
+        with self.machine("other"):
+            self.minio.write(self.name, key, entry)
+            self.assertEqual(sorted(self.people()), ["later", "old"])  # fills its cache
+            self.minio.remove(self.name, key)
+            self.check_gap_is_refused()
+        self.minio.write(self.name, key, entry)
+        self.braid("mutate --lang cypher -e", insert("next"))
+        self.verify()
+
+    def test_writer_does_not_go_on_after_a_gap_that_the_store_refuses_to_note(self):
+        self.proxy.inject(f"PUT /braid/{self.name}/lease/{2:020}.lost",
+                          *[s3_error(403, "AccessDenied")] * 100)
+        self.leave_gap()
+        self.assertEqual([key for key in self.minio.keys(self.name) if key.endswith(".lost")], [])
+        self.check_gap_is_refused()
 
     def test_scheme_in_capitals_is_not_a_directory(self):
         self.graph = self.graph.replace("s3://", "S3://")
@@ -108,6 +150,8 @@ class Writer(BucketCase):
 
 
 class VersionedBucket(BucketCase):
+    handler = OrderedS3Handler  # an abandoned renewal would add a version after the last deletion
+
     def setUp(self):
         self.minio.set_versioning("Enabled")
         super().setUp()
@@ -137,10 +181,19 @@ class VersionedBucket(BucketCase):
         self.assertEqual(self.minio.versions(self.name, "readers/"), [])
 
     def test_versions_of_a_killed_writer_and_its_reader_are_deleted(self):
+        renewals = itertools.count()
+
+        def keep_alive(request):
+            """However late the writer renews, the reader does not see its lease expire."""
+            is_lease = request.startswith(f"GET /braid/{self.name}/lease/")
+            return (200, b"%d" % next(renewals)) if is_lease else None
+
+        self.proxy.take_fault = keep_alive
         writer = self.serve_graph(600)
         self.serve_graph(600)
         self.wait_until(lambda: self.write("a") == 200)
         writer.kill()
+        del self.proxy.take_fault
         self.wait_until(lambda: self.events("promoted"))
         self.server.stop()
         self.assertEqual(self.versions(), ["probe/writer"])

@@ -35,7 +35,10 @@ class UnreliableLogStore final : public store::LogStore {
     for (const auto& entry : std::exchange(delayed_, {}))
       EXPECT_GOOD(real_->put_if_absent(entry.slot, entry.bytes));
   }
-  Result<std::optional<std::string>> get(store::Slot slot) override { return real_->get(slot); }
+  Result<std::optional<std::string>> get(store::Slot slot) override {
+    if (const auto event = std::exchange(before_read, nullptr)) event();
+    return real_->get(slot);
+  }
   Result<bool> contains(store::Slot slot) override { return real_->contains(slot); }
   Result<std::optional<store::Slot>> last_up_to(store::Slot slot) override {
     return real_->last_up_to(slot);
@@ -50,6 +53,7 @@ class UnreliableLogStore final : public store::LogStore {
   Fault fault = Fault::kNone;
   /// What happens while the next write is on its way.
   std::function<void()> before_write;
+  std::function<void()> before_read;
 
  private:
   const std::shared_ptr<LogStore> real_;
@@ -81,6 +85,12 @@ class SharedLogTest : public testing::Test {
 
   void lose(store::Slot slot) {
     EXPECT_GOOD(place_.stores.objects->remove(store::key_of_slot(slot)));
+  }
+  void expect_no_takeover() {
+    const shared::EntryHeader head = **shared::read_head(*network_);
+    const auto held = shared::take_lease(machine_.env, place_.stores, head, head.lease, 0);
+    ASSERT_FALSE(held);
+    EXPECT_EQ(held.error().code(), ErrorCode::corrupt);
   }
   /// Leaves only the record "kept" in the log.
   void take_over_and_truncate(int takeovers) {
@@ -147,6 +157,18 @@ TEST_F(SharedLogTest, TruncatedOutcomeBehindAKeptMarkerStaysUnknown) {
   EXPECT_FALSE(log_->recover());
 }
 
+TEST_F(SharedLogTest, OnlyAWriteAfterAPauseReadsItsPredecessor) {
+  ASSERT_EQ(write(*log_, "a"), AppendOutcome::kDone);
+  bool has_read = false;
+  network_->before_read = [&] { has_read = true; };
+  machine_.clock.advance_ms(9);
+  ASSERT_EQ(write(*log_, "b"), AppendOutcome::kDone);
+  EXPECT_FALSE(has_read);
+  machine_.clock.advance_ms(10);
+  ASSERT_EQ(write(*log_, "c"), AppendOutcome::kDone);
+  EXPECT_TRUE(has_read);
+}
+
 TEST_F(SharedLogTest, NothingIsAppendedAfterALostEntry) {
   ASSERT_EQ(write(*log_, "a"), AppendOutcome::kDone);
   ASSERT_EQ(write(*log_, "lost"), AppendOutcome::kDone);
@@ -175,6 +197,66 @@ TEST_F(SharedLogTest, LateWriteAfterALostEntryIsWithdrawn) {
   EXPECT_EQ(write(*log_, "after"), AppendOutcome::kUnknown);
   EXPECT_EQ(log_->recover().error().code(), ErrorCode::corrupt);
   EXPECT_EQ(stored(), (std::vector<std::string>{"a"}));
+}
+
+TEST_F(SharedLogTest, WriteOnItsWayWhenALossIsNoticedIsWithdrawn) {
+  ASSERT_EQ(write(*log_, "a"), AppendOutcome::kDone);
+  ASSERT_EQ(write(*log_, "lost"), AppendOutcome::kDone);
+  network_->before_write = [this] {
+    lose({2, 0});
+    EXPECT_FALSE(log_->seal());  // looks at the end of the log, as a renewal does
+  };
+  EXPECT_EQ(write(*log_, "after"), AppendOutcome::kUnknown);
+  EXPECT_EQ(stored(), (std::vector<std::string>{"a"}));
+}
+
+TEST_F(SharedLogTest, WriteOnItsWayWhenAnEarlierGapIsNoticedIsNotAcknowledged) {
+  ASSERT_EQ(write(*log_, "lost"), AppendOutcome::kDone);
+  machine_.clock.advance_ms(SharedLogPlace::kPeriodMs);
+  ASSERT_EQ(write(*log_, "a"), AppendOutcome::kDone);  // renews first
+  network_->before_write = [this] {
+    lose({1, 1});
+    machine_.clock.advance_ms(SharedLogPlace::kPeriodMs);
+    EXPECT_FALSE(log_->check_lease());
+  };
+  EXPECT_EQ(write(*log_, "after"), AppendOutcome::kUnknown);
+  expect_no_takeover();
+}
+
+TEST_F(SharedLogTest, WriteThatArrivesAfterALossWasNoticedIsNotContinued) {
+  ASSERT_EQ(write(*log_, "lost"), AppendOutcome::kDone);
+  ASSERT_EQ(write(*log_, "after", Fault::kDelayed), AppendOutcome::kUnknown);
+  lose({1, 1});
+  EXPECT_FALSE(log_->recover());
+  network_->deliver();
+  expect_no_takeover();
+}
+
+TEST_F(SharedLogTest, LossIsNoticedAlthoughAWriteOvertakesTheCheck) {
+  ASSERT_EQ(write(*log_, "lost"), AppendOutcome::kDone);
+  network_->before_read = [this] {
+    EXPECT_EQ(write(*log_, "after"), AppendOutcome::kDone);
+    lose({1, 1});
+  };
+  EXPECT_FALSE(log_->check_head());
+  EXPECT_EQ(write(*log_, "next"), AppendOutcome::kRefused);
+  expect_no_takeover();
+}
+
+TEST_F(SharedLogTest, LostSlotThatTheNextWriterPassesOverIsNoGap) {
+  ASSERT_GOOD(log_->close());
+  log_ = place_.take_over();
+  ASSERT_EQ(write(*log_, "lost"), AppendOutcome::kDone);
+  ASSERT_EQ(write(*log_, "lost too"), AppendOutcome::kDone);
+  for (const store::Slot slot : {store::Slot{1, 2}, {1, 3}, {2, 0}}) lose(slot);
+  EXPECT_FALSE(log_->check_head());
+  const auto next = place_.take_over();  // with the same epoch
+  ASSERT_EQ(
+      append(*next, {make_draft(machine_.random, "a"), make_draft(machine_.random, "b")}).outcome,
+      AppendOutcome::kDone);
+  ASSERT_EQ(write(*next, "c"), AppendOutcome::kDone);
+  ASSERT_NE(place_.take_over(), nullptr);
+  EXPECT_EQ(stored(), (std::vector<std::string>{"a", "b", "c"}));
 }
 
 TEST_F(SharedLogTest, TruncatedOutcomeStaysUnknown) {

@@ -21,6 +21,7 @@ class Proxy(socketserver.ThreadingTCPServer):
         self.faults = []
         self.seen = []
         self.lock = threading.Lock()
+        self.write_lock = threading.Lock()
 
     def __enter__(self):
         threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
@@ -53,10 +54,12 @@ class S3Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
 
     def relay(self):
+        self.forward(self.rfile.read(int(self.headers.get("content-length", 0))))
+
+    def forward(self, body):
         minio = self.server.service
-        body = self.rfile.read(int(self.headers.get("content-length", 0)))
         self.server.seen.append((self.client_address, self.headers))
-        fault = self.server.take_fault(self.requestline)
+        fault = self.server.take_fault(f"{self.requestline} {self.headers.get('range', '')}")
         self.close_connection = fault in ("silence", "lose reply", "cut reply")
         if fault == "silence":
             self.rfile.read()
@@ -87,6 +90,16 @@ class S3Handler(http.server.BaseHTTPRequestHandler):
             self.send_header(name, value)
         self.end_headers()
         self.wfile.write(body)
+
+
+class OrderedS3Handler(S3Handler):
+    """A write that its client has given up never arrives after a later one."""
+
+    def forward(self, body):
+        with contextlib.nullcontext() if self.command == "GET" else self.server.write_lock:
+            self.close_connection = bool(select.select([self.connection], [], [], 0)[0])
+            if not self.close_connection:
+                super().forward(body)
 
 
 class TcpHandler(socketserver.BaseRequestHandler):
