@@ -230,8 +230,12 @@ class Forwarding(IdentityCase):
         self.assertIn("another graph", str(self.post("mutate", insert("a"), status=503)))
         self.assertEqual(reader.request("GET", self.path("commits")).json()["commits"], [])
         writer, reader = self.pair()
-        writer.stop()
-        self.serve("--advertise", reader.url)
+        reader.process.send_signal(signal.SIGSTOP)  # or its first poll may find the lease released
+        try:
+            writer.stop()
+            self.serve("--advertise", reader.url)
+        finally:
+            reader.process.send_signal(signal.SIGCONT)
         self.serve()
         self.assertIn("another writer", str(self.post("mutate", insert("a"), status=503)))
 

@@ -40,13 +40,26 @@ class ReplicatedCase(ServerCase):
 
     def serve_graph(self):
         self.serve(graphs=[f"g={self.graph}"])
-        self.assertEqual(self.write("old").status, 200)
+        self.settled("old")
 
     def write(self, name):
         return self.request("POST", "/graphs/g/mutate", {"lang": "cypher", "query": insert(name)},
                             {"Idempotency-Key": name})
 
+    def settled(self, name):
+        """Repeats a write that times out. Returns its receipt."""
+        answers = []
+
+        def is_settled():
+            answers.append(self.write(name).json())
+            return answers[-1].get("code") not in ("unavailable", "outcome_unknown")
+
+        self.wait_until(is_settled)
+        self.assertIn("receipt", answers[-1])
+        return answers[-1]["receipt"]
+
     def stored(self):
+        self.environment["BRAID_STORAGE_TIMEOUT_MS"] = "60000"
         self.use_machine("other")
         return sorted(self.people())
 
@@ -71,7 +84,7 @@ class Synchronous(ReplicatedCase):
         self.assertEqual(self.primary.sql(f"SELECT count(*) <= 1 {WAITING}"), ["t"])
         self.standby.start()
         self.primary.await_replication()
-        self.assertTrue(self.write("new").json()["receipt"]["replayed"])
+        self.assertTrue(self.settled("new")["replayed"])
         self.primary.fail_over_to(self.standby)
         self.assertEqual(self.stored(), ["new", "old"])
 

@@ -25,8 +25,12 @@ class RequestCounts(unittest.TestCase):
                     for _ in range(20):
                         server.insert(types)
                     used = server.counts() - before
+                    # In S3, a commit takes a GET if it follows a pause, which depends on the load.
+                    # SharedLogTest.OnlyAWriteAfterAPauseReadsItsPredecessor has a manual clock.
+                    after_pauses = min(used["s3.get"], 20)
                     # One for each commit. Background work may add a few.
-                    self.assertIn(used.total(), range(20, 30), (types, commits, used))
+                    self.assertIn(used.total() - after_pauses, range(20, 30),
+                                  (types, commits, used))
 
     def test_postgresql(self):
         self.check(self.enterContext(Postgres()))

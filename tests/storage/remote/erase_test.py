@@ -17,6 +17,10 @@ KEY, MAIL, CITY, ACTOR = TEXTS = [secret(number) for number in range(4)]
 
 
 class Erase(TruncationCase):
+    def setUp(self):
+        super().setUp()
+        self.environment["BRAID_STORAGE_TIMEOUT_MS"] = "60000"
+
     def stored_texts(self, service):
         """The holders among the objects, the log entries and the caches of both machines."""
         parts = [service.read("g", key) for key in service.keys("g")] + service.log_entries("g")

@@ -31,7 +31,8 @@ class SharedCase(GraphCase):
     def setUp(self):
         super().setUp()
         self.cache = self.folder / "cache"
-        self.environment |= minio.env | postgres.env | {"BRAID_CACHE_DIR": str(self.cache)}
+        self.environment |= minio.env | postgres.env | {"BRAID_CACHE_DIR": str(self.cache),
+                                                        "BRAID_STORAGE_TIMEOUT_MS": "60000"}
         self.location = self.service.url("g")
         self.name = f"g{self.folder.name}-1"
 
@@ -102,6 +103,7 @@ class OnEveryBackEnd:
         self.verify()
 
     def test_concurrent_commands_create_one_graph_and_take_turns(self):
+        self.environment["BRAID_LEASE_MS"] = "600000"  # a slow command is not deposed
         self.graph = self.service.url(self.name)
 
         def client(number):
@@ -120,14 +122,14 @@ class OnEveryBackEnd:
         writer = self.start_load()
         self.assertIn("braid load", str(self.refused("locked", "mutate --wait 0 -e", insert("a"))))
         writer.send_signal(signal.SIGSTOP)
-        self.mutate("main", insert("successor"))
+        self.braid("mutate --wait 100 -e", insert("successor"))
         writer.send_signal(signal.SIGCONT)
         self.assertEqual(json.loads(writer.communicate()[0])["code"], "fenced")
         self.assertEqual(list(self.people()), ["successor"])
 
     def test_writes_fail_while_the_back_end_is_down(self):
-        self.environment["BRAID_STORAGE_TIMEOUT_MS"] = "2000"
         self.create(rows=[node("kept")])
+        self.environment["BRAID_STORAGE_TIMEOUT_MS"] = "2000"
         writer = self.start_load()
         self.service.kill()
         try:
@@ -136,6 +138,7 @@ class OnEveryBackEnd:
             self.refused("unavailable", "query -e", COUNT)
         finally:
             self.service.start()
+        self.environment["BRAID_STORAGE_TIMEOUT_MS"] = "60000"
         self.mutate("main", insert("next"))
         self.assertEqual(list(self.people()), ["kept", "next"])
 

@@ -58,6 +58,8 @@ Result<Words> reply(const Result<T>& result) {
 }
 
 Result<Words> call(Stores& stores, const Words& in) {
+  // A repeated request changes counts and results, so a slow machine must not cause one.
+  const RequestScope attempts(setting("REPEAT_SILENT_REQUESTS").empty() ? UINT32_MAX : 0);
   const env::Env& env = env::real_env();
   const std::string& name = in[0];
   if (name == "connect") {

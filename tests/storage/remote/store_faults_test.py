@@ -70,7 +70,7 @@ class S3Faults(StoreCase):
         self.fails("unavailable", self.connect(**IMPATIENT), "size", "a")
 
     def test_silent_request_is_repeated_on_a_new_connection(self):
-        store = self.proxied(BRAID_STORAGE_TIMEOUT_MS="3600000")
+        store = self.proxied(BRAID_STORAGE_TIMEOUT_MS="3600000", REPEAT_SILENT_REQUESTS="1")
         store.parallel([("put", f"k{i}", "content") for i in range(8)])  # leaves idle connections
         for fault, call, result in [("silence", ("append", "1.0", "x"), ["true"]),
                                     ("silence", ("list", "", "k6", 1), ["k7", "7"]),
@@ -81,8 +81,8 @@ class S3Faults(StoreCase):
             self.assertNotIn(last, earlier)
 
     def test_slow_store_gets_the_whole_timeout(self):
-        store = self.proxied(create=False)
-        self.proxy.inject("PUT", *[2.5] * 4)
+        store = self.proxied(create=False, REPEAT_SILENT_REQUESTS="1")
+        self.proxy.inject("PUT", "silence", "silence", 2.5, 2.5)
         store("put", "a", "x")  # two attempts are given up
         store("put", "b", "x")
         self.assertEqual(store("count", "s3.put"), ["4"])

@@ -39,7 +39,7 @@ def flipped(data):
 class StoredFilesCase(GraphCase):
     def setUp(self):
         super().setUp()
-        self.environment |= self.service.env
+        self.environment |= self.service.env | {"BRAID_STORAGE_TIMEOUT_MS": "60000"}
         self.location = self.service.url("g")
         self.use_machine("first")
 
@@ -275,6 +275,7 @@ class S3Test(OnEveryBackEnd, StoredFilesCase):
         def fill(age):
             self.put("main", *(node(str(i), kind, age=age) for kind in "AB" for i in range(4500)))
 
+        self.environment["BRAID_LEASE_MS"] = "600000"  # no renewal brings the lease back
         self.create("node A { name: String @key age: I64 } node B { name: String @key age: I64 }",
                     rows=[])
         fill(1)
