@@ -74,8 +74,9 @@ foreach(layer IN ITEMS
     txn/commit txn/recovery txn/history txn/projection txn/write txn/domain txn/merge txn/maintenance
     query/datum query/plan query/runtime query/algorithms
     query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql
-    engine
-    server/config server/http server/identity server/policy server/cluster server/pipeline server/routes
+    engine engine/api
+    server/config server/http server/identity server/policy server/cluster server/pipeline server/omnigraph
+    server/routes
     clients/cli clients/capi clients/ros2)
   add_subdirectory(src/${layer} ${layer_exclusion})
 endforeach()

@@ -5,8 +5,8 @@
 
 #include "blocking.h"
 #include "clients/cli/statement.h"
+#include "engine/api/typed_json.h"
 #include "formats/json/json.h"
-#include "server/routes/typed_json.h"
 #include "values.h"
 
 namespace braid::python {

@@ -6,10 +6,10 @@
 #include <string_view>
 
 #include "base/util/assert.h"
+#include "engine/api/domain_operations.h"
+#include "engine/api/header_values.h"
+#include "engine/api/sparql_messages.h"
 #include "formats/json/json.h"
-#include "server/routes/domain_operations.h"
-#include "server/routes/header_values.h"
-#include "server/routes/sparql_messages.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace api = braid::api;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Typed rows that can be read are written in a form that reads back unchanged.
-#include "server/routes/typed_json.h"
+#include "engine/api/typed_json.h"
 
 #include <cstddef>
 #include <cstdint>

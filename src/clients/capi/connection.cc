@@ -12,11 +12,11 @@
 #include "braid/storage.h"
 #include "clients/capi/column_query.h"
 #include "clients/cli/embedding_environment.h"
+#include "engine/api/domain_operations.h"
 #include "engine/core/guarded.h"
 #include "engine/data/work_branch.h"
 #include "engine/statements/front_end.h"
 #include "formats/json/json.h"
-#include "server/routes/domain_operations.h"
 #include "txn/domain/work/work_requests.h"
 
 namespace braid::capi {

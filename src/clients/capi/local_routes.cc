@@ -71,7 +71,7 @@ class LocalExchange final : public net::Exchange {
   RouteResponse response_;
 };
 
-server::Routes graph_routes() {
+server::Routes local_routes() {
   server::Routes routes = api::all_routes();
   for (server::Route& route : cli::command_routes()) routes.push_back(std::move(route));
   std::erase_if(routes, [](const server::Route& route) {
@@ -85,7 +85,7 @@ class PipelineRoutes final : public LocalRoutes {
   PipelineRoutes(const Graph& graph, const std::string& location)
       : cluster_(cluster::Cluster::borrowing(
             {identity::Identity().tenant, kLocalGraph, location, graph})),
-        pipeline_(*cluster_, graph_routes()) {}
+        pipeline_(*cluster_, local_routes()) {}
 
   Result<RouteResponse> call(RouteRequest request, const MutateOptions& options,
                              const std::string& snapshot) override {
@@ -94,7 +94,7 @@ class PipelineRoutes final : public LocalRoutes {
     if (route == pipeline_.routes().end())
       return Error(ErrorCode::not_found, "there is no such route").with("route", request.path);
     const auto set_default = [&](const char* name, const std::string& value) {
-      if (server::find_field(route->request, name) == nullptr) return false;
+      if (api::find_field(route->request, name) == nullptr) return false;
       if (json::find(request.fields, name) == nullptr) json::set(request.fields, name, value);
       return true;
     };
@@ -120,8 +120,6 @@ std::unique_ptr<LocalRoutes> LocalRoutes::of(const Graph& graph, const std::stri
   return std::make_unique<PipelineRoutes>(graph, location);
 }
 
-std::string error_json(const Error& error) {
-  return json::to_text(server::error_response(error, false).body);
-}
+std::string error_json(const Error& error) { return json::to_text(api::error_object(error)); }
 
 }  // namespace braid::capi

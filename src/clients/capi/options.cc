@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
-#include "server/http/text.h"
 
 namespace braid::capi {
 namespace {

@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "base/env/real.h"
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "formats/json/json.h"
-#include "server/http/text.h"
 
 namespace braid::cluster {
 namespace {

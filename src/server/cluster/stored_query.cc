@@ -7,12 +7,12 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/line_ends.h"
 #include "engine/statements/compiled_query.h"
 #include "formats/json/json.h"
 #include "query/lang/gq/syntax_parser.h"
 #include "server/cluster/declaration.h"
-#include "server/http/text.h"
 #include "storage/schema/catalog.h"
 
 namespace braid::cluster {

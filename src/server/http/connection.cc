@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/env/real.h"
-#include "server/http/status.h"
+#include "base/util/http_status.h"
 
 namespace braid::net {
 namespace {

@@ -12,9 +12,9 @@
 #include <fmt/format.h>
 
 #include "base/env/terminal.h"
+#include "base/util/ascii.h"
 #include "server/http/connection.h"
 #include "server/http/response_parser.h"
-#include "server/http/text.h"
 
 namespace braid::net {
 namespace {

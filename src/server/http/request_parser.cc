@@ -9,7 +9,7 @@
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/status.hpp>
 
-#include "server/http/status.h"
+#include "base/util/http_status.h"
 
 namespace braid::net {
 namespace {

@@ -17,7 +17,7 @@
 #include <fmt/format.h>
 
 #include "base/env/file_system.h"
-#include "server/http/text.h"
+#include "base/util/ascii.h"
 
 namespace braid::net {
 namespace {

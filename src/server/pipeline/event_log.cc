@@ -18,7 +18,7 @@ void append_member(std::string& line, std::string_view name, std::string_view te
   if (std::all_of(text.begin(), text.end(), is_plain)) {
     line.append("\"").append(text).append("\"");
   } else {
-    line += json::to_text(valid_utf8(std::string(text)));
+    line += json::to_text(api::valid_utf8(std::string(text)));
   }
 }
 

@@ -10,7 +10,7 @@
 
 #include "base/env/mutex.h"
 #include "server/identity/authenticator.h"
-#include "server/pipeline/route.h"
+#include "server/pipeline/call.h"
 
 namespace braid::server {
 

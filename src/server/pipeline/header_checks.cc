@@ -6,9 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
-#include "server/http/text.h"
-#include "server/pipeline/error_response.h"
 
 namespace braid::server {
 namespace {
@@ -71,20 +70,16 @@ Status check_host_and_origin(const net::Headers& headers,
 Status check_api_version(const net::Headers& headers) {
   const auto version = single_header(headers, kOmnigraphHeader);
   if (version && (version->empty() || *version == kOmnigraphVersion)) return Unit{};
-  return with_omnigraph_code(
-      header_error(kOmnigraphHeader, fmt::format("given once, as {}", kOmnigraphVersion)),
-      "api_contract_mismatch");
+  return header_error(kOmnigraphHeader, fmt::format("given once, as {}", kOmnigraphVersion));
 }
 
 Status check_asserted_actor(const net::Headers& headers, const std::string& actor) {
   for (const std::string_view name : {"omnigraph-if-actor", "braid-if-actor"}) {
     BRAID_ASSIGN(const std::string_view expected, single_header(headers, name));
     if (expected.empty() || expected == actor) continue;
-    return with_omnigraph_code(
-        Error(ErrorCode::precondition_failed, "the credentials belong to another actor")
-            .with("expected", std::string(expected))
-            .with("actual", actor),
-        "actor_mismatch");
+    return Error(ErrorCode::precondition_failed, kOtherActorMessage)
+        .with("expected", std::string(expected))
+        .with("actual", actor);
   }
   return Unit{};
 }

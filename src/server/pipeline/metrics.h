@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/env/mutex.h"
-#include "server/pipeline/route.h"
+#include "server/pipeline/call.h"
 
 namespace braid::server {
 

@@ -5,8 +5,8 @@
 #include <map>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "formats/json/json.h"
-#include "server/http/text.h"
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/fields.h"
 
@@ -147,7 +147,7 @@ Value::Object components() {
                                  {"name", "Signature"},
                                  {"description", "An HTTP message signature (RFC 9421)"}});
   return object({{"parameters", parameters},
-                 {"schemas", object({{"Error", object_schema(error_fields())}})},
+                 {"schemas", object({{"Error", object_schema(api::error_fields())}})},
                  {"responses", object({{"Error", error}})},
                  {"securitySchemes", object({{"bearer", bearer}, {"signature", signature}})}});
 }

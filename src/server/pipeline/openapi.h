@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "server/pipeline/route.h"
+#include "server/pipeline/call.h"
 
 namespace braid::server {
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "server/cluster/cluster.h"
-#include "server/pipeline/route.h"
+#include "server/pipeline/call.h"
 
 namespace braid::server {
 

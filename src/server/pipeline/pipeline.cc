@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/env/real.h"
+#include "base/util/ascii.h"
 #include "formats/json/json.h"
-#include "server/http/text.h"
 #include "server/pipeline/fields.h"
 #include "server/pipeline/memory_exchange.h"
 #include "server/pipeline/openapi.h"
@@ -18,10 +18,7 @@ namespace braid::server {
 Routes complete_routes(Routes table, Pipeline* pipeline) {
   Routes all = service_routes(pipeline);
   for (Route& route : table) {
-    for (const std::string_view name : placeholders_of(route)) {
-      if (find_field(route.request, name) == nullptr) route.request.push_back({std::string(name)});
-      for (Field& field : route.request) field.is_required |= field.name == name;
-    }
+    api::declare_placeholders(route);
     all.push_back(std::move(route));
   }
   return all;
@@ -42,13 +39,18 @@ Pipeline::Pipeline(cluster::Cluster& graphs, Routes table, PipelineOptions setti
                                                ? env::memory_bytes() / 2
                                                : options_.limits.memory_bytes_max)) {}
 
+std::unique_ptr<RouteCall> Pipeline::call_for(net::Exchange& exchange) {
+  auto adapted = options_.adapt == nullptr ? nullptr : options_.adapt(*this, exchange);
+  return adapted ? std::move(adapted) : std::make_unique<RouteCall>(*this, exchange);
+}
+
 void Pipeline::handle(net::Exchange& exchange) {
-  RouteCall call(*this, exchange);
-  call.conclude(call.run_http());
+  const auto call = call_for(exchange);
+  call->conclude(call->run_http());
 }
 
 void Pipeline::refuse(net::Exchange& exchange, const Error& error) {
-  RouteCall(*this, exchange).conclude(error);
+  call_for(exchange)->conclude(error);
 }
 
 InnerResponse Pipeline::dispatch(const identity::Identity& who, InnerRequest request,
@@ -68,6 +70,7 @@ InnerResponse Pipeline::dispatch(const identity::Identity& who, InnerRequest req
   RouteCall call(*this, exchange);
   call.conclude(call.run_inner(route, who, std::move(request.fields)));
   InnerResponse response = exchange.take_response();
+  response.value = call.take_value();
   response.may_have_written = call.may_have_written();
   response.needs_writer_of = call.needs_writer_of();
   return response;

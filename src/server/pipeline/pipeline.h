@@ -19,7 +19,9 @@
 
 namespace braid::server {
 
+class Pipeline;
 class PolicyWatch;
+class RouteCall;
 
 struct PipelineOptions {
   Limits limits = {};
@@ -35,6 +37,8 @@ struct PipelineOptions {
   /// These two may be null.
   const Retention::Totals* retention = nullptr;
   const PolicyWatch* policies = nullptr;
+  /// Makes the call for a request in another dialect of the API, and returns null for the others.
+  std::unique_ptr<RouteCall> (*adapt)(Pipeline& pipeline, net::Exchange& exchange) = nullptr;
 };
 
 class Pipeline {
@@ -63,6 +67,8 @@ class Pipeline {
   void record(const RequestRecord& request);
 
  private:
+  std::unique_ptr<RouteCall> call_for(net::Exchange& exchange);
+
   cluster::Cluster& cluster_;
   const PipelineOptions options_;
   const Routes routes_;

@@ -5,10 +5,11 @@
 #include <utility>
 
 #include "base/util/assert.h"
+#include "base/util/http_status.h"
+#include "engine/api/query_response.h"
 #include "engine/core/signed_write.h"
 #include "formats/json/json.h"
 #include "server/cluster/shared_graph.h"
-#include "server/http/status.h"
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/fields.h"
 #include "server/pipeline/header_checks.h"
@@ -36,13 +37,33 @@ Lane lane_of(const Route& route) {
   return route.admission == Route::Admission::kWrite ? Lane::kWrite : Lane::kStream;
 }
 
+/// The if-graph-commit routes need the header Omnigraph-If-Graph-Commit, and the others refuse it.
+Status apply_commit_header(const std::string* expected, bool is_required, WriteOptions& write) {
+  const auto refuse = [](std::string_view problem) {
+    return api::bad_field("Omnigraph-If-Graph-Commit", problem);
+  };
+  if (!is_required) {
+    if (expected == nullptr) return Unit{};
+    return refuse("applies only to the if-graph-commit routes; use Braid-If-Commit");
+  }
+  const auto id = Ulid::parse(expected == nullptr ? "" : *expected);
+  if (!id) return refuse("must be sent as a header that holds a commit id");
+  if (write.if_commit && write.if_commit->ulid != *id)
+    return refuse("differs from Braid-If-Commit; send only one");
+  if (id->is_zero()) {  // the head of a branch without commits
+    write.if_version = Version{};
+  } else {
+    write.if_commit = CommitId{*id};
+  }
+  return Unit{};
+}
+
 }  // namespace
 
 RouteCall::RouteCall(Pipeline& pipeline, net::Exchange& transport)
     : pipeline_(pipeline),
       transport_(transport),
       started_ns_(pipeline.options().clock->steady_ns()),
-      is_omnigraph_(net::find_header(transport.head().headers, kOmnigraphHeader) != nullptr),
       permissions_(std::make_shared<Permissions>(pipeline.cluster())),
       ticket_(pipeline.admission()),
       exchange_(transport, *this, ticket_) {}
@@ -203,12 +224,8 @@ Status RouteCall::read_fields(const Match& match) {
     return Error(ErrorCode::bad_request, "this route takes no body; put its fields in the URL");
   }
   if (!body.empty()) {
-    const std::string* const type = header("content-type");
     const std::string* const coding = header("content-encoding");
-    // Otherwise the type is ignored, so that a plain `curl -d` works.
-    const bool is_json = !is_omnigraph_ || (type != nullptr &&
-                                            net::lower_case(*type).starts_with("application/json"));
-    if (!is_json || (coding != nullptr && *coding != "identity")) {
+    if (!is_json() || (coding != nullptr && *coding != "identity")) {
       return net::http_error(415, ErrorCode::bad_request,
                              "send uncompressed JSON with Content-Type: application/json");
     }
@@ -258,7 +275,7 @@ Status RouteCall::run_handler() {
     if (permissions_->is_confined) json::set(fields_, "graph", target->name);
     BRAID_ASSIGN(graph_, handle_under(permissions_));
   }
-  BRAID_TRY(route.handle(*this));
+  BRAID_TRY(run_route(route, fields_));
   if (exchange_.status() == 0) return Error(ErrorCode::internal, "the route sent no response");
   return exchange_.finish();
 }
@@ -281,6 +298,35 @@ void RouteCall::conclude(const Status& outcome) {
                     .who = is_identified_ ? &identity() : nullptr,
                     .graph = permissions_->graph ? served().name : forwarded_graph_,
                     .error = error_ ? &*error_ : nullptr});
+}
+
+Status RouteCall::send_value(Value body, int status, const net::Headers& headers,
+                             std::string_view end) {
+  BRAID_TRY(exchange_.send(status, headers, json::to_text(body).append(end)));
+  if (is_inner_) value_ = std::move(body);
+  return Unit{};
+}
+
+Status RouteCall::reply(Value body, int status, net::Headers headers) {
+  static const net::Headers kJson = {{"Content-Type", "application/json"}};
+  return headers.empty() ? send_value(std::move(body), status, kJson, "\n")
+                         : send_value(std::move(body), status, headers, "");
+}
+
+ErrorResponse RouteCall::response_to(const Error& error) const {
+  return error_response(error, net::status_of(error));
+}
+
+Status RouteCall::reply_error(const Error& error, const Value::Object& members) {
+  ErrorResponse response = response_to(report(error));
+  for (std::size_t i = 0; i < members.names.size(); ++i) {
+    json::set(response.body, members.names[i], members.values[i]);
+  }
+  return send_value(std::move(response.body), response.status, response.headers, "\n");
+}
+
+Status RouteCall::reply_rows(const api::Read& query) {
+  return is_inner_ ? api::reply_rows_as_value(query) : Call::reply_rows(query);
 }
 
 Error RouteCall::report(const Error& error) {
@@ -358,6 +404,8 @@ Result<WriteOptions> RouteCall::write_options() const {
   BRAID_ASSIGN(WriteOptions write, parse_write_headers(transport_.head().headers));
   write.branch = text("branch", write.branch);
   write.actor = identity().actor;
+  const bool is_conditional = permissions_->route->path.ends_with("/if-graph-commit");
+  BRAID_TRY(apply_commit_header(header("omnigraph-if-graph-commit"), is_conditional, write));
   return write;
 }
 

@@ -8,12 +8,14 @@
 #include <string>
 
 #include "server/pipeline/checked_exchange.h"
+#include "server/pipeline/error_response.h"
 #include "server/pipeline/permissions.h"
 #include "server/pipeline/pipeline.h"
 
 namespace braid::server {
 
-class RouteCall final : public Call, private ResponseChecks {
+/// An adapter for another dialect of the API overrides how requests are read and answered.
+class RouteCall : public Call, private ResponseChecks {
  public:
   RouteCall(Pipeline& pipeline, net::Exchange& transport);
 
@@ -23,11 +25,12 @@ class RouteCall final : public Call, private ResponseChecks {
   Status run_inner(const Route* route, const identity::Identity& who, Value::Object given);
   /// Sends the error, if there is one, and counts and logs the request.
   void conclude(const Status& outcome);
+  /// What an inner request was answered with; null for bytes.
+  Value take_value() { return std::move(value_); }
   bool may_have_written() const { return may_have_written_; }
   cluster::SharedGraph* needs_writer_of() const { return needs_writer_of_; }
 
   const identity::Identity& identity() const override { return permissions_->who; }
-  bool is_omnigraph() const override { return is_omnigraph_; }
   const Value::Object& fields() const override { return fields_; }
   net::Exchange& exchange() override { return exchange_; }
   Graph& graph() override;
@@ -47,7 +50,38 @@ class RouteCall final : public Call, private ResponseChecks {
   InnerResponse dispatch(InnerRequest request) override;
   Error report(const Error& error) override;
 
+  const std::string* header(std::string_view name) const override {
+    return net::find_header(transport_.head().headers, name);
+  }
+  Result<std::size_t> read(char* out, std::size_t size) override {
+    return exchange_.read(out, size);
+  }
+  bool wants_body() const override { return transport_.head().method != "HEAD"; }
+  const Cancellation& cancellation() const override { return transport_.cancellation(); }
+  Status reply(Value body, int status = 200, net::Headers headers = {}) override;
+  Status reply_error(const Error& error, const Value::Object& members) override;
+  Status reply_rows(const api::Read& query) override;
+  Value::Object error_body(const Error& error) override { return response_to(report(error)).body; }
+  Status send(int status, const net::Headers& headers, std::string_view body) override {
+    return exchange_.send(status, headers, body);
+  }
+  Status begin(int status, const net::Headers& headers) override {
+    return exchange_.begin(status, headers);
+  }
+  Status write(std::string_view bytes) override { return exchange_.write(bytes); }
+  bool pause(std::uint32_t milliseconds) override { return exchange_.pause(milliseconds); }
+
+ protected:
+  /// Runs the handler. It may change `given`, which is fields().
+  virtual Status run_route(const Route& route, Value::Object& /*given*/) {
+    return route.handle(*this);
+  }
+  virtual ErrorResponse response_to(const Error& error) const;
+  /// Whether a body is read as JSON. Its type is ignored, so that a plain `curl -d` works.
+  virtual bool is_json() const { return true; }
+
  private:
+  Status send_value(Value body, int status, const net::Headers& headers, std::string_view end);
   Status identify();
   /// `name` is null if the path has none.
   Status find_graph(const std::string* name);
@@ -71,7 +105,6 @@ class RouteCall final : public Call, private ResponseChecks {
   Pipeline& pipeline_;
   net::Exchange& transport_;
   const std::int64_t started_ns_;
-  const bool is_omnigraph_;
   bool is_inner_ = false;
   bool is_identified_ = false;
   bool may_have_written_ = false;
@@ -83,6 +116,7 @@ class RouteCall final : public Call, private ResponseChecks {
   Value::Object fields_;
   std::optional<Graph> graph_;
   std::optional<Error> error_;
+  Value value_;
 };
 
 }  // namespace braid::server

@@ -7,8 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "base/util/utf8.h"
-#include "server/http/status.h"
+#include "base/util/http_status.h"
 
 namespace braid::server {
 namespace {
@@ -27,30 +26,10 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
 bool is_placeholder(std::string_view segment) { return segment.starts_with('{'); }
 std::string_view without_braces(std::string_view text) { return text.substr(1, text.size() - 2); }
 
-Result<std::string> percent_decode(std::string_view text, bool is_query) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      decoded += is_query && text[i] == '+' ? ' ' : text[i];
-      continue;
-    }
-    const auto byte = net::parse_number<std::uint8_t>(text.substr(i + 1, 2), 16);
-    if (!byte || i + 2 >= text.size()) {
-      return Error(ErrorCode::bad_request, "the URL has an invalid escape; write % itself as %25");
-    }
-    decoded += static_cast<char>(*byte);
-    i += 2;
-  }
-  if (base::utf8_end(decoded) != decoded.size()) {
-    return Error(ErrorCode::bad_request, "the decoded URL is not valid UTF-8");
-  }
-  return decoded;
-}
-
 /// URL libraries remove the segments `.` and `..` even if they are escaped. The segment `-`
 /// therefore stands for the query parameter with the placeholder's name, if there is one.
 Status bind_placeholder(std::string_view name, std::string_view segment, Match& match) {
-  BRAID_ASSIGN(std::string value, percent_decode(segment, false));
+  BRAID_ASSIGN(std::string value, api::percent_decode(segment, false));
   const auto given = std::find_if(match.query.begin(), match.query.end(),
                                   [&](const auto& parameter) { return parameter.first == name; });
   if (value == "-" && name != "graph" && given != match.query.end()) {
@@ -62,19 +41,6 @@ Status bind_placeholder(std::string_view name, std::string_view segment, Match& 
 }
 
 }  // namespace
-
-Result<UrlParameters> parse_query_string(std::string_view text) {
-  UrlParameters parameters;
-  for (const std::string_view part : split(text, '&')) {
-    if (part.empty()) continue;
-    const std::size_t end = std::min(part.find('='), part.size());
-    BRAID_ASSIGN(std::string name, percent_decode(part.substr(0, end), true));
-    BRAID_ASSIGN(std::string value,
-                 percent_decode(part.substr(std::min(end + 1, part.size())), true));
-    parameters.emplace_back(std::move(name), std::move(value));
-  }
-  return parameters;
-}
 
 Router::Router(const Routes& routes) {
   for (const Route& route : routes) patterns_.push_back({&route, split(route.path, '/')});
@@ -105,7 +71,7 @@ Result<Match> Router::match(std::string_view method, std::string_view target) co
     }
     Match found{.route = route};
     if (mark != std::string_view::npos) {
-      BRAID_ASSIGN(found.query, parse_query_string(target.substr(mark + 1)));
+      BRAID_ASSIGN(found.query, api::parse_query_string(target.substr(mark + 1)));
     }
     for (auto& parameter : found.query) {
       const auto field = std::ranges::find(route->request, parameter.first, &Field::query_alias);
@@ -125,14 +91,6 @@ Result<Match> Router::match(std::string_view method, std::string_view target) co
   const std::string methods = fmt::format("{}", fmt::join(allowed, ", "));
   return net::http_error(405, ErrorCode::bad_request, "this path accepts only " + methods)
       .with("allow", methods);
-}
-
-std::vector<std::string_view> placeholders_of(const Route& route) {
-  std::vector<std::string_view> names;
-  for (const std::string_view segment : split(route.path, '/')) {
-    if (is_placeholder(segment)) names.push_back(without_braces(segment));
-  }
-  return names;
 }
 
 }  // namespace braid::server

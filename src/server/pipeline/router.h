@@ -9,15 +9,12 @@
 #include <utility>
 #include <vector>
 
-#include "server/pipeline/route.h"
+#include "engine/api/header_values.h"
+#include "server/pipeline/call.h"
 
 namespace braid::server {
 
-/// Decoded names and values.
-using UrlParameters = std::vector<std::pair<std::string, std::string>>;
-
-/// Also parses a body of type application/x-www-form-urlencoded.
-Result<UrlParameters> parse_query_string(std::string_view text);
+using api::UrlParameters;
 
 struct Match {
   const Route* route = nullptr;
@@ -39,7 +36,5 @@ class Router {
   };
   std::vector<Pattern> patterns_;
 };
-
-std::vector<std::string_view> placeholders_of(const Route& route);
 
 }  // namespace braid::server

@@ -6,10 +6,10 @@
 
 #include "base/env/file_system.h"
 #include "braid/schemaless.h"
+#include "engine/api/shape.h"
 #include "formats/json/json.h"
 #include "server/cluster/administration.h"
 #include "server/pipeline/permissions.h"
-#include "server/routes/shape.h"
 
 namespace braid::api {
 namespace cluster_routes {
@@ -123,7 +123,7 @@ Status deploy(Call& call) {
   BRAID_ASSIGN(const auto declaration, sent_declaration(call));
   BRAID_ASSIGN(const auto result,
                call.cluster().administration().deploy(who, declaration, call.text("approve")));
-  return call.reply(deployment_response(result), call.is_omnigraph() ? 202 : 200);
+  return call.reply(deployment_response(result));
 }
 
 Status get_deployment(Call& call) {

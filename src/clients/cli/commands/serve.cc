@@ -11,6 +11,7 @@
 #include "clients/cli/studio/page_routes.h"
 #include "clients/cli/words.h"
 #include "formats/json/json.h"
+#include "server/omnigraph/adapter.h"
 #include "server/pipeline/openapi.h"
 #include "server/pipeline/server.h"
 #include "server/routes/routes.h"
@@ -159,6 +160,7 @@ server::ServerOptions server_options(const Context& context) {
   if (advertised.ends_with('/')) advertised.pop_back();
   settings.cluster.open.storage.advertised_address = std::move(advertised);
   settings.retention = retention_of(arguments);
+  settings.pipeline.adapt = omnigraph::adapt;
   settings.reloads_on_hangup = true;
   return settings;
 }

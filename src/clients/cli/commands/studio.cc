@@ -18,6 +18,7 @@
 #include "clients/cli/studio/page_routes.h"
 #include "formats/json/json.h"
 #include "server/identity/crypto.h"
+#include "server/omnigraph/adapter.h"
 #include "server/pipeline/server.h"
 #include "server/routes/routes.h"
 #include "storage/directory/lock_wait.h"
@@ -152,6 +153,7 @@ Result<int> run_studio(Context& context) {
   settings.cluster.open = context.open_options();
   settings.cluster.open.background_projections = true;
   settings.cluster.open.process_name = "braid studio";
+  settings.pipeline.adapt = omnigraph::adapt;
   settings.pipeline.authenticator = &session;
   settings.pipeline.allowed_hosts = {"localhost"};
   std::optional<env::ChildProcess> launcher;

@@ -8,8 +8,8 @@
 #include "clients/cli/options.h"
 #include "clients/cli/query_input.h"
 #include "clients/cli/words.h"
+#include "engine/api/multi_graph_routes.h"
 #include "formats/json/json.h"
-#include "server/routes/multi_graph_routes.h"
 
 namespace braid::cli::transaction_group {
 namespace {

@@ -4,7 +4,7 @@
 // Threads: any.
 #pragma once
 
-#include "server/pipeline/route.h"
+#include "server/pipeline/call.h"
 
 namespace braid::cli {
 

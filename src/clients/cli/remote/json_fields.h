@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "clients/cli/remote/request.h"
-#include "server/pipeline/route.h"
+#include "server/pipeline/call.h"
 
 namespace braid::cli::remote {
 

@@ -12,8 +12,8 @@
 #include "clients/cli/context.h"
 #include "clients/cli/remote/request.h"
 #include "clients/cli/served.h"
+#include "engine/api/knowledge_routes.h"
 #include "server/pipeline/call.h"
-#include "server/routes/knowledge_routes.h"
 
 namespace braid::cli::remote {
 

@@ -3,7 +3,7 @@
 // Layer: cli. Threads: any.
 #pragma once
 
-#include "server/pipeline/route.h"
+#include "server/pipeline/call.h"
 
 namespace braid::cli::studio {
 

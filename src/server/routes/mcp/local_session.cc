@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/api/shape.h"
 #include "formats/json/json.h"
 #include "server/cluster/declaration.h"
 #include "server/cluster/directory.h"
 #include "server/pipeline/pipeline.h"
 #include "server/routes/mcp/tools.h"
-#include "server/routes/shape.h"
 
 namespace braid::api::mcp {
 namespace {

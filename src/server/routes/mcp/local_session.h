@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "server/cluster/cluster.h"
-#include "server/pipeline/route.h"
+#include "server/pipeline/call.h"
 
 namespace braid::api::mcp {
 

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "engine/api/shape.h"
 #include "formats/json/json.h"
 #include "server/routes/mcp/tools.h"
-#include "server/routes/shape.h"
 
 namespace braid::api::mcp {
 namespace {

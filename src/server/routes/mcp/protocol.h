@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <string_view>
 
-#include "server/pipeline/route.h"
+#include "server/pipeline/call.h"
 
 namespace braid::api::mcp {
 

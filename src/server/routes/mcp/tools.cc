@@ -8,18 +8,17 @@
 #include <fmt/format.h>
 
 #include "base/util/hash.h"
+#include "engine/api/fields.h"
+#include "engine/api/shape.h"
 #include "formats/json/json.h"
-#include "server/pipeline/fields.h"
 #include "server/pipeline/openapi.h"
 #include "server/routes/cluster_routes.h"
-#include "server/routes/shape.h"
 
 namespace braid::api::mcp {
 namespace {
 
 using json::member;
 using json::object;
-using server::Field;
 
 constexpr std::size_t kReadResultBytesMax = std::size_t{96} << 10U;
 /// Generous, because the write is already committed when its result is refused.
@@ -29,7 +28,7 @@ constexpr std::string_view kUnlistedFields[] = {"as", "format", "json_safe_integ
                                                 "typed_values"};
 
 bool has_field(const shape::Fields& fields, std::string_view name) {
-  return server::find_field(fields, name) != nullptr;
+  return find_field(fields, name) != nullptr;
 }
 
 void add_field(shape::Fields& fields, Field field) {
@@ -231,7 +230,8 @@ Value Tools::dispatch(std::string route, const Value::Object& arguments, bool wr
     }
   }
   const server::InnerResponse response = call_.dispatch(std::move(request));
-  const auto parsed = json::parse(response.body);
+  // Only a tool that is asked for a text format answers with bytes.
+  const auto parsed = response.value.is_null() ? json::parse(response.body) : response.value;
   const Value::Object body = parsed && parsed->is<Value::Object>()
                                  ? *parsed->as<Value::Object>()
                                  : object({{"text", response.body}});

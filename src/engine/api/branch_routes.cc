@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+// Branches and merges.
+#include <utility>
+
+#include "engine/api/response.h"
+#include "engine/api/route_groups.h"
+#include "formats/json/json.h"
+
+namespace braid::api {
+namespace {
+
+Status handle_branches(Call& call) {
+  BRAID_ASSIGN(const std::vector<BranchInfo> branches, call.graph().branches());
+  Value::List names;
+  Value::List details;
+  for (const BranchInfo& branch : branches) {
+    names.emplace_back(branch.name);
+    if (!call.flag("detailed")) continue;
+    details.emplace_back(json::object({{"name", branch.name},
+                                       {"head", commit_id_value(branch.commit)},
+                                       {"version", branch.version.value},
+                                       {"updated_at", branch.committed_ms * 1000}}));
+  }
+  Value::Object body = json::object({{"branches", std::move(names)}});
+  if (call.flag("detailed")) json::set(body, "details", std::move(details));
+  return call.reply(std::move(body));
+}
+
+Result<BranchOptions> branch_options(Call& call) {
+  BRAID_ASSIGN(const WriteOptions options, call.write_options());
+  if (options.if_commit || options.if_version)
+    return Error(ErrorCode::unsupported,
+                 "a branch cannot be created or deleted conditionally; remove the precondition");
+  return BranchOptions{.actor = options.actor,
+                       .purpose = options.purpose,
+                       .key = options.key,
+                       .fence = options.fence};
+}
+
+Value::Object branch_response(const Call& call, const BranchReceipt& done,
+                              const std::string& actor) {
+  Value::Object body =
+      json::object({{"uri", graph_uri(call)}, {"name", done.name}, {"actor_id", actor}});
+  json::set(body, "receipt",
+            json::object({{"key", done.key},
+                          {"replayed", done.replayed},
+                          {"key_valid_until_ms", done.key_valid_until_ms},
+                          {"version", done.version.value},
+                          {"position", done.position.value}}));
+  return body;
+}
+
+Status handle_create_branch(Call& call) {
+  BRAID_ASSIGN(BranchOptions options, branch_options(call));
+  if (call.field("from") != nullptr && call.field("from_commit") != nullptr)
+    return bad_field("from_commit", "cannot be combined with \"from\"");
+  options.from = call.text("from_commit", call.text("from", "main"));
+  BRAID_ASSIGN(const BranchReceipt done, call.graph().create_branch(call.text("name"), options));
+  Value::Object body = branch_response(call, done, options.actor);
+  json::set(body, "from", options.from);
+  json::set(body, "from_commit_id", commit_id_value(done.commit));
+  return call.reply(std::move(body));
+}
+
+Status handle_delete_branch(Call& call) {
+  BRAID_ASSIGN(const BranchOptions options, branch_options(call));
+  BRAID_ASSIGN(const BranchReceipt done, call.graph().delete_branch(call.text("name"), options));
+  return call.reply(branch_response(call, done, options.actor));
+}
+
+Result<MergeOptions> merge_options(Call& call) {
+  if (call.flag("as_commit"))
+    return Error(ErrorCode::unsupported,
+                 "unpublished commits are not supported; merge into a new branch instead");
+  BRAID_ASSIGN(WriteOptions common, call.write_options());
+  MergeOptions options{std::move(common)};
+  options.branch = call.text("target", "main");
+  options.delete_source = call.flag("delete_branch");
+  const std::string strategy = call.text("strategy");
+  if (strategy == "ours") options.strategy = MergeStrategy::kOurs;
+  if (strategy == "theirs") options.strategy = MergeStrategy::kTheirs;
+  if (strategy == "manual") options.strategy = MergeStrategy::kManual;
+  if (strategy == "whole_rows") options.strategy = MergeStrategy::kWholeRows;
+  return options;
+}
+
+Status handle_merge(Call& call) {
+  BRAID_ASSIGN(const MergeOptions options, merge_options(call));
+  const std::string source = call.text("source");
+  const bool is_dry_run = call.flag("dry_run");
+  BRAID_ASSIGN(const MergeResult result, is_dry_run ? call.graph().plan_merge(source, options)
+                                                    : call.graph().merge(source, options));
+  if (result.outcome == MergeResult::Outcome::kConflicts) {
+    return reply_with_conflicts(call, result);
+  }
+  Value::Object body = json::object({{"source", source},
+                                     {"target", options.branch},
+                                     {"outcome", merge_outcome(result)},
+                                     {"commit", Value()}});
+  if (result.receipt) add_receipt(body, *result.receipt, options);
+  if (is_dry_run) json::set(body, "dry_run", true);
+  json::set(body, "branch_deleted", result.source_deleted && !is_dry_run);
+  json::set(body, "merge_conflicts", conflict_list(result));
+  return call.reply(std::move(body));
+}
+
+Status handle_merge_base(Call& call) {
+  const std::string source = call.text("source");
+  const std::string target = call.text("target", "main");
+  BRAID_ASSIGN(const auto source_head, call.graph().resolve(source));
+  BRAID_ASSIGN(const auto target_head, call.graph().resolve(target));
+  Value ancestor;
+  if (source_head && target_head) {
+    BRAID_ASSIGN(const auto id,
+                 call.graph().merge_base(source_head->to_string(), target_head->to_string()));
+    if (id) {
+      BRAID_ASSIGN(const CommitInfo commit, find_commit(call, id->to_string(), "main"));
+      ancestor = commit_value(commit);
+    }
+  }
+  return call.reply(json::object({{"source", source},
+                                  {"target", target},
+                                  {"source_commit_id", commit_id_value(source_head)},
+                                  {"target_commit_id", commit_id_value(target_head)},
+                                  {"merge_base", ancestor}}));
+}
+
+void add_merge_routes(Routes& routes) {
+  using shape::Fields, shape::choice, shape::flag, shape::join, shape::list, shape::nullable,
+      shape::object, shape::required, shape::text;
+  using enum Action;
+  const Fields sides{required(text("source", "A branch, tag or commit")),
+                     text("target", "The branch to merge into; main by default")};
+  const Fields options{choice("strategy", {"fail", "ours", "theirs", "manual", "whole_rows"},
+                              "How conflicts are handled; fail by default"),
+                       flag("delete_branch", "Delete the source"),
+                       flag("dry_run", "Report the outcome and change nothing"),
+                       flag("as_commit", "Not supported")};
+  const Fields merged{required(choice("outcome", {"already_up_to_date", "fast_forward", "merged"})),
+                      flag("dry_run"), flag("branch_deleted"),
+                      object("branch_delete_error_details"),
+                      list(object("merge_conflicts", {}, "The conflicts that were resolved"))};
+  routes.push_back({.name = "branches_merge",
+                    .method = "POST",
+                    .path = "/graphs/{graph}/branches/merge",
+                    .summary = "Merge a revision into a branch",
+                    .admission = Route::Admission::kWrite,
+                    .actions = {kBranchMerge, kRead, kBranchDelete, kSchemaApply},
+                    .commit_owners = {"merge", "delete_branch", "apply_schema"},
+                    .body = Route::Body::kJson,
+                    .request = join(sides, options),
+                    .response = join(join(sides, merged), receipt_shape()),
+                    .operation = "branch merge",
+                    .handle = handle_merge});
+  routes.push_back({.name = "branches_merge_base",
+                    .method = "GET",
+                    .path = "/graphs/{graph}/branches/merge-base",
+                    .summary = "Find the newest common ancestor of two revisions",
+                    .actions = {kRead},
+                    .request = sides,
+                    .response = join(sides, {nullable(text("source_commit_id")),
+                                             nullable(text("target_commit_id")),
+                                             nullable(object("merge_base", commit_shape()))}),
+                    .handle = handle_merge_base});
+}
+
+}  // namespace
+
+void add_branch_routes(Routes& routes) {
+  using shape::Fields, shape::flag, shape::integer, shape::join, shape::list, shape::nullable,
+      shape::object, shape::required, shape::text;
+  const Fields detail{required(text("name")), required(nullable(text("head"))),
+                      required(integer("version")),
+                      required(integer("updated_at", "Microseconds since 1970"))};
+  routes.push_back({.name = "branches_list",
+                    .method = "GET",
+                    .path = "/graphs/{graph}/branches",
+                    .summary = "List the branches",
+                    .actions = {Action::kRead},
+                    .request = {flag("detailed", "Also return each branch's head")},
+                    .response = {required(list(text("branches"))), list(object("details", detail))},
+                    .operation = "branch list",
+                    .handle = handle_branches});
+  const Fields done{text("uri"), required(text("name")), text("actor_id"),
+                    object("receipt", {text("key"), flag("replayed"), integer("key_valid_until_ms"),
+                                       integer("version"), integer("position")})};
+  routes.push_back(
+      {.name = "branches_create",
+       .method = "POST",
+       .path = "/graphs/{graph}/branches",
+       .summary = "Create a branch",
+       .admission = Route::Admission::kWrite,
+       .actions = {Action::kBranchCreate, Action::kRead},
+       .commit_owners = {"create_branch"},
+       .body = Route::Body::kJson,
+       .request = {required(text("name")), text("from", "A branch, tag or commit; main by default"),
+                   text("from_commit", "In place of from")},
+       .response = join(done, {text("from"), nullable(text("from_commit_id"))}),
+       .operation = "branch create",
+       .handle = handle_create_branch});
+  add_merge_routes(routes);
+  Route deletion{.name = "branches_delete",
+                 .method = "DELETE",
+                 .path = "/graphs/{graph}/branches/{name}",
+                 .summary = "Delete a branch",
+                 .admission = Route::Admission::kWrite,
+                 .actions = {Action::kBranchDelete},
+                 .commit_owners = {"delete_branch"},
+                 .response = done,
+                 .operation = "branch delete",
+                 .handle = handle_delete_branch};
+  routes.push_back(deletion);
+  // URL libraries remove the segments "." and ".." from a path, even if they are escaped.
+  deletion.name = "branches_delete_by_query";
+  deletion.path = "/graphs/{graph}/branches";
+  deletion.summary = "Delete the branch that the query string names";
+  deletion.request = {required(text("name"))};
+  routes.push_back(std::move(deletion));
+}
+
+}  // namespace braid::api

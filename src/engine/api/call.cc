@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/api/call.h"
+
+#include "base/value/value_text.h"
+#include "engine/api/changes.h"
+#include "engine/api/errors.h"
+#include "engine/api/query_response.h"
+#include "engine/api/typed_json.h"
+#include "formats/json/json.h"
+
+namespace braid::api {
+
+LoadSource Call::body() {
+  return {"<body>", [this](char* out, std::size_t size) { return read(out, size); }};
+}
+
+Result<Snapshot> Call::snapshot() {
+  ReadAt at;
+  at.branch = text("branch", "main");
+  if (field("snapshot") == nullptr) return graph().read(at.branch);
+  const std::string given = text("snapshot");
+  if (given.empty()) return bad_field("snapshot", "is empty; name a revision or a time");
+  if (const auto time = columnar::parse_date_time(given)) {
+    at.time_ms = time->ms;
+  } else {
+    at.revision = given;
+  }
+  return graph().read(at);
+}
+
+Result<Graph> Call::other_graph(std::string_view name) {
+  return Error(ErrorCode::not_found, "only a server has several graphs")
+      .with("graph", std::string(name));
+}
+
+Status Call::reply_rows(const Read& query) {
+  RowWriter writer(query);
+  return send_rows(query, writer);
+}
+
+Status Call::reply_typed(Value::Object& head, const engine::TypedResult& rows) {
+  return send(200, {{"Content-Type", std::string(kJsonMedia)}}, with_typed_rows(head, rows));
+}
+
+Status Call::add_changes(Value::Object& body, const Diff& diff, std::uint64_t offset,
+                         std::uint64_t limit) {
+  return api::add_changes(body, *this, diff, offset, limit);
+}
+
+Value::Object Call::error_body(const Error& error) { return error_object(report(error)); }
+
+const Value* Call::field(std::string_view name) const { return json::find(fields(), name); }
+
+std::string Call::text(std::string_view name, std::string_view fallback) const {
+  const Value* const value = field(name);
+  const auto* const given = value == nullptr ? nullptr : value->as<std::string>();
+  return given == nullptr ? std::string(fallback) : *given;
+}
+
+std::vector<std::string> Call::texts(std::string_view name) const {
+  std::vector<std::string> all;
+  const Value* const value = field(name);
+  if (value == nullptr) return all;
+  if (const auto* const one = value->as<std::string>()) all.push_back(*one);
+  if (const auto* const items = value->as<Value::List>()) {
+    for (const Value& item : *items) {
+      if (const auto* const given = item.as<std::string>()) all.push_back(*given);
+    }
+  }
+  return all;
+}
+
+std::optional<std::int64_t> Call::integer(std::string_view name) const {
+  const Value* const value = field(name);
+  if (value == nullptr) return std::nullopt;
+  if (const auto* const number = value->as<std::int64_t>()) return *number;
+  if (const auto* const number = value->as<std::int32_t>()) return *number;
+  if (const auto* const number = value->as<std::uint32_t>()) return *number;
+  if (const auto* const number = value->as<std::uint64_t>())
+    return static_cast<std::int64_t>(*number);
+  return std::nullopt;
+}
+
+bool Call::flag(std::string_view name) const {
+  const Value* const value = field(name);
+  return value != nullptr && *value == Value(true);
+}
+
+}  // namespace braid::api

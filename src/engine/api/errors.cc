@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/api/errors.h"
+
+#include <map>
+#include <utility>
+
+#include "base/util/ascii.h"
+#include "base/util/utf8.h"
+#include "formats/json/json.h"
+
+namespace braid::api {
+namespace {
+
+Value::Object disposition(const Error& error) {
+  const auto make = [](const char* effects, const char* action) {
+    return json::object({{"effects", effects}, {"action", action}});
+  };
+  if (error.code() == ErrorCode::outcome_unknown) return make("unknown", "reconcile");
+  if (detail_number(error, "parts_committed") + detail_number(error, "statements_committed") > 0) {
+    return make("partial", "reconcile");
+  }
+  switch (error.kind()) {
+    case ErrorKind::kConflict:
+    case ErrorKind::kFenced:
+    case ErrorKind::kGone: return make("none", "refresh");
+    case ErrorKind::kUnavailable: return make("none", "retry");
+    case ErrorKind::kCorrupt: return make("unknown", "recover");
+    default: return make("none", "fix");
+  }
+}
+
+/// A repeated detail becomes an array.
+Value::Object native_details(const Error& error) {
+  std::map<std::string_view, Value::List> values;
+  for (const auto& [name, value] : error.details()) {
+    if (name.starts_with("http_")) continue;
+    values[name].emplace_back(valid_utf8(value));
+  }
+  Value::Object details;
+  for (const auto& [name, value] : error.details()) {
+    const auto entry = values.extract(name);
+    if (!entry) continue;
+    const Value::List& list = entry.mapped();
+    json::set(details, name, list.size() == 1 ? list.front() : Value(list));
+  }
+  return details;
+}
+
+}  // namespace
+
+Value::Object error_object(const Error& error) {
+  return json::object({{"error", valid_utf8(error.message())},
+                       {"code", std::string(name_of(error.code()))},
+                       {"disposition", disposition(error)},
+                       {"kind", std::string(name_of(error.kind()))},
+                       {"details", native_details(error)},
+                       {"span", span_of(error, true)}});
+}
+
+std::vector<Field> error_fields() {
+  using Type = Field::Type;
+  return {{.name = "error", .help = "A message for people", .is_required = true},
+          {.name = "code", .help = "A stable name for programs", .is_required = true},
+          {.name = "disposition",
+           .type = Type::kObject,
+           .is_required = true,
+           .members = {{.name = "effects", .choices = {"none", "partial", "unknown"}},
+                       {.name = "action",
+                        .choices = {"fix", "refresh", "retry", "recover", "reconcile"}}}},
+          {.name = "kind"},
+          {.name = "details", .type = Type::kObject},
+          {.name = "span",
+           .type = Type::kObject,
+           .members = {{"line", Type::kInteger},
+                       {"column", Type::kInteger},
+                       {"byte", Type::kInteger},
+                       {"length", Type::kInteger}},
+           .is_nullable = true}};
+}
+
+std::uint64_t detail_number(const Error& error, std::string_view name, std::uint64_t fallback) {
+  const std::string* const text = error.detail(name);
+  return text == nullptr ? fallback : net::parse_number<std::uint64_t>(*text).value_or(fallback);
+}
+
+Value span_of(const Error& error, bool has_length) {
+  const auto& span = error.span();
+  if (!span) return {};
+  auto place = json::object({{"line", span->line}, {"column", span->column}, {"byte", span->byte}});
+  if (has_length) json::set(place, "length", span->length);
+  return place;
+}
+
+std::string valid_utf8(std::string text) {
+  for (std::size_t at = 0;
+       (at += base::utf8_end(std::string_view(text).substr(at))) < text.size();) {
+    text[at] = '?';
+  }
+  return text;
+}
+
+}  // namespace braid::api

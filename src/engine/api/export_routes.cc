@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+// /export and the baseline of the change feed.
+#include <iterator>
+
+#include "braid/export.h"
+#include "engine/api/changes.h"
+#include "engine/api/header_values.h"
+#include "engine/api/response.h"
+#include "engine/api/route_groups.h"
+#include "formats/json/json.h"
+
+namespace braid::api {
+namespace {
+
+constexpr std::string_view kExportMedia[] = {kNdjsonMedia, kCsvMedia, kArrowMedia, kParquetMedia,
+                                             "application/graphml+xml"};
+
+ExportFormat export_format(std::string_view media) {
+  if (media == kCsvMedia) return ExportFormat::kCsv;
+  if (media == kArrowMedia) return ExportFormat::kArrow;
+  return media == kParquetMedia ? ExportFormat::kParquet : ExportFormat::kGraphml;
+}
+
+/// Keeps the records of one kind.
+std::string records_of_kind(std::string_view lines, bool wants_edges) {
+  std::string out;
+  for (const std::string_view line : split_trimmed(lines, '\n')) {
+    if (!line.empty() && line.starts_with("{\"edge\":") == wants_edges) out.append(line) += '\n';
+  }
+  return out;
+}
+
+Status write_records(Call& call, const Snapshot& snapshot, const ExportOptions& options,
+                     BodyStream& body) {
+  const ChangeFilter filter(call);
+  return snapshot.export_jsonl(options, [&](std::string_view lines) -> Status {
+    std::string kept;
+    if (filter.admits_kind(true) != filter.admits_kind(false)) {
+      kept = records_of_kind(lines, filter.admits_kind(true));
+      lines = kept;
+    }
+    return body.write(lines);
+  });
+}
+
+Status handle_export(Call& call) {
+  BRAID_ASSIGN(const Snapshot snapshot, call.snapshot());
+  const ExportOptions options{call.texts("type_names")};
+  const std::string_view media = preferred_media(call.header("accept"), kExportMedia);
+  BodyStream body(call, media, snapshot_headers(snapshot));
+  if (media == kNdjsonMedia) return body.end(write_records(call, snapshot, options, body));
+  BRAID_TRY(export_stream(snapshot, export_format(media), options, body.sink()));
+  return body.end(Unit{});
+}
+
+Status handle_baseline(Call& call) {
+  BRAID_ASSIGN(const Snapshot snapshot, call.snapshot());
+  BodyStream body(call, kNdjsonMedia, snapshot_headers(snapshot));
+  const Status written = write_records(call, snapshot, {call.texts("type")}, body);
+  if (!written) return body.end(written);
+  const Value baseline = json::object(
+      {{"snapshot_commit_id", commit_id_value(head_of(snapshot))},
+       {"resume_cursor", call.seal_cursor(feed_binding(call), feed_position(snapshot))}});
+  return body.write(json::to_text(json::object({{"baseline", baseline}})) + '\n');
+}
+
+}  // namespace
+
+void add_export_routes(Routes& routes) {
+  using shape::branch, shape::join, shape::list, shape::snapshot, shape::text;
+  routes.push_back(
+      {.name = "export",
+       .method = "POST",
+       .path = "/graphs/{graph}/export",
+       .summary = "Stream the rows of a branch",
+       .admission = Route::Admission::kStream,
+       .actions = {Action::kExport, Action::kRead},
+       .body = Route::Body::kJson,
+       .request = {branch(), snapshot(),
+                   list(text("type_names",
+                             "Only these types; exactly one for CSV, Arrow and Parquet"))},
+       .response_types = {std::begin(kExportMedia), std::end(kExportMedia)},
+       .operation = "export",
+       .handle = handle_export});
+  routes.push_back({.name = "changes_baseline",
+                    .method = "POST",
+                    .path = "/graphs/{graph}/changes/baseline",
+                    .summary = "Stream the rows of a branch, then the cursor that follows them",
+                    .admission = Route::Admission::kStream,
+                    .actions = {Action::kExport, Action::kRead},
+                    .body = Route::Body::kJson,
+                    .request = join({branch()}, ChangeFilter::fields()),
+                    .response_types = {std::string(kNdjsonMedia)},
+                    .operation = "feed",
+                    .handle = handle_baseline});
+}
+
+}  // namespace braid::api

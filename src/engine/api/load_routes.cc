@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+// /load, /load/ndjson and /load/file.
+#include <algorithm>
+#include <utility>
+
+#include "braid/input.h"
+#include "engine/api/header_values.h"
+#include "engine/api/response.h"
+#include "engine/api/route_groups.h"
+#include "formats/json/json.h"
+
+namespace braid::api {
+namespace {
+
+/// The values of a field, in the order of an enumeration.
+using EnumNames = std::vector<std::string>;
+EnumNames load_mode_names() { return {"append", "merge", "overwrite", "replace"}; }
+EnumNames input_format_names() { return {"detect", "json", "csv", "parquet", "arrow"}; }
+EnumNames date_order_names() { return {"detect", "dmy", "mdy"}; }
+EnumNames time_unit_names() { return {"default", "days", "s", "ms", "us", "ns", "digits"}; }
+
+template <class Enum>
+Enum enum_field(const Call& call, std::string_view field, const EnumNames& names,
+                Enum fallback = {}) {
+  const auto found = std::ranges::find(names, call.text(field));
+  return found == names.end() ? fallback : static_cast<Enum>(found - names.begin());
+}
+
+Status read_character(const Call& call, std::string_view field, char& out) {
+  if (call.field(field) == nullptr) return Unit{};
+  const std::string text = call.text(field);
+  if (text.size() != 1) return bad_field(field, "must be one ASCII character");
+  out = text.front();
+  return Unit{};
+}
+
+shape::Fields file_option_fields() {
+  using shape::choice, shape::flag, shape::list, shape::text;
+  return {text("type", "The node or edge type of all rows"),
+          choice("format", input_format_names(), "Detected from the content by default"),
+          text("from_column", "The column with an edge's source"),
+          text("to_column", "The column with an edge's target"),
+          text("from_type"),
+          text("to_type"),
+          text("id_column"),
+          list(text("rename", "COLUMN=PROPERTY")),
+          list(text("skip", "A column that is not loaded")),
+          flag("create_nodes", "Create missing endpoints"),
+          text("json_rows", "The member that holds the array of rows"),
+          text("delimiter"),
+          text("encoding"),
+          flag("header", "Whether the CSV has a header"),
+          list(text("columns", "The names of the CSV columns")),
+          list(text("null", "A CSV field that means null")),
+          text("list_delimiter"),
+          choice("decimal_mark", {".", ","}),
+          choice("date_order", date_order_names()),
+          flag("truncate_times", "Drop the part of a time that its property cannot hold"),
+          choice("time_unit", time_unit_names())};
+}
+
+Result<InputOptions> file_options(const Call& call) {
+  InputOptions input{.type = call.text("type"),
+                     .from_column = call.text("from_column"),
+                     .to_column = call.text("to_column"),
+                     .from_type = call.text("from_type"),
+                     .to_type = call.text("to_type"),
+                     .id_column = call.text("id_column"),
+                     .skip = call.texts("skip"),
+                     .format = enum_field<InputFormat>(call, "format", input_format_names()),
+                     .csv = {.encoding = call.text("encoding"), .columns = call.texts("columns")},
+                     .json_rows = call.text("json_rows"),
+                     .create_nodes = call.flag("create_nodes")};
+  for (const std::string& pair : call.texts("rename")) {
+    const std::size_t sign = pair.rfind('=');
+    if (sign == std::string::npos) return bad_field("rename", "must have the form COLUMN=PROPERTY");
+    input.rename.emplace_back(pair.substr(0, sign), pair.substr(sign + 1));
+  }
+  if (call.field("header") != nullptr) input.csv.has_header = call.flag("header");
+  input.values.null_values = call.texts("null");
+  input.values.truncate_times = call.flag("truncate_times");
+  input.values.date_order = enum_field<DateOrder>(call, "date_order", date_order_names());
+  input.values.time_unit = enum_field<TimeUnit>(call, "time_unit", time_unit_names());
+  BRAID_TRY(read_character(call, "delimiter", input.csv.delimiter));
+  BRAID_TRY(read_character(call, "list_delimiter", input.values.list_delimiter));
+  BRAID_TRY(read_character(call, "decimal_mark", input.values.decimal_mark));
+  return input;
+}
+
+/// What a load reports while it runs.
+struct LoadNotes {
+  Value::List warnings;
+  Value::List bad_rows;
+  std::uint64_t bad_row_count = 0;
+};
+
+Result<LoadOptions> load_options(Call& call, LoadNotes& notes) {
+  BRAID_ASSIGN(WriteOptions common, call.write_options());
+  LoadOptions options{std::move(common)};
+  options.mode = enum_field(call, "mode", load_mode_names(), LoadMode::kMerge);
+  options.from = call.text("from");
+  options.dry_run = call.flag("dry_run");
+  options.skip_bad_rows = call.flag("skip_bad_rows");
+  options.warn = [&notes](const LoadWarning& warning) {
+    notes.warnings.emplace_back(json::object({{"kind", warning.kind},
+                                              {"message", warning.message},
+                                              {"line", warning.line},
+                                              {"column", warning.column}}));
+  };
+  options.bad_row = [&notes](const BadRow& row) -> Status {
+    if (++notes.bad_row_count > kBadRowsReported) return Unit{};
+    Value::Object entry = json::object({{"error", row.error.message()}});
+    for (const auto& [name, value] : row.error.details()) json::set(entry, name, value);
+    notes.bad_rows.emplace_back(std::move(entry));
+    return Unit{};
+  };
+  return options;
+}
+
+void add_loaded_types(Value::Object& body, Call& call, const Receipt& receipt,
+                      const std::string& branch) {
+  Value::List nodes;
+  Value::List edges;
+  if (const auto commit = receipt.commit ? logged_commit(call, receipt.commit->to_string(), branch)
+                                         : std::nullopt) {
+    for (const TypeChange& each : commit->changes) {
+      (each.is_edge ? edges : nodes)
+          .emplace_back(json::object(
+              {{"name", each.type}, {"entities_loaded", each.inserted + each.updated}}));
+    }
+  }
+  json::set(body, "nodes", std::move(nodes));
+  json::set(body, "edges", std::move(edges));
+  json::set(body, "embedding_generation", Value());
+}
+
+Status run_load(Call& call, const LoadSource& source, InputOptions input) {
+  LoadNotes notes;
+  BRAID_ASSIGN(const LoadOptions options, load_options(call, notes));
+  input.values.ids = call.presets().ids;
+  const bool is_new_branch = !options.from.empty() && !options.dry_run &&
+                             call.is_allowed({Action::kRead, options.branch}) &&
+                             !call.graph().read(options.branch);
+  const Result<Receipt> receipt = call.graph().load({source.with(std::move(input))}, options);
+  if (!receipt) {
+    if (notes.bad_rows.empty()) return receipt.error();
+    return call.reply_error(receipt.error(), json::object({{"bad_rows", notes.bad_rows}}));
+  }
+  Value::Object body =
+      json::object({{"uri", graph_uri(call)},
+                    {"branch", options.branch},
+                    {"base_branch", optional_text(options.from)},
+                    {"branch_created", is_new_branch && !receipt->replayed},
+                    {"mode", call.text("mode", "merge")},
+                    {"total_entities", receipt->nodes_inserted + receipt->nodes_updated +
+                                           receipt->edges_inserted + receipt->edges_updated}});
+  add_loaded_types(body, call, *receipt, options.branch);
+  add_receipt(body, *receipt, options);
+  json::set(body, "warnings", std::move(notes.warnings));
+  json::set(body, "rows_skipped", notes.bad_row_count);
+  json::set(body, "bad_rows", std::move(notes.bad_rows));
+  return call.reply(std::move(body));
+}
+
+Status handle_load(Call& call) {
+  return run_load(call, LoadSource::from_text("<data>", call.text("data")), {});
+}
+
+Status handle_load_ndjson(Call& call) { return run_load(call, call.body(), {}); }
+
+Status handle_load_file(Call& call) {
+  BRAID_ASSIGN(InputOptions input, file_options(call));
+  const std::string* const media = call.header("content-type");
+  if (input.format == InputFormat::kDetect && media != nullptr &&
+      bare_media_type(*media) == kCsvMedia)
+    input.format = InputFormat::kCsv;
+  return run_load(call, call.body(), std::move(input));
+}
+
+}  // namespace
+
+void add_load_routes(Routes& routes) {
+  using shape::Fields, shape::branch, shape::choice, shape::flag, shape::integer, shape::join,
+      shape::list, shape::nullable, shape::object, shape::required, shape::text;
+  const Fields common{
+      branch(), text("from", "Create the branch from this revision if it does not exist"),
+      choice("mode", load_mode_names(), "How existing rows are treated; merge by default"),
+      flag("dry_run", "Check the rows and commit nothing"),
+      flag("skip_bad_rows", "Commit the valid rows instead of failing")};
+  const Fields loaded{required(text("name")), required(integer("entities_loaded"))};
+  const Fields response{text("uri"),
+                        required(text("branch")),
+                        nullable(text("base_branch")),
+                        required(flag("branch_created")),
+                        required(text("mode")),
+                        required(integer("total_entities")),
+                        required(list(object("nodes", loaded))),
+                        required(list(object("edges", loaded))),
+                        nullable(text("embedding_generation")),
+                        list(object("warnings")),
+                        integer("rows_skipped"),
+                        list(object("bad_rows"))};
+  Route route{.name = "load",
+              .method = "POST",
+              .path = "/graphs/{graph}/load",
+              .summary = "Load JSON Lines from a string as one commit",
+              .admission = Route::Admission::kWrite,
+              .actions = {Action::kChange, Action::kBranchCreate, Action::kRead},
+              .commit_owners = {"load", "create_branch"},
+              .body = Route::Body::kLargeJson,
+              .request = join({required(text("data", "One JSON record on each line"))}, common),
+              .response = join(response, receipt_shape()),
+              .operation = "load",
+              .handle = handle_load};
+  routes.push_back(route);
+
+  route.name = "load_ndjson";
+  route.path = "/graphs/{graph}/load/ndjson";
+  route.summary = "Load a body of JSON Lines as one commit";
+  route.body = Route::Body::kBytes;
+  route.request = common;
+  route.request_types = {std::string(kNdjsonMedia)};
+  route.handle = handle_load_ndjson;
+  routes.push_back(route);
+
+  route.name = "load_file";
+  route.path = "/graphs/{graph}/load/file";
+  route.summary = "Load a CSV, JSON, Parquet or Arrow file as one commit";
+  route.request = join(common, file_option_fields());
+  for (const std::string_view media :
+       {kBytesMedia, kCsvMedia, kJsonMedia, kParquetMedia, kArrowMedia, kArrowStreamMedia})
+    route.request_types.emplace_back(media);
+  route.handle = handle_load_file;
+  routes.push_back(std::move(route));
+}
+
+}  // namespace braid::api

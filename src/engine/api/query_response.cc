@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/api/query_response.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "base/util/coding.h"
+#include "base/value/value_text.h"
+#include "braid/export.h"
+#include "braid/query_warnings.h"
+#include "engine/api/header_values.h"
+#include "engine/api/response.h"
+#include "engine/api/typed_json.h"
+#include "formats/json/json.h"
+
+namespace braid::api {
+namespace {
+
+constexpr std::string_view kRowMedia[] = {kJsonMedia, kNdjsonMedia, kArrowMedia, kArrowStreamMedia,
+                                          kParquetMedia};
+/// A longer JSON response is sent in pieces of about this size.
+constexpr std::size_t kJsonPieceBytes = std::size_t{256} << 10U;
+
+/// Of a response with warnings. Proxies refuse large headers.
+constexpr std::size_t kHeadersMax = 8;
+
+std::string header_text(std::string_view warning) {
+  std::string text(warning.substr(0, 400));
+  std::ranges::replace_if(text, [](char c) { return c < ' ' || c > '~'; }, '?');
+  return text;
+}
+
+Result<QueryOptions> query_options(const Call& call, const StatementText& statement) {
+  QueryOptions options;
+  options.name = statement.name;
+  options.language = statement.language;
+  options.exact_search = call.flag("exact");
+  if (call.flag("profile")) options.mode = QueryOptions::Mode::kProfile;
+  if (call.flag("explain")) options.mode = QueryOptions::Mode::kExplain;
+  BRAID_ASSIGN(options.rows_max, count_field(call, "max_rows", 0));
+  BRAID_ASSIGN(options.time_ms_max, count_field(call, "timeout_ms", 0, INT32_MAX));
+  BRAID_ASSIGN(
+      options.memory_bytes_max,
+      count_field(call, "max_memory_bytes", options.memory_bytes_max, options.memory_bytes_max));
+  return options;
+}
+
+Status send_json_rows(const Read& read, RowWriter& writer) {
+  Call& call = read.call;
+  BRAID_ASSIGN(engine::TypedResult rows, run_read(read));
+  QueryResult& result = rows.result;
+  writer.name_columns(result.columns);
+  std::string out;
+  out.reserve(512);
+  out += "{\"query_name\":";
+  columnar::append_json_string(out, read.statement.shown_name);
+  const bool is_past = call.field("snapshot") != nullptr;
+  out += is_past ? R"(,"target":{"snapshot":)" : R"(,"target":{"branch":)";
+  columnar::append_json_string(out, call.text(is_past ? "snapshot" : "branch", "main"));
+  out += "},";
+  writer.append_state(out, read.snapshot);
+  out.append(",\"row_count\":").append(std::to_string(result.rows.size())).append(",\"columns\":[");
+  for (const std::string& name : result.columns) {
+    if (out.back() != '[') out += ',';
+    columnar::append_json_string(out, name);
+  }
+  out += ']';
+  if (call.flag(kTypedValues)) append_column_types(out, rows.types);
+  if (!rows.warnings.empty())
+    out.append(",\"warnings\":").append(json::to_text(text_list(rows.warnings)));
+  out += ",\"rows\":[";
+  static const Headers headers{{"Content-Type", std::string(kJsonMedia)}};
+  bool has_begun = false;
+  for (std::size_t i = 0; i < result.rows.size(); ++i) {
+    if (i > 0) out += ',';
+    writer.append_row(out, result.columns, result.rows[i]);
+    if (out.size() < kJsonPieceBytes) continue;
+    if (!std::exchange(has_begun, true)) BRAID_TRY(call.begin(200, headers));
+    BRAID_TRY(call.write(out));
+    out.clear();
+  }
+  out += "]}\n";
+  return has_begun ? call.write(out) : call.send(200, headers, out);
+}
+
+Status write_ndjson_rows(const Read& read, RowWriter& writer, BodyStream& body) {
+  BRAID_ASSIGN(QueryCursor cursor,
+               read.snapshot.stream(read.statement.text, read.statement.parameters, read.options));
+  std::vector<std::string> columns = cursor.columns();
+  writer.name_columns(columns);
+  for (std::string out;; out.clear()) {
+    BRAID_ASSIGN(const auto rows, cursor.next());
+    if (rows.empty()) return Unit{};
+    for (const std::vector<Value>& row : rows) {
+      writer.append_row(out, columns, row);
+      out += '\n';
+    }
+    BRAID_TRY(body.write(out));
+  }
+}
+
+/// An Arrow file is a signature, a stream, a footer, the footer's length and a second signature.
+Status write_arrow_stream(const Read& read, BodyStream& body) {
+  constexpr std::size_t kTrailerBytes = 10;
+  constexpr std::size_t kHeldBytes = std::size_t{1} << 20U;
+  std::size_t start = 8;
+  std::string held;
+  const auto sink = [&](std::string_view piece) -> Status {
+    held += piece;
+    if (held.size() < 2 * kHeldBytes) return Unit{};
+    const std::size_t ready = held.size() - kHeldBytes;
+    BRAID_TRY(body.write(std::string_view(held).substr(start, ready - start)));
+    held.erase(0, ready);
+    start = 0;
+    return Unit{};
+  };
+  BRAID_TRY(read.snapshot.query_arrow(read.statement.text, read.statement.parameters, read.options,
+                                      sink));
+  base::ByteReader trailer(std::string_view(held).substr(held.size() - kTrailerBytes));
+  const std::size_t footer_bytes = trailer.u32() + kTrailerBytes;
+  if (start + footer_bytes > held.size())
+    return Error(ErrorCode::resource_limit,
+                 "the result has too many columns for an Arrow stream; request an Arrow file");
+  return body.write(std::string_view(held).substr(start, held.size() - footer_bytes - start));
+}
+
+}  // namespace
+
+shape::Fields limit_fields() {
+  return {shape::integer("timeout_ms", "A time limit below the server's"),
+          shape::integer("max_memory_bytes", "A memory limit below the server's")};
+}
+
+shape::Fields read_option_fields() {
+  using shape::branch, shape::flag, shape::integer, shape::join, shape::snapshot;
+  return join({branch(), snapshot(), flag("explain", "Return the plan instead of the rows"),
+               flag("profile", "Run the query, and return the plan with row counts"),
+               flag("exact", "Compare every vector instead of using an approximate index"),
+               flag("safe_integers", "Write integers beyond 2^53 as strings"),
+               integer("max_rows", "Fail if the result has more rows")},
+              limit_fields());
+}
+
+shape::Fields read_shape() {
+  using shape::integer, shape::list, shape::nullable, shape::object, shape::required, shape::text;
+  return {required(text("query_name")),
+          required(object("target", {text("branch"), text("snapshot")})),
+          required(nullable(text("graph_commit_id", "The commit that was read"))),
+          integer("version"),
+          required(integer("row_count")),
+          required(list(text("columns"))),
+          column_types_field(),
+          list(text("warnings", "Probable mistakes in the query; absent if there are none")),
+          required(list(object("rows")))};
+}
+
+std::vector<std::string> row_media_types() {
+  return {std::next(std::begin(kRowMedia)), std::end(kRowMedia)};
+}
+
+Status reply_with_rows(Call& call, const StatementText& statement) {
+  BRAID_ASSIGN(Snapshot snapshot, call.snapshot());
+  BRAID_ASSIGN(QueryOptions options, query_options(call, statement));
+  return call.reply_rows({call, statement, std::move(snapshot), std::move(options)});
+}
+
+Result<engine::TypedResult> run_read(const Read& read) {
+  return engine::query_with_types(read.snapshot,
+                                  {read.statement.text, read.options.name, read.options.language},
+                                  read.statement.parameters, read.options);
+}
+
+RowWriter::RowWriter(const Read& read)
+    : is_typed_(read.call.flag(kTypedValues)),
+      has_safe_integers_(read.call.flag("safe_integers")) {}
+
+void RowWriter::append_state(std::string& out, const Snapshot& snapshot) const {
+  out += "\"graph_commit_id\":";
+  columnar::append_json(out, commit_id_value(head_of(snapshot)));
+  out.append(",\"version\":").append(std::to_string(snapshot.version().value));
+}
+
+void RowWriter::append_row(std::string& out, const std::vector<std::string>& columns,
+                           const std::vector<Value>& row) const {
+  if (is_typed_) {
+    append_typed_row(out, row);
+    return;
+  }
+  out += '{';
+  for (std::size_t i = 0; i < row.size(); ++i) {
+    if (i > 0) out += ',';
+    columnar::append_json_string(out, columns[i]);
+    out += ':';
+    columnar::append_json(out, row[i], {.safe_integers = has_safe_integers_});
+  }
+  out += '}';
+}
+
+Status reply_rows_as_value(const Read& read) {
+  Call& call = read.call;
+  if (call.flag(kTypedValues) || call.flag("safe_integers")) return call.Call::reply_rows(read);
+  BRAID_ASSIGN(engine::TypedResult rows, run_read(read));
+  const char* const target = call.field("snapshot") != nullptr ? "snapshot" : "branch";
+  Value::Object body =
+      json::object({{"query_name", read.statement.shown_name},
+                    {"target", json::object({{target, call.text(target, "main")}})},
+                    {"graph_commit_id", commit_id_value(head_of(read.snapshot))},
+                    {"version", read.snapshot.version().value}});
+  add_rows(body, std::move(rows.result), rows.warnings);
+  return call.reply(std::move(body));
+}
+
+Status send_rows(const Read& read, RowWriter& writer) {
+  Call& call = read.call;
+  const StatementText& statement = read.statement;
+  const std::string_view media = preferred_media(call.header("accept"), kRowMedia);
+  if (media == kJsonMedia) return send_json_rows(read, writer);
+  Headers headers = snapshot_headers(read.snapshot);
+  for (const std::string& warning :
+       query_warnings(read.snapshot, statement.text, statement.parameters, statement.language)) {
+    if (headers.size() < kHeadersMax) headers.emplace_back("Braid-Notice", header_text(warning));
+  }
+  BodyStream body(call, media, std::move(headers));
+  if (media == kNdjsonMedia) return body.end(write_ndjson_rows(read, writer, body));
+  if (media == kArrowStreamMedia) return body.end(write_arrow_stream(read, body));
+  if (media == kArrowMedia)
+    return body.end(
+        read.snapshot.query_arrow(statement.text, statement.parameters, read.options, body.sink()));
+  return body.end(query_parquet(read.snapshot, statement.text, statement.parameters, read.options,
+                                body.sink()));
+}
+
+void add_rows(Value::Object& body, QueryResult result, const std::vector<std::string>& warnings) {
+  Value::List rows;
+  for (std::vector<Value>& row : result.rows)
+    rows.emplace_back(Value::Object{result.columns, std::move(row)});
+  json::set(body, "row_count", std::uint64_t{rows.size()});
+  json::set(body, "columns", text_list(result.columns));
+  if (!warnings.empty()) json::set(body, "warnings", text_list(warnings));
+  json::set(body, "rows", std::move(rows));
+}
+
+}  // namespace braid::api

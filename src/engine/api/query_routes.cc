@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/api/query_routes.h"
+
+#include <utility>
+
+#include "engine/api/query_response.h"
+#include "engine/api/response.h"
+#include "engine/api/route_groups.h"
+#include "engine/api/typed_json.h"
+#include "engine/statements/branch_statement.h"
+#include "formats/json/json.h"
+
+namespace braid::api {
+namespace {
+
+Status handle_query(Call& call) {
+  BRAID_ASSIGN(const StatementText statement, sent_statement(call));
+  return reply_with_rows(call, statement);
+}
+
+Status handle_mutate(Call& call) {
+  BRAID_ASSIGN(const StatementText statement, sent_statement(call));
+  return reply_with_write(call, statement);
+}
+
+}  // namespace
+
+Result<StatementText> sent_statement(const Call& call) {
+  const Value* const settings = call.field("settings");
+  if (settings != nullptr && !settings->as<Value::Object>()->names.empty()) {
+    return Error(ErrorCode::unsupported, "session settings are not supported; remove \"settings\"")
+        .with("field", "settings");
+  }
+  StatementText out{*call.field("query")->as<std::string>(), call.text("name"),
+                    requested_language(call), requested_parameters(call)};
+  BRAID_ASSIGN(out.parameters, typed_parameters(call, std::move(out.parameters)));
+  out.shown_name = out.name;
+  return out;
+}
+
+Status reply_with_write(Call& call, const StatementText& statement) {
+  BRAID_ASSIGN(MutateOptions options, requested_mutation(call));
+  options.name = statement.name;
+  options.language = statement.language;
+  const bool is_branch = engine::is_branch_statement(statement.text, statement.language);
+  StatementResult result;
+  if (statement.language == Language::kGq && !is_branch) {
+    BRAID_ASSIGN(result.receipt,
+                 call.graph().mutate(statement.text, statement.parameters, options));
+  } else {
+    BRAID_ASSIGN(result, call.graph().execute(statement.text, statement.parameters, options));
+  }
+  return reply_with_written(call, statement, options, std::move(result), is_branch);
+}
+
+Status reply_with_written(Call& call, const StatementText& statement, const MutateOptions& options,
+                          StatementResult result, bool is_branch) {
+  const Receipt& receipt = result.receipt;
+  Value::Object body = json::object(
+      {{"branch", options.branch},
+       {"query_name", statement.shown_name},
+       {"affected_nodes", receipt.nodes_inserted + receipt.nodes_updated + receipt.nodes_deleted},
+       {"affected_edges", receipt.edges_inserted + receipt.edges_updated + receipt.edges_deleted}});
+  add_receipt(body, receipt, options);
+  engine::TypedResult rows = engine::with_types(std::move(result.returned), call.graph(),
+                                                {statement.text, options.name, options.language},
+                                                statement.parameters, options.branch);
+  if (!rows.warnings.empty()) json::set(body, "warnings", text_list(rows.warnings));
+  QueryResult& returned = rows.result;
+  if (call.flag(kTypedValues)) return call.reply_typed(body, rows);
+  if (is_branch && !receipt.key.empty() && returned.rows.size() == 1) {
+    json::set(body, "outcome", Value::Object{returned.columns, returned.rows.front()});
+  } else if (!returned.columns.empty()) {
+    add_rows(body, std::move(returned));
+  }
+  return call.reply(std::move(body));
+}
+
+shape::Fields write_shape() {
+  using shape::integer, shape::join, shape::list, shape::object, shape::required, shape::text;
+  return join(
+      {required(text("branch")), required(text("query_name")), required(integer("affected_nodes")),
+       required(integer("affected_edges")), object("outcome", {}, "Of a branch statement"),
+       integer("row_count"), list(text("columns")), column_types_field(),
+       list(text("warnings", "Probable mistakes in the statement; absent if there are none")),
+       list(object("rows", {}, "What a Cypher statement returns; absent in a replay"))},
+      receipt_shape());
+}
+
+shape::Field parameters_field() {
+  return shape::object("params", {}, "The values of the parameters, by name without $");
+}
+
+shape::Field all_field() {
+  return shape::flag("all", "Allow a .gq update or delete without `where`");
+}
+
+void add_query_routes(Routes& routes) {
+  using shape::Fields, shape::branch, shape::join, shape::object, shape::required, shape::text;
+  using enum Action;
+  const Fields statement{required(text("query", "The text of the statement")),
+                         text("name", "The query to run, if a .gq text has several"),
+                         parameters_field(),
+                         language_field(),
+                         typed_values_field(),
+                         object("settings", {}, "Must be empty")};
+  routes.push_back({.name = "query",
+                    .method = "POST",
+                    .path = "/graphs/{graph}/query",
+                    .summary = "Run a read query",
+                    .actions = {kRead, kDomainRead},
+                    .body = Route::Body::kJson,
+                    .request = join(statement, read_option_fields()),
+                    .response = read_shape(),
+                    .response_types = row_media_types(),
+                    .operation = "query",
+                    .handle = handle_query});
+  routes.push_back({.name = "mutate",
+                    .method = "POST",
+                    .path = "/graphs/{graph}/mutate",
+                    .summary = "Run a mutation as one commit",
+                    .admission = Route::Admission::kWrite,
+                    .actions = {kChange, kRead, kDomainRead, kDomainChange, kBranchCreate,
+                                kBranchDelete, kBranchMerge, kSchemaApply},
+                    .commit_owners = {"mutate", "create_branch", "delete_branch", "merge",
+                                      "apply_schema", "commit"},
+                    .body = Route::Body::kJson,
+                    .request = join(statement, join({branch(), all_field()}, limit_fields())),
+                    .response = write_shape(),
+                    .operation = "mutate",
+                    .handle = handle_mutate});
+}
+
+}  // namespace braid::api

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/api/request.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace braid::api {
+namespace {
+
+constexpr std::pair<std::string_view, Language> kLanguageNames[] = {{"gq", Language::kGq},
+                                                                    {"cypher", Language::kCypher},
+                                                                    {"sql", Language::kSql},
+                                                                    {"graphql", Language::kGraphql},
+                                                                    {"sparql", Language::kSparql}};
+
+}  // namespace
+
+Error bad_field(std::string_view name, std::string_view problem) {
+  return Error(ErrorCode::bad_request, fmt::format("\"{}\" {}", name, problem))
+      .with("field", std::string(name));
+}
+
+Result<std::uint64_t> count_field(const Call& call, std::string_view name, std::uint64_t fallback,
+                                  std::uint64_t max) {
+  if (call.field(name) == nullptr) return fallback;
+  const std::int64_t given = call.integer(name).value_or(0);
+  if (given < 1 || std::cmp_greater(given, max))
+    return bad_field(name, fmt::format("must be from 1 to {}", max));
+  return static_cast<std::uint64_t>(given);
+}
+
+Parameters requested_parameters(const Call& call) {
+  Parameters out;
+  if (const Value* const given = call.field("params")) {
+    const Value::Object& members = *given->as<Value::Object>();
+    for (std::size_t i = 0; i < members.names.size(); ++i)
+      out.emplace(members.names[i], members.values[i]);
+  }
+  return out;
+}
+
+shape::Field language_field() {
+  shape::Field field = shape::text("lang", "The language of the statement; gq by default");
+  for (const auto& each : kLanguageNames) field.choices.emplace_back(each.first);
+  return field;
+}
+
+Language requested_language(const Call& call) {
+  const std::string given = call.text("lang");
+  for (const auto& [name, language] : kLanguageNames) {
+    if (name == given) return language;
+  }
+  return Language::kGq;
+}
+
+Result<MutateOptions> requested_mutation(Call& call) {
+  BRAID_ASSIGN(WriteOptions common, call.write_options());
+  MutateOptions options{std::move(common)};
+  options.name = call.text("name");
+  options.language = requested_language(call);
+  options.all = call.flag("all");
+  options.replace_on_insert = call.presets().replace_on_insert;
+  BRAID_ASSIGN(options.time_ms_max, count_field(call, "timeout_ms", 0, INT32_MAX));
+  BRAID_ASSIGN(options.memory_bytes_max,
+               count_field(call, "max_memory_bytes", 0, default_query_memory_bytes()));
+  return options;
+}
+
+}  // namespace braid::api

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/api/response.h"
+
+#include <utility>
+
+#include "engine/core/access/snapshot_schema.h"
+#include "formats/json/json.h"
+
+namespace braid::api {
+namespace {
+
+Value::Object receipt_value(const Receipt& receipt) {
+  return json::object({{"key", receipt.key},
+                       {"replayed", receipt.replayed},
+                       {"key_valid_until_ms", receipt.key_valid_until_ms},
+                       {"version", receipt.version.value},
+                       {"position", receipt.position.value},
+                       {"sequence", receipt.sequence.value},
+                       {"nodes_inserted", receipt.nodes_inserted},
+                       {"nodes_updated", receipt.nodes_updated},
+                       {"nodes_deleted", receipt.nodes_deleted},
+                       {"edges_inserted", receipt.edges_inserted},
+                       {"edges_updated", receipt.edges_updated},
+                       {"edges_deleted", receipt.edges_deleted}});
+}
+
+Value::Object brief_commit(const CommitId& id, Version version) {
+  return json::object({{"graph_commit_id", id.to_string()},
+                       {"kind", "published"},
+                       {"graph_manifest_version", version.value},
+                       {"created_at", id.ulid.time_ms() * 1000}});
+}
+
+}  // namespace
+
+Value optional_text(const std::string& text) { return text.empty() ? Value() : Value(text); }
+
+Value text_list(const std::vector<std::string>& texts) {
+  return Value::List(texts.begin(), texts.end());
+}
+
+const char* entity_kind(bool is_edge) { return is_edge ? "edge" : "node"; }
+
+std::string graph_uri(const Call& call) { return "/graphs/" + call.graph_name(); }
+
+std::optional<CommitId> head_of(const Snapshot& snapshot) {
+  if (snapshot.commit().ulid.is_zero()) return std::nullopt;
+  return snapshot.commit();
+}
+
+Value commit_id_value(const std::optional<CommitId>& commit) {
+  return commit ? Value(commit->to_string()) : Value();
+}
+
+Result<CommitInfo> find_commit(Call& call, const std::string& revision, const std::string& branch) {
+  BRAID_ASSIGN(auto commits,
+               call.graph().history({.revision = revision, .branch = branch, .limit = 1}));
+  if (commits.empty())
+    return Error(ErrorCode::not_found, "the branch has no commits").with("revision", revision);
+  return std::move(commits.front());
+}
+
+const schema::Schema& schema_of(const Snapshot& snapshot) {
+  return engine::snapshot_schema(snapshot);
+}
+
+const schema::RecordType* declared_type(const schema::Schema& types, std::string_view name,
+                                        bool is_edge) {
+  if (types.is_schemaless()) return nullptr;
+  if (is_edge) return types.edge_type(name);
+  return types.node_type(name);
+}
+
+shape::Fields commit_shape() {
+  using shape::choice, shape::integer, shape::list, shape::nullable, shape::object, shape::required,
+      shape::text;
+  return {required(text("graph_commit_id")),
+          required(choice("kind", {"published"})),
+          required(integer("graph_manifest_version")),
+          required(integer("created_at", "Microseconds since 1970")),
+          text("graph_branch"),
+          text("parent_commit_id"),
+          text("merged_parent_commit_id"),
+          text("actor_id"),
+          text("committed_at", "The time from which reads see it"),
+          text("surface", "The type of request that made it"),
+          nullable(text("purpose")),
+          list(object("totals", {text("entity_kind"), text("type_name"), integer("inserted"),
+                                 integer("updated"), integer("deleted")}))};
+}
+
+Value::Object commit_value(const CommitInfo& commit) {
+  Value::Object out = brief_commit(commit.id, commit.version);
+  json::set(out, "graph_branch", commit.branch);
+  if (!commit.parents.empty()) json::set(out, "parent_commit_id", commit.parents[0].to_string());
+  if (commit.parents.size() > 1)
+    json::set(out, "merged_parent_commit_id", commit.parents[1].to_string());
+  json::set(out, "actor_id", commit.actor.value_or(commit.principal));
+  json::set(out, "committed_at", DateTime{commit.committed_ms});
+  json::set(out, "surface", commit.surface);
+  json::set(out, "purpose", optional_text(commit.purpose));
+  Value::List totals;
+  for (const TypeChange& each : commit.changes) {
+    totals.emplace_back(json::object({{"entity_kind", entity_kind(each.is_edge)},
+                                      {"type_name", each.type},
+                                      {"inserted", each.inserted},
+                                      {"updated", each.updated},
+                                      {"deleted", each.deleted}}));
+  }
+  json::set(out, "totals", std::move(totals));
+  return out;
+}
+
+std::optional<CommitInfo> logged_commit(Call& call, const std::string& id,
+                                        const std::string& branch) {
+  if (!call.is_allowed({Action::kRead, branch})) return std::nullopt;
+  // The write is durable, so a failure to describe it must not fail the request.
+  Result<CommitInfo> commit = find_commit(call, id, branch);
+  if (!commit) return std::nullopt;
+  return *std::move(commit);
+}
+
+shape::Fields receipt_shape() {
+  using shape::Fields, shape::flag, shape::integer, shape::nullable, shape::object, shape::required,
+      shape::text;
+  Fields receipt{
+      required(text("key", "The idempotency key")),
+      required(flag("replayed", "Whether an earlier request with this key made the change"))};
+  for (const char* name :
+       {"key_valid_until_ms", "version", "position", "sequence", "nodes_inserted", "nodes_updated",
+        "nodes_deleted", "edges_inserted", "edges_updated", "edges_deleted"})
+    receipt.push_back(required(integer(name)));
+  return {text("actor_id"), nullable(object("commit", commit_shape(), "Null if nothing changed")),
+          object("receipt", std::move(receipt))};
+}
+
+void add_receipt(Value::Object& body, const Receipt& receipt, const WriteOptions& options) {
+  json::set(body, "actor_id", options.actor);
+  json::set(body, "commit",
+            receipt.commit ? Value(brief_commit(*receipt.commit, receipt.version)) : Value());
+  json::set(body, "receipt", receipt_value(receipt));
+}
+
+const char* merge_outcome(const MergeResult& result) {
+  constexpr const char* kNames[] = {"already_up_to_date", "fast_forward", "merged", "conflicts"};
+  return kNames[static_cast<std::size_t>(result.outcome)];
+}
+
+Value conflict_list(const MergeResult& result) {
+  Value::List out;
+  for (const MergeConflict& conflict : result.conflicts) {
+    out.emplace_back(json::object({{"kind", name_of(conflict.kind)},
+                                   {"entity_kind", entity_kind(conflict.is_edge)},
+                                   {"type_name", conflict.type},
+                                   {"entity_id", optional_text(conflict.row)},
+                                   {"message", conflict.message},
+                                   {"conflict", conflict.id},
+                                   {"property", optional_text(conflict.property)},
+                                   {"base", conflict.base},
+                                   {"ours", conflict.ours},
+                                   {"theirs", conflict.theirs},
+                                   {"resolved", conflict.resolution.has_value()}}));
+  }
+  return out;
+}
+
+Status reply_with_conflicts(Call& call, const MergeResult& result) {
+  return call.reply_error(Error(ErrorCode::merge_conflicts,
+                                "the merge has unresolved conflicts; the target is unchanged"),
+                          json::object({{"merge_conflicts", conflict_list(result)}}));
+}
+
+BodyStream::BodyStream(Call& call, std::string_view media, Headers headers, int status)
+    : call_(call),
+      headers_(std::move(headers)),
+      status_(status),
+      reports_errors_(media == kNdjsonMedia && call.presets().has_error_line) {
+  headers_.emplace_back("Content-Type", media);
+}
+
+Status BodyStream::write(std::string_view bytes) {
+  if (bytes.empty()) return Unit{};
+  if (!std::exchange(has_begun_, true)) BRAID_TRY(call_.begin(status_, headers_));
+  return call_.write(bytes);
+}
+
+Status BodyStream::end(const Status& outcome) {
+  if (outcome && !has_begun_) return call_.send(status_, headers_, {});
+  if (!outcome && has_begun_ && reports_errors_)
+    BRAID_TRY(write("{\"@error\":" + json::to_text(call_.error_body(outcome.error())) + "}\n"));
+  return outcome;
+}
+
+Headers snapshot_headers(const Snapshot& snapshot) {
+  Headers headers{{"Braid-Version", std::to_string(snapshot.version().value)}};
+  if (const auto head = head_of(snapshot)) headers.emplace_back("Braid-Commit", head->to_string());
+  return headers;
+}
+
+}  // namespace braid::api

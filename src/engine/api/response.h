@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// The parts that several responses share: commits, receipts and streamed bodies.
+// Layer: api. Threads: that of the call.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/api/request.h"
+#include "storage/schema/schema.h"
+
+namespace braid::api {
+
+/// Null for an empty text.
+Value optional_text(const std::string& text);
+Value text_list(const std::vector<std::string>& texts);
+const char* entity_kind(bool is_edge);
+/// The graph's path in URLs. Its directory is not disclosed.
+std::string graph_uri(const Call& call);
+/// Absent for a branch without commits.
+std::optional<CommitId> head_of(const Snapshot& snapshot);
+/// Null for a branch without commits.
+Value commit_id_value(const std::optional<CommitId>& commit);
+Result<CommitInfo> find_commit(Call& call, const std::string& revision, const std::string& branch);
+
+/// Valid as long as the snapshot.
+const schema::Schema& schema_of(const Snapshot& snapshot);
+/// Null if the schema does not declare the type.
+const schema::RecordType* declared_type(const schema::Schema& types, std::string_view name,
+                                        bool is_edge);
+
+shape::Fields commit_shape();
+Value::Object commit_value(const CommitInfo& commit);
+/// A new commit as the log has it; absent if the caller may not read it.
+std::optional<CommitInfo> logged_commit(Call& call, const std::string& id,
+                                        const std::string& branch);
+
+/// `actor_id`, `commit` and `receipt`.
+shape::Fields receipt_shape();
+void add_receipt(Value::Object& body, const Receipt& receipt, const WriteOptions& options);
+
+const char* merge_outcome(const MergeResult& result);
+Value conflict_list(const MergeResult& result);
+Status reply_with_conflicts(Call& call, const MergeResult& result);
+
+/// A body that begins with its first bytes, so that an earlier error still gets its own status.
+class BodyStream {
+ public:
+  BodyStream(Call& call, std::string_view media, Headers headers = {}, int status = 200);
+
+  Status write(std::string_view bytes);
+  ExportSink sink() {
+    return [this](std::string_view bytes) { return write(bytes); };
+  }
+  /// Returns `outcome`. NDJSON that has begun gets an error as its last line.
+  Status end(const Status& outcome);
+
+ private:
+  Call& call_;
+  Headers headers_;
+  int status_;
+  bool reports_errors_;
+  bool has_begun_ = false;
+};
+
+/// Braid-Commit and Braid-Version.
+Headers snapshot_headers(const Snapshot& snapshot);
+
+}  // namespace braid::api

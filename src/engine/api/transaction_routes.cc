@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+// /transaction: a mutation and domain operations in one commit.
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "braid/query_warnings.h"
+#include "engine/api/domain_operations.h"
+#include "engine/api/query_response.h"
+#include "engine/api/response.h"
+#include "engine/api/route_groups.h"
+#include "engine/api/typed_json.h"
+#include "engine/data/work_branch.h"
+#include "formats/json/json.h"
+#include "txn/domain/work/work_requests.h"
+
+namespace braid::api {
+namespace {
+
+/// Refuses to finish a work item whose attempt has unmerged commits, which would be discarded.
+Status check_finish(Graph& graph, const DomainRequest& request) {
+  if (request.domain != work::kDomain) return Unit{};
+  BRAID_ASSIGN(const work::Operation operation, work::parse_operation(request));
+  if (operation.kind != work::Operation::Kind::kFinish) return Unit{};
+  return work::check_nothing_to_merge(graph, request.scope, operation.ticket);
+}
+
+Status handle_transaction(Call& call) {
+  BRAID_ASSIGN(const MutateOptions options, requested_mutation(call));
+  Transaction transaction;
+  if (call.field("query") != nullptr) transaction.mutation = call.text("query");
+  BRAID_ASSIGN(transaction.parameters, typed_parameters(call, requested_parameters(call)));
+  if (!transaction.mutation && !transaction.parameters.empty())
+    return bad_field("params", "needs \"query\"");
+  for (const Value& given : *call.field("operations")->as<Value::List>()) {
+    Result<DomainRequest> request = parse_domain_operation(*given.as<Value::Object>());
+    const std::size_t index = transaction.operations.size();
+    if (!request)
+      return request.error()
+          .prefixed(fmt::format("operations[{}]", index))
+          .with("operation", index);
+    BRAID_TRY(check_finish(call.graph(), *request));
+    transaction.operations.push_back(*std::move(request));
+  }
+  BRAID_ASSIGN(const Receipt receipt, call.graph().commit(transaction, options));
+  Value::List results;
+  for (const DomainResult& result : receipt.results) {
+    results.emplace_back(json::object({{"op", result.domain + '.' + result.operation},
+                                       {"scope", result.scope},
+                                       {"scope_version", result.scope_version},
+                                       {"values", result.values}}));
+  }
+  Value::Object body = json::object({{"results", std::move(results)}});
+  add_receipt(body, receipt, options);
+  if (transaction.mutation) {
+    const auto warnings =
+        mutation_warnings(call.graph(), *transaction.mutation, transaction.parameters, options);
+    if (!warnings.empty()) json::set(body, "warnings", text_list(warnings));
+  }
+  return call.reply(std::move(body));
+}
+
+}  // namespace
+
+void add_transaction_routes(Routes& routes) {
+  using shape::Fields, shape::branch, shape::flag, shape::integer, shape::join, shape::list,
+      shape::object, shape::required, shape::text;
+  const std::string help = fmt::format("Objects with `op` ({}) and its arguments",
+                                       fmt::join(domain_operation_names(), ", "));
+  const Fields request{required(list(object("operations", {}, help.c_str()))),
+                       text("query", "A mutation that commits with the operations"),
+                       text("name"),
+                       object("params"),
+                       language_field(),
+                       typed_values_field(),
+                       flag("all"),
+                       branch()};
+  const Fields result{required(text("op")), required(text("scope")),
+                      required(integer("scope_version")), required(object("values"))};
+  routes.push_back(
+      {.name = "transaction",
+       .method = "POST",
+       .path = "/graphs/{graph}/transaction",
+       .summary = "Commit a mutation and domain operations atomically",
+       .admission = Route::Admission::kWrite,
+       .actions = {Action::kDomainChange, Action::kChange, Action::kRead, Action::kDomainRead},
+       .commit_owners = {"commit", "mutate"},
+       .body = Route::Body::kJson,
+       .request = join(request, limit_fields()),
+       .response = join({required(list(object("results", result))), list(text("warnings"))},
+                        receipt_shape()),
+       .handle = handle_transaction});
+}
+
+}  // namespace braid::api

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stored queries, and the if-graph-commit variants of the routes that run a mutation.
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "engine/api/query_routes.h"
+#include "formats/json/json.h"
+#include "server/routes/routes.h"
+
+namespace braid::api {
+namespace {
+
+Status write_conditionally(Call& call, const StatementText& statement) {
+  BRAID_ASSIGN(const WriteOptions options, call.write_options());
+  Status done = reply_with_write(call, statement);
+  if (done || done.error().code() != ErrorCode::stale_version || options.if_version != Version{} ||
+      statement.language != Language::kGq)
+    return done;
+  return Error(ErrorCode::precondition_failed, "the branch is no longer empty")
+      .with("expected", CommitId{}.to_string());
+}
+
+Status handle_conditional_mutate(Call& call) {
+  BRAID_ASSIGN(const StatementText statement, sent_statement(call));
+  return write_conditionally(call, statement);
+}
+
+Status handle_invoke(server::Call& call, bool is_conditional) {
+  const std::string name = call.text("name");
+  const Status allowed = call.authorise({Action::kInvokeQuery});
+  if (!allowed && allowed.error().code() != ErrorCode::denied) return allowed.error();
+  const auto found = call.served().queries.find(name);
+  if (!allowed || found == call.served().queries.end()) {
+    return Error(ErrorCode::not_found, "no stored query with this name is available to you")
+        .with("query", name);
+  }
+  const cluster::StoredQuery& stored = found->second;
+  if (call.field("expect_mutation") != nullptr &&
+      call.flag("expect_mutation") != stored.is_mutation) {
+    return bad_field("expect_mutation", stored.is_mutation
+                                            ? "is false, but the stored query writes"
+                                            : "is true, but the stored query only reads");
+  }
+  const bool is_gq = stored.language == Language::kGq;
+  StatementText statement{stored.text, is_gq ? name : "", stored.language,
+                          requested_parameters(call), name};
+  BRAID_ASSIGN(statement.parameters, stored.bind(std::move(statement.parameters)));
+  if (!stored.is_mutation) {
+    if (is_conditional || call.header("omnigraph-if-graph-commit") != nullptr)
+      return bad_field("name", "is a read, which takes no commit precondition");
+    return reply_with_rows(call, statement);
+  }
+  for (const char* field : {"snapshot", "explain", "profile", "max_rows"}) {
+    const Value* const given = call.field(field);
+    if (given != nullptr && *given != Value(false))
+      return bad_field(field, "does not apply to a stored mutation");
+  }
+  BRAID_TRY(call.admit_write());
+  return is_conditional ? write_conditionally(call, statement) : reply_with_write(call, statement);
+}
+
+Status handle_queries(server::Call& call) {
+  BRAID_TRY(call.authorise({Action::kRead, call.text("branch", "main")}));
+  Value::List queries;
+  for (const auto& entry : call.served().queries) queries.emplace_back(entry.second.description);
+  return call.reply(json::object({{"queries", std::move(queries)}}));
+}
+
+shape::Fields read_or_write_shape() {
+  shape::Fields out;
+  for (shape::Field& field : shape::join(read_shape(), write_shape())) {
+    field.is_required = field.name == "query_name";
+    if (std::ranges::count(out, field.name, &shape::Field::name) == 0)
+      out.push_back(std::move(field));
+  }
+  return out;
+}
+
+Route conditional_variant(Route route, Handler handler) {
+  route.name += "_if_graph_commit";
+  route.path += "/if-graph-commit";
+  route.summary += " if the head is the commit in Omnigraph-If-Graph-Commit";
+  route.admission = Route::Admission::kWrite;
+  route.response = write_shape();
+  route.response_types.clear();
+  route.handle = std::move(handler);
+  return route;
+}
+
+}  // namespace
+
+void add_stored_query_routes(Routes& routes) {
+  using shape::Fields, shape::branch, shape::flag, shape::integer, shape::join, shape::list,
+      shape::object, shape::required, shape::text;
+  using enum Action;
+  const auto mutate = std::ranges::find(routes, "mutate", &Route::name);
+  Routes added{conditional_variant(*mutate, handle_conditional_mutate)};
+  const Fields parameter{required(text("name")), required(text("kind")), required(flag("nullable")),
+                         text("item_kind"), integer("vector_dim")};
+  const Fields entry{required(text("name")),     required(text("tool_name")),
+                     required(flag("mutation")), text("description"),
+                     text("instruction"),        required(list(object("params", parameter)))};
+  added.push_back({.name = "queries",
+                   .method = "GET",
+                   .path = "/graphs/{graph}/queries",
+                   .summary = "List the stored queries and their parameters",
+                   .actions = {kRead},
+                   .request = {branch()},
+                   .response = {required(list(object("queries", entry)))},
+                   .handle = handle_queries});
+  added.push_back(
+      {.name = "queries_invoke",
+       .method = "POST",
+       .path = "/graphs/{graph}/queries/{name}",
+       .summary = "Run a stored query",
+       .actions = {kInvokeQuery, kRead, kChange, kDomainRead},
+       .commit_owners = {"mutate"},
+       .body = Route::Body::kJson,
+       .request = join({parameters_field(), all_field(),
+                        flag("expect_mutation", "Fail unless the query is, or is not, a mutation")},
+                       read_option_fields()),
+       .response = read_or_write_shape(),
+       .response_types = row_media_types(),
+       .handle = [](server::Call& call) { return handle_invoke(call, false); }});
+  added.push_back(conditional_variant(
+      added.back(), [](server::Call& call) { return handle_invoke(call, true); }));
+  routes.insert(std::next(mutate), added.begin(), added.end());
+}
+
+}  // namespace braid::api
