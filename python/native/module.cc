@@ -4,8 +4,8 @@
 #include <cstdlib>
 
 #include "blocking.h"
-#include "clients/cli/statement.h"
 #include "engine/api/typed_json.h"
+#include "engine/operations/statement.h"
 #include "formats/json/json.h"
 #include "values.h"
 
@@ -223,7 +223,7 @@ py::bytes json_of(py::handle given, bool is_typed) {
 }
 
 std::string declare_gq(py::handle text, py::handle params) {
-  cli::Statement statement(1);
+  ops::Statement statement(1);
   statement.add_all(view_of(text));
   statement.bind(to_parameters(params));
   return statement.query();

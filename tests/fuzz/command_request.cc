@@ -6,21 +6,21 @@
 
 #include "clients/cli/groups.h"
 #include "clients/cli/remote/json_fields.h"
-#include "clients/cli/remote/json_values.h"
-#include "clients/cli/work/worker_state.h"
+#include "engine/operations/json_values.h"
+#include "engine/operations/work/worker_state.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace cli = braid::cli;
   std::string_view body(reinterpret_cast<const char*>(data), size);
   const std::string_view name = body.substr(0, body.find('\n'));
   body.remove_prefix(body.find('\n') + 1);
-  static_cast<void>(cli::work_group::parse_worker_state(body));
+  static_cast<void>(braid::ops::work_group::parse_worker_state(body));
   for (const cli::Command& command : cli::all_commands()) {
     if (command.name != name) continue;
-    if (const auto fields = cli::remote::parse_json_object(body)) {
+    if (const auto fields = braid::ops::parse_json_object(body)) {
       const auto request = cli::remote::request_of(command, *fields);
-      if (request && cli::remote::check_values(request->arguments))
-        static_cast<void>(cli::remote::check_together(request->arguments));
+      if (request && request->arguments.check_values())
+        static_cast<void>(request->arguments.check_together());
     }
     static_cast<void>(cli::remote::read_request(command, [&](char* out, std::size_t wanted) {
       const std::size_t count = body.copy(out, wanted);

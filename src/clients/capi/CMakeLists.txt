@@ -2,7 +2,7 @@
 if(NOT TARGET braid_cli)
   return()
 endif()
-braid_layer(capi DEPS util env value columns domain datum runtime engine api config http cluster pipeline routes
+braid_layer(capi DEPS util env value columns domain datum runtime engine operations api config http cluster pipeline routes
   cli json LIBS fmt::fmt)
 target_compile_definitions(braid_capi PRIVATE BRAID_VERSION="${PROJECT_VERSION}")
 

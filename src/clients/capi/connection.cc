@@ -11,10 +11,10 @@
 #include "braid/cross_modal.h"
 #include "braid/storage.h"
 #include "clients/capi/column_query.h"
-#include "clients/cli/embedding_environment.h"
 #include "engine/api/domain_operations.h"
 #include "engine/core/guarded.h"
 #include "engine/data/work_branch.h"
+#include "engine/operations/embedding_environment.h"
 #include "engine/statements/front_end.h"
 #include "formats/json/json.h"
 #include "txn/domain/work/work_requests.h"
@@ -121,7 +121,7 @@ Result<Graph> open_graph(const std::string& location, const std::optional<std::s
     return Error(ErrorCode::bad_request, "the location contains a NUL character");
   OpenOptions how{.read_only = options.read_only, .lock_wait_ms = options.wait_ms};
   how.process_name = "a program that embeds Braid";
-  BRAID_ASSIGN(how.embedding, cli::embedding_from_environment());
+  BRAID_ASSIGN(how.embedding, ops::embedding_from_environment());
   if (!schema) return Graph::open(location, how);
   if (location == ":memory:") return Graph::in_memory(*schema, how);
   return Graph::init(location, *schema, {options.if_not_exists, actor_of(options)}, how);

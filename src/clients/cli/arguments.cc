@@ -15,8 +15,8 @@
 #include "base/util/assert.h"
 #include "clients/cli/file_lists.h"
 #include "clients/cli/misspelling.h"
-#include "clients/cli/options.h"
-#include "clients/cli/text.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/text/text.h"
 
 namespace braid::cli {
 namespace {
@@ -28,26 +28,29 @@ constexpr std::string_view kProgramSummary =
 constexpr std::string_view kProgramExamples[] = {"braid init shop.braid --schema shop.pg",
                                                  "braid load shop.braid --data people.jsonl",
                                                  "braid log shop.braid", "braid help load"};
-constexpr Option kHelpFlag{.name = "--help", .help = "Print this help and exit"};
-constexpr Option kVersionFlag{.name = "--version", .help = "Print the version"};
+constexpr Field kHelpFlag{
+    .name = "help", .type = FieldType::kFlag, .help = "Print this help and exit"};
+constexpr Field kVersionFlag{
+    .name = "version", .type = FieldType::kFlag, .help = "Print the version"};
 
 std::string example_text(std::span<const std::string_view> lines) {
   return fmt::format("Example:\n  {}", fmt::join(lines, "\n  "));
 }
 
 /// The declared options, and --json.
-std::vector<Option> accepted_options(const Command& command) {
-  if (command.run == nullptr || !command.has_json) return command.options;
-  return options(kJson, command.options);
+std::vector<Field> accepted_options(const Command& command) {
+  if (command.run == nullptr || !command.has_json) return command.fields;
+  return ops::fields(ops::kJson, command.fields);
 }
 
-OptionText describe_option(const Option& option) {
-  const std::string_view kind = option.is_positional() ? option.name : option.value;
-  return {.names = {std::string(option.name)},
-          .value = std::string(option.value),
+OptionText describe_option(const Field& option) {
+  const std::string kind =
+      option.is_positional ? option.spelled() : std::string(option.placeholder);
+  return {.names = {option.spelled()},
+          .value = std::string(option.placeholder),
           .what = option.description(),
           .choices = WordList(option.choices.begin(), option.choices.end()),
-          .is_positional = option.is_positional(),
+          .is_positional = option.is_positional,
           .is_path = kind == "FILE" || kind == "GRAPH"};
 }
 
@@ -58,7 +61,7 @@ CommandText describe_command(const Commands& commands, const Command& command) {
                    {describe_option(kHelpFlag)},
                    {}};
   text.options.front().names = {"-h", "--help"};
-  for (const Option& option : accepted_options(command)) {
+  for (const Field& option : accepted_options(command)) {
     text.options.push_back(describe_option(option));
   }
   for (const Command& child : commands) {
@@ -71,7 +74,7 @@ CommandText describe_command(const Commands& commands, const Command& command) {
 
 /// Where CLI11 stores the value of one option.
 struct ParsedOption {
-  Option declared;
+  Field declared;
   CLI::Option* parsed = nullptr;
   bool flag = false;
   std::string value;
@@ -96,24 +99,24 @@ std::string escaped(const std::string& word) {
 std::string unescaped(const std::string& word) { return word == kEscapedTerminator ? "++" : word; }
 
 void bind_option(CLI::App& app, ParsedOption& slot) {
-  const Option& option = slot.declared;
-  const std::string name(option.name);
+  const Field& option = slot.declared;
+  const std::string name = option.spelled();
   const std::string description = option.description();
   if (option.is_flag()) {
     slot.parsed = app.add_flag(name, slot.flag, description);
     return;
   }
-  const bool is_list = option.repeats ||
-                       ((option.is_file_list || option.value_count > 1) && !option.is_positional());
+  const bool is_list =
+      option.repeats || ((option.is_file_list || option.value_count > 1) && !option.is_positional);
   slot.parsed =
       is_list
-          ? app.add_option(name, slot.values, description)->allow_extra_args(option.is_positional())
+          ? app.add_option(name, slot.values, description)->allow_extra_args(option.is_positional)
           : app.add_option(name, slot.value, description);
   if (option.value_count > 1 && option.repeats) slot.parsed->type_size(option.value_count);
   if (option.value_count > 1 && !option.repeats) slot.parsed->expected(option.value_count);
-  slot.parsed->type_name(std::string(option.value));
+  slot.parsed->type_name(std::string(option.placeholder));
   // GRAPH may be omitted, so positional arguments are assigned and checked after parsing.
-  if (option.is_positional()) return;
+  if (option.is_positional) return;
   slot.parsed->required(option.is_required);
   if (!option.choices.empty()) {
     slot.parsed->check(CLI::IsMember(WordList(option.choices.begin(), option.choices.end())));
@@ -128,14 +131,14 @@ void bind_command(CLI::App& app, const Command& command, ParsedCommand& slot) {
   slot.app = &app;
   slot.app->footer(example_text(command.examples));
   slot.app->require_subcommand(command.run == nullptr ? 1 : 0, 1);
-  for (const Option& option : accepted_options(command)) {
+  for (const Field& option : accepted_options(command)) {
     slot.options.emplace_back().declared = option;
   }
   for (ParsedOption& option : slot.options) bind_option(*slot.app, option);
   for (const ParsedOption& option : slot.options) {
-    const Option& declared = option.declared;
-    if (!declared.needs.empty()) option.parsed->needs(std::string(declared.needs));
-    if (!declared.excludes.empty()) option.parsed->excludes(std::string(declared.excludes));
+    const Field& declared = option.declared;
+    if (!declared.needs.empty()) option.parsed->needs(command.spelled(declared.needs));
+    if (!declared.excludes.empty()) option.parsed->excludes(command.spelled(declared.excludes));
   }
 }
 
@@ -150,9 +153,9 @@ std::string reached_command(const CLI::App& app) {
 Usage usage_error(const CLI::App& program, std::string_view message) {
   const std::string command = reached_command(program);
   return {kUsageExitStatus,
-          fmt::format("error[usage]: {}\nhint: braid {}{}--help\n", printable(message), command,
-                      command.empty() ? "" : " "),
-          well_formed(message)};
+          fmt::format("error[usage]: {}\nhint: braid {}{}--help\n", ops::printable(message),
+                      command, command.empty() ? "" : " "),
+          ops::well_formed(message)};
 }
 
 /// CLI11's message, improved where there are surplus words: it lists them in their original order,
@@ -177,7 +180,7 @@ WordList collect_values(const ParsedCommand& command, Arguments& arguments) {
   WordList positionals;
   for (const ParsedOption& option : command.options) {
     if (option.parsed->count() == 0) continue;
-    if (option.declared.is_positional()) {
+    if (option.declared.is_positional) {
       if (!option.declared.repeats) positionals.push_back(unescaped(option.value));
       for (const std::string& word : option.values) positionals.push_back(unescaped(word));
     } else if (option.declared.is_flag()) {
@@ -196,28 +199,28 @@ WordList collect_values(const ParsedCommand& command, Arguments& arguments) {
 std::string supply_graph(const Arguments& arguments, const Surroundings& surroundings,
                          std::size_t positional_count, WordList& words) {
   const bool is_full = words.size() >= positional_count;
-  if (arguments.has(kGraphOption)) {
+  if (arguments.has(ops::kGraphOption)) {
     if (is_full) return "the graph is specified twice: omit GRAPH when using --graph";
-    words.insert(words.begin(), arguments.text(kGraphOption));
+    words.insert(words.begin(), arguments.text(ops::kGraphOption));
   } else if (surroundings.graph && !is_full) {
     words.insert(words.begin(), *surroundings.graph);
   }
   return words.empty() ? "GRAPH is missing: specify the graph directory" : "";
 }
 
-std::string check_positional(const Option& option, const WordList& values) {
+std::string check_positional(const Field& option, const WordList& values) {
   if (values.empty() && option.is_required) {
     std::string help(option.help);
     help.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(help.front())));
-    return fmt::format("{} is missing: specify {}", option.name, help);
+    return fmt::format("{} is missing: specify {}", option.spelled(), help);
   }
   for (const std::string& value : values) {
     if (!option.choices.empty() && std::ranges::count(option.choices, value) == 0) {
-      return fmt::format("{}: {} not in {{{}}}", option.name, value,
+      return fmt::format("{}: {} not in {{{}}}", option.spelled(), value,
                          fmt::join(option.choices, ","));
     }
     const std::string problem = option.check == nullptr ? "" : option.check(value);
-    if (!problem.empty()) return fmt::format("{}: {}", option.name, problem);
+    if (!problem.empty()) return fmt::format("{}: {}", option.spelled(), problem);
   }
   return {};
 }
@@ -225,23 +228,21 @@ std::string check_positional(const Option& option, const WordList& values) {
 /// Returns a usage error, or an empty string. `trailing` holds the words after "--".
 std::string assign_positionals(WordList words, WordList trailing, const Surroundings& surroundings,
                                Arguments& arguments) {
-  const Command& command = arguments.command();
-  const auto count =
-      static_cast<std::size_t>(std::ranges::count_if(command.options, [](const Option& option) {
-        return option.is_positional() && !option.repeats;
-      }));
+  const Command& command = arguments.operation();
+  const auto count = static_cast<std::size_t>(std::ranges::count_if(
+      command.fields, [](const Field& option) { return option.is_positional && !option.repeats; }));
   if (count == 0) {  // a list that is the only positional argument needs no "--"
     trailing.insert(trailing.begin(), words.begin(), words.end());
     words.clear();
   }
   if (words.size() > count) return fmt::format("too many arguments: {}", words.back());
-  if (command.find(kGraphArgument.name) != nullptr) {
+  if (command.find(ops::kGraphArgument.name) != nullptr) {
     std::string problem = supply_graph(arguments, surroundings, count, words);
     if (!problem.empty()) return problem;
   }
   std::size_t next = 0;
-  for (const Option& option : command.options) {
-    if (!option.is_positional()) continue;
+  for (const Field& option : command.fields) {
+    if (!option.is_positional) continue;
     WordList values;
     if (option.repeats) {
       values = trailing;
@@ -255,23 +256,23 @@ std::string assign_positionals(WordList words, WordList trailing, const Surround
   return {};
 }
 
-void set_file_groups(std::vector<FileGroup> groups, Arguments& arguments) {
-  const Option* const list = file_list_of(arguments.command());
+void set_file_groups(std::vector<ops::FileGroup> groups, Arguments& arguments) {
+  const Field* const list = file_list_of(arguments.operation());
   if (list == nullptr) return;
   if (groups.empty())
     groups = {{}, {arguments.texts(*list), {}}};  // an option precedes the command
   WordList files;
-  for (const FileGroup& group : groups)
+  for (const ops::FileGroup& group : groups)
     files.insert(files.end(), group.files.begin(), group.files.end());
   if (!files.empty()) arguments.set(*list, std::move(files));
   arguments.file_groups = std::move(groups);
 }
 
 std::string check_combination(const Arguments& arguments) {
-  const Command& command = arguments.command();
+  const Command& command = arguments.operation();
   std::ptrdiff_t readers = 0;
-  for (const Option& option : command.options) {
-    if (option.is_input) readers += std::ranges::count(arguments.texts(option), "-");
+  for (const Field& option : command.fields) {
+    if (option.is_file()) readers += std::ranges::count(arguments.texts(option), "-");
   }
   if (readers > 1) return "standard input (-) can be read only once";
   return command.check == nullptr ? "" : command.check(arguments);
@@ -279,13 +280,13 @@ std::string check_combination(const Arguments& arguments) {
 
 /// Removes and returns the words after "--" if the command has a positional argument for them.
 WordList take_trailing_words(const Commands& commands, WordList& words) {
-  const Command* const command = find_command(commands, words);
-  const auto takes_them = [](const Option& option) {
-    return option.is_positional() && option.repeats;
+  const Command* const command = ops::find_operation(commands, words);
+  const auto takes_them = [](const Field& option) {
+    return option.is_positional && option.repeats;
   };
   const auto dashes = std::ranges::find(words, "--");
   if (command == nullptr || dashes == words.end() ||
-      std::ranges::none_of(command->options, takes_them)) {
+      std::ranges::none_of(command->fields, takes_them)) {
     return {};
   }
   WordList trailing(dashes + 1, words.end());
@@ -295,15 +296,16 @@ WordList take_trailing_words(const Commands& commands, WordList& words) {
 
 /// `log --graph` draws the history, as in git, where --graph is not followed by a directory.
 void rename_bare_graph_option(const Commands& commands, WordList& words) {
-  const Command* const command = find_command(commands, words);
-  if (command == nullptr || command->find(kDrawGraph.name) == nullptr) return;
+  const Command* const command = ops::find_operation(commands, words);
+  if (command == nullptr || command->find(ops::kDrawGraph.name) == nullptr) return;
   const auto is_option = [&](const std::string& word) {
     return word.starts_with("--") &&
-           (word == kJson.name || command->find(word.substr(0, word.find('='))) != nullptr);
+           (word == ops::kJson.spelled() ||
+            command->find_spelled(word.substr(0, word.find('='))) != nullptr);
   };
   for (auto word = words.begin(); word != words.end(); ++word) {
-    if (*word == kGraphOption.name && (word + 1 == words.end() || is_option(word[1])))
-      *word = kDrawGraph.name;
+    if (*word == ops::kGraphOption.spelled() && (word + 1 == words.end() || is_option(word[1])))
+      *word = ops::kDrawGraph.spelled();
   }
 }
 
@@ -312,7 +314,7 @@ void rename_bare_graph_option(const Commands& commands, WordList& words) {
 CommandText describe_program(const Commands& commands) {
   const Command program{.summary = kProgramSummary,
                         .examples = {std::begin(kProgramExamples), std::end(kProgramExamples)},
-                        .options = options(kVersionFlag)};
+                        .fields = ops::fields(kVersionFlag)};
   CommandText text = describe_command(commands, program);
   text.name = "braid";
   return text;
@@ -343,8 +345,8 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
   WordList leading = words;
   const WordList trailing = take_trailing_words(commands, leading);
   rename_bare_graph_option(commands, leading);
-  std::vector<FileGroup> file_groups;
-  if (const Command* const command = find_command(commands, leading))
+  std::vector<ops::FileGroup> file_groups;
+  if (const Command* const command = ops::find_operation(commands, leading))
     file_groups = take_file_groups(*command, env::real_env().files, leading);
   try {
     WordList reversed(leading.size());
@@ -363,8 +365,8 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
 
   Arguments arguments(*found->second.declared);
   WordList positionals = collect_values(found->second, arguments);
-  arguments.is_actor_stated = arguments.has(kActor);
-  if (!arguments.is_actor_stated) arguments.set(kActor, {surroundings.user});
+  arguments.is_actor_stated = arguments.has(ops::kActor);
+  if (!arguments.is_actor_stated) arguments.set(ops::kActor, {surroundings.user});
   std::string problem =
       assign_positionals(std::move(positionals), trailing, surroundings, arguments);
   set_file_groups(std::move(file_groups), arguments);

@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 
 #include "clients/cli/groups.h"
-#include "clients/cli/options.h"
-#include "clients/cli/words.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/words.h"
 
 namespace braid::cli {
 namespace {
@@ -22,14 +22,21 @@ const Surroundings kWithGraph{"env.braid", "ann"};
 /// Commands with shapes that the program's own commands do not have.
 const Commands& sample_commands() {
   static const Commands kSamples = [] {
-    const auto run = [](Context&) -> Result<int> { return 0; };
-    const Option key{.name = "KEY", .help = "The key", .is_required = true};
-    const Option value{.name = "VALUE", .help = "The value", .check = nullptr, .is_required = true};
-    const Option rest{
-        .name = "COMMAND", .help = "The program", .is_required = true, .repeats = true};
+    const auto run = [](ops::Call&) -> Status { return Unit{}; };
+    const Field key{.name = "key", .help = "The key", .is_required = true, .is_positional = true};
+    const Field value{.name = "value",
+                      .help = "The value",
+                      .check = nullptr,
+                      .is_required = true,
+                      .is_positional = true};
+    const Field rest{.name = "command",
+                     .help = "The program",
+                     .is_required = true,
+                     .repeats = true,
+                     .is_positional = true};
     return Commands{{.name = "map"},
-                    {.name = "map put", .options = options(kGraph, key, value), .run = run},
-                    {.name = "spawn", .options = options(kGraph, rest), .run = run}};
+                    {.name = "map put", .fields = ops::fields(ops::kGraph, key, value), .run = run},
+                    {.name = "spawn", .fields = ops::fields(ops::kGraph, rest), .run = run}};
   }();
   return kSamples;
 }
@@ -53,53 +60,54 @@ Usage refused(const Words& words, const Surroundings& surroundings = kPlain,
 
 /// The value of an option, or the default that the command declares for it.
 std::string value_of(const Arguments& arguments, std::string_view name) {
-  const Option* const option = arguments.command().find(name);
+  const Field* const option = arguments.operation().find_spelled(name);
   return option == nullptr ? "undeclared" : arguments.text(*option);
 }
 
 TEST(CliArguments, InitTakesASchema) {
   const Arguments init = parsed({"init", "g", "--schema", "s.pg"});
-  EXPECT_EQ(init.command().name, "init");
-  EXPECT_EQ(graph_of(init), "g");
+  EXPECT_EQ(init.operation().name, "init");
+  EXPECT_EQ(ops::graph_of(init), "g");
   EXPECT_EQ(value_of(init, "--schema"), "s.pg");
-  EXPECT_FALSE(init.has({"--if-not-exists"}));
-  EXPECT_EQ(init.text(kActor), "ann");
-  EXPECT_EQ(milliseconds_of(init, kWait), 10'000U);
-  EXPECT_FALSE(prints_json(init));
+  EXPECT_FALSE(init.has({"if_not_exists"}));
+  EXPECT_EQ(init.text(ops::kActor), "ann");
+  EXPECT_EQ(ops::milliseconds_of(init, ops::kWait), 10'000U);
+  EXPECT_FALSE(ops::wants_json(init));
 
   const Arguments more = parsed(
       {"init", "--schema", "-", "g", "--if-not-exists", "--as", "bob", "--wait", "0.5", "--json"});
-  EXPECT_TRUE(more.has({"--if-not-exists"}));
-  EXPECT_EQ(more.text(kActor), "bob");
-  EXPECT_EQ(milliseconds_of(more, kWait), 500U);
-  EXPECT_TRUE(prints_json(more));
-  EXPECT_EQ(milliseconds_of(parsed({"optimize", "g", "--wait", "86400"}), kWait), 86'400'000U);
+  EXPECT_TRUE(more.has({"if_not_exists"}));
+  EXPECT_EQ(more.text(ops::kActor), "bob");
+  EXPECT_EQ(ops::milliseconds_of(more, ops::kWait), 500U);
+  EXPECT_TRUE(ops::wants_json(more));
+  EXPECT_EQ(ops::milliseconds_of(parsed({"optimize", "g", "--wait", "86400"}), ops::kWait),
+            86'400'000U);
 }
 
 TEST(CliArguments, LoadTakesFilesOneByOne) {
   const Arguments load = parsed({"load", "--data", "a.jsonl", "g", "--data", "-"});
-  EXPECT_EQ(graph_of(load), "g");
-  EXPECT_THAT(load.texts({"--data"}), ElementsAre("a.jsonl", "-"));
+  EXPECT_EQ(ops::graph_of(load), "g");
+  EXPECT_THAT(load.texts({"data"}), ElementsAre("a.jsonl", "-"));
   EXPECT_EQ(value_of(load, "--mode"), "append");
-  EXPECT_EQ(memory_of(value_of(load, "--memory")), std::uint64_t{1} << 30);
-  EXPECT_FALSE(load.has(kYes));
+  EXPECT_EQ(ops::memory_of(value_of(load, "--memory")), std::uint64_t{1} << 30);
+  EXPECT_FALSE(load.has(ops::kYes));
 
   const Arguments more = parsed({"load", "g", "--data", "rows.jsonl.gz", "--mode", "overwrite",
                                  "--yes", "--branch", "dev", "--from", "main", "--memory", "512M"});
   EXPECT_EQ(value_of(more, "--mode"), "overwrite");
   EXPECT_EQ(value_of(more, "--from"), "main");
-  EXPECT_EQ(memory_of(value_of(more, "--memory")), std::uint64_t{512} << 20);
-  EXPECT_TRUE(more.has(kYes));
-  EXPECT_FALSE(parsed({"load", "g", "--data", "a", "--yes=false"}).has(kYes));
+  EXPECT_EQ(ops::memory_of(value_of(more, "--memory")), std::uint64_t{512} << 20);
+  EXPECT_TRUE(more.has(ops::kYes));
+  EXPECT_FALSE(parsed({"load", "g", "--data", "a", "--yes=false"}).has(ops::kYes));
 }
 
 TEST(CliArguments, WriteOptionsAreConverted) {
-  const WriteOptions plain = write_options_of(parsed({"load", "g", "--data", "a"}));
+  const WriteOptions plain = ops::write_options_of(parsed({"load", "g", "--data", "a"}));
   EXPECT_EQ(plain.branch, "main");
   EXPECT_EQ(plain.actor, "ann");
   EXPECT_FALSE(plain.if_commit || plain.if_version || plain.fence);
 
-  const WriteOptions all = write_options_of(
+  const WriteOptions all = ops::write_options_of(
       parsed({"load", "g", "--data", "a", "--key", "k", "--if-commit", "01ARZ3NDEKTSV4RRFFQ69G5FAV",
               "--purpose", "why", "--if-version", "0", "--fence", "2:17", "--branch", "dev"}));
   EXPECT_EQ(all.key, "k");
@@ -112,22 +120,22 @@ TEST(CliArguments, WriteOptionsAreConverted) {
 
 TEST(CliArguments, BranchesAreNamedBehindTheGraph) {
   const Arguments create = parsed({"branch", "create", "g", "dev", "--from", "fix", "--key", "k"});
-  EXPECT_EQ(create.command().name, "branch create");
-  EXPECT_EQ(graph_of(create), "g");
+  EXPECT_EQ(create.operation().name, "branch create");
+  EXPECT_EQ(ops::graph_of(create), "g");
   EXPECT_EQ(value_of(create, "NAME"), "dev");
   EXPECT_EQ(value_of(create, "--from"), "fix");
   EXPECT_EQ(value_of(parsed({"branch", "create", "dev"}, kWithGraph), "NAME"), "dev");
   EXPECT_EQ(value_of(parsed({"branch", "create", "g", "list"}), "NAME"), "list");
-  EXPECT_EQ(parsed({"branch", "delete", "g", "dev", "--yes"}).command().name, "branch delete");
-  EXPECT_EQ(format_of(parsed({"branch", "list", "g", "--json"})), Format::json);
+  EXPECT_EQ(parsed({"branch", "delete", "g", "dev", "--yes"}).operation().name, "branch delete");
+  EXPECT_EQ(ops::format_of(parsed({"branch", "list", "g", "--json"})), ops::Format::json);
   refused({"branch", "create", "g"});
   refused({"branch", "g"});
 }
 
 TEST(CliArguments, RecoveriesAreListedInAnyFormat) {
   const Arguments list = parsed({"recovery", "list", "g", "--format", "csv"});
-  EXPECT_EQ(graph_of(list), "g");
-  EXPECT_EQ(format_of(list), Format::csv);
+  EXPECT_EQ(ops::graph_of(list), "g");
+  EXPECT_EQ(ops::format_of(list), ops::Format::csv);
   refused({"recovery", "g"});
 }
 
@@ -135,7 +143,7 @@ TEST(CliArguments, ThePastIsACommitOrATime) {
   const auto words = [](const std::string& at) {
     return Words{"query", "g", "-e", "q", "--branch", "dev", "--at", at};
   };
-  const auto at = [&](const std::string& word) { return read_at_of(parsed(words(word))); };
+  const auto at = [&](const std::string& word) { return ops::read_at_of(parsed(words(word))); };
   EXPECT_EQ(at("2026-12-17").time_ms, 1'797'465'600'000);
   EXPECT_EQ(at("2026-12-17T00:00:01Z").time_ms, 1'797'465'601'000);
   EXPECT_EQ(at("2026-12-17 00:02").time_ms, 1'797'465'720'000);  // as `log` prints it
@@ -153,66 +161,66 @@ TEST(CliArguments, QueryTakesATextOrAFile) {
   EXPECT_EQ(value_of(query, "-e"), "query q() {}");
   EXPECT_EQ(value_of(query, "NAME"), "q");
   EXPECT_EQ(value_of(query, "--params"), "{}");
-  EXPECT_EQ(format_of(query), Format::table);
+  EXPECT_EQ(ops::format_of(query), ops::Format::table);
 
   const Arguments file = parsed({"query", "g", "--file", "q.gq", "--params-file", "p.json",
                                  "--format", "csv", "--json-safe-integers"});
-  EXPECT_FALSE(file.has({"-e"}));
+  EXPECT_FALSE(file.has({"query"}));
   EXPECT_EQ(value_of(file, "--file"), "q.gq");
   EXPECT_EQ(value_of(file, "--params-file"), "p.json");
-  EXPECT_EQ(format_of(file), Format::csv);
-  EXPECT_FALSE(prints_json(file));
-  EXPECT_TRUE(file.has(kJsonSafeIntegers));
-  EXPECT_EQ(parsed({"query", "g", "-e", "q", "--format", "arrow"}).text(kFormat), "arrow");
-  EXPECT_TRUE(parsed({"query", "g", "-e", ""}).has({"-e"}));
+  EXPECT_EQ(ops::format_of(file), ops::Format::csv);
+  EXPECT_FALSE(ops::wants_json(file));
+  EXPECT_TRUE(file.has(ops::kJsonSafeIntegers));
+  EXPECT_EQ(parsed({"query", "g", "-e", "q", "--format", "arrow"}).text(ops::kFormat), "arrow");
+  EXPECT_TRUE(parsed({"query", "g", "-e", ""}).has({"query"}));
 }
 
 TEST(CliArguments, JsonIsAFormat) {
   for (const Words& words : {Words{"log", "g", "--json"}, Words{"log", "g", "--format", "json"}}) {
-    EXPECT_EQ(format_of(parsed(words)), Format::json);
-    EXPECT_TRUE(prints_json(parsed(words)));
+    EXPECT_EQ(ops::format_of(parsed(words)), ops::Format::json);
+    EXPECT_TRUE(ops::wants_json(parsed(words)));
   }
-  EXPECT_EQ(format_of(parsed({"log", "g", "--format", "jsonl"})), Format::jsonl);
-  EXPECT_EQ(format_of(parsed({"log", "g", "--format", "kv"})), Format::kv);
-  EXPECT_FALSE(prints_json(parsed({"export", "g", "--format", "jsonl"})));
+  EXPECT_EQ(ops::format_of(parsed({"log", "g", "--format", "jsonl"})), ops::Format::jsonl);
+  EXPECT_EQ(ops::format_of(parsed({"log", "g", "--format", "kv"})), ops::Format::kv);
+  EXPECT_FALSE(ops::wants_json(parsed({"export", "g", "--format", "jsonl"})));
 }
 
 TEST(CliArguments, TheOtherCommandsAreRead) {
   EXPECT_EQ(value_of(parsed({"log", "g"}), "--limit"), "0");
-  EXPECT_EQ(parsed({"log", "g", "--limit", "18446744073709551615"}).number({"--limit"}),
-            UINT64_MAX);
+  EXPECT_EQ(parsed({"log", "g", "--limit", "18446744073709551615"}).number({"limit"}), UINT64_MAX);
   EXPECT_EQ(value_of(parsed({"show", "g", "c"}), "COMMIT"), "c");
-  EXPECT_EQ(up_to_of(parsed({"show", "g", "c", "--proof", "--up-to", "7"})), Position{7});
-  EXPECT_EQ(up_to_of(parsed({"audit", "g"})), Position{});
-  EXPECT_EQ(parsed({"audit", "g", "--since", "7"}).number({"--since"}), 7U);
-  EXPECT_TRUE(parsed({"optimize", "g", "--all"}).has({"--all"}));
-  EXPECT_EQ(parsed({"cleanup", "g"}).number({"--keep"}), std::nullopt);
-  EXPECT_EQ(parsed({"cleanup", "g", "--keep", "3"}).number({"--keep"}), 3U);
+  EXPECT_EQ(ops::up_to_of(parsed({"show", "g", "c", "--proof", "--up-to", "7"})), Position{7});
+  EXPECT_EQ(ops::up_to_of(parsed({"audit", "g"})), Position{});
+  EXPECT_EQ(parsed({"audit", "g", "--since", "7"}).number({"since"}), 7U);
+  EXPECT_TRUE(parsed({"optimize", "g", "--all"}).has({"all"}));
+  EXPECT_EQ(parsed({"cleanup", "g"}).number({"keep"}), std::nullopt);
+  EXPECT_EQ(parsed({"cleanup", "g", "--keep", "3"}).number({"keep"}), 3U);
   const auto age_ms = [](const std::string& word) {
-    return duration_of(value_of(parsed({"cleanup", "g", "--older-than", word}), "--older-than"));
+    return ops::duration_of(
+        value_of(parsed({"cleanup", "g", "--older-than", word}), "--older-than"));
   };
   EXPECT_EQ(age_ms("30d"), 2'592'000'000);
   EXPECT_EQ(age_ms("0s"), 0);
-  EXPECT_THAT(parsed({"export", "g", "--type", "A", "--type", "B"}).texts({"--type"}),
+  EXPECT_THAT(parsed({"export", "g", "--type", "A", "--type", "B"}).texts({"type"}),
               ElementsAre("A", "B"));
-  EXPECT_EQ(parsed({"schema", "show", "g"}).command().name, "schema show");
+  EXPECT_EQ(parsed({"schema", "show", "g"}).operation().name, "schema show");
   EXPECT_EQ(value_of(parsed({"lint", "--schema", "s", "--file", "q"}), "--file"), "q");
-  EXPECT_EQ(parsed({"--version"}).command().name, "version");
+  EXPECT_EQ(parsed({"version"}).operation().name, "version");
 }
 
 TEST(CliArguments, TheGraphMayStandElsewhere) {
-  EXPECT_EQ(graph_of(parsed({"log"}, kWithGraph)), "env.braid");
-  EXPECT_EQ(graph_of(parsed({"log", "--graph", "g"}, kWithGraph)), "g");
-  EXPECT_EQ(graph_of(parsed({"log", "g"}, kWithGraph)), "g");
+  EXPECT_EQ(ops::graph_of(parsed({"log"}, kWithGraph)), "env.braid");
+  EXPECT_EQ(ops::graph_of(parsed({"log", "--graph", "g"}, kWithGraph)), "g");
+  EXPECT_EQ(ops::graph_of(parsed({"log", "g"}, kWithGraph)), "g");
 
   const Arguments named = parsed({"query", "-e", "x", "q"}, kWithGraph);
-  EXPECT_EQ(graph_of(named), "env.braid");
+  EXPECT_EQ(ops::graph_of(named), "env.braid");
   EXPECT_EQ(value_of(named, "NAME"), "q");
   const Arguments both = parsed({"query", "g", "q", "-e", "x"}, kWithGraph);
-  EXPECT_EQ(graph_of(both), "g");
+  EXPECT_EQ(ops::graph_of(both), "g");
   EXPECT_EQ(value_of(both, "NAME"), "q");
   const Arguments option = parsed({"show", "--graph", "g", "c"});
-  EXPECT_EQ(graph_of(option), "g");
+  EXPECT_EQ(ops::graph_of(option), "g");
   EXPECT_EQ(value_of(option, "COMMIT"), "c");
   EXPECT_EQ(value_of(parsed({"show", "c"}, kWithGraph), "COMMIT"), "c");
 }
@@ -220,7 +228,7 @@ TEST(CliArguments, TheGraphMayStandElsewhere) {
 TEST(CliArguments, SeveralPositionalsShiftWhenTheGraphIsOmitted) {
   const auto put = [](const Words& words, const Surroundings& surroundings) {
     const Arguments all = parsed(words, surroundings, sample_commands());
-    return Words{graph_of(all), value_of(all, "KEY"), value_of(all, "VALUE")};
+    return Words{ops::graph_of(all), value_of(all, "KEY"), value_of(all, "VALUE")};
   };
   EXPECT_THAT(put({"map", "put", "g", "k", "-5"}, kWithGraph), ElementsAre("g", "k", "-5"));
   EXPECT_THAT(put({"map", "put", "k", ""}, kWithGraph), ElementsAre("env.braid", "k", ""));
@@ -234,9 +242,9 @@ TEST(CliArguments, SeveralPositionalsShiftWhenTheGraphIsOmitted) {
 
 TEST(CliArguments, ARepeatedPositionalTakesTheWordsAfterTwoDashes) {
   const Arguments spawn = parsed({"spawn", "--", "ls", "--json"}, kWithGraph, sample_commands());
-  EXPECT_EQ(graph_of(spawn), "env.braid");
-  EXPECT_THAT(spawn.texts({"COMMAND"}), ElementsAre("ls", "--json"));
-  EXPECT_FALSE(prints_json(spawn));
+  EXPECT_EQ(ops::graph_of(spawn), "env.braid");
+  EXPECT_THAT(spawn.texts({"command"}), ElementsAre("ls", "--json"));
+  EXPECT_FALSE(ops::wants_json(spawn));
   refused({"spawn", "g"}, kPlain, sample_commands());
   refused({"spawn", "g", "ls"}, kPlain, sample_commands());
 }
@@ -371,7 +379,7 @@ TEST(CliArguments, AnEmptyWordIsNeverTakenForAnAbsentOne) {
 
 TEST(CliArguments, HelpHasAnExampleForEveryCommand) {
   for (const Command& command : all_commands()) {
-    Words asked = *split_words(command.name);
+    Words asked = *ops::split_words(command.name);
     asked.emplace_back("--help");
 
     const Usage help = refused(asked);

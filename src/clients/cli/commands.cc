@@ -8,9 +8,9 @@
 
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
-#include "clients/cli/load_report.h"
-#include "clients/cli/options.h"
 #include "engine/core/shared_graph.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/load_report.h"
 
 namespace braid::cli {
 namespace {
@@ -24,14 +24,15 @@ Error with_command_hint(const Error& error) {
 
 }  // namespace
 
-int report(const Error& given, const std::optional<Source>& source, bool json, Console& console) {
+int report(const Error& given, const std::optional<ops::Source>& source, bool json,
+           Console& console) {
   const int status = exit_status_of(given.code());
   // Whoever read the output has enough of it: `braid log | head` is nothing to talk about.
   if (given.code() == ErrorCode::cancelled && given.detail("stream") != nullptr) return status;
-  const Error error = source ? placed_in(*source, given) : given;
-  console.message(json ? json_line(error_value(with_hint(error)))
-                       : error_text(error, source ? &*source : nullptr,
-                                    {.colours = console.colours_messages()}));
+  const Error error = source ? ops::placed_in(*source, given) : given;
+  console.message(json ? ops::json_line(ops::error_value(ops::with_hint(error)))
+                       : ops::error_text(error, source ? &*source : nullptr,
+                                         {.colours = console.colours_messages()}));
   return status;
 }
 
@@ -43,7 +44,7 @@ int report(const Usage& usage, bool json, Console& console) {
     return status ? 0 : report(status.error(), {}, json, console);
   }
   if (json) {
-    console.message(json_line(
+    console.message(ops::json_line(
         Value(Value::Object{{"code", "kind", "message", "details", "span"},
                             {"usage", "invalid", usage.message, Value::Object{}, Value()}})));
   } else {
@@ -64,10 +65,10 @@ int run(const Arguments& arguments, Console& console) {
 int report_outcome(const Context& context, const Result<int>& done) {
   Console& console = context.console();
   const Status flushed = console.flush();
-  const bool json = prints_json(context.arguments());
+  const bool json = ops::wants_json(context.arguments());
   if (!done && !context.bad_rows().empty()) {
-    console.message(failed_load_text(done.error(), context.bad_rows(), json,
-                                     {.colours = console.colours_messages()}));
+    console.message(ops::failed_load_text(done.error(), context.bad_rows(), json,
+                                          {.colours = console.colours_messages()}));
     return exit_status_of(done.error().code());
   }
   if (!done) return report(with_command_hint(done.error()), context.source(), json, console);
@@ -79,7 +80,8 @@ int main_with(const std::vector<std::string>& arguments, const Surroundings& sur
               Console& console) {
   const auto parsed = parse_arguments(all_commands(), arguments, surroundings);
   if (const auto* valid = std::get_if<Arguments>(&parsed)) return run(*valid, console);
-  return report(std::get<Usage>(parsed), std::ranges::count(arguments, kJson.name) > 0, console);
+  return report(std::get<Usage>(parsed), std::ranges::count(arguments, ops::kJson.spelled()) > 0,
+                console);
 }
 
 }  // namespace braid::cli

@@ -13,13 +13,14 @@
 #include <vector>
 
 #include "clients/cli/arguments.h"
-#include "clients/cli/console.h"
-#include "clients/cli/error_text.h"
+#include "clients/cli/context.h"
+#include "engine/operations/text/error_text.h"
 
 namespace braid::cli {
 
 /// Says what went wrong, for people or as a line of JSON. Returns the exit status.
-int report(const Error& error, const std::optional<Source>& source, bool json, Console& console);
+int report(const Error& error, const std::optional<ops::Source>& source, bool json,
+           Console& console);
 
 /// Prints the help or the usage error. Returns the exit status.
 int report(const Usage& usage, bool json, Console& console);

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <utility>
 
-#include "clients/cli/options.h"
+#include "engine/operations/common_fields.h"
 
 namespace braid::cli {
 namespace {
@@ -13,7 +13,7 @@ namespace {
 /// An option with its value, or a word on its own.
 struct CommandItem {
   /// Null for an unknown option or another positional argument.
-  const Option* option = nullptr;
+  const Field* option = nullptr;
   std::string value = {};
   /// Its index in the command line.
   std::size_t word = 0;
@@ -24,7 +24,7 @@ struct CommandItem {
   bool is_separator = false;
 };
 
-std::vector<CommandItem> items_of(const Command& command, const Option& list,
+std::vector<CommandItem> items_of(const Command& command, const Field& list,
                                   const std::vector<std::string>& words) {
   std::vector<CommandItem> items;
   bool has_options_ended = false;
@@ -35,15 +35,15 @@ std::vector<CommandItem> items_of(const Command& command, const Option& list,
     if (has_options_ended || word.size() < 2 || word.front() != '-') {
       item.value = word;
       item.is_extra_file = !items.empty() && items.back().option == &list;
-      item.is_graph = !item.is_extra_file && !list.is_positional();
+      item.is_graph = !item.is_extra_file && !list.is_positional;
       if (!item.is_graph) item.option = &list;
-    } else if (word == "--data" && list.is_positional()) {
+    } else if (word == "--data" && list.is_positional) {
       item.is_separator = true;
     } else {
       has_options_ended = word == "--";
       const std::size_t equals = word.find('=');
-      item.option = command.find(word.substr(0, equals));
-      item.is_graph = item.option != nullptr && item.option->name == kGraphOption.name;
+      item.option = command.find_spelled(word.substr(0, equals));
+      item.is_graph = item.option != nullptr && item.option->name == ops::kGraphOption.name;
       if (equals != std::string::npos) item.value = word.substr(equals + 1);
       if (item.value.empty() && item.option != nullptr && !item.option->is_flag() &&
           i + 1 < words.size())
@@ -66,23 +66,23 @@ void find_graph_among_files(env::FileSystem& files, std::vector<CommandItem>& it
 
 }  // namespace
 
-const Option* file_list_of(const Command& command) {
-  const auto found = std::ranges::find_if(command.options, &Option::is_file_list);
-  return found == command.options.end() ? nullptr : &*found;
+const Field* file_list_of(const Command& command) {
+  const auto found = std::ranges::find_if(command.fields, &Field::is_file_list);
+  return found == command.fields.end() ? nullptr : &*found;
 }
 
-std::vector<FileGroup> take_file_groups(const Command& command, env::FileSystem& files,
-                                        std::vector<std::string>& words) {
-  const Option* const list = file_list_of(command);
+std::vector<ops::FileGroup> take_file_groups(const Command& command, env::FileSystem& files,
+                                             std::vector<std::string>& words) {
+  const Field* const list = file_list_of(command);
   if (list == nullptr) return {};
   std::vector<CommandItem> items = items_of(command, *list, words);
-  if (command.find(kGraphArgument.name) != nullptr) find_graph_among_files(files, items);
-  std::vector<FileGroup> groups(1);
+  if (command.find(ops::kGraphArgument.name) != nullptr) find_graph_among_files(files, items);
+  std::vector<ops::FileGroup> groups(1);
   std::vector<bool> is_taken(words.size());
   for (CommandItem& item : items) {
     is_taken[item.word] = item.is_separator;
     if (item.option == list) {
-      is_taken[item.word] = item.is_extra_file || (list->is_positional() && groups.size() > 1);
+      is_taken[item.word] = item.is_extra_file || (list->is_positional && groups.size() > 1);
       if (!item.is_extra_file) groups.emplace_back();
       groups.back().files.push_back(std::move(item.value));
     } else if (item.option != nullptr) {

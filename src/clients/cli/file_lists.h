@@ -12,13 +12,13 @@
 
 namespace braid::cli {
 
-/// The option with Option::is_file_list, or null.
-const Option* file_list_of(const Command& command);
+/// The option with Field::is_file_list, or null.
+const Field* file_list_of(const Command& command);
 
 /// Returns Arguments::file_groups, and removes the file names that the parser does not expect from
 /// `words`. If the graph is named nowhere else, it is the last extra name that is not in `files` as
 /// a file.
-std::vector<FileGroup> take_file_groups(const Command& command, env::FileSystem& files,
-                                        std::vector<std::string>& words);
+std::vector<ops::FileGroup> take_file_groups(const Command& command, env::FileSystem& files,
+                                             std::vector<std::string>& words);
 
 }  // namespace braid::cli

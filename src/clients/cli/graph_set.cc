@@ -6,14 +6,13 @@
 #include <string_view>
 #include <utility>
 
-#include "clients/cli/options.h"
-#include "engine/core/session.h"
+#include "engine/operations/common_fields.h"
 
 namespace braid::cli {
 namespace {
 
 std::string name_of_location(std::string_view location) {
-  if (has_url_scheme(location)) {
+  if (ops::has_url_scheme(location)) {
     for (const std::string_view mark : {"?graph=", "&graph="}) {
       const std::size_t at = location.find(mark);
       if (at == std::string_view::npos) continue;
@@ -34,7 +33,7 @@ std::string name_of_location(std::string_view location) {
 
 Result<remote::Endpoint> GraphSet::endpoint(const std::string& location) const {
   Arguments arguments = context_.arguments();
-  arguments.set(kGraphArgument, {location});
+  arguments.set(ops::kGraphArgument, {location});
   BRAID_ASSIGN(remote::Endpoint found, remote::Endpoint::of_url(arguments));
   BRAID_TRY(found.resolve_name());
   return found;
@@ -45,7 +44,7 @@ Result<GraphSet::Member> GraphSet::parse(const std::string& word) const {
   const bool is_named = at != std::string::npos && word[at] == '=';
   Member member{is_named ? word.substr(0, at) : name_of_location(word),
                 is_named ? word.substr(at + 1) : word};
-  const bool is_url = remote::is_url(member.location);
+  const bool is_url = ops::is_server_url(member.location);
   bool fits = members_.empty() || is_url == is_remote();
   if (fits && is_url) {
     if (is_named)
@@ -53,7 +52,7 @@ Result<GraphSet::Member> GraphSet::parse(const std::string& word) const {
     BRAID_ASSIGN(const remote::Endpoint server, endpoint(member.location));
     member = {server.graph_name, server.origin + "/graphs/" + server.graph_name};
     fits = members_.empty() || members_.front().location.starts_with(server.origin + "/");
-  } else if (fits && !has_url_scheme(member.location)) {
+  } else if (fits && !ops::has_url_scheme(member.location)) {
     if (auto path = context_.console().files().canonical(member.location)) member.location = *path;
   }
   if (fits) return member;
@@ -77,10 +76,9 @@ Result<std::size_t> GraphSet::add(const std::string& word) {
 }
 
 Result<std::vector<Graph>> GraphSet::open() const {
-  if (engine::Session* const session = context_.arguments().session) session->reset();
   std::map<std::string, std::optional<Graph>> sorted;
   for (const Member& member : members_) {
-    if (!has_url_scheme(member.location) && remote::Endpoint::of_directory(member.location)) {
+    if (!ops::has_url_scheme(member.location) && remote::Endpoint::of_directory(member.location)) {
       return Error(ErrorCode::locked, "a server has this graph open")
           .with("graph", member.name)
           .with("remedy", "give the graphs as URLs: http://HOST:PORT/graphs/NAME");

@@ -11,13 +11,9 @@
 
 #include "clients/cli/context.h"
 #include "clients/cli/remote/endpoint.h"
+#include "engine/operations/common_fields.h"
 
 namespace braid::cli {
-
-/// False for a directory.
-inline bool has_url_scheme(std::string_view location) {
-  return location.find("://") != std::string_view::npos;
-}
 
 class GraphSet {
  public:
@@ -33,7 +29,7 @@ class GraphSet {
   const std::vector<Member>& members() const { return members_; }
 
   /// Whether the graphs are URLs of a server. Requires: there is one.
-  bool is_remote() const { return remote::is_url(members_.front().location); }
+  bool is_remote() const { return ops::is_server_url(members_.front().location); }
   Result<remote::Endpoint> endpoint(const std::string& location) const;
   /// Opens all for writing. The locks are taken in one order, so that commands cannot deadlock.
   Result<std::vector<Graph>> open() const;

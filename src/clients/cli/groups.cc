@@ -1,14 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "clients/cli/groups.h"
 
+#include <algorithm>
+
+#include "engine/operations/table.h"
+
 namespace braid::cli {
+
+Commands::iterator position_of(Commands& commands, std::string_view name) {
+  return std::ranges::find(commands, name, &Command::name);
+}
 
 const Commands& all_commands() {
   static const Commands kAll = [] {
-    Commands commands;
-#define BRAID_ADD_GROUP(name) name##_group::declare(commands);
+    Commands commands = ops::all_operations();
+    std::erase_if(commands, [](const Command& row) { return !row.not_in.command_line.empty(); });
+    const auto add = [&](void (*declare)(Commands&), std::string_view next) {
+      Commands group;
+      declare(group);
+      commands.insert(position_of(commands, next), group.begin(), group.end());
+    };
+#define BRAID_ADD_GROUP(name, next) add(name##_group::declare, next);
     BRAID_COMMAND_GROUPS(BRAID_ADD_GROUP)
 #undef BRAID_ADD_GROUP
+#define BRAID_EXTEND(name, next) name##_group::declare(commands);
+    BRAID_COMMAND_EXTENSIONS(BRAID_EXTEND)
+#undef BRAID_EXTEND
     return commands;
   }();
   return kAll;

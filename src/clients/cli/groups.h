@@ -1,62 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
-// The list of command groups, in the order of the help. The group NAME is the file
-// commands/NAME.cc, which defines NAME_group::declare().
+// The commands: the table of operations, and the programs and tools that only the command line has.
+// The group NAME is the file commands/NAME.cc, which defines NAME_group::declare().
 // Layer: cli.
 // Threads: any thread.
 #pragma once
 
-#include "clients/cli/command.h"
+#include <string_view>
 
+#include "clients/cli/context.h"
+
+// Each group with the command that follows it in the help; "" stands for the end.
 // clang-format off
 #define BRAID_COMMAND_GROUPS(X) \
-  X(init)                       \
-  X(load)                       \
-  X(query)                      \
-  X(transaction)                \
-  X(embed)                      \
-  X(history)                    \
-  X(diff)                       \
-  X(backup)                     \
-  X(verify)                     \
-  X(maintenance)                \
-  X(erase)                      \
-  X(projection)                 \
-  X(projection_reads)           \
-  X(export)                     \
-  X(branch)                     \
-  X(merge)                      \
-  X(tag)                        \
-  X(kv)                         \
-  X(blob)                       \
-  X(outbox)                     \
-  X(work)                       \
-  X(job)                        \
-  X(broker)                     \
-  X(series)                     \
-  X(policy) \
-X(recovery)                   \
-  X(schema)                     \
-  X(identity)                   \
-  X(serve)                      \
-  X(studio)                     \
-  X(cluster)                    \
-  X(queries)                    \
-  X(mcp)                        \
-  X(shell)                      \
-  X(doctor)                     \
-  X(help)
+  X(init, "load") X(policy, "recovery") X(identity, "doctor") X(serve, "doctor") \
+  X(studio, "doctor") X(cluster, "doctor") X(queries, "doctor") X(mcp, "doctor") \
+  X(shell, "doctor") X(help, "")
+// These extend a group of operations, and are given all commands.
+#define BRAID_COMMAND_EXTENSIONS(X) X(transaction, "") X(restore_cluster, "") X(worker, "")
 // clang-format on
 
 namespace braid::cli {
 
-#define BRAID_DECLARE_GROUP(name)      \
-  namespace name##_group {             \
-    void declare(Commands & commands); \
+#define BRAID_DECLARE_GROUP(name, next) \
+  namespace name##_group {              \
+    void declare(Commands & commands);  \
   }
 BRAID_COMMAND_GROUPS(BRAID_DECLARE_GROUP)
+BRAID_COMMAND_EXTENSIONS(BRAID_DECLARE_GROUP)
 #undef BRAID_DECLARE_GROUP
 
-/// The commands of all groups.
 const Commands& all_commands();
+
+/// The end if there is no such command.
+Commands::iterator position_of(Commands& commands, std::string_view name);
+
+/// Operation::run for a function that needs the terminal, and returns an exit status.
+template <Result<int> (*Run)(Context&)>
+Status in_terminal(ops::Call& call) {
+  auto& context = dynamic_cast<Context&>(call);
+  BRAID_ASSIGN(const int status, Run(context));
+  context.set_exit_status(status);
+  return Unit{};
+}
 
 }  // namespace braid::cli

@@ -10,28 +10,27 @@
 
 #include "base/env/file_system.h"
 #include "braid/storage.h"
-#include "clients/cli/changes.h"
-#include "clients/cli/input_options.h"
-#include "clients/cli/load_report.h"
-#include "clients/cli/options.h"
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/remote/remote_graph.h"
-#include "clients/cli/reports.h"
-#include "clients/cli/words.h"
-#include "formats/input/jsonl_reader.h"
+#include "engine/operations/changes.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/input_options.h"
+#include "engine/operations/load_report.h"
+#include "engine/operations/reports.h"
 #include "formats/json/json.h"
 
 namespace braid::cli {
 namespace {
 
-Result<PipedInputs> read_piped_inputs(Context& context, const std::vector<InputFile>& files,
-                                      std::uint64_t bytes_max) {
-  PipedInputs piped;
+Result<ops::PipedInputs> read_piped_inputs(Context& context,
+                                           const std::vector<ops::InputFile>& files,
+                                           std::uint64_t bytes_max) {
+  ops::PipedInputs piped;
   std::string buffer(std::size_t{64} << 10U, '\0');
   std::uint64_t total = 0;
   for (std::size_t i = 0; i < files.size(); ++i) {
     const auto info = context.console().files().stat(files[i].path);
-    if (files[i].path != kStandardInput && (!info || !info->is_special)) continue;
+    if (files[i].path != ops::kStandardInput && (!info || !info->is_special)) continue;
     const LoadSource source = context.stream_input(files[i].path);
     for (std::size_t count = 1; count > 0;) {
       BRAID_ASSIGN(count, source.read(buffer.data(), buffer.size()));
@@ -46,16 +45,6 @@ Result<PipedInputs> read_piped_inputs(Context& context, const std::vector<InputF
     }
   }
   return piped;
-}
-
-std::vector<LoadSource> replayed_sources(Context& context, const std::vector<InputFile>& files,
-                                         const PipedInputs& piped) {
-  std::vector<LoadSource> sources = sources_of(context, files);
-  for (const auto& [index, bytes] : piped) {
-    sources[index].read = load::source_of(bytes);
-    sources[index].path.clear();
-  }
-  return sources;
 }
 
 /// Removes the entries of a directory other than `kept`. Does not follow links.
@@ -77,20 +66,21 @@ Status remove_new_entries(env::FileSystem& files, const std::string& directory,
 Result<Value::Object> create_and_load(Context& context, const std::string& schema,
                                       std::vector<LoadSource> sources) {
   const Arguments& arguments = context.arguments();
-  const std::string path = graph_of(arguments);
-  if (remote::is_url(path)) return remote::create_loaded_graph(context, schema, std::move(sources));
+  const std::string path = ops::graph_of(arguments);
+  if (ops::is_server_url(path))
+    return remote::create_loaded_graph(context, schema, std::move(sources));
   env::FileSystem& files = context.console().files();
   const bool is_new = env::leads_nowhere(files, path);
   const Result<std::vector<std::string>> before = files.list(path);
   InitOptions init;
   LoadOptions load;
-  init.actor = load.actor = arguments.text(kActor);
+  init.actor = load.actor = arguments.text(ops::kActor);
   init.objects = arguments.text(kInitObjects);
-  load.memory_bytes = infer_options_of(arguments).memory_bytes;
+  load.memory_bytes = ops::infer_options_of(arguments).memory_bytes;
   BRAID_ASSIGN(Graph graph, Graph::init(path, schema, init, context.open_options()));
-  Result<Receipt> receipt = load_and_report(context, graph, std::move(sources), load);
+  Result<Receipt> receipt = ops::load_and_report(context, graph, std::move(sources), load);
   const Status closed = context.close(graph);
-  if (receipt && closed) return receipt_object(*receipt);
+  if (receipt && closed) return ops::receipt_object(*receipt);
   const Error error = receipt ? closed.error() : receipt.error();
   if (is_storage_url(path))
     return error.with("note", "the graph was created without rows; fill it with \"braid load\"");
@@ -102,56 +92,29 @@ Result<Value::Object> create_and_load(Context& context, const std::string& schem
 
 }  // namespace
 
-std::string check_infer_memory(std::string_view value) {
-  return check_memory_size_from(kLoadMemoryBytesMin, value);
-}
-
-InferOptions infer_options_of(const Arguments& arguments) {
-  return {memory_of(arguments.text(kInferMemory)).value_or(InferOptions().memory_bytes)};
-}
-
-Result<SchemaProposal> infer_from_files(Context& context, std::vector<InputFile>& files,
-                                        const PipedInputs& piped) {
-  std::vector<LoadWarning> corrections;
-  for (;;) {  // each further pass has settled the header of at least one more file
-    std::vector<LoadSource> sources = replayed_sources(context, files, piped);
-    const auto streams =
-        std::count_if(sources.begin(), sources.end(),
-                      [](const LoadSource& source) { return source.path.empty(); });
-    BRAID_ASSIGN(SchemaProposal proposal,
-                 infer_schema(std::move(sources), infer_options_of(context.arguments())));
-    for (std::size_t i = 0; i < files.size(); ++i) files[i].options = proposal.options[i];
-    if (!proposal.is_provisional || streams > std::ssize(piped)) {
-      proposal.warnings.insert(proposal.warnings.begin(), corrections.begin(), corrections.end());
-      return proposal;
-    }
-    for (const LoadWarning& warning : proposal.warnings) {
-      if (warning.kind == "no_header") corrections.push_back(warning);
-    }
-  }
-}
-
-Result<int> create_inferred_graph(Context& context, const Option& files) {
+Result<int> create_inferred_graph(Context& context, const Field& files) {
   const Arguments& arguments = context.arguments();
-  const InferOptions infer = infer_options_of(arguments);
-  BRAID_ASSIGN(std::vector<InputFile> inputs, input_files(context, files));
-  BRAID_ASSIGN(const PipedInputs piped, read_piped_inputs(context, inputs, infer.memory_bytes / 4));
-  BRAID_ASSIGN(const SchemaProposal proposal, infer_from_files(context, inputs, piped));
+  const InferOptions infer = ops::infer_options_of(arguments);
+  BRAID_ASSIGN(std::vector<ops::InputFile> inputs, ops::input_files(context, files));
+  BRAID_ASSIGN(const ops::PipedInputs piped,
+               read_piped_inputs(context, inputs, infer.memory_bytes / 4));
+  BRAID_ASSIGN(const SchemaProposal proposal, ops::infer_from_files(context, inputs, piped));
   const auto print_warnings = [&] {
-    for (const LoadWarning& warning : proposal.warnings) print_warning(context, warning);
+    for (const LoadWarning& warning : proposal.warnings) ops::warn_of_input(context, warning);
   };
   // With --json, the standard error of a failed command is one object.
-  if (!prints_json(arguments)) print_warnings();
-  BRAID_ASSIGN(Value::Object object,
-               create_and_load(context, proposal.schema, replayed_sources(context, inputs, piped)));
+  if (!ops::wants_json(arguments)) print_warnings();
+  BRAID_ASSIGN(
+      Value::Object object,
+      create_and_load(context, proposal.schema, ops::replayed_sources(context, inputs, piped)));
   object.names.emplace(object.names.begin(), "graph");
-  object.values.emplace(object.values.begin(), printable_graph_of(arguments));
-  if (prints_json(arguments)) {
+  object.values.emplace(object.values.begin(), ops::printable_graph_of(arguments));
+  if (ops::wants_json(arguments)) {
     print_warnings();
-    append_field(object, "schema", proposal.schema);
+    ops::append_field(object, "schema", proposal.schema);
   }
-  BRAID_TRY(json::find(object, "commit") != nullptr ? context.print_committed(object)
-                                                    : context.print_object(object));
+  BRAID_TRY(json::find(object, "commit") != nullptr ? context.reply_committed(object)
+                                                    : context.reply(object));
   return 0;
 }
 

@@ -12,8 +12,8 @@
 #include <fmt/ranges.h>
 #include <fnmatch.h>
 
-#include "clients/cli/options.h"
-#include "clients/cli/text.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/text/text.h"
 #include "formats/input/ascii.h"
 #include "formats/input/tabular/partitions.h"
 
@@ -55,8 +55,8 @@ Status add_path(const Context& context, const std::string& path, Paths& out) {
       ignored.push_back(name);
     }
   }
-  if (!ignored.empty() && !prints_json(context.arguments()))
-    context.note(printable(fmt::format("not read in {}: {}", path, fmt::join(ignored, ", "))));
+  if (!ignored.empty() && !ops::wants_json(context.arguments()))
+    context.note(ops::printable(fmt::format("not read in {}: {}", path, fmt::join(ignored, ", "))));
   return Unit{};
 }
 
@@ -104,11 +104,10 @@ Paths with_parts_in_order(const Paths& paths) {
 }  // namespace
 
 Result<Paths> expand_paths(const Context& context, const Paths& names) {
-  if (context.served() != nullptr) return names;  // the client has expanded them
   Paths all;
   for (const std::string& name : names) {
     Paths found;
-    if (name == kStandardInput) {
+    if (name == ops::kStandardInput) {
       found.push_back(name);
     } else if (is_path_pattern(name) && !context.console().files().stat(name)) {
       BRAID_TRY(add_matches(context, "", name, found));

@@ -8,9 +8,8 @@
 #include <fmt/ranges.h>
 
 #include "base/util/line_ends.h"
-#include "clients/cli/load_report.h"
-#include "clients/cli/options.h"
-#include "clients/cli/text.h"
+#include "engine/operations/load_report.h"
+#include "engine/operations/text/text.h"
 
 namespace braid::cli {
 namespace {
@@ -25,17 +24,17 @@ Error unusable_rejects_path(const std::string& path, std::string_view reason) {
 }  // namespace
 
 RejectFiles::RejectFiles(env::FileSystem& files, std::string path,
-                         const std::vector<InputFile>& inputs)
+                         const std::vector<std::string>& inputs)
     : files_(files), path_(std::move(path)), reasons_{path_ + ".errors"} {
-  for (const InputFile& input : inputs) {
-    const auto info = files_.stat(input.path == kStandardInput ? "/dev/stdin" : input.path);
+  for (const std::string& input : inputs) {
+    const auto info = files_.stat(input == ops::kStandardInput ? "/dev/stdin" : input);
     if (info) inputs_.emplace_back(info->device, info->inode);
   }
 }
 
 Status RejectFiles::check() const {
   if (discards_rows()) return Unit{};
-  if (path_ == kStandardInput)
+  if (path_ == ops::kStandardInput)
     return unusable_rejects_path(path_, "standard output has the receipt");
   for (const std::string_view suffix : {".gz", ".zst", ".parquet", ".arrow"}) {
     if (path_.ends_with(suffix))
@@ -87,7 +86,7 @@ Status RejectFiles::remove_earlier_files() {
   for (std::size_t number = 2; number <= names.size(); ++number) {
     for (const bool is_csv : {true, false}) {
       const std::string path = numbered_path(number, is_csv);
-      if (names.contains(name_of(printable(path))) && files_.stat(path) && check_path(path))
+      if (names.contains(name_of(ops::printable(path))) && files_.stat(path) && check_path(path))
         BRAID_TRY(files_.remove(path));
     }
   }
@@ -113,7 +112,7 @@ Status RejectFiles::append_line(Output& output, std::string_view text) {
 }
 
 Status RejectFiles::add(const BadRow& row) {
-  const std::string reason = bad_row_text(row.error);
+  const std::string reason = ops::bad_row_text(row.error);
   if (row_count_++ < kBadRowsReported) first_reasons_ += fmt::format("  {}\n", reason);
   if (discards_rows()) return Unit{};
   if (outputs_.empty()) BRAID_TRY(remove_earlier_files());
@@ -130,8 +129,8 @@ Status RejectFiles::add(const BadRow& row) {
   }
   const std::uint64_t line = output.lines + 1;
   BRAID_TRY(append_line(output, row.text));
-  BRAID_TRY(
-      append_line(reasons_, fmt::format("{}:{}: from {}", printable(output.path), line, reason)));
+  BRAID_TRY(append_line(reasons_,
+                        fmt::format("{}:{}: from {}", ops::printable(output.path), line, reason)));
   is_synced_ = false;
   return Unit{};
 }
@@ -142,7 +141,7 @@ void RejectFiles::sync() {
   if (status_) status_ = reasons_.file->sync();
 }
 
-Status RejectFiles::finish() {
+Status RejectFiles::complete() {
   sync();
   if (row_count_ > 0 || !files_.stat(reasons_.path)) return status_;
   BRAID_TRY(remove_earlier_files());
@@ -151,36 +150,34 @@ Status RejectFiles::finish() {
   return open(reasons_);
 }
 
-void RejectFiles::finish_and_report(const Context& context) {
-  if (const Status saved = finish(); !saved)
-    context.note("the files of --rejects may be incomplete: " + to_string(saved.error()));
-  context.console().message(summary(prints_json(context.arguments())));
+void RejectFiles::finish(const ops::Call& call) {
+  if (const Status saved = complete(); !saved)
+    call.note("the files of --rejects may be incomplete: " + to_string(saved.error()));
+  if (row_count_ > 0) call.notify(summary());
 }
 
 std::vector<std::string> RejectFiles::paths() const {
   std::vector<std::string> all;
   all.reserve(outputs_.size());
-  for (const auto& [source, output] : outputs_) all.push_back(well_formed(output.path));
+  for (const auto& [source, output] : outputs_) all.push_back(ops::well_formed(output.path));
   return all;
 }
 
-std::string RejectFiles::summary(bool json) const {
-  if (row_count_ == 0) return {};
-  if (json) {
-    const std::vector<std::string> all = paths();
-    return json_line(Value::Object{{"warning", "kind", "rows_rejected", "reject_files"},
-                                   {"some rows were rejected", "rejected_rows", row_count_,
-                                    Value::List(all.begin(), all.end())}});
-  }
+ops::Notice RejectFiles::summary() const {
+  const std::vector<std::string> all = paths();
+  Value::Object value{{"warning", "kind", "rows_rejected", "reject_files"},
+                      {"some rows were rejected", "rejected_rows", row_count_,
+                       Value::List(all.begin(), all.end())}};
   std::string text = fmt::format("warning: {} {} rejected:\n{}", row_count_,
                                  row_count_ == 1 ? "row was" : "rows were", first_reasons_);
   if (row_count_ > kBadRowsReported)
     text += fmt::format("  and {} more\n", row_count_ - kBadRowsReported);
-  if (discards_rows()) return text;
-  return text +
-         printable(fmt::format("note: the rows are in {}; the reasons are in {}",
-                               fmt::join(paths(), ", "), reasons_.path)) +
-         '\n';
+  if (!discards_rows()) {
+    text += ops::printable(fmt::format("note: the rows are in {}; the reasons are in {}",
+                                       fmt::join(all, ", "), reasons_.path)) +
+            '\n';
+  }
+  return {std::move(value), std::move(text)};
 }
 
 }  // namespace braid::cli

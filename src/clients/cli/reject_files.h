@@ -13,29 +13,23 @@
 #include <utility>
 #include <vector>
 
-#include "clients/cli/input_options.h"
+#include "engine/operations/call.h"
 
 namespace braid::cli {
 
 /// A file is replaced only when there is a row to save in it.
-class RejectFiles {
+class RejectFiles final : public ops::Rejects {
  public:
-  RejectFiles(env::FileSystem& files, std::string path, const std::vector<InputFile>& inputs);
+  RejectFiles(env::FileSystem& files, std::string path, const std::vector<std::string>& inputs);
 
   /// Fails if the path is an input or cannot be a file.
   Status check() const;
   /// Writes the row at once, so that a full disk ends the load before its commit.
-  Status add(const BadRow& row);
-  /// Makes the rows so far durable. An error is returned by the next add() or finish().
-  void sync();
-  /// Call it after a load that read its input. Empties the files of an earlier load if there were
-  /// no bad rows.
-  Status finish();
-  /// finish(), then prints the summary, which is not part of the receipt that a retry must repeat.
-  void finish_and_report(const Context& context);
-
-  /// The number of rows and their files, and as text the first reasons. Empty if there are none.
-  std::string summary(bool json) const;
+  Status add(const BadRow& row) override;
+  /// Makes the rows so far durable. An error is returned by the next add() or complete().
+  void sync() override;
+  /// Also reports the rows. That is not part of the receipt, which a retry must repeat.
+  void finish(const ops::Call& call) override;
 
  private:
   struct Output {
@@ -45,6 +39,10 @@ class RejectFiles {
     std::unique_ptr<env::File> file = {};
   };
 
+  /// Empties the files of an earlier load if there were no bad rows.
+  Status complete();
+  /// The number of rows and their files, and as text the first reasons.
+  ops::Notice summary() const;
   bool discards_rows() const { return path_ == "/dev/null"; }
   std::vector<std::string> paths() const;
   Status check_path(const std::string& path) const;

@@ -6,12 +6,11 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 
-#include "braid/graph.h"
-#include "braid/job.h"
-#include "engine/admin/output_files.h"
+#include "engine/operations/call.h"
 
 namespace braid::cli {
 
@@ -26,13 +25,12 @@ class Served {
   virtual LoadSource input(const std::string& name) = 0;
   /// Sends files to the client.
   virtual engine::OutputTarget& output_files() = 0;
-  /// These send the rows of --rejects to the client.
-  virtual Status reject(const BadRow& row) = 0;
-  virtual void finish_rejects() = 0;
+  /// Sends the rows of --rejects to the client.
+  virtual std::unique_ptr<ops::Rejects> open_rejects() = 0;
   /// Binds the cursors of a KnowledgeStream to the caller.
   virtual Status seal_stream(job::StreamOptions& options) = 0;
-  /// The error that ends the command. A client that can ask does so and sends the command again.
-  virtual Error ask(const std::string& question) = 0;
+  /// The command then ends. A client that can ask does so, and sends the command again.
+  virtual void ask(const std::string& question) = 0;
 };
 
 }  // namespace braid::cli

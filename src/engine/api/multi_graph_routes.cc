@@ -7,6 +7,7 @@
 
 #include "engine/api/query_response.h"
 #include "engine/api/response.h"
+#include "engine/operations/groups/multi_graph.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -126,7 +127,7 @@ Status handle_multi_graph_recovery(Call& call) {
   using multi_graph::Recovery;
   const Recovery how = call.flag("roll_back") ? Recovery::kRollBack : Recovery::kAsDecided;
   BRAID_ASSIGN(const auto ended, multi_graph::recover(call.graph(), others, how));
-  return call.reply(ended_value(ended));
+  return call.reply(ops::ended_value(ended));
 }
 
 }  // namespace
@@ -162,12 +163,6 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
   }
   if (!results.empty()) json::set(out, "results", std::move(results));
   return out;
-}
-
-Value::Object ended_value(const std::optional<multi_graph::TransactionInfo>& info) {
-  return json::object({{"transaction", info ? Value(info->transaction) : Value()},
-                       {"state", info ? Value(info->state) : Value()},
-                       {"applied", info ? Value(info->is_applied) : Value()}});
 }
 
 shape::Fields spanning_update_shape() {

@@ -20,7 +20,5 @@ shape::Fields spanning_update_shape();
 
 Value::Object committed_value(const std::vector<multi_graph::Participant>& participants,
                               const multi_graph::Committed& committed);
-/// `transaction`, `state` and `applied`, which are null without a transaction.
-Value::Object ended_value(const std::optional<multi_graph::TransactionInfo>& info);
 
 }  // namespace braid::api

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_test(golden LAYERS cli engine LABELS unit)
+braid_test(golden LAYERS operations LABELS unit)

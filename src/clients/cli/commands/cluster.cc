@@ -11,9 +11,9 @@
 
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
-#include "clients/cli/options.h"
 #include "clients/cli/remote/endpoint.h"
-#include "clients/cli/remote/json_values.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/json_values.h"
 #include "formats/json/json.h"
 #include "server/cluster/administration.h"
 
@@ -22,23 +22,24 @@ namespace {
 
 using json::member;
 
-constexpr Option kPath{.name = "CONFIG",
-                       .help = "The YAML file, or the directory of cluster.yaml",
-                       .default_value = "."};
-constexpr Option kConfig{.name = "--config", .value = "CONFIG", .help = "The same as CONFIG"};
-constexpr Option kServer{.name = "--server",
-                         .value = "URL",
-                         .help = "Use the server at this URL instead of the cluster directory"};
-constexpr Option kDirectory{
-    .name = "--cluster",
-    .value = "DIR",
+constexpr Field kPath{.name = "config",
+                      .help = "The YAML file, or the directory of cluster.yaml",
+                      .default_value = ".",
+                      .is_positional = true};
+constexpr Field kConfig{.name = "config", .placeholder = "CONFIG", .help = "The same as CONFIG"};
+constexpr Field kServer{.name = "server",
+                        .placeholder = "URL",
+                        .help = "Use the server at this URL instead of the cluster directory"};
+constexpr Field kDirectory{
+    .name = "cluster",
+    .placeholder = "DIR",
     .help = "The cluster directory (default: `storage`, or the directory of CONFIG)",
-    .excludes = "--server"};
-constexpr Option kApprove{
-    .name = "--approve",
-    .value = "PLAN",
+    .excludes = "server"};
+constexpr Field kApprove{
+    .name = "approve",
+    .placeholder = "PLAN",
     .help = "Apply only the plan with this id, including its destructive steps"};
-constexpr Option kTarget[] = {kPath, kConfig, kServer, kDirectory};
+constexpr Field kTarget[] = {kPath, kConfig, kServer, kDirectory};
 
 struct Configuration {
   std::string directory;
@@ -73,13 +74,13 @@ class Target {
  public:
   static Result<Target> open(const Context& context, const Configuration& configuration) {
     const Arguments& arguments = context.arguments();
-    const WriteOptions write = write_options_of(arguments);
+    const WriteOptions write = ops::write_options_of(arguments);
     Target target;
     target.who_ = {std::string(identity::kDefaultTenant), write.actor, true, write.key,
                    write.purpose};
     if (arguments.has(kServer)) {
       Arguments with_url = arguments;
-      with_url.set(kGraphArgument, {arguments.text(kServer)});
+      with_url.set(ops::kGraphArgument, {arguments.text(kServer)});
       BRAID_ASSIGN(target.server_, remote::Endpoint::of_url(with_url));
       return target;
     }
@@ -132,17 +133,17 @@ class Target {
 };
 
 std::string qualified_name(const Value::Object& entry) {
-  const std::string tenant = remote::text_in(entry, "tenant");
-  const std::string graph = remote::text_in(entry, "graph_id");
+  const std::string tenant = ops::text_in(entry, "tenant");
+  const std::string graph = ops::text_in(entry, "graph_id");
   return (tenant == identity::kDefaultTenant ? "" : tenant + "/") +
          (graph.empty() ? "cluster" : graph);
 }
 
 std::string steps_text(const Value::Object& plan) {
   std::string text;
-  for (const Value::Object& step : remote::objects_in(plan, "steps")) {
-    const std::string detail = remote::text_in(step, "detail");
-    text += fmt::format("{}: {}{}{}\n", qualified_name(step), remote::text_in(step, "action"),
+  for (const Value::Object& step : ops::objects_in(plan, "steps")) {
+    const std::string detail = ops::text_in(step, "detail");
+    text += fmt::format("{}: {}{}{}\n", qualified_name(step), ops::text_in(step, "action"),
                         detail.empty() ? "" : " (" + detail + ")",
                         member<bool>(step, "destructive") ? " DESTRUCTIVE" : "");
   }
@@ -153,7 +154,7 @@ Result<int> run_validate(Context& context) {
   BRAID_ASSIGN(const Configuration configuration, read_configuration(context));
   std::uint64_t graphs = 0;
   for (const auto& tenant : configuration.declaration) graphs += tenant.second.graphs.size();
-  BRAID_TRY(context.print_object(json::object({{"valid", true}, {"graphs", graphs}})));
+  BRAID_TRY(context.reply(json::object({{"valid", true}, {"graphs", graphs}})));
   return 0;
 }
 
@@ -163,8 +164,8 @@ Result<int> run_plan(Context& context) {
   BRAID_ASSIGN(const auto plan, target.plan(configuration));
   std::string text = steps_text(plan);
   if (member<bool>(plan, "destructive"))
-    text += fmt::format("apply it with --approve {}\n", remote::text_in(plan, "plan_id"));
-  BRAID_TRY(context.print_either(plan, text));
+    text += fmt::format("apply it with --approve {}\n", ops::text_in(plan, "plan_id"));
+  BRAID_TRY(context.reply(plan, text));
   return 0;
 }
 
@@ -173,19 +174,19 @@ Result<int> run_apply(Context& context) {
   BRAID_ASSIGN(const Target target, Target::open(context, configuration));
   auto result = target.deploy(configuration, context.arguments().text(kApprove));
   if (!result && result.error().code() == ErrorCode::confirmation_required &&
-      !prints_json(context.arguments())) {
+      !ops::wants_json(context.arguments())) {
     BRAID_ASSIGN(const auto plan, target.plan(configuration));
     context.console().message(steps_text(plan));
     if (context.console().can_ask()) {
       BRAID_TRY(context.confirm("this plan has destructive steps"));
-      result = target.deploy(configuration, remote::text_in(plan, "plan_id"));
+      result = target.deploy(configuration, ops::text_in(plan, "plan_id"));
     }
   }
   BRAID_ASSIGN(const auto deployment, std::move(result));
-  const std::string id = remote::text_in(deployment, "deployment_id");
-  const std::string status = remote::text_in(deployment, "status");
+  const std::string id = ops::text_in(deployment, "deployment_id");
+  const std::string status = ops::text_in(deployment, "status");
   if (status == "failed")
-    return Error(ErrorCode::schema_conflict, remote::text_in(deployment, "error"))
+    return Error(ErrorCode::schema_conflict, ops::text_in(deployment, "error"))
         .with("deployment", id);
   if (status != "applied") {
     return Error(ErrorCode::unavailable,
@@ -194,7 +195,7 @@ Result<int> run_apply(Context& context) {
         .with("deployment", id);
   }
   const bool is_committed = json::find(deployment, "commit") != nullptr;
-  BRAID_TRY(context.print_committed(
+  BRAID_TRY(context.reply_committed(
       deployment,
       steps_text(deployment) + (is_committed ? "applied deployment " + id + "\n" : "")));
   return 0;
@@ -205,27 +206,27 @@ Result<int> run_status(Context& context) {
   BRAID_ASSIGN(const Target target, Target::open(context, configuration));
   BRAID_ASSIGN(const auto status, target.status());
   std::string text;
-  for (const Value::Object& graph : remote::objects_in(status, "graphs")) {
+  for (const Value::Object& graph : ops::objects_in(status, "graphs")) {
     text += qualified_name(graph);
     for (const char* field : {"state", "path", "failure"}) {
-      if (json::find(graph, field) != nullptr) text += "  " + remote::text_in(graph, field);
+      if (json::find(graph, field) != nullptr) text += "  " + ops::text_in(graph, field);
     }
     text += '\n';
   }
   if (text.empty()) text = "no graphs\n";
-  if (const auto deployments = remote::objects_in(status, "deployments"); !deployments.empty()) {
+  if (const auto deployments = ops::objects_in(status, "deployments"); !deployments.empty()) {
     const Value::Object& last = deployments.front();
-    text += fmt::format("deployment {} by {} at {}: {}\n", remote::text_in(last, "deployment_id"),
-                        remote::text_in(last, "actor_id"), remote::text_in(last, "created_at"),
-                        remote::text_in(last, "status"));
+    text += fmt::format("deployment {} by {} at {}: {}\n", ops::text_in(last, "deployment_id"),
+                        ops::text_in(last, "actor_id"), ops::text_in(last, "created_at"),
+                        ops::text_in(last, "status"));
   }
-  BRAID_TRY(context.print_either(status, text));
+  BRAID_TRY(context.reply(status, text));
   return 0;
 }
 
 std::string check_target(const Arguments& arguments) {
   if (arguments.has(kPath) && arguments.has(kConfig)) return "give either CONFIG or --config";
-  if (arguments.has(kServer) && !remote::is_url(arguments.text(kServer)))
+  if (arguments.has(kServer) && !ops::is_server_url(arguments.text(kServer)))
     return "--server must start with http:// or https://";
   return "";
 }
@@ -239,27 +240,27 @@ void declare(Commands& commands) {
   commands.push_back({.name = "cluster validate",
                       .summary = "Check a configuration and the files that it names",
                       .examples = {"braid cluster validate --config company"},
-                      .options = options(kPath, kConfig),
+                      .fields = ops::fields(kPath, kConfig),
                       .check = check_target,
-                      .run = run_validate});
+                      .run = in_terminal<run_validate>});
   commands.push_back({.name = "cluster plan",
                       .summary = "List the steps that apply would take",
                       .examples = {"braid cluster plan --config company"},
-                      .options = options(kTarget, kLockOptions),
+                      .fields = ops::fields(kTarget, ops::kLockFields),
                       .check = check_target,
-                      .run = run_plan});
+                      .run = in_terminal<run_plan>});
   commands.push_back({.name = "cluster apply",
                       .summary = "Bring the cluster to what the configuration declares",
                       .examples = {"braid cluster apply --config company"},
-                      .options = options(kTarget, kApprove, kWriteOptions),
+                      .fields = ops::fields(kTarget, kApprove, ops::kWriteFields),
                       .check = check_target,
-                      .run = run_apply});
+                      .run = in_terminal<run_apply>});
   commands.push_back({.name = "cluster status",
                       .summary = "List the cluster's graphs and deployments",
                       .examples = {"braid cluster status --config company"},
-                      .options = options(kTarget, kLockOptions),
+                      .fields = ops::fields(kTarget, ops::kLockFields),
                       .check = check_target,
-                      .run = run_status});
+                      .run = in_terminal<run_status>});
 }
 
 }  // namespace braid::cli::cluster_group

@@ -6,31 +6,35 @@
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
 #include "clients/cli/misspelling.h"
-#include "clients/cli/options.h"
 #include "clients/cli/reference.h"
+#include "engine/operations/common_fields.h"
 
 namespace braid::cli::help_group {
 namespace {
 
 constexpr std::string_view kShells[] = {"bash", "zsh", "fish"};
-constexpr Option kShell{
-    .name = "SHELL", .help = "One of bash, zsh or fish", .choices = kShells, .is_required = true};
-constexpr Option kCommand{.name = "COMMAND", .help = "The command to describe"};
-constexpr Option kSubcommand{.name = "SUBCOMMAND", .help = "Its subcommand"};
+constexpr Field kShell{.name = "shell",
+                       .help = "One of bash, zsh or fish",
+                       .choices = kShells,
+                       .is_required = true,
+                       .is_positional = true};
+constexpr Field kCommand{
+    .name = "command", .help = "The command to describe", .is_positional = true};
+constexpr Field kSubcommand{.name = "subcommand", .help = "Its subcommand", .is_positional = true};
 
 Result<int> run_version(Context& context) {
-  BRAID_TRY(context.print_either({{"version"}, {BRAID_VERSION}}, "braid " BRAID_VERSION "\n"));
+  BRAID_TRY(context.reply({{"version"}, {BRAID_VERSION}}, "braid " BRAID_VERSION "\n"));
   return 0;
 }
 
 Result<int> run_completion(Context& context) {
-  BRAID_TRY(context.print_bytes(
+  BRAID_TRY(context.reply_bytes(
       completion_script(describe_program(all_commands()), context.arguments().text(kShell))));
   return 0;
 }
 
 Result<int> run_manual(Context& context) {
-  BRAID_TRY(context.print_bytes(manual_page(describe_program(all_commands()), BRAID_VERSION)));
+  BRAID_TRY(context.reply_bytes(manual_page(describe_program(all_commands()), BRAID_VERSION)));
   return 0;
 }
 
@@ -48,7 +52,7 @@ Result<int> run_help(Context& context) {
   std::vector<std::string> words = topic_words(context.arguments());
   words.emplace_back("--help");
   const auto parsed = parse_arguments(all_commands(), words, {});
-  if (const auto* help = std::get_if<Usage>(&parsed)) BRAID_TRY(context.print_bytes(help->text));
+  if (const auto* help = std::get_if<Usage>(&parsed)) BRAID_TRY(context.reply_bytes(help->text));
   return 0;
 }
 
@@ -58,24 +62,24 @@ void declare(Commands& commands) {
   commands.push_back({.name = "version",
                       .summary = "Print the version",
                       .examples = {"braid version --json"},
-                      .run = run_version});
+                      .run = in_terminal<run_version>});
   commands.push_back({.name = "completion",
                       .summary = "Print a shell completion script",
                       .examples = {"source <(braid completion bash)"},
-                      .options = options(kShell),
-                      .run = run_completion,
+                      .fields = ops::fields(kShell),
+                      .run = in_terminal<run_completion>,
                       .has_json = false});
   commands.push_back({.name = "manual",
                       .summary = "Print the manual page in man format",
                       .examples = {"braid manual | man -l -"},
-                      .run = run_manual,
+                      .run = in_terminal<run_manual>,
                       .has_json = false});
   commands.push_back({.name = "help",
                       .summary = "Print the help for a command",
                       .examples = {"braid help load", "braid help branch create"},
-                      .options = options(kCommand, kSubcommand),
+                      .fields = ops::fields(kCommand, kSubcommand),
                       .check = check_topic,
-                      .run = run_help,
+                      .run = in_terminal<run_help>,
                       .has_json = false});
 }
 

@@ -11,8 +11,8 @@
 #include "base/value/value_text.h"
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
-#include "clients/cli/options.h"
-#include "clients/cli/words.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/words.h"
 #include "formats/json/json.h"
 #include "server/identity/file_editor.h"
 
@@ -20,7 +20,7 @@ namespace braid::cli::identity_group {
 namespace {
 
 std::string check_text(std::string_view value) {
-  return base::utf8_end(value) == value.size() ? not_empty(value) : "must be UTF-8";
+  return base::utf8_end(value) == value.size() ? ops::not_empty(value) : "must be UTF-8";
 }
 
 std::string check_attribute(std::string_view value) {
@@ -29,54 +29,58 @@ std::string check_attribute(std::string_view value) {
 }
 
 std::string check_expiry(std::string_view value) {
-  if (columnar::parse_date_time(value) || check_duration(value).empty()) return {};
+  if (columnar::parse_date_time(value) || ops::check_duration(value).empty()) return {};
   return "must be a duration such as 30d, or a time such as 2030-01-31T12:00:00Z";
 }
 
 constexpr std::string_view kAlgorithms[] = {identity::kEd25519, identity::kHmacSha256};
 
-constexpr Option kFile{.name = "FILE", .help = "The identity file", .is_required = true};
-constexpr Option kRevokedId{.name = "ID", .help = "The id of a token or key", .is_required = true};
-constexpr Option kActor{.name = "--actor",
-                        .value = "NAME",
-                        .help = "The actor that it identifies",
-                        .check = check_text,
-                        .is_required = true};
-constexpr Option kTenant{.name = "--tenant",
-                         .value = "NAME",
-                         .help = "The actor's tenant",
-                         .default_value = identity::kDefaultTenant,
-                         .check = check_text};
-constexpr Option kGroup{.name = "--group",
-                        .value = "NAME",
-                        .help = "A group of the actor; may be repeated",
-                        .check = check_text,
-                        .repeats = true};
-constexpr Option kAttribute{.name = "--attribute",
-                            .value = "NAME=VALUE",
-                            .help = "A value for row rules, as JSON or text; may be repeated",
-                            .check = check_attribute,
-                            .repeats = true};
-constexpr Option kExpires{.name = "--expires",
-                          .value = "WHEN",
-                          .help = "When it stops working: a time, or a duration such as 30d",
-                          .check = check_expiry};
-constexpr Option kId{
-    .name = "--id", .value = "ID", .help = "Its id, instead of a random one", .check = check_text};
-constexpr Option kAlgorithm{.name = "--algorithm",
-                            .value = "NAME",
-                            .help = "ed25519 or hmac-sha256",
-                            .default_value = identity::kEd25519,
-                            .choices = kAlgorithms,
-                            .excludes = "--public-key"};
-constexpr Option kOut{.name = "--out",
-                      .value = "FILE",
-                      .help = "Generate a key, and write the client's key file here"};
-constexpr Option kPublicKey{.name = "--public-key",
-                            .value = "FILE",
-                            .help = "Add this Ed25519 public key (PEM) instead of generating one",
-                            .is_input = true};
-constexpr Option kEntryOptions[] = {kFile, kActor, kTenant, kGroup, kAttribute, kExpires, kId};
+constexpr Field kFile{
+    .name = "file", .help = "The identity file", .is_required = true, .is_positional = true};
+constexpr Field kRevokedId{
+    .name = "id", .help = "The id of a token or key", .is_required = true, .is_positional = true};
+constexpr Field kActor{.name = "actor",
+                       .placeholder = "NAME",
+                       .help = "The actor that it identifies",
+                       .check = check_text,
+                       .is_required = true};
+constexpr Field kTenant{.name = "tenant",
+                        .placeholder = "NAME",
+                        .help = "The actor's tenant",
+                        .default_value = identity::kDefaultTenant,
+                        .check = check_text};
+constexpr Field kGroup{.name = "group",
+                       .placeholder = "NAME",
+                       .help = "A group of the actor; may be repeated",
+                       .check = check_text,
+                       .repeats = true};
+constexpr Field kAttribute{.name = "attribute",
+                           .placeholder = "NAME=VALUE",
+                           .help = "A value for row rules, as JSON or text; may be repeated",
+                           .check = check_attribute,
+                           .repeats = true};
+constexpr Field kExpires{.name = "expires",
+                         .placeholder = "WHEN",
+                         .help = "When it stops working: a time, or a duration such as 30d",
+                         .check = check_expiry};
+constexpr Field kId{.name = "id",
+                    .placeholder = "ID",
+                    .help = "Its id, instead of a random one",
+                    .check = check_text};
+constexpr Field kAlgorithm{.name = "algorithm",
+                           .placeholder = "NAME",
+                           .help = "ed25519 or hmac-sha256",
+                           .default_value = identity::kEd25519,
+                           .choices = kAlgorithms,
+                           .excludes = "public_key"};
+constexpr Field kOut{.name = "out",
+                     .placeholder = "FILE",
+                     .help = "Generate a key, and write the client's key file here"};
+constexpr Field kPublicKey{.name = "public_key",
+                           .type = FieldType::kFile,
+                           .placeholder = "FILE",
+                           .help = "Add this Ed25519 public key (PEM) instead of generating one"};
+constexpr Field kEntryOptions[] = {kFile, kActor, kTenant, kGroup, kAttribute, kExpires, kId};
 
 /// Waits up to 30 seconds for other commands that edit the file.
 Result<identity::FileEditor> open_editor(const Arguments& arguments) {
@@ -106,7 +110,7 @@ Value::Object entry_of(const Arguments& arguments, identity::FileEditor& editor)
   if (!attributes.names.empty()) json::set(entry, "attributes", std::move(attributes));
   if (arguments.has(kExpires)) {
     const auto instant = columnar::parse_date_time(arguments.text(kExpires));
-    const std::int64_t after_ms = duration_of(arguments.text(kExpires)).value_or(0);
+    const std::int64_t after_ms = ops::duration_of(arguments.text(kExpires)).value_or(0);
     const DateTime expiry =
         instant ? *instant : DateTime{env::real_env().clock.now_ms() + after_ms};
     json::set(entry, "expires", columnar::to_text(expiry));
@@ -120,7 +124,7 @@ Result<int> run_add_token(Context& context) {
   BRAID_ASSIGN(const std::string token, editor.add_token(entry));
   BRAID_TRY(editor.save());
   json::set(entry, "token", token);
-  BRAID_TRY(context.print_either(entry, token + '\n'));
+  BRAID_TRY(context.reply(entry, token + '\n'));
   return 0;
 }
 
@@ -142,7 +146,7 @@ Result<int> run_add_key(Context& context) {
   }
   BRAID_TRY(editor.save());
   json::set(entry, "audience", editor.file().audience);
-  BRAID_TRY(context.print_object(entry));
+  BRAID_TRY(context.reply(entry));
   return 0;
 }
 
@@ -168,7 +172,7 @@ Result<int> run_list(Context& context) {
          issuer.tenant_claim.empty() ? issuer.tenant : fmt::format("<{}>", issuer.tenant_claim),
          Value(), Value(), "active"});
   }
-  BRAID_TRY(context.print_rows(rows));
+  BRAID_TRY(context.reply_rows(rows));
   return 0;
 }
 
@@ -178,7 +182,7 @@ Result<int> run_revoke(Context& context) {
   BRAID_ASSIGN(identity::FileEditor editor, open_editor(context.arguments()));
   BRAID_TRY(editor.revoke(id));
   BRAID_TRY(editor.save());
-  BRAID_TRY(context.print_object(json::object({{"revoked", id}})));
+  BRAID_TRY(context.reply(json::object({{"revoked", id}})));
   return 0;
 }
 
@@ -193,25 +197,25 @@ void declare(Commands& commands) {
        .summary = "Generate a bearer token, store its hash and print it once",
        .examples =
            {"braid identity add-token identities.yaml --actor ada --id laptop --expires 30d"},
-       .options = options(kEntryOptions),
-       .run = run_add_token});
+       .fields = ops::fields(kEntryOptions),
+       .run = in_terminal<run_add_token>});
   commands.push_back(
       {.name = "identity add-key",
        .summary = "Add a key for signed requests",
        .examples = {"braid identity add-key identities.yaml --actor scorer --out scorer.key"},
-       .options = options(kEntryOptions, kAlgorithm, kOut, kPublicKey),
+       .fields = ops::fields(kEntryOptions, kAlgorithm, kOut, kPublicKey),
        .check = check_add_key,
-       .run = run_add_key});
+       .run = in_terminal<run_add_key>});
   commands.push_back({.name = "identity list",
                       .summary = "Check an identity file, and list its tokens, keys and issuers",
                       .examples = {"braid identity list identities.yaml"},
-                      .options = options(kFile, kRowOptions),
-                      .run = run_list});
+                      .fields = ops::fields(kFile, ops::kRowFields),
+                      .run = in_terminal<run_list>});
   commands.push_back({.name = "identity revoke",
                       .summary = "Revoke a token or key",
                       .examples = {"braid identity revoke identities.yaml laptop"},
-                      .options = options(kFile, kRevokedId),
-                      .run = run_revoke});
+                      .fields = ops::fields(kFile, kRevokedId),
+                      .run = in_terminal<run_revoke>});
 }
 
 }  // namespace braid::cli::identity_group

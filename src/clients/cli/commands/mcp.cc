@@ -8,11 +8,11 @@
 #include "base/util/hash.h"
 #include "braid/storage.h"
 #include "clients/cli/context.h"
-#include "clients/cli/embedding_environment.h"
 #include "clients/cli/groups.h"
-#include "clients/cli/options.h"
 #include "clients/cli/remote/command_routes.h"
 #include "clients/cli/remote/endpoint.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/embedding_environment.h"
 #include "formats/json/json.h"
 #include "server/cluster/directory.h"
 #include "server/cluster/watched_policy.h"
@@ -24,23 +24,26 @@
 namespace braid::cli::mcp_group {
 namespace {
 
-constexpr Option kPolicy{
-    .name = "--policy", .value = "FILE", .help = "Allow the actor only what this policy allows"};
-constexpr Option kQueries{.name = "--queries",
-                          .value = "PATH",
-                          .help = "A file or directory of stored queries; can be repeated",
-                          .repeats = true};
-constexpr Option kReadOnly{.name = "--read-only", .help = "Offer only the tools that read"};
-constexpr Option kWrite{.name = "--write",
-                        .help = "Also offer the tools that write (the default)",
-                        .excludes = "--read-only"};
+constexpr Field kPolicy{.name = "policy",
+                        .placeholder = "FILE",
+                        .help = "Allow the actor only what this policy allows"};
+constexpr Field kQueries{.name = "queries",
+                         .placeholder = "PATH",
+                         .help = "A file or directory of stored queries; can be repeated",
+                         .repeats = true};
+constexpr Field kReadOnly{
+    .name = "read_only", .type = FieldType::kFlag, .help = "Offer only the tools that read"};
+constexpr Field kWrite{.name = "write",
+                       .type = FieldType::kFlag,
+                       .help = "Also offer the tools that write (the default)",
+                       .excludes = "read_only"};
 constexpr std::size_t kReadBytes = std::size_t{64} << 10U;
 
 /// Takes each message to where the graph is. It holds no lock between messages, so other agents and
 /// commands can use the directory, and a server can start or stop meanwhile.
 class Relay {
  public:
-  explicit Relay(Context& context) : context_(context), path_(graph_of(context.arguments())) {}
+  explicit Relay(Context& context) : context_(context), path_(ops::graph_of(context.arguments())) {}
 
   /// Reports a wrong graph, policy or query before the first message.
   Status prepare();
@@ -80,12 +83,12 @@ class Relay {
 
 Status Relay::prepare() {
   const Arguments& arguments = context_.arguments();
-  session_ = {arguments.text(kActor), arguments.has(kReadOnly)};
-  if (remote::is_url(path_)) {
+  session_ = {arguments.text(ops::kActor), arguments.has(kReadOnly)};
+  if (ops::is_server_url(path_)) {
     BRAID_ASSIGN(url_, remote::Endpoint::of_url(arguments));
     return Unit{};
   }
-  BRAID_TRY(embedding_from_environment());
+  BRAID_TRY(ops::embedding_from_environment());
   BRAID_ASSIGN(const Graph graph, context_.open_for_reading());
   BRAID_ASSIGN(const Snapshot snapshot, graph.read());
   if (!is_storage_url(path_)) {
@@ -202,7 +205,7 @@ std::string Relay::answer(const std::string& line) {
   }
   Result<std::string> text = api::mcp::message_too_large();
   if (line.size() <= api::mcp::kMessageBytesMax) {
-    text = remote::is_url(path_)
+    text = ops::is_server_url(path_)
                ? ask_url(line)
                : ask_directory(line, !session_.is_read_only &&
                                          api::mcp::calls_writing_tool(*message, queries_));
@@ -233,7 +236,7 @@ Result<int> run_mcp(Context& context) {
               : json::to_text(api::mcp::error_response({}, api::mcp::message_too_large()));
       line.clear();
       if (answer.empty()) continue;
-      BRAID_TRY(context.print_bytes(answer + '\n'));
+      BRAID_TRY(context.reply_bytes(answer + '\n'));
       BRAID_TRY(context.console().flush());
     }
   }
@@ -242,7 +245,7 @@ Result<int> run_mcp(Context& context) {
 
 std::string check_mcp(const Arguments& arguments) {
   const bool has_files = arguments.has(kPolicy) || arguments.has(kQueries);
-  return has_files && remote::is_url(graph_of(arguments))
+  return has_files && ops::is_server_url(ops::graph_of(arguments))
              ? "with a URL, the server's policy and stored queries apply; omit --policy and "
                "--queries"
              : "";
@@ -255,9 +258,10 @@ void declare(Commands& commands) {
       {.name = "mcp",
        .summary = "Serve a graph to an agent over standard input and output",
        .examples = {"braid mcp shop.braid --as assistant", "braid mcp shop.braid --read-only"},
-       .options = options(kGraph, kActor, kPolicy, kQueries, kReadOnly, kWrite, kLockOptions),
+       .fields = ops::fields(ops::kGraph, ops::kActor, kPolicy, kQueries, kReadOnly, kWrite,
+                             ops::kLockFields),
        .check = check_mcp,
-       .run = run_mcp,
+       .run = in_terminal<run_mcp>,
        .has_json = false});
 }
 

@@ -8,7 +8,7 @@
 
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
-#include "clients/cli/options.h"
+#include "engine/operations/common_fields.h"
 #include "formats/json/json.h"
 #include "server/cluster/directory.h"
 #include "server/policy/binding.h"
@@ -23,47 +23,53 @@ std::string check_attribute(std::string_view value) {
   return sign == 0 || sign == std::string_view::npos ? "must be NAME=VALUE" : "";
 }
 
-constexpr Option kPolicy{.name = "POLICY",
-                         .help = "The policy file: YAML, or Cedar if it ends in .cedar",
-                         .is_required = true};
-constexpr Option kCases{
-    .name = "CASES", .help = "The YAML file of expected decisions", .is_required = true};
-constexpr Option kRuleSchema{.name = "--schema",
-                             .value = "FILE",
-                             .help = "Also check the row rules against this .pg schema",
-                             .is_input = true};
-constexpr Option kPrintCedar{.name = "--cedar", .help = "Print the policy as Cedar"};
-constexpr Option kGraphName{
-    .name = "--graph", .value = "NAME", .help = "The graph's name on the server"};
-constexpr Option kAskedActor{
-    .name = "--actor", .value = "NAME", .help = "The actor", .is_required = true};
-constexpr Option kAction{.name = "--action",
-                         .value = "ACTION",
-                         .help = "The action, such as read or branch_merge",
-                         .is_required = true};
-constexpr Option kTenant{
-    .name = "--tenant", .value = "NAME", .help = "The actor's tenant, if it is not the policy's"};
-constexpr Option kGroup{.name = "--group",
-                        .value = "NAME",
-                        .help = "A group from the actor's identity; may be repeated",
-                        .repeats = true};
-constexpr Option kAttribute{
-    .name = "--attribute",
-    .value = "NAME=VALUE",
-    .help = "An attribute of the identity, as JSON or text; may be repeated",
-    .check = check_attribute,
-    .repeats = true};
-constexpr Option kAskedBranch{
-    .name = "--branch",
-    .value = "NAME",
+constexpr Field kPolicy{.name = "policy",
+                        .help = "The policy file: YAML, or Cedar if it ends in .cedar",
+                        .is_required = true,
+                        .is_positional = true};
+constexpr Field kCases{.name = "cases",
+                       .help = "The YAML file of expected decisions",
+                       .is_required = true,
+                       .is_positional = true};
+constexpr Field kRuleSchema{.name = "schema",
+                            .type = FieldType::kFile,
+                            .placeholder = "FILE",
+                            .help = "Also check the row rules against this .pg schema"};
+constexpr Field kPrintCedar{
+    .name = "cedar", .type = FieldType::kFlag, .help = "Print the policy as Cedar"};
+constexpr Field kGraphName{.name = "graph_option",
+                           .placeholder = "NAME",
+                           .help = "The graph's name on the server",
+                           .spelling = "--graph"};
+constexpr Field kAskedActor{
+    .name = "actor", .placeholder = "NAME", .help = "The actor", .is_required = true};
+constexpr Field kAction{.name = "action",
+                        .placeholder = "ACTION",
+                        .help = "The action, such as read or branch_merge",
+                        .is_required = true};
+constexpr Field kTenant{.name = "tenant",
+                        .placeholder = "NAME",
+                        .help = "The actor's tenant, if it is not the policy's"};
+constexpr Field kGroup{.name = "group",
+                       .placeholder = "NAME",
+                       .help = "A group from the actor's identity; may be repeated",
+                       .repeats = true};
+constexpr Field kAttribute{.name = "attribute",
+                           .placeholder = "NAME=VALUE",
+                           .help = "An attribute of the identity, as JSON or text; may be repeated",
+                           .check = check_attribute,
+                           .repeats = true};
+constexpr Field kAskedBranch{
+    .name = "branch",
+    .placeholder = "NAME",
     .help = "The branch that is read or changed; without it, every branch"};
-constexpr Option kTarget{
-    .name = "--target-branch",
-    .value = "NAME",
+constexpr Field kTarget{
+    .name = "target_branch",
+    .placeholder = "NAME",
     .help = "The branch that is created, deleted, merged into or given a schema"};
-constexpr Option kAskedDomain{
-    .name = "--domain", .value = "NAME", .help = "The domain, such as kv"};
-constexpr Option kScope{.name = "--scope", .value = "NAME", .help = "The scope in the domain"};
+constexpr Field kAskedDomain{
+    .name = "domain", .placeholder = "NAME", .help = "The domain, such as kv"};
+constexpr Field kScope{.name = "scope", .placeholder = "NAME", .help = "The scope in the domain"};
 
 Result<std::shared_ptr<const policy::Policy>> read_policy(Context& context) {
   const std::string path = context.arguments().text(kPolicy);
@@ -103,7 +109,7 @@ Result<int> run_validate(Context& context) {
   }
   if (arguments.has(kRuleSchema)) {
     BRAID_ASSIGN(const std::string text,
-                 context.read_source(arguments.text(kRuleSchema), kSchemaBytesMax));
+                 context.read_source(arguments.text(kRuleSchema), ops::kSchemaBytesMax));
     const auto served = as_served(parsed, graph);
     BRAID_TRY(served->check_schema(graph, text));
     for (const auto& warning : policy::impossible_comparisons(*served, graph, text))
@@ -116,7 +122,7 @@ Result<int> run_validate(Context& context) {
     json::set(report, "attributes", Value::List(names.begin(), names.end()));
     summary += fmt::format("It uses these attributes of identities: {}\n", fmt::join(names, ", "));
   }
-  BRAID_TRY(context.print_either(report, arguments.has(kPrintCedar) ? parsed->cedar() : summary));
+  BRAID_TRY(context.reply(report, arguments.has(kPrintCedar) ? parsed->cedar() : summary));
   return 0;
 }
 
@@ -140,7 +146,7 @@ Result<int> run_test(Context& context) {
   }
   const std::uint64_t passed = results.size() - failures.size();
   text += fmt::format("{} passed, {} failed\n", passed, failures.size());
-  BRAID_TRY(context.print_either(json::object({{"passed", passed}, {"failures", failures}}), text));
+  BRAID_TRY(context.reply(json::object({{"passed", passed}, {"failures", failures}}), text));
   return failures.empty() ? 0 : 1;
 }
 
@@ -178,7 +184,7 @@ Result<int> run_explain(Context& context) {
     json::set(report, "parameters", visible->parameters);
     text += fmt::format("with {}\n", json::to_text(visible->parameters));
   }
-  BRAID_TRY(context.print_either(report, text));
+  BRAID_TRY(context.reply(report, text));
   return 0;
 }
 
@@ -191,20 +197,20 @@ void declare(Commands& commands) {
   commands.push_back({.name = "policy validate",
                       .summary = "Check a policy file",
                       .examples = {"braid policy validate policy.yaml --schema shop.pg"},
-                      .options = options(kPolicy, kRuleSchema, kGraphName, kPrintCedar),
-                      .run = run_validate});
+                      .fields = ops::fields(kPolicy, kRuleSchema, kGraphName, kPrintCedar),
+                      .run = in_terminal<run_validate>});
   commands.push_back({.name = "policy test",
                       .summary = "Compare a policy's decisions with expected ones",
                       .examples = {"braid policy test policy.yaml policy.tests.yaml"},
-                      .options = options(kPolicy, kCases),
-                      .run = run_test});
+                      .fields = ops::fields(kPolicy, kCases),
+                      .run = in_terminal<run_test>});
   commands.push_back(
       {.name = "policy explain",
        .summary = "Show which rules decide a request, and which rows the actor sees",
        .examples = {"braid policy explain policy.yaml --actor ada --action change --branch main"},
-       .options = options(kPolicy, kAskedActor, kAction, kTenant, kGroup, kAttribute, kGraphName,
-                          kAskedBranch, kTarget, kAskedDomain, kScope),
-       .run = run_explain});
+       .fields = ops::fields(kPolicy, kAskedActor, kAction, kTenant, kGroup, kAttribute, kGraphName,
+                             kAskedBranch, kTarget, kAskedDomain, kScope),
+       .run = in_terminal<run_explain>});
 }
 
 }  // namespace braid::cli::policy_group

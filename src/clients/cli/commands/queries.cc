@@ -8,26 +8,27 @@
 
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
-#include "clients/cli/options.h"
 #include "clients/cli/remote/endpoint.h"
-#include "clients/cli/remote/json_values.h"
 #include "clients/cli/remote/remote_graph.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/json_values.h"
 #include "formats/json/json.h"
 #include "server/cluster/stored_query.h"
 
 namespace braid::cli::queries_group {
 namespace {
 
-constexpr Option kQueries{.name = "--queries",
-                          .value = "PATH",
-                          .help = "A file or directory of stored queries; can be repeated",
-                          .repeats = true};
+constexpr Field kQueries{.name = "queries",
+                         .placeholder = "PATH",
+                         .help = "A file or directory of stored queries; can be repeated",
+                         .repeats = true};
 
 using Descriptions = std::vector<Value::Object>;
 
 Result<std::string> branch_schema(const Context& context) {
-  const std::string branch = context.arguments().text(kBranch);
-  if (remote::is_url(graph_of(context.arguments()))) return remote::read_schema(context, branch);
+  const std::string branch = context.arguments().text(ops::kBranch);
+  if (ops::is_server_url(ops::graph_of(context.arguments())))
+    return remote::read_schema(context, branch);
   BRAID_ASSIGN(const Graph graph, context.open_for_reading());
   BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
   return snapshot.schema();
@@ -48,8 +49,8 @@ Result<Descriptions> queries_in_files(const Context& context) {
 }
 
 Result<Descriptions> queries_in_server(const Arguments& arguments) {
-  auto server = remote::Endpoint::of_directory(graph_of(arguments));
-  if (remote::is_url(graph_of(arguments))) {
+  auto server = remote::Endpoint::of_directory(ops::graph_of(arguments));
+  if (ops::is_server_url(ops::graph_of(arguments))) {
     BRAID_ASSIGN(server, remote::Endpoint::of_url(arguments));
   }
   if (!server)
@@ -58,7 +59,7 @@ Result<Descriptions> queries_in_server(const Arguments& arguments) {
   BRAID_TRY(server->resolve_name());
   BRAID_ASSIGN(const auto response,
                server->exchange_json("/graphs/" + server->graph_name + "/queries", ""));
-  return remote::objects_in(response, "queries");
+  return ops::objects_in(response, "queries");
 }
 
 Result<int> run_list(Context& context) {
@@ -68,32 +69,32 @@ Result<int> run_list(Context& context) {
   std::string text = queries.empty() ? "no stored queries\n" : "";
   for (const Value::Object& query : queries) {
     std::vector<std::string> parameters;
-    for (const Value::Object& parameter : remote::objects_in(query, "params")) {
-      parameters.push_back(fmt::format("${}: {}{}", remote::text_in(parameter, "name"),
-                                       remote::text_in(parameter, "kind"),
+    for (const Value::Object& parameter : ops::objects_in(query, "params")) {
+      parameters.push_back(fmt::format("${}: {}{}", ops::text_in(parameter, "name"),
+                                       ops::text_in(parameter, "kind"),
                                        json::member<bool>(parameter, "nullable") ? "?" : ""));
     }
-    const std::string description = remote::text_in(query, "description");
+    const std::string description = ops::text_in(query, "description");
     text += fmt::format("{} {}({}){}\n", json::member<bool>(query, "mutation") ? "write" : "read ",
-                        remote::text_in(query, "name"), fmt::join(parameters, ", "),
+                        ops::text_in(query, "name"), fmt::join(parameters, ", "),
                         description.empty() ? "" : "  " + description);
   }
-  BRAID_TRY(context.print_either(
-      json::object({{"queries", Value::List(queries.begin(), queries.end())}}), text));
+  BRAID_TRY(context.reply(json::object({{"queries", Value::List(queries.begin(), queries.end())}}),
+                          text));
   return 0;
 }
 
 Result<int> run_validate(Context& context) {
   BRAID_ASSIGN(const Descriptions queries, queries_in_files(context));
-  BRAID_TRY(context.print_object(
-      json::object({{"valid", true}, {"queries", std::uint64_t{queries.size()}}})));
+  BRAID_TRY(
+      context.reply(json::object({{"valid", true}, {"queries", std::uint64_t{queries.size()}}})));
   return 0;
 }
 
 }  // namespace
 
 void declare(Commands& commands) {
-  Option required_queries = kQueries;
+  Field required_queries = kQueries;
   required_queries.is_required = true;
   commands.push_back({.name = "queries",
                       .summary = "List and check stored queries",
@@ -101,13 +102,13 @@ void declare(Commands& commands) {
   commands.push_back({.name = "queries list",
                       .summary = "List the stored queries of some files, or of the graph's server",
                       .examples = {"braid queries list shop.braid --queries queries"},
-                      .options = options(kGraph, kQueries, kBranch),
-                      .run = run_list});
+                      .fields = ops::fields(ops::kGraph, kQueries, ops::kBranch),
+                      .run = in_terminal<run_list>});
   commands.push_back({.name = "queries validate",
                       .summary = "Check stored queries against the graph's schema",
                       .examples = {"braid queries validate shop.braid --queries queries"},
-                      .options = options(kGraph, required_queries, kBranch),
-                      .run = run_validate});
+                      .fields = ops::fields(ops::kGraph, required_queries, ops::kBranch),
+                      .run = in_terminal<run_validate>});
 }
 
 }  // namespace braid::cli::queries_group

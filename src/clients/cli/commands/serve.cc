@@ -4,12 +4,12 @@
 
 #include "base/env/spill_space.h"
 #include "clients/cli/context.h"
-#include "clients/cli/embedding_environment.h"
 #include "clients/cli/groups.h"
-#include "clients/cli/options.h"
 #include "clients/cli/remote/command_routes.h"
 #include "clients/cli/studio/page_routes.h"
-#include "clients/cli/words.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/embedding_environment.h"
+#include "engine/operations/words.h"
 #include "formats/json/json.h"
 #include "server/omnigraph/adapter.h"
 #include "server/pipeline/openapi.h"
@@ -19,91 +19,136 @@
 namespace braid::cli::serve_group {
 namespace {
 
-constexpr Option count_option(std::string_view name, std::string_view help,
-                              std::string_view fallback) {
-  return {name, "N", help, fallback, check_positive_number};
+constexpr Field count_option(std::string_view name, std::string_view help,
+                             std::string_view fallback) {
+  return {name, FieldType::kInteger, "N", help, fallback, ops::check_positive_number};
 }
 
-constexpr Option kGraphs{
-    .name = "GRAPHS",
+constexpr Field kGraphs{
+    .name = "graphs",
     .help = "The graph directories or storage URLs, each as [[TENANT/]NAME=]PATH",
-    .repeats = true};
-constexpr Option kListen{"--listen", "HOST:PORT", "The address; port 0 picks a free port",
-                         "127.0.0.1:8080"};
-constexpr Option kAdvertise{"--advertise", "URL",
-                            "Where other servers reach this one; by default the listen address"};
-constexpr Option kKeep{"--keep", "N", "Expire history beyond the last N commits of each branch", "",
-                       check_positive_number};
-constexpr Option kOlderThan{"--older-than", "DURATION",
-                            "Expire history older than this, such as 30d", "", check_duration};
-constexpr Option kKeepWork{"--keep-work", "DURATION", "Prune work items this long after they end",
-                           "", check_duration};
-constexpr Option kBackupTo{"--backup-to", "DESTINATION",
-                           "Back up each graph to DESTINATION/TENANT/NAME before each cleanup"};
-constexpr Option kCleanupInterval{"--cleanup-interval", "DURATION",
-                                  "Run optimize and cleanup this often; 1h with a retention option",
-                                  "", check_duration};
-constexpr Option kCluster{"--cluster", "DIR", "Serve the graphs of this cluster directory"};
-constexpr Option kPolicy{"--policy", "FILE", "Allow only what this policy allows"};
-constexpr Option kIdentities{"--identities", "FILE",
-                             "Authenticate clients with this identity file"};
-constexpr Option kQueries{.name = "--queries",
-                          .value = "PATH",
-                          .help = "A file or directory of stored queries",
-                          .repeats = true};
-constexpr Option kCertificate{
-    .name = "--tls-cert", .value = "FILE", .help = "Serve HTTPS with this PEM certificate chain"};
-constexpr Option kPrivateKey{"--tls-key", "FILE", "The certificate's private key"};
-constexpr Option kNoTls{.name = "--no-tls",
-                        .help = "Allow plain HTTP on an address other than loopback",
-                        .excludes = "--tls-cert"};
-constexpr Option kAllowHost{.name = "--allow-host",
-                            .value = "NAME",
-                            .help = "Accept this name in the Host header",
-                            .repeats = true};
-constexpr Option kRequestSize{"--max-request-size", "SIZE", "The largest request body", "1M",
-                              check_memory_size};
-constexpr Option kLoadSize{"--max-load-size", "SIZE", "The largest body of a load or a blob", "1G",
-                           check_memory_size};
-constexpr Option kQueryMemory{
-    "--max-query-memory", "SIZE",
-    "The memory of all running statements; by default half of the machine's", "",
-    check_memory_size};
-constexpr Option kTotalTempSpace{"--max-temp-space", "SIZE",
-                                 "The temporary files of all running statements", "32G",
-                                 check_memory_size};
-constexpr Option kQueryTimeout{"--query-timeout", "SECONDS",
-                               "The time limit of a statement; 0 for none", "60", check_seconds};
-constexpr Option kClientTimeout{"--client-timeout", "SECONDS",
-                                "How long to wait for a client that stops sending or reading", "10",
-                                check_seconds};
-constexpr Option kGrace{"--shutdown-grace", "SECONDS",
-                        "How long requests may continue after SIGTERM", "10", check_seconds};
-constexpr Option kReads = count_option("--max-reads", "Concurrent reads", "256");
-constexpr Option kWrites = count_option("--max-writes", "Concurrent writes", "256");
-constexpr Option kStreams = count_option("--max-streams", "Concurrent streams", "1024");
-constexpr Option kPerActor = count_option(
-    "--max-per-actor", "One actor's concurrent requests of each of these kinds", "128");
-constexpr Option kConnections = count_option("--max-connections", "Open connections", "10000");
+    .repeats = true,
+    .is_positional = true};
+constexpr Field kListen{.name = "listen",
+                        .placeholder = "HOST:PORT",
+                        .help = "The address; port 0 picks a free port",
+                        .default_value = "127.0.0.1:8080"};
+constexpr Field kAdvertise{
+    .name = "advertise",
+    .placeholder = "URL",
+    .help = "Where other servers reach this one; by default the listen address"};
+constexpr Field kKeep{.name = "keep",
+                      .type = FieldType::kInteger,
+                      .placeholder = "N",
+                      .help = "Expire history beyond the last N commits of each branch",
+                      .check = ops::check_positive_number};
+constexpr Field kOlderThan{.name = "older_than",
+                           .placeholder = "DURATION",
+                           .help = "Expire history older than this, such as 30d",
+                           .check = ops::check_duration};
+constexpr Field kKeepWork{.name = "keep_work",
+                          .placeholder = "DURATION",
+                          .help = "Prune work items this long after they end",
+                          .check = ops::check_duration};
+constexpr Field kBackupTo{
+    .name = "backup_to",
+    .placeholder = "DESTINATION",
+    .help = "Back up each graph to DESTINATION/TENANT/NAME before each cleanup"};
+constexpr Field kCleanupInterval{
+    .name = "cleanup_interval",
+    .placeholder = "DURATION",
+    .help = "Run optimize and cleanup this often; 1h with a retention option",
+    .check = ops::check_duration};
+constexpr Field kCluster{
+    .name = "cluster", .placeholder = "DIR", .help = "Serve the graphs of this cluster directory"};
+constexpr Field kPolicy{
+    .name = "policy", .placeholder = "FILE", .help = "Allow only what this policy allows"};
+constexpr Field kIdentities{.name = "identities",
+                            .placeholder = "FILE",
+                            .help = "Authenticate clients with this identity file"};
+constexpr Field kQueries{.name = "queries",
+                         .placeholder = "PATH",
+                         .help = "A file or directory of stored queries",
+                         .repeats = true};
+constexpr Field kCertificate{.name = "tls_cert",
+                             .placeholder = "FILE",
+                             .help = "Serve HTTPS with this PEM certificate chain"};
+constexpr Field kPrivateKey{
+    .name = "tls_key", .placeholder = "FILE", .help = "The certificate's private key"};
+constexpr Field kNoTls{.name = "no_tls",
+                       .type = FieldType::kFlag,
+                       .help = "Allow plain HTTP on an address other than loopback",
+                       .excludes = "tls_cert"};
+constexpr Field kAllowHost{.name = "allow_host",
+                           .placeholder = "NAME",
+                           .help = "Accept this name in the Host header",
+                           .repeats = true};
+constexpr Field kRequestSize{.name = "max_request_size",
+                             .placeholder = "SIZE",
+                             .help = "The largest request body",
+                             .default_value = "1M",
+                             .check = ops::check_memory_size};
+constexpr Field kLoadSize{.name = "max_load_size",
+                          .placeholder = "SIZE",
+                          .help = "The largest body of a load or a blob",
+                          .default_value = "1G",
+                          .check = ops::check_memory_size};
+constexpr Field kQueryMemory{
+    .name = "max_query_memory",
+    .placeholder = "SIZE",
+    .help = "The memory of all running statements; by default half of the machine's",
+    .check = ops::check_memory_size};
+constexpr Field kTotalTempSpace{.name = "max_temp_space",
+                                .placeholder = "SIZE",
+                                .help = "The temporary files of all running statements",
+                                .default_value = "32G",
+                                .check = ops::check_memory_size};
+constexpr Field kQueryTimeout{.name = "query_timeout",
+                              .type = FieldType::kNumber,
+                              .placeholder = "SECONDS",
+                              .help = "The time limit of a statement; 0 for none",
+                              .default_value = "60",
+                              .check = ops::check_seconds};
+constexpr Field kClientTimeout{
+    .name = "client_timeout",
+    .type = FieldType::kNumber,
+    .placeholder = "SECONDS",
+    .help = "How long to wait for a client that stops sending or reading",
+    .default_value = "10",
+    .check = ops::check_seconds};
+constexpr Field kGrace{.name = "shutdown_grace",
+                       .type = FieldType::kNumber,
+                       .placeholder = "SECONDS",
+                       .help = "How long requests may continue after SIGTERM",
+                       .default_value = "10",
+                       .check = ops::check_seconds};
+constexpr Field kReads = count_option("max_reads", "Concurrent reads", "256");
+constexpr Field kWrites = count_option("max_writes", "Concurrent writes", "256");
+constexpr Field kStreams = count_option("max_streams", "Concurrent streams", "1024");
+constexpr Field kPerActor =
+    count_option("max_per_actor", "One actor's concurrent requests of each of these kinds", "128");
+constexpr Field kConnections = count_option("max_connections", "Open connections", "10000");
 constexpr std::string_view kLogChoices[] = {"all", "errors", "none"};
-constexpr Option kLog{.name = "--log-requests",
-                      .value = "WHICH",
-                      .help = "The requests to log: all, errors or none",
-                      .default_value = "all",
-                      .choices = kLogChoices};
-constexpr Option kPrintRoutes{.name = "--print-routes",
-                              .help = "Print each route's actions and commit owners, and exit"};
-constexpr Option kPrintOpenApi{.name = "--print-openapi",
-                               .help = "Print the OpenAPI document and exit",
-                               .excludes = "--print-routes"};
+constexpr Field kLog{.name = "log_requests",
+                     .placeholder = "WHICH",
+                     .help = "The requests to log: all, errors or none",
+                     .default_value = "all",
+                     .choices = kLogChoices};
+constexpr Field kPrintRoutes{.name = "print_routes",
+                             .type = FieldType::kFlag,
+                             .help = "Print each route's actions and commit owners, and exit"};
+constexpr Field kPrintOpenApi{.name = "print_openapi",
+                              .type = FieldType::kFlag,
+                              .help = "Print the OpenAPI document and exit",
+                              .excludes = "print_routes"};
 
 server::RetentionPolicy retention_of(const Arguments& arguments) {
   constexpr std::int64_t kHourMs = 3'600'000;
   const bool has_rounds = arguments.has(kKeep) || arguments.has(kOlderThan) ||
                           arguments.has(kKeepWork) || arguments.has(kBackupTo);
-  return {duration_of(arguments.text(kCleanupInterval)).value_or(has_rounds ? kHourMs : 0),
-          {arguments.number(kKeep), duration_of(arguments.text(kOlderThan))},
-          duration_of(arguments.text(kKeepWork)),
+  return {ops::duration_of(arguments.text(kCleanupInterval)).value_or(has_rounds ? kHourMs : 0),
+          {arguments.number(kKeep), ops::duration_of(arguments.text(kOlderThan))},
+          ops::duration_of(arguments.text(kKeepWork)),
           arguments.text(kBackupTo)};
 }
 
@@ -111,12 +156,13 @@ std::string check_serve(const Arguments& arguments) {
   if (arguments.has(kCertificate) != arguments.has(kPrivateKey)) {
     return "--tls-cert and --tls-key must be given together";
   }
-  if (milliseconds_of(arguments, kClientTimeout) == 0U) return "--client-timeout cannot be 0";
+  if (ops::milliseconds_of(arguments, kClientTimeout) == 0U) return "--client-timeout cannot be 0";
   if (arguments.has(kAdvertise) && !net::Origin::parse(arguments.text(kAdvertise))) {
     return "--advertise must be http://HOST[:PORT] or https://HOST[:PORT]";
   }
   const std::int64_t interval_ms = retention_of(arguments).interval_ms;
-  if (arguments.has(kCleanupInterval) && (interval_ms == 0 || interval_ms > duration_of("365d"))) {
+  if (arguments.has(kCleanupInterval) &&
+      (interval_ms == 0 || interval_ms > ops::duration_of("365d"))) {
     return "--cleanup-interval must be more than 0 and at most 365d";
   }
   const bool has_work = arguments.has(kGraphs) || arguments.has(kCluster) ||
@@ -126,9 +172,13 @@ std::string check_serve(const Arguments& arguments) {
 
 server::ServerOptions server_options(const Context& context) {
   const Arguments& arguments = context.arguments();
-  const auto bytes = [&](const Option& one) { return memory_of(arguments.text(one)).value_or(0); };
-  const auto ms = [&](const Option& one) { return milliseconds_of(arguments, one).value_or(0); };
-  const auto count = [&](const Option& one) { return arguments.number(one).value_or(1); };
+  const auto bytes = [&](const Field& one) {
+    return ops::memory_of(arguments.text(one)).value_or(0);
+  };
+  const auto ms = [&](const Field& one) {
+    return ops::milliseconds_of(arguments, one).value_or(0);
+  };
+  const auto count = [&](const Field& one) { return arguments.number(one).value_or(1); };
   server::ServerOptions settings{.listen = arguments.text(kListen),
                                  .identities_file = arguments.text(kIdentities),
                                  .certificate_file = arguments.text(kCertificate),
@@ -170,20 +220,21 @@ Result<int> run_serve(Context& context) {
   for (server::Route& route : command_routes()) routes.push_back(std::move(route));
   studio::add_page_routes(routes);
   if (context.arguments().has(kPrintRoutes)) {
-    BRAID_TRY(context.print_rows(server::route_table(server::complete_routes(std::move(routes)))));
+    BRAID_TRY(context.reply_rows(server::route_table(server::complete_routes(std::move(routes)))));
     return 0;
   }
   if (context.arguments().has(kPrintOpenApi)) {
     const Value document = server::openapi_document(server::complete_routes(std::move(routes)));
-    BRAID_TRY(context.print_bytes(json::to_text(document) + '\n'));
+    BRAID_TRY(context.reply_bytes(json::to_text(document) + '\n'));
     return 0;
   }
-  BRAID_TRY(embedding_from_environment());
+  BRAID_TRY(ops::embedding_from_environment());
   const auto announce = [&](const std::string& url) -> Status {
-    BRAID_TRY(context.print_either(json::object({{"url", url}}), "listening on " + url + "\n"));
+    BRAID_TRY(context.reply(json::object({{"url", url}}), "listening on " + url + "\n"));
     return context.console().flush();
   };
-  env::spill_space().bytes_max = memory_of(context.arguments().text(kTotalTempSpace)).value_or(0);
+  env::spill_space().bytes_max =
+      ops::memory_of(context.arguments().text(kTotalTempSpace)).value_or(0);
   BRAID_TRY(server::serve(server_options(context), std::move(routes), announce));
   return 0;
 }
@@ -198,14 +249,14 @@ void declare(Commands& commands) {
                     "braid serve people.braid --identities identities.yaml --policy policy.yaml",
                     "braid serve s3://graphs/people --older-than 30d",
                     "braid serve --print-routes"},
-       .options =
-           options(kGraphs, kListen, kAdvertise, kCluster, kPolicy, kIdentities, kQueries,
-                   kCertificate, kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize,
-                   kQueryMemory, kTotalTempSpace, kQueryTimeout, kClientTimeout, kGrace, kReads,
-                   kWrites, kStreams, kPerActor, kConnections, kLog, kKeep, kOlderThan, kKeepWork,
-                   kBackupTo, kCleanupInterval, kPrintRoutes, kPrintOpenApi, kLockOptions),
+       .fields = ops::fields(kGraphs, kListen, kAdvertise, kCluster, kPolicy, kIdentities, kQueries,
+                             kCertificate, kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize,
+                             kQueryMemory, kTotalTempSpace, kQueryTimeout, kClientTimeout, kGrace,
+                             kReads, kWrites, kStreams, kPerActor, kConnections, kLog, kKeep,
+                             kOlderThan, kKeepWork, kBackupTo, kCleanupInterval, kPrintRoutes,
+                             kPrintOpenApi, ops::kLockFields),
        .check = check_serve,
-       .run = run_serve});
+       .run = in_terminal<run_serve>});
 }
 
 }  // namespace braid::cli::serve_group

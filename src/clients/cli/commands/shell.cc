@@ -12,16 +12,16 @@
 #include "clients/cli/commands.h"
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
-#include "clients/cli/json_parameters.h"
 #include "clients/cli/line_reader.h"
-#include "clients/cli/options.h"
-#include "clients/cli/query_input.h"
 #include "clients/cli/shell/names.h"
 #include "clients/cli/shell/runner.h"
-#include "clients/cli/statement.h"
-#include "clients/cli/text.h"
-#include "clients/cli/transactions.h"
-#include "clients/cli/words.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/json_parameters.h"
+#include "engine/operations/query_input.h"
+#include "engine/operations/statement.h"
+#include "engine/operations/text/text.h"
+#include "engine/operations/transactions.h"
+#include "engine/operations/words.h"
 
 namespace braid::cli::shell_group {
 namespace {
@@ -117,13 +117,13 @@ const Command& command_named(std::string_view name) {
 
 /// The command that `words` name, if it can run inside the shell.
 const Command* runnable_command(const std::vector<std::string>& words) {
-  const Command* const found = find_command(all_commands(), words);
+  const Command* const found = ops::find_operation(all_commands(), words);
   return found == nullptr || found->run == nullptr || found->name == "shell" ? nullptr : found;
 }
 
 bool reads_standard_input(const Arguments& arguments) {
-  return std::ranges::any_of(arguments.command().options, [&arguments](const Option& option) {
-    return option.is_input && std::ranges::count(arguments.texts(option), kStandardInput) > 0;
+  return std::ranges::any_of(arguments.operation().fields, [&arguments](const Field& option) {
+    return option.is_file() && std::ranges::count(arguments.texts(option), ops::kStandardInput) > 0;
   });
 }
 
@@ -136,8 +136,8 @@ class Shell {
         lines_(make_line_reader(console_, {[this](std::string_view word) { return complete(word); },
                                            [this] { return runner_.unlock(); }})),
         is_person_(console_.can_ask()),
-        branch_(context.arguments().text(kBranch)),
-        format_(format_of(context.arguments())) {}
+        branch_(context.arguments().text(ops::kBranch)),
+        format_(ops::format_of(context.arguments())) {}
 
   Result<int> run() {
     BRAID_TRY(choose_language());
@@ -146,7 +146,7 @@ class Shell {
       ShellRunner::take_interrupt();
       BRAID_ASSIGN(const auto line, lines_->next(statement_.is_empty() ? "braid> " : "  ...> "));
       if (ShellRunner::take_interrupt() && !line) {
-        statement_ = Statement(1);
+        statement_ = ops::Statement(1);
         console_.message("\n");
       } else if (line) {
         take_line(++line_number_ == 1 ? without_mark(*line) : std::string_view(*line));
@@ -167,7 +167,7 @@ class Shell {
   }
 
   void take_line(std::string_view line) {
-    if (is_person_ && line == "\\q") statement_ = Statement(1);
+    if (is_person_ && line == "\\q") statement_ = ops::Statement(1);
     if (statement_.ends_before(line)) execute();
     if (exit_status_) return;
     if (statement_.is_empty() &&
@@ -188,19 +188,21 @@ class Shell {
     std::string rest(line);
     for (;;) {
       // A person counts the lines of a statement, a file all of its own.
-      if (statement_.is_empty()) statement_ = Statement(is_person_ ? 1 : line_number_, language_);
+      if (statement_.is_empty())
+        statement_ = ops::Statement(is_person_ ? 1 : line_number_, language_);
       const std::size_t used = statement_.add_until_semicolon(rest);
       if (statement_.is_terminated() && !execute()) return false;
       if (used == rest.size()) return true;
       // Spaces replace the finished statement, so that errors name the right column.
-      const std::size_t width = display_width(std::string_view(rest).substr(0, used));
+      const std::size_t width = ops::display_width(std::string_view(rest).substr(0, used));
       rest.replace(0, used, std::min(width, kIndentMax), ' ');
     }
   }
 
   Status choose_language() {
     BRAID_ASSIGN(const BranchReader reader, runner_.read(branch_, is_json()));
-    language_ = stated_language(context_.arguments()).value_or(default_language(reader.schema));
+    language_ =
+        ops::stated_language(context_.arguments()).value_or(ops::default_language(reader.schema));
     return Unit{};
   }
 
@@ -220,12 +222,14 @@ class Shell {
 
   int print(const Result<QueryResult>& rows) {
     if (!rows) return fail(rows.error());
-    Status printed = write_rows(console_, *rows, {.format = format_});
+    Status printed =
+        ops::write_rows([&](std::string_view bytes) { return console_.write(bytes); }, *rows,
+                        {.format = format_, .is_terminal = console_.prints_to_terminal()});
     if (printed) printed = console_.flush();
     return printed ? 0 : fail(printed.error());
   }
 
-  bool is_json() const { return format_ == Format::json || format_ == Format::jsonl; }
+  bool is_json() const { return format_ == ops::Format::json || format_ == ops::Format::jsonl; }
 
   int refuse(std::string_view message) {
     console_.message(fmt::format("{}\n", message));
@@ -235,34 +239,36 @@ class Shell {
   /// Runs a command. The shell's settings supply the options that `arguments` leaves out.
   int run_with_settings(Arguments arguments) {
     const Arguments& own = context_.arguments();
-    const Command& target = arguments.command();
-    const auto supply = [&](const Option& option, std::vector<std::string> values) {
+    const Command& target = arguments.operation();
+    const auto supply = [&](const Field& option, std::vector<std::string> values) {
       if (target.find(option.name) != nullptr && !arguments.has(option)) {
         arguments.set(option, std::move(values));
       }
     };
     arguments.is_actor_stated = arguments.is_actor_stated || own.is_actor_stated;
-    supply(kGraphArgument, {graph_of(own)});
+    supply(ops::kGraphArgument, {ops::graph_of(own)});
     // A domain operation without a mutation has no branch.
-    const bool has_branch = target.find(kQueryText.name) == nullptr || has_mutation(arguments);
+    const bool has_branch =
+        target.find(ops::kQueryText.name) == nullptr || ops::has_mutation(arguments);
     // In these two commands, --branch selects a stream.
     if (has_branch && target.name != "outbox claim" && target.name != "outbox rewind")
-      supply(kBranch, {branch_});
-    for (const Option& option : {kActor, kWait, kAcceptClock}) {
+      supply(ops::kBranch, {branch_});
+    for (const Field& option : {ops::kActor, ops::kWait, ops::kAcceptClock}) {
       if (own.has(option)) supply(option, own.texts(option));
     }
-    if (own.has(kFence) && arguments.has(kBranch) && target.find(kFence.name) != nullptr) {
-      if (arguments.text(kBranch) != branch_) return refuse(kFencedBranch);
-      supply(kFence, own.texts(kFence));
+    if (own.has(ops::kFence) && arguments.has(ops::kBranch) &&
+        target.find(ops::kFence.name) != nullptr) {
+      if (arguments.text(ops::kBranch) != branch_) return refuse(kFencedBranch);
+      supply(ops::kFence, own.texts(ops::kFence));
     }
     if (!arguments.statement) arguments.parameters = parameters_;
-    if (language_ != Language::kGq && arguments.has(kQueryText))
-      supply(kLanguage, {language_name()});
-    const Option* const format = target.find(kFormat.name);
+    if (language_ != Language::kGq && arguments.has(ops::kQueryText))
+      supply(ops::kLanguage, {language_name()});
+    const Field* const format = target.find(ops::kFormat.name);
     if (format != nullptr && format->is_row_format) {
-      supply(kFormat, {std::string(kFormatNames[static_cast<std::size_t>(format_)])});
+      supply(ops::kFormat, {std::string(ops::kFormatNames[static_cast<std::size_t>(format_)])});
     } else if (is_json() && target.has_json) {
-      arguments.set(kJson);
+      arguments.set(ops::kJson);
     }
     const int status = runner_.run(std::move(arguments), is_person_ && uses_pager_);
     if (shows_time_) {
@@ -274,26 +280,27 @@ class Shell {
 
   /// Runs the pending statement, if there is one. Returns false if it fails.
   bool execute() {
-    Statement statement = std::exchange(statement_, Statement(1));
+    ops::Statement statement = std::exchange(statement_, ops::Statement(1));
     if (statement.is_empty()) return true;
     Arguments arguments(command_named(statement.writes() ? "mutate" : "query"));
     arguments.parameters = statement.bind(parameters_);
-    arguments.set(kQueryText, {statement.query()});
-    arguments.set(kLanguage, {statement.is_script() ? language_name() : "gq"});
+    arguments.set(ops::kQueryText, {statement.query()});
+    arguments.set(ops::kLanguage, {statement.is_script() ? language_name() : "gq"});
     arguments.statement = statement.source(is_person_ ? "statement" : "standard input");
     // The shell's --yes covers statements only, not commands such as .cleanup.
-    if (context_.arguments().has(kYes)) arguments.set(kYes);
+    if (context_.arguments().has(ops::kYes)) arguments.set(ops::kYes);
     return check(run_with_settings(std::move(arguments)));
   }
 
   /// Runs the words of a command line that has no GRAPH. They must name `target`.
   int run_words(const Command& target, std::vector<std::string> words) {
     const Arguments& own = context_.arguments();
-    if (target.find(kGraphOption.name) != nullptr) {
+    if (target.find(ops::kGraphOption.name) != nullptr) {
       const auto name_end = words.begin() + std::ranges::count(target.name, ' ') + 1;
-      words.insert(name_end, {std::string(kGraphOption.name), graph_of(own)});
+      words.insert(name_end, {ops::kGraphOption.spelled(), ops::graph_of(own)});
     }
-    const auto parsed = parse_arguments(all_commands(), words, {std::nullopt, own.text(kActor)});
+    const auto parsed =
+        parse_arguments(all_commands(), words, {std::nullopt, own.text(ops::kActor)});
     if (const auto* usage = std::get_if<Usage>(&parsed)) return report(*usage, is_json(), console_);
     const auto& arguments = std::get<Arguments>(parsed);
     if (reads_standard_input(arguments)) {
@@ -322,7 +329,7 @@ class Shell {
     if (name == ".log" && rest.find('-') == std::string::npos) {
       return run_words(command_named("log"), {"log", "--limit", "10"});
     }
-    const auto words = split_words(line.substr(1));
+    const auto words = ops::split_words(line.substr(1));
     const Command* const target =
         words && line.starts_with('.') ? runnable_command(*words) : nullptr;
     // A branch may have the name of a subcommand, such as "list". The branch takes precedence.
@@ -331,9 +338,9 @@ class Shell {
     }
     if (target != nullptr) return run_words(*target, *words);
     if (name == ".schema") return run_with_settings(Arguments(command_named("schema show")));
-    if (!words) return refuse(fmt::format("unterminated quote: {}", printable(line)));
-    return refuse(
-        fmt::format("not a command: {}; enter .help for a list or .quit to exit", printable(line)));
+    if (!words) return refuse(fmt::format("unterminated quote: {}", ops::printable(line)));
+    return refuse(fmt::format("not a command: {}; enter .help for a list or .quit to exit",
+                              ops::printable(line)));
   }
 
   Result<QueryResult> describe(const std::string& type) {
@@ -348,7 +355,7 @@ class Shell {
 
   int set_branch(const std::string& name) {
     // A write would fence the other branch permanently.
-    if (context_.arguments().has(kFence) && name != branch_) return refuse(kFencedBranch);
+    if (context_.arguments().has(ops::kFence) && name != branch_) return refuse(kFencedBranch);
     if (const Status found = find_branch(name); !found) {
       return report(found.error(), std::nullopt, is_json(), console_);
     }
@@ -365,9 +372,9 @@ class Shell {
   }
 
   int set_expanded(std::string_view value) {
-    bool is_expanded = format_ == Format::kv;
+    bool is_expanded = format_ == ops::Format::kv;
     const int status = set_switch("Expanded display", is_expanded, value);
-    if (status == 0) format_ = is_expanded ? Format::kv : Format::table;
+    if (status == 0) format_ = is_expanded ? ops::Format::kv : ops::Format::table;
     return status;
   }
 
@@ -380,7 +387,7 @@ class Shell {
   int set_parameter(std::string_view text) {
     if (text.starts_with('$')) text.remove_prefix(1);
     const auto [name, json] = split_first_word(text);
-    const auto parsed = parse_parameters(fmt::format("{{\"value\":{}}}", json));
+    const auto parsed = ops::parse_parameters(fmt::format("{{\"value\":{}}}", json));
     if (name.empty() || !parsed || parsed->size() != 1)
       return refuse("specify a name and a JSON value, for example .set city \"Paris\"");
     parameters_[name] = parsed->begin()->second;
@@ -388,27 +395,28 @@ class Shell {
   }
 
   int set_parameters(const std::string& json) {
-    const auto parsed = parse_parameters(json);
-    if (!parsed) return report(parsed.error(), Source{".params", json}, is_json(), console_);
+    const auto parsed = ops::parse_parameters(json);
+    if (!parsed) return report(parsed.error(), ops::Source{".params", json}, is_json(), console_);
     parameters_ = *parsed;
     return 0;
   }
 
   std::string language_name() const {
-    return std::string(kLanguageNames[static_cast<std::size_t>(language_)]);
+    return std::string(ops::kLanguageNames[static_cast<std::size_t>(language_)]);
   }
 
   int set_language(const std::string& name) {
-    const auto language = language_named(name);
+    const auto language = ops::language_named(name);
     if (!language) return refuse("the language must be gq, cypher, sql, graphql or sparql");
     language_ = *language;
     return 0;
   }
 
   int set_format(const std::string& name) {
-    const auto format = format_named(name);
+    const auto format = ops::format_named(name);
     if (!format) {
-      return refuse(fmt::format("the format must be one of {}", fmt::join(kFormatNames, ", ")));
+      return refuse(
+          fmt::format("the format must be one of {}", fmt::join(ops::kFormatNames, ", ")));
     }
     format_ = *format;
     return 0;
@@ -420,12 +428,12 @@ class Shell {
   const std::unique_ptr<LineReader> lines_;
   const bool is_person_;
   std::string branch_;
-  Format format_;
+  ops::Format format_;
   Language language_ = Language::kGq;
   Parameters parameters_;
   bool shows_time_ = false;
   bool uses_pager_ = true;
-  Statement statement_{1};
+  ops::Statement statement_{1};
   std::uint32_t line_number_ = 0;
   std::optional<int> exit_status_;
 };
@@ -440,11 +448,12 @@ void declare(Commands& commands) {
       {.name = "shell",
        .summary = "Query and modify a graph interactively",
        .examples = {"braid shell shop.braid"},
-       .options = options(
-           kGraph, kBranch, kFence,
-           kLanguage.with_help("gq, cypher, sql, graphql or sparql (default: by kind of graph)"),
-           kYes.with_help("Allow updates and deletes of all rows of a type"), kActor, kLockOptions),
-       .run = run_shell});
+       .fields = ops::fields(ops::kGraph, ops::kBranch, ops::kFence,
+                             ops::kLanguage.with_help(
+                                 "gq, cypher, sql, graphql or sparql (default: by kind of graph)"),
+                             ops::kYes.with_help("Allow updates and deletes of all rows of a type"),
+                             ops::kActor, ops::kLockFields),
+       .run = in_terminal<run_shell>});
 }
 
 }  // namespace braid::cli::shell_group

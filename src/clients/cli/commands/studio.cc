@@ -9,13 +9,13 @@
 #include "base/env/terminal.h"
 #include "braid/storage.h"
 #include "clients/cli/context.h"
-#include "clients/cli/embedding_environment.h"
 #include "clients/cli/groups.h"
-#include "clients/cli/options.h"
 #include "clients/cli/remote/command_routes.h"
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/studio/bundle.h"
 #include "clients/cli/studio/page_routes.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/embedding_environment.h"
 #include "formats/json/json.h"
 #include "server/identity/crypto.h"
 #include "server/omnigraph/adapter.h"
@@ -26,8 +26,13 @@
 namespace braid::cli::studio_group {
 namespace {
 
-constexpr Option kPort{"--port", "PORT", "The port on 127.0.0.1; 0 picks a free port", "0"};
-constexpr Option kNoOpen{.name = "--no-open", .help = "Print the link without opening a browser"};
+constexpr Field kPort{.name = "port",
+                      .placeholder = "PORT",
+                      .help = "The port on 127.0.0.1; 0 picks a free port",
+                      .default_value = "0"};
+constexpr Field kNoOpen{.name = "no_open",
+                        .type = FieldType::kFlag,
+                        .help = "Print the link without opening a browser"};
 
 std::string random_token() {
   std::string bytes(32, '\0');
@@ -79,7 +84,7 @@ class Session final : public identity::Authenticator {
   Result<std::string> replace_link(const std::string& message) BRAID_REQUIRES(mutex_) {
     link_token_ = random_token();
     std::string link = url_ + "/#link=" + link_token_;
-    BRAID_TRY(context_.print_either(json::object({{"url", link}}), message + "\n  " + link + "\n"));
+    BRAID_TRY(context_.reply(json::object({{"url", link}}), message + "\n  " + link + "\n"));
     BRAID_TRY(context_.console().flush());
     return link;
   }
@@ -118,7 +123,8 @@ server::Routes session_routes(Session& session) {
 
 /// Other servers would not accept the studio's session, nor the studio their clients.
 Result<bool> has_server(Context& context, const std::string& graph) {
-  if (!is_storage_url(graph)) return remote::is_url(graph) || remote::Endpoint::of_directory(graph);
+  if (!is_storage_url(graph))
+    return ops::is_server_url(graph) || remote::Endpoint::of_directory(graph);
   BRAID_ASSIGN(const Graph opened, context.open_for_reading());
   const auto look = [&] { return writer_lease(opened); };
   const auto is_held = [](const Result<std::optional<WriterLease>>& found) {
@@ -133,7 +139,7 @@ Result<bool> has_server(Context& context, const std::string& graph) {
 
 Result<int> run_studio(Context& context) {
   const Arguments& arguments = context.arguments();
-  const std::string graph = graph_of(arguments);
+  const std::string graph = ops::graph_of(arguments);
   if (studio::bundled_files().empty()) {
     return Error(ErrorCode::unsupported, "this build of Braid does not include the studio")
         .with("remedy", "run `npm ci --prefix studio` in the source directory, and build again");
@@ -143,8 +149,8 @@ Result<int> run_studio(Context& context) {
     return Error(ErrorCode::bad_request, "this graph has a server, which provides the studio")
         .with("remedy", "open the server's address in a browser");
   }
-  BRAID_TRY(embedding_from_environment());
-  const std::string actor = arguments.text(kActor);
+  BRAID_TRY(ops::embedding_from_environment());
+  const std::string actor = arguments.text(ops::kActor);
   Session session(context, actor.empty() ? env::user_name() : actor);
   server::ServerOptions settings;
   settings.listen = "127.0.0.1:" + arguments.text(kPort);
@@ -182,8 +188,8 @@ void declare(Commands& commands) {
       {.name = "studio",
        .summary = "Open a graph in the browser",
        .examples = {"braid studio shop.braid", "braid studio shop.braid --port 8080 --no-open"},
-       .options = options(kGraph, kPort, kNoOpen, kActor, kLockOptions),
-       .run = run_studio});
+       .fields = ops::fields(ops::kGraph, kPort, kNoOpen, ops::kActor, ops::kLockFields),
+       .run = in_terminal<run_studio>});
 }
 
 }  // namespace braid::cli::studio_group

@@ -7,14 +7,13 @@
 #include <fmt/format.h>
 
 #include "base/util/hash.h"
-#include "clients/cli/options.h"
 #include "clients/cli/reject_files.h"
-#include "clients/cli/remote/command_table.h"
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/remote/request.h"
 #include "clients/cli/remote/upload.h"
-#include "clients/cli/words.h"
 #include "engine/core/session.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/words.h"
 
 namespace braid::cli::remote {
 namespace {
@@ -23,23 +22,22 @@ constexpr std::uint32_t kBusyPauseMs = 100;
 
 /// A key changes what these commands do. Their leases expire, so they can simply be repeated.
 bool takes_generated_key(const Command& command) {
-  return command.find(kKey.name) != nullptr && command.name != "work claim" &&
+  return command.find(ops::kKey.name) != nullptr && command.name != "work claim" &&
          command.name != "outbox claim" && command.name != "broker consume" &&
          command.name != "job run";
 }
 
 Result<std::optional<Endpoint>> endpoint_of(const Arguments& arguments) {
-  const std::string graph = graph_of(arguments);
-  const CommandRule* const rule = rule_of(arguments.command());
-  if (rule == nullptr || !rule->is_served()) return std::optional<Endpoint>();
-  if (is_url(graph)) {
+  const std::string graph = ops::graph_of(arguments);
+  if (!arguments.operation().is_served()) return std::optional<Endpoint>();
+  if (ops::is_server_url(graph)) {
     BRAID_ASSIGN(Endpoint endpoint, Endpoint::of_url(arguments));
     BRAID_TRY(endpoint.resolve_name());
     return std::optional(std::move(endpoint));
   }
   // These need no lock. A follower outlives the server, and the others need the directory.
-  const bool reads_directory = arguments.has(kFollowOption) || arguments.has(kUpTo) ||
-                               arguments.command().name == "job stream";
+  const bool reads_directory = arguments.has(kFollowOption) || arguments.has(ops::kUpTo) ||
+                               arguments.operation().name == "job stream";
   if (reads_directory || (arguments.session != nullptr && arguments.session->has_writer()))
     return std::optional<Endpoint>();
   return Endpoint::of_directory(graph);
@@ -53,19 +51,19 @@ class RemoteCommand {
         console_(context.console()),
         arguments_(context.arguments()),
         endpoint_(std::move(endpoint)),
-        writes_(rule_of(arguments_.command())->writes()),
+        writes_(arguments_.operation().access.writes()),
         captured_(captured) {}
 
   Result<std::optional<int>> run() {
     BRAID_TRY(prepare());
-    const std::int64_t wait_ms = milliseconds_of(arguments_, kWait).value_or(0);
+    const std::int64_t wait_ms = ops::milliseconds_of(arguments_, ops::kWait).value_or(0);
     const std::int64_t deadline_ns = console_.steady_ns() + wait_ms * 1'000'000;
     for (;;) {
       const Result<int> status = attempt();
       response_.reset();
-      if (question_ && !arguments_.has(kYes)) {
+      if (question_ && !arguments_.has(ops::kYes)) {
         BRAID_TRY(confirm(console_, *question_));
-        arguments_.set(kYes);
+        arguments_.set(ops::kYes);
         continue;
       }
       if (status) return std::optional(*status);
@@ -84,18 +82,18 @@ class RemoteCommand {
 
  private:
   Status prepare() {
-    if (endpoint_.directory == nullptr && !arguments_.is_actor_stated) arguments_.erase(kActor);
-    if (context_.is_confirmed()) arguments_.set(kYes);
-    if (!arguments_.has(kKey) && takes_generated_key(arguments_.command())) {
+    if (endpoint_.directory == nullptr && !arguments_.is_actor_stated)
+      arguments_.erase(ops::kActor);
+    if (context_.is_confirmed()) arguments_.set(ops::kYes);
+    if (!arguments_.has(ops::kKey) && takes_generated_key(arguments_.operation())) {
       const env::Env& machine = env::real_env();
-      arguments_.set(kKey, {env::make_ulid(machine.clock, machine.random).to_string()});
+      arguments_.set(ops::kKey, {env::make_ulid(machine.clock, machine.random).to_string()});
     }
     BRAID_ASSIGN(upload_, Upload::prepare(context_, arguments_));
     if (!arguments_.has(kRejectsOption)) return Unit{};
-    std::vector<InputFile> inputs;
-    for (const FileGroup& group : arguments_.file_groups) {
-      for (const std::string& path : group.files) inputs.push_back({path});
-    }
+    Parts inputs;
+    for (const ops::FileGroup& group : arguments_.file_groups)
+      inputs.insert(inputs.end(), group.files.begin(), group.files.end());
     rejects_ =
         std::make_unique<RejectFiles>(console_.files(), arguments_.text(kRejectsOption), inputs);
     return rejects_->check();
@@ -106,9 +104,10 @@ class RemoteCommand {
         Error(ErrorCode::outcome_unknown,
               "the request ended before the server's answer; the write may have been committed")
             .with("cause", cause.message());
-    if (!arguments_.has(kKey)) return error.with("remedy", "repeat the command");
-    return error.with("key", arguments_.text(kKey))
-        .with("remedy", fmt::format("repeat the command with --key {}", arguments_.text(kKey)));
+    if (!arguments_.has(ops::kKey)) return error.with("remedy", "repeat the command");
+    return error.with("key", arguments_.text(ops::kKey))
+        .with("remedy",
+              fmt::format("repeat the command with --key {}", arguments_.text(ops::kKey)));
   }
 
   std::string body_digest() {
@@ -134,7 +133,7 @@ class RemoteCommand {
     upload_.start(arguments_, console_);
     auto opened = endpoint_.open(
         {.method = "POST",
-         .url = "/graphs/" + endpoint_.graph_name + path_of(arguments_.command()),
+         .url = "/graphs/" + endpoint_.graph_name + path_of(arguments_.operation()),
          .headers = {{"content-type", std::string(kFramesType)}},
          .timeout_ms = 0,
          .poll = [this] { return poll(); },
@@ -185,12 +184,12 @@ class RemoteCommand {
     has_ended_ = true;
     char extra = 0;
     static_cast<void>(response_->read(&extra, 1));  // makes the connection reusable
-    const auto status = static_cast<std::uint8_t>(count_of(frame.part(0)).value_or(1));
+    const auto status = static_cast<std::uint8_t>(ops::count_of(frame.part(0)).value_or(1));
     if (captured_ != nullptr && status != 0) return error_in(frame, 1);
     if (!held_messages_.empty()) console_.message(held_messages_);
     BRAID_TRY(check_printed(console_.flush()));
     if (printed_ || status != 0) return int{status};
-    return unprinted_commit({{"key"}, {arguments_.text(kKey)}}, printed_.error());
+    return ops::unprinted_commit({{"key"}, {arguments_.text(ops::kKey)}}, printed_.error());
   }
 
   Status take(const Frame& frame) {
@@ -222,10 +221,10 @@ class RemoteCommand {
   Status take_rejected(const Frame& frame) {
     if (rejects_ == nullptr) return malformed_frames("rejected rows were not requested");
     if (frame.kind == FrameKind::kBadRow) {
-      return rejects_->add(
-          {error_in(frame, 3), count_of(frame.part(0)).value_or(0), frame.part(1), frame.part(2)});
+      return rejects_->add({error_in(frame, 3), ops::count_of(frame.part(0)).value_or(0),
+                            frame.part(1), frame.part(2)});
     }
-    rejects_->finish_and_report(context_);
+    rejects_->finish(context_);
     return Unit{};
   }
 

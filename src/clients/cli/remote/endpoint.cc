@@ -10,9 +10,9 @@
 #include "base/env/terminal.h"
 #include "base/util/hash.h"
 #include "base/value/fields.h"
-#include "clients/cli/options.h"
 #include "clients/cli/remote/frames.h"
-#include "clients/cli/remote/json_values.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/json_values.h"
 #include "server/identity/authenticator.h"
 
 namespace braid::cli::remote {
@@ -30,18 +30,14 @@ Result<Value::Object> read_json_body(env::HttpStream& response) {
     BRAID_ASSIGN(count, response.read(piece.data(), piece.size()));
     body.append(piece, 0, count);
   }
-  return parse_json_object(body);
+  return ops::parse_json_object(body);
 }
 
 }  // namespace
 
-bool is_url(std::string_view graph) {
-  return graph.starts_with("http://") || graph.starts_with("https://");
-}
-
 Result<Endpoint> Endpoint::of_url(const Arguments& arguments) {
   constexpr std::string_view kPrefix = "/graphs/";
-  const std::string url = graph_of(arguments);
+  const std::string url = ops::graph_of(arguments);
   const std::size_t host = url.find("//") + 2;
   Endpoint endpoint{url.substr(0, url.find('/', host))};
   std::string path = url.substr(endpoint.origin.size());
@@ -53,7 +49,7 @@ Result<Endpoint> Endpoint::of_url(const Arguments& arguments) {
     return Error(ErrorCode::bad_request, "the URL does not name a graph")
         .with("remedy", "write http(s)://HOST[:PORT]/graphs/NAME, and put a token in BRAID_TOKEN");
   }
-  if (arguments.is_actor_stated) endpoint.expected_actor = arguments.text(kActor);
+  if (arguments.is_actor_stated) endpoint.expected_actor = arguments.text(ops::kActor);
   return endpoint;
 }
 
@@ -73,8 +69,8 @@ Status Endpoint::resolve_name() {
   if (!graph_name.empty()) return Unit{};
   BRAID_ASSIGN(const Value::Object listing, exchange_json("/graphs", ""));
   Parts names;
-  for (const Value::Object& graph : objects_in(listing, "graphs"))
-    names.push_back(text_in(graph, "graph_id"));
+  for (const Value::Object& graph : ops::objects_in(listing, "graphs"))
+    names.push_back(ops::text_in(graph, "graph_id"));
   if (names.size() != 1) {
     return Error(ErrorCode::bad_request, fmt::format("the server has {} graphs", names.size()))
         .with("graphs", fmt::format("{}", fmt::join(names, ", ")))
@@ -127,14 +123,14 @@ Result<Value::Object> Endpoint::exchange_json(const std::string& path, const std
 
 Error refusal_in(env::HttpStream& response) {
   const Result<Value::Object> body = read_json_body(response);
-  if (!body || text_in(*body, "code").empty()) {
+  if (!body || ops::text_in(*body, "code").empty()) {
     return Error(ErrorCode::unavailable, "the response is not that of a Braid server")
         .with("http_status", std::to_string(response.head().status));
   }
-  Frame error{.parts = {text_in(*body, "code"), text_in(*body, "error")}};
+  Frame error{.parts = {ops::text_in(*body, "code"), ops::text_in(*body, "error")}};
   if (const auto* const details = columnar::find_field_as<Value::Object>(*body, "details")) {
     for (const std::string& name : details->names)
-      error.parts.insert(error.parts.end(), {name, text_in(*details, name)});
+      error.parts.insert(error.parts.end(), {name, ops::text_in(*details, name)});
   }
   return error_in(error, 0);
 }

@@ -16,8 +16,6 @@
 
 namespace braid::cli::remote {
 
-bool is_url(std::string_view graph);
-
 struct Endpoint {
   /// Such as "https://db.example.com:7070".
   std::string origin;
@@ -28,7 +26,7 @@ struct Endpoint {
   /// The server refuses the request unless the credentials are this actor's.
   std::string expected_actor = {};
 
-  /// Requires: is_url() for the graph of `arguments`.
+  /// Requires: is_server_url() for the graph of `arguments`.
   static Result<Endpoint> of_url(const Arguments& arguments);
   /// Nothing unless a server answers on the graph's socket.
   static std::optional<Endpoint> of_directory(const std::string& path);

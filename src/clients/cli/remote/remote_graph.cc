@@ -6,45 +6,45 @@
 #include "base/value/fields.h"
 #include "clients/cli/file_lists.h"
 #include "clients/cli/groups.h"
-#include "clients/cli/load_report.h"
-#include "clients/cli/options.h"
-#include "clients/cli/query_input.h"
 #include "clients/cli/remote/client.h"
 #include "clients/cli/remote/endpoint.h"
-#include "clients/cli/remote/json_values.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/json_values.h"
+#include "engine/operations/load_report.h"
+#include "engine/operations/query_input.h"
 
 namespace braid::cli::remote {
 namespace {
 
 Arguments arguments_for(const Context& context, const std::vector<std::string>& words) {
-  Arguments arguments(*find_command(all_commands(), words));
-  for (const Option& option : {kGraphArgument, kActor})
+  Arguments arguments(*ops::find_operation(all_commands(), words));
+  for (const Field& option : {ops::kGraphArgument, ops::kActor})
     arguments.set(option, {context.arguments().text(option)});
   arguments.is_actor_stated = context.arguments().is_actor_stated;
   return arguments;
 }
 
 Result<Value::Object> capture_json(const Context& context, Arguments arguments) {
-  arguments.set(kJson);
+  arguments.set(ops::kJson);
   BRAID_ASSIGN(const auto output, capture(arguments, context.console()));
-  return parse_json_object(output.value_or(""));
+  return ops::parse_json_object(output.value_or(""));
 }
 
 }  // namespace
 
 Result<std::string> read_schema(const Context& context, const std::string& branch) {
   Arguments arguments = arguments_for(context, {"schema", "show"});
-  arguments.set(kBranch, {branch});
+  arguments.set(ops::kBranch, {branch});
   BRAID_ASSIGN(const Value::Object shown, capture_json(context, std::move(arguments)));
-  return text_in(shown, "schema");
+  return ops::text_in(shown, "schema");
 }
 
 Result<QueryResult> run_cypher(const Context& context, const std::string& branch,
                                std::string_view text, const Parameters& parameters) {
   Arguments arguments = arguments_for(context, {"query"});
-  arguments.set(kBranch, {branch});
-  arguments.set(kLanguage, {"cypher"});
-  arguments.set(kQueryText, {std::string(text)});
+  arguments.set(ops::kBranch, {branch});
+  arguments.set(ops::kLanguage, {"cypher"});
+  arguments.set(ops::kQueryText, {std::string(text)});
   arguments.parameters = parameters;
   BRAID_ASSIGN(const Value::Object printed, capture_json(context, std::move(arguments)));
   QueryResult result;
@@ -53,9 +53,9 @@ Result<QueryResult> run_cypher(const Context& context, const std::string& branch
       if (const auto* const name = column.as<std::string>()) result.columns.push_back(*name);
     }
   }
-  for (const Value::Object& row : objects_in(printed, "rows")) {
+  for (const Value::Object& row : ops::objects_in(printed, "rows")) {
     std::vector<Value>& values = result.rows.emplace_back();
-    for (const std::string& column : result.columns) values.push_back(value_in(row, column));
+    for (const std::string& column : result.columns) values.push_back(ops::value_in(row, column));
   }
   return result;
 }
@@ -69,27 +69,28 @@ Result<Value::Object> create_graph(const Context& context, const std::string& sc
   }
   BRAID_ASSIGN(const Graph model, Graph::in_memory(schema));  // reports errors with their positions
   const auto created = endpoint.exchange_json(
-      "/graphs",
-      json_line(columnar::make_fields({{"graph_id", endpoint.graph_name}, {"schema", schema}})));
+      "/graphs", ops::json_line(columnar::make_fields(
+                     {{"graph_id", endpoint.graph_name}, {"schema", schema}})));
   Value::Object head = columnar::make_fields(
-      {{"graph", graph_of(context.arguments())}, {"commit", Value()}, {"version", 0}});
+      {{"graph", ops::graph_of(context.arguments())}, {"commit", Value()}, {"version", 0}});
   if (created) return head;
   if (!if_not_exists) return created.error();
   BRAID_ASSIGN(const Snapshot wanted, model.read());
-  const Result<std::string> present = read_schema(context, std::string(kBranch.default_value));
+  const Result<std::string> present = read_schema(context, std::string(ops::kBranch.default_value));
   if (!present || *present != wanted.schema()) return created.error();
   Arguments newest = arguments_for(context, {"log"});
-  newest.set({.name = "--limit"}, {"1"});
+  newest.set({.name = "limit"}, {"1"});
   BRAID_ASSIGN(const Value::Object commits, capture_json(context, std::move(newest)));
-  for (const Value::Object& row : objects_in(commits, "rows"))
-    head.values = {head.values.front(), value_in(row, "commit"), value_in(row, "version")};
+  for (const Value::Object& row : ops::objects_in(commits, "rows"))
+    head.values = {head.values.front(), ops::value_in(row, "commit"),
+                   ops::value_in(row, "version")};
   return head;
 }
 
 Result<Value::Object> create_loaded_graph(Context& context, const std::string& schema,
                                           std::vector<LoadSource> sources) {
   BRAID_ASSIGN(Graph staging, Graph::in_memory(schema));
-  BRAID_TRY(load_and_report(context, staging, std::move(sources), {}));
+  BRAID_TRY(ops::load_and_report(context, staging, std::move(sources), {}));
   BRAID_ASSIGN(const Snapshot snapshot, staging.read());
   BRAID_ASSIGN(const env::FileHandle rows, env::FileHandle::temporary());
   std::uint64_t offset = 0;
@@ -98,7 +99,7 @@ Result<Value::Object> create_loaded_graph(Context& context, const std::string& s
   }));
   BRAID_TRY(create_graph(context, schema, false));
   Arguments arguments = arguments_for(context, {"load"});
-  arguments.set(*file_list_of(arguments.command()), {rows.path()});
+  arguments.set(*file_list_of(arguments.operation()), {rows.path()});
   arguments.file_groups = {{}, {{rows.path()}, {}}};
   return capture_json(context, std::move(arguments));
 }

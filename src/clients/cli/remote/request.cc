@@ -7,11 +7,11 @@
 #include <fmt/format.h>
 
 #include "clients/cli/file_lists.h"
-#include "clients/cli/input_options.h"
-#include "clients/cli/json_parameters.h"
-#include "clients/cli/options.h"
-#include "clients/cli/query_input.h"
-#include "clients/cli/words.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/input_options.h"
+#include "engine/operations/json_parameters.h"
+#include "engine/operations/query_input.h"
+#include "engine/operations/words.h"
 
 namespace braid::cli::remote {
 namespace {
@@ -21,48 +21,38 @@ constexpr std::size_t kSeparateInputsMax = 128;
 /// Of everything but the contents of inputs.
 constexpr std::size_t kArgumentBytesMax = std::size_t{64} << 20U;
 
-Error invalid_option(std::string_view name, std::string_view problem) {
-  return Error(ErrorCode::bad_request, fmt::format("{}: {}", name, problem))
-      .with("option", std::string(name));
-}
-
-Status check_one_value(const Option& option, const std::string& value) {
-  if (!option.choices.empty() && std::ranges::count(option.choices, value) == 0)
-    return invalid_option(option.name, fmt::format("\"{}\" is not one of its values", value));
-  const std::string problem = option.check == nullptr ? "" : option.check(value);
-  if (problem.empty()) return Unit{};
-  return invalid_option(option.name, problem);
-}
-
 Status take_request_frame(const Frame& frame, CommandRequest& request) {
   Arguments& arguments = request.arguments;
   const std::string& first = frame.part(0);
   const auto number = [&](std::size_t i) {
-    return static_cast<std::uint32_t>(count_of(frame.part(i)).value_or(0));
+    return static_cast<std::uint32_t>(ops::count_of(frame.part(i)).value_or(0));
   };
   switch (frame.kind) {
     case FrameKind::kTerminal:
       request.terminal = {number(0) != 0, number(1) != 0, number(2) != 0};
       return Unit{};
     case FrameKind::kOption: {
-      const Option* const option = first == kJson.name ? &kJson : arguments.command().find(first);
-      if (option == nullptr) return invalid_option(first, "the server does not know this option");
+      const Field* const option =
+          first == ops::kJson.spelled() ? &ops::kJson : arguments.operation().find_spelled(first);
+      if (option == nullptr)
+        return ops::invalid_field(first, "the server does not know this option");
       arguments.set(*option, frame.parts_from(1));
       return Unit{};
     }
     case FrameKind::kFileGroup: arguments.file_groups.push_back({frame.parts, {}}); return Unit{};
     case FrameKind::kFileSetting: {
-      const Option* const option = file_setting(arguments.command(), first);
+      const Field* option = arguments.operation().find_spelled(first);
+      if (option != nullptr) option = file_setting(arguments.operation(), option->name);
       if (option == nullptr || arguments.file_groups.empty())
-        return invalid_option(first, "it does not apply to a file");
+        return ops::invalid_field(first, "it does not apply to a file");
       arguments.file_groups.back().settings.push_back({option->name, frame.part(1)});
       return Unit{};
     }
     case FrameKind::kStatement:
-      arguments.statement = Source{first, frame.part(1), number(2), number(3), number(4)};
+      arguments.statement = ops::Source{first, frame.part(1), number(2), number(3), number(4)};
       return Unit{};
     case FrameKind::kParameters: {
-      BRAID_ASSIGN(arguments.parameters, parse_parameters(first));
+      BRAID_ASSIGN(arguments.parameters, ops::parse_parameters(first));
       return Unit{};
     }
     case FrameKind::kListing: request.output_listing = frame.parts; return Unit{};
@@ -132,7 +122,7 @@ Result<CommandRequest> read_request(const Command& command, const ReadBytes& rea
     BRAID_ASSIGN(const Frame frame, read_frame(read));
     if (frame.kind == FrameKind::kEnd) break;
     if (frame.kind != FrameKind::kData) {
-      held_bytes += sizeof(FileGroup);
+      held_bytes += sizeof(ops::FileGroup);
       for (const std::string& part : frame.parts) held_bytes += sizeof(std::string) + part.size();
     }
     if (held_bytes > kArgumentBytesMax) {
@@ -144,60 +134,31 @@ Result<CommandRequest> read_request(const Command& command, const ReadBytes& rea
   char extra = 0;
   BRAID_ASSIGN(const std::size_t extra_bytes, read(&extra, 1));
   if (extra_bytes != 0) return malformed_frames("bytes follow its last frame");
-  BRAID_TRY(check_values(request.arguments));
-  if (check_together(request.arguments)) return request;
+  BRAID_TRY(request.arguments.check_values());
+  if (request.arguments.check_together()) return request;
   // The shell adds its settings after the command line has been checked.
   Arguments typed = request.arguments;
-  for (const Option& setting : {kBranch, kFence, kJson}) typed.erase(setting);
-  BRAID_TRY(check_together(typed));
+  for (const Field& setting : {ops::kBranch, ops::kFence, ops::kJson}) typed.erase(setting);
+  BRAID_TRY(typed.check_together());
   return request;
 }
 
-Status check_values(const Arguments& arguments) {
-  for (const Option& option : arguments.command().options) {
-    if (!arguments.has(option) && option.is_required)
-      return invalid_option(option.name, "it is required");
-    if (!arguments.has(option) || option.is_flag()) continue;
-    const Parts values = arguments.texts(option);
-    const bool is_list = option.repeats || option.is_file_list;
-    if (values.empty() || std::ssize(values) % option.value_count != 0 ||
-        (!is_list && std::ssize(values) != option.value_count))
-      return invalid_option(option.name, "it has the wrong number of values");
-    for (const std::string& value : values) BRAID_TRY(check_one_value(option, value));
-  }
-  for (const FileGroup& group : arguments.file_groups) {
-    for (const FileGroup::Setting& setting : group.settings) {
-      const Option& option = *arguments.command().find(setting.name);
-      if (!option.is_flag()) BRAID_TRY(check_one_value(option, setting.value));
-    }
-  }
-  return Unit{};
+std::string path_of(const Command& command) {
+  std::string path = "/commands/" + std::string(command.name);
+  std::replace(path.begin(), path.end(), ' ', '/');
+  return path;
 }
 
-Status check_together(const Arguments& arguments) {
-  const Command& command = arguments.command();
-  for (const Option& option : command.options) {
-    if (!arguments.has(option)) continue;
-    if (!option.needs.empty() && !arguments.has({.name = option.needs}))
-      return invalid_option(option.name, fmt::format("it requires {}", option.needs));
-    if (arguments.has({.name = option.excludes}))
-      return invalid_option(option.name, fmt::format("it excludes {}", option.excludes));
-  }
-  std::string problem = command.check == nullptr ? "" : command.check(arguments);
-  if (problem.empty()) return Unit{};
-  return Error(ErrorCode::bad_request, std::move(problem));
-}
-
-const Option* file_setting(const Command& command, std::string_view name) {
+const Field* file_setting(const Command& command, std::string_view name) {
   const bool applies = file_list_of(command) != nullptr &&
-                       std::ranges::count(input_options(), name, &Option::name) > 0;
+                       std::ranges::count(ops::input_fields(), name, &Field::name) > 0;
   return applies ? command.find(name) : nullptr;
 }
 
-bool is_file_value(const Command& command, const Option& option) {
+bool is_file_value(const Command& command, const Field& option) {
   if (command.find(kFromFileOption.name) == nullptr) return false;
-  const auto last = std::find_if(command.options.rbegin(), command.options.rend(),
-                                 [](const Option& other) { return other.is_positional(); });
+  const auto last = std::find_if(command.fields.rbegin(), command.fields.rend(),
+                                 [](const Field& other) { return other.is_positional; });
   return last->name == option.name;
 }
 

@@ -59,18 +59,16 @@ struct CommandRequest {
 
 Result<CommandRequest> read_request(const Command& command, const ReadBytes& read);
 
-/// Checks each value as the parser of the command line does. `bad_request`.
-Status check_values(const Arguments& arguments);
-/// Checks Option::needs, Option::excludes and Command::check. `bad_request`.
-Status check_together(const Arguments& arguments);
-/// The option of input_options() with this name, if the command reads a list of files.
-const Option* file_setting(const Command& command, std::string_view name);
+/// Such as "/commands/work/claim".
+std::string path_of(const Command& command);
+/// The option of input_fields() with this name, if the command reads a list of files.
+const Field* file_setting(const Command& command, std::string_view name);
 /// The positional argument that --from-file turns into a file name.
-bool is_file_value(const Command& command, const Option& option);
+bool is_file_value(const Command& command, const Field& option);
 
-inline constexpr Option kFromFileOption{.name = "--from-file"};
-inline constexpr Option kOutputOption{.name = "--output"};
-inline constexpr Option kRejectsOption{.name = "--rejects"};
-inline constexpr Option kFollowOption{.name = "--follow"};
+inline constexpr Field kFromFileOption{.name = "base64"};
+inline constexpr Field kOutputOption{.name = "output"};
+inline constexpr Field kRejectsOption{.name = "rejects"};
+inline constexpr Field kFollowOption{.name = "follow"};
 
 }  // namespace braid::cli::remote

@@ -5,12 +5,12 @@
 
 #include "base/env/mutex.h"
 #include "base/value/fields.h"
-#include "clients/cli/changes.h"
 #include "clients/cli/commands.h"
-#include "clients/cli/options.h"
-#include "clients/cli/remote/json_values.h"
 #include "clients/cli/remote/served_console.h"
-#include "clients/cli/text.h"
+#include "engine/operations/changes.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/json_values.h"
+#include "engine/operations/text/text.h"
 
 namespace braid::cli::remote {
 namespace {
@@ -74,13 +74,13 @@ class FramedResponse final : public ServedConsole {
 };
 
 std::string output_type_of(const Arguments& arguments) {
-  const std::string_view name = arguments.command().name;
-  const std::string format = arguments.has(kFormat) ? arguments.text(kFormat) : "";
+  const std::string_view name = arguments.operation().name;
+  const std::string format = arguments.has(ops::kFormat) ? arguments.text(ops::kFormat) : "";
   if (format == "jsonl" || name == "feed" || (name == "export" && format.empty()))
     return "application/x-ndjson";
   if (format.starts_with("csv")) return "text/csv; charset=utf-8";
   if (format == "table" || format == "kv") return "text/plain; charset=utf-8";
-  const bool is_json = format == "json" || (format.empty() && arguments.has(kJson));
+  const bool is_json = format == "json" || (format.empty() && arguments.has(ops::kJson));
   return is_json && !name.starts_with("blob get") && name != "job stream"
              ? "application/json"
              : "application/octet-stream";
@@ -105,7 +105,8 @@ class PlainResponse final : public ServedConsole {
     if (frame.kind == FrameKind::kBadRow) return add_rejected(frame);
     if (frame.kind == FrameKind::kMessage && text.size() <= kNoticeBytesMax &&
         buffer_.headers.size() <= kNoticesMax)
-      buffer_.headers.emplace_back("Braid-Notice", printable(text.substr(0, text.rfind('\n'))));
+      buffer_.headers.emplace_back("Braid-Notice",
+                                   ops::printable(text.substr(0, text.rfind('\n'))));
     if (frame.kind != FrameKind::kOutput) return Unit{};
     buffer_.bytes += text;
     return buffer_.bytes.size() >= kHeldBytesMax ? buffer_.push() : buffer_.status;
@@ -120,30 +121,31 @@ class PlainResponse final : public ServedConsole {
           .with("limit", kRejectedBytesMax)
           .with("remedy", "load fewer rows at a time, or use \"braid load --rejects\"");
     }
-    rejected_.emplace_back(columnar::make_fields(
-        {{"text", well_formed(frame.part(1))}, {"error", error_value(error_in(frame, 3))}}));
+    rejected_.emplace_back(
+        columnar::make_fields({{"text", ops::well_formed(frame.part(1))},
+                               {"error", ops::error_value(error_in(frame, 3))}}));
     return Unit{};
   }
 
   Status respond_with_error(const Context& context, const Error& given) {
-    const std::optional<Source>& source = context.source();
-    const Error error = source ? placed_in(*source, given) : given;
+    const std::optional<ops::Source>& source = context.source();
+    const Error error = source ? ops::placed_in(*source, given) : given;
     if (buffer_.has_begun) return error;
     Value::Object members;
     Value::List rows;
-    for (const Error& row : context.bad_rows()) rows.push_back(error_value(row));
-    if (!rows.empty()) append_field(members, "bad_rows", std::move(rows));
-    if (auto printed = parse_json_object(buffer_.bytes))
-      append_field(members, "result", *std::move(printed));
+    for (const Error& row : context.bad_rows()) rows.push_back(ops::error_value(row));
+    if (!rows.empty()) ops::append_field(members, "bad_rows", std::move(rows));
+    if (auto printed = ops::parse_json_object(buffer_.bytes))
+      ops::append_field(members, "result", *std::move(printed));
     return call().reply_error(error, members);
   }
 
   Status respond(const Context& context, const Result<int>& outcome) override {
     if (!outcome) return respond_with_error(context, outcome.error());
     if (arguments().has(kRejectsOption)) {
-      BRAID_ASSIGN(Value::Object receipt, parse_json_object(buffer_.bytes));
-      append_field(receipt, "rejected_rows", std::move(rejected_));
-      buffer_.bytes = json_line(std::move(receipt));
+      BRAID_ASSIGN(Value::Object receipt, ops::parse_json_object(buffer_.bytes));
+      ops::append_field(receipt, "rejected_rows", std::move(rejected_));
+      buffer_.bytes = ops::json_line(std::move(receipt));
     }
     std::string& type = buffer_.headers.front().second;
     if (type == "application/json" && std::ranges::count(buffer_.bytes, '\n') != 1)

@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "clients/cli/disk_usage.h"
-#include "clients/cli/options.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/disk_usage.h"
 #include "server/pipeline/error_response.h"
 
 namespace braid::cli::remote {
@@ -54,7 +54,7 @@ Status ServedConsole::emit_pieces(FrameKind kind, std::string_view bytes) {
 
 Status ServedConsole::write(std::string_view bytes) {
   has_output_ = true;
-  const Command& command = arguments().command();
+  const Command& command = arguments().operation();
   const bool prints_errors = command.name == "verify" || command.name == "recovery list" ||
                              command.name == "projection status";
   if (!prints_errors) return emit_pieces(FrameKind::kOutput, bytes);
@@ -78,20 +78,28 @@ bool ServedConsole::pause(std::uint32_t milliseconds) {
 
 Result<std::uint64_t> ServedConsole::folder_bytes(const char* folder) {
   BRAID_TRY(call_.authorise({.action = Action::kAdmin}));
-  return bytes_below(env::real_env().files, env::join(call_.served().path, folder));
+  return ops::bytes_below(env::real_env().files, env::join(call_.served().path, folder));
 }
 
-Status ServedConsole::reject(const BadRow& row) {
-  return emit({FrameKind::kBadRow,
-               with_error({std::to_string(row.source), row.text, row.header}, row.error)});
+std::unique_ptr<ops::Rejects> ServedConsole::open_rejects() {
+  struct Sender final : ops::Rejects {
+    explicit Sender(ServedConsole& to) : console(&to) {}
+    Status add(const BadRow& row) override {
+      return console->emit(
+          {FrameKind::kBadRow,
+           with_error({std::to_string(row.source), row.text, row.header}, row.error)});
+    }
+    void finish(const ops::Call& /*call*/) override {
+      static_cast<void>(console->emit({FrameKind::kBadRowsEnd}));
+    }
+    ServedConsole* console;
+  };
+  return std::make_unique<Sender>(*this);
 }
 
-void ServedConsole::finish_rejects() { static_cast<void>(emit({FrameKind::kBadRowsEnd})); }
-
-Error ServedConsole::ask(const std::string& question) {
+void ServedConsole::ask(const std::string& question) {
   // A script that has printed a receipt has committed, and cannot be sent again.
   if (can_ask() && !has_output_) static_cast<void>(emit({FrameKind::kQuestion, {question}}));
-  return Error(ErrorCode::confirmation_required, question).with("remedy", "add --yes");
 }
 
 bool ServedConsole::is_directory(const std::string& /*path*/) {

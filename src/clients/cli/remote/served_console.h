@@ -39,12 +39,11 @@ class ServedConsole : public Console, public Served, public engine::OutputTarget
   Result<std::uint64_t> folder_bytes(const char* folder) override;
   LoadSource input(const std::string& name) override { return request_.inputs.source(name); }
   engine::OutputTarget& output_files() override { return *this; }
-  Status reject(const BadRow& row) override;
-  void finish_rejects() override;
+  std::unique_ptr<ops::Rejects> open_rejects() override;
   Status seal_stream(job::StreamOptions& options) override {
     return api::seal_stream(call_, options);
   }
-  Error ask(const std::string& question) override;
+  void ask(const std::string& question) override;
 
   bool is_directory(const std::string& path) override;
   Result<Parts> list(const std::string& directory) override;

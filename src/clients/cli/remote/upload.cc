@@ -5,11 +5,11 @@
 #include <set>
 #include <utility>
 
-#include "clients/cli/changes.h"
 #include "clients/cli/input_paths.h"
-#include "clients/cli/options.h"
-#include "clients/cli/remote/json_values.h"
 #include "clients/cli/remote/request.h"
+#include "engine/operations/changes.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/json_values.h"
 
 namespace braid::cli::remote {
 namespace {
@@ -32,27 +32,28 @@ std::string argument_frames(const Arguments& arguments, Console& console) {
   append_frame(out, FrameKind::kTerminal,
                {flag_part(console.can_ask()), flag_part(console.prints_to_terminal()),
                 flag_part(console.colours_messages())});
-  for (const Option& option : options(kJson, arguments.command().options)) {
+  for (const Field& option : ops::fields(ops::kJson, arguments.operation().fields)) {
     if (!arguments.has(option)) continue;
     Parts parts = arguments.texts(option);
-    parts.emplace(parts.begin(), option.name);
+    parts.emplace(parts.begin(), option.spelled());
     append_frame(out, FrameKind::kOption, parts);
   }
-  for (const FileGroup& group : arguments.file_groups) {
+  for (const ops::FileGroup& group : arguments.file_groups) {
     append_frame(out, FrameKind::kFileGroup, group.files);
-    for (const FileGroup::Setting& setting : group.settings) {
-      if (file_setting(arguments.command(), setting.name) != nullptr)
-        append_frame(out, FrameKind::kFileSetting, {std::string(setting.name), setting.value});
+    for (const ops::FileGroup::Setting& setting : group.settings) {
+      if (file_setting(arguments.operation(), setting.name) != nullptr)
+        append_frame(out, FrameKind::kFileSetting,
+                     {arguments.operation().spelled(setting.name), setting.value});
     }
   }
-  if (const std::optional<Source>& typed = arguments.statement) {
+  if (const std::optional<ops::Source>& typed = arguments.statement) {
     append_frame(out, FrameKind::kStatement,
                  {typed->name, typed->text, std::to_string(typed->bytes_before),
                   std::to_string(typed->lines_before), std::to_string(typed->first_line)});
   }
   Value::Object parameters;
-  for (const auto& [name, value] : arguments.parameters) append_field(parameters, name, value);
-  append_frame(out, FrameKind::kParameters, {exact_json(std::move(parameters))});
+  for (const auto& [name, value] : arguments.parameters) ops::append_field(parameters, name, value);
+  append_frame(out, FrameKind::kParameters, {ops::exact_json(std::move(parameters))});
   if (arguments.has(kOutputOption)) {
     if (const auto names = console.files().list(arguments.text(kOutputOption)))
       append_frame(out, FrameKind::kListing, *names);
@@ -65,13 +66,13 @@ std::string argument_frames(const Arguments& arguments, Console& console) {
 Result<Upload> Upload::prepare(Context& context, Arguments& arguments) {
   std::set<std::string> seen;
   Parts names;
-  for (FileGroup& group : arguments.file_groups) {
+  for (ops::FileGroup& group : arguments.file_groups) {
     BRAID_ASSIGN(group.files, expand_paths(context, group.files));
     names.insert(names.end(), group.files.begin(), group.files.end());
   }
-  for (const Option& option : arguments.command().options) {
-    const bool is_file = option.is_input || (arguments.has(kFromFileOption) &&
-                                             is_file_value(arguments.command(), option));
+  for (const Field& option : arguments.operation().fields) {
+    const bool is_file = option.is_file() || (arguments.has(kFromFileOption) &&
+                                              is_file_value(arguments.operation(), option));
     if (!is_file || option.is_file_list) continue;
     for (std::string& name : arguments.texts(option)) names.push_back(std::move(name));
   }
@@ -79,7 +80,7 @@ Result<Upload> Upload::prepare(Context& context, Arguments& arguments) {
   for (const std::string& name : names) {
     if (!seen.insert(name).second) continue;
     upload.inputs_.push_back({name});
-    if (name != kStandardInput && !env::is_pipe(name)) continue;
+    if (name != ops::kStandardInput && !env::is_pipe(name)) continue;
     BRAID_ASSIGN(upload.inputs_.back().copy, copy_of_stream(context.stream_input(name)));
   }
   return upload;

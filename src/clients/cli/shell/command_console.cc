@@ -5,7 +5,7 @@
 
 #include "base/env/pager.h"
 #include "base/env/terminal.h"
-#include "clients/cli/text.h"
+#include "engine/operations/text/text.h"
 
 namespace braid::cli {
 namespace {
@@ -16,7 +16,7 @@ bool exceeds_screen(std::string_view text) {
   std::size_t rows = 2;  // the row count and the prompt
   while (!text.empty() && rows <= screen->rows) {
     const std::string_view line = text.substr(0, text.find('\n'));
-    rows += 1 + (std::max<std::size_t>(display_width(line), 1) - 1) / screen->columns;
+    rows += 1 + (std::max<std::size_t>(ops::display_width(line), 1) - 1) / screen->columns;
     text.remove_prefix(std::min(line.size() + 1, text.size()));
   }
   return rows > screen->rows;

@@ -7,10 +7,10 @@
 
 #include "base/env/pager.h"
 #include "clients/cli/commands.h"
-#include "clients/cli/options.h"
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/remote/remote_graph.h"
 #include "clients/cli/shell/command_console.h"
+#include "engine/operations/common_fields.h"
 
 namespace braid::cli {
 namespace {
@@ -30,13 +30,14 @@ void renew_interrupt_target() {
 bool is_pageable(const Arguments& arguments) {
   constexpr std::string_view kCommands[] = {"query", "mutate",      "log",  "show",
                                             "diff",  "schema show", "help", "branch diff"};
-  return std::ranges::count(kCommands, arguments.command().name) > 0 &&
-         !is_streamable(format_of(arguments));
+  return std::ranges::count(kCommands, arguments.operation().name) > 0 &&
+         !ops::is_streamable(ops::format_of(arguments));
 }
 
 }  // namespace
 
-ShellRunner::ShellRunner(Context& shell) : shell_(shell), session_(graph_of(shell.arguments())) {
+ShellRunner::ShellRunner(Context& shell)
+    : shell_(shell), session_(ops::graph_of(shell.arguments())) {
   renew_interrupt_target();
   if (shell.console().can_ask())
     guard_.emplace([](int /*signal*/) { interrupt_target().load()->cancel(); });
@@ -54,15 +55,15 @@ Status ShellRunner::unlock() {
 }
 
 Result<BranchReader> ShellRunner::read(const std::string& branch, bool is_json) {
-  if (remote::is_url(graph_of(shell_.arguments()))) {
+  if (ops::is_server_url(ops::graph_of(shell_.arguments()))) {
     BRAID_ASSIGN(std::string schema, remote::read_schema(shell_, branch));
     return BranchReader{std::move(schema),
                         [this, branch](std::string_view text, const Parameters& parameters) {
                           return remote::run_cypher(shell_, branch, text, parameters);
                         }};
   }
-  Arguments arguments(shell_.arguments().command());
-  if (is_json) arguments.set(kJson);
+  Arguments arguments(shell_.arguments().operation());
+  if (is_json) arguments.set(ops::kJson);
   arguments.session = &session_;
   BRAID_ASSIGN(const Graph graph, Context(arguments, shell_.console()).open_for_reading());
   BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
@@ -76,7 +77,8 @@ Result<BranchReader> ShellRunner::read(const std::string& branch, bool is_json) 
 
 int ShellRunner::run(Arguments arguments, bool may_page) {
   const Result<int> status = run_command(arguments, may_page);
-  return status ? *status : report(status.error(), {}, prints_json(arguments), shell_.console());
+  return status ? *status
+                : report(status.error(), {}, ops::wants_json(arguments), shell_.console());
 }
 
 Result<int> ShellRunner::run_command(Arguments& arguments, bool may_page) {
@@ -86,13 +88,13 @@ Result<int> ShellRunner::run_command(Arguments& arguments, bool may_page) {
   // Other commands have their own options for opening the graph.
   if (arguments.statement) arguments.session = &session_;
   if (!arguments.statement || session_.should_close_writer()) BRAID_TRY(unlock());
-  if (session_.has_writer() && arguments.command().name == "query") {
+  if (session_.has_writer() && arguments.operation().name == "query") {
     BRAID_ASSIGN(const bool is_done, try_query_on_writer(arguments));
     elapsed_ns_ = terminal.steady_ns() - start_ns;
     if (is_done) return 0;
     BRAID_TRY(unlock());
   }
-  if (arguments.command().name == "cleanup") session_.reset();  // unmaps the files to be deleted
+  if (arguments.operation().name == "cleanup") session_.reset();  // unmaps the files to be deleted
   const bool pages = may_page && is_pageable(arguments) && env::screen_size().has_value();
   CommandConsole console(terminal, *arguments.cancellation, pages);
   const int status = cli::run(arguments, console);
@@ -107,7 +109,7 @@ Result<int> ShellRunner::run_command(Arguments& arguments, bool may_page) {
 // keep other writers waiting.
 Result<bool> ShellRunner::try_query_on_writer(Arguments arguments) {
   constexpr std::size_t kLockedOutputBytesMax = 4096;
-  arguments.set(*arguments.command().find("--timeout"), {"0.05"});
+  arguments.set(*arguments.operation().find("timeout"), {"0.05"});
   CommandConsole console(shell_.console(), Cancellation(), true);
   if (cli::run(arguments, console) != 0) return false;
   if (console.output_bytes() > kLockedOutputBytesMax) BRAID_TRY(unlock());

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/operations/call.h"
+
+#include <fmt/format.h>
+
+#include "engine/operations/changes.h"
+#include "engine/operations/clock_notes.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/disk_usage.h"
+#include "engine/operations/embedding_environment.h"
+#include "engine/operations/reports.h"
+
+namespace braid::ops {
+
+Error unprinted_commit(const Value::Object& receipt, const Error& cause) {
+  Error error(cause.code(), "the change is committed; only its receipt could not be printed");
+  for (std::size_t i = 0; i < receipt.names.size(); ++i) {
+    const std::string& name = receipt.names[i];
+    const auto* const text = receipt.values[i].as<std::string>();
+    if (text != nullptr && (name == "commit" || name == "key")) error = error.with(name, *text);
+  }
+  return error.with("remedy", "do not repeat the command").with("cause", to_string(cause));
+}
+
+bool is_state_damage(const Error& error) {
+  const std::string* const directory = error.detail("directory");
+  return error.code() == ErrorCode::corrupt && directory != nullptr &&
+         directory->ends_with("/state");
+}
+
+OpenOptions Call::open_options() const {
+  OpenOptions open;
+  open.lock_wait_ms = milliseconds_of(arguments_, kWait).value_or(open.lock_wait_ms);
+  open.background_projections = arguments_.session != nullptr;  // otherwise closing advances them
+  open.accept_clock = arguments_.has(kAcceptClock);
+  if (auto configured = embedding_from_environment()) open.embedding = *std::move(configured);
+  open.process_name =
+      fmt::format("braid {} {}", arguments_.operation().name, printable_graph_of(arguments_));
+  return open;
+}
+
+Status Call::write_graph(const std::function<Status(Graph&)>& body) const {
+  return with_writer([&](Graph& graph) -> Status {
+    const auto notes = clock_notes(arguments_, graph);
+    BRAID_TRY(body(graph));  // a failed operation reports only its error
+    for (const std::string& text : notes) note(text);
+    return Unit{};
+  });
+}
+
+Result<std::uint64_t> Call::folder_bytes(const char* folder) const {
+  return bytes_below(files(), env::join(printable_graph_of(arguments_), folder));
+}
+
+Result<std::string> Call::read_input(const std::string& name, std::size_t size_bytes_max) {
+  const LoadSource input = stream_input(name);
+  std::string bytes;
+  std::string piece(std::size_t{64} << 10U, '\0');
+  while (bytes.size() <= size_bytes_max) {
+    BRAID_ASSIGN(const std::size_t count, input.read(piece.data(), piece.size()));
+    if (count == 0) return bytes;
+    bytes.append(piece, 0, count);
+  }
+  return Error(ErrorCode::resource_limit,
+               fmt::format("{} is larger than {} bytes", input.name, size_bytes_max))
+      .with("limit", size_bytes_max);
+}
+
+Result<std::string> Call::read_source(const std::string& name, std::size_t size_bytes_max) {
+  BRAID_ASSIGN(std::string text, read_input(name, size_bytes_max));
+  source_ = Source{name == kStandardInput ? std::string(kStandardInputName) : name, text};
+  return text;
+}
+
+Status Call::send(Reply reply) {
+  if (reply.is_record || wants_json(arguments_))
+    return send_bytes(json_line(std::move(reply.value), arguments_.has(kJsonSafeIntegers)));
+  return reply.text ? send_bytes(*reply.text) : send_bytes(object_lines(reply.value));
+}
+
+Status Call::send_rows(const QueryResult& rows, bool continues) {
+  const Format format = format_of(arguments_);
+  if (is_csv(format) && !is_terminal()) {
+    // Excel reads a file as UTF-8 only if it has a byte order mark.
+    if (format == Format::csv_excel && !has_output_) BRAID_TRY(reply_bytes("\xEF\xBB\xBF"));
+    if (format == Format::csv && !has_noted_formulas_ && has_formula_text(rows)) {
+      has_noted_formulas_ = true;
+      note(
+          "some text begins with =, +, - or @, which a spreadsheet runs as a formula; use --format "
+          "csv-excel for spreadsheets");
+    }
+  }
+  return write_rows([this](std::string_view bytes) { return send_bytes(bytes); }, rows,
+                    {format, arguments_.has(kJsonSafeIntegers), continues, is_terminal()});
+}
+
+Status Call::reply(Value::Object object) {
+  has_begun_ = has_output_ = true;
+  return send({std::move(object)});
+}
+
+Status Call::reply(Value::Object object, std::string_view text) {
+  has_begun_ = has_output_ = true;
+  return send({std::move(object), text});
+}
+
+Status Call::reply_record(Value::Object object) {
+  has_begun_ = has_output_ = true;
+  return send({.value = std::move(object), .is_record = true});
+}
+
+Status Call::reply_rows(const QueryResult& rows, bool continues) {
+  has_begun_ = true;
+  return send_rows(rows, continues);
+}
+
+Status Call::reply_bytes(std::string_view bytes) {
+  has_begun_ = has_output_ = true;
+  return send_bytes(bytes);
+}
+
+ExportSink Call::output_sink() {
+  return [this](std::string_view piece) { return reply_bytes(piece); };
+}
+
+Status Call::reply_committed(const Value::Object& receipt, std::string_view text) {
+  Status sent = text.empty() ? reply(receipt) : reply(receipt, text);
+  if (sent) sent = flush();
+  if (sent) return sent;
+  return unprinted_commit(receipt, sent.error());
+}
+
+Status Call::reply_receipt(const Receipt& receipt, std::string_view unchanged_reason) {
+  if (receipt.commit) return reply_committed(receipt_object(receipt));
+  BRAID_TRY(reply(receipt_object(receipt)));
+  BRAID_TRY(flush());
+  if (wants_json(arguments_)) return Unit{};
+  notify({.text = fmt::format("nothing changed: {}\n", unchanged_reason)});
+  if (arguments_.has(kFence) && !receipt.replayed)
+    notify({.text = "the branch now has this fence\n"});
+  return Unit{};
+}
+
+Status Call::reply_rows_and_receipt(const QueryResult& rows, Value::Object receipt) {
+  const Format format = format_of(arguments_);
+  if (format == Format::json) {
+    Value::List objects;
+    for (const auto& row : rows.rows) objects.emplace_back(Value::Object{rows.columns, row});
+    append_field(receipt, "columns", Value::List(rows.columns.begin(), rows.columns.end()));
+    append_field(receipt, "rows", std::move(objects));
+    return reply(std::move(receipt));
+  }
+  BRAID_TRY(reply_rows(rows));
+  if (!is_streamable(format)) {
+    BRAID_TRY(reply_bytes("\n"));
+    return reply(std::move(receipt));
+  }
+  // The result holds only rows, so that it is a valid file of its format.
+  BRAID_TRY(flush());
+  notify({receipt, object_lines(receipt)});
+  return Unit{};
+}
+
+Status Call::reply_returned(const StatementResult& result) {
+  const Value::Object receipt = receipt_object(result.receipt);
+  Status sent = reply_rows_and_receipt(result.returned, receipt);
+  if (sent) sent = flush();
+  if (sent || !result.receipt.commit) return sent;
+  return unprinted_commit(receipt, sent.error());
+}
+
+void Call::note(const std::string& text) const {
+  notify({{{"notice"}, {text}}, fmt::format("note: {}\n", text)});
+}
+
+std::string Call::text_of(const Notice& notice) const {
+  return wants_json(arguments_) && !notice.value.names.empty() ? json_line(notice.value)
+                                                               : notice.text;
+}
+
+Status Call::confirm(const std::string& consequence) const {
+  return arguments_.has(kYes) ? Unit{} : ask(consequence);
+}
+
+Status Call::ask(const std::string& question) const {
+  return Error(ErrorCode::confirmation_required, question).with("remedy", "add --yes");
+}
+
+Status Call::check_binary_output(std::string_view format) const {
+  if (!is_terminal()) return Unit{};
+  return Error(ErrorCode::bad_request,
+               fmt::format("the format {} is binary and is not written to a terminal", format))
+      .with("remedy", fmt::format("redirect the output, for example with > rows.{}", format));
+}
+
+}  // namespace braid::ops

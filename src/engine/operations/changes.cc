@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/operations/changes.h"
+
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/value/base64.h"
+#include "base/value/document_text.h"
+#include "base/value/fields.h"
+#include "base/value/value_text.h"
+#include "engine/operations/reports.h"
+#include "engine/operations/text/rows.h"
+#include "engine/operations/text/text.h"
+
+namespace braid::ops {
+namespace {
+
+using columnar::make_fields;
+
+/// The value with each Blob as the text that export writes and load reads.
+Value as_exported(Value value) {
+  if (const Blob* const blob = value.as<Blob>()) {
+    std::string text = "base64:";
+    columnar::append_base64(text, blob->bytes);
+    return text;
+  }
+  if (const auto* const object = value.as<Value::Object>()) {
+    Value::Object members = *object;
+    for (Value& member : members.values) member = as_exported(std::move(member));
+    return members;
+  }
+  return value;
+}
+
+std::string json_text(const Value& value) {
+  std::string out;
+  columnar::append_json(out, as_exported(value));
+  return out;
+}
+
+Value null_if_empty(const std::string& text) { return text.empty() ? Value() : Value(text); }
+
+const char* type_member(bool is_edge) { return is_edge ? "edge" : "type"; }
+
+const char* schema_change_name(SchemaChange::Kind kind) {
+  switch (kind) {
+    case SchemaChange::Kind::kAdd: return "add";
+    case SchemaChange::Kind::kDrop: return "drop";
+    case SchemaChange::Kind::kRename: return "rename";
+    case SchemaChange::Kind::kRelax: return "relax";
+    case SchemaChange::Kind::kTighten: return "tighten";
+    case SchemaChange::Kind::kAlter: return "alter";
+  }
+  return "";
+}
+
+/// A declaration on one line.
+std::string without_line_breaks(std::string_view text) {
+  std::string out;
+  bool is_at_line_start = false;
+  for (const char c : text) {
+    if (c == '\n' || (is_at_line_start && c == ' ')) {
+      is_at_line_start = true;
+      continue;
+    }
+    if (std::exchange(is_at_line_start, false)) out += ' ';
+    out += c;
+  }
+  return out;
+}
+
+Value properties_value(const std::optional<RowState>& state) {
+  return state ? as_exported(state->properties) : Value();
+}
+
+Value property_of(const RowState& state, const std::string& name) {
+  const Value* const value = columnar::find_field(state.properties, name);
+  return value == nullptr ? Value() : *value;
+}
+
+std::string value_change_text(const Value& before, const Value& after) {
+  const std::string was = json_text(before);
+  const std::string is = json_text(after);
+  if (was != is) return was + " -> " + is;
+  std::string out;  // only their types differ, as with 1 and 1.0
+  columnar::append_extended_json(out, before);
+  out += " -> ";
+  columnar::append_extended_json(out, after);
+  return out;
+}
+
+bool has_moved(const RowDiff& row) {
+  return row.before && row.after &&
+         (row.before->from != row.after->from || row.before->to != row.after->to);
+}
+
+Value resolution_value(const std::optional<ConflictResolution>& resolution) {
+  if (!resolution) return {};
+  switch (resolution->choice) {
+    case ConflictResolution::Choice::kOurs: return "ours";
+    case ConflictResolution::Choice::kTheirs: return "theirs";
+    case ConflictResolution::Choice::kValue: break;
+  }
+  return make_fields({{"value", as_exported(resolution->value)}});
+}
+
+}  // namespace
+
+void append_field(Value::Object& object, std::string name, Value value) {
+  object.names.push_back(std::move(name));
+  object.values.push_back(std::move(value));
+}
+
+void append_fields(Value::Object& object, const Value::Object& fields) {
+  object.names.insert(object.names.end(), fields.names.begin(), fields.names.end());
+  object.values.insert(object.values.end(), fields.values.begin(), fields.values.end());
+}
+
+Value schema_changes_value(const std::vector<SchemaChange>& changes) {
+  Value::List out;
+  for (const SchemaChange& change : changes) {
+    out.emplace_back(make_fields({{"change", schema_change_name(change.kind)},
+                                  {type_member(change.is_edge), change.type},
+                                  {"property", null_if_empty(change.property)},
+                                  {"before", null_if_empty(change.before)},
+                                  {"after", null_if_empty(change.after)}}));
+  }
+  return out;
+}
+
+std::string schema_changes_text(const std::vector<SchemaChange>& changes) {
+  std::string out;
+  for (const SchemaChange& change : changes) {
+    std::string what = change.before + change.after;
+    if (change.kind != SchemaChange::Kind::kAdd && change.kind != SchemaChange::Kind::kDrop) {
+      what = fmt::format("{} => {}", change.before.empty() ? "(none)" : change.before,
+                         change.after.empty() ? "(none)" : change.after);
+    }
+    out += printable(fmt::format("schema {} {}{}{}{}{}", schema_change_name(change.kind),
+                                 change.type, change.property.empty() ? "" : ".", change.property,
+                                 what.empty() ? "" : "  ", without_line_breaks(what)));
+    out += '\n';
+  }
+  return out;
+}
+
+std::string type_text(const std::string& type) { return type.empty() ? "()" : type; }
+
+std::string endpoints_text(const RowState& edge) {
+  if (edge.from_type.empty()) return fmt::format(" {} -> {}", edge.from, edge.to);
+  return fmt::format(" {} {} -> {} {}", edge.from_type, edge.from, edge.to_type, edge.to);
+}
+
+std::string earlier_labels_text(const std::vector<std::string>& labels) {
+  return fmt::format(" (was {})", type_text(fmt::format("{}", fmt::join(labels, ":"))));
+}
+
+void append_labels_and_types(Value::Object& object, const std::string& type, const RowState& row) {
+  if (type.empty() || !row.labels.empty())
+    append_field(object, "labels", Value::List(row.labels.begin(), row.labels.end()));
+  if (row.from_type.empty()) return;
+  append_fields(object, make_fields({{"from_type", row.from_type}, {"to_type", row.to_type}}));
+}
+
+Value::Object row_diff_object(const RowDiff& row) {
+  Value::Object out = make_fields({{"change", std::string(change_name(row.kind))},
+                                   {type_member(row.is_edge), row.type},
+                                   {"id", row.id}});
+  if (const auto& state = row.after ? row.after : row.before) {
+    if (row.is_edge) append_fields(out, make_fields({{"from", state->from}, {"to", state->to}}));
+    append_labels_and_types(out, row.type, *state);
+  }
+  if (row.before && row.after && row.before->labels != row.after->labels) {
+    append_field(out, "before_labels",
+                 Value::List(row.before->labels.begin(), row.before->labels.end()));
+  }
+  if (row.before && has_moved(row)) {
+    append_fields(out,
+                  make_fields({{"before_from", row.before->from}, {"before_to", row.before->to}}));
+  }
+  append_fields(out,
+                make_fields({{"before", properties_value(row.before)},
+                             {"after", properties_value(row.after)},
+                             {"changed", Value::List(row.changed.begin(), row.changed.end())}}));
+  return out;
+}
+
+std::string row_diff_text(const RowDiff& row) {
+  std::string out = fmt::format("{} {} {}", sign_of(row.kind), type_text(row.type), row.id);
+  const std::optional<RowState>& state = row.after ? row.after : row.before;
+  if (row.is_edge && state) out += endpoints_text(*state);
+  if (row.before && row.after) {
+    if (has_moved(row)) out += fmt::format(" (was {} -> {})", row.before->from, row.before->to);
+    if (row.before->labels != row.after->labels) out += earlier_labels_text(row.before->labels);
+    std::string_view separator = " ";
+    for (std::size_t i = 0; i < row.changed.size(); ++i) {
+      out += fmt::format("{}{}: {}", std::exchange(separator, ", "), row.changed[i],
+                         value_change_text(property_of(*row.before, row.changed_before[i]),
+                                           property_of(*row.after, row.changed[i])));
+    }
+  } else if (state) {
+    out += ' ' + json_text(state->properties);
+  }
+  return printable(out) + '\n';
+}
+
+Value row_diffs_value(const std::vector<RowDiff>& rows) {
+  Value::List out;
+  for (const RowDiff& row : rows) out.emplace_back(row_diff_object(row));
+  return out;
+}
+
+Value conflicts_value(const std::vector<MergeConflict>& conflicts) {
+  Value::List out;
+  for (const MergeConflict& conflict : conflicts) {
+    out.emplace_back(make_fields({{"conflict", conflict.id},
+                                  {"kind", name_of(conflict.kind)},
+                                  {type_member(conflict.is_edge), conflict.type},
+                                  {"id", null_if_empty(conflict.row)},
+                                  {"property", null_if_empty(conflict.property)},
+                                  {"base", as_exported(conflict.base)},
+                                  {"ours", as_exported(conflict.ours)},
+                                  {"theirs", as_exported(conflict.theirs)},
+                                  {"message", conflict.message},
+                                  {"resolution", resolution_value(conflict.resolution)}}));
+  }
+  return out;
+}
+
+std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
+  std::string out;
+  const auto add_line = [&](const std::string& line) { out += printable(line) + '\n'; };
+  for (const MergeConflict& conflict : conflicts) {
+    std::string subject = type_text(conflict.type);
+    for (const std::string* const part : {&conflict.row, &conflict.property}) {
+      if (!part->empty()) subject += ' ' + *part;
+    }
+    add_line("");
+    add_line(fmt::format("conflict {} {} {}", conflict.id, name_of(conflict.kind), subject));
+    if (!conflict.message.empty()) add_line("  " + conflict.message);
+    add_line("  base:     " + json_text(conflict.base));
+    add_line("  ours:     " + json_text(conflict.ours));
+    add_line("  theirs:   " + json_text(conflict.theirs));
+    if (conflict.resolution)
+      add_line("  resolved: " + cell_text(resolution_value(conflict.resolution)));
+  }
+  return out;
+}
+
+}  // namespace braid::ops

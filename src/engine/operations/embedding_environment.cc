@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/operations/embedding_environment.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/env/terminal.h"
+#include "engine/operations/words.h"
+#include "storage/search/embedding/client.h"
+
+namespace braid::ops {
+namespace {
+
+std::string embedding_variable(std::string_view field) {
+  std::string name = "BRAID_EMBED_";
+  for (const char c : field) name += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return name;
+}
+
+/// Removes trailing white space, which a value that was read from a file often has.
+std::string embedding_setting(std::string_view field) {
+  const std::string value = env::environment_variable(embedding_variable(field)).value_or("");
+  return value.substr(0, value.find_last_not_of(" \t\r\n") + 1);
+}
+
+/// Anything but a number becomes a value that validation rejects.
+void read_embedding_number(std::string_view field, std::uint32_t& number) {
+  const std::string text = embedding_setting(field);
+  if (text.empty()) return;
+  number = static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(count_of(text).value_or(UINT32_MAX), UINT32_MAX));
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const EmbeddingOptions>> embedding_from_environment() {
+  EmbeddingOptions settings{.url = embedding_setting("url")};
+  if (settings.url.empty()) return std::shared_ptr<const EmbeddingOptions>();
+  settings.model = embedding_setting("model");
+  settings.api_key = embedding_setting("api_key");
+  read_embedding_number("batch_size", settings.batch_size);
+  read_embedding_number("timeout_ms", settings.timeout_ms);
+  read_embedding_number("retries", settings.retries);
+  read_embedding_number("retry_delay_ms", settings.retry_delay_ms);
+  const Status valid = embedding::validate(settings);
+  if (valid) return std::make_shared<const EmbeddingOptions>(std::move(settings));
+  return valid.error().with("variable", embedding_variable(*valid.error().detail("option")));
+}
+
+}  // namespace braid::ops

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// The parts of `restore` that the restoration of a cluster shares.
+// Layer: operations.
+// Threads: one thread.
+#pragma once
+
+#include <vector>
+
+#include "braid/backup.h"
+#include "engine/operations/call.h"
+
+namespace braid::ops::backup_group {
+
+inline constexpr Field kDestination{
+    .name = "destination",
+    .help = "The new graph: a directory, an s3:// URL or a postgresql:// URL",
+    .is_required = true,
+    .is_positional = true};
+inline constexpr Field kLocation{.name = "location",
+                                 .help = "The directory or s3:// URL of the backups",
+                                 .is_required = true,
+                                 .is_positional = true,
+                                 .spelling = "BACKUP"};
+inline constexpr Field kWholeCluster{
+    .name = "cluster",
+    .type = FieldType::kFlag,
+    .help = "Restore a cluster from the destination of serve --backup-to into a directory",
+    .is_local = true};
+
+RestoreOptions restore_options(const Call& call);
+void note_skipped(const Call& call, const std::vector<Error>& skipped);
+
+}  // namespace braid::ops::backup_group

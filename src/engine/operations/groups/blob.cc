@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations: blob put, get, ref, unref, stat, list, put-property, get-property.
+#include "braid/blob.h"
+
+#include "base/env/real.h"
+#include "base/value/value_codec.h"
+#include "braid/domain_snapshot.h"
+#include "engine/admin/output_files.h"
+#include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/table.h"
+#include "engine/operations/transactions.h"
+#include "txn/domain/blob/blob_domain.h"
+
+namespace braid::ops::blob_group {
+namespace {
+
+constexpr Field kSource{.name = "file",
+                        .type = FieldType::kFile,
+                        .help = "The file to store, or - for standard input",
+                        .is_required = true,
+                        .is_positional = true};
+constexpr Field kDigest{.name = "digest",
+                        .help = "The SHA-256 of the blob",
+                        .is_required = true,
+                        .is_positional = true};
+constexpr Field kNamespace{.name = "namespace",
+                           .placeholder = "NAME",
+                           .help = "The namespace",
+                           .default_value = blob::kDefaultNamespace};
+constexpr Field kDigestParameter{.name = "digest_param",
+                                 .placeholder = "NAME",
+                                 .help = "Pass the digest to the mutation as this parameter"};
+constexpr Field kOffset{.name = "offset",
+                        .type = FieldType::kInteger,
+                        .placeholder = "BYTES",
+                        .help = "Skip this many bytes",
+                        .default_value = "0",
+                        .check = check_number};
+constexpr Field kLength{.name = "length",
+                        .type = FieldType::kInteger,
+                        .placeholder = "BYTES",
+                        .help = "Read at most this many bytes (default: all)",
+                        .check = check_number};
+constexpr Field kOutput{.name = "output",
+                        .placeholder = "FILE",
+                        .help =
+                            "The file to write, or - for standard output (default: "
+                            "standard output, unless it is a terminal)",
+                        .is_local = true};
+constexpr Field kRangeOptions[] = {kOffset, kLength, kOutput};
+constexpr Field kAfter{
+    .name = "after", .placeholder = "DIGEST", .help = "List only digests that sort after DIGEST"};
+constexpr Field kLimit{.name = "limit",
+                       .type = FieldType::kInteger,
+                       .placeholder = "N",
+                       .help = "List at most N blobs; 0 lists all",
+                       .default_value = "0",
+                       .check = check_number};
+constexpr std::string_view kKinds[] = {"node", "edge"};
+constexpr Field kKind{.name = "kind",
+                      .help = "The word node or edge",
+                      .choices = kKinds,
+                      .is_required = true,
+                      .is_positional = true};
+constexpr Field kType{
+    .name = "type", .help = "The node or edge type", .is_required = true, .is_positional = true};
+constexpr Field kId{
+    .name = "id", .help = "The id of the row", .is_required = true, .is_positional = true};
+constexpr Field kProperty{
+    .name = "property", .help = "The Blob property", .is_required = true, .is_positional = true};
+constexpr Field kCell[] = {kKind, kType, kId, kProperty};
+
+blob::Range range_of(const Arguments& arguments) {
+  return {arguments.number(kOffset).value_or(0), arguments.number(kLength).value_or(UINT64_MAX)};
+}
+
+RowName row_of(const Arguments& arguments) {
+  return {arguments.text(kType), arguments.text(kId), arguments.text(kKind) == "edge"};
+}
+
+Value::Object object_of(const blob::Info& info) {
+  return {{"digest", "size_bytes", "references"}, {info.digest, info.size_bytes, info.references}};
+}
+
+Status write_output(Call& call, const std::function<Status(const ExportSink&)>& read) {
+  const std::string path = call.arguments().text(kOutput);
+  if (path.empty() && call.is_terminal()) {
+    return Error(ErrorCode::bad_request, "a blob may be binary and is not written to a terminal")
+        .with("remedy", "redirect the output, use --output FILE, or force it with --output -");
+  }
+  if (path.empty() || path == "-") {
+    return read(call.output_sink());
+  }
+  engine::OutputTarget& files = call.output_files();
+  BRAID_TRY(files.write(path, read));
+  return files.publish();
+}
+
+std::string check_put(const Arguments& arguments) {
+  if (arguments.has(kDigestParameter) && !has_mutation(arguments)) {
+    return "--digest-param applies to a graph mutation: add -e or --file";
+  }
+  return check_transaction_fields(arguments);
+}
+
+Status run_put(Call& call) {
+  const Arguments& arguments = call.arguments();
+  std::optional<blob::Staged> staged;
+  const auto complete = [&](Graph& graph, Transaction& transaction) -> Status {
+    BRAID_ASSIGN(staged, blob::stage(graph, call.stream_input(arguments.text(kSource)),
+                                     arguments.text(kNamespace)));
+    transaction.operations.push_back(staged->put_request(arguments.text(kNamespace)));
+    if (arguments.has(kDigestParameter)) {
+      transaction.parameters[arguments.text(kDigestParameter)] = staged->digest();
+    }
+    return Unit{};
+  };
+  return commit_transaction(call, complete, "digest");
+}
+
+Status run_ref(Call& call) {
+  const Arguments& arguments = call.arguments();
+  return commit_operation(call,
+                          blob::ref_request(arguments.text(kDigest), arguments.text(kNamespace)));
+}
+
+Status run_unref(Call& call) {
+  const Arguments& arguments = call.arguments();
+  return commit_operation(call,
+                          blob::unref_request(arguments.text(kDigest), arguments.text(kNamespace)));
+}
+
+Status run_get(Call& call) {
+  const Arguments& arguments = call.arguments();
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  return write_output(call, [&](const ExportSink& sink) {
+    return blob::read(snapshot, arguments.text(kDigest), sink, range_of(arguments),
+                      arguments.text(kNamespace));
+  });
+}
+
+Status run_stat(Call& call) {
+  const std::string digest = call.arguments().text(kDigest);
+  const std::string name_space = call.arguments().text(kNamespace);
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const auto info, blob::stat(snapshot, digest, name_space));
+  if (!info) return domain::no_such_blob(name_space, digest);
+  return call.reply(object_of(*info));
+}
+
+Status run_list(Call& call) {
+  const Arguments& arguments = call.arguments();
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  const blob::ListOptions page{arguments.text(kAfter), arguments.number(kLimit).value_or(0)};
+  BRAID_ASSIGN(const auto blobs, blob::list(snapshot, page, arguments.text(kNamespace)));
+  QueryResult rows{object_of({}).names, {}};
+  for (const blob::Info& info : blobs) rows.rows.push_back(object_of(info).values);
+  return call.reply_rows(rows);
+}
+
+/// Unlike Call::read_input(), also reads a pipe.
+Result<std::string> read_value(const LoadSource& source) {
+  std::string bytes;
+  std::string piece(std::size_t{64} << 10U, '\0');
+  while (bytes.size() <= columnar::kValueBytesMax) {
+    BRAID_ASSIGN(const std::size_t count, source.read(piece.data(), piece.size()));
+    if (count == 0) return bytes;
+    bytes.append(piece, 0, count);
+  }
+  return Error(ErrorCode::resource_limit, "the file is too large for a Blob property")
+      .with("resource", "value_bytes")
+      .with("limit", columnar::kValueBytesMax)
+      .with("remedy", "store it with `blob put`, and its digest in a String property");
+}
+
+Status run_put_property(Call& call) {
+  const Arguments& arguments = call.arguments();
+  BRAID_ASSIGN(const std::string bytes, read_value(call.stream_input(arguments.text(kSource))));
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const Receipt receipt,
+                 blob::put_property(graph, row_of(arguments), arguments.text(kProperty), bytes,
+                                    write_options_of(arguments)));
+    return call.reply_receipt(receipt, "the property already has this value");
+  });
+}
+
+Status run_get_property(Call& call) {
+  const Arguments& arguments = call.arguments();
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
+  return write_output(call, [&](const ExportSink& sink) {
+    return blob::read_property(snapshot, row_of(arguments), arguments.text(kProperty), sink,
+                               range_of(arguments));
+  });
+}
+
+}  // namespace
+
+void declare(Operations& table) {
+  using enum Action;
+  const auto counting = fields(kGraph, kDigest, kNamespace, kWriteFields, kTransactionFields);
+  table.push_back({.name = "blob",
+                   .summary = "Store and read files",
+                   .examples = {"braid blob put shop.braid manual.pdf"}});
+  table.push_back({.name = "blob put",
+                   .summary = "Store a file, add a reference to it and print its digest",
+                   .examples = {"braid blob put shop.braid manual.pdf"},
+                   .fields = fields(kGraph, kSource, kNamespace, kDigestParameter, kWriteFields,
+                                    kTransactionFields),
+                   .access = changes_domain(),
+                   .check = check_put,
+                   .run = run_put});
+  table.push_back({.name = "blob get",
+                   .summary = "Write the bytes of a blob",
+                   .examples = {"braid blob get shop.braid $DIGEST --output manual.pdf"},
+                   .fields = fields(kGraph, kDigest, kNamespace, kRangeOptions),
+                   .access = reads_domain(),
+                   .run = run_get});
+  table.push_back({.name = "blob ref",
+                   .summary = "Add a reference to a blob",
+                   .examples = {"braid blob ref shop.braid $DIGEST --key attach-17"},
+                   .fields = counting,
+                   .access = changes_domain(),
+                   .check = check_transaction_fields,
+                   .run = run_ref});
+  table.push_back({.name = "blob unref",
+                   .summary = "Remove a reference; removing the last one deletes the blob",
+                   .examples = {"braid blob unref shop.braid $DIGEST --key detach-17"},
+                   .fields = counting,
+                   .access = changes_domain(),
+                   .check = check_transaction_fields,
+                   .run = run_unref});
+  table.push_back({.name = "blob stat",
+                   .summary = "Print the size and reference count of a blob",
+                   .examples = {"braid blob stat shop.braid $DIGEST"},
+                   .fields = fields(kGraph, kDigest, kNamespace),
+                   .access = reads_domain(),
+                   .run = run_stat});
+  table.push_back({.name = "blob list",
+                   .summary = "List blobs in digest order",
+                   .examples = {"braid blob list shop.braid"},
+                   .fields = fields(kGraph, kNamespace, kAfter, kLimit, kRowFields),
+                   .access = reads_domain(),
+                   .run = run_list});
+  table.push_back(
+      {.name = "blob put-property",
+       .summary = "Set a Blob property of a row to the contents of a file",
+       .examples = {"braid blob put-property shop.braid node Product lamp photo lamp.jpg"},
+       .fields = fields(kGraph, kCell, kSource, kWriteFields, kBranchWriteFields),
+       .access = {{kChange, kRead}, {"mutate", "apply"}},
+       .run = run_put_property});
+  table.push_back(
+      {.name = "blob get-property",
+       .summary = "Write the bytes of a Blob property of a row",
+       .examples = {"braid blob get-property shop.braid node Product lamp photo --output lamp.jpg"},
+       .fields = fields(kGraph, kCell, kRangeOptions, kReadFields),
+       .access = reads_graph(),
+       .run = run_get_property});
+}
+
+}  // namespace braid::ops::blob_group

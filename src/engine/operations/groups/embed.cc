@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations: embed.
+#include <fmt/format.h>
+
+#include "braid/embedding.h"
+#include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/table.h"
+
+namespace braid::ops::embed_group {
+namespace {
+
+constexpr Field kType{.name = "type",
+                      .placeholder = "TYPE",
+                      .help = "Only this node type; may be repeated",
+                      .repeats = true};
+constexpr Field kAll{.name = "all",
+                     .type = FieldType::kFlag,
+                     .help = "Also recompute the vectors that are not null"};
+constexpr Field kRowsPerCommit{.name = "rows_per_commit",
+                               .type = FieldType::kInteger,
+                               .placeholder = "N",
+                               .help = "Commit after this many rows",
+                               .default_value = "1024",
+                               .check = check_positive_number};
+
+Status run_embed(Call& call) {
+  const Arguments& arguments = call.arguments();
+  const WriteOptions writing = write_options_of(arguments);
+  const BackfillOptions backfill{
+      .types = arguments.texts(kType),
+      .all = arguments.has(kAll),
+      .rows_per_commit = arguments.number(kRowsPerCommit).value_or(0),
+      .branch = writing.branch,
+      .actor = writing.actor,
+      .purpose = writing.purpose,
+      .fence = writing.fence,
+      .cancellation = arguments.cancellation,
+      .progress = [&](const BackfillReport& done) {
+        call.show_progress(fmt::format("{} nodes updated", done.nodes_updated));
+      }};
+  return call.write_graph([&](Graph& graph) -> Status {
+    const auto done = backfill_embeddings(graph, backfill);
+    call.show_progress("");
+    if (!done) return done.error();
+    const std::optional<CommitId>& last = done->last_commit;
+    const Value::Object object{
+        {"nodes_updated", "commits", "commit"},
+        {done->nodes_updated, done->commits, last ? Value(last->to_string()) : Value()}};
+    return last ? call.reply_committed(object) : call.reply(object);
+  });
+}
+
+}  // namespace
+
+void declare(Operations& table) {
+  using enum Action;
+  table.push_back(
+      {.name = "embed",
+       .summary = "Compute missing @embed vectors with the endpoint at BRAID_EMBED_URL",
+       .examples = {"braid embed notes.braid", "braid embed notes.braid --type Note --all"},
+       .fields = fields(kGraph, kType, kAll, kRowsPerCommit, kBranch, kFence, kActor, kPurpose,
+                        kLockFields),
+       .access = {{kChange, kRead}, {"mutate", "apply"}},
+       .run = run_embed});
+}
+
+}  // namespace braid::ops::embed_group

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations: erase, erasures.
+#include "braid/erase.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/value/fields.h"
+#include "engine/admin/erase/row_list.h"
+#include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/table.h"
+
+namespace braid::ops::erase_group {
+namespace {
+
+constexpr Field kNode{.name = "node",
+                      .placeholder = "TYPE ID",
+                      .help = "Erase a node and its edges; repeatable",
+                      .repeats = true,
+                      .value_count = 2};
+constexpr Field kEdge{.name = "edge",
+                      .placeholder = "TYPE ID",
+                      .help = "Erase an edge; repeatable",
+                      .repeats = true,
+                      .value_count = 2};
+constexpr Field kData{
+    .name = "data",
+    .type = FieldType::kFile,
+    .placeholder = "FILE",
+    .help = "Erase the rows of a CSV, JSON, Parquet or Arrow table of keys; - for standard input"};
+constexpr Field kNodeType{.name = "type",
+                          .placeholder = "TYPE",
+                          .help = "The node type of all rows in --data",
+                          .needs = "data",
+                          .excludes = "edge_type"};
+constexpr Field kEdgeType{.name = "edge_type",
+                          .placeholder = "TYPE",
+                          .help = "The edge type of all rows in --data",
+                          .needs = "data"};
+constexpr Field kActorName{.name = "actor_name",
+                           .placeholder = "NAME",
+                           .help = "Erase an actor's name; the commits keep their pseudonym"};
+constexpr Field kDryRun{
+    .name = "dry_run", .type = FieldType::kFlag, .help = "Only report what would be erased"};
+
+constexpr const char* kNotReached =
+    "backups, exports and other copies; values repeated in other rows, in domains other than jobs "
+    "or in commit metadata; readers that are still open";
+
+Result<EraseOptions> erase_options_of(Call& call) {
+  const Arguments& arguments = call.arguments();
+  const bool has_rows = arguments.has(kNode) || arguments.has(kEdge) || arguments.has(kData);
+  if (has_rows == arguments.has(kActorName))
+    return Error(ErrorCode::bad_request, "give either --node, --edge or --data, or --actor-name");
+  EraseOptions what;
+  if (!has_rows) what.actor_name = arguments.text(kActorName);
+  if (arguments.has(kData)) {
+    const bool is_edge = arguments.has(kEdgeType);
+    BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+    BRAID_ASSIGN(what.rows,
+                 engine::read_row_list(graph, call.stream_input(arguments.text(kData)),
+                                       arguments.text(is_edge ? kEdgeType : kNodeType), is_edge));
+  }
+  for (const bool is_edge : {false, true}) {
+    const std::vector<std::string> words = arguments.texts(is_edge ? kEdge : kNode);
+    // The parser takes any two words, so a missing id would swallow --dry-run.
+    const auto is_option = [&](const std::string& word) {
+      return word.starts_with("--") && arguments.operation().find_spelled(word) != nullptr;
+    };
+    if (words.size() % 2 != 0 || std::ranges::any_of(words, is_option))
+      return Error(ErrorCode::bad_request, "--node and --edge each take a type and an id");
+    for (std::size_t i = 0; i < words.size(); i += 2)
+      what.rows.push_back({words[i], words[i + 1], is_edge});
+  }
+  const WriteOptions who = write_options_of(arguments);
+  what.actor = who.actor;
+  what.purpose = who.purpose;
+  what.dry_run = arguments.has(kDryRun);
+  return what;
+}
+
+Value::Object erase_object(const EraseReport& report) {
+  Value::List jobs;
+  for (const job::JobId id : report.jobs) jobs.emplace_back(id.value);
+  Value::List unmatched;
+  for (const RowName& row : report.unmatched) {
+    unmatched.emplace_back(
+        columnar::make_fields({{row.is_edge ? "edge" : "type", row.type}, {"id", row.id}}));
+  }
+  const std::optional<bool> keeps = report.bucket_keeps_versions;
+  return columnar::make_fields(
+      {{"position", report.position ? Value(report.position->value) : Value()},
+       {"nodes", report.erased.nodes},
+       {"edges", report.erased.edges},
+       {"names", report.erased.names},
+       {"jobs", std::move(jobs)},
+       {"unmatched", std::move(unmatched)},
+       {"records_rewritten", report.records_rewritten},
+       {"data_files_rewritten", report.data_files_rewritten},
+       {"bucket_keeps_versions", keeps ? Value(*keeps) : Value()},
+       {"not_reached",
+        std::string(keeps == true ? "the bucket's earlier object versions; " : "") + kNotReached}});
+}
+
+void reply_notes(const Call& call, const EraseReport& report) {
+  const EraseCounts& erased = report.erased;
+  if (erased.nodes + erased.edges + erased.names + report.jobs.size() == 0) {
+    call.note("nothing matched: it does not exist in the retained history, or is already erased");
+  } else if (!report.unmatched.empty()) {
+    call.note(fmt::format("{} of the given rows matched nothing; see \"unmatched\"",
+                          report.unmatched.size()));
+  }
+  if (report.bucket_keeps_versions == false) return;
+  call.note(fmt::format(
+      "{}: erased data stays in the earlier versions of the graph's objects until you delete "
+      "them or a lifecycle rule expires them",
+      report.bucket_keeps_versions ? "the bucket keeps versions"
+                                   : "the bucket does not tell whether it keeps versions; if so"));
+}
+
+Status run_erase(Call& call) {
+  BRAID_ASSIGN(const EraseOptions what, erase_options_of(call));
+  if (!what.dry_run)
+    BRAID_TRY(call.confirm("the data will be erased permanently from all branches and history"));
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const EraseReport report, braid::erase(graph, what));
+    BRAID_TRY(call.reply(erase_object(report)));
+    reply_notes(call, report);
+    if (report.unfinished) return *report.unfinished;
+    return Unit{};
+  });
+}
+
+Status run_erasures(Call& call) {
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const std::vector<ErasureInfo> erasures, list_erasures(graph));
+  QueryResult result;
+  result.columns = {"position", "time", "actor", "purpose", "nodes", "edges", "names"};
+  for (const ErasureInfo& one : erasures) {
+    result.rows.push_back({one.position.value, DateTime{one.time_ms}, one.actor, one.purpose,
+                           one.erased.nodes, one.erased.edges, one.erased.names});
+  }
+  return call.reply_rows(result);
+}
+
+}  // namespace
+
+void declare(Operations& table) {
+  using enum Action;
+  table.push_back(
+      {.name = "erase",
+       .summary = "Remove nodes, edges or an actor's name from all history",
+       .examples = {"braid erase shop.braid --node Person ada --yes",
+                    "braid erase shop.braid --type Person --data leavers.csv --dry-run"},
+       .fields = fields(kGraph, kNode, kEdge, kData, kNodeType, kEdgeType, kActorName, kDryRun,
+                        kYes.with_help("Allow the data to be erased permanently"), kActor, kPurpose,
+                        kLockFields),
+       .access = {{kReclaim, kAdmin}, {"erase"}},
+       .run = run_erase});
+  table.push_back({.name = "erasures",
+                   .summary = "List who erased data, when and why",
+                   .examples = {"braid erasures shop.braid"},
+                   .fields = fields(kGraph, kRowFields),
+                   .access = {{kAdmin}},
+                   .run = run_erasures});
+}
+
+}  // namespace braid::ops::erase_group

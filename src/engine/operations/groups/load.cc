@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations: load.
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "braid/rdf.h"
+#include "engine/operations/call.h"
+#include "engine/operations/changes.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/input_options.h"
+#include "engine/operations/load_report.h"
+#include "engine/operations/reports.h"
+#include "engine/operations/table.h"
+#include "engine/operations/words.h"
+#include "formats/input/omnigraph_id.h"
+
+namespace braid::ops::load_group {
+namespace {
+
+std::string check_load_memory(std::string_view value) {
+  return check_memory_size_from(kLoadMemoryBytesMin, value);
+}
+
+constexpr Field kData{
+    .name = "data",
+    .type = FieldType::kFile,
+    .placeholder = "FILE",
+    .help =
+        "CSV, JSON, Parquet, Arrow or RDF files, a directory, a pattern, or - for standard input; "
+        "repeatable. The options from --type to --list-delimiter apply to the --data before them, "
+        "or to all files if they come first",
+    .is_required = true,
+    .repeats = true,
+    .is_file_list = true};
+constexpr std::string_view kModes[] = {"append", "merge", "replace", "overwrite"};
+constexpr Field kMode{.name = "mode",
+                      .placeholder = "MODE",
+                      .help =
+                          "append: reject existing ids; merge: update existing ids; "
+                          "replace: replace the whole row of existing ids; "
+                          "overwrite: replace all rows of the types in the files",
+                      .default_value = "append",
+                      .choices = kModes};
+constexpr Field kFrom{.name = "from",
+                      .placeholder = "BRANCH|COMMIT",
+                      .help = "If the branch does not exist, create it from this branch or commit",
+                      .needs = "branch"};
+constexpr Field kMemory{.name = "memory",
+                        .placeholder = "SIZE",
+                        .help = "Approximate memory limit; further rows spill to files",
+                        .default_value = "1G",
+                        .check = check_load_memory};
+constexpr Field kDryRun{
+    .name = "dry_run", .type = FieldType::kFlag, .help = "Check the rows and commit nothing"};
+constexpr Field kRejects{
+    .name = "rejects",
+    .placeholder = "FILE",
+    .help = "Load the good rows; save the others in FILE and the reasons in FILE.errors"};
+constexpr Field kBase{
+    .name = "base", .placeholder = "IRI", .help = "Resolves the relative IRIs of RDF files"};
+constexpr Field kRdfGraph{
+    .name = "rdf_graph", .placeholder = "IRI", .help = "Load RDF triples into this named graph"};
+
+std::string check_load(const Arguments& arguments) {
+  if (arguments.has(kRejects) && arguments.text(kMode) == "overwrite" && !arguments.has(kDryRun)) {
+    return "--mode overwrite with --rejects would delete the stored versions of the bad rows; add "
+           "--dry-run to collect them, or use --mode replace";
+  }
+  return check_input_fields(arguments, kData);
+}
+
+LoadOptions load_options_of(const Arguments& arguments) {
+  LoadOptions load{write_options_of(arguments)};
+  if (arguments.text(kMode) == "merge") load.mode = LoadMode::kMerge;
+  if (arguments.text(kMode) == "replace") load.mode = LoadMode::kReplace;
+  if (arguments.text(kMode) == "overwrite") load.mode = LoadMode::kOverwrite;
+  load.from = arguments.text(kFrom);
+  load.memory_bytes = memory_of(arguments.text(kMemory)).value_or(load.memory_bytes);
+  load.skip_bad_rows = arguments.has(kRejects);
+  load.dry_run = arguments.has(kDryRun);
+  return load;
+}
+
+/// `rejects` is null without --rejects.
+Status reply_outcome(Call& call, const Receipt& receipt, Rejects* rejects) {
+  const Arguments& arguments = call.arguments();
+  if (!arguments.has(kRejects) && !arguments.has(kDryRun))
+    return call.reply_receipt(receipt, "the input has no rows, or all already had these values");
+  Value::Object object = receipt_object(receipt);
+  if (arguments.has(kDryRun)) append_field(object, "dry_run", true);
+  if (receipt.replayed) {
+    call.note("this load was committed earlier; its rows were not checked or saved again");
+  } else if (rejects != nullptr) {
+    rejects->finish(call);
+  }
+  return receipt.commit ? call.reply_committed(object) : call.reply(object);
+}
+
+/// Loads the files again if they turn out to have OmniGraph's ids. Edges can precede the row that
+/// shows this, so the style cannot change during a load.
+Result<Receipt> load_files(Call& call, Graph& graph, std::vector<InputFile> files,
+                           const LoadOptions& options) {
+  Result<Receipt> receipt = load_and_report(call, graph, sources_of(call, files), options);
+  if (receipt || options.skip_bad_rows) return receipt;
+  const std::string* const remedy = receipt.error().detail("remedy");
+  // An earlier run of this operation may have used its key for the second attempt.
+  const bool may_be_replay = receipt.error().code() == ErrorCode::idempotency_conflict;
+  if (!may_be_replay && (remedy == nullptr || *remedy != load::kOmniGraphIdRemedy)) return receipt;
+  for (InputFile& file : files) {
+    const bool can_reread = !call.stream_input(file.path).path.empty();
+    if (!can_reread || file.options.values.ids != IdStyle::kDefault) return receipt;
+    file.options.values.ids = IdStyle::kOmniGraph;
+  }
+  Result<Receipt> second = load_and_report(call, graph, sources_of(call, files), options);
+  if (!second) return may_be_replay ? receipt : second;
+  call.note("the input has OmniGraph's ids, so all of it was read again with --ids omnigraph");
+  return second;
+}
+
+Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const LoadOptions& load) {
+  const Arguments& arguments = call.arguments();
+  std::string unusable = load.mode == LoadMode::kReplace ? "--mode replace" : "";
+  for (const Field& field : fields(input_fields(), kRejects, kFrom)) {
+    if (arguments.has(field) && field.name != "input_format") unusable = field.spelled();
+  }
+  if (!unusable.empty())
+    return Error(ErrorCode::unsupported, unusable + " cannot be used with RDF files");
+  RdfLoadOptions settings{{write_options_of(arguments)},
+                          arguments.text(kRdfGraph),
+                          load.mode == LoadMode::kOverwrite,
+                          load.dry_run};
+  if (arguments.has(kMemory)) settings.memory_bytes_max = load.memory_bytes;
+  settings.cancellation = arguments.cancellation;
+  return call.write_graph([&](Graph& graph) -> Status {
+    std::vector<RdfSource> sources;
+    for (const InputFile& file : files) {
+      if (!file.rdf_syntax) {
+        return Error(ErrorCode::bad_request,
+                     "an RDF load takes only .ttl, .nt, .nq and .trig files")
+            .with("file", file.path)
+            .with("remedy", "load this file separately, or give its syntax with --input-format");
+      }
+      sources.push_back({call.stream_input(file.path), *file.rdf_syntax, arguments.text(kBase)});
+    }
+    BRAID_ASSIGN(const RdfLoadResult result, load_rdf(graph, std::move(sources), settings));
+    return reply_outcome(call, result.receipt, nullptr);
+  });
+}
+
+Status run_load(Call& call) {
+  LoadOptions load = load_options_of(call.arguments());
+  BRAID_ASSIGN(const std::vector<InputFile> files, input_files(call, kData));
+  const bool is_rdf =
+      call.arguments().has(kBase) || call.arguments().has(kRdfGraph) ||
+      std::ranges::any_of(files, [](const InputFile& file) { return file.rdf_syntax.has_value(); });
+  if (load.mode == LoadMode::kOverwrite && !load.dry_run) {
+    BRAID_TRY(call.confirm(
+        is_rdf ? "all triples of the loaded RDF graphs that are not in the files will be deleted"
+               : "rows of the loaded types that are not in the files will be deleted"));
+  }
+  if (is_rdf) return load_rdf_files(call, files, load);
+  std::unique_ptr<Rejects> rejects;
+  if (load.skip_bad_rows) {
+    std::vector<std::string> inputs(files.size());
+    std::ranges::transform(files, inputs.begin(), &InputFile::path);
+    BRAID_ASSIGN(rejects, call.open_rejects(call.arguments().text(kRejects), inputs));
+    load.bad_row = [&](const BadRow& row) { return rejects->add(row); };
+    // The load reports progress once more between the last bad row and the commit.
+    load.progress = [&](const LoadProgress&) { rejects->sync(); };
+  }
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const Receipt receipt, load_files(call, graph, files, load));
+    return reply_outcome(call, receipt, rejects.get());
+  });
+}
+
+}  // namespace
+
+void declare(Operations& table) {
+  using enum Action;
+  table.push_back(
+      {.name = "load",
+       .summary = "Load nodes and edges in one commit",
+       .examples =
+           {"braid load shop.braid --data people.jsonl --data orders.jsonl --key import-7",
+            "braid load shop.braid --data people.csv --type Person --rejects bad.csv",
+            "braid load shop.braid --data knows.csv --type Knows --from-column a --to-column b"},
+       .fields = fields(kGraph, kData, input_fields(), kBase, kRdfGraph, kMode, kDryRun, kRejects,
+                        kFrom, kMemory, kYes.with_help("Allow --mode overwrite to delete rows"),
+                        kBranchWriteFields, kWriteFields),
+       .access = {{kChange, kRead, kBranchCreate}, {"load", "create_branch"}},
+       .check = check_load,
+       .run = run_load});
+}
+
+}  // namespace braid::ops::load_group

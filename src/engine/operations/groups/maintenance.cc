@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations: optimize, cleanup.
+#include "engine/core/cleanup_turns.h"
+#include "engine/core/holder_text.h"
+#include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/table.h"
+#include "engine/operations/text/rows.h"
+#include "engine/operations/text/text.h"
+#include "engine/operations/words.h"
+
+namespace braid::ops::maintenance_group {
+namespace {
+
+constexpr Field kAll{.name = "all",
+                     .type = FieldType::kFlag,
+                     .help = "Rewrite every table into as few files as possible"};
+constexpr Field kCheckpoint{.name = "checkpoint",
+                            .type = FieldType::kFlag,
+                            .help = "Also save a checkpoint of the state store"};
+constexpr Field kKeep{.name = "keep",
+                      .type = FieldType::kInteger,
+                      .placeholder = "N",
+                      .help = "Keep the last N commits of each branch readable",
+                      .check = check_positive_number};
+constexpr Field kOlderThan{.name = "older_than",
+                           .placeholder = "DURATION",
+                           .help = "Expire history older than this, such as 30d, 12h, 45m or 10s",
+                           .check = check_duration};
+constexpr Field kPreview{.name = "dry_run",
+                         .type = FieldType::kFlag,
+                         .help = "Change nothing; only list what would hold data back"};
+
+Status run_optimize(Call& call) {
+  const Arguments& arguments = call.arguments();
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const OptimizeReport report,
+                 graph.optimize({arguments.has(kAll), arguments.has(kCheckpoint)}));
+    Value::Object object{{"tables_folded", "fragments_before", "fragments_after"},
+                         {report.tables_folded, report.fragments_before, report.fragments_after}};
+    if (report.checkpoint) {
+      object.names.emplace_back("checkpoint");
+      object.values.emplace_back(report.checkpoint->value);
+    }
+    return call.reply(object);
+  });
+}
+
+Value holder_object(const CleanupHolder& holder) {
+  using Kind = CleanupHolder::Kind;
+  Value::Object object{{"kind", "name"},
+                       {std::string(engine::holder_kind_name(holder.kind)), holder.name}};
+  const auto add = [&](const char* name, Value value) {
+    object.names.emplace_back(name);
+    object.values.push_back(std::move(value));
+  };
+  if (holder.kind == Kind::kConsumer) {
+    add("domain", holder.domain);
+    add("from_sequence", holder.from_sequence.value);
+  } else if (holder.kind != Kind::kProjection) {
+    add("branch", holder.commit ? Value(holder.branch) : Value());
+    add("commit", holder.commit ? Value(holder.commit->to_string()) : Value());
+    add("from_version", holder.from_version.value);
+    add("to_version", holder.to_version ? Value(holder.to_version->value) : Value());
+  }
+  return Value(std::move(object));
+}
+
+/// As text, each holder has a line of its own.
+Status reply_with_holders(Call& call, Value::Object object, const CleanupReport& report) {
+  std::string text = object_lines(object);
+  Value::List holders;
+  for (const CleanupHolder& holder : report.held_by) {
+    text += "held_by: " + printable(engine::describe_holder(holder)) + "\n";
+    holders.push_back(holder_object(holder));
+  }
+  if (!holders.empty()) {
+    object.names.emplace_back("held_by");
+    object.values.emplace_back(std::move(holders));
+  }
+  return call.reply(object, text);
+}
+
+Status reply_cleanup(Call& call, const CleanupReport& report) {
+  Value::Object object{
+      {"tables_cleaned", "entries_erased", "files_removed", "bytes_removed"},
+      {report.tables_cleaned, report.entries_erased, report.files_removed, report.bytes_removed}};
+  if (report.records_truncated > 0) {
+    object.names.emplace_back("records_truncated");
+    object.values.emplace_back(report.records_truncated);
+  }
+  if (report.lacked_space) {
+    object.names.emplace_back("lacked_space");
+    object.values.emplace_back(true);
+    call.note(
+        "there was no disk space to rewrite files, so some expired data remains; free space and "
+        "run cleanup again");
+  }
+  if (report.kept_for_reader) {
+    object.names.emplace_back("kept_for_reader");
+    object.values.emplace_back(report.kept_for_reader->value);
+    call.note(
+        "a running reader still needs some expired data; run cleanup again when it has ended");
+  }
+  return reply_with_holders(call, std::move(object), report);
+}
+
+Status run_cleanup(Call& call) {
+  CleanupOptions retention;
+  retention.keep_commits = call.arguments().number(kKeep);
+  retention.older_than_ms = duration_of(call.arguments().text(kOlderThan));
+  retention.dry_run = call.arguments().has(kPreview);
+  if (retention.dry_run) {
+    return call.write_graph([&](Graph& graph) -> Status {
+      BRAID_ASSIGN(const CleanupReport report, graph.cleanup(retention));
+      return reply_with_holders(call, {{"dry_run"}, {true}}, report);
+    });
+  }
+  if (retention.keep_commits || retention.older_than_ms) {
+    BRAID_TRY(call.confirm("expired history will be deleted permanently"));
+  }
+  if (call.holds_graph()) {
+    return call.write_graph([&](Graph& graph) -> Status {
+      BRAID_ASSIGN(const CleanupReport report, graph.cleanup(retention));
+      return reply_cleanup(call, report);
+    });
+  }
+  for (engine::CleanupTurns turns; !turns.is_finished();) {
+    BRAID_TRY(call.write_graph([&](Graph& graph) -> Status {
+      BRAID_TRY(turns.take_turn(graph, retention));
+      return turns.is_finished() ? reply_cleanup(call, turns.report()) : Status(Unit{});
+    }));
+  }
+  return Unit{};
+}
+
+}  // namespace
+
+void declare(Operations& table) {
+  using enum Action;
+  table.push_back({.name = "optimize",
+                   .summary = "Flush small commits to columnar files and compact small files",
+                   .examples = {"braid optimize shop.braid"},
+                   .fields = fields(kGraph, kAll, kCheckpoint, kLockFields),
+                   .access = {{kMaintain, kRead}, {"optimize"}},
+                   .run = run_optimize});
+  table.push_back(
+      {.name = "cleanup",
+       .summary = "Expire old history and delete data that is no longer needed",
+       .examples = {"braid cleanup shop.braid --older-than 30d --yes"},
+       .fields = fields(kGraph, kKeep, kOlderThan, kPreview,
+                        kYes.with_help("Allow history to be deleted permanently"), kLockFields),
+       .access = {{kReclaim}, {"cleanup"}},
+       .run = run_cleanup});
+}
+
+}  // namespace braid::ops::maintenance_group

@@ -1,0 +1,267 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations: branch merge, conflicts, resolve, abort; revert, cherry-pick.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/value/fields.h"
+#include "engine/operations/call.h"
+#include "engine/operations/changes.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/json_parameters.h"
+#include "engine/operations/reports.h"
+#include "engine/operations/table.h"
+#include "engine/operations/text/text.h"
+
+namespace braid::ops::merge_group {
+namespace {
+
+using columnar::make_fields;
+using Outcome = MergeResult::Outcome;
+
+constexpr Field kSource{.name = "source",
+                        .help = "The branch, tag or commit to merge",
+                        .is_required = true,
+                        .is_positional = true};
+constexpr Field kRevision{
+    .name = "commit", .help = "The commit", .is_required = true, .is_positional = true};
+constexpr Field kInto{.name = "into",
+                      .placeholder = "BRANCH",
+                      .help = "The target branch of the merge",
+                      .default_value = "main"};
+/// --branch is accepted as by every other operation, and the shell supplies it.
+constexpr Field kTarget[] = {
+    kInto,
+    {.name = kBranch.name, .placeholder = "BRANCH", .help = "The target if --into is absent"}};
+/// In the order of MergeStrategy.
+constexpr std::string_view kStrategies[] = {"fail", "ours", "theirs", "manual"};
+constexpr Field kStrategy{.name = "strategy",
+                          .placeholder = "STRATEGY",
+                          .help = "On conflicts: fail, ours (the target wins), theirs or manual",
+                          .default_value = "fail",
+                          .choices = kStrategies};
+constexpr Field kAutomaticStrategy{.name = "strategy",
+                                   .placeholder = "STRATEGY",
+                                   .help = "On conflicts: fail, ours (the branch wins) or theirs",
+                                   .default_value = "fail",
+                                   .choices = std::span(kStrategies).first(3)};
+constexpr Field kDryRun{
+    .name = "dry_run", .type = FieldType::kFlag, .help = "Show the result without writing"};
+constexpr Field kDeleteBranch{.name = "delete_branch",
+                              .type = FieldType::kFlag,
+                              .help = "Delete the source branch in the same commit"};
+constexpr Field kConflict{.name = "conflict",
+                          .help = "The conflict id, from braid branch conflicts",
+                          .is_required = true,
+                          .is_positional = true};
+constexpr Field kOurs{.name = "ours", .type = FieldType::kFlag, .help = "Keep what the target has"};
+constexpr Field kTheirs{
+    .name = "theirs", .type = FieldType::kFlag, .help = "Take what the source has"};
+constexpr Field kValue{.name = "value",
+                       .type = FieldType::kJson,
+                       .placeholder = "JSON",
+                       .help = "Set the property to this value instead"};
+
+MergeOptions merge_options(const Arguments& arguments) {
+  MergeOptions how{write_options_of(arguments)};
+  if (arguments.has(kInto)) how.branch = arguments.text(kInto);
+  how.strategy = static_cast<MergeStrategy>(
+      std::ranges::find(kStrategies, arguments.text(kStrategy)) - std::begin(kStrategies));
+  how.delete_source = arguments.has(kDeleteBranch);
+  return how;
+}
+
+const char* outcome_name(Outcome outcome) {
+  switch (outcome) {
+    case Outcome::kAlreadyUpToDate: return "already_up_to_date";
+    case Outcome::kFastForward: return "fast_forward";
+    case Outcome::kMerged: return "merged";
+    case Outcome::kConflicts: return "conflicts";
+  }
+  return "";
+}
+
+std::uint64_t unresolved_count(const MergeResult& result) {
+  return static_cast<std::uint64_t>(std::ranges::count_if(
+      result.conflicts, [](const MergeConflict& conflict) { return !conflict.resolution; }));
+}
+
+/// Replies with `object` followed by the result.
+Status reply_result(Call& call, Value::Object object, const MergeResult& result) {
+  const bool is_json = wants_json(call.arguments());
+  append_fields(object, make_fields({{"base", commit_value(result.base)},
+                                     {"source", commit_value(result.source)}}));
+  if (is_json) {
+    append_fields(object, make_fields({{"source_deleted", result.source_deleted},
+                                       {"changes", changes_value(result.changes)},
+                                       {"schema", schema_changes_value(result.schema)},
+                                       {"conflicts", conflicts_value(result.conflicts)}}));
+  } else {
+    if (result.source_deleted) append_field(object, "source_deleted", true);
+    if (!result.changes.empty()) append_field(object, "changes", changes_text(result.changes));
+  }
+  if (result.receipt) append_fields(object, receipt_object(*result.receipt));
+  BRAID_TRY(result.receipt && result.receipt->commit ? call.reply_committed(object)
+                                                     : call.reply(object));
+  if (is_json) return Unit{};
+  return call.reply_bytes(schema_changes_text(result.schema) + conflicts_text(result.conflicts));
+}
+
+/// `merge_conflicts`, with `remedy`, if a conflict is unresolved.
+Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy) {
+  Value::Object head = make_fields({{"outcome", outcome_name(result.outcome)}});
+  if (call.arguments().has(kDryRun)) append_field(head, "dry_run", true);
+  BRAID_TRY(reply_result(call, std::move(head), result));
+  if (result.outcome != Outcome::kConflicts) return Unit{};
+  BRAID_TRY(call.flush());
+  const std::uint64_t count = unresolved_count(result);
+  return Error(ErrorCode::merge_conflicts,
+               fmt::format("{} unresolved conflict{}; the branch is unchanged", count,
+                           count == 1 ? "" : "s"))
+      .with("remedy", std::string(remedy));
+}
+
+Status run_merge(Call& call) {
+  constexpr std::string_view kChoose =
+      "merge with --strategy ours or theirs, or with --strategy manual to decide one by one";
+  constexpr std::string_view kResolve =
+      "run \"braid branch resolve\" for each conflict and then repeat the merge, or run "
+      "\"braid branch abort\"";
+  const Arguments& arguments = call.arguments();
+  const std::string source = arguments.text(kSource);
+  const MergeOptions how = merge_options(arguments);
+  if (arguments.has(kDryRun)) {
+    BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+    BRAID_ASSIGN(const MergeResult plan, graph.plan_merge(source, how));
+    return reply_outcome(call, plan, kChoose);
+  }
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const MergeResult result, graph.merge(source, how));
+    const bool is_pending =
+        result.outcome == Outcome::kConflicts &&
+        (how.strategy == MergeStrategy::kManual || graph.pending_merge(how.branch).ok());
+    return reply_outcome(call, result, is_pending ? kResolve : kChoose);
+  });
+}
+
+Status run_conflicts(Call& call) {
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const PendingMerge pending,
+               graph.pending_merge(merge_options(call.arguments()).branch));
+  return reply_result(
+      call,
+      make_fields({{"merging", pending.source}, {"unresolved", unresolved_count(pending.plan)}}),
+      pending.plan);
+}
+
+std::string check_resolve(const Arguments& arguments) {
+  const bool given[] = {arguments.has(kOurs), arguments.has(kTheirs), arguments.has(kValue)};
+  if (std::ranges::count(given, true) == 1) return {};
+  return "specify one of --ours, --theirs and --value JSON";
+}
+
+Result<ConflictResolution> resolution_of(const Arguments& arguments) {
+  using Choice = ConflictResolution::Choice;
+  const std::string conflict = arguments.text(kConflict);
+  if (!arguments.has(kValue)) {
+    return ConflictResolution{conflict, arguments.has(kOurs) ? Choice::kOurs : Choice::kTheirs};
+  }
+  if (const Value* const typed = arguments.value(kValue))
+    return ConflictResolution{conflict, Choice::kValue, *typed};
+  const auto parsed = parse_parameters(fmt::format(R"({{"value":{}}})", arguments.text(kValue)));
+  if (parsed && parsed->size() == 1) {
+    return ConflictResolution{conflict, Choice::kValue, parsed->begin()->second};
+  }
+  return Error(ErrorCode::bad_request, "--value is not valid JSON")
+      .with("remedy", R"(put a string in double quotes: --value '"text"')");
+}
+
+Status run_resolve(Call& call) {
+  BRAID_ASSIGN(const ConflictResolution resolution, resolution_of(call.arguments()));
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const PendingMerge pending,
+                 graph.resolve_conflicts({resolution}, merge_options(call.arguments())));
+    const std::uint64_t left = unresolved_count(pending.plan);
+    BRAID_TRY(call.reply_committed(
+        make_fields({{"resolved", resolution.conflict}, {"unresolved", left}})));
+    if (left == 0) {
+      call.note(fmt::format("all conflicts are resolved; merge {} again to commit",
+                            printable(pending.source)));
+    }
+    return Unit{};
+  });
+}
+
+Status run_abort(Call& call) {
+  const MergeOptions how = merge_options(call.arguments());
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_TRY(graph.abort_merge(how));
+    return call.reply_committed(make_fields({{"branch", how.branch}, {"aborted", true}}));
+  });
+}
+
+using CommitMethod = Result<MergeResult> (Graph::*)(std::string_view, const MergeOptions&);
+
+Status apply_commit(Call& call, CommitMethod method) {
+  const Arguments& arguments = call.arguments();
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const MergeResult result,
+                 (graph.*method)(arguments.text(kRevision), merge_options(arguments)));
+    return reply_outcome(call, result, "repeat the command with --strategy ours or theirs");
+  });
+}
+
+Status run_revert(Call& call) { return apply_commit(call, &Graph::revert); }
+Status run_cherry_pick(Call& call) { return apply_commit(call, &Graph::cherry_pick); }
+
+}  // namespace
+
+void declare(Operations& table) {
+  using enum Action;
+  table.push_back({.name = "branch merge",
+                   .summary = "Merge a branch into another",
+                   .examples = {"braid branch merge shop.braid trial --dry-run",
+                                "braid branch merge shop.braid trial --into main --delete-branch"},
+                   .fields = fields(kGraph, kSource, kTarget, kStrategy, kDryRun, kDeleteBranch,
+                                    kIfCommit, kIfVersion, kFence, kWriteFields),
+                   .access = {{kBranchMerge, kRead, kSchemaApply, kBranchDelete},
+                              {"merge", "delete_branch", "apply_schema"}},
+                   .run = run_merge});
+  table.push_back({.name = "branch conflicts",
+                   .summary = "List the conflicts of a pending manual merge",
+                   .examples = {"braid branch conflicts shop.braid"},
+                   .fields = fields(kGraph, kTarget),
+                   .access = reads_graph(),
+                   .run = run_conflicts});
+  table.push_back({.name = "branch resolve",
+                   .summary = "Resolve one conflict of a pending manual merge",
+                   .examples = {"braid branch resolve shop.braid 3fa85f64d717 --theirs",
+                                "braid branch resolve shop.braid 3fa85f64d717 --value 42"},
+                   .fields = fields(kGraph, kConflict, kOurs, kTheirs, kValue, kTarget, kFence,
+                                    kActor, kPurpose, kLockFields),
+                   .access = {{kBranchMerge, kRead}, {"resolve_conflicts"}},
+                   .check = check_resolve,
+                   .run = run_resolve});
+  table.push_back({.name = "branch abort",
+                   .summary = "Discard a pending manual merge",
+                   .examples = {"braid branch abort shop.braid"},
+                   .fields = fields(kGraph, kTarget, kFence, kActor, kPurpose, kLockFields),
+                   .access = {{kBranchMerge, kRead}, {"abort_merge"}},
+                   .run = run_abort});
+  table.push_back(
+      {.name = "revert",
+       .summary = "Undo a commit with a new commit",
+       .examples = {"braid revert shop.braid HEAD"},
+       .fields = fields(kGraph, kRevision, kAutomaticStrategy, kBranchWriteFields, kWriteFields),
+       .access = {{kChange, kRead, kSchemaApply}, {"revert", "apply_schema"}},
+       .run = run_revert});
+  table.push_back(
+      {.name = "cherry-pick",
+       .summary = "Apply the changes of one commit to a branch",
+       .examples = {"braid cherry-pick shop.braid trial~1"},
+       .fields = fields(kGraph, kRevision, kAutomaticStrategy, kBranchWriteFields, kWriteFields),
+       .access = {{kChange, kRead, kSchemaApply}, {"cherry_pick", "apply_schema"}},
+       .run = run_cherry_pick});
+}
+
+}  // namespace braid::ops::merge_group

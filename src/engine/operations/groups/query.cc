@@ -1,0 +1,320 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations: query, mutate.
+#include <algorithm>
+
+#include <fmt/core.h>
+
+#include "braid/caller.h"
+#include "braid/export.h"
+#include "braid/query_warnings.h"
+#include "braid/rdf.h"
+#include "braid/statement.h"
+#include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/cypher_script.h"
+#include "engine/operations/query_input.h"
+#include "engine/operations/table.h"
+#include "engine/operations/text/text.h"
+#include "engine/operations/words.h"
+#include "query/lang/gq/syntax_parser.h"
+#include "query/lang/sparql/rdf/formats.h"
+
+namespace braid::ops::query_group {
+namespace {
+
+constexpr std::string_view kQueryFormats[] = {
+    "table",   "kv",          "csv",        "csv-excel",  "jsonl",      "json",   "arrow",
+    "parquet", "sparql-json", "sparql-xml", "sparql-csv", "sparql-tsv", "turtle", "ntriples"};
+constexpr Field kQueryFormat = [] {
+  Field field = kFormat.with_help(
+      "Output format: table, kv, csv, csv-excel, jsonl, json, arrow or parquet; for SPARQL also "
+      "sparql-json, sparql-xml, sparql-csv, sparql-tsv, turtle or ntriples");
+  field.choices = kQueryFormats;
+  return field;
+}();
+constexpr Field kLimitRows{.name = "limit_rows",
+                           .type = FieldType::kInteger,
+                           .placeholder = "N",
+                           .help = "Fail if the result has more than N rows",
+                           .check = check_positive_number};
+constexpr Field kTimeout{.name = "timeout",
+                         .type = FieldType::kNumber,
+                         .placeholder = "SECONDS",
+                         .help = "Cancel the query after this time",
+                         .check = check_seconds};
+constexpr Field kMemory{.name = "memory",
+                        .placeholder = "SIZE",
+                        .help = "Memory limit (default: half of the system's memory)",
+                        .check = check_memory_size};
+constexpr Field kTempSpace{
+    .name = "temp_space",
+    .placeholder = "SIZE",
+    .help = "Limit on temporary files beyond --memory; 0 disables them (default: 32G)",
+    .check = [](std::string_view value) {
+      return value == "0" ? std::string() : check_memory_size(value);
+    }};
+constexpr Field kQueryThreads{.name = "threads",
+                              .type = FieldType::kInteger,
+                              .placeholder = "N",
+                              .help = "The number of threads to use (default: one for each core)",
+                              .check = check_positive_number};
+constexpr Field kSqlActor =
+    kActor.with_help("Read the SQL user tables of this actor (default: the system user)");
+constexpr Field kExplain{.name = "explain",
+                         .type = FieldType::kFlag,
+                         .help = "Print the plan without running the query"};
+constexpr Field kExact{.name = "exact",
+                       .type = FieldType::kFlag,
+                       .help = "Compare all vectors instead of using an approximate index"};
+constexpr Field kProfile{.name = "profile",
+                         .type = FieldType::kFlag,
+                         .help = "Run the query, then print the plan with each operator's output",
+                         .excludes = "explain"};
+
+std::uint64_t memory_limit(const Arguments& arguments) {
+  return memory_of(arguments.text(kMemory)).value_or(default_query_memory_bytes());
+}
+
+QueryOptions query_options(const Arguments& arguments, Language language) {
+  QueryOptions query;
+  query.language = language;
+  query.cancellation = arguments.cancellation;
+  query.idle_ms_max = 0;  // the output may go to a pager
+  query.name = arguments.text(kQueryName);
+  query.memory_bytes_max = memory_limit(arguments);
+  if (arguments.has(kTempSpace))
+    query.temporary_bytes_max = memory_of(arguments.text(kTempSpace)).value_or(0);
+  query.rows_max = arguments.number(kLimitRows).value_or(0);
+  // The library takes 0 as no limit, so --timeout 0 becomes the smallest limit.
+  if (const auto limit_ms = milliseconds_of(arguments, kTimeout)) {
+    query.time_ms_max = std::max<std::uint64_t>(*limit_ms, 1);
+  }
+  if (arguments.has(kExplain)) query.mode = QueryOptions::Mode::kExplain;
+  if (arguments.has(kProfile)) query.mode = QueryOptions::Mode::kProfile;
+  query.threads = static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(arguments.number(kQueryThreads).value_or(0), UINT32_MAX));
+  query.exact_search = arguments.has(kExact);
+  return query;
+}
+
+/// Only the interactive shell replies with it.
+Status reply_row_count(Call& call, std::size_t rows) {
+  if (!call.arguments().statement || !call.can_ask()) return Unit{};
+  BRAID_TRY(call.flush());
+  call.notify({.text = fmt::format("({} {})\n", rows, rows == 1 ? "row" : "rows")});
+  return Unit{};
+}
+
+Status stream_rows(Call& call, QueryCursor& cursor) {
+  QueryResult batch{cursor.columns(), {}};
+  for (std::size_t rows = 0;; rows += batch.rows.size()) {
+    BRAID_ASSIGN(batch.rows, cursor.next());
+    BRAID_TRY(call.reply_rows(batch, rows > 0));
+    if (batch.rows.empty()) return reply_row_count(call, rows);
+    BRAID_TRY(call.flush());
+  }
+}
+
+/// After the statement has succeeded: with --json, the standard error of a failure is one object.
+void reply_query_warnings(const Call& call, const std::vector<std::string>& warnings,
+                          const QueryInput& input, std::size_t i) {
+  for (const std::string& warning : warnings) {
+    const std::string text =
+        input.statements.size() > 1 ? fmt::format("statement {}, {}", i + 1, warning) : warning;
+    call.notify({{{"warning"}, {text}}, fmt::format("warning: {}\n", printable(text))});
+  }
+}
+
+Status reply_query_result(Call& call, const Snapshot& snapshot, const QueryInput& input,
+                          std::size_t i) {
+  const Arguments& arguments = call.arguments();
+  const QueryOptions query = query_options(arguments, input.language);
+  const std::string_view text = input.statement(i);
+  const auto results =
+      rdf::find_format<SparqlFormat>(rdf::kResultNames, arguments.text(kQueryFormat));
+  const auto syntax = rdf::find_format<RdfSyntax>(rdf::kSyntaxNames, arguments.text(kQueryFormat));
+  if (results || syntax) {
+    if (input.language != Language::kSparql)
+      return Error(ErrorCode::bad_request, "this --format requires --lang sparql");
+    SparqlQueryOptions standard{query};
+    standard.format = results.value_or(standard.format);
+    standard.syntax = syntax.value_or(standard.syntax);
+    standard.begin = [&](bool is_graph) -> Status {
+      if (is_graph == syntax.has_value()) return Unit{};
+      return Error(ErrorCode::bad_request,
+                   is_graph ? "the result is a graph; use --format turtle or ntriples"
+                            : "the result is not a graph; use a format such as sparql-json");
+    };
+    return query_sparql(snapshot, text, input.parameters, standard, call.output_sink());
+  }
+  if (arguments.text(kQueryFormat) == "arrow")
+    return snapshot.query_arrow(text, input.parameters, query, call.output_sink());
+  if (arguments.text(kQueryFormat) == "parquet")
+    return query_parquet(snapshot, text, input.parameters, query, call.output_sink());
+  // A result beyond --limit-rows replies with nothing.
+  if (is_streamable(format_of(arguments)) && query.rows_max == 0) {
+    BRAID_ASSIGN(QueryCursor cursor, snapshot.stream(text, input.parameters, query));
+    return stream_rows(call, cursor);
+  }
+  BRAID_ASSIGN(const QueryResult rows, snapshot.query(text, input.parameters, query));
+  BRAID_TRY(call.reply_rows(rows));
+  return reply_row_count(call, rows.rows.size());
+}
+
+Status read_statement(Call& call, const Snapshot& snapshot, const QueryInput& input,
+                      std::size_t i) {
+  BRAID_TRY(reply_query_result(call, snapshot, input, i));
+  const auto warnings =
+      query_warnings(snapshot, input.statement(i), input.parameters, input.language);
+  if (!warnings.empty()) BRAID_TRY(call.flush());
+  reply_query_warnings(call, warnings, input, i);
+  return Unit{};
+}
+
+Status separate_results(Call& call, std::size_t i) {
+  if (i == 0 || wants_json(call.arguments())) return Unit{};
+  return call.reply_bytes(is_csv(format_of(call.arguments())) ? "\r\n" : "\n");
+}
+
+/// SQL reads the user tables of an actor. In a server, the handle already has one.
+Graph as_actor(const Graph& graph, const Arguments& arguments) {
+  if (stated_language(arguments) != Language::kSql) return graph;
+  const auto handle = graph.as(std::make_shared<Caller>(Caller{arguments.text(kActor)}));
+  return handle ? *handle : graph;
+}
+
+Status run_query(Call& call) {
+  const Arguments& arguments = call.arguments();
+  const std::string format = arguments.text(kQueryFormat);
+  const bool is_binary = format == "arrow" || format == "parquet";
+  if (is_binary) BRAID_TRY(call.check_binary_output(format));
+  BRAID_ASSIGN(QueryInput input, read_query(call));
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(as_actor(graph, arguments), arguments));
+  BRAID_TRY(split_query(call, graph, input));
+  if (input.statements.size() > 1 && is_binary) {
+    return Error(ErrorCode::bad_request,
+                 "an Arrow or Parquet file holds one result; run each statement separately");
+  }
+  for (std::size_t i = 0; i < input.statements.size(); ++i) {
+    BRAID_TRY(separate_results(call, i));
+    const Status done = read_statement(call, snapshot, input, i);
+    if (!done) return statement_error(done.error(), call, input, i);
+  }
+  return Unit{};
+}
+
+/// Runs the statements of a text in order, each as a commit of its own.
+class MutationRun {
+ public:
+  MutationRun(Call& call, Graph& graph, const QueryInput& input)
+      : call_(call), graph_(graph), input_(input), options_{write_options_of(call.arguments())} {
+    const QueryOptions query = query_options(call.arguments(), input.language);
+    options_.name = query.name;
+    options_.all = call.arguments().has(kYes);
+    options_.memory_bytes_max = query.memory_bytes_max;
+    options_.language = query.language;
+    options_.time_ms_max = query.time_ms_max;
+    options_.cancellation = query.cancellation;
+  }
+
+  Status run() {
+    for (std::size_t i = 0; i < input_.statements.size(); ++i) {
+      const Status done = run_statement(i);
+      if (done) continue;
+      const Error error = statement_error(done.error(), call_, input_, i);
+      return is_script() ? error.with("statements_committed", commits_) : error;
+    }
+    return Unit{};
+  }
+
+ private:
+  bool is_script() const { return input_.statements.size() > 1; }
+
+  Status run_statement(std::size_t i) {
+    BRAID_TRY(separate_results(call_, i));
+    if (is_script() && !*statement_writes(input_.statement(i), input_.language)) {
+      BRAID_ASSIGN(const Snapshot snapshot,
+                   as_actor(graph_, call_.arguments()).read(options_.branch));
+      return read_statement(call_, snapshot, input_, i);
+    }
+    BRAID_ASSIGN(const StatementResult result, execute(i));
+    if (result.receipt.commit) {
+      ++commits_;
+      if (options_.if_commit) options_.if_commit = result.receipt.commit;
+      if (options_.if_version) options_.if_version = result.receipt.version;
+    }
+    reply_query_warnings(
+        call_, mutation_warnings(graph_, input_.statement(i), input_.parameters, options_), input_,
+        i);
+    if (!result.returned.columns.empty()) return call_.reply_returned(result);
+    return call_.reply_receipt(result.receipt, "no row matched, or all already had these values");
+  }
+
+  Result<StatementResult> execute(std::size_t i) {
+    MutateOptions mutate = options_;
+    if (i > 0 && !mutate.key.empty()) mutate.key += fmt::format("#{}", i + 1);
+    auto result = submit(input_.statement(i), mutate);
+    if (result || result.error().code() != ErrorCode::confirmation_required) return result;
+    BRAID_TRY(call_.confirm(result.error().message()));
+    mutate.all = true;
+    return submit(input_.statement(i), mutate);
+  }
+
+  Result<StatementResult> submit(std::string_view text, const MutateOptions& mutate) {
+    if (input_.language != Language::kGq || gq::syntax::is_branch_statement(text))
+      return as_actor(graph_, call_.arguments()).execute(text, input_.parameters, mutate);
+    // Unlike execute(), this rejects a query that only reads.
+    BRAID_ASSIGN(Receipt receipt, graph_.mutate(text, input_.parameters, mutate));
+    return StatementResult{std::move(receipt), {}};
+  }
+
+  Call& call_;
+  Graph& graph_;
+  const QueryInput& input_;
+  MutateOptions options_;
+  std::uint64_t commits_ = 0;
+};
+
+Status run_mutate(Call& call) {
+  BRAID_ASSIGN(QueryInput input, read_query(call));
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_TRY(split_query(call, graph, input));
+    return MutationRun(call, graph, input).run();
+  });
+}
+
+}  // namespace
+
+void declare(Operations& table) {
+  using enum Action;
+  table.push_back(
+      {.name = "query",
+       .summary = "Run a query",
+       .examples = {R"(braid query shop.braid --file people.gq person --params '{"slug":"ann"}')",
+                    "braid query shop.braid -e 'query q() { match { $p: Person { slug: \"ann\" } } "
+                    "return { $p } }'",
+                    "braid query shop.braid --lang cypher -e 'MATCH (p:Person) RETURN p.slug'"},
+       .fields = fields(kGraph, kQueryName, kQueryInputFields, kReadFields, kQueryFormat,
+                        kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kTempSpace, kQueryThreads,
+                        kExplain, kProfile, kExact, kSqlActor),
+       .access = {{kRead, kDomainRead}},
+       .check = require_query,
+       .run = run_query});
+  table.push_back(
+      {.name = "mutate",
+       .summary = "Insert, update or delete rows in one commit",
+       .examples = {"braid mutate shop.braid -e 'query q() { update Person set { age: 31 } "
+                    "where slug = \"ann\" }'",
+                    "braid mutate shop.braid --file changes.cypher"},
+       .fields = fields(kGraph, kQueryName, kQueryInputFields,
+                        kYes.with_help("Allow an update or delete of all rows of a type"),
+                        kRowFields, kTimeout, kMemory, kBranchWriteFields, kWriteFields),
+       .access = {{kChange, kRead, kDomainRead, kDomainChange, kBranchCreate, kBranchDelete,
+                   kBranchMerge, kSchemaApply},
+                  {"mutate", "create_branch", "delete_branch", "merge", "commit", "apply_schema"}},
+       .check = require_query,
+       .run = run_mutate});
+}
+
+}  // namespace braid::ops::query_group

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations: verify.
+#include "txn/maintenance/verify/verify.h"
+
+#include <algorithm>
+
+#include "braid/storage.h"
+#include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/reports.h"
+#include "engine/operations/table.h"
+
+namespace braid::ops::verify_group {
+namespace {
+
+constexpr Field kDeep{.name = "deep",
+                      .type = FieldType::kFlag,
+                      .help = "No effect: verify always reads the whole graph"};
+
+/// If the graph is too damaged to open, checks its files directly.
+Result<VerifyReport> verify_graph(const Call& call) {
+  const Result<Graph> graph = call.open_for_reading();
+  if (graph) return graph->verify();
+  const Error& cause = graph.error();
+  if (cause.code() != ErrorCode::corrupt || is_state_damage(cause)) return cause;
+  if (is_storage_url(graph_of(call.arguments()))) return VerifyReport{.findings = {cause}};
+  return verify::verify_unopened(call.files(), graph_of(call.arguments()), cause);
+}
+
+Status run_verify(Call& call) {
+  BRAID_ASSIGN(const VerifyReport report, verify_graph(call));
+  const auto worst = std::ranges::max_element(
+      report.findings, {}, [](const Error& finding) { return exit_status_of(finding.code()); });
+  if (worst != report.findings.end()) call.set_failure(worst->code());
+  if (!wants_json(call.arguments())) {
+    for (const Error& warning : report.warnings) {
+      const std::string text = error_text(warning, nullptr);
+      call.notify({.text = "warning" + text.substr(text.find(':'))});
+    }
+  }
+  return call.reply(verify_object(report), verify_text(report));
+}
+
+}  // namespace
+
+void declare(Operations& table) {
+  using enum Action;
+  table.push_back({.name = "verify",
+                   .summary = "Check the integrity of all stored data",
+                   .examples = {"braid verify shop.braid"},
+                   .fields = fields(kGraph, kDeep),
+                   .access = {{kAdmin, kRead}},
+                   .run = run_verify});
+}
+
+}  // namespace braid::ops::verify_group

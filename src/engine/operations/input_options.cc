@@ -1,0 +1,329 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/operations/input_options.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "engine/operations/common_fields.h"
+#include "engine/operations/text/text.h"
+#include "engine/operations/words.h"
+#include "formats/input/ascii.h"
+#include "query/lang/sparql/rdf/formats.h"
+
+namespace braid::ops {
+namespace {
+
+constexpr std::string_view kInputFormatNames[] = {
+    "csv", "tsv", "json", "jsonl", "parquet", "arrow", "turtle", "ntriples", "nquads", "trig"};
+constexpr InputFormat kInputFormats[] = {
+    InputFormat::kCsv,     InputFormat::kCsv,   InputFormat::kJson,   InputFormat::kJson,
+    InputFormat::kParquet, InputFormat::kArrow, InputFormat::kDetect, InputFormat::kDetect,
+    InputFormat::kDetect,  InputFormat::kDetect};
+constexpr std::string_view kIdStyleNames[] = {"braid", "omnigraph"};
+constexpr std::string_view kOuterSpacesNames[] = {"trim", "keep"};
+constexpr std::string_view kDateOrderNames[] = {"dmy", "mdy"};
+constexpr std::string_view kTimeUnitNames[] = {"days", "s", "ms", "us", "ns", "digits"};
+constexpr TimeUnit kTimeUnits[] = {TimeUnit::kDays,         TimeUnit::kSeconds,
+                                   TimeUnit::kMilliseconds, TimeUnit::kMicroseconds,
+                                   TimeUnit::kNanoseconds,  TimeUnit::kDigits};
+
+template <class T, std::size_t N>
+T chosen(const std::string_view (&names)[N], const T (&values)[N], std::string_view name) {
+  for (std::size_t i = 0; i < N; ++i) {
+    if (names[i] == name) return values[i];
+  }
+  return {};
+}
+
+/// 0 if the text is not a delimiter.
+char delimiter_of(std::string_view text) {
+  if (text == "tab" || text == "TAB" || text == "\\t") return '\t';
+  const bool is_ascii = text.size() == 1 && static_cast<unsigned char>(text.front()) < 0x80;
+  return is_ascii && text.find_first_of("\"\r\n") == std::string_view::npos ? text.front() : '\0';
+}
+
+std::string check_delimiter(std::string_view text) {
+  return delimiter_of(text) != 0
+             ? ""
+             : "specify \"tab\" or one ASCII character other than a quote or a line end";
+}
+
+std::string check_decimal_mark(std::string_view text) {
+  return text == "." || text == "," ? "" : R"(specify "." or ",")";
+}
+
+std::string check_rename(std::string_view text) {
+  const bool is_valid = text.find('=') != std::string_view::npos && text.back() != '=';
+  return is_valid ? "" : fmt::format("\"{}\" does not have the form COLUMN=PROPERTY", text);
+}
+
+std::string check_line_count(std::string_view text) {
+  return count_of(text).value_or(UINT64_MAX) <= UINT32_MAX
+             ? ""
+             : fmt::format("\"{}\" is not a number of lines", text);
+}
+
+std::vector<std::string> column_names_of(std::string_view text) {
+  std::vector<std::string> names;
+  for (std::size_t begin = 0; begin <= text.size();) {
+    const std::size_t end = std::min(text.find(',', begin), text.size());
+    names.emplace_back(load::ascii::trim(text.substr(begin, end - begin)));
+    begin = end + 1;
+  }
+  return names;
+}
+
+struct InputSetting {
+  /// Here, `repeats` means that one file can have several values.
+  Field field;
+  void (*apply)(InputOptions& in, const std::string& text) = nullptr;
+};
+
+constexpr InputSetting kInputSettings[] = {
+    {{.name = "type",
+      .placeholder = "TYPE",
+      .help = "The node or edge type of the rows (default: from the header or the file name)"},
+     [](InputOptions& in, const std::string& text) { in.type = text; }},
+    {{.name = "from_column", .placeholder = "COLUMN", .help = "The column with each edge's source"},
+     [](InputOptions& in, const std::string& text) { in.from_column = text; }},
+    {{.name = "to_column", .placeholder = "COLUMN", .help = "The column with each edge's target"},
+     [](InputOptions& in, const std::string& text) { in.to_column = text; }},
+    {{.name = "from_type",
+      .placeholder = "TYPE",
+      .help = "The node type of the sources, if the edge type has several"},
+     [](InputOptions& in, const std::string& text) { in.from_type = text; }},
+    {{.name = "to_type",
+      .placeholder = "TYPE",
+      .help = "The node type of the targets, if the edge type has several"},
+     [](InputOptions& in, const std::string& text) { in.to_type = text; }},
+    {{.name = "create_nodes",
+      .type = FieldType::kFlag,
+      .help = "Create the endpoint nodes that do not exist"},
+     [](InputOptions& in, const std::string&) { in.create_nodes = true; }},
+    {{.name = "foreign_key",
+      .type = FieldType::kFlag,
+      .help = "Load only --from-column and --to-column, and skip the rows where one is null"},
+     [](InputOptions& in, const std::string&) { in.foreign_key = true; }},
+    {{.name = "id_column", .placeholder = "COLUMN", .help = "The column that identifies a row"},
+     [](InputOptions& in, const std::string& text) { in.id_column = text; }},
+    {{.name = "ids",
+      .placeholder = "STYLE",
+      .help = "How JSON Lines records write keys as ids (default: detected)",
+      .choices = kIdStyleNames},
+     [](InputOptions& in, const std::string& text) {
+       in.values.ids = text == "braid" ? IdStyle::kBraid : IdStyle::kOmniGraph;
+     }},
+    {{.name = "rename",
+      .placeholder = "OLD=NEW",
+      .help = "Load column OLD into property NEW; repeatable",
+      .check = check_rename,
+      .repeats = true},
+     [](InputOptions& in, const std::string& text) {
+       const std::size_t equals = text.rfind('=');
+       in.rename.emplace_back(text.substr(0, equals), text.substr(equals + 1));
+     }},
+    {{.name = "skip_column",
+      .placeholder = "COLUMN",
+      .help = "Do not load this column; repeatable",
+      .check = nullptr,
+      .repeats = true},
+     [](InputOptions& in, const std::string& text) { in.skip.push_back(text); }},
+    {{.name = "input_format",
+      .placeholder = "FORMAT",
+      .help = "The file format (default: detected)",
+      .choices = kInputFormatNames},
+     [](InputOptions& in, const std::string& text) {
+       in.format = chosen(kInputFormatNames, kInputFormats, text);
+       if (text == "tsv" && in.csv.delimiter == 0) in.csv.delimiter = '\t';
+     }},
+    {{.name = "json_rows",
+      .placeholder = "MEMBER",
+      .help = "The array of rows in a JSON object, such as data or result.items"},
+     [](InputOptions& in, const std::string& text) { in.json_rows = text; }},
+    {{.name = "delimiter",
+      .placeholder = "CHAR",
+      .help = "The CSV field delimiter, or \"tab\" (default: detected)",
+      .check = check_delimiter},
+     [](InputOptions& in, const std::string& text) { in.csv.delimiter = delimiter_of(text); }},
+    {{.name = "encoding",
+      .placeholder = "NAME",
+      .help = "The text encoding, such as windows-1252 (default: detected)"},
+     [](InputOptions& in, const std::string& text) { in.csv.encoding = text; }},
+    {{.name = "header",
+      .type = FieldType::kFlag,
+      .help = "The first CSV row names the columns (default: detected)"},
+     [](InputOptions& in, const std::string&) { in.csv.has_header = true; }},
+    {{.name = "no_header", .type = FieldType::kFlag, .help = "The first CSV row is data"},
+     [](InputOptions& in, const std::string&) { in.csv.has_header = false; }},
+    {{.name = "skip_lines",
+      .type = FieldType::kInteger,
+      .placeholder = "N",
+      .help = "Skip N lines at the start of a CSV file (default: detected)",
+      .check = check_line_count},
+     [](InputOptions& in, const std::string& text) {
+       in.csv.skip_lines = static_cast<std::uint32_t>(count_of(text).value_or(0));
+     }},
+    {{.name = "columns", .placeholder = "A,B,...", .help = "The names of the CSV columns"},
+     [](InputOptions& in, const std::string& text) { in.csv.columns = column_names_of(text); }},
+    {{.name = "spaces",
+      .placeholder = "ACTION",
+      .help = "What to do with spaces around an unquoted CSV field (default: trim and warn)",
+      .choices = kOuterSpacesNames},
+     [](InputOptions& in, const std::string& text) {
+       in.values.spaces = text == "keep" ? OuterSpaces::kKeep : OuterSpaces::kTrim;
+     }},
+    {{.name = "decimal_mark",
+      .placeholder = "CHAR",
+      .help = "The decimal mark, a point or a comma (default: detected)",
+      .check = check_decimal_mark},
+     [](InputOptions& in, const std::string& text) { in.values.decimal_mark = text.front(); }},
+    {{.name = "date_order",
+      .placeholder = "ORDER",
+      .help = "Whether the day or the month is first in a date such as 01/02/2026",
+      .choices = kDateOrderNames},
+     [](InputOptions& in, const std::string& text) {
+       in.values.date_order = text == "dmy" ? DateOrder::kDayFirst : DateOrder::kMonthFirst;
+     }},
+    {{.name = "time_unit",
+      .placeholder = "UNIT",
+      .help = "The unit of an integer in a Date or DateTime; digits means YYYYMMDD",
+      .choices = kTimeUnitNames},
+     [](InputOptions& in, const std::string& text) {
+       in.values.time_unit = chosen(kTimeUnitNames, kTimeUnits, text);
+     }},
+    {{.name = "truncate_times",
+      .type = FieldType::kFlag,
+      .help = "Drop the part of a time that its property cannot hold, without a warning"},
+     [](InputOptions& in, const std::string&) { in.values.truncate_times = true; }},
+    {{.name = "null",
+      .placeholder = "TEXT",
+      .help = "An unquoted CSV field that means null, such as NA; repeatable",
+      .check = nullptr,
+      .repeats = true},
+     [](InputOptions& in, const std::string& text) { in.values.null_values.push_back(text); }},
+    {{.name = "list_delimiter",
+      .placeholder = "CHAR",
+      .help = "The delimiter between the elements of a list (default: a semicolon)",
+      .check = check_delimiter},
+     [](InputOptions& in, const std::string& text) {
+       in.values.list_delimiter = delimiter_of(text);
+     }},
+};
+
+void apply_settings(const FileGroup& group, InputOptions& input) {
+  for (const FileGroup::Setting& given : group.settings) {
+    for (const InputSetting& setting : kInputSettings) {
+      if (setting.field.name == given.name) setting.apply(input, given.value);
+    }
+  }
+}
+
+/// --header and --no-header count as one field.
+std::ptrdiff_t times_given(const FileGroup& group, std::string_view name) {
+  return std::ranges::count_if(group.settings, [&](const FileGroup::Setting& given) {
+    return given.name == name || (name == "header" && given.name == "no_header");
+  });
+}
+
+std::string check_placement(const std::vector<FileGroup>& groups, const Field& field,
+                            const Field& files) {
+  const std::string name = field.name == "header" ? "--header or --no-header" : field.spelled();
+  std::size_t groups_with_option = 0;
+  for (const FileGroup& group : groups) {
+    const std::ptrdiff_t times = times_given(group, field.name);
+    if (times > 1 && !field.repeats)
+      return fmt::format("{} is given twice for the same file; it applies to the {} before it",
+                         name, files.spelled());
+    groups_with_option += times > 0 ? 1 : 0;
+    for (const FileGroup::Setting& given : group.settings) {
+      if (given.name == field.name && field.is_flag() && !given.value.empty())
+        return fmt::format("{} takes no value", field.spelled());
+    }
+  }
+  // In "--type A --data a --type B --data b", B is probably meant for b.
+  if (groups_with_option < 2 || times_given(groups.front(), field.name) == 0 ||
+      times_given(groups.back(), field.name) > 0) {
+    return {};
+  }
+  return fmt::format(
+      "it is unclear which file each {0} belongs to; write each one after the {1} that it applies "
+      "to",
+      name, files.spelled());
+}
+
+}  // namespace
+
+std::span<const Field> input_fields() {
+  static const std::vector<Field> kAll = [] {
+    std::vector<Field> all;
+    for (const InputSetting& setting : kInputSettings)
+      all.emplace_back(setting.field).repeats = true;
+    return all;
+  }();
+  return kAll;
+}
+
+std::string check_input_fields(const Arguments& arguments, const Field& files) {
+  for (const InputSetting& setting : kInputSettings) {
+    if (arguments.has(setting.field) && !arguments.has(files))
+      return fmt::format("{} requires {}", setting.field.spelled(), files.spelled());
+    std::string problem = check_placement(arguments.file_groups, setting.field, files);
+    if (!problem.empty()) return problem;
+  }
+  return {};
+}
+
+Result<std::vector<InputFile>> input_files(const Call& call, const Field& files) {
+  std::vector<InputFile> inputs;
+  if (!call.arguments().has(files)) return inputs;
+  const std::vector<FileGroup>& groups = call.arguments().file_groups;
+  for (const FileGroup& group : groups) {
+    InputOptions input;
+    apply_settings(groups.front(), input);
+    apply_settings(group, input);
+    BRAID_ASSIGN(std::vector<std::string> paths, call.expand_inputs(group.files));
+    std::string_view format;
+    for (const FileGroup* each : {&groups.front(), &group}) {
+      for (const FileGroup::Setting& setting : each->settings) {
+        if (setting.name == "input_format") format = setting.value;
+      }
+    }
+    for (std::string& path : paths) {
+      const auto syntax = format.empty() ? rdf::syntax_of_path(path)
+                                         : rdf::find_format<RdfSyntax>(rdf::kSyntaxNames, format);
+      if (syntax && call.arguments().operation().name != "load") {
+        return Error(ErrorCode::unsupported, "this command does not read RDF")
+            .with("file", path)
+            .with("remedy", "use braid init --schemaless, and then braid load");
+      }
+      inputs.push_back({std::move(path), input, syntax});
+    }
+  }
+  return inputs;
+}
+
+std::vector<LoadSource> sources_of(Call& call, const std::vector<InputFile>& files) {
+  std::vector<LoadSource> sources;
+  sources.reserve(files.size());
+  for (const InputFile& file : files)
+    sources.push_back(call.stream_input(file.path).with(file.options));
+  return sources;
+}
+
+void warn_of_input(const Call& call, const LoadWarning& warning) {
+  std::string place = warning.file;
+  if (warning.line != 0) place += fmt::format(":{}", warning.line);
+  if (!place.empty()) place += ": ";
+  if (!warning.column.empty()) place += fmt::format("column {}: ", warning.column);
+  call.notify({{{"warning", "kind", "file", "line", "column"},
+                {well_formed(warning.message), warning.kind, well_formed(warning.file),
+                 warning.line, well_formed(warning.column)}},
+               fmt::format("warning: {}\n", printable(place + warning.message))});
+}
+
+}  // namespace braid::ops

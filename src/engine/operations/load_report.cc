@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/operations/load_report.h"
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/env/real.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/input_options.h"
+#include "engine/operations/text/load_meter.h"
+#include "engine/operations/text/text.h"
+
+namespace braid::ops {
+namespace {
+
+/// The size of the input, if the bytes that a load has read show how far it is.
+std::optional<std::uint64_t> total_input_bytes(const std::vector<LoadSource>& sources,
+                                               env::FileSystem& files) {
+  std::uint64_t bytes = 0;
+  for (const LoadSource& source : sources) {
+    const std::string& path = source.path;
+    if (path.empty()) return {};
+    for (const std::string_view suffix : {".gz", ".zst", ".bz2", ".xz", ".parquet"}) {
+      if (path.ends_with(suffix)) return {};
+    }
+    const auto info = files.stat(path);
+    if (!info) return {};
+    bytes += info->size_bytes;
+  }
+  return bytes;
+}
+
+}  // namespace
+
+Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource> sources,
+                                LoadOptions load) {
+  const env::Clock& clock = env::real_env().clock;
+  const LoadMeter meter(total_input_bytes(sources, call.files()), clock.steady_ns());
+  load.progress = [&, also = std::move(load.progress)](const LoadProgress& progress) {
+    call.show_progress(meter.line(progress, clock.steady_ns()));
+    if (also) also(progress);
+  };
+  // With --json, the standard error of a failed operation is one object, so warnings wait for
+  // success.
+  std::vector<LoadWarning> deferred;
+  load.warn = [&](const LoadWarning& warning) {
+    if (wants_json(call.arguments())) {
+      deferred.push_back(warning);
+    } else {
+      call.show_progress("");
+      warn_of_input(call, warning);
+    }
+  };
+  std::vector<Error> bad_rows;
+  if (!load.skip_bad_rows) {
+    load.bad_row = [&](const BadRow& row) -> Status {
+      bad_rows.push_back(row.error);
+      return Unit{};
+    };
+  }
+  Result<Receipt> receipt = graph.load(std::move(sources), load);
+  call.show_progress("");
+  call.set_bad_rows(std::move(bad_rows));
+  if (!receipt) return receipt;
+  for (const LoadWarning& warning : deferred) warn_of_input(call, warning);
+  return receipt;
+}
+
+std::string bad_row_text(const Error& error) {
+  const auto detail = [&](std::string_view name) {
+    const std::string* const text = error.detail(name);
+    return text == nullptr ? std::string() : *text;
+  };
+  std::string text = fmt::format("{}:{}: ", detail("file"), detail("line"));
+  std::string_view reason = error.message();
+  if (reason.starts_with(text)) reason.remove_prefix(text.size());
+  const std::string value = detail("value");
+  if (!detail("field").empty())
+    text += fmt::format("column {}{} ", detail("field"), value.empty() ? ':' : ',');
+  if (!value.empty()) text += fmt::format("value {}: ", value);
+  return printable(text.append(reason));
+}
+
+std::string failed_load_text(const Error& error, std::span<const Error> bad_rows, bool json,
+                             const TextOptions& style) {
+  if (json) {
+    Value::List rows;
+    for (const Error& row : bad_rows) rows.push_back(error_value(row));
+    const Value first = error_value(with_hint(error));
+    Value::Object object = *first.as<Value::Object>();
+    object.names.emplace_back("bad_rows");
+    object.values.emplace_back(std::move(rows));
+    return json_line(std::move(object));
+  }
+  std::string text = error_text(error, nullptr, style);
+  if (bad_rows.size() < 2) return text;
+  text += fmt::format("nothing was loaded; {}{} rows are bad:\n",
+                      bad_rows.size() == kBadRowsReported ? "at least " : "", bad_rows.size());
+  for (const Error& row : bad_rows) text += fmt::format("  {}\n", bad_row_text(row));
+  return text + "hint: \"braid load --rejects FILE\" loads the good rows and saves the others\n";
+}
+
+}  // namespace braid::ops

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs a load with progress and warnings.
+// Layer: operations.
+// Threads: one thread.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "braid/graph.h"
+#include "engine/operations/call.h"
+
+namespace braid::ops {
+
+/// Graph::load() with progress and warnings. If it fails, the bad rows are reported with the
+/// operation's error.
+Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource> sources,
+                                LoadOptions load);
+
+/// "file:line: column C, value V: reason", printable and without a line end.
+std::string bad_row_text(const Error& error);
+
+/// The error of a failed load with its other bad rows, as text or as one line of JSON.
+std::string failed_load_text(const Error& error, std::span<const Error> bad_rows, bool json,
+                             const TextOptions& style);
+
+}  // namespace braid::ops

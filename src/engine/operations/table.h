@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// The table of operations. The group NAME is the file groups/NAME.cc, which defines
+// NAME_group::declare().
+// Layer: operations.
+// Threads: any thread.
+#pragma once
+
+#include "engine/operations/operation.h"
+
+// In the order of the help.
+// clang-format off
+#define BRAID_OPERATION_GROUPS(X) \
+  X(load) X(query) X(multi_graph) X(embed) X(history) X(diff) \
+  X(backup) X(verify) X(maintenance) X(erase) X(projection) X(projection_reads) \
+  X(export) X(branch) X(merge) X(tag) X(kv) X(blob) \
+  X(outbox) X(work) X(job) X(broker) X(series) X(recovery) \
+  X(schema) X(doctor) X(work_step)
+// clang-format on
+
+namespace braid::ops {
+
+#define BRAID_DECLARE_GROUP(name)     \
+  namespace name##_group {            \
+    void declare(Operations & table); \
+  }
+BRAID_OPERATION_GROUPS(BRAID_DECLARE_GROUP)
+#undef BRAID_DECLARE_GROUP
+
+/// The rows of all groups.
+const Operations& all_operations();
+
+// The permissions that many operations share.
+Access reads_graph();
+Access reads_domain();
+/// With an optional mutation of the graph.
+Access changes_domain();
+
+}  // namespace braid::ops

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/operations/text/element_text.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "base/value/value_text.h"
+#include "braid/elements.h"
+
+namespace braid::ops {
+namespace {
+
+void append_cypher_name(std::string& out, std::string_view name) {
+  const auto is_plain = [](unsigned char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
+           c >= 0x80;
+  };
+  if (!name.empty() && std::all_of(name.begin(), name.end(), is_plain)) {
+    out += name;
+    return;
+  }
+  out += '`';
+  for (const char c : name) out.append(c == '`' ? 2 : 1, c);
+  out += '`';
+}
+
+void append_element_body(std::string& out, const std::vector<std::string>& labels,
+                         const PropertyMap& properties) {
+  for (const std::string& label : labels) {
+    out += ':';
+    append_cypher_name(out, label);
+  }
+  const char* separator = labels.empty() ? "{" : " {";
+  for (const auto& [name, value] : properties) {
+    out += std::exchange(separator, ", ");
+    append_cypher_name(out, name);
+    out += ": ";
+    columnar::append_json(out, value);
+  }
+  if (!properties.empty()) out += '}';
+}
+
+void append_element(std::string& out, const NodeValue& node) {
+  out += '(';
+  append_element_body(out, node.labels, node.properties);
+  out += ')';
+}
+
+void append_element(std::string& out, const EdgeValue& edge) {
+  out += '[';
+  append_element_body(out, {edge.type}, edge.properties);
+  out += ']';
+}
+
+void append_element(std::string& out, const PathValue& path) {
+  append_element(out, path.nodes[0]);
+  for (std::size_t i = 0; i < path.edges.size(); ++i) {
+    const NodeValue& before = path.nodes[i];
+    const NodeValue& after = path.nodes[i + 1];
+    // Nodes of different types can share an id. The value then does not tell the direction.
+    const bool is_known = before.id != after.id || before.labels == after.labels;
+    const bool is_forward = path.edges[i].from == before.id;
+    out += is_forward ? "-" : "<-";
+    append_element(out, path.edges[i]);
+    out += is_forward && is_known ? "->" : "-";
+    append_element(out, after);
+  }
+}
+
+}  // namespace
+
+void append_readable(std::string& out, const Value& value) {
+  const auto* list = value.as<Value::List>();
+  const auto* object = value.as<Value::Object>();
+  if (list == nullptr && object == nullptr) return columnar::append_json(out, value);
+  if (const auto node = as_node(value)) return append_element(out, *node);
+  if (const auto edge = as_edge(value)) return append_element(out, *edge);
+  if (const auto path = as_path(value)) return append_element(out, *path);
+  const Value::List& members = list != nullptr ? *list : object->values;
+  out += list != nullptr ? '[' : '{';
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    if (i > 0) out += ',';
+    if (object != nullptr) {
+      columnar::append_json_string(out, object->names[i]);
+      out += ':';
+    }
+    append_readable(out, members[i]);
+  }
+  out += list != nullptr ? ']' : '}';
+}
+
+}  // namespace braid::ops

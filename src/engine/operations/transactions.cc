@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/operations/transactions.h"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/util/utf8.h"
+#include "base/value/base64.h"
+#include "base/value/fields.h"
+#include "engine/operations/changes.h"
+#include "engine/operations/reports.h"
+#include "engine/operations/text/text.h"
+
+namespace braid::ops {
+
+Value::Object readable_fields(Value::Object fields) {
+  for (Value& value : fields.values) {
+    if (const Blob* const blob = value.as<Blob>()) value = text_or_base64(blob->bytes);
+  }
+  return fields;
+}
+
+Value::Object transaction_receipt(const Receipt& receipt, bool is_with_mutation) {
+  const Value::Object all = receipt_object(receipt);
+  Value::Object out;
+  for (std::size_t i = 0; i < all.names.size(); ++i) {
+    const std::string& name = all.names[i];
+    const bool is_of_graph = name == "version" || name == "sequence" ||
+                             name.starts_with("nodes_") || name.starts_with("edges_");
+    if (is_with_mutation || !is_of_graph) append_field(out, name, all.values[i]);
+  }
+  const DomainResult& result = receipt.results.front();
+  append_field(out, "scope_version", result.scope_version);
+  const Value::Object values = readable_fields(result.values);
+  for (std::size_t i = 0; i < values.names.size(); ++i) {
+    append_field(out, values.names[i], values.values[i]);
+  }
+  return out;
+}
+
+bool has_mutation(const Arguments& arguments) {
+  return arguments.has(kQueryText) || arguments.has(kQueryFile);
+}
+
+std::string check_transaction_fields(const Arguments& arguments) {
+  if (has_mutation(arguments)) return {};
+  for (const Field& field : {kMutationName, kLanguage, kParameters, kParametersFile, kIfCommit}) {
+    if (arguments.has(field)) {
+      return fmt::format("{} applies to a graph mutation: add -e or --file", field.spelled());
+    }
+  }
+  return {};
+}
+
+Status commit_operation(Call& call, DomainRequest operation) {
+  return commit_transaction(call, [&](Graph&, Transaction& transaction) -> Status {
+    transaction.operations.push_back(std::move(operation));
+    return Unit{};
+  });
+}
+
+Status commit_transaction(Call& call, const std::function<Status(Graph&, Transaction&)>& complete,
+                          std::string_view plain_field, const std::string& branch) {
+  const Arguments& arguments = call.arguments();
+  Transaction transaction;
+  QueryInput input;
+  if (has_mutation(arguments)) {
+    BRAID_ASSIGN(input, read_query(call));
+  }
+  MutateOptions write{write_options_of(arguments)};
+  if (!branch.empty()) write.branch = branch;
+  write.name = arguments.text(kMutationName);
+  write.all = arguments.has(kYes);
+  return call.write_graph([&](Graph& graph) -> Status {
+    if (has_mutation(arguments)) {
+      BRAID_TRY(split_query(call, graph, input));
+      if (input.statements.size() > 1)
+        return Error(ErrorCode::bad_request,
+                     "a transaction takes one Cypher statement; combine the statements with WITH");
+      transaction.mutation = input.statement(0);
+      transaction.parameters = std::move(input.parameters);
+      write.language = input.language;
+    }
+    BRAID_TRY(complete(graph, transaction));
+    Result<Receipt> receipt = graph.commit(transaction, write);
+    if (!receipt && receipt.error().code() == ErrorCode::confirmation_required) {
+      BRAID_TRY(call.confirm(receipt.error().message()));
+      write.all = true;
+      receipt = graph.commit(transaction, write);
+    }
+    if (!receipt && !has_mutation(arguments)) return receipt.error();
+    if (!receipt) return statement_error(receipt.error(), call, input, 0);
+    const Value::Object printed = transaction_receipt(*receipt, has_mutation(arguments));
+    if (const auto* const plain = columnar::find_field_as<std::string>(printed, plain_field)) {
+      if (receipt->replayed && !wants_json(arguments))
+        call.note("this key was used before; this is its first result, and nothing was written");
+      return call.reply_committed(printed, *plain + '\n');
+    }
+    return receipt->commit ? call.reply_committed(printed) : call.reply(printed);
+  });
+}
+
+Value text_or_base64(const std::string& bytes) {
+  if (base::utf8_end(bytes) == bytes.size()) return bytes;
+  std::string encoded;
+  columnar::append_base64(encoded, bytes);
+  return columnar::make_fields({{"base64", std::move(encoded)}});
+}
+
+void add_domain_changes(Value::Object& commit, const CommitDetail& detail) {
+  if (detail.operations.empty()) return;
+  Value::List operations;
+  for (const DomainResult& one : detail.operations) {
+    operations.emplace_back(columnar::make_fields({{"domain", one.domain},
+                                                   {"operation", one.operation},
+                                                   {"scope", one.scope},
+                                                   {"scope_version", one.scope_version},
+                                                   {"effect", readable_fields(one.values)}}));
+  }
+  Value::List outbox;
+  for (const OutboxRow& row : detail.outbox) {
+    outbox.emplace_back(
+        columnar::make_fields({{"domain", row.domain.empty() ? Value() : Value(row.domain)},
+                               {"sequence", row.sequence.value},
+                               {"version_scope", row.version_scope},
+                               {"version", row.version.value},
+                               {"kind", row.kind}}));
+  }
+  append_field(commit, "operations", std::move(operations));
+  append_field(commit, "outbox", std::move(outbox));
+}
+
+std::string domain_changes_text(const CommitDetail& detail) {
+  if (detail.operations.empty()) return {};
+  std::string out = "\n";
+  for (const DomainResult& one : detail.operations) {
+    out += fmt::format("{} {} {} {}\n", printable(one.domain), printable(one.operation),
+                       printable(one.scope), cell_text(readable_fields(one.values)));
+  }
+  out += '\n';
+  for (const OutboxRow& row : detail.outbox) {
+    out += fmt::format("outbox {} sequence={} version_scope={} version={}\n", printable(row.kind),
+                       row.sequence.value, row.version_scope, row.version.value);
+  }
+  return out;
+}
+
+}  // namespace braid::ops
