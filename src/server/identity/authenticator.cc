@@ -2,6 +2,7 @@
 #include "server/identity/authenticator.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/env/terminal.h"
@@ -127,14 +128,27 @@ class FileAuthenticator final : public Authenticator {
     return names_;
   }
 
- private:
-  Result<Identity> verify(const net::RequestHead& request, bool is_new) {
-    const auto file = current_file();
-    if (!file) {
-      // The previous contents are not used, because the faulty edit may have been a revocation.
-      return Error(ErrorCode::unavailable,
-                   "the server's identity file is invalid; `braid identity list` shows why");
+  Result<SignIn> sign_in() override {
+    BRAID_ASSIGN(const auto file, file_for_client());
+    SignIn found{file->public_url};
+    for (const Issuer& issuer : file->issuers) {
+      if (!is_secure_url(issuer.name)) continue;
+      found.issuers.push_back(issuer.name);
+      std::ranges::copy(issuer.audiences, std::back_inserter(found.audiences));
     }
+    return found;
+  }
+
+ private:
+  Result<std::shared_ptr<const IdentityFile>> file_for_client() {
+    if (auto file = current_file()) return file;
+    // The previous contents are not used, because the faulty edit may have been a revocation.
+    return Error(ErrorCode::unavailable,
+                 "the server's identity file is invalid; `braid identity list` shows why");
+  }
+
+  Result<Identity> verify(const net::RequestHead& request, bool is_new) {
+    BRAID_ASSIGN(const auto file, file_for_client());
     const auto tokens =
         std::count_if(request.headers.begin(), request.headers.end(),
                       [](const auto& header) { return header.first == "authorization"; });
@@ -145,8 +159,8 @@ class FileAuthenticator final : public Authenticator {
     }
     const std::int64_t now_ms = env_.clock.now_ms();
     if (!is_signed)
-      return bearer(**file, *net::find_header(request.headers, "authorization"), now_ms);
-    BRAID_ASSIGN(Identity who, verify_signature(**file, request, now_ms, is_new));
+      return bearer(*file, *net::find_header(request.headers, "authorization"), now_ms);
+    BRAID_ASSIGN(Identity who, verify_signature(*file, request, now_ms, is_new));
     if (is_new && who.nonce) BRAID_TRY(nonces_.add(who, *who.nonce, env_.clock));
     return who;
   }

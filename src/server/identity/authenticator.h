@@ -50,6 +50,15 @@ struct KnownNames {
   void add(const Identity& who);
 };
 
+/// What a client without a token may learn.
+struct SignIn {
+  /// Of the server, without a final slash. Empty if the identity file does not state it.
+  std::string public_url = {};
+  /// The issuers whose names are URLs, and the audiences that their tokens may have.
+  std::vector<std::string> issuers = {};
+  std::vector<std::string> audiences = {};
+};
+
 class Authenticator {
  public:
   /// From an identity file, if `path` is not empty, and the token variables of the environment.
@@ -68,6 +77,7 @@ class Authenticator {
   virtual Status reload() { return Unit{}; }
   /// The same object until the file changes. Null if they are not known.
   virtual std::shared_ptr<const KnownNames> known_names() { return nullptr; }
+  virtual Result<SignIn> sign_in() { return SignIn(); }
 };
 
 /// Appends a MAC over the cursor, the identity and `binding`, which names the graph, the policy

@@ -61,6 +61,17 @@ Result<std::vector<std::string>> read_one_or_more(const Node& field) {
   return std::vector<std::string>{std::move(text)};
 }
 
+Result<std::string> read_public_url(const Node& field) {
+  BRAID_ASSIGN(std::string url, field.text(""));
+  if (!field.exists()) return url;
+  url.erase(url.find_last_not_of('/') + 1);
+  if ((url.starts_with("https://") || url.starts_with("http://")) && is_url_text(url, ":/[]%") &&
+      std::string_view(":/").find(url[url.find("//") + 2]) == std::string_view::npos) {
+    return url;
+  }
+  return field.error("expected a URL such as https://db.example.com, without a user or a query");
+}
+
 class CredentialReader {
  public:
   explicit CredentialReader(const std::vector<std::string>& revoked)
@@ -194,8 +205,8 @@ Result<Identity> Credential::identity_at(std::int64_t now_ms) const {
 Result<IdentityFile> IdentityFile::parse(std::string_view text, const std::string& path) {
   BRAID_ASSIGN(const Node root, Node::parse(text, path));
   if (!root.is_map()) return root.error("expected a map with `tokens`, `keys` or `issuers`");
-  BRAID_TRY(root.check_fields(
-      {"version", "audience", "clock_skew_seconds", "tokens", "keys", "issuers", "revoked"}));
+  BRAID_TRY(root.check_fields({"version", "audience", "clock_skew_seconds", "tokens", "keys",
+                               "issuers", "revoked", "public_url"}));
   BRAID_TRY(refuse_blanks(root));
   BRAID_ASSIGN(const std::int64_t version, root["version"].integer(1));
   if (version != 1) return root["version"].error("only version 1 is supported");
@@ -209,6 +220,7 @@ Result<IdentityFile> IdentityFile::parse(std::string_view text, const std::strin
   for (const Node& entry : entries) BRAID_TRY(reader.add_key(entry, file.keys));
   BRAID_ASSIGN(entries, root["issuers"].items());
   for (const Node& entry : entries) BRAID_TRY(add_issuer(entry, file.issuers));
+  BRAID_ASSIGN(file.public_url, read_public_url(root["public_url"]));
   if (root["audience"].exists()) {
     BRAID_ASSIGN(file.audience, read_header_text(root["audience"]));
   } else if (!file.keys.empty()) {

@@ -78,6 +78,8 @@ struct IdentityFile {
   /// By id.
   Credentials keys;
   std::vector<Issuer> issuers;
+  /// As in SignIn.
+  std::string public_url;
   /// These two apply to signed requests.
   std::string audience;
   std::int64_t clock_skew_ms = 0;

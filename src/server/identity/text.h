@@ -41,6 +41,14 @@ inline bool is_printable_ascii(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c <= '~'; });
 }
 
+/// Whether it has only the unreserved characters of a URL, and those in `more`.
+inline bool is_url_text(std::string_view text, std::string_view more) {
+  return std::ranges::all_of(lower_case(text), [more](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_' ||
+           c == '~' || more.find(c) != std::string_view::npos;
+  });
+}
+
 /// Of an actor or a tenant: 1 to 512 bytes without control characters.
 inline bool is_valid_name(std::string_view name) {
   return !name.empty() && name.size() <= 512 &&

@@ -24,7 +24,11 @@ std::string hide_paths(std::string text, const std::vector<std::string>& paths) 
 ErrorResponse error_response(const Error& error, int status) {
   if (status == 504) status = 503;  // this server is not a gateway
   net::Headers headers = {{"Content-Type", "application/json"}};
-  if (status == 401) headers.emplace_back("WWW-Authenticate", "Bearer");
+  if (status == 401) {
+    const std::string* const url = error.detail(kResourceMetadataDetail);
+    headers.emplace_back("WWW-Authenticate",
+                         url == nullptr ? "Bearer" : "Bearer resource_metadata=\"" + *url + '"');
+  }
   if (status == 429 || status == 503) {
     headers.emplace_back("Retry-After",
                          std::to_string(api::detail_number(error, "retry_after_seconds", 1)));

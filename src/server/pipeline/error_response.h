@@ -11,6 +11,9 @@
 
 namespace braid::server {
 
+/// The detail with the URL that WWW-Authenticate names. It must need no escaping.
+inline constexpr const char* kResourceMetadataDetail = "http_resource_metadata";
+
 struct ErrorResponse {
   int status = 0;
   net::Headers headers = {};

@@ -8,6 +8,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
+#include "server/identity/text.h"
 
 namespace braid::server {
 namespace {
@@ -65,6 +66,21 @@ Status check_host_and_origin(const net::Headers& headers,
     }
   }
   return Unit{};
+}
+
+Result<std::string> origin_of(const net::RequestHead& request) {
+  BRAID_ASSIGN(std::string_view host, single_header(request.headers, "host"));
+  const std::string name = host_name(host);
+  const bool is_ipv6 = name.size() > 2 && name.starts_with('[') && name.ends_with(']') &&
+                       name.find_first_not_of("0123456789abcdef:.", 1) == name.size() - 1;
+  if (name.empty() || !(is_ipv6 || identity::is_url_text(name, "")))
+    return header_error("host", "a host name or address, with an optional port");
+  // Beyond this machine, either the server or a proxy provides TLS.
+  const std::string* const scheme = net::find_header(request.headers, "x-forwarded-proto");
+  const bool is_tls =
+      request.is_tls || !is_loopback_name(name) || (scheme != nullptr && *scheme == "https");
+  if (host.ends_with(is_tls ? ":443" : ":80")) host = name;
+  return (is_tls ? "https://" : "http://") + net::lower_case(host);
 }
 
 Status check_api_version(const net::Headers& headers) {

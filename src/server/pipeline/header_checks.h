@@ -20,6 +20,8 @@ inline constexpr const char* kOtherActorMessage = "the credentials belong to ano
 /// one of `allowed_hosts`, unless `allows_any_host`. Origin must be the server itself.
 Status check_host_and_origin(const net::Headers& headers,
                              const std::vector<std::string>& allowed_hosts, bool allows_any_host);
+/// The scheme and host by which the client reached the server, fit for a header or a document.
+Result<std::string> origin_of(const net::RequestHead& request);
 Status check_api_version(const net::Headers& headers);
 Status check_asserted_actor(const net::Headers& headers, const std::string& actor);
 /// The key, the purpose, the preconditions and the fence.

@@ -13,6 +13,7 @@
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/fields.h"
 #include "server/pipeline/header_checks.h"
+#include "server/pipeline/resource_metadata.h"
 
 namespace braid::server {
 namespace {
@@ -164,7 +165,9 @@ Status RouteCall::identify() {
     who.proof = identity::Identity::Proof::kLocal;
     who.actor = actor == nullptr || actor->empty() ? "local" : *actor;
   } else if (identity::Authenticator* const authenticator = pipeline_.options().authenticator) {
-    BRAID_ASSIGN(who, authenticator->authenticate(transport_.head()));
+    auto proven = authenticator->authenticate(transport_.head());
+    if (!proven) return with_resource_metadata(proven.error(), *authenticator, transport_.head());
+    who = *std::move(proven);
   }
   is_identified_ = true;
   return Unit{};

@@ -12,6 +12,7 @@
 #include "server/cluster/watched_policy.h"
 #include "server/pipeline/pipeline.h"
 #include "server/pipeline/policy_watch.h"
+#include "server/pipeline/resource_metadata.h"
 #include "server/pipeline/storage_metrics.h"
 #include "storage/directory/graph_directory.h"
 
@@ -122,50 +123,53 @@ Status send_metrics(Pipeline& pipeline, Call& call) {
 
 Routes service_routes(Pipeline* pipeline) {
   using Type = Field::Type;
-  return {{.name = "health",
-           .method = "GET",
-           .path = "/healthz",
-           .summary = "Check that the server is running",
-           .admission = Route::Admission::kPublic,
-           .response = {{"status"}, {"version"}, {"internal_schema_version", Type::kInteger}},
-           .handle = send_health},
-          {.name = "readiness",
-           .method = "GET",
-           .path = "/readyz",
-           .summary = "Check that the server accepts requests",
-           .admission = Route::Admission::kPublic,
-           .response = {{"ready", Type::kBoolean},
-                        {"status"},
-                        {"shutdown_grace_seconds", Type::kInteger},
-                        {"served_graph_count", Type::kInteger},
-                        {"ready_graph_count", Type::kInteger},
-                        {"loading_graph_count", Type::kInteger},
-                        {"blocked_graph_count", Type::kInteger},
-                        {.name = "faults",
-                         .help = "identities_invalid, policy_invalid or row_rule_unfit",
-                         .is_list = true},
-                        {"role", Type::kString, "With shared storage: writer, reader or mixed"},
-                        {"placement_epoch", Type::kInteger},
-                        {"storage_requests", Type::kObject}},
-           .handle = [pipeline](Call& call) { return send_readiness(*pipeline, call); }},
-          {.name = "openapi",
-           .method = "GET",
-           .path = "/openapi.json",
-           .summary = "Get the OpenAPI document",
-           .admission = Route::Admission::kPublic,
-           .handle =
-               [pipeline](Call& call) {
-                 return call.exchange().send(200, {{"Content-Type", "application/json"}},
-                                             pipeline->openapi_text());
-               }},
-          {.name = "metrics",
-           .method = "GET",
-           .path = "/metrics",
-           .summary = "Get metrics for Prometheus",
-           .admission = Route::Admission::kStream,  // so that it answers while reads are overloaded
-           .actions = {Action::kGraphList},
-           .response_types = {"text/plain"},
-           .handle = [pipeline](Call& call) { return send_metrics(*pipeline, call); }}};
+  Routes routes = {
+      {.name = "health",
+       .method = "GET",
+       .path = "/healthz",
+       .summary = "Check that the server is running",
+       .admission = Route::Admission::kPublic,
+       .response = {{"status"}, {"version"}, {"internal_schema_version", Type::kInteger}},
+       .handle = send_health},
+      {.name = "readiness",
+       .method = "GET",
+       .path = "/readyz",
+       .summary = "Check that the server accepts requests",
+       .admission = Route::Admission::kPublic,
+       .response = {{"ready", Type::kBoolean},
+                    {"status"},
+                    {"shutdown_grace_seconds", Type::kInteger},
+                    {"served_graph_count", Type::kInteger},
+                    {"ready_graph_count", Type::kInteger},
+                    {"loading_graph_count", Type::kInteger},
+                    {"blocked_graph_count", Type::kInteger},
+                    {.name = "faults",
+                     .help = "identities_invalid, policy_invalid or row_rule_unfit",
+                     .is_list = true},
+                    {"role", Type::kString, "With shared storage: writer, reader or mixed"},
+                    {"placement_epoch", Type::kInteger},
+                    {"storage_requests", Type::kObject}},
+       .handle = [pipeline](Call& call) { return send_readiness(*pipeline, call); }},
+      {.name = "openapi",
+       .method = "GET",
+       .path = "/openapi.json",
+       .summary = "Get the OpenAPI document",
+       .admission = Route::Admission::kPublic,
+       .handle =
+           [pipeline](Call& call) {
+             return call.exchange().send(200, {{"Content-Type", "application/json"}},
+                                         pipeline->openapi_text());
+           }},
+      {.name = "metrics",
+       .method = "GET",
+       .path = "/metrics",
+       .summary = "Get metrics for Prometheus",
+       .admission = Route::Admission::kStream,  // so that it answers while reads are overloaded
+       .actions = {Action::kGraphList},
+       .response_types = {"text/plain"},
+       .handle = [pipeline](Call& call) { return send_metrics(*pipeline, call); }}};
+  add_resource_metadata_routes(pipeline, routes);
+  return routes;
 }
 
 }  // namespace braid::server

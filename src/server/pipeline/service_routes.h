@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The routes about the server itself: health, readiness, metrics and the OpenAPI document.
+// The routes about the server itself: health, readiness, metrics, OpenAPI and where to sign in.
 // Layer: pipeline. Threads: any.
 #pragma once
 

@@ -17,6 +17,8 @@ Entries = list[tuple[str, str]]
 
 ROUTES_WITHOUT_SUCCESS = {
     "mcp_session": "only `braid mcp` calls it, on the local socket; cli/conventions.txt does so",
+    "resource_metadata": "it needs an issuer; tests/server/routes/sign_in_test.py has one",
+    "resource_metadata_mcp": "the same",
     "studio_file": "a build may lack the studio",
 }
 TOOLS_WITHOUT_ERROR = {"graphs": "it needs no permission and ignores its arguments"}

@@ -81,6 +81,7 @@ DIGEST = hashlib.sha256(b"bytes").hexdigest()
 
 READS = [
     public("health"), public("readiness"), public("openapi"), read("metrics"), own("access"),
+    public("resource_metadata"), public("resource_metadata_mcp"),
     public("studio"), public("studio_file", file="index.html"),
     rows("query", query=QUERIES, name="docs"), rows("query", query=CYPHER, lang="cypher"),
     rows("graphql", query="{ docList { name citesEdges { note } } }"),

@@ -61,7 +61,7 @@ class Access(IdentityCase):
         port = self.enterContext(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
         self.environment |= {"BRAID_EMBED_URL": f"http://127.0.0.1:{port}",
                              "BRAID_EMBED_MODEL": "unused"}
-        self.configure(**ACTORS)
+        self.configure(**ACTORS, issuers=[{"issuer": f"http://127.0.0.1:{port}", "audience": "a"}])
         self.launch()
 
     def launch(self):

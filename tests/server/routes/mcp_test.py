@@ -82,6 +82,19 @@ class Mcp(ServerCase):
     def test_http(self):
         self.check_workflow(Agent(self, self.serve("--queries", "q.gq").url + "/mcp"))
 
+    def check_stateless(self, revision, *words):
+        self.environment["MCP_REVISION"] = revision
+        agent = Agent(self, *words)
+        self.assertEqual(agent.ask("getNegotiatedProtocolVersion"), "2026-07-28")
+        self.assertEqual(agent.ask("listen", toolsListChanged=True), [{}, "graceful"])
+        self.check_workflow(agent)
+
+    def test_stateless_standard_input(self):
+        self.check_stateless("auto", BRAID, "mcp", self.graph, "--queries", "q.gq")
+
+    def test_stateless_http(self):
+        self.check_stateless("2026-07-28", self.serve("--queries", "q.gq").url + "/mcp")
+
     def test_agents_and_commands_share_a_directory_while_a_server_comes_and_goes(self):
         agents = {name: self.stdio("--as", name, "--wait", "50") for name in "xy"}
         for number in range(3):

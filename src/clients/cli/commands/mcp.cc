@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid mcp
 #include <algorithm>
+#include <deque>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "base/env/terminal.h"
 #include "base/util/hash.h"
 #include "braid/storage.h"
 #include "clients/cli/context.h"
@@ -19,6 +21,7 @@
 #include "server/policy/binding.h"
 #include "server/routes/mcp/local_session.h"
 #include "server/routes/mcp/protocol.h"
+#include "server/routes/mcp/stateless.h"
 #include "server/routes/routes.h"
 
 namespace braid::cli::mcp_group {
@@ -47,7 +50,7 @@ class Relay {
 
   /// Reports a wrong graph, policy or query before the first message.
   Status prepare();
-  /// One line, or nothing if the message needs no answer.
+  /// A line for each message, or nothing if this one needs no answer.
   std::string answer(const std::string& line);
 
  private:
@@ -55,7 +58,7 @@ class Relay {
   Status bind_policy(const Graph& graph);
   /// Takes an edit of the policy file. Fails while the file is invalid.
   Status follow_policy();
-  Result<std::string> ask_url(const std::string& line) const;
+  Result<std::string> ask_url(const std::string& line, const net::Headers& mirrored) const;
   Result<std::string> ask_directory(const std::string& line, bool writes);
   Result<std::string> run_here(const Graph& graph, const std::string& line) const {
     return session_.answer({std::string(identity::kDefaultTenant),
@@ -143,7 +146,7 @@ Status Relay::follow_policy() {
   return bind_policy(graph);
 }
 
-Result<std::string> Relay::ask_url(const std::string& line) const {
+Result<std::string> Relay::ask_url(const std::string& line, const net::Headers& mirrored) const {
   constexpr std::uint32_t kAnswerMs = 600'000;
   env::HttpRequest request{
       .method = "POST",
@@ -151,15 +154,21 @@ Result<std::string> Relay::ask_url(const std::string& line) const {
       .headers = {{"content-type", "application/json"}},
       .body = line,
       .timeout_ms = kAnswerMs};
+  request.headers.insert(mirrored.begin(), mirrored.end());
   if (!url_.graph_name.empty()) request.url += "&graph=" + url_.graph_name;
   const std::size_t bytes_max = request.response_bytes_max;
   BRAID_ASSIGN(const auto response,
                url_.open(std::move(request), base::as_view(base::sha256(line))));
-  if (response->head().status / 100 != 2) return remote::refusal_in(*response);
+  const int status = response->head().status;
+  // The errors of a stateless request have these statuses, and the client needs their codes.
+  const bool is_refused = !mirrored.empty() && (status == 400 || status == 404);
+  if (status / 100 != 2 && !is_refused) return remote::refusal_in(*response);
   std::string body;
   std::string piece(kReadBytes, '\0');
   while (body.size() <= bytes_max) {
     BRAID_ASSIGN(const std::size_t size, response->read(piece.data(), piece.size()));
+    if (size == 0 && is_refused && !body.starts_with(R"({"jsonrpc")"))
+      return Error(ErrorCode::unavailable, "the server does not accept this revision of MCP");
     if (size == 0) return body;
     body.append(piece, 0, size);
   }
@@ -206,39 +215,51 @@ std::string Relay::answer(const std::string& line) {
   Result<std::string> text = api::mcp::message_too_large();
   if (line.size() <= api::mcp::kMessageBytesMax) {
     text = ops::is_server_url(path_)
-               ? ask_url(line)
+               ? ask_url(line, api::mcp::mirrored_headers(*message))
                : ask_directory(line, !session_.is_read_only &&
                                          api::mcp::calls_writing_tool(*message, queries_));
   }
   if (!text)
     return json::to_text(
         api::mcp::error_response(id, Error(ErrorCode::unavailable, to_string(text.error()))));
-  return text->substr(0, text->find_last_not_of('\n') + 1);
+  return api::mcp::lines_of(*std::move(text));
 }
 
 Result<int> run_mcp(Context& context) {
   // A line up to this size is still parsed, so that its refusal has the request's id.
   constexpr std::size_t kLineBytesMax = 16 * api::mcp::kMessageBytesMax;
+  constexpr std::ptrdiff_t kLinesAheadMax = 64;
   Relay relay(context);
   BRAID_TRY(relay.prepare());
-  std::string line;
+  std::deque<std::string> lines(1);  // the last one is incomplete
   std::string piece(kReadBytes, '\0');
-  for (std::size_t size = 1; size > 0;) {
+  std::size_t size = 1;
+  const auto read_more = [&]() -> Status {
     BRAID_ASSIGN(size, context.console().read(piece.data(), piece.size()));
     for (const char byte : size > 0 ? std::string_view(piece.data(), size) : "\n") {
-      if (byte != '\n') {
-        if (line.size() <= kLineBytesMax) line += byte;
-        continue;
-      }
-      const std::string answer =
-          line.size() <= kLineBytesMax
-              ? relay.answer(line)
-              : json::to_text(api::mcp::error_response({}, api::mcp::message_too_large()));
-      line.clear();
-      if (answer.empty()) continue;
-      BRAID_TRY(context.reply_bytes(answer + '\n'));
-      BRAID_TRY(context.console().flush());
+      if (byte == '\n') lines.emplace_back();
+      if (byte != '\n' && lines.back().size() <= kLineBytesMax) lines.back() += byte;
     }
+    return Unit{};
+  };
+  const auto is_cancelled = [&] {
+    const auto end = lines.begin() + std::min(std::ssize(lines) - 1, kLinesAheadMax);
+    return std::any_of(lines.begin() + 1, end, [&](const std::string& later) {
+      return api::mcp::is_cancelled_by(lines.front(), later);
+    });
+  };
+  for (; size > 0 || lines.size() > 1; lines.pop_front()) {
+    while (lines.size() == 1) BRAID_TRY(read_more());
+    if (is_cancelled()) continue;
+    const std::string answer =
+        lines.front().size() <= kLineBytesMax
+            ? relay.answer(lines.front())
+            : json::to_text(api::mcp::error_response({}, api::mcp::message_too_large()));
+    if (size > 0 && std::ssize(lines) < kLinesAheadMax && env::is_input_waiting(0))
+      BRAID_TRY(read_more());
+    if (answer.empty() || is_cancelled()) continue;
+    BRAID_TRY(context.reply_bytes(answer + '\n'));
+    BRAID_TRY(context.console().flush());
   }
   return 0;
 }

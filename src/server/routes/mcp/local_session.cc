@@ -9,6 +9,7 @@
 #include "server/cluster/declaration.h"
 #include "server/cluster/directory.h"
 #include "server/pipeline/pipeline.h"
+#include "server/routes/mcp/stateless.h"
 #include "server/routes/mcp/tools.h"
 
 namespace braid::api::mcp {
@@ -72,8 +73,11 @@ Result<std::string> LocalSession::answer(cluster::ServedGraph graph, const serve
   }
   const auto graphs = cluster::Cluster::borrowing(std::move(graph));
   server::Pipeline pipeline(*graphs, std::move(used));
+  const auto parsed = json::parse(message);
+  const net::Headers headers = parsed ? mirrored_headers(*parsed) : net::Headers();
   return pipeline
-      .dispatch(who, {"mcp", json::object({{"read_only", is_read_only}}), {}, message, SIZE_MAX},
+      .dispatch(who,
+                {"mcp", json::object({{"read_only", is_read_only}}), headers, message, SIZE_MAX},
                 cancellation)
       .body;
 }

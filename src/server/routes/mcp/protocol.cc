@@ -9,6 +9,7 @@
 
 #include "engine/api/shape.h"
 #include "formats/json/json.h"
+#include "server/routes/mcp/stateless.h"
 #include "server/routes/mcp/tools.h"
 
 namespace braid::api::mcp {
@@ -17,10 +18,8 @@ namespace {
 using json::member;
 using json::object;
 
-/// Newest first.
-constexpr std::string_view kProtocolVersions[] = {"2025-11-25", "2025-06-18", "2025-03-26",
-                                                  "2024-11-05"};
 constexpr std::string_view kGraphsUri = "omnigraph://graphs";
+constexpr std::string_view kEventStart = "data: ";
 constexpr std::size_t kBatchMessagesMax = 32;
 constexpr const char* kInstructions =
     "Braid is a graph database with branches, in which every write is one commit. Read `schema` "
@@ -49,16 +48,21 @@ int rpc_code(ErrorCode code) {
   }
 }
 
-bool is_known_version(std::string_view version) {
-  return std::ranges::count(kProtocolVersions, version) > 0;
+Value::Object rpc_error(const Error& error) {
+  return object({{"code", rpc_code(error.code())}, {"message", error.message()}});
 }
+
+Value capabilities() {
+  return object({{"tools", Value::Object()}, {"resources", Value::Object()}});
+}
+Value server_info() { return object({{"name", "braid"}, {"version", BRAID_VERSION}}); }
 
 Value initialize(const Value::Object& parameters) {
   const auto& wanted = member<std::string>(parameters, "protocolVersion");
   return object(
-      {{"protocolVersion", is_known_version(wanted) ? wanted : std::string(kProtocolVersions[0])},
-       {"capabilities", object({{"tools", Value::Object()}, {"resources", Value::Object()}})},
-       {"serverInfo", object({{"name", "braid"}, {"version", BRAID_VERSION}})},
+      {{"protocolVersion", has_handshake(wanted) ? wanted : std::string(kProtocolVersions[1])},
+       {"capabilities", capabilities()},
+       {"serverInfo", server_info()},
        {"instructions", kInstructions}});
 }
 
@@ -107,10 +111,9 @@ bool is_object_or_absent(const Value* value) {
   return value == nullptr || value->is<Value::Object>();
 }
 
+/// The methods that all revisions have.
 Result<Value> run_method(server::Call& call, const std::string& method,
                          const Value::Object& parameters) {
-  if (method == "initialize") return initialize(parameters);
-  if (method == "ping") return Value::Object();
   Tools tools(call);
   if (method == "tools/list") return object({{"tools", tools.list()}});
   if (method == "tools/call") {
@@ -135,26 +138,115 @@ Result<Value> run_method(server::Call& call, const std::string& method,
   return Error(ErrorCode::unsupported, fmt::format("the method {} is not supported", method));
 }
 
-/// Null for a notification or a response, which get no answer.
-Value answer_message(server::Call& call, const Value& message) {
-  const Error invalid(
+/// Null unless it has a valid one.
+Value id_of(const Value& message) {
+  const auto* members = message.as<Value::Object>();
+  const Value* id = members == nullptr ? nullptr : json::find(*members, "id");
+  return id != nullptr && (id->is<std::string>() || id->is<std::int64_t>()) ? *id : Value();
+}
+
+/// Accepts a request or a notification.
+Status check_message(const Value& message) {
+  const auto* members = message.as<Value::Object>();
+  if (members != nullptr && member<std::string>(*members, "jsonrpc") == "2.0" &&
+      !member<std::string>(*members, "method").empty() &&
+      (json::find(*members, "id") == nullptr || !id_of(message).is_null()) &&
+      is_object_or_absent(json::find(*members, "params"))) {
+    return Unit{};
+  }
+  return Error(
       ErrorCode::type_error,
       R"(expected a JSON-RPC request, such as {"jsonrpc":"2.0","id":1,"method":"tools/list"})");
+}
+
+/// For the revisions with a handshake. Null for a notification or a response, which get no answer.
+Value answer_message(server::Call& call, const Value& message) {
   const auto* members = message.as<Value::Object>();
-  if (members == nullptr) return error_response({}, invalid);
-  if (json::find(*members, "result") != nullptr || json::find(*members, "error") != nullptr)
+  if (members != nullptr &&
+      (json::find(*members, "result") != nullptr || json::find(*members, "error") != nullptr))
     return {};
-  const Value* id = json::find(*members, "id");
-  const bool has_id = id != nullptr && (id->is<std::string>() || id->is<std::int64_t>());
+  const Value id = id_of(message);
+  if (const Status valid = check_message(message); !valid) return error_response(id, valid.error());
+  if (members == nullptr || id.is_null()) return {};
   const auto& method = member<std::string>(*members, "method");
-  if (member<std::string>(*members, "jsonrpc") != "2.0" || method.empty() ||
-      (id != nullptr && !has_id) || !is_object_or_absent(json::find(*members, "params"))) {
-    return error_response(has_id ? *id : Value(), invalid);
+  const auto& parameters = member<Value::Object>(*members, "params");
+  Result<Value> result = method == "initialize" ? initialize(parameters) : Value(Value::Object());
+  if (method != "initialize" && method != "ping") result = run_method(call, method, parameters);
+  if (!result) return error_response(id, result.error());
+  return object({{"jsonrpc", "2.0"}, {"id", id}, {"result", *result}});
+}
+
+Result<Value> run_stateless_method(server::Call& call, const std::string& method,
+                                   const Value::Object& parameters) {
+  if (method == "server/discover") {
+    return object({{"supportedVersions", protocol_versions()},
+                   {"capabilities", capabilities()},
+                   {"instructions", kInstructions}});
   }
-  if (id == nullptr) return {};
-  const auto result = run_method(call, method, member<Value::Object>(*members, "params"));
-  if (!result) return error_response(*id, result.error());
-  return object({{"jsonrpc", "2.0"}, {"id", *id}, {"result", *result}});
+  if (method == "subscriptions/listen") {
+    const Value* filter = json::find(parameters, "notifications");
+    if (filter != nullptr && filter->is<Value::Object>()) return Value::Object();
+    return Error(ErrorCode::bad_request, "\"notifications\" must be an object");
+  }
+  auto result = run_method(call, method, parameters);
+  if (result && method.ends_with("/list") && json::find(parameters, "cursor") != nullptr)
+    return Error(ErrorCode::bad_request, "a list has only one page; omit the cursor");
+  if (result || result.error().code() != ErrorCode::not_found) return result;
+  return Error(ErrorCode::bad_request, result.error().message());
+}
+
+/// Braid has nothing to notify of, so it acknowledges an empty subscription and ends it.
+Status send_subscription(server::Call& call, const Value& id, const Value& meta,
+                         const Value& response) {
+  const auto notification = [](const char* method, const Value& parameters) -> Value {
+    return object({{"jsonrpc", "2.0"}, {"method", method}, {"params", parameters}});
+  };
+  std::string events;
+  for (const Value& message :
+       {notification("notifications/subscriptions/acknowledged",
+                     object({{"_meta", meta}, {"notifications", Value::Object()}})),
+        response,
+        notification("notifications/cancelled", object({{"_meta", meta}, {"requestId", id}}))}) {
+    events += fmt::format("{}{}\n\n", kEventStart, json::to_text(message));
+  }
+  return call.exchange().send(200, {{"Content-Type", "text/event-stream"}}, events);
+}
+
+Status answer_stateless(server::Call& call, const Result<Value>& message) {
+  const Value id = message ? id_of(*message) : Value();
+  const auto refuse = [&](const Value& error, int status) {
+    return call.reply(id.is_null() ? object({{"jsonrpc", "2.0"}, {"error", error}})
+                                   : object({{"jsonrpc", "2.0"}, {"id", id}, {"error", error}}),
+                      status);
+  };
+  if (!message) return refuse(rpc_error(message.error()), 400);
+  if (const Status valid = check_message(*message); !valid)
+    return refuse(rpc_error(valid.error()), 400);
+  const Value::Object& request = *message->as<Value::Object>();
+  if (const Value error = check_stateless(request, call.exchange().head().headers);
+      !error.is_null())
+    return refuse(error, 400);
+  if (id.is_null()) return call.exchange().send(202, {}, "");
+  const auto& method = member<std::string>(request, "method");
+  const auto outcome = run_stateless_method(call, method, member<Value::Object>(request, "params"));
+  if (!outcome) {
+    return refuse(rpc_error(outcome.error()),
+                  outcome.error().code() == ErrorCode::unsupported ? 404 : 200);
+  }
+  Value::Object result = *outcome->as<Value::Object>();
+  Value::Object meta = object({{"io.modelcontextprotocol/serverInfo", server_info()}});
+  const bool is_subscription = method == "subscriptions/listen";
+  if (is_subscription) {
+    json::set(meta, "io.modelcontextprotocol/subscriptionId", id);
+  } else if (method != "tools/call") {
+    // A result depends on the caller's rights, and any commit or deployment can change it.
+    json::set(result, "ttlMs", 0);
+    json::set(result, "cacheScope", "private");
+  }
+  json::set(result, "resultType", "complete");
+  json::set(result, "_meta", meta);
+  const Value response = object({{"jsonrpc", "2.0"}, {"id", id}, {"result", std::move(result)}});
+  return is_subscription ? send_subscription(call, id, meta, response) : call.reply(response);
 }
 
 Value answer_batch(server::Call& call, const Value::List& batch) {
@@ -184,16 +276,12 @@ Result<Value> read_message(net::Exchange& exchange) {
 }
 
 Status handle_message(server::Call& call) {
-  if (const std::string* version = call.header("mcp-protocol-version");
-      version != nullptr && !is_known_version(*version)) {
-    return Error(ErrorCode::bad_request, fmt::format("MCP-Protocol-Version must be one of {}",
-                                                     fmt::join(kProtocolVersions, ", ")));
-  }
   const auto message = read_message(call.exchange());
-  if (!message) {
-    if (message.error().code() != ErrorCode::parse_error) return message.error();
-    return call.reply(error_response({}, message.error()), 400);
-  }
+  if (!message && message.error().code() != ErrorCode::parse_error) return message.error();
+  const Value unread;
+  if (is_stateless(message ? *message : unread, call.exchange().head().headers))
+    return answer_stateless(call, message);
+  if (!message) return call.reply(error_response({}, message.error()), 400);
   const Value answer = message->is<Value::List>() ? answer_batch(call, *message->as<Value::List>())
                                                   : answer_message(call, *message);
   if (answer.is_null()) return call.exchange().send(202, {}, "");
@@ -205,10 +293,17 @@ Status handle_message(server::Call& call) {
 }  // namespace
 
 Value error_response(const Value& id, const Error& error) {
-  return object(
-      {{"jsonrpc", "2.0"},
-       {"id", id},
-       {"error", object({{"code", rpc_code(error.code())}, {"message", error.message()}})}});
+  return object({{"jsonrpc", "2.0"}, {"id", id}, {"error", rpc_error(error)}});
+}
+
+std::string lines_of(std::string body) {
+  if (body.starts_with(kEventStart)) {
+    body.erase(0, kEventStart.size());
+    for (std::size_t end = 0; (end = body.find("\n\n", end)) != std::string::npos;)
+      body.erase(++end, 1 + kEventStart.size());
+  }
+  body.erase(body.find_last_not_of('\n') + 1);
+  return body;
 }
 
 Error message_too_large() {

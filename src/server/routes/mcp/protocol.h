@@ -4,7 +4,7 @@
 #pragma once
 
 #include <cstddef>
-#include <string_view>
+#include <string>
 
 #include "server/pipeline/call.h"
 
@@ -18,5 +18,7 @@ server::Route protocol_route();
 /// The JSON-RPC response that reports this error.
 Value error_response(const Value& id, const Error& error);
 Error message_too_large();
+/// A response of the route as lines for the standard output, without the last line end.
+std::string lines_of(std::string body);
 
 }  // namespace braid::api::mcp
