@@ -42,14 +42,6 @@ Status check_confirmed(const ir::Mutation& mutation, bool all) {
   return Unit{};
 }
 
-// Who inserts means the rows as they are by then; who changes others has seen them.
-write::WhenTouched when_touched(const ir::Mutation& mutation) {
-  const bool inserts_only =
-      std::all_of(mutation.statements.begin(), mutation.statements.end(),
-                  [](const ir::Statement& statement) { return statement.kind == Kind::insert; });
-  return inserts_only ? write::WhenTouched::kPreparedAgain : write::WhenTouched::kRefused;
-}
-
 /// The writes of a .gq mutation, under MutateOptions::replace_on_insert.
 std::shared_ptr<const algebra::TableWrites> table_writes_of(
     const std::shared_ptr<const CompiledQuery>& compiled, const MutateOptions& options) {
@@ -148,13 +140,14 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
     for (std::size_t i = 0; i < found->statements.size(); ++i) {
       fresh_ids.push_back(env::make_ulid(env_.clock, env_.random).to_string());
     }
-    write::WriteRequest::Plan plan;
-    plan.when_touched = when_touched(*found);
+    auto plan = repeatable_plan(options, write::WhenTouched::kPreparedAgain);
     // Whoever asks again gets the same time and ids (T6).
     plan.build = [this, compiled, found, vectors, values = std::move(values),
                   writes = table_writes_of(compiled, options), fresh_ids = std::move(fresh_ids),
-                  how = request_for_write(*this, options)](
+                  asked = request_for_write(*this, options), allowance = plan.allowance](
                      const table::Image& image) -> Result<table::BuiltChanges> {
+      runtime::Request how = asked;
+      how.limits = limits_of_run(*allowance, std::move(how.limits));
       table::MutationBuilder builder(image, {writer_->hash_salt(), vectors.get()});
       const auto applied = runtime::apply_writes(
           writes, {values, fresh_ids, views_, fragments_->indexes()}, how, image, builder);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statements/statement_write.h"
 
+#include <algorithm>
+
 #include "engine/core/graph_core.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/cross_modal/staging_area.h"
@@ -20,6 +22,7 @@ struct StatementBuild {
   std::shared_ptr<QueryResult> returned;
   std::shared_ptr<embedding::VectorTable> vectors;
   std::shared_ptr<commit::DomainReads> domain_reads;
+  std::shared_ptr<const write::Allowance> allowance;
   CallerPointer caller;
 
   Result<table::BuiltChanges> operator()(const table::Image& image) const {
@@ -33,14 +36,18 @@ struct StatementBuild {
     runtime::Source source{image, views, core.fragments().indexes(), nullptr, &core.segments()};
     domain_reads->domains.clear();
     source.read_domain = [&](const DomainRequest& read) -> Result<QueryResult> {
+      if (allowance->is_in_sequencer && caller != nullptr && caller->authorise)
+        return Error(ErrorCode::busy, "the sequencer asks no policy");
       BRAID_ASSIGN(domain_reads->position, domain_position(image));
       return Permit(core, caller).read_domain(read, [&] {
         return read_recorded(core.store().domains, image.view(), read, *domain_reads);
       });
     };
+    runtime::Request limited = request;
+    limited.limits = limits_of_run(*allowance, std::move(limited.limits));
     BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request.options,
-                                                 datum::Budget(request.clock, request.limits)));
-    runtime::Execution execution(*plan, source, request);
+                                                 datum::Budget(request.clock, limited.limits)));
+    runtime::Execution execution(*plan, source, std::move(limited));
     BRAID_ASSIGN(runtime::Rows rows, execution.collect());
     core.count(execution.counters());
     if (returned != nullptr) {
@@ -50,6 +57,16 @@ struct StatementBuild {
     return execution.changes(table::MutationBuilder(image, {hash_salt, vectors.get()}));
   }
 };
+
+bool calls_registered_procedure(const algebra::Relation& relation) {
+  bool calls = false;
+  const auto look = [&calls](const algebra::Operator& op) {
+    const auto* const call = algebra::as<algebra::ProcedureCall>(op);
+    calls = calls || (call != nullptr && call->procedure != nullptr);
+  };
+  algebra::visit_all(relation, {.on_operator = look});
+  return calls;
+}
 
 std::uint64_t memory_limit_of(const MutateOptions& options) {
   return options.memory_bytes_max != 0 ? options.memory_bytes_max : default_query_memory_bytes();
@@ -62,6 +79,26 @@ runtime::Request request_for_write(GraphCore& core, const MutateOptions& options
   return {clock, DateTime{clock.now_ms()}, core.options().query,
           callers_limits(options.caller,
                          {memory_limit_of(options), options.time_ms_max, options.cancellation})};
+}
+
+write::WriteRequest::Plan repeatable_plan(const MutateOptions& options,
+                                          write::WhenTouched when_touched) {
+  write::WriteRequest::Plan plan;
+  plan.when_touched = when_touched;
+  plan.allowance = std::make_shared<write::Allowance>(
+      write::Allowance{options.time_ms_max, options.cancellation});
+  return plan;
+}
+
+datum::Budget::Limits limits_of_run(const write::Allowance& allowance,
+                                    datum::Budget::Limits limits) {
+  // One step of a statement can take as long as its values are large.
+  constexpr std::uint64_t kSequencerRunBytes = std::uint64_t{4} << 20U;
+  if (allowance.is_in_sequencer)
+    limits.memory_bytes = std::min(limits.memory_bytes, kSequencerRunBytes);
+  if (allowance.run_ms_max != 0 && (limits.time_ms == 0 || allowance.run_ms_max < limits.time_ms))
+    limits.time_ms = allowance.run_ms_max;
+  return limits;
 }
 
 Result<write::WriteRequest::Plan> plan_statement(
@@ -81,10 +118,10 @@ Result<write::WriteRequest::Plan> plan_statement(
   request.wants_profile = compiled->statement().mode == algebra::Statement::Mode::profile;
   BRAID_ASSIGN(const write::Writer* const writer, core.writer());
   BRAID_ASSIGN(const auto root, core.root());
-  write::WriteRequest::Plan plan;
-  if (algebra::only_upserts(compiled->statement().relation)) {
-    plan.when_touched = write::WhenTouched::kPreparedAgain;
-  }
+  const bool calls_out = calls_registered_procedure(compiled->statement().relation);
+  auto plan = repeatable_plan(options, calls_out ? write::WhenTouched::kPreparedOutside
+                                                 : write::WhenTouched::kPreparedAgain);
+  plan.allowance->calls_out = calls_out;
   plan.domain_reads = std::make_shared<commit::DomainReads>();
   plan.build = StatementBuild{core,
                               std::move(compiled),
@@ -94,6 +131,7 @@ Result<write::WriteRequest::Plan> plan_statement(
                               std::move(returned),
                               std::move(vectors),
                               plan.domain_reads,
+                              plan.allowance,
                               options.caller};
   return plan;
 }

@@ -16,6 +16,13 @@ class GraphCore;
 /// The time, settings and limits of a statement that writes.
 runtime::Request request_for_write(GraphCore& core, const MutateOptions& options);
 
+/// A plan that is built again after a conflict. Its build is still to be set, and takes the limits
+/// of each run from limits_of_run().
+write::WriteRequest::Plan repeatable_plan(const MutateOptions& options,
+                                          write::WhenTouched when_touched);
+datum::Budget::Limits limits_of_run(const write::Allowance& allowance,
+                                    datum::Budget::Limits limits);
+
 /// Each time the change is built, the statement's rows replace `returned`, unless that is null.
 /// Generated row ids start at `first_id`, if it is given.
 Result<write::WriteRequest::Plan> plan_statement(

@@ -156,25 +156,6 @@ bool has_call(const Relation& relation, FunctionFlag flag) {
                      [flag](const Operator& op) { return has_call(op, flag); });
 }
 
-bool updates_only(const Relation& relation, SlotSet& created) {
-  for (const Operator& op : relation) {
-    if (is<Delete>(op)) return false;
-    if (const auto* create = as<Create>(op)) {
-      for (const Create::Element& element : create->elements) created.insert(element.slot);
-    } else if (const auto* update = as<Update>(op)) {
-      for (const Update::Item& item : update->items) {
-        if (item.target.kind != Expression::Kind::slot || !created.contains(item.target.slot)) {
-          return false;
-        }
-      }
-    }
-    for (const Relation* inner : parts_of(op).relations) {
-      if (!updates_only(*inner, created)) return false;
-    }
-  }
-  return true;
-}
-
 }  // namespace
 
 Parts<Expression, Relation> parts_of(Operator& op) {
@@ -257,11 +238,6 @@ bool writes(const Operator& op) {
 bool writes(const Relation& relation) {
   return std::any_of(relation.begin(), relation.end(),
                      [](const Operator& op) { return writes(op); });
-}
-
-bool only_upserts(const Relation& relation) {
-  SlotSet created;
-  return updates_only(relation, created);
 }
 
 }  // namespace braid::algebra

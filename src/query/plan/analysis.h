@@ -71,7 +71,5 @@ bool is_volatile(const Operator& op);
 
 bool writes(const Operator& op);
 bool writes(const Relation& relation);
-/// Whether it deletes nothing, and updates only what it has created or merged.
-bool only_upserts(const Relation& relation);
 
 }  // namespace braid::algebra

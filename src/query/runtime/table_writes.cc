@@ -328,7 +328,9 @@ Result<Counters> apply_writes(const std::shared_ptr<const algebra::TableWrites>&
     } else if (is_search) {
       const auto condition = std::make_shared<WriteCondition>(
           WriteCondition{{writes, &write}, context.request, image, inputs.views, inputs.indexes});
-      condition->request.limits = {context.request.limits.memory_bytes};
+      // The sequencer evaluates it. If that takes too long, it counts as a conflict.
+      constexpr std::uint64_t kConditionMsMax = 50;
+      condition->request.limits = {context.request.limits.memory_bytes, kConditionMsMax};
       builder.read_rows_like({write.table, [condition](std::span<const table::RowImage> rows) {
                                 return condition->matches_any(rows);
                               }});

@@ -164,6 +164,46 @@ TEST(Barrier, ThatStandsTooLongMakesWhoIsStoppedHearBusy) {
   EXPECT_EQ(code_of(bench.load({aged("a", 3)}, "other")), "ok");
 }
 
+// C14
+TEST(Barrier, OfAWholeBranchStopsAnyWriteToIt) {
+  Bench bench({}, {.barrier_wait_ns = 1});
+  const auto barrier =
+      bench.sequencer->hold(bench.prepare({aged("a", 2)}, "owner"), {.is_whole_branch = true});
+
+  EXPECT_EQ(code_of(bench.load({aged("b", 3)}, "other")), "busy");
+}
+
+// C14
+TEST(Barrier, ThatComesLaterDoesNotOvertakeWhoWaits) {
+  Bench bench;
+  const PreparedChange later = bench.prepare({aged("a", 4)}, "later");
+  auto barrier = bench.sequencer->hold(bench.prepare({aged("a", 2)}, "owner"));
+  std::string answer;
+  std::thread other = waiting_client(bench, answer, aged("a", 3));
+  std::string seen;
+  std::thread holder([&] {
+    const auto next = bench.sequencer->hold(later);
+    seen = bench.persons();
+  });
+  while (bench.sequencer->waiting() < 2) std::this_thread::yield();
+
+  barrier.reset();
+  other.join();
+  holder.join();
+
+  EXPECT_EQ(seen, "a=3");
+}
+
+// As a procedure that writes to the graph would wait for the statement that has called it.
+TEST(Barrier, OfAStatementThatCallsOutKeepsNobodyForEver) {
+  Bench bench({}, {.barrier_wait_ns = 1});
+  const auto barrier =
+      bench.sequencer->hold(bench.prepare({aged("a", 2)}, "owner"), {BarrierOwner::kCallsOut});
+
+  EXPECT_EQ(bench.sequencer->hold(bench.prepare({aged("b", 2)}, "inner")), nullptr);
+  EXPECT_EQ(code_of(bench.load({aged("a", 3)}, "inner")), "busy");
+}
+
 TEST(Barrier, KeepsNobodyWhenTheGraphIsClosed) {
   Bench bench;
   const auto barrier = bench.sequencer->hold(bench.prepare({aged("a", 2)}, "owner"));

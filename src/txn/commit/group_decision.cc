@@ -172,6 +172,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Layers
   if (!fits(draft)) return std::optional<Verdict>();
   // It changes no content: nothing is noted but that what is older cannot be told any more.
   for (const table::Floor& floor : request.change.floors) recent_.forget_before(floor.position);
+  recent_.add_large(last().next());  // the indexes of new fragments may have to be built
   Heads heads = heads_;
   std::vector<state::StateWrite> writes;
   BRAID_TRY(advance_layers(heads, request.change, last().next(), writes));
@@ -290,6 +291,8 @@ Result<std::uint32_t> GroupDecision::settle(PreparedChange& change) {
   if (member.empty()) return std::uint32_t{1};
   // What `build` was compiled for is the old schema.
   if (!change.build || !change.pins.empty() || member == kSchemaMember)
+    return read_set_changed(change, member, last());
+  if (change.is_build_measured && !recent_.is_little_after(change.token.based_on, last()))
     return read_set_changed(change, member, last());
   // Also if it fails: what is built then is not what the change says (C10).
   change.built_in_group = true;

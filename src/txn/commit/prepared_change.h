@@ -59,6 +59,16 @@ enum class Reliance : std::uint8_t {
   kOwnAndPresentRows = 2,  ///< perhaps also rows that were there and are as it wants them
 };
 
+/// The request that a change is an attempt of.
+class Patience {
+ public:
+  /// `cancelled` or `deadline_exceeded` once it may wait no longer. Called under the mutex.
+  virtual Status check() const = 0;
+
+ protected:
+  ~Patience() = default;
+};
+
 struct PreparedChange {
   /// Without authoritative_state: the committer binds that.
   MutationBatch batch;
@@ -91,9 +101,13 @@ struct PreparedChange {
   std::optional<IntentHolder> intent;
   /// The encoded change set as a section, hashed.
   log::Section changes_section;
-  /// Insert, upsert, append, merge: may be prepared again. Absent for strict updates and deletes,
-  /// which answer `read_set_changed`.
+  /// If it is still set at the commit, the committer calls it after a conflict, while all others
+  /// wait. Otherwise the answer is `read_set_changed`.
   BuildFunction build;
+  /// `build` is only known to have been quick: it is not called if much was written since.
+  bool is_build_measured = false;
+  /// Outlives the change; may be null. The change passes the barriers of its own request.
+  const Patience* patience = nullptr;
   /// Validated domain operations that commit with it; they outlive it. If the batch has a native
   /// scope there is nothing else, and the members for graph rows are unused.
   std::span<const DomainRequest> operations;

@@ -49,6 +49,7 @@ void RecentWrites::grow() {
 void RecentWrites::add(Position position, std::span<const state::StateWrite> writes,
                        std::span<const TableId> tables, BranchIncarnation branch) {
   keys_noted_ += writes.size();
+  if (writes.size() > kSmallRecordWrites) add_large(position);
   while (keys_noted_ > slots_.size() && slots_.size() < slots_max_) grow();
   const auto note = [&](std::string_view key) {
     Position& slot = slots_[slot_of(key)];

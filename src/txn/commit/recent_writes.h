@@ -88,11 +88,20 @@ class RecentWrites {
   /// `since`.
   bool may_be_written_after(Position since, std::string_view key) const;
 
+  /// The record at `position` changes much of what a build reads, without many state writes.
+  void add_large(Position position) { last_large_ = std::max(last_large_, position); }
+  /// Whether the records after `since` and up to `last` are few and small.
+  bool is_little_after(Position since, Position last) const {
+    return std::max(last_large_, last_staged_) <= since && last.value <= since.value + kFewRecords;
+  }
+
   /// False if the graph is known to have no hold (hold.h), which spares commits the lookup.
   bool may_have_hold() const { return may_have_hold_; }
   void set_may_have_hold(bool may_have) { may_have_hold_ = may_have; }
 
  private:
+  static constexpr std::uint64_t kFewRecords = 256;
+  static constexpr std::size_t kSmallRecordWrites = 64;
   using Table = std::pair<TableId, BranchIncarnation>;
   struct HashOfTable {
     std::size_t operator()(const Table& table) const noexcept {
@@ -130,6 +139,7 @@ class RecentWrites {
   std::deque<Staged> staged_;  // oldest first
   std::size_t staged_rows_ = 0;
   Position last_staged_;
+  Position last_large_;
   bool may_have_hold_ = true;
 };
 

@@ -38,19 +38,6 @@ constexpr int kOwnRowsLooksMax = 8;
 // Each further one takes another group that failed meanwhile.
 constexpr int kPastLooksMax = 3;
 
-Error too_many_wait(std::uint64_t limit) {
-  return Error(ErrorCode::busy, "too many changes are waiting; try again").with("limit", limit);
-}
-
-Error barrier_in_the_way() {
-  return Error(ErrorCode::busy, "a large change is about to write the same rows; try again");
-}
-
-// Recovery keeps the files and comes again; meanwhile whoever closes the graph would wait for it.
-bool is_taken_over(const PreparedChange& change) {
-  return change.intent && change.intent->epoch > 1;
-}
-
 Error cannot_recover(const Error& cause) {
   return Error(ErrorCode::unavailable,
                "the log cannot be recovered yet, and this attempt wrote nothing; try again")
@@ -131,7 +118,10 @@ Result<Outcome> Sequencer::commit(PreparedChange&& change) {
   std::string touched;
   for (int looks = 0;; ++looks) {
     Result<Outcome> outcome = submit();
-    for (std::int64_t ns = 0; !outcome && wait_for_hold(outcome.error(), ns);) outcome = submit();
+    for (std::int64_t ns = 0; !outcome && wait_for_hold(outcome.error(), ns);) {
+      if (change.patience != nullptr) BRAID_TRY(change.patience->check());
+      outcome = submit();
+    }
     if (outcome || change.built_in_group || !is_forgotten_history(outcome.error())) return outcome;
     const auto root = parts_.roots.get();
     if (!touched.empty()) return read_set_changed(change, touched, root->position);
@@ -181,34 +171,8 @@ Status Sequencer::recover_log() {
   return outcome ? Status(Unit{}) : Status(outcome.error());
 }
 
-std::unique_ptr<Sequencer::Barrier> Sequencer::hold(const PreparedChange& change) {
-  auto barrier = std::make_unique<Barrier>(*this, change);
-  {
-    const env::Lock lock(mutex_);
-    if (barrier_ != nullptr && barrier_->is_for(change)) return barrier;
-    while (barrier_ != nullptr && !closed_) {
-      const bool is_told = barrier_gone_.wait_for(mutex_, options_.barrier_wait_ns);
-      if (!is_told && is_taken_over(change)) return nullptr;
-    }
-    if (closed_) return barrier;
-    barrier_ = barrier.get();
-  }
-  // Those who were in line before: whatever is said of them, they are through.
+void Sequencer::wait_for_line() {
   static_cast<void>(decide_and_wait(std::make_shared<Waiter>()).ok());
-  return barrier;
-}
-
-Status Sequencer::wait_at_barrier(const PreparedChange& change) {  // C14
-  while (!closed_ && barrier_ != nullptr && barrier_->stops(change)) {
-    if (at_barrier_ >= options_.queue_batches_max && !change.intent) {
-      return too_many_wait(options_.queue_batches_max);
-    }
-    ++at_barrier_;
-    const bool is_told = barrier_gone_.wait_for(mutex_, options_.barrier_wait_ns);
-    --at_barrier_;
-    if (!is_told && (!change.intent || is_taken_over(change))) return barrier_in_the_way();
-  }
-  return Unit{};
 }
 
 Result<Outcome> Sequencer::decide_and_wait(const std::shared_ptr<Waiter>& waiter) {
@@ -216,13 +180,15 @@ Result<Outcome> Sequencer::decide_and_wait(const std::shared_ptr<Waiter>& waiter
   {
     const env::Lock lock(mutex_);
     for (;;) {
-      if (waiter->change != nullptr) BRAID_TRY(wait_at_barrier(*waiter->change));
+      if (waiter->change != nullptr) BRAID_TRY(wait_at_barrier(*waiter->change));  // C14
       if (!paused_ || closed_ || waiter->has_nothing() || waiter->is_erasure()) break;
-      barrier_gone_.wait(mutex_);
+      const Patience* const patience = waiter->change ? waiter->change->patience : nullptr;
+      if (patience != nullptr) BRAID_TRY(patience->check());
+      wait_for_news(patience);
     }
     if (closed_) return Error(ErrorCode::unavailable, "the graph is closed");
     if (in_line() >= options_.queue_batches_max && waiter->may_be_turned_away()) {
-      return too_many_wait(options_.queue_batches_max);
+      return too_many_wait();
     }
     decide_or_defer(waiter);
     if (waiter->result && !waiter->needs_append) return *std::move(waiter->result);
@@ -270,7 +236,7 @@ Result<std::unique_ptr<Sequencer::Barrier>> Sequencer::look_at_own_rows(Prepared
     std::unique_ptr<Barrier> barrier;
     if (look > 1 && (is_last || is_near())) {
       barrier = hold(change);
-      if (barrier == nullptr) return barrier_in_the_way();
+      if (barrier == nullptr) return why_given_up(change);
       if (!is_last && !is_near()) barrier.reset();  // it had to wait for another one
     }
     const auto root = parts_.roots.get();

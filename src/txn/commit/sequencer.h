@@ -18,13 +18,15 @@
 //       memory that runs out while deciding or leading ends the process.
 //   C10 Whatever was decided on a group that did not come to be as it was decided, is decided
 //       again before it is appended or answered.
-//   C14 While a barrier stands, nobody but its owner gets in line with a change that shares a key
-//       with the owner's, or writes to a table on all of which the owner relied.
+//   C14 While a barrier stands, nobody but its owner gets in line with a change that it stops. It
+//       stops changes of its own branch only. On each branch, barriers and those whom they stop go
+//       on in order of arrival.
 //   C15 Followers can see a group only after the root of this process shows it: nobody sees less
 //       here than elsewhere.
 //   C17 Nobody is refused for a recovery that began before they were in line.
 //   C22 A change that is older than the memory of recent writes is judged by the log: a group
 //       that failed is no conflict.
+// A change is built again here only if its build was quick and little was written since.
 // Threads: commit() from any number of threads; close() once.
 #pragma once
 
@@ -32,6 +34,8 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -56,7 +60,7 @@ namespace braid::commit {
 struct SequencerOptions {
   /// Batches that may wait in line, and as many at a barrier; then `busy`.
   std::uint32_t queue_batches_max = 4'096;
-  /// How long one waits at a barrier; then `busy`. As for another process that has the graph.
+  /// How long one waits at a barrier (BarrierOwner); then `busy`.
   std::int64_t barrier_wait_ns = 10'000'000'000;
   /// Records the state may lag behind the log; then `busy`.
   std::uint32_t state_lag_records_max = 65'536;
@@ -79,6 +83,19 @@ struct SequencerParts {
   /// If set, called before a group that needs format 2 or later is appended: it durably
   /// raises the stored format, so that older versions refuse the graph. An error refuses the group.
   std::function<Status(std::uint32_t format)> upgrade_format = {};
+};
+
+/// Decides who gives up after SequencerOptions::barrier_wait_ns.
+enum class BarrierOwner : std::uint8_t {
+  kBulk,       ///< those whom it stops, unless they have an intent
+  kStatement,  ///< of those, only who have no Patience or prepare a multi-graph transaction
+  kCallsOut,   ///< everybody: the owner runs a procedure, which may be the very one that waits
+};
+
+struct BarrierOptions {
+  BarrierOwner owner = BarrierOwner::kBulk;
+  /// Otherwise it stops who shares a key with the owner, or writes a table of its footprint.
+  bool is_whole_branch = false;
 };
 
 class GroupDecision;
@@ -129,29 +146,44 @@ class Sequencer {
   /// then refused with `read_set_changed`. Errors: those of commit().
   Status record_erasure(std::shared_ptr<const ErasureRequest> request) BRAID_EXCLUDES(mutex_);
 
+  class Barrier;
+  /// The barriers of one branch, and a nullptr for each change that they stop, in order of arrival.
+  /// Only a barrier that is first stands.
+  using BarrierQueue = std::list<const Barrier*>;
   /// Keeps others from disturbing one change, as long as it lives; before the sequencer's end.
   class Barrier {
    public:
-    Barrier(Sequencer& sequencer, const PreparedChange& owner);
+    Barrier(Sequencer& sequencer, const PreparedChange& owner, const BarrierOptions& options);
     ~Barrier();
     Barrier(const Barrier&) = delete;
     Barrier& operator=(const Barrier&) = delete;
-    /// Whether the change has to wait.
-    bool stops(const PreparedChange& change) const;
-    bool is_for(const PreparedChange& change) const { return change.batch.batch_id == owner_; }
 
    private:
+    friend class Sequencer;
+    /// Whether a change of its branch has to wait.
+    bool stops(const PreparedChange& change) const;
+    bool is_for(const PreparedChange& change) const;
+    bool is_waited_out_by(const PreparedChange& change, bool wants_barrier) const;
+
     Sequencer& sequencer_;
+    const BarrierOptions options_;
     const base::Digest owner_;
+    const Patience* const request_;
     const BranchIncarnation branch_;
     const KeySet keys_;
     const std::vector<TableId> tables_;
+    // Under the sequencer's mutex. The number is 0 unless it has a place.
+    std::uint64_t number_ = 0;
+    BarrierQueue::iterator place_;
   };
   /// For a change that others disturbed too often to go on like that. When it returns, all that
-  /// came before is visible: the change is to be prepared again now. Others whom the barrier stops
-  /// wait, and hear `busy` if that takes long. One stands at a time; this waits for its turn,
-  /// unless the change has one already. nullptr: that takes long, and recovery can come again.
-  std::unique_ptr<Barrier> hold(const PreparedChange& change) BRAID_EXCLUDES(mutex_);
+  /// came before is visible: the change is to be prepared again now. One stands on a branch at a
+  /// time; this waits for its turn, unless the change has one already. nullptr: the change's
+  /// Patience has ended, or it gave up (BarrierOwner), as one that recovery took over always does.
+  std::unique_ptr<Barrier> hold(const PreparedChange& change, const BarrierOptions& options = {})
+      BRAID_EXCLUDES(mutex_);
+  /// The error of a change for which hold() has returned nullptr.
+  static Error why_given_up(const PreparedChange& change);
 
   /// Has a log recovered that failed outside of a commit, in sealing: the next commit would do so
   /// too, but may not come. Blocks until readers of the newest root see all that is in the log.
@@ -191,8 +223,19 @@ class Sequencer {
   Result<Outcome> decide_and_wait(const std::shared_ptr<Waiter>& waiter) BRAID_EXCLUDES(mutex_);
   /// Pauses if the error is that of a recent hold (hold.h). Returns whether to try again.
   bool wait_for_hold(const Error& refusal, std::int64_t& waited_ns) BRAID_EXCLUDES(mutex_);
-  /// `busy` if the barrier stops the change for too long, but not for the owner of an intent.
+  /// Until those who are in line are through, whatever is said of them.
+  void wait_for_line() BRAID_EXCLUDES(mutex_);
+  Error too_many_wait() const;
+  /// nullptr if none stands.
+  const Barrier* barrier_on(BranchIncarnation branch) const BRAID_REQUIRES(mutex_);
+  void leave_queue(BranchIncarnation branch, BarrierQueue::iterator place) BRAID_REQUIRES(mutex_);
+  /// Until no barrier stops the change. Errors: `busy`, those of its Patience.
   Status wait_at_barrier(const PreparedChange& change) BRAID_REQUIRES(mutex_);
+  /// The same for a change that has a place in the queue; with `own`, until that barrier stands.
+  /// False: it gives up.
+  bool wait_in_queue(const PreparedChange& change, const Barrier* own) BRAID_REQUIRES(mutex_);
+  /// Waits for barrier_gone_, briefly if there is a Patience to check. Returns for how long.
+  std::int64_t wait_for_news(const Patience* patience) BRAID_REQUIRES(mutex_);
   /// Into the open group, or behind it in line where that is full.
   void decide_or_defer(const std::shared_ptr<Waiter>& waiter) noexcept BRAID_REQUIRES(mutex_);
   /// False: it does not fit into the open group.
@@ -249,7 +292,9 @@ class Sequencer {
   /// Undecided, because the open group is full.
   std::deque<std::shared_ptr<Waiter>> deferred_ BRAID_GUARDED_BY(mutex_);
   RecentWrites recent_ BRAID_GUARDED_BY(mutex_);
-  const Barrier* barrier_ BRAID_GUARDED_BY(mutex_) = nullptr;
+  /// None is empty.
+  std::map<BranchIncarnation, BarrierQueue> barriers_ BRAID_GUARDED_BY(mutex_);
+  std::uint64_t barriers_made_ BRAID_GUARDED_BY(mutex_) = 0;
   std::size_t at_barrier_ BRAID_GUARDED_BY(mutex_) = 0;
   env::CondVar barrier_gone_;
   bool leading_ BRAID_GUARDED_BY(mutex_) = false;

@@ -67,7 +67,7 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
   batch.request_digest = request;
   if (!operations.empty()) BRAID_TRY(gateway.add_operations(batch, operations));
   const CommitId id{env::make_ulid(writer.env().clock, writer.env().random)};
-  std::unique_ptr<commit::Sequencer::Barrier> barrier;
+  write::Retry retry(gateway, options, write::kAttemptsMax);
   for (int attempt = 1;; ++attempt) {
     BRAID_ASSIGN(const auto answered, gateway.find_answer(batch));
     if (answered) return std::optional(write::to_receipt(*answered, batch.idempotency_key));
@@ -86,15 +86,14 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
     BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
     commit::PreparedChange change = write::begin_change(commit::MutationBatch(batch), id, options,
                                                         *root, target.branch, attempt);
+    change.patience = &retry;
     const Result<commit::Outcome> outcome =
         commit_plan(gateway, change, *planned, target, operations);
     if (outcome) return std::optional(write::to_receipt(*outcome, batch.idempotency_key));
-    if (outcome.error().code() != ErrorCode::read_set_changed || attempt == write::kAttemptsMax)
-      return outcome.error();
-    if (attempt >= write::kAttemptsBesideOthers) {
-      barrier.reset();  // what the plan reads may have grown
-      barrier = gateway->hold(change);
-    }
+    if (outcome.error().code() != ErrorCode::read_set_changed) return outcome.error();
+    retry.note_conflict(change);
+    if (!retry.may_repeat()) return outcome.error();
+    BRAID_TRY(retry.wait());
     BRAID_ASSIGN(root, writer.root());
   }
 }

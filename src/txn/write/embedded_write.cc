@@ -12,56 +12,30 @@ namespace braid::write {
 namespace {
 
 constexpr int kFetchRoundsMax = 8;
-constexpr const char* kMissingVectors = "missing_vectors";
 
 }  // namespace
 
-commit::BuildFunction rejecting_placeholders(commit::BuildFunction build,
-                                             std::shared_ptr<embedding::VectorTable> vectors) {
-  return [inner = std::move(build),
-          known = std::move(vectors)](const table::Image& image) -> Result<table::BuiltChanges> {
-    known->begin_pass();
-    auto built = inner(image);
-    if (built ? !known->has_misses() : !known->has_search_miss()) return built;
-    return Error(ErrorCode::internal, "vectors must be fetched first")
-        .with(kMissingVectors, "true");
-  };
+Result<table::BuiltChanges> build_fetching(const commit::BuildFunction& build,
+                                           const table::Image& image,
+                                           embedding::VectorTable* vectors) {
+  if (vectors == nullptr) return build(image);
+  for (int round = 0; round <= kFetchRoundsMax; ++round) {
+    vectors->begin_pass();
+    auto built = build(image);
+    if (built ? !vectors->has_misses() : !vectors->has_search_miss()) return built;
+    BRAID_TRY(vectors->fetch());
+  }
+  return Error(ErrorCode::resource_limit,
+               "the statement chains too many searches by text; split it")
+      .with("resource", "embedding_rounds");
 }
 
 commit::BuildFunction fetching_vectors(commit::BuildFunction build,
                                        const std::shared_ptr<embedding::VectorTable>& vectors) {
   if (vectors == nullptr) return build;
-  return [checked = rejecting_placeholders(std::move(build), vectors),
-          vectors](const table::Image& image) -> Result<table::BuiltChanges> {
-    for (int round = 0; round <= kFetchRoundsMax; ++round) {
-      auto built = checked(image);
-      if (built || built.error().detail(kMissingVectors) == nullptr) return built;
-      BRAID_TRY(vectors->fetch());
-    }
-    return Error(ErrorCode::resource_limit,
-                 "the statement chains too many searches by text; split it")
-        .with("resource", "embedding_rounds");
+  return [inner = std::move(build), vectors](const table::Image& image) {
+    return build_fetching(inner, image, vectors.get());
   };
-}
-
-Result<commit::Outcome> commit_with_vectors(const Gateway& gateway,
-                                            const commit::MutationBatch& batch,
-                                            embedding::VectorTable& vectors,
-                                            std::shared_ptr<const manifest::Root> root,
-                                            const CommitOnRoot& commit) {
-  for (int round = 0;; ++round) {
-    auto outcome = commit(std::exchange(root, nullptr));
-    if (outcome || outcome.error().detail(kMissingVectors) == nullptr) return outcome;
-    if (round == kFetchRoundsMax) {
-      return Error(ErrorCode::read_set_changed,
-                   "concurrent commits kept changing the text to embed; retry the transaction");
-    }
-    BRAID_TRY(vectors.fetch());
-    BRAID_ASSIGN(root, gateway.writer().root());
-    // A retry with the same key may have committed during the fetch.
-    BRAID_ASSIGN(auto answered, gateway.stored_answer(batch));
-    if (answered) return *std::move(answered);
-  }
 }
 
 Error with_embedding_remedy(const Error& error, const schema::Schema& schema,

@@ -14,6 +14,11 @@
 namespace braid::write {
 namespace {
 
+/// A build that took at most so long may be repeated in the sequencer.
+constexpr std::int64_t kCheapBuildNs = 1'000'000;
+/// The time limit of a statement there.
+constexpr std::uint64_t kSequencerRunMs = 3;
+
 /// Puts the rows of a change that was built into fragments, which the change pins then.
 Status stage(const Writer& writer, commit::PreparedChange& change, const schema::Schema& schema,
              const Ulid& operation, const env::Crew& crew) {
@@ -122,9 +127,13 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
   env::Env& env = writer.env();
   if (image.is_restricted())
     change.build = restricted_build(std::move(change.build), image.filter());
+  const std::int64_t began_ns = env.clock.steady_ns();
   BRAID_ASSIGN(const bool is_inline,
                commit::prepare_inline(change, image, env.random, writer.options().inline_budget));
-  if (when_touched == WhenTouched::kRefused) change.build = nullptr;
+  change.is_build_measured = true;
+  if (when_touched != WhenTouched::kPreparedAgain || image.is_restricted() ||
+      env.clock.steady_ns() - began_ns > kCheapBuildNs)
+    change.build = nullptr;
   BRAID_ASSIGN(const auto loan, writer.claim_space(only_deletes(change)));
   if (is_inline) return gateway->commit(std::move(change));
   StagedWrite staged(gateway);
@@ -141,15 +150,18 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
                                         const Attempts& attempts) {
   const Writer& writer = gateway.writer();
   const CommitId commit{env::make_ulid(writer.env().clock, writer.env().random)};
-  std::unique_ptr<commit::Sequencer::Barrier> barrier;
+  std::optional<Retry> own;
+  Retry& retry = attempts.retry != nullptr ? *attempts.retry : own.emplace(gateway, options);
   for (int attempt = 1;; ++attempt) {
     const manifest::Branch* branch = root->branch(batch.scope.branch);  // C11
     if (branch == nullptr) {
       return Error(ErrorCode::not_found, "the branch is not there any more")
           .with("branch", batch.scope.name);
     }
+    if (attempt > 1) BRAID_TRY(commit::check_conditions(batch, options.if_commit, *branch));
     commit::PreparedChange change =
         begin_change(std::move(batch), commit, options, *root, *branch, attempt);
+    change.patience = &retry;
     if (root->catalogs->at(branch->catalog)->catalog.get() != attempts.catalog) {
       batch = std::move(change.batch);
       return commit::read_set_changed(change, commit::kSchemaMember, root->position);
@@ -158,12 +170,12 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
         history::image_seen_by(writer.store(), options.caller.get(), root, *branch);
     auto outcome = attempts.commit(change, image);
     if (!outcome && image.is_restricted()) outcome = without_conflicting_key(outcome.error());
-    const bool is_repeated = !outcome && outcome.error().code() == ErrorCode::read_set_changed &&
-                             attempts.when_touched == WhenTouched::kPreparedAgain &&
-                             attempt < kAttemptsMax;
-    if (is_repeated && attempt == kAttemptsBesideOthers) barrier = gateway->hold(change);
+    const bool is_conflict = !outcome && outcome.error().code() == ErrorCode::read_set_changed;
+    if (is_conflict) retry.note_conflict(change);
     batch = std::move(change.batch);
-    if (!is_repeated) return outcome;
+    if (!is_conflict || attempts.when_touched == WhenTouched::kRefused || !retry.may_repeat())
+      return outcome;
+    BRAID_TRY(retry.wait());
     BRAID_ASSIGN(root, writer.root());
     // Nobody held the key meanwhile. Whoever used it has written the rows that are to be built now:
     // they would be in the way.
@@ -174,33 +186,54 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
 
 namespace {
 
+/// One run of a plan's build, on the caller's thread or in the sequencer.
+struct PlannedBuild {
+  const WriteRequest::Plan& plan;
+  embedding::VectorTable* vectors;
+  const Retry& retry;
+
+  Result<table::BuiltChanges> run(const commit::PreparedChange& change,
+                                  const table::Image& image) const {
+    if (plan.allowance != nullptr) {
+      plan.allowance->is_in_sequencer = change.built_in_group;
+      plan.allowance->run_ms_max = change.built_in_group ? kSequencerRunMs : retry.time_left_ms();
+    }
+    if (!change.built_in_group) {
+      auto built = build_fetching(plan.build, image, vectors);
+      const bool is_late = !built && built.error().code() == ErrorCode::deadline_exceeded;
+      if (is_late && retry.time_left_ms() != 0) BRAID_TRY(retry.check());  // names the whole limit
+      return built;
+    }
+    if (vectors != nullptr) vectors->begin_pass();
+    auto built = plan.build(image);
+    if (built && (vectors == nullptr || !vectors->has_misses())) return built;
+    // It may lack only time or vectors. A real error comes again on the caller's thread.
+    return commit::read_set_changed(change, "rows", change.token.based_on.next());
+  }
+};
+
 /// Plans the request for the schema that its branch has at `root`, and commits it.
 Result<commit::Outcome> commit_planned(const Gateway& gateway, const WriteRequest& request,
                                        const WriteOptions& options, commit::MutationBatch& batch,
-                                       std::shared_ptr<const manifest::Root> root) {
+                                       std::shared_ptr<const manifest::Root> root, Retry& retry) {
   const Writer& writer = gateway.writer();
   BRAID_ASSIGN(const manifest::Branch* branch, history::find_branch(*root, options.branch));
   BRAID_TRY(commit::check_conditions(batch, options.if_commit, *branch));
   const auto catalog = root->catalogs->at(branch->catalog)->catalog;
-  BRAID_ASSIGN(WriteRequest::Plan plan, request.plan(catalog));
-  if (request.vectors != nullptr)
-    plan.build = rejecting_placeholders(std::move(plan.build), request.vectors);
+  BRAID_ASSIGN(const WriteRequest::Plan plan, request.plan(catalog));
+  if (plan.allowance != nullptr) retry.observe(*plan.allowance);
   BRAID_TRY(remember_actor(writer, batch.context.principal, options.actor));
+  const PlannedBuild build{plan, request.vectors.get(), retry};
   const auto commit = [&](commit::PreparedChange& change, const table::Image& image) {
-    change.build = plan.build;
+    change.build = [&build, &change](const table::Image& on) { return build.run(change, on); };
     change.domain_reads = plan.domain_reads;
     change.operations = request.operations;
     return commit_built(gateway, change, image, plan.when_touched,
                         env::Crew(writer.env().workers, 0));
   };
-  const auto commit_on = [&](std::shared_ptr<const manifest::Root> on) {
-    // A copy of the function would be allocated.
-    return commit_attempts(gateway, batch, options, std::move(on),
-                           {plan.when_touched, std::cref(commit), catalog.get()});
-  };
-  auto outcome = request.vectors == nullptr ? commit_on(std::move(root))
-                                            : commit_with_vectors(gateway, batch, *request.vectors,
-                                                                  std::move(root), commit_on);
+  // A copy of the function would be allocated.
+  auto outcome = commit_attempts(gateway, batch, options, std::move(root),
+                                 {plan.when_touched, std::cref(commit), catalog.get(), &retry});
   if (!outcome) return with_embedding_remedy(outcome.error(), catalog->schema(), writer);
   return outcome;
 }
@@ -222,8 +255,10 @@ Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request
     BRAID_ASSIGN(const auto answered, gateway.find_answer(batch));
     if (answered) return to_receipt(*answered, options.key);
   }
+  Retry own(gateway, options);
+  Retry& retry = request.retry != nullptr ? *request.retry : own;
   for (int attempt = 1;; ++attempt) {
-    auto outcome = commit_planned(gateway, request, options, batch, std::move(root));
+    auto outcome = commit_planned(gateway, request, options, batch, std::move(root), retry);
     if (outcome) return to_receipt(*outcome, batch.idempotency_key);
     const std::string* const member = outcome.error().detail("member");
     if (member == nullptr || *member != commit::kSchemaMember || attempt == kAttemptsMax ||

@@ -14,6 +14,7 @@
 #include "storage/manifest/root.h"
 #include "txn/commit/prepared_change.h"
 #include "txn/write/gateway.h"
+#include "txn/write/retry.h"
 
 namespace braid::embedding {
 class VectorTable;
@@ -21,10 +22,8 @@ class VectorTable;
 
 namespace braid::write {
 
-/// How often a change whose rows others keep changing is prepared before it says so.
+/// How often work that is planned anew each time, such as a merge, is tried.
 inline constexpr int kAttemptsMax = 5;
-/// So often beside others. From then on these wait (C14).
-inline constexpr int kAttemptsBesideOthers = 2;
 
 /// What the caller is told of an outcome.
 Receipt to_receipt(const commit::Outcome& outcome, const std::string& key);
@@ -36,8 +35,9 @@ commit::PreparedChange begin_change(commit::MutationBatch&& batch, const CommitI
 
 /// What becomes of a change when others have written what it relied on.
 enum class WhenTouched : std::uint8_t {
-  kPreparedAgain,  ///< by the committer, if it fits into a record; else `read_set_changed`
-  kRefused,        ///< `read_set_changed`
+  kPreparedAgain,    ///< by the committer if that is cheap, else on the caller's thread
+  kPreparedOutside,  ///< on the caller's thread only: it may block, or call the user's code
+  kRefused,          ///< `read_set_changed`
 };
 /// Builds the change on the image by its `build`, and commits it. If its rows are too many for a
 /// record they are put into fragments before. Of the change, its batch is left after.
@@ -51,6 +51,8 @@ struct Attempts {
   std::function<Result<commit::Outcome>(commit::PreparedChange&, const table::Image&)> commit;
   /// The catalog that `commit` was made for. If the branch has another: `read_set_changed`.
   const schema::Catalog* catalog = nullptr;
+  /// Null: the attempts have one of their own.
+  Retry* retry = nullptr;
 };
 /// Commits on the batch's branch as `root` has it, and on later roots as often as it takes and is
 /// allowed. `not_found` if the branch has gone; otherwise what the last attempt said.
@@ -66,6 +68,8 @@ struct WriteRequest {
     WhenTouched when_touched = WhenTouched::kRefused;
     /// Where `build` records the domain entries that it reads; may be null.
     std::shared_ptr<commit::DomainReads> domain_reads = {};
+    /// Of a statement; null otherwise.
+    std::shared_ptr<Allowance> allowance = {};
   };
   Method method = Method::mutate;
   /// Of what the client sent.
@@ -80,6 +84,8 @@ struct WriteRequest {
   std::shared_ptr<const manifest::Root> snapshot = {};
   /// Whether `digest` alone identifies a retry, which then need not know the operations.
   bool digest_covers_operations = false;
+  /// For a caller that makes the request anew after a conflict, which is noted here.
+  Retry* retry = nullptr;
 };
 
 /// Commits what the request's plan builds. Errors: those of Graph::mutate().

@@ -73,7 +73,9 @@ TEST_F(ManyMutations, OfTheSameNewKeysLeaveOneRowEach) {
   });
 
   EXPECT_EQ(errors, 0);
-  EXPECT_EQ(builds, 2);
+  EXPECT_GE(builds, 2);
+  EXPECT_LE(builds,
+            6);  // twice beside the others, each time also in the sequencer; behind a barrier
   const std::string rows = export_of(*core_);
   EXPECT_EQ(std::count(rows.begin(), rows.end(), '\n'), kKeys);
   EXPECT_EQ(findings_of(core_->verify()), "");

@@ -4,6 +4,7 @@
 import ctypes
 import os
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 import braid
 from sql_case import Rows, SqlCase
@@ -315,6 +316,25 @@ class InsertOrReplace(SqlCase):
         self.graph.mutate("CREATE (:A)-[:R]->(:A)")
         with self.assertRaises(braid.KeyConflictError):
             self.write("INSERT INTO edges (id, src, dst, type) SELECT id, src, dst, 'S' FROM edges")
+
+
+class Concurrent(SqlCase):
+    def setUp(self) -> None:
+        self.create("node N { k: I64 @key  x: I64 }")
+        self.write("INSERT INTO N VALUES (1, 0)")
+
+    def in_threads(self, statements: list[str]) -> None:
+        with ThreadPoolExecutor(4) as pool:
+            list(pool.map(self.write, statements))
+
+    def test_every_increment_commits(self) -> None:
+        self.in_threads(["UPDATE N SET x = x + 1"] * 20)
+        self.assertEqual(self.rows("SELECT x FROM N"), [(20,)])
+
+    def test_increments_that_read_a_busy_user_table_commit(self) -> None:
+        self.write("CREATE TABLE t AS SELECT 2 AS step, 0 AS n")
+        self.in_threads(["UPDATE N SET x = x + step FROM t", "UPDATE t SET n = n + 1"] * 10)
+        self.assertEqual(self.rows("SELECT x, n FROM N, t"), [(20, 10)])
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 // Cypher writes beside other commits, and their retries.
 #include <thread>
 
+#include "braid/cross_modal.h"
 #include "query/statements/fixture.h"
 
 namespace braid::graph_test {
@@ -9,7 +10,7 @@ namespace {
 
 struct Race {
   const char* statement;
-  /// Commits after the statement has read, and before it commits.
+  /// Commits after the statement has read, and before its transaction commits.
   const char* rival;
   const char* outcome;
 };
@@ -46,31 +47,29 @@ TEST(CypherConflicts, OnlyACommitThatChangesWhatWasReadConflicts) {
       {"MATCH (a:Account) WHERE a.balance > 25 SET a.owner = 'rich'",
        "CREATE (:Account {k: 4, balance: 40})", kRefused},
       {"MATCH (a:Account {k: 2}), (b:Account {k: 3}) DELETE b", kNewPayment, kRefused},
-      {kNewPayment, "MATCH (a:Account {k: 3}) DELETE a", ""},
+      {kNewPayment, "MATCH (a:Account {k: 3}) DELETE a", kRefused},
       {"MERGE (a:Account {k: 4}) ON CREATE SET a.balance = 0 ON MATCH SET a.balance = a.balance + "
        "1",
-       "CREATE (:Account {k: 4, balance: 40})", "[41]"},
+       "CREATE (:Account {k: 4, balance: 40})", kRefused},
   };
   for (const char* schema : {kAccounts, "schemaless"}) {
     for (const Race& race : races) {
       SCOPED_TRACE(fmt::format("{}\n{}\n{}", schema, race.statement, race.rival));
-      std::optional<Graph> graph;
-      bool is_first_run = true;
-      OpenOptions options;
-      options.procedures.push_back({"rival", {}, {}, [&](const std::vector<Value>&) {
-                                      if (std::exchange(is_first_run, false)) {
-                                        EXPECT_EQ(run(*graph, race.rival), "");
-                                      }
-                                      return Procedure::Rows();
-                                    }});
-      graph = *Graph::in_memory(schema, options);
+      Result<Graph> graph = Graph::in_memory(schema);
       ASSERT_EQ(run(*graph,
                     "CREATE (:Account {k: 1, owner: 'ann', balance: 10})-[:Pays {amount: 5}]->"
                     "(:Account {k: 2, balance: 20}), (:Account {k: 3, balance: 30})"),
                 "");
 
-      EXPECT_EQ(run(*graph, fmt::format("{} WITH a CALL rival() RETURN a.balance", race.statement)),
-                race.outcome);
+      auto transaction = CrossModalTransaction::begin(*graph, in_cypher<MutateOptions>());
+      ASSERT_GOOD(transaction);
+      const auto rows = transaction->execute(fmt::format("{} RETURN a.balance", race.statement));
+      ASSERT_GOOD(rows);
+      ASSERT_EQ(run(*graph, race.rival), "");
+
+      const auto receipt = transaction->commit();
+
+      EXPECT_EQ(receipt ? json_of(*rows) : name_of(receipt.error().code()), race.outcome);
       EXPECT_EQ(findings_of(graph->verify()), "");
     }
   }

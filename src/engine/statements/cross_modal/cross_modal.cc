@@ -168,8 +168,10 @@ class CrossModalTransaction::Open {
     request.plan = [this](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
       if (is_replay_)
         return Error(ErrorCode::key_expired, "the receipt of this key is no longer stored");
-      return write::WriteRequest::Plan{[this](const table::Image&) { return area_.net_changes(); },
-                                       write::WhenTouched::kRefused, area_.domain_reads()};
+      auto plan = engine::repeatable_plan(options_, write::WhenTouched::kRefused);
+      plan.build = [this](const table::Image&) { return area_.net_changes(); };
+      plan.domain_reads = area_.domain_reads();
+      return plan;
     };
     return write::commit_request(writer_, request, options_);
   }

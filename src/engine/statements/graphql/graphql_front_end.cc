@@ -13,8 +13,6 @@
 namespace braid::engine {
 namespace {
 
-constexpr int kGraphqlAttemptsMax = 16;
-
 Result<GraphqlRequest> bind_graphql(const SnapshotCore& snapshot, const QueryText& query,
                                     const Parameters& parameters) {
   BRAID_ASSIGN(const graphql::Document document, graphql::parse(query.text));
@@ -62,12 +60,13 @@ Value graphql_receipt(const Receipt& receipt) {
 class GraphqlWrite {
  public:
   GraphqlWrite(std::shared_ptr<const SnapshotCore> head, MutateOptions options,
-               std::int64_t started_ns)
+               std::int64_t started_ns, write::Retry& retry)
       : head_(std::move(head)),
         core_(*head_->core()),
         state_(*core_.graphql_state()),
         options_(std::move(options)),
-        started_ns_(started_ns) {
+        started_ns_(started_ns),
+        retry_(retry) {
     result_.receipt.version = head_->branch().version;
   }
 
@@ -129,7 +128,7 @@ class GraphqlWrite {
   }
 
   Status commit_run(GraphqlRun& staged) {
-    Result<Receipt> receipt = staged.commit(head_, digest_);
+    Result<Receipt> receipt = staged.commit(head_, digest_, retry_);
     may_retry_ = !receipt && receipt.error().code() == ErrorCode::read_set_changed;
     BRAID_ASSIGN(result_.receipt, std::move(receipt));
     if (result_.receipt.replayed) result_.returned = {};
@@ -249,6 +248,7 @@ class GraphqlWrite {
   GraphqlState& state_;
   MutateOptions options_;
   std::int64_t started_ns_;
+  write::Retry& retry_;
   base::Digest digest_{};
   StatementResult result_;
   bool may_retry_ = false;
@@ -259,13 +259,16 @@ Result<StatementResult> write_graphql(GraphCore& core, const QueryText& query,
   const Permit permit(core, options.caller);
   BRAID_TRY(permit.check(need::change(options.branch, "mutate")));
   BRAID_TRY(permit.check(need::read(options.branch)));
-  BRAID_TRY(core.enter(write::Method::mutate, options));
+  BRAID_ASSIGN(const write::Gateway gateway, core.enter(write::Method::mutate, options));
+  write::Retry retry(gateway, options);
+  retry.observe({options.time_ms_max, options.cancellation});
   const std::int64_t started_ns = core.env().clock.steady_ns();
   for (int count = 1;; ++count) {
     BRAID_ASSIGN(auto head, core.snapshot(options.branch, options.caller));
-    GraphqlWrite attempt(std::move(head), options, started_ns);
+    GraphqlWrite attempt(std::move(head), options, started_ns, retry);
     Result<StatementResult> result = attempt.run(query, parameters);
-    if (!attempt.may_retry() || count == kGraphqlAttemptsMax) return result;
+    if (!attempt.may_retry() || count == write::Retry::kConflictsMax) return result;
+    BRAID_TRY(retry.wait());
   }
 }
 

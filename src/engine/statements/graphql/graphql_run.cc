@@ -261,7 +261,7 @@ Result<QueryResult> GraphqlRun::explain(const GraphqlRequest& request) {
 }
 
 Result<Receipt> GraphqlRun::commit(const std::shared_ptr<const SnapshotCore>& owner,
-                                   const base::Digest& digest) {
+                                   const base::Digest& digest, write::Retry& retry) {
   BRAID_ASSIGN(const write::Writer* const writer, snapshot_.core()->writer());
   if (!operations_.empty())
     operations_.push_back(
@@ -270,6 +270,7 @@ Result<Receipt> GraphqlRun::commit(const std::shared_ptr<const SnapshotCore>& ow
   request.digest = digest;
   request.digest_covers_operations = true;
   request.operations = operations_;
+  request.retry = &retry;
   request.snapshot = {owner, &snapshot_.root()};
   request.plan = [this](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
     return write::WriteRequest::Plan{[this](const table::Image&) { return area_->net_changes(); },

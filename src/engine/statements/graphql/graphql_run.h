@@ -8,6 +8,7 @@
 #include "engine/statements/graphql/graphql_state.h"
 #include "query/lang/graphql/lower.h"
 #include "txn/domain/cross_modal/cross_modal_domain.h"
+#include "txn/write/retry.h"
 
 namespace braid::engine {
 
@@ -25,7 +26,7 @@ class GraphqlRun {
   Result<QueryResult> explain(const GraphqlRequest& request);
   /// Commits all that was staged. `owner` holds the snapshot, and `digest` identifies a retry.
   Result<Receipt> commit(const std::shared_ptr<const SnapshotCore>& owner,
-                         const base::Digest& digest);
+                         const base::Digest& digest, write::Retry& retry);
 
  private:
   Status update_time_left();

@@ -39,12 +39,12 @@ Status read_rdf(const SnapshotCore& snapshot, const QueryOptions& options, const
 write::WriteRequest::Plan plan_rdf_write(GraphCore& core, const MutateOptions& options,
                                          std::shared_ptr<embedding::VectorTable> vectors,
                                          RdfWork work) {
-  write::WriteRequest::Plan plan;
-  plan.build =
-      [&core, limits = request_for_write(core, options).limits, embedded = std::move(vectors),
-       change = std::move(work)](const table::Image& image) -> Result<table::BuiltChanges> {
+  auto plan = repeatable_plan(options, write::WhenTouched::kPreparedOutside);  // it may fetch
+  plan.build = [&core, limits = request_for_write(core, options).limits, allowance = plan.allowance,
+                embedded = std::move(vectors), change = std::move(work)](
+                   const table::Image& image) -> Result<table::BuiltChanges> {
     BRAID_ASSIGN(const write::Writer* const writer, core.writer());
-    datum::Budget budget(core.env().clock, limits);
+    datum::Budget budget(core.env().clock, limits_of_run(*allowance, limits));
     table::MutationBuilder builder(image, {writer->hash_salt(), embedded.get()});
     {
       rdf::QuadStore store(rdf_mapping_of(image), budget, nullptr, &builder);

@@ -120,6 +120,7 @@ Result<RdfLoadResult> commit_rdf_load(GraphCore& core, std::vector<RdfSource> so
         BRAID_ASSIGN(result.created_graph, insert_documents(store, documents, options));
         return Unit{};
       });
+  if (options.replace) plan.when_touched = write::WhenTouched::kRefused;  // as any overwrite
   request.plan = [&](const std::shared_ptr<const schema::Catalog>&) { return plan; };
   BRAID_ASSIGN(result.receipt, options.dry_run ? preview_rdf_load(core, options, plan)
                                                : core.write(request, options));

@@ -156,9 +156,10 @@ write::WriteRequest sparql_write_request(GraphCore& core, std::string_view text,
   request.digest = sparql_digest(text, bindings, dataset);
   if (core.embedder() != nullptr)
     request.vectors = make_vector_table(core, request_for_write(core, options).limits);
-  request.plan =
-      [&core, &options, &parameters, text, bindings, dataset, vectors = request.vectors](
-          const std::shared_ptr<const schema::Catalog>&) -> Result<write::WriteRequest::Plan> {
+  request.plan = [&core, &options, &parameters, text, bindings, dataset, vectors = request.vectors,
+                  inputs = std::shared_ptr<SparqlInputs>()](
+                     const std::shared_ptr<const schema::Catalog>&) mutable
+      -> Result<write::WriteRequest::Plan> {
     if (!bindings) return bindings.error();
     BRAID_ASSIGN(const sparql::Request update, sparql::parse(text, kSparqlBase));
     if (update.form != Form::kUpdate || update.is_explain) {
@@ -168,7 +169,7 @@ write::WriteRequest sparql_write_request(GraphCore& core, std::string_view text,
     BRAID_TRY(check_update_parameters(update, parameters));
     if (const auto others = spanned_graphs(update, *bindings, dataset); !others.empty())
       return not_a_participant(others.front());
-    const auto inputs = std::make_shared<SparqlInputs>(*bindings, dataset);
+    if (inputs == nullptr) inputs = std::make_shared<SparqlInputs>(*bindings, dataset);
     // Every run draws the same blank nodes and random numbers (T6).
     const std::uint64_t seed = core.env().random.u64();
     return plan_rdf_write(core, options, vectors,

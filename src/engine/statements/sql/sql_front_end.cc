@@ -19,7 +19,9 @@ std::string catalog_scope(const GraphCore& core, std::string_view actor) {
          base::hex_of(base::sha256({"sql-catalog\n", commit::principal_of(core.graph(), actor)}));
 }
 
-/// Held through each SQL write of one owner, so that its user tables stay as it read them.
+/// Keeps the user tables of one owner as a statement read them. A write to one of them holds it,
+/// and a write to the graph that reads one does so from its second run. Nobody who has a barrier
+/// waits for it.
 std::shared_ptr<env::Mutex> catalog_mutex(const std::string& scope) {
   static env::Mutex mutex;
   static std::map<std::string, std::weak_ptr<env::Mutex>> by_scope;
@@ -111,28 +113,53 @@ struct SqlWrite {
   const Need change_graph = need::change(options.branch, "mutate");
   const Need change_catalog = need::domain_change(domain::kSqlDomain, scope);
 
-  Result<StatementResult> run() const {
+  std::shared_ptr<embedding::VectorTable> vectors = make_vector_table(core, limits.budget);
+  std::string target = {};
+  bool has_mutex = false;
+  /// The run without the mutex cannot go on.
+  bool needs_mutex = false;
+
+  Result<StatementResult> run() {
     if (const Status allowed = permit.check(change_graph);
         !allowed && !permit.check(change_catalog))
       return allowed.error();
+    Result<StatementResult> result = run_on_head();
+    if (!needs_mutex) return result;
     const auto mutex = catalog_mutex(scope);
     const env::Lock lock(*mutex);
+    has_mutex = true;
+    return run_on_head();
+  }
+
+  Error ask_for_mutex() {
+    needs_mutex = true;
+    return {ErrorCode::busy, "the user tables must be locked first"};
+  }
+
+  Result<StatementResult> run_on_head() {
     BRAID_ASSIGN(const auto head, core.snapshot(options.branch, options.caller));
     Sources sources = sources_of(*head, scope);
-    StatementRun parsed(sources, limits);
-    BRAID_TRY(parsed.start("parse", query.text, {}));
+    if (!has_mutex) {
+      StatementRun parsed(sources, limits);
+      BRAID_TRY(parsed.start("parse", query.text, {}));
+      target = field(parsed.header(), "table");
+    }
     sources.tables = graph_tables(head->image().schema());
     sources.graph_access = permit.check(need::read(options.branch));
-    const bool is_graph = find_named(sources.tables, field(parsed.header(), "table")) != nullptr;
+    const bool is_graph = find_named(sources.tables, target) != nullptr;
     BRAID_TRY(permit.check(is_graph ? change_graph : change_catalog));
+    if (!is_graph && !has_mutex) return ask_for_mutex();
     if (!is_graph && !sources.graph_access) sources.tables.clear();
     BRAID_TRY(add_own_tables(*head, sources, !is_graph));
-    return is_graph ? commit_graph(sources) : commit_catalog(sources);
+    return is_graph ? commit_graph(*head, sources) : commit_catalog(sources);
   }
 
   Result<table::BuiltChanges> build(const Sources& at_head, const table::Image& image,
                                     const table::MutationBuilder::Options& how,
-                                    const FreshId& fresh_id) const {
+                                    const FreshId& fresh_id,
+                                    const write::WriteRequest::Plan& plan) {
+    commit::DomainReads& reads = *plan.domain_reads;
+    if (!reads.domains.empty() && !has_mutex) return ask_for_mutex();
     exec::ImageViews views(core.views());
     table::MutationBuilder builder(image, how);
     Sources sources{image,
@@ -145,13 +172,18 @@ struct SqlWrite {
                     at_head.user_access,
                     &builder};
     if (sources.user_access) BRAID_TRY(add_user_tables(sources.user_data, scope, sources.tables));
-    StatementRun statement(std::move(sources), limits);
+    StatementRun statement(std::move(sources),
+                           {limits.machine, limits_of_run(*plan.allowance, limits.budget)});
     BRAID_TRY(statement.start("write", query.text, parameters));
     BRAID_TRY(change_graph_table(statement, fresh_id));
+    if (statement.has_read_user_table()) {
+      BRAID_TRY(
+          domain::sql_revision({image.view(), domain::kSqlDomain, reads.position, &reads}, scope));
+    }
     return std::move(builder).finish();
   }
 
-  Result<StatementResult> commit_graph(const Sources& at_head) const {
+  Result<StatementResult> commit_graph(const SnapshotCore& head, const Sources& at_head) {
     BRAID_ASSIGN(const write::Writer* const writer, core.writer());
     std::vector<std::string> ids;  // the same for each attempt
     const FreshId fresh_id = [&](std::size_t i) {
@@ -161,10 +193,12 @@ struct SqlWrite {
     };
     write::WriteRequest request;
     request.digest = statement_digest(query, parameters);
-    if (core.embedder() != nullptr) request.vectors = make_vector_table(core, limits.budget);
-    write::WriteRequest::Plan plan;
+    request.vectors = vectors;
+    auto plan = repeatable_plan(options, write::WhenTouched::kPreparedOutside);
+    plan.domain_reads = std::make_shared<commit::DomainReads>();
+    plan.domain_reads->position = head.root().position;
     plan.build = [&](const table::Image& image) {
-      return build(at_head, image, {writer->hash_salt(), request.vectors.get()}, fresh_id);
+      return build(at_head, image, {writer->hash_salt(), vectors.get()}, fresh_id, plan);
     };
     request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
       return plan;

@@ -169,6 +169,12 @@ Result<std::vector<Row>> StatementRun::all_rows() {
   return all;
 }
 
+bool StatementRun::has_read_user_table() {
+  const env::Lock lock(mutex_);
+  return std::ranges::any_of(scans_,
+                             [](const Scan& scan) { return scan.request.table.type == nullptr; });
+}
+
 Result<Message> StatementRun::open(const Table& scanned, const Message& request) {
   ScanRequest wanted{scanned};
   const Column row_id{"", "BLOB", Column::Role::kId};

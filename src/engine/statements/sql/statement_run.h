@@ -40,6 +40,7 @@ class StatementRun final : public RowStream {
   Result<std::vector<Row>> all_rows();
   Status hold(std::uint64_t bytes) { return budget_.hold(bytes); }
   Status poll() const { return budget_.poll(); }
+  bool has_read_user_table() BRAID_EXCLUDES(mutex_);
 
  private:
   Result<Message> exchange(const Message& request);

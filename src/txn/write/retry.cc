@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/retry.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "braid/caller.h"
+#include "txn/commit/hold.h"
+#include "txn/write/writer.h"
+
+namespace braid::write {
+namespace {
+
+constexpr int kAttemptsBesideOthers = 2;
+
+/// For a random part of the time that the attempt took, within bounds.
+void back_off(env::Random& random, std::int64_t attempt_ns) {
+  const auto range_ns = std::clamp<std::int64_t>(attempt_ns, 100'000, 10'000'000);
+  const auto pause_ns = random.u64() % static_cast<std::uint64_t>(range_ns);
+  env::Mutex mutex;
+  const env::Lock lock(mutex);
+  env::CondVar().wait_for(mutex, static_cast<std::int64_t>(pause_ns));
+}
+
+}  // namespace
+
+Retry::Retry(const Gateway& gateway, const WriteOptions& options, int conflicts_max)
+    : gateway_(gateway),
+      caller_(options.caller.get()),
+      conflicts_max_(conflicts_max),
+      began_ns_(gateway.writer().env().clock.steady_ns()),
+      time_ms_max_(caller_ == nullptr ? 0 : caller_->time_ms_max) {}
+
+void Retry::observe(const Allowance& allowance) {
+  owner_ = allowance.calls_out ? commit::BarrierOwner::kCallsOut : commit::BarrierOwner::kStatement;
+  cancellation_ = allowance.cancellation;
+  if (time_ms_max_ == 0 || (allowance.time_ms_max != 0 && allowance.time_ms_max < time_ms_max_))
+    time_ms_max_ = allowance.time_ms_max;
+}
+
+std::uint64_t Retry::spent_ms() const {
+  const std::int64_t spent_ns = gateway_.writer().env().clock.steady_ns() - began_ns_;
+  return static_cast<std::uint64_t>(spent_ns / 1'000'000);
+}
+
+std::uint64_t Retry::time_left_ms() const {
+  if (conflicts_ == 0 || time_ms_max_ == 0) return 0;
+  return time_ms_max_ - std::min(spent_ms(), time_ms_max_ - 1);
+}
+
+Status Retry::check() const {
+  if ((cancellation_ && cancellation_->is_cancelled()) ||
+      (caller_ != nullptr && caller_->cancellation && caller_->cancellation->is_cancelled()))
+    return Error(ErrorCode::cancelled, "the write was cancelled, and nothing was committed");
+  if (time_ms_max_ == 0 || spent_ms() < time_ms_max_) return Unit{};
+  return Error(ErrorCode::deadline_exceeded,
+               "the write reached its time limit while other writes were in its way, and nothing "
+               "was committed; try again, or raise the limit")
+      .with("resource", "query_time_ms")
+      .with("limit", time_ms_max_);
+}
+
+void Retry::note_conflict(commit::PreparedChange& change) {
+  ++conflicts_;
+  if (commit::is_step_under_hold(change)) return;
+  disturbed_ = std::make_unique<commit::PreparedChange>();
+  disturbed_->batch.batch_id = change.batch.batch_id;
+  disturbed_->token = change.token;
+  disturbed_->patience = this;
+  table::Footprint& read = disturbed_->built.footprint;
+  read.keys = std::move(change.built.footprint.keys);
+  read.tables = std::move(change.built.footprint.tables);
+  for (const table::Predicate& each : change.built.footprint.predicates)
+    read.tables.push_back(each.table);
+}
+
+Status Retry::wait() {
+  barrier_.reset();
+  env::Env& env = gateway_.writer().env();
+  if (conflicts_ < kAttemptsBesideOthers || disturbed_ == nullptr) {
+    back_off(env.random, env.clock.steady_ns() - began_ns_);
+  } else {
+    barrier_ = gateway_->hold(*disturbed_, {owner_, conflicts_ > kAttemptsBesideOthers});
+    if (barrier_ == nullptr) return commit::Sequencer::why_given_up(*disturbed_);
+  }
+  // A bulk write may take longer than a statement may; only its waiting is limited.
+  return owner_ == commit::BarrierOwner::kBulk ? Status(Unit{}) : check();
+}
+
+}  // namespace braid::write

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a request does between a conflict and its next attempt: first a short random pause, then a
+// barrier around what it read, then one around its branch (docs/user/transactions.md#conflicts).
+// Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+
+#include "braid/query_types.h"
+#include "txn/write/gateway.h"
+
+namespace braid::write {
+
+/// The limits of a statement, which all of its runs share.
+struct Allowance {
+  /// 0: no limit.
+  std::uint64_t time_ms_max = 0;
+  std::optional<Cancellation> cancellation = {};
+  /// Whether it may call a procedure of the embedding program.
+  bool calls_out = false;
+
+  // These are set before each run, which must observe them.
+  /// 0: no further limit.
+  std::uint64_t run_ms_max = 0;
+  /// If so, it must fail rather than call a function of the caller.
+  bool is_in_sequencer = false;
+};
+
+class Retry final : public commit::Patience {
+ public:
+  /// Behind a barrier around its branch, only what no barrier stops can disturb a change: a write
+  /// to domain entries that it read, an erasure, or a failure of the log.
+  static constexpr int kConflictsMax = 16;
+
+  /// Time limits count from here. The options outlive it.
+  Retry(const Gateway& gateway, const WriteOptions& options, int conflicts_max = kConflictsMax);
+
+  /// The request is a statement with these limits.
+  void observe(const Allowance& allowance);
+  Status check() const override;
+  /// What is left of the statement's time, at least 1. 0 before a conflict, or without a limit.
+  std::uint64_t time_left_ms() const;
+
+  /// The change was answered with `read_set_changed`. Takes its footprint.
+  void note_conflict(commit::PreparedChange& change);
+  bool may_repeat() const { return conflicts_ < conflicts_max_; }
+  /// Returns when the next attempt is to take its snapshot. A barrier stands until the next call or
+  /// the end of this object. Errors: `busy`, those of check().
+  Status wait();
+
+ private:
+  std::uint64_t spent_ms() const;
+
+  const Gateway gateway_;
+  const Caller* const caller_;
+  const int conflicts_max_;
+  const std::int64_t began_ns_;
+  commit::BarrierOwner owner_ = commit::BarrierOwner::kBulk;
+  std::uint64_t time_ms_max_ = 0;
+  std::optional<Cancellation> cancellation_;
+  int conflicts_ = 0;
+  /// Of the latest conflict, as much as a barrier needs. Null if it must not wait for one.
+  std::unique_ptr<commit::PreparedChange> disturbed_;
+  std::unique_ptr<commit::Sequencer::Barrier> barrier_;
+};
+
+}  // namespace braid::write
