@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # What earlier formats wrote is read for ever. (The log's corpus has its test in tests/storage/log.)
 braid_test(compat LAYERS engine LIBS nlohmann_json::nlohmann_json LABELS unit)
+add_test(NAME compat.stored_names
+  COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/stored_names_test.py)
 if(TARGET braid)
   add_test(NAME compat.job
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/job_test.py)

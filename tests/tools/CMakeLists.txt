@@ -2,7 +2,7 @@
 # The checks of tools/ are tested on small trees with planted faults, the scripts that count and
 # choose tests on small reports.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(name IN ITEMS checks contract lint scripts)
+foreach(name IN ITEMS checks lint scripts)
   add_test(NAME tools.${name}
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
   set_tests_properties(tools.${name} PROPERTIES LABELS tools TIMEOUT 300

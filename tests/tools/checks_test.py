@@ -35,14 +35,6 @@ TREE = {
                                   "// L1\nTEST(Log, AppendsInOrder) {\n  EXPECT_EQ(1, 1);\n}\n"
                                   "TEST(Log, IsEmptyAtFirst) {}\n",
     "src/txn/commit/commit.h": SPDX + '// Commits.\n#pragma once\n#include "storage/log/log.h"\n',
-    "include/braid/graph.h": SPDX + "// Graphs. Layer: engine.\n#pragma once\n"
-                                    "class Graph {\n public:\n"
-                                    "  static Graph open(int path = {});\n"
-                                    "  int read(int at = {}) const;\n"
-                                    "  int load(int rows, int options = {});\n"
-                                    "  int close();\n\n private:\n  int grow();\n};\n",
-    "src/txn/write/gateway.h": SPDX + "// The table.\n#pragma once\n#define METHODS(X) \\\n"
-                                   "  X(load, 1)\n",
     "src/query/lang/gq/parser.h": SPDX + '// Parser.\n#pragma once\n#include "base/util/text.h"\n',
     "tools/allow.txt": "",
     "README.md": "See `src/storage/log/log.h` and [invariants](docs/invariants.md).\n",
@@ -274,20 +266,46 @@ class Style(CheckTest):
 
 
 class Gateway(CheckTest):
-    def red(self, *expected):
-        self.assert_red("check_gateway", *expected)
+    def plant(self, path, code):
+        self.write(path, SPDX + code + "\n")
 
-    def test_a_clean_tree_is_green(self):
-        self.assert_green("check_gateway")
+    def test_writing_the_log_or_the_state_is_red_above_the_sequencer(self):
+        for code in ("parts_.log.append(first, group);", "core.log()->append(first, group);",
+                     "state_.apply(writes, last);"):
+            with self.subTest(code):
+                self.plant("src/txn/commit/a.cc", code)
+                self.plant("src/txn/write/a.cc", code)
+                self.assert_red("check_layers", "src/txn/write/a.cc:2: log-write")
 
-    def test_a_method_that_changes_the_graph_without_a_row_is_red(self):
-        self.replace("include/braid/graph.h", "  int close();", "  int merge(int from);\n"
-                                                                "  int close();")
-        self.red("include/braid/graph.h:9: gateway: merge")
+    def test_calling_the_sequencer_is_red_above_the_write_path(self):
+        for code in ("gateway->commit(change);", "(*gateway)->commit(change);",
+                     "sequencer_->commit(change);", "entered->change_branch(request);",
+                     "entered->record_note(note);"):
+            with self.subTest(code):
+                self.plant("src/txn/write/a.cc", code)
+                self.plant("src/engine/a.cc", code)
+                self.assert_red("check_layers", "src/engine/a.cc:2: sequencer")
 
-    def test_a_row_of_a_method_that_only_reads_is_red(self):
-        self.append("src/txn/write/gateway.h", "  X(read, 2)\n")
-        self.red("src/txn/write/gateway.h:6: gateway: read")
+    def test_a_write_primitive_is_red_in_an_adapter(self):
+        for code in ("write::commit_request(request);", "engine::GraphCore* core;",
+                     "snapshot.core()->mutate();"):
+            with self.subTest(code):
+                self.plant("src/engine/a.cc", code)
+                self.plant("src/clients/cli/a.cc", code)
+                self.assert_red("check_layers", "src/clients/cli/a.cc:2: adapter")
+
+    def test_taking_the_core_without_a_permit_is_red(self):
+        self.plant("src/engine/a.cc", "auto core = Handles::core(graph);")
+        self.assert_red("check_layers", "src/engine/a.cc:2: permit")
+        self.plant("src/engine/a.cc", "int Graph::load() {\n  f();\n\n  return core_->load();\n}")
+        self.assert_red("check_layers", "src/engine/a.cc:5: permit")
+
+    def test_similar_code_comments_and_tests_are_green(self):
+        self.plant("src/engine/a.cc", "int Graph::load() {\n  return catalog.append(1);\n}\n\n"
+                                      "int Graph::close() { return core_->close(); }\n"
+                                      "// gateway->commit(change);")
+        self.plant("src/engine/a_test.cc", "log.append(first, group);")
+        self.assert_green("check_layers")
 
 
 class Failpoints(CheckTest):
