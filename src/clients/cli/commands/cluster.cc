@@ -22,10 +22,11 @@ namespace {
 
 using json::member;
 
-constexpr Field kPath{.name = "config",
+constexpr Field kPath{.name = "config_path",
                       .help = "The YAML file, or the directory of cluster.yaml",
                       .default_value = ".",
-                      .is_positional = true};
+                      .is_positional = true,
+                      .spelling = "CONFIG"};
 constexpr Field kConfig{.name = "config", .placeholder = "CONFIG", .help = "The same as CONFIG"};
 constexpr Field kServer{.name = "server",
                         .placeholder = "URL",
