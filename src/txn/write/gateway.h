@@ -47,7 +47,7 @@ enum class Writes : std::uint8_t {
 };
 
 // X(method, surface, writes, permission): as in Graph and GraphCore, as the log calls it, what it
-// writes, what it needs. tools/check_gateway compares it with Graph.
+// writes, what it needs.
 #define BRAID_CHANGING_METHODS(X)                            \
   X(load, "load", rows, kChangeRows)                         \
   X(mutate, "mutate", rows, kChangeRows)                     \

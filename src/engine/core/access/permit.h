@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Authorisation of the calls on a handle from Graph::as(). A public function gets the core of a
-// handle only by stating what it needs; tools/check_gateway rejects other ways.
+// handle only by stating what it needs; tools/check_layers rejects other ways.
 // Threads: one Permit for each call.
 #pragma once
 
