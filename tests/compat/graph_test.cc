@@ -128,7 +128,7 @@ class GraphCompat : public Corpus {
         keyed(fact["key"], fact["mode"] == "merge" ? LoadMode::kMerge : LoadMode::kAppend);
     options.actor = fact["actor"];
     options.purpose = fact["purpose"];
-    return core.load(rows_of(fact["load"]), options);
+    return handle_of(core).load(rows_of(fact["load"]), options);
   }
 
   using Corpus::expect_everything;
@@ -140,7 +140,7 @@ class GraphCompat : public Corpus {
 
 void GraphCompat::expect_everything(engine::GraphCore& core) {
   EXPECT_EQ(Json(core.graph().to_string()), expected_["graph"]);
-  const auto report = core.verify();
+  const auto report = handle_of(core).verify();
   ASSERT_GOOD(report);
   EXPECT_EQ(findings_of(report), "");
   EXPECT_EQ(Json(report->records), expected_["records"]);
@@ -157,7 +157,7 @@ void GraphCompat::expect_everything(engine::GraphCore& core) {
 
 /// log: who, why, in which order, how many rows of which type.
 void GraphCompat::expect_history(engine::GraphCore& core) {
-  const auto commits = core.history("main", 0);
+  const auto commits = handle_of(core).log("main", 0);
   ASSERT_GOOD(commits);
   ASSERT_EQ(commits->size(), expected_["commits"].size());
   EXPECT_EQ(Json(commits->front().record_hash), expected_["chain_hash"]);
@@ -186,11 +186,11 @@ void GraphCompat::expect_history(engine::GraphCore& core) {
 
 /// show: the rows of all commits, one upon the other, are the rows that must be there.
 void GraphCompat::expect_rows(engine::GraphCore& core) {
-  const auto commits = core.history("main", 0);
+  const auto commits = handle_of(core).log("main", 0);
   ASSERT_GOOD(commits);
   std::map<std::pair<std::string, std::string>, Json> rows;
   for (auto info = commits->rbegin(); info != commits->rend(); ++info) {
-    const auto detail = core.show(info->id.to_string());
+    const auto detail = handle_of(core).show(info->id.to_string());
     ASSERT_GOOD(detail);
     for (const RowChange& row : detail->rows) {
       EXPECT_EQ(row.kind == RowChange::Kind::kUpdated, rows.contains({row.type, row.id}));
@@ -279,7 +279,7 @@ TEST_F(GraphCompat, FormatOneIsReadWithItsStateLost) {
 TEST_F(GraphCompat, AKeyOfFormatOneIsAnsweredWithItsReceipt) {
   const auto core = open(false);
   ASSERT_NE(core, nullptr);
-  const auto commits = core->history("main", 0);
+  const auto commits = handle_of(*core).log("main", 0);
   ASSERT_GOOD(commits);
   std::size_t asked = 0;
   for (const Json& fact : expected_["commits"]) {
@@ -327,7 +327,7 @@ TEST_F(GraphCompat, FormatOneIsContinued) {
         R"({"type":"Person","data":{"slug":"eve","title":"Eve"}})"
         "\n"
         R"({"edge":"Knows","from":"eve","to":"ann","data":{"since":"2027-01-01"}})";
-    const auto receipt = core->load(rows_of(more), keyed("more"));
+    const auto receipt = handle_of(*core).load(rows_of(more), keyed("more"));
     ASSERT_GOOD(receipt);
     EXPECT_EQ(receipt->version.value, expected_["commits"].size() + 1);
     ASSERT_GOOD(core->close());
@@ -335,7 +335,7 @@ TEST_F(GraphCompat, FormatOneIsContinued) {
 
   const auto core = open(true);
   ASSERT_NE(core, nullptr);
-  const auto report = core->verify();
+  const auto report = handle_of(*core).verify();
   ASSERT_GOOD(report);
   EXPECT_EQ(findings_of(report), "");
   EXPECT_EQ(report->records, expected_["records"].get<std::uint64_t>() + 1);
@@ -376,10 +376,10 @@ TEST(RemovingFragmentCompat, IsReadAndFolded) {
     auto core = engine::GraphCore::open(env, scratch.path("items.braid"), options);
     ASSERT_GOOD(core);
     if (folds) {
-      ASSERT_GOOD((*core)->optimize({}));
+      ASSERT_GOOD(handle_of(**core).optimize({}));
     }
     EXPECT_TRUE(export_of(**core) == expected);
-    const auto report = (*core)->verify();
+    const auto report = handle_of(**core).verify();
     ASSERT_GOOD(report);
     EXPECT_EQ(findings_of(report), "");
     EXPECT_EQ(report->rows, 6'000U);
@@ -437,7 +437,7 @@ class BranchesCompat : public Corpus {
 
   using Corpus::expect_everything;
   void expect_everything(engine::GraphCore& core) override {
-    const auto branches = core.branches();
+    const auto branches = handle_of(core).branches();
     ASSERT_GOOD(branches);
     EXPECT_EQ(branches->size(), expected_.size());
     for (const auto& [branch, fact] : expected_.items()) {
@@ -445,7 +445,7 @@ class BranchesCompat : public Corpus {
       EXPECT_EQ(Json(std::count(text.begin(), text.end(), '\n')), fact["lines"]) << branch;
       EXPECT_EQ(Json(base::hex_of(base::sha256(text))), fact["sha256"]) << branch;
     }
-    EXPECT_EQ(findings_of(core.verify()), "");
+    EXPECT_EQ(findings_of(handle_of(core).verify()), "");
   }
 };
 
@@ -461,11 +461,11 @@ TEST_F(BranchesCompat, AreContinuedAndAnsweredByTheirKeys) {
   BranchOptions options;
   options.actor = "compat";
   options.key = "make-dev";
-  const auto made = core->create_branch("dev", options);
+  const auto made = handle_of(*core).create_branch("dev", options);
   ASSERT_GOOD(made);
   EXPECT_TRUE(made->replayed);
   options.key = "end-dev";
-  const auto gone = core->delete_branch("dev", options);
+  const auto gone = handle_of(*core).delete_branch("dev", options);
   ASSERT_GOOD(gone);
   EXPECT_TRUE(gone->replayed);
   EXPECT_GT(gone->version, made->version);
@@ -474,10 +474,11 @@ TEST_F(BranchesCompat, AreContinuedAndAnsweredByTheirKeys) {
   LoadOptions on_fix;
   on_fix.branch = "fix";
   const std::string row = R"({"type":"Item","data":{"name":"new","count":1,"tag":"t1"}})";
-  EXPECT_GOOD(core->load(rows_of(row), on_fix));
+  EXPECT_GOOD(handle_of(*core).load(rows_of(row), on_fix));
   const std::string taken = R"({"type":"Item","data":{"name":"newer","count":1,"tag":"t10"}})";
-  EXPECT_EQ(code_of(core->load(rows_of(taken), on_fix)), ErrorCode::constraint_violation);
-  EXPECT_EQ(findings_of(core->verify()), "");
+  EXPECT_EQ(code_of(handle_of(*core).load(rows_of(taken), on_fix)),
+            ErrorCode::constraint_violation);
+  EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
 }
 
 }  // namespace

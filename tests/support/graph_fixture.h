@@ -20,6 +20,7 @@
 #include "braid/graph.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
+#include "support/handle_of.h"
 #include "support/sim_file_system.h"
 
 namespace braid::graph_test {

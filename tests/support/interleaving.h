@@ -50,7 +50,7 @@ class Interleaving {
   void fail_a_group() {
     core_->failpoints().arm(env::Failpoint::commit_before_append,
                             [] { return Status(Error(ErrorCode::io_error, "the disk failed")); });
-    EXPECT_EQ(code_of(core_->create_branch("never", {})), ErrorCode::io_error);
+    EXPECT_EQ(code_of(handle_of(*core_).create_branch("never", {})), ErrorCode::io_error);
     core_->failpoints().disarm(env::Failpoint::commit_before_append);
   }
   /// Lets the background work, or the state would lag for ever.

@@ -23,7 +23,7 @@ class StagingGraph {
     auto made = engine::GraphCore::init(machine.env, kPath, schema, {}, options());
     EXPECT_GOOD(made);
     core = *std::move(made);
-    EXPECT_GOOD(core->load(rows_of(item("first", 1)), keyed("first")));
+    EXPECT_GOOD(handle_of(*core).load(rows_of(item("first", 1)), keyed("first")));
   }
 
   void open(Confirms confirms) {
@@ -56,7 +56,8 @@ class StagingGraph {
 
   /// Five items and an edge between two of them.
   Result<Receipt> load(const std::string& key) {
-    return core->load(rows_of(many_items(0, 5) + link("i000001", "i000002")), keyed(key));
+    return handle_of(*core).load(rows_of(many_items(0, 5) + link("i000001", "i000002")),
+                                 keyed(key));
   }
   std::vector<manifest::Intent> intents() { return (*core->root())->intents->all(); }
   /// Paths of all files below objects/.

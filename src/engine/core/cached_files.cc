@@ -143,4 +143,8 @@ std::unique_ptr<shared::FileUsers> make_file_users(const history::Store& store, 
   return std::make_unique<GraphFileUsers>(store, log, std::move(directory), is_past);
 }
 
+shared::FileUsers::IsNeeded find_needed_files(const history::Store& store, std::string directory) {
+  return NeededFiles(store, std::move(directory));
+}
+
 }  // namespace braid::engine

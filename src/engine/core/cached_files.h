@@ -15,4 +15,7 @@ namespace braid::engine {
 std::unique_ptr<shared::FileUsers> make_file_users(const history::Store& store, log::CommitLog& log,
                                                    std::string directory, bool is_past);
 
+/// As FileUsers::needed_files() of a handle at the present. `store` outlives the result.
+shared::FileUsers::IsNeeded find_needed_files(const history::Store& store, std::string directory);
+
 }  // namespace braid::engine

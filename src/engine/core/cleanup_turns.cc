@@ -3,6 +3,7 @@
 
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/maintenance.h"
 
 namespace braid::engine {
 
@@ -12,7 +13,7 @@ Status CleanupTurns::take_turn(Graph& graph, const CleanupOptions& options) {
   const Permit permit(graph);
   const auto clean = [&](GraphCore& core) {
     std::int64_t next_look_ns = core.env().clock.steady_ns() + turn_ns_;
-    return core.cleanup(*permit.options(options), [&] {
+    return run_cleanup(core, *permit.options(options), [&] {
       const std::int64_t now_ns = core.env().clock.steady_ns();
       if (has_yielded || now_ns < next_look_ns) return has_yielded;
       next_look_ns = now_ns + kLookNs;

@@ -9,13 +9,12 @@
 #include "base/env/file_handle.h"
 #include "base/env/real.h"
 #include "braid/domain_snapshot.h"
-#include "engine/core/access/permit.h"
-#include "engine/core/graph_core.h"
+#include "engine/core/graph_calls.h"
 #include "engine/core/guarded.h"
-#include "engine/core/readable_commits.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/branch_statement.h"
 #include "txn/write/callers_function.h"
+#include "txn/write/load_operation.h"
 
 namespace braid {
 
@@ -128,7 +127,6 @@ namespace {
 
 using engine::GraphCore;
 using engine::Permit;
-namespace need = engine::need;
 
 // Whoever waits for this process wants to know which one it is.
 engine::CoreOptions core_options(const OpenOptions& options) {
@@ -153,16 +151,6 @@ Result<Snapshot> take_snapshot(const Graph& graph, engine::Need needed, const At
     BRAID_ASSIGN(auto taken, core.snapshot(at, permit.caller()));
     return Snapshot(std::move(taken));
   });
-}
-
-Status check_pending_merge(const Permit& permit, GraphCore& core, std::string_view branch,
-                           std::string_view method) {
-  if (!permit.is_checked()) return Unit{};
-  // A merge whose source is gone can still be aborted.
-  const Result<PendingMerge> pending = core.pending_merge(branch);
-  const std::string source = pending ? pending->source : "";
-  BRAID_TRY(permit.check(need::on_target(Action::kBranchMerge, source, branch, method)));
-  return permit.check(need::revision(source, branch));
 }
 
 }  // namespace
@@ -235,268 +223,22 @@ Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOption
       [&](GraphCore& core) { return core.commit(transaction, *permit.options(options)); });
 }
 
-Result<Receipt> Graph::apply(const std::vector<GraphOperation>& operations,
-                             const WriteOptions& options) {
-  const Permit permit(*this);
-  return permit.run({need::change(options.branch, "apply")}, [&](GraphCore& core) {
-    return core.apply(operations, *permit.options(options));
-  });
-}
-
-Result<Receipt> Graph::replace(const GraphContent& content, Version expected,
-                               const WriteOptions& options) {
-  const Permit permit(*this);
-  return permit.run({need::change(options.branch, "replace")}, [&](GraphCore& core) {
-    return core.replace(content, expected, *permit.options(options));
-  });
-}
-
-Result<MergeResult> Graph::merge(std::string_view source, const MergeOptions& options) {
-  const Permit permit(*this);
-  return permit.run(
-      {need::on_target(Action::kBranchMerge, source, options.branch, "merge"),
-       need::revision(source, options.branch), need::read(options.branch),
-       need::on_target(Action::kBranchDelete, {}, source, "merge").only_if(options.delete_source)},
-      [&](GraphCore& core) { return core.merge(source, *permit.options(options)); });
-}
-
-Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
-                                              const WriteOptions& options) {
-  const Permit permit(*this);
-  return permit.run(
-      {need::all_rows(), need::read(options.branch)}, [&](GraphCore& core) -> Result<PendingMerge> {
-        BRAID_TRY(check_pending_merge(permit, core, options.branch, "resolve_conflicts"));
-        BRAID_ASSIGN(PendingMerge pending,
-                     core.resolve_conflicts(resolutions, *permit.options(options)));
-        BRAID_TRY(permit.check(need::revision(pending.source, options.branch)));
-        return pending;
-      });
-}
-
-Status Graph::abort_merge(const WriteOptions& options) {
-  const Permit permit(*this);
-  return permit.run({need::all_rows(), need::read(options.branch)}, [&](GraphCore& core) -> Status {
-    BRAID_TRY(check_pending_merge(permit, core, options.branch, "abort_merge"));
-    return core.abort_merge(*permit.options(options));
-  });
-}
-
-Result<MergeResult> Graph::revert(std::string_view revision, const MergeOptions& options) {
-  const Permit permit(*this);
-  return permit.run(
-      {need::change(options.branch, "revert"), need::revision(revision, options.branch),
-       need::read(options.branch)},
-      [&](GraphCore& core) { return core.revert(revision, *permit.options(options)); });
-}
-
-Result<MergeResult> Graph::cherry_pick(std::string_view revision, const MergeOptions& options) {
-  const Permit permit(*this);
-  return permit.run(
-      {need::change(options.branch, "cherry_pick"), need::revision(revision, options.branch),
-       need::read(options.branch)},
-      [&](GraphCore& core) { return core.cherry_pick(revision, *permit.options(options)); });
-}
-
-Result<SchemaResult> Graph::apply_schema(std::string_view schema, const SchemaOptions& options) {
-  const Permit permit(*this);
-  return permit.run(
-      {need::on_target(Action::kSchemaApply, {}, options.branch, "apply_schema")},
-      [&](GraphCore& core) { return core.apply_schema(schema, *permit.options(options)); });
-}
-
-Result<BranchReceipt> Graph::create_tag(std::string_view name, const BranchOptions& options) {
-  const Permit permit(*this);
-  return permit.run(
-      {need::action({.action = Action::kTagManage, .method = "create_tag"}),
-       need::revision(options.from)},
-      [&](GraphCore& core) { return core.create_tag(name, *permit.options(options)); });
-}
-
-Result<BranchReceipt> Graph::delete_tag(std::string_view name, const BranchOptions& options) {
-  const Permit permit(*this);
-  return permit.run(
-      {need::action({.action = Action::kTagManage, .method = "delete_tag"}), need::revision(name)},
-      [&](GraphCore& core) { return core.delete_tag(name, *permit.options(options)); });
-}
-
-Result<MergeResult> Graph::plan_merge(std::string_view source, const MergeOptions& options) const {
-  return Permit(*this).run(
-      {need::all_rows(), need::read(options.branch), need::revision(source, options.branch)},
-      [&](GraphCore& core) { return core.plan_merge(source, options); });
-}
-
-Result<PendingMerge> Graph::pending_merge(std::string_view branch) const {
-  const Permit permit(*this);
-  return permit.run({need::all_rows(), need::read(branch)},
-                    [&](GraphCore& core) -> Result<PendingMerge> {
-                      BRAID_ASSIGN(PendingMerge pending, core.pending_merge(branch));
-                      BRAID_TRY(permit.check(need::revision(pending.source, branch)));
-                      return pending;
-                    });
-}
-
-Result<SchemaPlan> Graph::plan_schema(std::string_view schema, std::string_view branch) const {
-  return Permit(*this).run({need::all_rows(), need::read(branch)},
-                           [&](GraphCore& core) { return core.plan_schema(schema, branch); });
-}
-
-Result<std::optional<CommitId>> Graph::merge_base(std::string_view first,
-                                                  std::string_view second) const {
-  return Permit(*this).run({need::revision(first), need::revision(second)},
-                           [&](GraphCore& core) { return core.merge_base(first, second); });
-}
-
-Result<std::optional<CommitId>> Graph::resolve(std::string_view revision,
-                                               std::string_view branch) const {
-  return Permit(*this).run({need::revision(revision, branch)},
-                           [&](GraphCore& core) { return core.resolve(revision, branch); });
-}
-
-Result<Diff> Graph::diff(std::string_view from, std::string_view to,
-                         const DiffOptions& options) const {
-  return Permit(*this).run(
-      {need::revision(from, options.branch), need::revision(to, options.branch)},
-      [&](GraphCore& core) { return core.diff(from, to, options, caller_.get()); });
-}
-
-Result<std::vector<CommitInfo>> Graph::history(const HistoryOptions& options) const {
-  return Permit(*this).run({need::revision(options.revision, options.branch)},
-                           [&](GraphCore& core) { return core.history(options, caller_.get()); });
-}
-
-Result<RowHistory> Graph::row_history(const RowName& row, const HistoryOptions& options) const {
-  return Permit(*this).run(
-      {need::revision(options.revision, options.branch)},
-      [&](GraphCore& core) { return core.row_history(row, options, caller_.get()); });
-}
-
-Result<FeedPage> Graph::feed(const FeedOptions& options) const {
-  // Whether another revision is a valid cursor tells where it points. A whole id is not checked,
-  // so that the cursor of a deleted branch gives `feed_gap`.
-  const bool is_revision = options.cursor != kFeedBeginning && !Ulid::parse(options.cursor);
-  return Permit(*this).run({need::read(options.branch),
-                            need::revision(options.cursor, options.branch).only_if(is_revision)},
-                           [&](GraphCore& core) { return core.feed(options, caller_.get()); });
-}
-
-Result<std::vector<TagInfo>> Graph::tags() const {
-  const Permit permit(*this);
-  return permit.run({need::any_branch()}, [&](GraphCore& core) -> Result<std::vector<TagInfo>> {
-    BRAID_ASSIGN(auto all, core.tags());
-    BRAID_TRY(permit.filter(all, [](const TagInfo& each) { return need::revision(each.name); }));
-    return all;
-  });
-}
-
-Result<BranchReceipt> Graph::create_branch(std::string_view name, const BranchOptions& options) {
-  const Permit permit(*this);
-  return permit.run(
-      {need::on_target(Action::kBranchCreate, options.from, name, "create_branch"),
-       need::revision(options.from)},
-      [&](GraphCore& core) { return core.create_branch(name, *permit.options(options)); });
-}
-
-Result<std::vector<BranchInfo>> Graph::branches() const {
-  const Permit permit(*this);
-  return permit.run({need::any_branch()}, [&](GraphCore& core) -> Result<std::vector<BranchInfo>> {
-    BRAID_ASSIGN(auto all, core.branches());
-    BRAID_TRY(permit.filter(all, [](const BranchInfo& each) { return need::read(each.name); }));
-    return all;
-  });
-}
-
-Result<BranchReceipt> Graph::delete_branch(std::string_view name, const BranchOptions& options) {
-  const Permit permit(*this);
-  return permit.run(
-      {need::on_target(Action::kBranchDelete, {}, name, "delete_branch")},
-      [&](GraphCore& core) { return core.delete_branch(name, *permit.options(options)); });
-}
-
 Result<Receipt> Graph::load(std::vector<LoadSource> sources, const LoadOptions& options) {
-  const Permit permit(*this);
-  for (LoadSource& source : sources) source = permit.interruptible(std::move(source));
+  for (LoadSource& source : sources) source = Permit(*this).interruptible(std::move(source));
   const bool forks = !options.from.empty();
-  return permit.run(
+  return engine::run_write(
+      *this,
       {need::change(options.branch, "load"),
        need::on_target(Action::kBranchCreate, options.from, options.branch, "load").only_if(forks),
        need::revision(options.from).only_if(forks)},
-      [&](GraphCore& core) { return core.load(std::move(sources), *permit.options(options)); });
-}
-
-Result<std::vector<CommitInfo>> Graph::log(std::string_view branch, std::uint64_t limit) const {
-  return Permit(*this).run({need::read(branch)}, [&](GraphCore& core) {
-    return core.history(branch, limit, caller_.get());
-  });
-}
-
-Result<std::vector<CommitInfo>> Graph::domain_log(std::string_view domain,
-                                                  std::uint64_t limit) const {
-  const Permit permit(*this);
-  return permit.run({need::domain_read(domain, {})},
-                    [&](GraphCore& core) -> Result<std::vector<CommitInfo>> {
-                      BRAID_ASSIGN(auto commits, core.domain_log(domain, limit, caller_.get()));
-                      BRAID_TRY(engine::omit_unreadable_graph_parts(permit, core, commits));
-                      return commits;
-                    });
-}
-
-Result<CommitDetail> Graph::show(std::string_view commit) const {
-  const Permit permit(*this);
-  return permit.run({need::revision(commit)}, [&](GraphCore& core) -> Result<CommitDetail> {
-    BRAID_ASSIGN(CommitDetail detail, core.show(commit, caller_.get()));
-    BRAID_TRY(permit.check_commit(Action::kRead,
-                                  manifest::CommitRef{detail.info.id, detail.info.position}));
-    BRAID_TRY(permit.filter_operations(detail));
-    return detail;
-  });
-}
-
-Result<AuditHead> Graph::audit_head(Position up_to) const {
-  return Permit(*this).run({need::all_rows(), need::any_branch()},
-                           [&](GraphCore& core) { return core.audit_head(up_to); });
-}
-
-Result<std::string> Graph::prove(std::string_view commit, Position up_to) const {
-  return Permit(*this).run({need::action({Action::kAdmin}), need::all_branches()},
-                           [&](GraphCore& core) { return core.prove(commit, up_to); });
-}
-
-Result<std::string> Graph::prove_continuation(Position since, Position up_to) const {
-  return Permit(*this).run({need::all_rows(), need::all_branches()},
-                           [&](GraphCore& core) { return core.prove_continuation(since, up_to); });
-}
-
-Result<std::vector<RecoveryInfo>> Graph::recoveries() const {
-  return Permit(*this).run({need::action({Action::kAdmin}), need::all_branches()},
-                           [&](GraphCore& core) { return core.recoveries(); });
-}
-
-Result<std::optional<KeyUse>> Graph::find_key(std::string_view key, std::string_view actor) const {
-  if (caller_ != nullptr && !caller_->actor.empty()) actor = caller_->actor;
-  return Permit(*this).run({need::any_branch()},
-                           [&](GraphCore& core) { return core.find_key(key, actor); });
+      options, [&](const auto& writer, const auto& own) {
+        return write::commit_load(writer, std::move(sources), own);
+      });
 }
 
 Result<bool> Graph::awaits_recovery() const {
   return Permit(*this).run({need::any_branch()},
                            [&](GraphCore& core) { return core.awaits_recovery(); });
-}
-
-Result<VerifyReport> Graph::verify() const {
-  return Permit(*this).run({need::action({Action::kAdmin}), need::all_branches()},
-                           [&](GraphCore& core) { return core.verify(); });
-}
-
-Result<OptimizeReport> Graph::optimize(const OptimizeOptions& options) {
-  const Permit permit(*this);
-  return permit.run({need::action({.action = Action::kMaintain, .method = "optimize"})},
-                    [&](GraphCore& core) { return core.optimize(*permit.options(options)); });
-}
-
-Result<CleanupReport> Graph::cleanup(const CleanupOptions& options) {
-  const Permit permit(*this);
-  return permit.run({need::action({.action = Action::kReclaim, .method = "cleanup"})},
-                    [&](GraphCore& core) { return core.cleanup(*permit.options(options)); });
 }
 
 Status Graph::close() {

@@ -413,6 +413,16 @@ Result<const write::Writer*> GraphCore::writer() const {
   return Error(ErrorCode::read_only, "the graph was opened for reading only");
 }
 
+Result<write::Gateway> GraphCore::enter(write::Method method, const WriteOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, writer());
+  return side->enter(method, options);
+}
+
+Result<Receipt> GraphCore::write(const write::WriteRequest& request, const WriteOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, writer());
+  return write::commit_request(*side, request, options);
+}
+
 Status GraphCore::check_open() const {
   if (closed_.load()) return Error(ErrorCode::unavailable, "the graph is closed");
   return Unit{};

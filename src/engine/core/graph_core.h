@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // An open graph: owns lock, log, state, root and sequencer, and is the only place where the write
-// stack and the query stack meet. The public handle (include/braid/graph.h) is a pointer to it.
+// stack and the query stack meet. The public handle (include/braid/graph.h) is a pointer to it;
+// its methods are in the files named for their jobs (README.md).
 //
 // Invariants
 //   G1  Every change goes through the sequencer: nothing else appends to the log of an open graph.
@@ -113,7 +114,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
       std::string_view branch, const std::shared_ptr<const Caller>& caller = nullptr);
   Result<std::shared_ptr<const SnapshotCore>> snapshot(
       const ReadAt& at, const std::shared_ptr<const Caller>& caller = nullptr);
-  Result<Receipt> load(std::vector<LoadSource> sources, const LoadOptions& options);
   Result<Receipt> mutate(std::string_view text, const Parameters& parameters,
                          const MutateOptions& options);
   Result<StatementResult> execute(const QueryText& query, const Parameters& parameters,
@@ -125,50 +125,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
                                        const std::shared_ptr<QueryResult>& returned = nullptr);
   /// Commits what the request's plan builds; errors are those of Graph::mutate().
   Result<Receipt> write(const write::WriteRequest& request, const WriteOptions& options);
-  Result<Receipt> apply(const std::vector<GraphOperation>& operations, const WriteOptions& options);
-  Result<Receipt> replace(const GraphContent& content, Version expected,
-                          const WriteOptions& options);
-  Result<BranchReceipt> create_branch(std::string_view name, const BranchOptions& options);
-  Result<BranchReceipt> delete_branch(std::string_view name, const BranchOptions& options);
-  Result<MergeResult> merge(std::string_view source, const MergeOptions& options,
-                            std::span<const DomainRequest> operations = {});
-  Result<PendingMerge> resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
-                                         const WriteOptions& options);
-  Status abort_merge(const WriteOptions& options);
-  Result<MergeResult> revert(std::string_view revision, const MergeOptions& options);
-  Result<MergeResult> cherry_pick(std::string_view revision, const MergeOptions& options);
-  Result<SchemaResult> apply_schema(std::string_view schema, const SchemaOptions& options);
-  Result<BranchReceipt> create_tag(std::string_view name, const BranchOptions& options);
-  Result<BranchReceipt> delete_tag(std::string_view name, const BranchOptions& options);
-  Result<MergeResult> plan_merge(std::string_view source, const MergeOptions& options);
-  Result<PendingMerge> pending_merge(std::string_view branch);
-  Result<SchemaPlan> plan_schema(std::string_view schema, std::string_view branch);
-  Result<std::optional<CommitId>> merge_base(std::string_view first, std::string_view second);
-  Result<std::optional<CommitId>> resolve(std::string_view revision, std::string_view branch);
-  Result<Diff> diff(std::string_view from, std::string_view to, const DiffOptions& options,
-                    const Caller* caller = nullptr);
-  Result<std::vector<CommitInfo>> history(const HistoryOptions& options,
-                                          const Caller* caller = nullptr);
-  Result<RowHistory> row_history(const RowName& row, const HistoryOptions& options,
-                                 const Caller* caller = nullptr);
-  Result<FeedPage> feed(const FeedOptions& options, const Caller* caller = nullptr);
-  Result<std::vector<TagInfo>> tags();
-  Result<std::vector<BranchInfo>> branches();
-  Result<std::vector<CommitInfo>> history(std::string_view branch, std::uint64_t limit,
-                                          const Caller* caller = nullptr);
-  Result<std::vector<CommitInfo>> domain_log(std::string_view domain, std::uint64_t limit,
-                                             const Caller* caller = nullptr);
-  Result<CommitDetail> show(std::string_view commit, const Caller* caller = nullptr);
-  Result<AuditHead> audit_head(Position up_to);
-  Result<std::string> prove(std::string_view commit, Position up_to);
-  Result<std::string> prove_continuation(Position since, Position up_to);
-  Result<std::vector<RecoveryInfo>> recoveries();
-  Result<std::optional<KeyUse>> find_key(std::string_view key, std::string_view actor);
   Result<bool> awaits_recovery();
-  Result<VerifyReport> verify();
-  Result<OptimizeReport> optimize(const OptimizeOptions& options);
-  Result<CleanupReport> cleanup(const CleanupOptions& options,
-                                const maintenance::ShouldYield& should_yield = {});
   Status close();
 
   env::Env& env() { return env_; }
@@ -193,8 +150,18 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::shared_ptr<GraphqlState>& graphql_state() { return graphql_state_; }
   MultiGraphSlot& multi_graph_slot() { return multi_graph_slot_; }
   IdleCursors& idle_cursors() { return idle_cursors_; }
-  /// Held by cleanup, and while a job pins a commit.
+  /// Held by cleanup, and while a job pins a commit. It is taken before revision_mutex().
   env::Mutex& pin_mutex() { return pin_mutex_; }
+  /// One merge or schema change at a time.
+  env::Mutex& revision_mutex() { return revision_mutex_; }
+  /// Both are null for a read-only core.
+  maintenance::Maintenance* maintenance() const { return maintenance_.get(); }
+  commit::StateApplier* applier() const { return applier_.get(); }
+  /// Null unless the state is in files.
+  const recovery::Checkpoints* checkpoints() const { return checkpoints_.get(); }
+  bool has_directory_lock() const { return lock_ != nullptr; }
+  /// SequencerParts::upgrade_format.
+  Status upgrade_format(std::uint32_t format);
   /// Adds what one query did to queried().
   void count(const runtime::Counters& counters) BRAID_EXCLUDES(counters_mutex_);
   /// What all queries did since the graph was opened.
@@ -235,10 +202,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Status await_shared_appends();
   void open_files(const backend::GraphDirectory& directory);
 
-  /// Writes the index files that the branch lacks, if its last commit changed the schema.
-  void index_new_schema(std::string_view branch);
-  /// SequencerParts::upgrade_format.
-  Status upgrade_format(std::uint32_t format);
   /// Of a handle that only reads: the root up to the log's tail.
   Result<std::shared_ptr<const manifest::Root>> follow();
   /// The same, protected from cleanup for as long as the returned pointer is held.
@@ -254,8 +217,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   /// Starts again from the state that the writer has flushed, if that has more than ours: what was
   /// followed in memory leaves it.
   Status reopen_state() BRAID_REQUIRES(follow_mutex_);
-  /// As verify(), while nothing is folded or cleaned.
-  Result<VerifyReport> verify_still();
   /// What close() does once.
   Status finish();
   /// Lets go of the state, so that whoever opens the graph next finds it free; snapshots that are
@@ -303,9 +264,9 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<write::IntentRecovery> intents_;
   std::unique_ptr<write::Writer> writer_;
   std::unique_ptr<maintenance::Maintenance> maintenance_;
-  env::Mutex pin_mutex_;       // taken before revision_mutex_
-  env::Mutex revision_mutex_;  // one merge or schema change at a time
-  env::Mutex follow_mutex_;    // one follower at a time, read-only cores only
+  env::Mutex pin_mutex_;
+  env::Mutex revision_mutex_;
+  env::Mutex follow_mutex_;  // one follower at a time, read-only cores only
   /// Bytes in memory at which to look at the writer's state.
   std::uint64_t reopen_at_bytes_ BRAID_GUARDED_BY(follow_mutex_) = 0;
   env::Mutex closing_mutex_;  // held while closing

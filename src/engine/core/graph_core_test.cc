@@ -34,7 +34,7 @@ class GraphCoreTest : public testing::Test {
   }
   Result<Receipt> load(std::string text, const std::string& key,
                        LoadMode mode = LoadMode::kAppend) {
-    return core_->load(rows_of(std::move(text)), keyed(key, mode));
+    return handle_of(*core_).load(rows_of(std::move(text)), keyed(key, mode));
   }
   CoreOptions reading() const {
     CoreOptions options = small_options();
@@ -79,7 +79,7 @@ TEST_F(GraphCoreTest, CommitsThenHistoryNewestFirstAlongParents) {
   ASSERT_GOOD(one);
   ASSERT_GOOD(two);
 
-  const auto commits = core_->history("main", 0);
+  const auto commits = handle_of(*core_).log("main", 0);
   ASSERT_GOOD(commits);
   ASSERT_EQ(commits->size(), 2U);
   const CommitInfo& last = (*commits)[0];
@@ -98,11 +98,11 @@ TEST_F(GraphCoreTest, CommitsThenHistoryNewestFirstAlongParents) {
   EXPECT_EQ((*commits)[1].version.value, 1U);
   EXPECT_TRUE((*commits)[1].parents.empty());
 
-  const auto newest = core_->history("main", 1);
+  const auto newest = handle_of(*core_).log("main", 1);
   ASSERT_GOOD(newest);
   ASSERT_EQ(newest->size(), 1U);
   EXPECT_EQ(newest->front().id, *two->commit);
-  EXPECT_EQ(code_of(core_->history("other", 0)), ErrorCode::not_found);
+  EXPECT_EQ(code_of(handle_of(*core_).log("other", 0)), ErrorCode::not_found);
   EXPECT_EQ(code_of(core_->snapshot("other")), ErrorCode::not_found);
 }
 
@@ -111,7 +111,7 @@ TEST_F(GraphCoreTest, CommitThenShowListsItsRows) {
   const auto receipt = load(item("a", 9) + link("a", "b"), "k2", LoadMode::kMerge);
   ASSERT_GOOD(receipt);
 
-  const auto detail = core_->show(receipt->commit->to_string());
+  const auto detail = handle_of(*core_).show(receipt->commit->to_string());
   ASSERT_GOOD(detail);
   EXPECT_EQ(detail->info.key, "k2");
   ASSERT_EQ(detail->rows.size(), 2U);
@@ -124,9 +124,9 @@ TEST_F(GraphCoreTest, CommitThenShowListsItsRows) {
   EXPECT_EQ(detail->rows[1].from, "a");
   EXPECT_EQ(detail->rows[1].to, "b");
 
-  EXPECT_EQ(code_of(core_->show("01ARZ3NDEKTSV4RRFFQ69G5FAV")), ErrorCode::not_found);
+  EXPECT_EQ(code_of(handle_of(*core_).show("01ARZ3NDEKTSV4RRFFQ69G5FAV")), ErrorCode::not_found);
   for (const char* id : {"", "head", "01ARZ3NDEKTSV4RRFFQ69G5FA", "01ARZ3NDEKTSV4RRFFQ69G5FAVX"}) {
-    EXPECT_EQ(code_of(core_->show(id)), ErrorCode::bad_request) << id;
+    EXPECT_EQ(code_of(handle_of(*core_).show(id)), ErrorCode::bad_request) << id;
   }
 }
 
@@ -136,11 +136,11 @@ TEST_F(GraphCoreTest, ErasedNameThenThePseudonymStays) {
   for (const std::string& name : names) {
     ASSERT_GOOD(machine_.files.remove("/graph/names/" + name));
   }
-  const auto commits = core_->history("main", 0);
+  const auto commits = handle_of(*core_).log("main", 0);
   ASSERT_GOOD(commits);
   EXPECT_EQ(commits->front().actor, std::nullopt);
   EXPECT_TRUE(commits->front().principal.starts_with("principal:sha256:"));
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST_F(GraphCoreTest, SameKeyThenTheFirstReceipt) {
@@ -156,10 +156,10 @@ TEST_F(GraphCoreTest, SameKeyThenTheFirstReceipt) {
   // Another actor's key is another key.
   LoadOptions other = keyed("k1");
   other.actor = "somebody";
-  const auto theirs = core_->load(rows_of(item("b", 1)), other);
+  const auto theirs = handle_of(*core_).load(rows_of(item("b", 1)), other);
   ASSERT_GOOD(theirs);
   EXPECT_FALSE(theirs->replayed);
-  EXPECT_EQ(core_->history("main", 0)->size(), 2U);
+  EXPECT_EQ(handle_of(*core_).log("main", 0)->size(), 2U);
 }
 
 TEST_F(GraphCoreTest, OtherHeadThanAskedForThenPreconditionFailed) {
@@ -167,9 +167,10 @@ TEST_F(GraphCoreTest, OtherHeadThanAskedForThenPreconditionFailed) {
   ASSERT_GOOD(first);
   LoadOptions options = keyed("k2");
   options.if_commit = first->commit;
-  ASSERT_GOOD(core_->load(rows_of(item("b", 1)), options));
+  ASSERT_GOOD(handle_of(*core_).load(rows_of(item("b", 1)), options));
   options.key = "k3";
-  EXPECT_EQ(code_of(core_->load(rows_of(item("c", 1)), options)), ErrorCode::precondition_failed);
+  EXPECT_EQ(code_of(handle_of(*core_).load(rows_of(item("c", 1)), options)),
+            ErrorCode::precondition_failed);
   EXPECT_EQ(count_of(*core_, "c"), std::nullopt);
 }
 
@@ -180,7 +181,7 @@ TEST_F(GraphCoreTest, BadRowThenNothingIsCommittedAndTheErrorSaysWhere) {
   EXPECT_EQ(*refused.error().detail("line"), "2");
   EXPECT_EQ(code_of(load("{\"type\":\"Item\",\"data\":{\"slug\":\"a\",\"count\":\"x\"}}\n", "k1")),
             ErrorCode::type_error);
-  EXPECT_TRUE(core_->history("main", 0)->empty());
+  EXPECT_TRUE(handle_of(*core_).log("main", 0)->empty());
   EXPECT_EQ(core_->log().tail().last.value, 1U);
   // A refusal burns no key.
   EXPECT_FALSE(load(item("a", 1), "k1")->replayed);
@@ -190,7 +191,8 @@ TEST_F(GraphCoreTest, TextOfTheRequestThatIsNotUtf8ThenBadRequest) {
   for (const auto spoil : {&WriteOptions::key, &WriteOptions::actor, &WriteOptions::purpose}) {
     LoadOptions options = keyed("k1");
     options.*spoil = "\xff\xfe";
-    EXPECT_EQ(code_of(core_->load(rows_of(item("a", 1)), options)), ErrorCode::bad_request);
+    EXPECT_EQ(code_of(handle_of(*core_).load(rows_of(item("a", 1)), options)),
+              ErrorCode::bad_request);
   }
   EXPECT_EQ(core_->log().tail().last.value, 1U);
 }
@@ -243,9 +245,9 @@ TEST_F(GraphCoreTest, ClosedHandleThenUnavailable) {
   EXPECT_EQ(code_of(load(item("b", 1), "k2")), ErrorCode::unavailable);
   EXPECT_EQ(code_of(load(item("a", 1), "k1")), ErrorCode::unavailable);
   EXPECT_EQ(code_of(core_->snapshot("main")), ErrorCode::unavailable);
-  EXPECT_EQ(code_of(core_->history("main", 0)), ErrorCode::unavailable);
-  EXPECT_EQ(code_of(core_->show("01ARZ3NDEKTSV4RRFFQ69G5FAV")), ErrorCode::unavailable);
-  EXPECT_EQ(code_of(core_->verify()), ErrorCode::unavailable);
+  EXPECT_EQ(code_of(handle_of(*core_).log("main", 0)), ErrorCode::unavailable);
+  EXPECT_EQ(code_of(handle_of(*core_).show("01ARZ3NDEKTSV4RRFFQ69G5FAV")), ErrorCode::unavailable);
+  EXPECT_EQ(code_of(handle_of(*core_).verify()), ErrorCode::unavailable);
 }
 
 TEST_F(GraphCoreTest, ReadOnlyHandleThenNoChangeAndNoWritersLock) {  // G2
@@ -256,11 +258,13 @@ TEST_F(GraphCoreTest, ReadOnlyHandleThenNoChangeAndNoWritersLock) {  // G2
 
   const auto reader = GraphCore::open(machine_.env, kPath, reading());
   ASSERT_GOOD(reader);
-  EXPECT_EQ(code_of((*reader)->load(rows_of(item("b", 1)), keyed("k2"))), ErrorCode::read_only);
-  EXPECT_EQ(code_of((*reader)->load(rows_of(item("a", 1)), keyed("k1"))), ErrorCode::read_only);
+  EXPECT_EQ(code_of(handle_of(**reader).load(rows_of(item("b", 1)), keyed("k2"))),
+            ErrorCode::read_only);
+  EXPECT_EQ(code_of(handle_of(**reader).load(rows_of(item("a", 1)), keyed("k1"))),
+            ErrorCode::read_only);
   EXPECT_EQ(count_of(**reader, "a"), 1);
-  EXPECT_EQ(findings_of((*reader)->verify()), "");
-  const auto seen = (*reader)->history("main", 0);
+  EXPECT_EQ(findings_of(handle_of(**reader).verify()), "");
+  const auto seen = handle_of(**reader).log("main", 0);
   ASSERT_GOOD(seen);
   EXPECT_EQ(seen->front().actor, "tester");
   ASSERT_GOOD((*reader)->close());
@@ -377,7 +381,7 @@ TEST_F(GraphCoreTest, ReopenedOftenThenAlwaysOpens) {
     core_ = *GraphCore::open(machine_.env, kPath, small_options());
     EXPECT_EQ(count_of(*core_, fmt::format("n{}", i)), i);
   }
-  EXPECT_EQ(core_->history("main", 0)->size(), 10U);
+  EXPECT_EQ(handle_of(*core_).log("main", 0)->size(), 10U);
 }
 
 TEST(FullGraph, CommitsRefusedThenReadsGoOnAndWritesResume) {  // G1
@@ -386,7 +390,7 @@ TEST(FullGraph, CommitsRefusedThenReadsGoOnAndWritesResume) {  // G1
   ASSERT_GOOD(made);
   const auto core = *made;
   const auto load = [&](std::string text, const std::string& key) {
-    return core->load(rows_of(std::move(text)), keyed(key));
+    return handle_of(*core).load(rows_of(std::move(text)), keyed(key));
   };
   const auto note = [](const std::string& slug, std::size_t size) {
     return fmt::format(R"({{"type":"Item","data":{{"slug":"{}","count":2,"note":"{}"}}}})"
@@ -412,12 +416,12 @@ TEST(FullGraph, CommitsRefusedThenReadsGoOnAndWritesResume) {  // G1
   }
   EXPECT_EQ(count_of(*core, "a"), 1);
   EXPECT_EQ(count_of(*core, "b"), std::nullopt);
-  EXPECT_EQ(core->history("main", 0)->size(), commits);
+  EXPECT_EQ(handle_of(*core).log("main", 0)->size(), commits);
   ASSERT_GOOD(machine.files.remove("/ballast"));
   const auto receipt = load(note("b", 20'000), "k2");
   ASSERT_GOOD(receipt);
   EXPECT_EQ(count_of(*core, "b"), 2);
-  EXPECT_EQ(findings_of(core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
 }
 
 // A reader that stays open beside a writer.
@@ -439,15 +443,15 @@ TEST(FollowingReader, LetsGoOfWhatTheWritersStateHas) {
   for (int round = 0; round < kRounds; ++round) {
     for (int i = 0; i < kCommits; ++i) {
       const std::string name = fmt::format("n{}-{}", round, i);
-      ASSERT_GOOD(writer->load(rows_of(item(name, i)), keyed(name)));
+      ASSERT_GOOD(handle_of(*writer).load(rows_of(item(name, i)), keyed(name)));
     }
     ASSERT_GOOD(reader->root());  // in memory: the writer has not flushed
     ASSERT_GOOD(writer->close());
     writer = *GraphCore::open(env::real_env(), path, options);
     // Something to follow; a reader believes a group when there is another behind it.
     const std::string last = fmt::format("last{}", round);
-    ASSERT_GOOD(writer->load(rows_of(item(last, round)), keyed(last)));
-    ASSERT_GOOD(writer->load(rows_of(item("behind" + last, 0)), keyed("behind" + last)));
+    ASSERT_GOOD(handle_of(*writer).load(rows_of(item(last, round)), keyed(last)));
+    ASSERT_GOOD(handle_of(*writer).load(rows_of(item("behind" + last, 0)), keyed("behind" + last)));
     ASSERT_GOOD(reader->root());
     EXPECT_EQ(count_of(*reader, last), round);
     EXPECT_EQ(count_of(*reader, "n0-7"), 7);
@@ -458,7 +462,7 @@ TEST(FollowingReader, LetsGoOfWhatTheWritersStateHas) {
   EXPECT_GT(first_bytes, 0U);
   EXPECT_LT(bytes, 3 * first_bytes);  // whatever the rounds
   EXPECT_EQ(count_of(*before, "n0-7"), std::nullopt);
-  EXPECT_EQ(findings_of(reader->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*reader).verify()), "");
 }
 
 // What fits a record when it is prepared may not when others have come first: then it is staged.
@@ -469,7 +473,7 @@ TEST(LargeLoad, ThatOthersMadeTooLargeForARecordIsStaged) {
   options.memory_state = true;
   const auto core = *GraphCore::init(machine.env, kPath, kSchema, {}, options);
   const auto load = [&](const std::string& text, const std::string& key, LoadMode mode) {
-    return core->load(rows_of(text), keyed(key, mode));
+    return handle_of(*core).load(rows_of(text), keyed(key, mode));
   };
   std::string before;
   std::string changed;
@@ -496,7 +500,7 @@ TEST(LargeLoad, ThatOthersMadeTooLargeForARecordIsStaged) {
   EXPECT_EQ(second->nodes_inserted, 1U);
   EXPECT_EQ(second->nodes_updated, static_cast<std::uint64_t>(kRows));
   EXPECT_EQ(count_of(*core, "n7"), 1);
-  EXPECT_EQ(findings_of(core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
 }
 
 TEST_F(GraphCoreTest, ErrorAtEachPointOfACommitThenNothingIsLostOrDoubled) {  // G1
@@ -516,7 +520,7 @@ TEST_F(GraphCoreTest, ErrorAtEachPointOfACommitThenNothingIsLostOrDoubled) {  //
     EXPECT_EQ(again->version.value, static_cast<std::uint64_t>(++number));
     EXPECT_EQ(count_of(*core_, name), number - 1);
   }
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 // The branch has a key of its own, which answers no load.
@@ -526,13 +530,13 @@ TEST_F(GraphCoreTest, LogFailsWhileALoadMakesItsBranchThenTheKeyOfTheLoadIsNamed
   options.from = "main";
   machine_.files.fail(
       {.operation = env::FileOperation::write, .path_part = "/log/", .times = 1'000});
-  const auto refused = core_->load(rows_of(item("a", 1)), options);
+  const auto refused = handle_of(*core_).load(rows_of(item("a", 1)), options);
   machine_.files.clear_faults();
 
   ASSERT_EQ(code_of(refused), ErrorCode::outcome_unknown);
   ASSERT_NE(refused.error().detail("key"), nullptr);
   EXPECT_EQ(*refused.error().detail("key"), "k");
-  const auto again = core_->load(rows_of(item("a", 1)), options);
+  const auto again = handle_of(*core_).load(rows_of(item("a", 1)), options);
   ASSERT_GOOD(again);
   EXPECT_FALSE(again->replayed);
 }
@@ -541,12 +545,12 @@ TEST(InMemoryGraph, WorksWithoutADirectoryAndIsGoneAfterwards) {
   SimMachine machine;
   auto core = GraphCore::in_memory(machine.env, kSchema, {});
   ASSERT_GOOD(core);
-  ASSERT_GOOD((*core)->load(rows_of(item("a", 1)), keyed("k1")));
+  ASSERT_GOOD(handle_of(**core).load(rows_of(item("a", 1)), keyed("k1")));
   EXPECT_EQ(count_of(**core, "a"), 1);
-  const auto commits = (*core)->history("main", 0);
+  const auto commits = handle_of(**core).log("main", 0);
   ASSERT_GOOD(commits);
   EXPECT_EQ(commits->front().actor, "tester");
-  EXPECT_EQ(findings_of((*core)->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(**core).verify()), "");
   EXPECT_TRUE(machine.files.list("/")->empty());
 }
 

@@ -111,7 +111,7 @@ void expect_completed_or_started_over(SimMachine& machine) {
   std::optional<GraphId> there;
   if (early) {
     there = (*early)->graph();
-    const auto commits = (*early)->history("main", 0);
+    const auto commits = handle_of(**early).log("main", 0);
     ASSERT_GOOD(commits);
     ASSERT_TRUE(commits->empty());
     ASSERT_GOOD((*early)->close());
@@ -126,14 +126,14 @@ void expect_completed_or_started_over(SimMachine& machine) {
   }
   ASSERT_GOOD(again);
   EXPECT_EQ((*again)->graph(), there.value_or((*again)->graph()));
-  ASSERT_GOOD((*again)->load(rows_of(item("a", 1)), keyed("k")));
+  ASSERT_GOOD(handle_of(**again).load(rows_of(item("a", 1)), keyed("k")));
   again = Error(ErrorCode::internal, "");
   machine.files.crash(1, env::CrashMode::kLoseUnsynced);
 
   const auto last = GraphCore::open(machine.env, kPath, small_options());
   ASSERT_GOOD(last);
   EXPECT_EQ(count_of(**last, "a"), 1);
-  EXPECT_EQ(findings_of((*last)->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(**last).verify()), "");
 }
 
 // D1
@@ -196,7 +196,7 @@ class Directory : public testing::Test {
   void make() {
     auto core = init();
     ASSERT_GOOD(core);
-    ASSERT_GOOD((*core)->load(rows_of(item("a", 1)), keyed("k")));
+    ASSERT_GOOD(handle_of(**core).load(rows_of(item("a", 1)), keyed("k")));
     ASSERT_GOOD((*core)->close());
   }
 
@@ -270,7 +270,7 @@ TEST_F(Directory, DamagedFormatThenCorruptAndNothingIsRemoved) {
 // D1: only the fragments tell that this was a graph, and they cannot be looked for.
 TEST_F(Directory, DamagedFormatAndLogOnAFailingDiskThenInitRemovesNothing) {
   make();
-  ASSERT_GOOD((*open())->optimize({}));
+  ASSERT_GOOD(handle_of(**open()).optimize({}));
   std::string stamp = *env::read_file(machine_.files, "/graph/FORMAT", 4'096);
   stamp.replace(stamp.find("ready"), 5, "initialising");
   ASSERT_GOOD(env::replace_file(machine_.files, "/graph/FORMAT", stamp));
@@ -347,7 +347,7 @@ TEST_F(Directory, AFolderIsALinkThenItIsReadAndReportedButNotWritten) {  // D3
     EXPECT_EQ(code_of(GraphCore::open(env, graph, small_options())), ErrorCode::bad_request);
     const auto reader = GraphCore::open(env, graph, to_read);
     ASSERT_GOOD(reader);
-    EXPECT_NE(findings_of((*reader)->verify()).find("graph/" + name), std::string::npos);
+    EXPECT_NE(findings_of(handle_of(**reader).verify()).find("graph/" + name), std::string::npos);
 
     fs::remove(folder);
     fs::rename(scratch.path("elsewhere"), folder);
@@ -362,7 +362,7 @@ TEST_F(Directory, TheRootOfAFreshVolumeThenItTakesAGraph) {
   const auto made = init();
 
   ASSERT_GOOD(made);
-  EXPECT_EQ(findings_of((*made)->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(**made).verify()), "");
   EXPECT_GOOD(machine_.files.stat("/graph/lost+found"));
 }
 
@@ -412,7 +412,7 @@ TEST_F(Directory, HeldByAWriterThenLockedAlsoWithoutItsFile) {
 
   EXPECT_EQ(code_of(GraphCore::open(env, path, small_options())), ErrorCode::locked);
 
-  ASSERT_GOOD((*first)->load(rows_of(item("a", 1)), keyed("a")));
+  ASSERT_GOOD(handle_of(**first).load(rows_of(item("a", 1)), keyed("a")));
   ASSERT_GOOD((*first)->close());
   EXPECT_GOOD(GraphCore::open(env, path, small_options()));
 }

@@ -28,7 +28,8 @@ class RecoveryTest : public testing::Test {
     ASSERT_GOOD(made);
     core_ = *std::move(made);
     for (int i = 0; i < 5; ++i) {
-      ASSERT_GOOD(core_->load(rows_of(item(fmt::format("n{}", i), i)), keyed(std::to_string(i))));
+      ASSERT_GOOD(handle_of(*core_).load(rows_of(item(fmt::format("n{}", i), i)),
+                                         keyed(std::to_string(i))));
     }
   }
   const log::CommitLog& log() const { return core_->log(); }
@@ -70,7 +71,7 @@ TEST_F(RecoveryTest, NoStateThenAFreshOne) {  // R1
 TEST(StateOfAGraph, AnyReadOfTheLogFailsThenItIsNotBlamed) {
   graph_test::SimMachine machine;
   const auto core = *GraphCore::init(machine.env, "/g", kSchema, {}, graph_test::manual_options());
-  ASSERT_GOOD(core->load(rows_of(item("a", 1)), keyed("a")));
+  ASSERT_GOOD(handle_of(*core).load(rows_of(item("a", 1)), keyed("a")));
   ASSERT_GOOD(core->drain_state());
   const std::shared_ptr<const state::State> state = (*core->root())->state;
   ASSERT_TRUE(*recovery::is_believable(*state, core->log()));
@@ -217,7 +218,7 @@ class RebuildTest : public testing::Test {
     for (int i = first; i < first + count; ++i) text += item(fmt::format("i{}", i), i);
     LoadOptions options;
     options.branch = branch;
-    ASSERT_GOOD(core_->load(rows_of(text), options));
+    ASSERT_GOOD(handle_of(*core_).load(rows_of(text), options));
   }
   const log::CommitLog& log() const { return core_->log(); }
   std::shared_ptr<state::State> fresh() const {
@@ -235,13 +236,13 @@ class RebuildTest : public testing::Test {
 };
 
 TEST_F(RebuildTest, StoppedAfterAnyBatchThenTheNextOneMakesItWhole) {  // R2
-  ASSERT_GOOD(core_->create_branch("dev", {}));
+  ASSERT_GOOD(handle_of(*core_).create_branch("dev", {}));
   load(10, 5, "dev");
   load(20, 1, "main");
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
+  ASSERT_GOOD(handle_of(*core_).optimize({.compact_all = true}));
   CleanupOptions keep_one;
   keep_one.keep_commits = 1;
-  const auto cleaned = core_->cleanup(keep_one);
+  const auto cleaned = handle_of(*core_).cleanup(keep_one);
   ASSERT_GOOD(cleaned);
   ASSERT_GT(cleaned->files_removed, 0U);
   load(30, 1, "dev");

@@ -3,7 +3,11 @@
 
 #include "base/util/assert.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/leased_roots.h"
 #include "engine/statements/query_run.h"
+#include "storage/remote/storage.h"
+#include "txn/history/branches.h"
+#include "txn/history/history.h"
 #include "txn/projection/reasoning.h"
 #include "txn/projection/runner.h"
 
@@ -22,6 +26,27 @@ exec::Views::ImageKey key_of(const manifest::Root& root, const manifest::Branch&
 }
 
 }  // namespace
+
+Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(std::string_view branch,
+                                                                const CallerPointer& caller) {
+  if (shared_ != nullptr) BRAID_TRY(await_shared_appends());
+  BRAID_ASSIGN(auto present, root());
+  if (shared_ != nullptr && writer_ != nullptr) shared_->files().prune_if_due();
+  BRAID_ASSIGN(const manifest::Branch* found, history::find_branch(*present, branch));
+  return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(present), *found,
+                                              SnapshotCore::Age::kLatest, caller);
+}
+
+Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at,
+                                                                const CallerPointer& caller) {
+  if (!at.commit && !at.time_ms && at.revision.empty()) return snapshot(at.branch, caller);
+  BRAID_ASSIGN(const auto present, root());
+  BRAID_ASSIGN(history::PastBranch past, history::past_branch(*store_, *present, at));
+  if (leased_roots_ != nullptr) past.root = LeasedRoots::attach(past.root, present);
+  return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(past.root),
+                                              std::move(past.branch), SnapshotCore::Age::kPast,
+                                              caller);
+}
 
 SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
                            std::shared_ptr<const manifest::Root> root, manifest::Branch branch,

@@ -83,7 +83,7 @@ TEST_F(VerifiedStateTest, UniqueValueBelowTheFloorThenOnlyItsLastEntryMustBeTher
                             graph_test::manual_options());
   for (const int count : {1, 2, 1}) {
     const std::string key = std::to_string(core->log().tail().last.value);
-    ASSERT_GOOD(core->load(rows_of(item("a", count)), keyed(key, LoadMode::kMerge)));
+    ASSERT_GOOD(handle_of(*core).load(rows_of(item("a", count)), keyed(key, LoadMode::kMerge)));
   }
   ASSERT_GOOD(core->drain_state());
   const std::string family(1, static_cast<char>(state::KeyFamily::unique));
@@ -97,10 +97,10 @@ TEST_F(VerifiedStateTest, UniqueValueBelowTheFloorThenOnlyItsLastEntryMustBeTher
   };
   const Writes made = uniques();
   ASSERT_EQ(made.size(), 3U);  // one for each time that a value is taken
-  ASSERT_GOOD(core->optimize({}));
+  ASSERT_GOOD(handle_of(*core).optimize({}));
   CleanupOptions retention;
   retention.keep_commits = 1;
-  ASSERT_GOOD(core->cleanup(retention));
+  ASSERT_GOOD(handle_of(*core).cleanup(retention));
   root_ = **core->root();
   const Writes kept = uniques();
   ASSERT_EQ(kept.size(), 2U);

@@ -50,8 +50,9 @@ class VerifyTest : public testing::Test {
     auto made = GraphCore::in_memory(machine_.env, kSchema, {});
     ASSERT_GOOD(made);
     core_ = *std::move(made);
-    ASSERT_GOOD(core_->load(rows_of(item("a", 1) + item("b", 2) + link("a", "b")), keyed("k1")));
-    ASSERT_GOOD(core_->load(rows_of(item("a", 3)), keyed("k2", LoadMode::kMerge)));
+    ASSERT_GOOD(
+        handle_of(*core_).load(rows_of(item("a", 1) + item("b", 2) + link("a", "b")), keyed("k1")));
+    ASSERT_GOOD(handle_of(*core_).load(rows_of(item("a", 3)), keyed("k2", LoadMode::kMerge)));
     ASSERT_GOOD(core_->drain_state());
     const auto root = core_->root();
     ASSERT_GOOD(root);
@@ -110,7 +111,7 @@ class VerifyTest : public testing::Test {
 };
 
 TEST_F(VerifyTest, GoodGraphThenNothingFoundAndTrueCounts) {
-  for (const VerifyReport& report : {verify(entries_), *core_->verify()}) {
+  for (const VerifyReport& report : {verify(entries_), *handle_of(*core_).verify()}) {
     EXPECT_TRUE(report.findings.empty()) << to_string(report.findings.front());
     EXPECT_EQ(report.records, 3U);
     EXPECT_EQ(report.rows, 3U);
@@ -176,7 +177,7 @@ TEST_F(VerifyTest, KeyPassedTwiceThenFoundByBothRecords) {  // C8
     if (key.starts_with(state::idempotency_prefix())) forgotten.push_back(key);
   }
   ASSERT_GOOD(std::const_pointer_cast<state::State>(state_)->erase(forgotten));
-  ASSERT_FALSE(core_->load(rows_of(item("c", 4)), keyed("k1"))->replayed);
+  ASSERT_FALSE(handle_of(*core_).load(rows_of(item("c", 4)), keyed("k1"))->replayed);
 
   const VerifyReport report = verify_log(core_->log(), core_->fragments());
 
@@ -236,7 +237,7 @@ VerifyReport verify_with_rows(const char* schema_text, const std::string& rows,
                               const std::function<void(table::ChangeSet&)>& change) {
   SimMachine machine;
   const auto core = *GraphCore::in_memory(machine.env, schema_text, {});
-  EXPECT_GOOD(core->load(rows_of(rows), keyed("k1")));
+  EXPECT_GOOD(handle_of(*core).load(rows_of(rows), keyed("k1")));
   const auto root = *core->root();
   const schema::Schema& schema = root->catalogs->schema_at(manifest::kFirstCatalog);
   log::MemoryLog log(core->graph(), machine.clock);
@@ -302,7 +303,8 @@ TEST(VerifyPins, WhoseRangeOrRowsAreNotThoseOfTheFragmentAreFound) {
   CoreOptions options = graph_test::small_options();
   options.inline_budget.rows_max = 2;
   const auto core = *GraphCore::in_memory(machine.env, kSchema, options);
-  ASSERT_GOOD(core->load(rows_of(item("b", 1) + item("d", 2) + item("f", 3)), keyed("k1")));
+  ASSERT_GOOD(
+      handle_of(*core).load(rows_of(item("b", 1) + item("d", 2) + item("f", 3)), keyed("k1")));
   // What verify says of the same log with another pin, to which its record is bound as it should.
   const auto verify_with_pin = [&](const std::function<void(table::FragmentSummary&)>& change) {
     log::MemoryLog log(core->graph(), machine.clock);
@@ -346,8 +348,10 @@ TEST(VerifyPins, OfFilesThatWereNotAnnouncedAreFound) {
     options.inline_budget.rows_max = 2;
     options.confirm_bytes_min = confirm_bytes_min;
     const auto core = *GraphCore::in_memory(machine.env, kSchema, options);
-    ASSERT_GOOD(core->load(rows_of(item("b", 1) + item("d", 2) + item("f", 3)), keyed("k1")));
-    ASSERT_GOOD(core->load(rows_of(item("c", 1) + item("e", 2) + item("g", 3)), keyed("k2")));
+    ASSERT_GOOD(
+        handle_of(*core).load(rows_of(item("b", 1) + item("d", 2) + item("f", 3)), keyed("k1")));
+    ASSERT_GOOD(
+        handle_of(*core).load(rows_of(item("c", 1) + item("e", 2) + item("g", 3)), keyed("k2")));
     std::vector<table::Pin> first_pins;
     log::MemoryLog log(core->graph(), machine.clock);
     ASSERT_GOOD(core->log().read({1}, {UINT64_MAX}, [&](const log::Record& record) -> Status {
@@ -389,15 +393,15 @@ TEST(VerifyFile, NameOfAnotherThanItsPseudonymThenFound) {
   auto made = GraphCore::init(machine.env, "/g", kSchema, {}, graph_test::small_options());
   ASSERT_GOOD(made);
   GraphCore& core = **made;
-  ASSERT_GOOD(core.load(rows_of(item("a", 1)), keyed("k1")));
-  EXPECT_EQ(findings_of(core.verify()), "");
+  ASSERT_GOOD(handle_of(core).load(rows_of(item("a", 1)), keyed("k1")));
+  EXPECT_EQ(findings_of(handle_of(core).verify()), "");
   const std::string principal = commit::principal_of(core.graph(), "tester");
   const std::string file = "names/" + principal.substr(principal.rfind(':') + 1);
   ASSERT_GOOD(machine.files.stat("/g/" + file));
 
   ASSERT_GOOD(env::replace_file(machine.files, "/g/" + file, "Tester"));
 
-  const auto report = core.verify();
+  const auto report = handle_of(core).verify();
   ASSERT_GOOD(report);
   ASSERT_EQ(report->findings.size(), 1U);
   EXPECT_EQ(report->findings[0].code(), ErrorCode::corrupt);
@@ -405,7 +409,7 @@ TEST(VerifyFile, NameOfAnotherThanItsPseudonymThenFound) {
   EXPECT_NE(report->findings[0].detail("remedy"), nullptr);
   // The remedy works.
   ASSERT_GOOD(machine.files.remove("/g/" + file));
-  EXPECT_EQ(findings_of(core.verify()), "");
+  EXPECT_EQ(findings_of(handle_of(core).verify()), "");
 }
 
 TEST(VerifyFile, AnyFlippedBitOfTheLogThenFoundByOpenOrVerify) {
@@ -416,8 +420,8 @@ TEST(VerifyFile, AnyFlippedBitOfTheLogThenFoundByOpenOrVerify) {
   {
     auto core = GraphCore::init(machine.env, "/g", kSchema, {}, options);
     ASSERT_GOOD(core);
-    ASSERT_GOOD((*core)->load(rows_of(item("a", 1)), keyed("k1")));
-    ASSERT_GOOD((*core)->load(rows_of(item("b", 1)), keyed("k2")));
+    ASSERT_GOOD(handle_of(**core).load(rows_of(item("a", 1)), keyed("k1")));
+    ASSERT_GOOD(handle_of(**core).load(rows_of(item("b", 1)), keyed("k2")));
     ASSERT_GOOD((*core)->close());
   }
   const std::vector<std::string> names = *machine.files.list("/g/log");
@@ -441,7 +445,7 @@ TEST(VerifyFile, AnyFlippedBitOfTheLogThenFoundByOpenOrVerify) {
     if (!core) {
       EXPECT_EQ(core.error().code(), ErrorCode::corrupt) << text_of(core);
       found += 1;
-    } else if (!findings_of((*core)->verify()).empty()) {
+    } else if (!findings_of(handle_of(**core).verify()).empty()) {
       found += 1;
     }
   }
@@ -454,7 +458,7 @@ TEST(VerifyOpened, EachDamagedPlaceOfTheLogIsListed) {
       GraphCore::init(machine.env, "/graph", kSchema, {}, graph_test::small_options());
   ASSERT_GOOD(core);
   for (const std::string id : {"first", "second", "third", "fourth"}) {
-    ASSERT_GOOD((*core)->load(rows_of(item(id, 1)), keyed(id)));
+    ASSERT_GOOD(handle_of(**core).load(rows_of(item(id, 1)), keyed(id)));
   }
   const std::string segment = "/graph/log/00000000000000000001.seg";
   const std::string bytes = *env::read_file(machine.files, segment, std::uint64_t{1} << 20);
@@ -462,7 +466,7 @@ TEST(VerifyOpened, EachDamagedPlaceOfTheLogIsListed) {
     ASSERT_GOOD(machine.files.flip_bit(segment, bytes.find(id), 0));
   }
 
-  const auto report = (*core)->verify();
+  const auto report = handle_of(**core).verify();
 
   ASSERT_GOOD(report);
   EXPECT_EQ(report->findings.size(), 2U) << findings_of(report);

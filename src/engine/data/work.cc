@@ -15,6 +15,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
 #include "engine/core/handles.h"
+#include "engine/core/merges.h"
 #include "engine/data/domain_present.h"
 #include "engine/data/work_branch.h"
 #include "txn/commit/transaction.h"
@@ -245,7 +246,7 @@ Result<Receipt> Queues::finish_with_merge(const Ticket& ticket, std::string_view
   const DomainRequest request = finish_request(ticket, how, tenant_);
   const engine::Permit permit(graph_);
   const auto merge = [&](engine::GraphCore& core) {
-    return core.merge(source, *permit.options(options), {&request, 1});
+    return engine::run_merge(core, source, *permit.options(options), {&request, 1});
   };
   BRAID_ASSIGN(MergeResult merged,
                permit.run({need::domain_change(kDomain, tenant_, "merge"),

@@ -39,7 +39,7 @@ class Authorisation : public testing::Test {
     policy_ = [](const Access&) { return false; };
   }
   Result<Receipt> load(const std::string& slug, const LoadOptions& how) {
-    return core_->load(rows_of(item(slug, 1)), by_ada(how));
+    return handle_of(*core_).load(rows_of(item(slug, 1)), by_ada(how));
   }
   void expect_no_trace() {
     EXPECT_EQ(core_->log().tail().last, Position{1});
@@ -54,34 +54,39 @@ class Authorisation : public testing::Test {
     switch (method) {
       case Method::load: return code_of(load("a", {}));
       case Method::mutate:
-        return code_of(core_->mutate(R"(query q() { insert Item { slug: "b", count: 1 } })", {},
-                                     by_ada<MutateOptions>()));
-      case Method::apply: return code_of(core_->apply({}, by_ada<WriteOptions>()));
+        return code_of(handle_of(*core_).mutate(
+            R"(query q() { insert Item { slug: "b", count: 1 } })", {}, by_ada<MutateOptions>()));
+      case Method::apply: return code_of(handle_of(*core_).apply({}, by_ada<WriteOptions>()));
       case Method::replace: {
-        const auto code = code_of(core_->replace({}, Version{99}, by_ada<WriteOptions>()));
+        const auto code =
+            code_of(handle_of(*core_).replace({}, Version{99}, by_ada<WriteOptions>()));
         return code == ErrorCode::stale_version ? std::nullopt : code;
       }
       case Method::commit:
-        return code_of(core_->commit({.operations = {kv::put("k", "v")}}, by_ada<MutateOptions>()));
-      case Method::merge: return code_of(core_->merge("main", by_ada<MergeOptions>()));
+        return code_of(
+            handle_of(*core_).commit({.operations = {kv::put("k", "v")}}, by_ada<MutateOptions>()));
+      case Method::merge: return code_of(handle_of(*core_).merge("main", by_ada<MergeOptions>()));
       case Method::resolve_conflicts:
-        return unless_not_found(code_of(core_->resolve_conflicts({}, by_ada<WriteOptions>())));
+        return unless_not_found(
+            code_of(handle_of(*core_).resolve_conflicts({}, by_ada<WriteOptions>())));
       case Method::abort_merge:
-        return unless_not_found(code_of(core_->abort_merge(by_ada<WriteOptions>())));
-      case Method::revert: return code_of(core_->revert("HEAD", by_ada<MergeOptions>()));
+        return unless_not_found(code_of(handle_of(*core_).abort_merge(by_ada<WriteOptions>())));
+      case Method::revert: return code_of(handle_of(*core_).revert("HEAD", by_ada<MergeOptions>()));
       case Method::cherry_pick:
-        return code_of(core_->cherry_pick("HEAD~1", by_ada<MergeOptions>()));
+        return code_of(handle_of(*core_).cherry_pick("HEAD~1", by_ada<MergeOptions>()));
       case Method::apply_schema:
-        return code_of(core_->apply_schema(std::string(kSchema) + "node Extra { name: String }",
-                                           by_ada<SchemaOptions>()));
-      case Method::create_tag: return code_of(core_->create_tag("t", by_ada<BranchOptions>()));
-      case Method::delete_tag: return code_of(core_->delete_tag("t", by_ada<BranchOptions>()));
+        return code_of(handle_of(*core_).apply_schema(
+            std::string(kSchema) + "node Extra { name: String }", by_ada<SchemaOptions>()));
+      case Method::create_tag:
+        return code_of(handle_of(*core_).create_tag("t", by_ada<BranchOptions>()));
+      case Method::delete_tag:
+        return code_of(handle_of(*core_).delete_tag("t", by_ada<BranchOptions>()));
       case Method::create_branch:
-        return code_of(core_->create_branch("x", by_ada<BranchOptions>()));
+        return code_of(handle_of(*core_).create_branch("x", by_ada<BranchOptions>()));
       case Method::delete_branch:
-        return code_of(core_->delete_branch("x", by_ada<BranchOptions>()));
-      case Method::optimize: return code_of(core_->optimize(by_ada<OptimizeOptions>()));
-      case Method::cleanup: return code_of(core_->cleanup(by_ada<CleanupOptions>()));
+        return code_of(handle_of(*core_).delete_branch("x", by_ada<BranchOptions>()));
+      case Method::optimize: return code_of(handle_of(*core_).optimize(by_ada<OptimizeOptions>()));
+      case Method::cleanup: return code_of(handle_of(*core_).cleanup(by_ada<CleanupOptions>()));
       case Method::erase:
         return code_of(engine::Eraser::erase_from(*core_, {.actor_name = "bob", .actor = "ada"}));
     }
@@ -153,7 +158,7 @@ TEST_F(Authorisation, LoadThatMayMakeItsBranchNeedsLeaveForThatFirst) {
   for (const auto& [branch, from] : {std::pair{"new", "main"}, {"new", "maim"}, {"main", "main"}}) {
     how.branch = branch;
     how.from = from;
-    EXPECT_EQ(code_of(core_->load(rows_of("no JSON"), how)), ErrorCode::denied);
+    EXPECT_EQ(code_of(handle_of(*core_).load(rows_of("no JSON"), how)), ErrorCode::denied);
   }
 
   expect_no_trace();

@@ -28,11 +28,11 @@ class Checkpointed : public testing::Test {
   void add(int rows = 1) {
     std::string text;
     for (int i = 0; i < rows; ++i, ++items_) text += item(fmt::format("i{:03}", items_), items_);
-    ASSERT_GOOD(core_->load(rows_of(text), keyed(std::to_string(items_))));
+    ASSERT_GOOD(handle_of(*core_).load(rows_of(text), keyed(std::to_string(items_))));
     rows_ += text;
   }
   std::string checkpoint() {
-    return std::to_string(core_->optimize({.checkpoint = true})->checkpoint->value);
+    return std::to_string(handle_of(*core_).optimize({.checkpoint = true})->checkpoint->value);
   }
   Names names() const {
     Names out;
@@ -79,7 +79,7 @@ TEST_F(Checkpointed, LostStateThenOnlyLaterRecordsAreReplayed) {
 
   lose_state_and_open();
 
-  EXPECT_TRUE(core_->load(rows_of(item("i001", 1)), keyed("2"))->replayed);
+  EXPECT_TRUE(handle_of(*core_).load(rows_of(item("i001", 1)), keyed("2"))->replayed);
   core_.reset();
   options_.open.renew_state = true;
   EXPECT_EQ(code_of(engine::GraphCore::open(env_, path_, options_)), ErrorCode::corrupt);
@@ -100,12 +100,12 @@ TEST_F(Checkpointed, ColdStateThenNoExportFoldOrCleanupFillsItsCache) {
   EXPECT_EQ(export_of(*core_).size(), rows_.size());
   EXPECT_LT(state.cached_bytes(), bytes_max);
 
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(handle_of(*core_).optimize({}));
   EXPECT_LT(state.cached_bytes(), bytes_max);
 
   CleanupOptions all_history;
   all_history.keep_commits = 1;
-  EXPECT_GE(core_->cleanup(all_history)->entries_erased, 20'000U);
+  EXPECT_GE(handle_of(*core_).cleanup(all_history)->entries_erased, 20'000U);
   EXPECT_LT(state.cached_bytes(), bytes_max);
 }
 
@@ -122,10 +122,11 @@ TEST_F(Checkpointed, AnyFileIsDamagedThenVerifySaysSoAndTheOlderOneServes) {
     flip(file.path(), file.file_size() / 2);
 
     EXPECT_EQ(restored_position() + 1, std::stoull(older));
-    EXPECT_NE(findings_of(core_->verify()).find("checkpoints/" + newer), std::string::npos);
+    EXPECT_NE(findings_of(handle_of(*core_).verify()).find("checkpoints/" + newer),
+              std::string::npos);
     flip(file.path(), file.file_size() / 2);
   }
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 // R4
@@ -170,7 +171,7 @@ TEST_F(Checkpointed, AheadOfTheLogThenItProvesALossAsTheStateWould) {
 
 TEST_F(Checkpointed, OfADamagedStateThenTheStateIsNamed) {
   for (int i = 0; i < 900; ++i) add();
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(handle_of(*core_).optimize({}));
   core_.reset();
   for (const auto& file : fs::directory_iterator(path_ + "/state")) {
     const bool has_keys = file.path().extension() == ".sst" && file.file_size() > 20'000;
@@ -178,7 +179,7 @@ TEST_F(Checkpointed, OfADamagedStateThenTheStateIsNamed) {
   }
   core_ = *engine::GraphCore::open(env_, path_, options_);
 
-  const auto refused = core_->optimize({.checkpoint = true});
+  const auto refused = handle_of(*core_).optimize({.checkpoint = true});
 
   ASSERT_EQ(code_of(refused), ErrorCode::corrupt);
   EXPECT_TRUE(refused.error().detail("directory")->ends_with("/state")) << text_of(refused);
@@ -215,7 +216,8 @@ TEST_F(Checkpointed, AFileHasGrownBeyondAllReasonThenItIsNeitherReadNorCopied) {
   fs::resize_file(folder_ + name + "/CURRENT", std::uint64_t{1} << 40);  // a hole
 
   EXPECT_EQ(restored_position(), 0U);
-  EXPECT_NE(findings_of(core_->verify()).find("not what the log has recorded"), std::string::npos);
+  EXPECT_NE(findings_of(handle_of(*core_).verify()).find("not what the log has recorded"),
+            std::string::npos);
   lose_state_and_open();
 
   core_.reset();
@@ -233,7 +235,7 @@ TEST_F(Checkpointed, AFileOfTheOpenStateHasGrownThenItIsNamedAndNotCopied) {
     fs::resize_file(file.path(), (std::uint64_t{1} << 30) + 1);  // a hole
   }
 
-  const auto refused = core_->optimize({.checkpoint = true});
+  const auto refused = handle_of(*core_).optimize({.checkpoint = true});
 
   ASSERT_EQ(code_of(refused), ErrorCode::corrupt);
   ASSERT_NE(refused.error().detail("file"), nullptr);
@@ -244,14 +246,14 @@ TEST_F(Checkpointed, AFileOfTheOpenStateHasGrownThenItIsNamedAndNotCopied) {
 TEST_F(Checkpointed, TheirFolderCannotBeListedThenVerifySaysSo) {
   add();
   const std::string folder = path_ + "/checkpoints";
-  EXPECT_EQ(findings_of(core_->verify()), "");  // there is none yet
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");  // there is none yet
 
   std::ofstream(folder).close();
-  EXPECT_NE(findings_of(core_->verify()).find("checkpoints"), std::string::npos);
+  EXPECT_NE(findings_of(handle_of(*core_).verify()).find("checkpoints"), std::string::npos);
 
   fs::remove(folder);
   fs::create_symlink(folder, folder);
-  EXPECT_NE(findings_of(core_->verify()).find("checkpoints"), std::string::npos);
+  EXPECT_NE(findings_of(handle_of(*core_).verify()).find("checkpoints"), std::string::npos);
 }
 
 TEST_F(Checkpointed, TheTwoNewestWholeOnesStay) {
@@ -271,18 +273,19 @@ TEST_F(Checkpointed, FilesOfItsTimeAreCleanedUpThenUniqueValuesAreStillKnown) {
   add(5);
   const std::string made = checkpoint();
   add(5);
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
+  ASSERT_GOOD(handle_of(*core_).optimize({.compact_all = true}));
   CleanupOptions cleanup;
   cleanup.keep_commits = 1;
-  ASSERT_GT(core_->cleanup(cleanup)->files_removed, 0U);
+  ASSERT_GT(handle_of(*core_).cleanup(cleanup)->files_removed, 0U);
   ASSERT_FALSE(fs::exists(folder_ + made));
 
   lose_state_and_open();
 
   for (const int count : {2, 7}) {
-    EXPECT_EQ(code_of(core_->load(rows_of(item("x", count)), {})), ErrorCode::constraint_violation);
+    EXPECT_EQ(code_of(handle_of(*core_).load(rows_of(item("x", count)), {})),
+              ErrorCode::constraint_violation);
   }
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST_F(Checkpointed, TheBackgroundMakesThemEverMoreRarely) {
@@ -300,11 +303,11 @@ TEST_F(Checkpointed, TheBackgroundMakesThemEverMoreRarely) {
 
 TEST_F(Checkpointed, OneFailsThenItsFilesGoAndTheNextProcessDoesNotTryAtOnce) {
   for (int i = 0; i < 12; ++i) add();
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(handle_of(*core_).optimize({}));
   core_->failpoints().arm(env::Failpoint::commit_before_append,
                           [] { return Status(Error(ErrorCode::no_space, "full")); });
 
-  EXPECT_EQ(code_of(core_->optimize({.checkpoint = true})), ErrorCode::no_space);
+  EXPECT_EQ(code_of(handle_of(*core_).optimize({.checkpoint = true})), ErrorCode::no_space);
   lose_state_and_open();
   workers_.run_due();
   EXPECT_EQ(names(), Names{"failed"});

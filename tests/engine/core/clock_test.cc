@@ -16,7 +16,7 @@ class ClockTest : public testing::Test {
     auto made = engine::GraphCore::init(machine_.env, "/graph", kSchema, {}, small_options());
     ASSERT_GOOD(made);
     core_ = *std::move(made);
-    ASSERT_GOOD(core_->load(rows_of(item("first", 1)), {}));
+    ASSERT_GOOD(handle_of(*core_).load(rows_of(item("first", 1)), {}));
   }
   /// Each kind of change; the codes of those that are refused.
   std::map<std::string, ErrorCode> refused() {
@@ -25,18 +25,18 @@ class ClockTest : public testing::Test {
       if (!result) out.emplace(name, result.error().code());
     };
     const std::string name = fmt::format("n{}", ++changes_);
-    note("load", core_->load(rows_of(item(name, 2)), {}));
+    note("load", handle_of(*core_).load(rows_of(item(name, 2)), {}));
     const std::string insert = fmt::format("insert Item {{ slug: \"m{}\", count: 1 }}", name);
     const MutateOptions options;
-    note("mutate", core_->mutate("query q() { " + insert + " }", {}, options));
-    note("create branch", core_->create_branch(name, {}));
-    note("optimize", core_->optimize({}));
+    note("mutate", handle_of(*core_).mutate("query q() { " + insert + " }", {}, options));
+    note("create branch", handle_of(*core_).create_branch(name, {}));
+    note("optimize", handle_of(*core_).optimize({}));
     CleanupOptions all;
     all.older_than_ms = 0;
-    note("cleanup", core_->cleanup(all));
+    note("cleanup", handle_of(*core_).cleanup(all));
     return out;
   }
-  std::int64_t last_ms() { return core_->history("main", 1)->front().committed_ms; }
+  std::int64_t last_ms() { return handle_of(*core_).log("main", 1)->front().committed_ms; }
 
   SimMachine machine_;
   const std::int64_t start_ms_ = machine_.clock.now_ms();
@@ -76,7 +76,7 @@ TEST_F(ClockTest, ThatJumpsWhileALoadReadsThenTheLoadIsRefused) {
     machine_.clock.set_ms(start_ms_ + 100 * kYearMs);
     return read(out, size);
   };
-  EXPECT_EQ(code_of(core_->load(std::move(sources), {})), ErrorCode::unavailable);
+  EXPECT_EQ(code_of(handle_of(*core_).load(std::move(sources), {})), ErrorCode::unavailable);
   machine_.clock.set_ms(start_ms_);
   EXPECT_TRUE(refused().empty());
   EXPECT_EQ(last_ms(), start_ms_);

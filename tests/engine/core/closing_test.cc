@@ -94,27 +94,28 @@ std::set<std::string> answers_while_closing(const Change& change) {
 TEST(RetryWhileTheGraphIsClosed, GetsItsReceiptOrUnavailable) {
   const std::vector<Change> changes = {
       [](engine::GraphCore& core) -> Status {
-        BRAID_ASSIGN(const Receipt first, core.load(rows_of(item("first", 1)), keyed("first")));
+        BRAID_ASSIGN(const Receipt first,
+                     handle_of(core).load(rows_of(item("first", 1)), keyed("first")));
         MutateOptions options;
         options.key = "k";
         options.if_commit = first.commit;
-        return status_of(
-            core.mutate(R"(query q() { insert Item { slug: "a", count: 1 } })", {}, options));
+        return status_of(handle_of(core).mutate(
+            R"(query q() { insert Item { slug: "a", count: 1 } })", {}, options));
       },
       [](engine::GraphCore& core) {
         MutateOptions options;
         options.key = "k";
         options.if_version = Version{0};
-        return status_of(
-            core.mutate(R"(query q() { insert Item { slug: "a", count: 1 } })", {}, options));
+        return status_of(handle_of(core).mutate(
+            R"(query q() { insert Item { slug: "a", count: 1 } })", {}, options));
       },
       [](engine::GraphCore& core) {
-        return status_of(core.load(rows_of(item("a", 1)), keyed("k")));
+        return status_of(handle_of(core).load(rows_of(item("a", 1)), keyed("k")));
       },
       [](engine::GraphCore& core) {
         BranchOptions options;
         options.key = "k";
-        return status_of(core.create_branch("b", options));
+        return status_of(handle_of(core).create_branch("b", options));
       }};
   for (const Change& change : changes) {
     EXPECT_EQ(answers_while_closing(change), (std::set<std::string>{"receipt", "unavailable"}));
@@ -137,7 +138,7 @@ TEST(LargeLoad, WritesNoMoreFilesOnceTheGraphIsClosed) {
       return core->close();
     });
 
-    EXPECT_EQ(code_of(core->load(rows_of(rows), {})), ErrorCode::unavailable);
+    EXPECT_EQ(code_of(handle_of(*core).load(rows_of(rows), {})), ErrorCode::unavailable);
 
     machine.files.set_hook(nullptr);
     EXPECT_EQ(fragment_calls, 0) << piece_rows;

@@ -20,7 +20,7 @@ class Degraded : public testing::Test {
     core_.reset();
     core_ = *engine::GraphCore::open(machine_.env, "/g", manual_options());
   }
-  void TearDown() override { EXPECT_EQ(findings_of(core_->verify()), ""); }
+  void TearDown() override { EXPECT_EQ(findings_of(handle_of(*core_).verify()), ""); }
 
   Result<Receipt> load(std::string_view type, const std::string& key, int rows) {
     std::string text;
@@ -29,7 +29,7 @@ class Degraded : public testing::Test {
           fmt::format(R"({{"type":"{0}","data":{{"slug":"{1}{2}","count":{2}}}}})", type, key, i) +
           "\n";
     }
-    return core_->load(rows_of(text), keyed(key));
+    return handle_of(*core_).load(rows_of(text), keyed(key));
   }
   std::string fragment() {
     std::string path = "/g/objects/fragments";
@@ -48,13 +48,13 @@ class Degraded : public testing::Test {
     return [this, path, whole] { return env::replace_file(machine_.files, path, whole); };
   }
   Result<Receipt> update() {
-    return core_->load(rows_of(item("old3", 99)), keyed("update", LoadMode::kMerge));
+    return handle_of(*core_).load(rows_of(item("old3", 99)), keyed("update", LoadMode::kMerge));
   }
   void expect_only_items_refused(ErrorCode code) {
     const auto refused = update();
     ASSERT_EQ(code_of(refused), code) << text_of(refused);
     EXPECT_NE(text_of(refused).find("objects/fragments"), std::string::npos);
-    EXPECT_EQ(code_of(core_->load(rows_of(link("old1", "old2")), {})), code);
+    EXPECT_EQ(code_of(handle_of(*core_).load(rows_of(link("old1", "old2")), {})), code);
     ASSERT_GOOD(load("Other", "inline", 1));
     ASSERT_GOOD(load("Other", "staged", kStaged));
   }
@@ -85,7 +85,7 @@ TEST_F(Degraded, FileSystemThatTurnsReadOnly) {
   machine_.files.clear_faults();
   ASSERT_GOOD(load("Item", "inline", 1));
   ASSERT_GOOD(load("Item", "staged", kStaged));
-  EXPECT_EQ(core_->history("main", 0)->front().version, Version{4});
+  EXPECT_EQ(handle_of(*core_).log("main", 0)->front().version, Version{4});
 }
 
 TEST_F(Degraded, FragmentThatCannotBeRead) {
@@ -132,7 +132,7 @@ TEST_F(Degraded, FragmentWithADamagedValueThatAQueryScans) {
 
 TEST_F(Degraded, FragmentWithADamagedValueThatAMutationScans) {
   const auto remove = [&] {
-    return core_->mutate("query q() { delete Item where count > 37 }", {}, {});
+    return handle_of(*core_).mutate("query q() { delete Item where count > 37 }", {}, {});
   };
   const auto restore = damage(kCounts);
   ASSERT_EQ(code_of(remove()), ErrorCode::corrupt);
@@ -146,7 +146,7 @@ TEST_F(Degraded, FragmentWithADamagedValueThatAMutationScans) {
 TEST_F(Degraded, FragmentWhoseDamageOnlyVerifyHasMet) {
   const auto restore = damage(kCounts);
   ASSERT_GOOD(load("Item", "old3x", 1));  // reads the ids
-  ASSERT_NE(findings_of(core_->verify()), "");
+  ASSERT_NE(findings_of(handle_of(*core_).verify()), "");
 
   ASSERT_GOOD(restore());
   expect_items_back();
@@ -157,13 +157,14 @@ TEST(StateThatLags, RefusesALoadBeforeItsInputIsReadAndLetsBranchesGo) {
   engine::CoreOptions options = manual_options();
   options.open.state_lag_records_max = 1'024;
   const auto core = *engine::GraphCore::init(machine.env, "/g", kSchema, {}, options);
-  ASSERT_GOOD(core->create_branch("b", {}));
-  for (int i = 0; i < 1'024; ++i) ASSERT_GOOD(core->load(rows_of(item(std::to_string(i), i)), {}));
+  ASSERT_GOOD(handle_of(*core).create_branch("b", {}));
+  for (int i = 0; i < 1'024; ++i)
+    ASSERT_GOOD(handle_of(*core).load(rows_of(item(std::to_string(i), i)), {}));
 
-  EXPECT_EQ(code_of(core->load(rows_of("no JSON"), {})), ErrorCode::busy);
-  ASSERT_GOOD(core->delete_branch("b", {}));
+  EXPECT_EQ(code_of(handle_of(*core).load(rows_of("no JSON"), {})), ErrorCode::busy);
+  ASSERT_GOOD(handle_of(*core).delete_branch("b", {}));
   ASSERT_GOOD(core->drain_state());
-  ASSERT_GOOD(core->load(rows_of(item("later", 1)), {}));
+  ASSERT_GOOD(handle_of(*core).load(rows_of(item("later", 1)), {}));
 }
 
 }  // namespace

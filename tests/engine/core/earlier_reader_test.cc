@@ -10,20 +10,20 @@ namespace {
 TEST(EarlierReader, BranchIsDeletedThenItsExpiredCommitIsRefused) {
   SimMachine machine;
   const auto core = *engine::GraphCore::init(machine.env, "/g", kSchema, {}, manual_options());
-  ASSERT_GOOD(core->create_branch("dev", {}));
+  ASSERT_GOOD(handle_of(*core).create_branch("dev", {}));
   MutateOptions on_dev;
   on_dev.branch = "dev";
   const auto first = put_item(*core, "a", 1, on_dev)->commit;
   const auto head = put_item(*core, "a", 2, on_dev)->commit;
   OptimizeOptions all;
   all.compact_all = true;
-  ASSERT_GOOD(core->optimize(all));
+  ASSERT_GOOD(handle_of(*core).optimize(all));
   ASSERT_GOOD(core->drain_state());
   const auto root = *core->root();
   CleanupOptions keep_one;
   keep_one.keep_commits = 1;
-  ASSERT_GOOD(core->cleanup(keep_one));
-  ASSERT_GOOD(core->delete_branch("dev", {}));
+  ASSERT_GOOD(handle_of(*core).cleanup(keep_one));
+  ASSERT_GOOD(handle_of(*core).delete_branch("dev", {}));
 
   ReadAt at;
   at.commit = first;

@@ -27,7 +27,7 @@ class Fences : public testing::Test {
     how.if_version = std::exchange(next_if_version_, std::nullopt);
     std::string text;
     for (int i = 0; i < rows; ++i) text += item(key + std::to_string(i), i);
-    return core_->load(rows_of(text), how);
+    return handle_of(*core_).load(rows_of(text), how);
   }
   void crash_and_open() {
     machine_.files.halt_after(0);
@@ -35,7 +35,7 @@ class Fences : public testing::Test {
     machine_.files.crash(1, env::CrashMode::kLoseUnsynced);
     core_ = *engine::GraphCore::open(machine_.env, "/g", options());
   }
-  void TearDown() override { EXPECT_EQ(findings_of(core_->verify()), ""); }
+  void TearDown() override { EXPECT_EQ(findings_of(handle_of(*core_).verify()), ""); }
 
   SimMachine machine_;
   std::shared_ptr<engine::GraphCore> core_ =
@@ -71,15 +71,15 @@ TEST_F(Fences, HoldAfterACrash) {
 }
 
 TEST_F(Fences, AreRaisedByAChangeOfNothing) {
-  ASSERT_GOOD(core_->create_branch("b", {}));
+  ASSERT_GOOD(handle_of(*core_).create_branch("b", {}));
   ASSERT_GOOD(core_->drain_state());
   LoadOptions how;
   how.branch = "b";
   how.fence = Fence{1, 2};
-  const auto receipt = core_->load(rows_of(""), how);
+  const auto receipt = handle_of(*core_).load(rows_of(""), how);
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->commit, std::nullopt);
-  EXPECT_EQ(findings_of(core_->verify()), "");  // the state has it, too
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");  // the state has it, too
   crash_and_open();
 
   EXPECT_EQ(code_of(load("old", Fence{1, 1}, 1, "b")), ErrorCode::stale_fence);
@@ -127,24 +127,26 @@ TEST_F(Fences, HaveAConfirmedLoadOfADeadWriterRolledBack) {
   ASSERT_GOOD(core_->intents().end_all());
 
   EXPECT_EQ(export_of(*core_), item("new0", 0));
-  EXPECT_EQ(core_->recoveries()->at(0).reason, "stale_fence");
+  EXPECT_EQ(handle_of(*core_).recoveries()->at(0).reason, "stale_fence");
 }
 
 // C16
 TEST_F(Fences, BelongToOneLifeOfOneBranch) {
   ASSERT_GOOD(load("main", Fence{9, 9}));
-  ASSERT_GOOD(core_->create_branch("b", {}));
+  ASSERT_GOOD(handle_of(*core_).create_branch("b", {}));
   ASSERT_GOOD(load("fork", Fence{1, 2}, 1, "b"));
 
-  EXPECT_EQ(code_of(core_->delete_branch("b", {.fence = Fence{1, 1}})), ErrorCode::stale_fence);
-  ASSERT_GOOD(core_->delete_branch("b", {.fence = Fence{1, 2}}));
-  ASSERT_GOOD(core_->create_branch("b", {}));
+  EXPECT_EQ(code_of(handle_of(*core_).delete_branch("b", {.fence = Fence{1, 1}})),
+            ErrorCode::stale_fence);
+  ASSERT_GOOD(handle_of(*core_).delete_branch("b", {.fence = Fence{1, 2}}));
+  ASSERT_GOOD(handle_of(*core_).create_branch("b", {}));
   EXPECT_GOOD(load("anew", std::nullopt, 1, "b"));
 }
 
 TEST_F(Fences, ThatWouldMeanNothingAreRefused) {
   EXPECT_EQ(code_of(load("a", Fence{0, 1})), ErrorCode::bad_request);
-  EXPECT_EQ(code_of(core_->create_branch("b", {.fence = Fence{}})), ErrorCode::bad_request);
+  EXPECT_EQ(code_of(handle_of(*core_).create_branch("b", {.fence = Fence{}})),
+            ErrorCode::bad_request);
 }
 
 using ExpectedVersions = Fences;
@@ -152,7 +154,7 @@ using ExpectedVersions = Fences;
 TEST_F(ExpectedVersions, AreThoseOfTheBranchsHead) {
   next_if_version_ = Version{0};
   ASSERT_GOOD(load("a", {}));
-  ASSERT_GOOD(core_->create_branch("b", {}));
+  ASSERT_GOOD(handle_of(*core_).create_branch("b", {}));
   ASSERT_GOOD(load("b", {}));
 
   next_if_version_ = Version{2};

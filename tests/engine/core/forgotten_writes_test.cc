@@ -23,13 +23,14 @@ struct StrictChange {
 };
 
 Result<Receipt> update_five(engine::GraphCore& core) {
-  return core.mutate("query q() { " + kUpdate + " }", {}, {});
+  return handle_of(core).mutate("query q() { " + kUpdate + " }", {}, {});
 }
 Result<Receipt> delete_five(engine::GraphCore& core) {
-  return core.mutate("query q() { delete Item where count < 4 }", {}, {});
+  return handle_of(core).mutate("query q() { delete Item where count < 4 }", {}, {});
 }
 Result<Receipt> overwrite_all(engine::GraphCore& core) {
-  return core.load(rows_of(many_items(1, 4) + many_items(5, 9)), keyed("k", LoadMode::kOverwrite));
+  return handle_of(core).load(rows_of(many_items(1, 4) + many_items(5, 9)),
+                              keyed("k", LoadMode::kOverwrite));
 }
 
 constexpr StrictChange kStrictChanges[] = {{"update", update_five, 5, 7, 4},
@@ -53,7 +54,7 @@ void make_beside_each_failure(const StrictChange& change, Confirms confirms,
     EXPECT_EQ(receipt->nodes_updated, change.nodes_updated);
     EXPECT_EQ(count_of(*graph.core, "i000003"), change.third);
     EXPECT_EQ(count_of(*graph.core, "i000004"), change.fourth);
-    EXPECT_EQ(findings_of(graph.core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*graph.core).verify()), "");
   }
 }
 
@@ -70,10 +71,10 @@ TEST(ForgottenWrites, TheLogFailsOnceUnderALoneStagedChangeThenItIsCommitted) { 
 
 TEST(ForgottenWrites, ALoadHadMoreRowsThanAreRememberedThenOnlyItsRowsAreRefused) {  // C22
   Interleaving graph;
-  ASSERT_GOOD(graph.core().load(rows_of(item("a", 1) + item("z", 1)), {}));
+  ASSERT_GOOD(handle_of(graph.core()).load(rows_of(item("a", 1) + item("z", 1)), {}));
   const auto load_and_fail = [&] {
     const std::string rows = many_items(0, commit::RecentWrites::kStagedRowsMax) + item("z", 50);
-    ASSERT_GOOD(graph.core().load(rows_of(rows), keyed("large", LoadMode::kMerge)));
+    ASSERT_GOOD(handle_of(graph.core()).load(rows_of(rows), keyed("large", LoadMode::kMerge)));
     graph.fail_a_group();
   };
 
@@ -104,10 +105,11 @@ TEST(ForgottenWrites, OthersWroteBeforeAGroupFailedThenOnlyWhatTheyTouchedIsRefu
   for (const Case& other : cases) {
     SCOPED_TRACE(other.name);
     Interleaving graph;
-    ASSERT_GOOD(graph.core().load(rows_of(item("a", 1)), {}));
+    ASSERT_GOOD(handle_of(graph.core()).load(rows_of(item("a", 1)), {}));
 
     const auto answer = graph.mutate(kUpdate, [&] {
-      ASSERT_GOOD(graph.core().load(rows_of(other.rows), keyed("other", LoadMode::kMerge)));
+      ASSERT_GOOD(
+          handle_of(graph.core()).load(rows_of(other.rows), keyed("other", LoadMode::kMerge)));
       graph.fail_a_group();
     });
 
@@ -118,14 +120,14 @@ TEST(ForgottenWrites, OthersWroteBeforeAGroupFailedThenOnlyWhatTheyTouchedIsRefu
 
 TEST(ForgottenWrites, ATwinUsesTheKeyWhileTheLogIsReadThenItsReceiptComesBeforeAConflict) {  // C8
   Interleaving graph;
-  ASSERT_GOOD(graph.core().load(rows_of(item("a", 1)), {}));
+  ASSERT_GOOD(handle_of(graph.core()).load(rows_of(item("a", 1)), {}));
   bool is_sent = false;
   const auto send_twin = [&](FileOperation operation, std::string_view) {
     if (operation != FileOperation::read || std::exchange(is_sent, true)) return;
     EXPECT_GOOD(graph.mutate(kUpdate, [] {}, false, keyed("k")));
   };
   const auto meanwhile = [&] {
-    ASSERT_GOOD(graph.core().load(rows_of(item("b", 2)), {}));
+    ASSERT_GOOD(handle_of(graph.core()).load(rows_of(item("b", 2)), {}));
     graph.fail_a_group();
     graph.files().set_hook(send_twin);
   };
@@ -141,10 +143,10 @@ TEST(ForgottenWrites, ATwinUsesTheKeyWhileTheLogIsReadThenItsReceiptComesBeforeA
 TEST(ForgottenWrites, TheLogCannotBeReadThenThatIsTheError) {
   for (std::uint64_t call = 0;; ++call) {
     Interleaving graph;
-    ASSERT_GOOD(graph.core().load(rows_of(item("a", 1)), {}));
+    ASSERT_GOOD(handle_of(graph.core()).load(rows_of(item("a", 1)), {}));
 
     const auto answer = graph.mutate(kUpdate, [&] {
-      ASSERT_GOOD(graph.core().load(rows_of(item("b", 50)), {}));
+      ASSERT_GOOD(handle_of(graph.core()).load(rows_of(item("b", 50)), {}));
       graph.fail_a_group();
       graph.files().fail({.operation = FileOperation::read, .after_calls = call});
     });
@@ -157,10 +159,10 @@ TEST(ForgottenWrites, TheLogCannotBeReadThenThatIsTheError) {
 
 TEST(ForgottenWrites, GroupsKeepFailingThenUnavailableAndNoConflict) {
   Interleaving graph;
-  ASSERT_GOOD(graph.core().load(rows_of(item("a", 1)), {}));
+  ASSERT_GOOD(handle_of(graph.core()).load(rows_of(item("a", 1)), {}));
   int others = 0;
   const auto write_and_fail = [&] {
-    ASSERT_GOOD(graph.core().load(rows_of(item(std::to_string(++others), 50)), {}));
+    ASSERT_GOOD(handle_of(graph.core()).load(rows_of(item(std::to_string(++others), 50)), {}));
     graph.fail_a_group();
   };
 

@@ -13,7 +13,7 @@ TEST(ForkHistory, LastCommitsOfAForkStayReadableAlsoThoseOfItsParent) {
     LoadOptions options;
     options.mode = LoadMode::kMerge;
     options.branch = branch;
-    return *core->load(rows_of(item("a", count)), options)->commit;
+    return *handle_of(*core).load(rows_of(item("a", count)), options)->commit;
   };
   const auto at = [&](const CommitId& commit) {
     ReadAt read;
@@ -23,19 +23,19 @@ TEST(ForkHistory, LastCommitsOfAForkStayReadableAlsoThoseOfItsParent) {
   const CommitId first = put(1, "main");
   const CommitId second = put(2, "main");
   put(3, "main");
-  ASSERT_GOOD(core->optimize({.compact_all = true}));
-  ASSERT_GOOD(core->create_branch("dev", {}));
+  ASSERT_GOOD(handle_of(*core).optimize({.compact_all = true}));
+  ASSERT_GOOD(handle_of(*core).create_branch("dev", {}));
   put(10, "dev");
   for (int count = 4; count < 10; ++count) put(count, "main");
-  ASSERT_GOOD(core->optimize({.compact_all = true}));
+  ASSERT_GOOD(handle_of(*core).optimize({.compact_all = true}));
 
   CleanupOptions options;
   options.keep_commits = 3;
-  ASSERT_GOOD(core->cleanup(options));
+  ASSERT_GOOD(handle_of(*core).cleanup(options));
   EXPECT_EQ(at(second), item("a", 2));
 
   options.keep_commits = 2;
-  ASSERT_GOOD(core->cleanup(options));
+  ASSERT_GOOD(handle_of(*core).cleanup(options));
   EXPECT_EQ(at(second), "history_reclaimed");
   EXPECT_EQ(at(first), "history_reclaimed");
 }

@@ -41,17 +41,17 @@ class DelayedIntent : public testing::Test {
     ASSERT_GOOD(graph_.load("k"));
     EXPECT_TRUE(graph_.intents().empty());
     EXPECT_EQ(count_of(*graph_.core, "i000004"), 4);
-    EXPECT_EQ(findings_of(graph_.core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*graph_.core).verify()), "");
   }
   /// Others write, and all history before that is to be given up. How many floors rose.
   std::uint64_t write_and_clean_up(const std::string& rows) {
-    EXPECT_GOOD(graph_.core->load(rows_of(rows), {}));
-    EXPECT_GOOD(graph_.core->optimize({}));
-    EXPECT_GOOD(graph_.core->load(rows_of(others(next_, next_ + 1)), {}));
+    EXPECT_GOOD(handle_of(*graph_.core).load(rows_of(rows), {}));
+    EXPECT_GOOD(handle_of(*graph_.core).optimize({}));
+    EXPECT_GOOD(handle_of(*graph_.core).load(rows_of(others(next_, next_ + 1)), {}));
     next_ += 1;
     CleanupOptions retention;
     retention.keep_commits = 1;
-    const auto cleaned = graph_.core->cleanup(retention);
+    const auto cleaned = handle_of(*graph_.core).cleanup(retention);
     EXPECT_GOOD(cleaned);
     return cleaned ? cleaned->tables_cleaned : 0;
   }
@@ -86,7 +86,7 @@ TEST(TwoDelayedIntents, AreGivenUpIfEitherWaitsForRoom) {
     StagingGraph graph(Confirms::all, kTwoTypes);
     graph.die_after_confirming("k");
     graph.die_at(Failpoint::staging_after_confirm);
-    EXPECT_FALSE(graph.core->load(rows_of(others(0, 5)), keyed("l")).ok());
+    EXPECT_FALSE(handle_of(*graph.core).load(rows_of(others(0, 5)), keyed("l")).ok());
     graph.crash_and_open();
     ASSERT_EQ(graph.intents().size(), 2U);
     bool lacks_room = !first_lacks_room;
@@ -94,12 +94,12 @@ TEST(TwoDelayedIntents, AreGivenUpIfEitherWaitsForRoom) {
       lacks_room = !lacks_room;
       return Status(Error(lacks_room ? ErrorCode::no_space : ErrorCode::io_error, "not now"));
     });
-    ASSERT_GOOD(graph.core->load(rows_of(many_items(10, 15)), {}));
-    ASSERT_GOOD(graph.core->optimize({.compact_all = true}));
+    ASSERT_GOOD(handle_of(*graph.core).load(rows_of(many_items(10, 15)), {}));
+    ASSERT_GOOD(handle_of(*graph.core).optimize({.compact_all = true}));
 
     CleanupOptions retention;
     retention.keep_commits = 1;
-    const auto cleaned = graph.core->cleanup(retention);
+    const auto cleaned = handle_of(*graph.core).cleanup(retention);
 
     graph.core->failpoints().disarm(Failpoint::recovery_after_takeover);
     ASSERT_GOOD(cleaned);
@@ -133,10 +133,10 @@ TEST_F(DelayedIntent, ThatWaitsForRoomSaysSoToWhoSendsItsKey) {
 
 TEST_F(DelayedIntent, WhoseConfirmationIsDamagedKeepsNoHistory) {
   graph_.damage_log_at(".arrow");
-  ASSERT_GOOD(graph_.core->load(rows_of(others(0, 5)), {}));
-  ASSERT_GOOD(graph_.core->load(rows_of(others(5, 6)), {}));
+  ASSERT_GOOD(handle_of(*graph_.core).load(rows_of(others(0, 5)), {}));
+  ASSERT_GOOD(handle_of(*graph_.core).load(rows_of(others(5, 6)), {}));
   // History expires, but a damaged log is not truncated.
-  EXPECT_EQ(code_of(graph_.core->cleanup({.keep_commits = 1, .older_than_ms = {}})),
+  EXPECT_EQ(code_of(handle_of(*graph_.core).cleanup({.keep_commits = 1, .older_than_ms = {}})),
             ErrorCode::corrupt);
   ReadAt earlier;
   earlier.revision = "main~1";
@@ -150,8 +150,8 @@ TEST_F(DelayedIntent, DoesNotWaitForUnreadableFilesOfOtherTablesOrBranches) {
   LoadOptions aside;
   aside.branch = "aside";
   aside.from = "main";
-  ASSERT_GOOD(graph_.core->load(rows_of(many_items(0, 5)), aside));
-  ASSERT_GOOD(graph_.core->load(rows_of(others(0, 5)), {}));
+  ASSERT_GOOD(handle_of(*graph_.core).load(rows_of(many_items(0, 5)), aside));
+  ASSERT_GOOD(handle_of(*graph_.core).load(rows_of(others(0, 5)), {}));
   graph_.crash_and_open();  // nothing of them is in memory
   const auto layers = (*graph_.core->root())->layers;
   ASSERT_EQ(layers->all().size(), 2U);
@@ -166,27 +166,28 @@ TEST_F(DelayedIntent, DoesNotWaitForUnreadableFilesOfOtherTablesOrBranches) {
 TEST(IntentThatCanNeverBePublished, IsRolledBackWithoutATakeover) {
   using Others = std::function<void(engine::GraphCore&)>;
   const std::map<std::string, Others> ends = {
-      {"not_found", [](engine::GraphCore& core) { EXPECT_GOOD(core.delete_branch("aside", {})); }},
+      {"not_found",
+       [](engine::GraphCore& core) { EXPECT_GOOD(handle_of(core).delete_branch("aside", {})); }},
       {"precondition_failed",
        [](engine::GraphCore& core) {
          LoadOptions options;
          options.branch = "aside";
-         EXPECT_GOOD(core.load(rows_of(item("moved", 1)), options));
+         EXPECT_GOOD(handle_of(core).load(rows_of(item("moved", 1)), options));
        }},
       {"stale_fence", [](engine::GraphCore& core) {
          LoadOptions options;
          options.branch = "aside";
          options.fence = Fence{};
-         EXPECT_GOOD(core.load(rows_of(item("fenced", 1)), options));
+         EXPECT_GOOD(handle_of(core).load(rows_of(item("fenced", 1)), options));
        }}};
   for (const auto& [reason, others_come] : ends) {
     StagingGraph graph(Confirms::all);
-    ASSERT_GOOD(graph.core->create_branch("aside", {}));
+    ASSERT_GOOD(handle_of(*graph.core).create_branch("aside", {}));
     LoadOptions options = keyed("k");
     options.branch = "aside";
     options.if_commit = (*graph.core->root())->branch("aside")->head->id;
     graph.die_at(Failpoint::staging_after_confirm);
-    EXPECT_FALSE(graph.core->load(rows_of(many_items(0, 5)), options).ok());
+    EXPECT_FALSE(handle_of(*graph.core).load(rows_of(many_items(0, 5)), options).ok());
     graph.crash_and_open();
     others_come(*graph.core);
     const Position before = graph.last();
@@ -194,7 +195,7 @@ TEST(IntentThatCanNeverBePublished, IsRolledBackWithoutATakeover) {
     ASSERT_GOOD(graph.core->intents().end_all());
 
     EXPECT_EQ(graph.types_after(before).size(), 2U);  // rolling back, rolled back
-    EXPECT_EQ(graph.core->recoveries()->at(0).reason, reason);
+    EXPECT_EQ(handle_of(*graph.core).recoveries()->at(0).reason, reason);
     EXPECT_EQ(graph.files(), std::vector<std::string>());
   }
 }
@@ -227,7 +228,7 @@ class FailingState final : public state::State {
 // Not even damage of the state is a loss: it is made again from the log.
 TEST_F(DelayedIntent, IsNotJudgedByAStateThatCannotBeRead) {
   engine::GraphCore& core = *graph_.core;
-  ASSERT_GOOD(core.load(rows_of(item("i000003", 7)), {}));  // so the state is asked
+  ASSERT_GOOD(handle_of(core).load(rows_of(item("i000003", 7)), {}));  // so the state is asked
   manifest::Root root = **core.root();
   const auto change = commit::read_confirmed(core.log(), graph_.intents().at(0),
                                              root.catalogs->schema_at(manifest::kFirstCatalog),
@@ -260,7 +261,7 @@ TEST(IntentWhoseConfirmationIsWholeAndSenseless, IsListedAsCorrupt) {
   ASSERT_GOOD((*graph.core->enter(write::Method::load, {}))->take_step(std::move(request)));
 
   EXPECT_EQ(code_of(graph.load("k")), ErrorCode::corrupt);
-  const RecoveryInfo listed = graph.core->recoveries()->at(0);
+  const RecoveryInfo listed = handle_of(*graph.core).recoveries()->at(0);
   EXPECT_EQ(listed.state + " " + listed.reason, "confirmed corrupt");
 }
 

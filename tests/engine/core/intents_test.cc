@@ -19,7 +19,7 @@ using state::RecordType;
 TEST(Intents, CostARecordMoreAndOfLargeWritesTwo) {
   StagingGraph graph(Confirms::none);
   Position before = graph.last();
-  ASSERT_GOOD(graph.core->load(rows_of(item("x", 1)), keyed("inline")));
+  ASSERT_GOOD(handle_of(*graph.core).load(rows_of(item("x", 1)), keyed("inline")));
   EXPECT_EQ(graph.types_after(before), (std::vector{number_of(RecordType::commit)}));
 
   before = graph.last();
@@ -29,12 +29,12 @@ TEST(Intents, CostARecordMoreAndOfLargeWritesTwo) {
 
   graph.open(Confirms::all);
   before = graph.last();
-  ASSERT_GOOD(graph.core->load(rows_of(many_items(10, 15)), keyed("large")));
+  ASSERT_GOOD(handle_of(*graph.core).load(rows_of(many_items(10, 15)), keyed("large")));
   EXPECT_EQ(graph.types_after(before), (std::vector{number_of(RecordType::intent_armed),
                                                     number_of(RecordType::intent_confirmed),
                                                     number_of(RecordType::staged_commit)}));
   EXPECT_TRUE(graph.intents().empty());
-  EXPECT_EQ(findings_of(graph.core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*graph.core).verify()), "");
 }
 
 // G12
@@ -50,7 +50,7 @@ TEST(Intents, KilledBeforeTheyAreConfirmedLeaveNoFileBehind) {
     ASSERT_GOOD(graph.core->intents().end_all());
     EXPECT_TRUE(graph.intents().empty());
     EXPECT_EQ(graph.files(), std::vector<std::string>());
-    EXPECT_EQ(findings_of(graph.core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*graph.core).verify()), "");
     const auto receipt = graph.load("k");
     ASSERT_GOOD(receipt);
     EXPECT_FALSE(receipt->replayed);
@@ -72,7 +72,7 @@ TEST(Intents, KilledAfterTheyWereConfirmedArePublishedWithoutTheirInput) {
 
   ASSERT_GOOD(graph.core->intents().end_all());
   EXPECT_TRUE(graph.intents().empty());
-  const auto commits = graph.core->history("main", 0);
+  const auto commits = handle_of(*graph.core).log("main", 0);
   ASSERT_GOOD(commits);
   ASSERT_EQ(commits->size(), 2U);
   EXPECT_EQ(commits->front().key, "k");
@@ -80,7 +80,7 @@ TEST(Intents, KilledAfterTheyWereConfirmedArePublishedWithoutTheirInput) {
   EXPECT_EQ(commits->front().authored_ms, asked_ms);
   EXPECT_GE(commits->front().committed_ms, asked_ms + 5'000);
   EXPECT_EQ(count_of(*graph.core, "i000004"), 4);
-  EXPECT_EQ(findings_of(graph.core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*graph.core).verify()), "");
   const auto again = graph.load("k");
   ASSERT_GOOD(again);
   EXPECT_TRUE(again->replayed);
@@ -92,14 +92,14 @@ TEST(Intents, KilledAfterTheyWereConfirmedArePublishedWithoutTheirInput) {
 TEST(Intents, OfTypesWithUniqueValuesArePublishedWithThese) {
   StagingGraph graph(Confirms::all, "node Item {\n  slug: String @key\n  count: I64 @unique\n}\n");
   graph.die_at(Failpoint::staging_after_confirm);
-  EXPECT_FALSE(graph.core->load(rows_of(many_items(10, 15)), keyed("k")).ok());
+  EXPECT_FALSE(handle_of(*graph.core).load(rows_of(many_items(10, 15)), keyed("k")).ok());
   graph.crash_and_open();
   ASSERT_GOOD(graph.core->intents().end_all());
 
   EXPECT_EQ(count_of(*graph.core, "i000012"), 12);
-  EXPECT_EQ(code_of(graph.core->load(rows_of(item("other", 12)), keyed("u"))),
+  EXPECT_EQ(code_of(handle_of(*graph.core).load(rows_of(item("other", 12)), keyed("u"))),
             ErrorCode::constraint_violation);
-  EXPECT_EQ(findings_of(graph.core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*graph.core).verify()), "");
 }
 
 // The committer's checks, also those that look at what came between.
@@ -107,34 +107,34 @@ TEST(Intents, ThatDoNotFitTheGraphAnyMoreAreRolledBack) {
   StagingGraph graph(Confirms::all);
   graph.die_after_confirming("k");
   // Nobody waits for recovery.
-  ASSERT_GOOD(graph.core->load(rows_of(item("i000003", 99)), keyed("faster")));
+  ASSERT_GOOD(handle_of(*graph.core).load(rows_of(item("i000003", 99)), keyed("faster")));
   ASSERT_GOOD(graph.core->intents().end_all());
 
   EXPECT_TRUE(graph.intents().empty());
   EXPECT_EQ(graph.files(), std::vector<std::string>());
   EXPECT_EQ(count_of(*graph.core, "i000003"), 99);
   EXPECT_EQ(count_of(*graph.core, "i000004"), std::nullopt);
-  EXPECT_EQ(findings_of(graph.core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*graph.core).verify()), "");
   EXPECT_EQ(code_of(graph.load("k")), ErrorCode::key_conflict);  // it runs, and is refused itself
 }
 
 TEST(Intents, ArePublishedBesideWhatOthersWroteElsewhere) {
   StagingGraph graph(Confirms::all);
   graph.die_after_confirming("k");
-  ASSERT_GOOD(graph.core->load(rows_of(item("inline", 7)), keyed("a")));
-  ASSERT_GOOD(graph.core->load(rows_of(many_items(50, 60)), keyed("b")));
+  ASSERT_GOOD(handle_of(*graph.core).load(rows_of(item("inline", 7)), keyed("a")));
+  ASSERT_GOOD(handle_of(*graph.core).load(rows_of(many_items(50, 60)), keyed("b")));
   ASSERT_GOOD(graph.core->intents().end_all());
 
   EXPECT_EQ(count_of(*graph.core, "i000004"), 4);
-  EXPECT_EQ(graph.core->history("main", 0)->size(), 4U);
-  EXPECT_EQ(findings_of(graph.core->verify()), "");
+  EXPECT_EQ(handle_of(*graph.core).log("main", 0)->size(), 4U);
+  EXPECT_EQ(findings_of(handle_of(*graph.core).verify()), "");
 }
 
 // C2: what others wrote since cannot be told any more. The key must be free again all the same.
 TEST(Intents, AreRolledBackWhereTheLogIsDamagedBehindThem) {
   StagingGraph graph(Confirms::all);
   graph.die_after_confirming("k");
-  ASSERT_GOOD(graph.core->load(rows_of(item("damaged-record", 1)), keyed("other")));
+  ASSERT_GOOD(handle_of(*graph.core).load(rows_of(item("damaged-record", 1)), keyed("other")));
   graph.damage_log_at("damaged-record");
   const Position before = graph.last();
   ASSERT_GOOD(graph.core->intents().end_all());
@@ -151,10 +151,10 @@ TEST(Intents, WhoseConfirmationIsDamagedSaySoAndStayUntilItIsRestored) {
   graph.damage_log_at(".arrow");
 
   EXPECT_EQ(code_of(graph.load("k")), ErrorCode::corrupt);
-  const RecoveryInfo listed = graph.core->recoveries()->at(0);
+  const RecoveryInfo listed = handle_of(*graph.core).recoveries()->at(0);
   EXPECT_EQ(listed.key + " " + listed.state + " " + listed.reason, "k confirmed corrupt");
   EXPECT_TRUE(listed.file.ends_with(".seg")) << listed.file;
-  ASSERT_GOOD(graph.core->load(rows_of(item("other", 1)), keyed("other")));
+  ASSERT_GOOD(handle_of(*graph.core).load(rows_of(item("other", 1)), keyed("other")));
 
   graph.damage_log_at(",arrow");  // the same bit
   const auto again = graph.load("k");
@@ -183,7 +183,7 @@ TEST(Intents, WhoseFilesAreNotWhatWasConfirmedAreRolledBack) {
     EXPECT_EQ(graph.files(), std::vector<std::string>());
     EXPECT_EQ(count_of(*graph.core, "i000004"), std::nullopt);
     ASSERT_GOOD(graph.load("k"));
-    EXPECT_EQ(findings_of(graph.core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*graph.core).verify()), "");
   }
 }
 
@@ -195,7 +195,7 @@ TEST(Intents, WhoseRollingBackIsKilledAreRolledBackAllTheSame) {
   EXPECT_FALSE(graph.core->intents().end_all().ok());
   graph.crash_and_open();
   ASSERT_EQ(graph.intents().at(0).phase, IntentPhase::confirmed);
-  ASSERT_GOOD(graph.core->load(rows_of(item("i000003", 99)), keyed("faster")));
+  ASSERT_GOOD(handle_of(*graph.core).load(rows_of(item("i000003", 99)), keyed("faster")));
   for (const Failpoint point : {Failpoint::rollback_after_begin, Failpoint::rollback_after_files,
                                 Failpoint::rollback_after_files}) {
     SCOPED_TRACE(name_of(point));
@@ -208,7 +208,7 @@ TEST(Intents, WhoseRollingBackIsKilledAreRolledBackAllTheSame) {
   ASSERT_GOOD(graph.core->intents().end_all());
   EXPECT_TRUE(graph.intents().empty());
   EXPECT_EQ(graph.files(), std::vector<std::string>());
-  EXPECT_EQ(findings_of(graph.core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*graph.core).verify()), "");
 }
 
 TEST(Intents, TakenOverAndKilledArePublishedByTheNextOne) {
@@ -220,7 +220,7 @@ TEST(Intents, TakenOverAndKilledArePublishedByTheNextOne) {
   ASSERT_GOOD(graph.core->intents().end_all());
 
   EXPECT_EQ(count_of(*graph.core, "i000004"), 4);
-  EXPECT_EQ(graph.core->history("main", 0)->size(), 2U);
+  EXPECT_EQ(handle_of(*graph.core).log("main", 0)->size(), 2U);
 }
 
 // A record each time would fill the log.
@@ -247,7 +247,7 @@ TEST(Intents, OfADeadOwnerAreEndedFirstForWhoHasTheirKey) {
   ASSERT_GOOD(receipt);
   EXPECT_TRUE(receipt->replayed);
   EXPECT_EQ(receipt->nodes_inserted, 5U);
-  EXPECT_EQ(graph.core->history("main", 0)->size(), 2U);
+  EXPECT_EQ(handle_of(*graph.core).log("main", 0)->size(), 2U);
 }
 
 // C13
@@ -256,11 +256,11 @@ TEST(Intents, OfALivingOwnerSayBusyToWhoHasTheirKey) {
   std::vector<std::string> answers;
   graph.core->failpoints().arm(Failpoint::staging_after_files, [&] {
     for (const Result<Receipt>& answer :
-         {graph.load("k"), graph.core->load(rows_of(item("a", 1)), keyed("k"))}) {
+         {graph.load("k"), handle_of(*graph.core).load(rows_of(item("a", 1)), keyed("k"))}) {
       const bool is_told = !answer && answer.error().detail("operation_id") != nullptr;
       answers.push_back(is_told ? std::string(name_of(answer.error().code())) : text_of(answer));
     }
-    EXPECT_GOOD(graph.core->load(rows_of(item("b", 1)), keyed("other")));
+    EXPECT_GOOD(handle_of(*graph.core).load(rows_of(item("b", 1)), keyed("other")));
     return Status(Unit{});
   });
   ASSERT_GOOD(graph.load("k"));
@@ -279,16 +279,17 @@ TEST(Intents, PreparedAgainAfterAnotherUsedTheirKeyGetItsReceipt) {
     SCOPED_TRACE(is_load);
     StagingGraph graph(Confirms::none);
     const auto send = [&]() -> Result<Receipt> {
-      if (is_load) return graph.core->load(rows_of(rows), keyed("k"));
+      if (is_load) return handle_of(*graph.core).load(rows_of(rows), keyed("k"));
       MutateOptions options;
       options.key = "k";
-      return graph.core->mutate(mutation, {}, options);
+      return handle_of(*graph.core).mutate(mutation, {}, options);
     };
     env::Failpoints& failpoints = graph.core->failpoints();
     std::optional<Result<Receipt>> other;
     failpoints.arm(Failpoint::staging_after_files, [&] {
       failpoints.disarm(Failpoint::staging_after_files);
-      EXPECT_GOOD(graph.core->load(rows_of(item("first", 2)), keyed("touch", LoadMode::kMerge)));
+      EXPECT_GOOD(
+          handle_of(*graph.core).load(rows_of(item("first", 2)), keyed("touch", LoadMode::kMerge)));
       return Status(Unit{});
     });
     failpoints.arm(Failpoint::rollback_after_files, [&] {
@@ -333,7 +334,7 @@ TEST(Intents, ThatCannotBeRolledBackAreEndedLater) {
 TEST(Intents, LeftWhileOthersAreEndedKeepWhatIsPublished) {
   StagingGraph graph(Confirms::none);
   graph.die_at(Failpoint::staging_after_arm);
-  EXPECT_FALSE(graph.core->load(rows_of(many_items(10, 15)), keyed("dead")).ok());
+  EXPECT_FALSE(handle_of(*graph.core).load(rows_of(many_items(10, 15)), keyed("dead")).ok());
   graph.crash_and_open();
   env::Failpoints& failpoints = graph.core->failpoints();
   failpoints.arm(Failpoint::recovery_before_look, [&] {
@@ -357,7 +358,7 @@ TEST(Intents, LeftWhileOthersAreEndedKeepWhatIsPublished) {
   ASSERT_GOOD(again);
   EXPECT_TRUE(again->replayed);
   EXPECT_EQ(count_of(*graph.core, "i000004"), 4);
-  EXPECT_EQ(findings_of(graph.core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*graph.core).verify()), "");
   ASSERT_GOOD(graph.core->intents().end_all());
   EXPECT_TRUE(graph.intents().empty());
 }
@@ -414,28 +415,28 @@ TEST(Intents, AreListedWithWhatBecameOfThem) {
   using Outcome = RecoveryInfo::Outcome;
   StagingGraph graph(Confirms::all);
   ASSERT_GOOD(graph.load("well"));  // nobody had to recover it
-  EXPECT_EQ(graph.core->recoveries()->size(), 0U);
+  EXPECT_EQ(handle_of(*graph.core).recoveries()->size(), 0U);
   graph.die_at(Failpoint::staging_after_arm);
-  EXPECT_FALSE(graph.core->load(rows_of(many_items(10, 15)), keyed("armed")).ok());
+  EXPECT_FALSE(handle_of(*graph.core).load(rows_of(many_items(10, 15)), keyed("armed")).ok());
   graph.crash_and_open();
   ASSERT_GOOD(graph.core->intents().end_all());
   for (const char* const key : {"finished", "late"}) {
     graph.machine.clock.advance_ms(1'000);
     graph.die_at(Failpoint::staging_after_confirm);
     const std::int64_t from = key == std::string("late") ? 30 : 20;
-    EXPECT_FALSE(graph.core->load(rows_of(many_items(from, from + 5)), keyed(key)).ok());
+    EXPECT_FALSE(handle_of(*graph.core).load(rows_of(many_items(from, from + 5)), keyed(key)).ok());
     graph.crash_and_open();
-    const auto present = graph.core->recoveries();
+    const auto present = handle_of(*graph.core).recoveries();
     ASSERT_GOOD(present);
     EXPECT_EQ(present->back().outcome, Outcome::kUnderWay);
     EXPECT_EQ(present->back().state, "confirmed");
     if (key == std::string("late")) {
-      ASSERT_GOOD(graph.core->load(rows_of(item("i000031", 0)), keyed("faster")));
+      ASSERT_GOOD(handle_of(*graph.core).load(rows_of(item("i000031", 0)), keyed("faster")));
     }
     ASSERT_GOOD(graph.core->intents().end_all());
   }
 
-  const auto all = graph.core->recoveries();
+  const auto all = handle_of(*graph.core).recoveries();
   ASSERT_GOOD(all);
   ASSERT_EQ(all->size(), 3U);
   const auto is = [&](std::size_t i, const char* key, Outcome outcome, const char* state,
@@ -463,7 +464,7 @@ TEST(Intents, OfWritesWithoutEffectLeaveNothing) {
   LoadOptions merge;
   merge.mode = LoadMode::kMerge;
   const std::size_t files = graph.files().size();
-  const auto receipt = graph.core->load(rows_of(many_items(0, 5)), merge);
+  const auto receipt = handle_of(*graph.core).load(rows_of(many_items(0, 5)), merge);
 
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->commit, std::nullopt);

@@ -34,7 +34,7 @@ class SharedKeys {
     auto made = engine::GraphCore::init(env_, "/g", kSchema, {}, options);
     EXPECT_GOOD(made);
     core_ = *std::move(made);
-    EXPECT_GOOD(core_->load(rows_of(item("shared", 0)), keyed("shared")));
+    EXPECT_GOOD(handle_of(*core_).load(rows_of(item("shared", 0)), keyed("shared")));
   }
 
   void run() {
@@ -55,15 +55,15 @@ class SharedKeys {
     EXPECT_GOOD(core_->intents().end_all());
     EXPECT_TRUE((*core_->root())->intents->empty());
     std::multiset<std::string> keys;
-    const auto commits = core_->history("main", 0);
+    const auto commits = handle_of(*core_).log("main", 0);
     ASSERT_GOOD(commits);
     for (const CommitInfo& commit : *commits) keys.insert(commit.key);
     for (std::uint64_t key = 0; key < kKeys; ++key) {
       EXPECT_EQ(keys.count(key_of(key)), 1U) << key;
       EXPECT_EQ(count_of(*core_, key_of(key) + "-4"), 4);
     }
-    EXPECT_GOOD(core_->cleanup({}));
-    EXPECT_EQ(findings_of(core_->verify()), "");
+    EXPECT_GOOD(handle_of(*core_).cleanup({}));
+    EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
   }
 
  private:
@@ -72,7 +72,7 @@ class SharedKeys {
     for (int i = 0; i < kLoads; ++i) {
       if (chance.one_in(4)) {  // those which are being staged are prepared again
         const LoadOptions merge = keyed(fmt::format("{}-{}", client, i), LoadMode::kMerge);
-        static_cast<void>(core_->load(rows_of(item("shared", i)), merge).ok());
+        static_cast<void>(handle_of(*core_).load(rows_of(item("shared", i)), merge).ok());
       }
       const auto answer = load(key_of(chance.below(kKeys)));
       if (answer) continue;
@@ -86,7 +86,7 @@ class SharedKeys {
   }
 
   Result<Receipt> load(const std::string& key) {
-    auto answer = core_->load(rows_of(rows_with(key)), keyed(key));
+    auto answer = handle_of(*core_).load(rows_of(rows_with(key)), keyed(key));
     if (!answer) return answer;
     const env::Lock lock(mutex_);
     const auto [known, is_first] = commits_.try_emplace(key, answer->commit);

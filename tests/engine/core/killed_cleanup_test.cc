@@ -16,7 +16,7 @@ Result<Receipt> load_fragment_on_b(engine::GraphCore& core) {
   for (int i = 0; i < 40; ++i) rows += item(std::to_string(i), i);
   LoadOptions options;
   options.branch = "b";
-  return core.load(rows_of(rows), options);
+  return handle_of(core).load(rows_of(rows), options);
 }
 
 /// What a process finds wrong that only reads.
@@ -24,7 +24,7 @@ std::string findings_of_reader(env::Env& env) {
   engine::CoreOptions options = manual_options();
   options.open.read_only = true;
   const auto reader = engine::GraphCore::open(env, kPath, options);
-  return reader ? findings_of((*reader)->verify()) : text_of(reader);
+  return reader ? findings_of(handle_of(**reader).verify()) : text_of(reader);
 }
 
 /// The last group of its log deleted a branch that had a fragment, and is not sealed.
@@ -32,9 +32,9 @@ class JustDeleted {
  public:
   JustDeleted() {
     core = *engine::GraphCore::init(machine.env, kPath, kSchema, {}, manual_options());
-    EXPECT_GOOD(core->create_branch("b", {}));
+    EXPECT_GOOD(handle_of(*core).create_branch("b", {}));
     EXPECT_GOOD(load_fragment_on_b(*core));
-    EXPECT_GOOD(core->delete_branch("b", {}));
+    EXPECT_GOOD(handle_of(*core).delete_branch("b", {}));
   }
 
   void kill() {
@@ -53,7 +53,7 @@ TEST(KilledWhileRemovingFiles, InACleanupLeavesReadersAllThatTheySee) {
   for (std::uint64_t calls = 0; was_cut_short; ++calls) {
     JustDeleted graph;
     graph.machine.files.halt_after(calls);
-    const auto report = graph.core->cleanup({});
+    const auto report = handle_of(*graph.core).cleanup({});
     was_cut_short = graph.machine.files.is_halted();
     EXPECT_TRUE(was_cut_short || report->files_removed == 1);
     graph.kill();
@@ -81,7 +81,7 @@ TEST(KilledWhileRemovingFiles, RightAfterTheRootOfADeletionWasPublishedLeavesRea
   using env::Failpoint;
   SimMachine machine;
   const auto core = *engine::GraphCore::init(machine.env, kPath, kSchema, {}, manual_options());
-  ASSERT_GOOD(core->create_branch("b", {}));
+  ASSERT_GOOD(handle_of(*core).create_branch("b", {}));
   const write::Gateway gateway = *core->enter(write::Method::load, {});
   env::Signal is_published;
   env::Signal may_go_on;
@@ -89,7 +89,7 @@ TEST(KilledWhileRemovingFiles, RightAfterTheRootOfADeletionWasPublishedLeavesRea
   int groups = 0;  // armed, loaded, deleted
   core->failpoints().arm(Failpoint::commit_before_append, [&]() -> Status {
     if (++groups != 2) return Unit{};
-    deletes = std::thread([&] { EXPECT_GOOD(core->delete_branch("b", {})); });
+    deletes = std::thread([&] { EXPECT_GOOD(handle_of(*core).delete_branch("b", {})); });
     while (gateway->waiting() == 0) std::this_thread::yield();
     return Unit{};
   });
@@ -102,7 +102,7 @@ TEST(KilledWhileRemovingFiles, RightAfterTheRootOfADeletionWasPublishedLeavesRea
   EXPECT_GOOD(load_fragment_on_b(*core));
   is_published.wait();
 
-  const auto report = core->cleanup({});
+  const auto report = handle_of(*core).cleanup({});
   SimMachine after_kill;
   after_kill.files.become_copy_of(machine.files);
   const std::string findings = findings_of_reader(after_kill.env);

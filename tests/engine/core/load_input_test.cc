@@ -18,12 +18,12 @@ std::vector<LoadSource> source_of(std::string name, std::string bytes) {
 class LoadInput : public testing::Test {
  protected:
   LoadInput() : core_(*engine::GraphCore::in_memory(machine_.env, kSchema, small_options())) {
-    EXPECT_GOOD(core_->load(rows_of(item("first", 1)), keyed("first")));
+    EXPECT_GOOD(handle_of(*core_).load(rows_of(item("first", 1)), keyed("first")));
     before_ = core_->log().tail().last;
   }
   /// Code, line and field of the error; nothing else may have happened.
   std::string refused(const std::string& text) {
-    const auto receipt = core_->load(source_of("f.jsonl", text), keyed("k"));
+    const auto receipt = handle_of(*core_).load(source_of("f.jsonl", text), keyed("k"));
     EXPECT_EQ(core_->log().tail().last, before_);
     EXPECT_EQ(count_of(*core_, "first"), 1);
     EXPECT_EQ(count_of(*core_, "second"), std::nullopt);
@@ -39,7 +39,7 @@ class LoadInput : public testing::Test {
   }
   /// Items and links of a load, and what is told about it.
   std::string loaded(const std::string& text, const std::string& key) {
-    const auto receipt = core_->load(source_of("f.jsonl", text), keyed(key));
+    const auto receipt = handle_of(*core_).load(source_of("f.jsonl", text), keyed(key));
     if (!receipt) return text_of(receipt);
     return fmt::format("{} {}", receipt->nodes_inserted, receipt->edges_inserted);
   }
@@ -93,7 +93,7 @@ TEST_F(LoadInput, EdgesBeforeTheirNodesInOneFileOrInSeveralAreFine) {
   std::vector<LoadSource> sources;
   sources.push_back(LoadSource::from_text("edges.jsonl", link("a", "b")));
   sources.push_back(LoadSource::from_text("nodes.jsonl", item("b", 2) + item("a", 1)));
-  const auto receipt = core_->load(std::move(sources), keyed("k"));
+  const auto receipt = handle_of(*core_).load(std::move(sources), keyed("k"));
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->edges_inserted, 1U);
 }
@@ -103,7 +103,7 @@ TEST_F(LoadInput, RowThatIsWrongIsFoundInItsFile) {
   sources.push_back(LoadSource::from_text("one.jsonl", item("a", 1) + item("b", 2)));
   sources.push_back(LoadSource::from_text("empty.jsonl", ""));
   sources.push_back(LoadSource::from_text("two.jsonl", item("c", 3) + "\n" + item("a", 4)));
-  const auto receipt = core_->load(std::move(sources), keyed("k"));
+  const auto receipt = handle_of(*core_).load(std::move(sources), keyed("k"));
   ASSERT_EQ(code_of(receipt), ErrorCode::key_conflict);
   EXPECT_EQ(*receipt.error().detail("file"), "two.jsonl");
   EXPECT_EQ(*receipt.error().detail("line"), "3");
@@ -119,13 +119,13 @@ constexpr std::string_view kZstd =
 TEST_F(LoadInput, CompressedSourcesAreTheSameRequestUnderAnyName) {
   const std::string gzip = *columnar::parse_base64(kGzip);
   const std::string zstd = *columnar::parse_base64(kZstd);
-  ASSERT_GOOD(core_->load(source_of("rows.jsonl.gz", gzip), keyed("k")));
+  ASSERT_GOOD(handle_of(*core_).load(source_of("rows.jsonl.gz", gzip), keyed("k")));
   EXPECT_EQ(count_of(*core_, "packed"), 7);
   // The same rows, however they are packed, are the same request.
   for (const auto& [name, bytes] :
        {std::pair("rows.zst", zstd), std::pair("rows.gz", gzip), std::pair("rows.jsonl", gzip),
         std::pair("rows", item("packed", 7))}) {
-    const auto again = core_->load(source_of(name, bytes), keyed("k"));
+    const auto again = handle_of(*core_).load(source_of(name, bytes), keyed("k"));
     ASSERT_GOOD(again);
     EXPECT_TRUE(again->replayed) << name;
   }
@@ -141,15 +141,15 @@ TEST_F(LoadInput, EdgeThatMovesDuringAReplaceEndsAtOneSource) {
   // The other load commits after this one has taken its snapshot.
   LoadSource source = LoadSource::from_text("f.jsonl", edge_from("c"));
   source.read = [&, read = source.read](char* out, std::size_t size) {
-    EXPECT_GOOD(core_->load(rows_of(edge_from("b")), options));
+    EXPECT_GOOD(handle_of(*core_).load(rows_of(edge_from("b")), options));
     return read(out, size);
   };
 
-  ASSERT_GOOD(core_->load({source}, options));
+  ASSERT_GOOD(handle_of(*core_).load({source}, options));
 
   for (const std::string slug : {"a", "b", "c"}) {
     const auto deleted =
-        core_->mutate("query q() { delete Item where slug = \"" + slug + "\" }", {}, {});
+        handle_of(*core_).mutate("query q() { delete Item where slug = \"" + slug + "\" }", {}, {});
     ASSERT_GOOD(deleted);
     EXPECT_EQ(deleted->edges_deleted, slug == "c" ? 1U : 0U) << slug;
   }
@@ -159,7 +159,7 @@ TEST_F(LoadInput, FailureToSaveASkippedRowEndsTheLoad) {
   LoadOptions options;
   options.skip_bad_rows = true;
   options.bad_row = [](const BadRow&) -> Status { return Error(ErrorCode::no_space, "full"); };
-  EXPECT_EQ(code_of(core_->load(rows_of(item("new", 1) + item("first", 1)), options)),
+  EXPECT_EQ(code_of(handle_of(*core_).load(rows_of(item("new", 1) + item("first", 1)), options)),
             ErrorCode::no_space);
   EXPECT_EQ(core_->log().tail().last, before_);
 }
@@ -169,7 +169,7 @@ TEST_F(LoadInput, DamagedCompressedSourceIsRefusedWithItsName) {
     const std::string bytes = *columnar::parse_base64(packed);
     for (const std::string& damaged :
          {bytes.substr(0, bytes.size() - 1), bytes + "more", std::string(), item("a", 1)}) {
-      const auto receipt = core_->load(source_of(name, damaged), keyed("k"));
+      const auto receipt = handle_of(*core_).load(source_of(name, damaged), keyed("k"));
       ASSERT_EQ(code_of(receipt), ErrorCode::parse_error) << text_of(receipt);
       EXPECT_EQ(*receipt.error().detail("file"), name);
     }
@@ -183,7 +183,7 @@ TEST_F(LoadInput, ProgressGrowsToAllBytesAndRows) {
   LoadOptions options = keyed("k");
   std::vector<LoadProgress> told;
   options.progress = [&](const LoadProgress& progress) { told.push_back(progress); };
-  ASSERT_GOOD(core_->load(source_of("f", text), options));
+  ASSERT_GOOD(handle_of(*core_).load(source_of("f", text), options));
 
   ASSERT_GE(told.size(), 3U);
   EXPECT_EQ(told.back().bytes_read, text.size());
@@ -205,27 +205,27 @@ TEST_F(LoadInput, ProgressCountsValuesOfManyLinesOnce) {
   LoadOptions options = keyed("k");
   LoadProgress last;
   options.progress = [&](const LoadProgress& progress) { last = progress; };
-  ASSERT_GOOD(core_->load(source_of("f", text), options));
+  ASSERT_GOOD(handle_of(*core_).load(source_of("f", text), options));
   EXPECT_EQ(last.rows_parsed, 30'000U);
 }
 
 // What others commit while the text is read: a merge is built again on it; an overwrite would take
 // it away unseen, and says so instead.
 TEST_F(LoadInput, OverwriteThatOthersWereFasterThanIsRefused) {
-  ASSERT_GOOD(core_->load(rows_of(item("a", 1)), keyed("a")));
+  ASSERT_GOOD(handle_of(*core_).load(rows_of(item("a", 1)), keyed("a")));
   int others = 0;
   const auto load_beside = [&](LoadMode mode) {
     LoadSource source = LoadSource::from_text("f", item("a", 5));
     source.read = [&, inner = source.read, first = true](char* out, std::size_t size) mutable {
       if (std::exchange(first, false)) {
         const std::string name = fmt::format("other{}", ++others);
-        EXPECT_GOOD(core_->load(rows_of(item(name, 1)), keyed(name)));
+        EXPECT_GOOD(handle_of(*core_).load(rows_of(item(name, 1)), keyed(name)));
       }
       return inner(out, size);
     };
     std::vector<LoadSource> sources;
     sources.push_back(std::move(source));
-    return core_->load(std::move(sources), keyed(fmt::format("mine {}", others), mode));
+    return handle_of(*core_).load(std::move(sources), keyed(fmt::format("mine {}", others), mode));
   };
   EXPECT_GOOD(load_beside(LoadMode::kMerge));
   const auto refused = load_beside(LoadMode::kOverwrite);
@@ -244,34 +244,35 @@ TEST_F(LoadInput, TextWithoutLineEndsIsRead) {
     text += row;
   }
   ASSERT_GT(text.size(), std::size_t{9} << 20);
-  const auto receipt = core_->load(rows_of(std::move(text)), keyed("a"));
+  const auto receipt = handle_of(*core_).load(rows_of(std::move(text)), keyed("a"));
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->nodes_inserted, kRows);
   EXPECT_EQ(count_of(*core_, "i199999"), 199'999);
 }
 
 TEST_F(LoadInput, OverwriteReplacesTheTypesPresentInOneCommit) {
-  ASSERT_GOOD(core_->load(rows_of(item("a", 1) + item("b", 2) + link("a", "first")), keyed("a")));
-  const auto lost = core_->load(rows_of(item("b", 3)), keyed("b", LoadMode::kOverwrite));
+  ASSERT_GOOD(handle_of(*core_).load(rows_of(item("a", 1) + item("b", 2) + link("a", "first")),
+                                     keyed("a")));
+  const auto lost = handle_of(*core_).load(rows_of(item("b", 3)), keyed("b", LoadMode::kOverwrite));
   EXPECT_EQ(code_of(lost), ErrorCode::constraint_violation);
   EXPECT_EQ(count_of(*core_, "b"), 2);
 
-  const auto receipt = core_->load(rows_of(item("c", 4) + item("b", 3) + link("b", "c")),
-                                   keyed("c", LoadMode::kOverwrite));
+  const auto receipt = handle_of(*core_).load(rows_of(item("c", 4) + item("b", 3) + link("b", "c")),
+                                              keyed("c", LoadMode::kOverwrite));
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->nodes_inserted, 1U);
   EXPECT_EQ(receipt->nodes_updated, 1U);
   EXPECT_EQ(receipt->edges_inserted, 1U);
-  const auto again = core_->load(rows_of(item("c", 4) + item("b", 3) + link("b", "c")),
-                                 keyed("c", LoadMode::kOverwrite));
+  const auto again = handle_of(*core_).load(rows_of(item("c", 4) + item("b", 3) + link("b", "c")),
+                                            keyed("c", LoadMode::kOverwrite));
   ASSERT_GOOD(again);
   EXPECT_TRUE(again->replayed);
   EXPECT_EQ(count_of(*core_, "first"), std::nullopt);
   EXPECT_EQ(count_of(*core_, "b"), 3);
-  const CommitInfo commit = core_->history("main", 1)->front();
+  const CommitInfo commit = handle_of(*core_).log("main", 1)->front();
   EXPECT_EQ(commit.changes,
             (std::vector<TypeChange>{{"Item", false, 1, 1, 2}, {"Link", true, 1, 0, 1}}));
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST(LoadFile, ThatIsNoneIsRefusedWithItsName) {

@@ -42,7 +42,7 @@ struct Loader {
                        std::uint32_t threads = 1) {
     LoadOptions asked = keyed(key, mode);
     asked.threads = threads;
-    return core->load(rows_of(text), asked);
+    return handle_of(*core).load(rows_of(text), asked);
   }
   std::string exported() {
     std::string out;
@@ -60,7 +60,7 @@ struct Loader {
     ASSERT_GOOD(opened);
     core = *std::move(opened);
   }
-  std::string content_hash() { return core->history("main", 1)->front().content_hash; }
+  std::string content_hash() { return handle_of(*core).log("main", 1)->front().content_hash; }
   /// Files below objects/ that no commit needs.
   std::vector<std::string> runs() {
     std::vector<std::string> out;
@@ -154,8 +154,9 @@ TEST(LoadPieces, ComeToWhatAllRowsAtOnceComeTo) {
       EXPECT_EQ(pieces.runs(), std::vector<std::string>{});
     }
     // Ids of links are drawn: everything else is the same.
-    EXPECT_EQ(pieces.core->history("main", 10)->size(), whole.core->history("main", 10)->size());
-    EXPECT_EQ(findings_of(pieces.core->verify()), "");
+    EXPECT_EQ(handle_of(*pieces.core).log("main", 10)->size(),
+              handle_of(*whole.core).log("main", 10)->size());
+    EXPECT_EQ(findings_of(handle_of(*pieces.core).verify()), "");
   }
   EXPECT_GE(outcomes.size(), 2U);  // some were refused, some not
 }
@@ -172,7 +173,7 @@ TEST(LoadPieces, GiveTheContentHashOfAllRowsAtOnceWhateverTheThreads) {
     ASSERT_GOOD(pieces.load(text, LoadMode::kAppend, "k"));
     EXPECT_EQ(pieces.content_hash(), whole.content_hash());
     EXPECT_EQ(pieces.exported(), whole.exported());
-    EXPECT_EQ(findings_of(pieces.core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*pieces.core).verify()), "");
   }
 }
 
@@ -189,7 +190,7 @@ TEST(LoadPieces, TellTheSecondRowOfAnIdWhereverThePiecesAreCut) {
       EXPECT_EQ(told(loader.load(text, mode, "k")), "key_conflict line 11 field -") << piece_rows;
     }
     EXPECT_EQ(count_of(*loader.core, slug_of(1)), std::nullopt);
-    EXPECT_EQ(loader.core->history("main", 5)->size(), 0U);
+    EXPECT_EQ(handle_of(*loader.core).log("main", 5)->size(), 0U);
   }
 }
 
@@ -268,7 +269,7 @@ edge Link: Item -> Item @card(0..2))");
   ASSERT_GOOD(loader.load(text, LoadMode::kAppend, "k"));
   EXPECT_EQ(code_of(loader.load(link(slug_of(1), slug_of(4)) + all_items(), LoadMode::kMerge, "m")),
             ErrorCode::constraint_violation);
-  EXPECT_EQ(findings_of(loader.core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*loader.core).verify()), "");
 }
 
 TEST(LoadPieces, OverwriteIsBuiltAtOnce) {
@@ -290,11 +291,11 @@ TEST(LoadPieces, OfThreadsThatWorkBesideOneAnotherAreTheSame) {
     ASSERT_GOOD(core);
     LoadOptions asked = keyed("k");
     asked.threads = threads;
-    const auto receipt = (*core)->load(rows_of(text), asked);
+    const auto receipt = handle_of(**core).load(rows_of(text), asked);
     ASSERT_GOOD(receipt);
     EXPECT_EQ(receipt->nodes_inserted, 40U);
     EXPECT_EQ(receipt->edges_inserted, 400U);
-    EXPECT_EQ(findings_of((*core)->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(**core).verify()), "");
     ASSERT_GOOD((*core)->close());
   }
 }
@@ -315,11 +316,11 @@ TEST(LoadPieces, FullDiskLeavesTheGraphAsItWas) {
     if (!receipt) {
       ++refused;
       EXPECT_EQ(receipt.error().code(), ErrorCode::no_space) << text_of(receipt);
-      EXPECT_EQ(loader.core->history("main", 5)->size(), 1U);
+      EXPECT_EQ(handle_of(*loader.core).log("main", 5)->size(), 1U);
       ASSERT_GOOD(loader.load(text, LoadMode::kAppend, "k"));
     }
     EXPECT_EQ(count_of(*loader.core, slug_of(39)), 0);
-    EXPECT_EQ(findings_of(loader.core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*loader.core).verify()), "");
     loader.reopen();
     EXPECT_EQ(loader.runs(), std::vector<std::string>{});
   }
@@ -356,7 +357,8 @@ TEST(LoadPieces, LessMemoryThanALoadNeedsIsRefused) {
   Loader loader(2);
   LoadOptions asked = keyed("k");
   asked.memory_bytes = kLoadMemoryBytesMin - 1;
-  EXPECT_EQ(code_of(loader.core->load(rows_of(all_items()), asked)), ErrorCode::bad_request);
+  EXPECT_EQ(code_of(handle_of(*loader.core).load(rows_of(all_items()), asked)),
+            ErrorCode::bad_request);
 }
 
 }  // namespace

@@ -33,12 +33,12 @@ Answer load_with(std::uint32_t threads, const std::string& text) {
   auto core = *engine::GraphCore::in_memory(env, kSchema, small_options());
   LoadOptions options = keyed("k");
   options.threads = threads;
-  Answer answer{core->load(rows_of(text), options), "", ""};
+  Answer answer{handle_of(*core).load(rows_of(text), options), "", ""};
   if (!answer.receipt) return answer;
-  const CommitInfo commit = core->history("main", 1)->front();
+  const CommitInfo commit = handle_of(*core).log("main", 1)->front();
   answer.content_hash = commit.content_hash;
   answer.record_hash = commit.record_hash;
-  EXPECT_EQ(findings_of(core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
   return answer;
 }
 
@@ -88,7 +88,7 @@ TEST(LoadThreads, BadRowsOfATableAreTheSame) {
       lines += *row.error.detail("line") + " ";
       return Unit{};
     };
-    EXPECT_EQ(code_of(core->load({LoadSource::from_text("Item.csv", table)}, options)),
+    EXPECT_EQ(code_of(handle_of(*core).load({LoadSource::from_text("Item.csv", table)}, options)),
               ErrorCode::type_error);
     EXPECT_EQ(lines, "1000 1500 2000 3000 ") << threads;
   }

@@ -39,15 +39,15 @@ class LostFiles : public testing::Test {
 
 TEST_F(LostFiles, OfAStagedWriteAreListedAsItsViolations) {
   const std::string rows = item("a", 1) + item("b", 1) + item("c", 1) + link("a", "b");
-  const auto receipt = core_->load(rows_of(rows), keyed("k"));
+  const auto receipt = handle_of(*core_).load(rows_of(rows), keyed("k"));
   ASSERT_GOOD(receipt);
-  EXPECT_EQ(core_->recoveries()->size(), 0U);
+  EXPECT_EQ(handle_of(*core_).recoveries()->size(), 0U);
   const std::vector<std::string> lost = fragments();
   ASSERT_EQ(lost.size(), 2U);
   ASSERT_GOOD(machine_.files.remove(lost[0]));
   ASSERT_GOOD((*machine_.files.open(lost[1], env::OpenMode::kReadWrite))->truncate(100));
 
-  const auto all = core_->recoveries();
+  const auto all = handle_of(*core_).recoveries();
   ASSERT_GOOD(all);
   ASSERT_EQ(all->size(), 2U);
   for (std::size_t i = 0; i < 2; ++i) {
@@ -63,13 +63,13 @@ TEST_F(LostFiles, OfAStagedWriteAreListedAsItsViolations) {
 }
 
 TEST_F(LostFiles, OfAFoldHaveNoAuthor) {
-  ASSERT_GOOD(core_->load(rows_of(item("a", 1)), keyed("k")));
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(handle_of(*core_).load(rows_of(item("a", 1)), keyed("k")));
+  ASSERT_GOOD(handle_of(*core_).optimize({}));
   const std::vector<std::string> lost = fragments();
   ASSERT_EQ(lost.size(), 1U);
   ASSERT_GOOD(machine_.files.remove(lost[0]));
 
-  const auto all = core_->recoveries();
+  const auto all = handle_of(*core_).recoveries();
   ASSERT_GOOD(all);
   ASSERT_EQ(all->size(), 1U);
   EXPECT_EQ(all->front().file, lost[0]);
@@ -94,9 +94,10 @@ class ExchangedFiles : public testing::Test {
     const auto core = open(path);
     std::string rows;
     for (int i = 0; i < kItems; ++i) rows += item(fmt::format("{}{}", mark, 10 + i), i);
-    ASSERT_GOOD(core->load(rows_of(rows), keyed("k")));
-    ASSERT_GOOD(core->mutate("query q() { delete Item where slug = \"" + deleted + "\" }", {}, {}));
-    ASSERT_GOOD(core->optimize({}));
+    ASSERT_GOOD(handle_of(*core).load(rows_of(rows), keyed("k")));
+    ASSERT_GOOD(handle_of(*core).mutate(
+        "query q() { delete Item where slug = \"" + deleted + "\" }", {}, {}));
+    ASSERT_GOOD(handle_of(*core).optimize({}));
     ASSERT_GOOD(core->close());
   }
   /// The only one below the directory.
@@ -110,7 +111,7 @@ class ExchangedFiles : public testing::Test {
       const std::string slug = fmt::format("{}{}", mark, 10 + i);
       EXPECT_EQ(count_of(*core, slug), slug == deleted ? std::nullopt : std::optional(i)) << slug;
     }
-    EXPECT_EQ(findings_of(core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
   }
 
   SimMachine machine_;
@@ -130,10 +131,10 @@ TEST_F(ExchangedFiles, DeletionVectorIsNotBelievedAndNothingIsRemovedForIt) {  /
     const auto answer = (*core->snapshot("main"))->query(kCountOf, {{"slug", "a18"}}, "");
     ASSERT_EQ(code_of(answer), ErrorCode::corrupt);
     EXPECT_EQ(*answer.error().detail("file"), mine);
-    EXPECT_EQ(code_of(core->optimize({.compact_all = true})), ErrorCode::corrupt);
+    EXPECT_EQ(code_of(handle_of(*core).optimize({.compact_all = true})), ErrorCode::corrupt);
     CleanupOptions options;
     options.keep_commits = 1;
-    EXPECT_EQ(code_of(core->cleanup(options)), ErrorCode::corrupt);
+    EXPECT_EQ(code_of(handle_of(*core).cleanup(options)), ErrorCode::corrupt);
   }
   ASSERT_GOOD(env::replace_file(machine_.files, mine, right));
   expect_whole("/a", "a", "a17");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Folds, compaction and cleanup of a whole graph: content never changes, readers never notice, what
 // nobody needs goes.
+#include "engine/core/maintenance.h"
+
 #include <set>
 
 #include "base/env/file_system.h"
@@ -28,10 +30,9 @@ CleanupOptions since(std::int64_t duration_ms) {
 
 class MaintenanceTest : public testing::Test {
  protected:
+  Graph graph() { return handle_of(*core_); }
   void SetUp() override {
-    auto made = engine::GraphCore::init(machine_.env, kPath, kSchema, {}, manual_options());
-    ASSERT_GOOD(made);
-    core_ = *std::move(made);
+    core_ = *engine::GraphCore::init(machine_.env, kPath, kSchema, {}, manual_options());
   }
   void reopen(const engine::CoreOptions& options = manual_options()) {
     if (core_ != nullptr) ASSERT_GOOD(core_->close());
@@ -41,7 +42,7 @@ class MaintenanceTest : public testing::Test {
     core_ = *std::move(opened);
   }
   void load(std::string text, const std::string& key, LoadMode mode = LoadMode::kMerge) {
-    const auto loaded = core_->load(rows_of(std::move(text)), keyed(key, mode));
+    const auto loaded = graph().load(rows_of(std::move(text)), keyed(key, mode));
     ASSERT_GOOD(loaded);
   }
   /// Loads of several sizes, updates, and types that lose rows.
@@ -102,7 +103,7 @@ class MaintenanceTest : public testing::Test {
     return text;
   }
   void spoil_a_note(const std::string& path);
-  void expect_whole() { EXPECT_EQ(findings_of(core_->verify()), ""); }
+  void expect_whole() { EXPECT_EQ(findings_of(graph().verify()), ""); }
 
   SimMachine machine_;
   std::shared_ptr<engine::GraphCore> core_;
@@ -112,20 +113,20 @@ class MaintenanceTest : public testing::Test {
 TEST_F(MaintenanceTest, OptimizeChangesNoContentAndNoCommit) {
   make_history();
   const std::string before = exported();
-  const auto commits = core_->history("main", 0);
+  const auto commits = graph().log("main", 0);
 
-  const auto report = core_->optimize({});
+  const auto report = graph().optimize({});
 
   ASSERT_GOOD(report);
   EXPECT_EQ(report->tables_folded, 2U);
   EXPECT_EQ(exported(), before);
-  EXPECT_EQ(core_->history("main", 0)->size(), commits->size());
-  EXPECT_EQ(core_->history("main", 1)->front().content_hash, commits->front().content_hash);
+  EXPECT_EQ(graph().log("main", 0)->size(), commits->size());
+  EXPECT_EQ(graph().log("main", 1)->front().content_hash, commits->front().content_hash);
   expect_whole();
   reopen();
   EXPECT_EQ(exported(), before);
   expect_whole();
-  const auto again = core_->optimize({});
+  const auto again = graph().optimize({});
   ASSERT_GOOD(again);
   EXPECT_EQ(again->tables_folded, 0U);
 }
@@ -134,27 +135,27 @@ TEST_F(MaintenanceTest, FoldedRowsThatAreNoNumbersAreNoDamage) {
   const auto core = engine::GraphCore::in_memory(machine_.env, "node Point { x: F64 y: [F32] }",
                                                  manual_options());
   ASSERT_GOOD(core);
-  ASSERT_GOOD((*core)->load(rows_of(R"({"type":"Point","data":{"x":"NaN","y":["NaN",-0.0]}})"),
-                            keyed("load")));
-  ASSERT_GOOD((*core)->optimize({}));
-  EXPECT_EQ(findings_of((*core)->verify()), "");
+  ASSERT_GOOD(handle_of(**core).load(
+      rows_of(R"({"type":"Point","data":{"x":"NaN","y":["NaN",-0.0]}})"), keyed("load")));
+  ASSERT_GOOD(handle_of(**core).optimize({}));
+  EXPECT_EQ(findings_of(handle_of(**core).verify()), "");
 }
 
 // G8
 TEST_F(MaintenanceTest, CleanupGivesHistoryUpAndRemovesWhatNobodyReads) {
   make_history();
   const std::string before = exported();
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
+  ASSERT_GOOD(graph().optimize({.compact_all = true}));
   const auto fragments = files("fragments");
   ASSERT_GT(versions(), 0U);
 
-  const auto nothing = core_->cleanup({});
+  const auto nothing = graph().cleanup({});
   ASSERT_GOOD(nothing);
   EXPECT_EQ(nothing->tables_cleaned, 0U);
   EXPECT_EQ(nothing->files_removed, 0U);
   EXPECT_GT(versions(), 0U);
 
-  const auto report = core_->cleanup(keeping(1));
+  const auto report = graph().cleanup(keeping(1));
   ASSERT_GOOD(report);
   EXPECT_EQ(report->tables_cleaned, 2U);
   EXPECT_EQ(versions(), 0U);
@@ -170,9 +171,9 @@ TEST_F(MaintenanceTest, CleanupGivesHistoryUpAndRemovesWhatNobodyReads) {
 
 TEST_F(MaintenanceTest, RowsRemovedByFragmentsThatAreGoneAreNotMissed) {
   for (int i = 0; i < 40; ++i) load(item(fmt::format("i{:02}", i), i), fmt::format("k{}", i));
-  ASSERT_GOOD(core_->mutate("query q() { delete Item where count < 35 }", {}, {}));
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
-  ASSERT_GOOD(core_->cleanup(keeping(1)));
+  ASSERT_GOOD(graph().mutate("query q() { delete Item where count < 35 }", {}, {}));
+  ASSERT_GOOD(graph().optimize({.compact_all = true}));
+  ASSERT_GOOD(graph().cleanup(keeping(1)));
 
   ASSERT_EQ(files("fragments").size(), 1U);
   expect_whole();
@@ -180,25 +181,24 @@ TEST_F(MaintenanceTest, RowsRemovedByFragmentsThatAreGoneAreNotMissed) {
 
 TEST_F(MaintenanceTest, CommitsGoOnAboveTheFloor) {
   make_history();
-  ASSERT_GOOD(core_->optimize({}));
-  ASSERT_GOOD(core_->cleanup(keeping(1)));
+  ASSERT_GOOD(graph().optimize({}));
+  ASSERT_GOOD(graph().cleanup(keeping(1)));
   load(item("i00", 7) + item("new", 8), "after");
   load(link("i05", "new"), "cut again", LoadMode::kOverwrite);
   EXPECT_EQ(count_of(*core_, "i00"), 7);
   EXPECT_EQ(count_of(*core_, "i03"), 101);
   const std::string before = exported();
-  ASSERT_GOOD(core_->optimize({}));
-  ASSERT_GOOD(core_->cleanup(keeping(1)));
+  ASSERT_GOOD(graph().optimize({}));
+  ASSERT_GOOD(graph().cleanup(keeping(1)));
 
   EXPECT_EQ(exported(), before);
   EXPECT_EQ(versions(), 0U);
   expect_whole();
   // A key that is there is still a conflict, a receipt still the answer.
-  EXPECT_EQ(code_of(core_->load(rows_of(item("new", 1)), keyed("again", LoadMode::kAppend))),
+  EXPECT_EQ(code_of(graph().load(rows_of(item("new", 1)), keyed("again", LoadMode::kAppend))),
             ErrorCode::key_conflict);
-  EXPECT_TRUE(
-      core_->load(rows_of(item("i00", 7) + item("new", 8)), keyed("after", LoadMode::kMerge))
-          ->replayed);
+  const std::string same = item("i00", 7) + item("new", 8);
+  EXPECT_TRUE(graph().load(rows_of(same), keyed("after", LoadMode::kMerge))->replayed);
 }
 
 // G7
@@ -207,15 +207,15 @@ TEST_F(MaintenanceTest, SnapshotKeepsWhatItShows) {
   const auto early = *core_->snapshot("main");
   const std::string was = export_of(*early);
   load(item("i00", 500) + item("i01", 501), "later");
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
-  const auto held = core_->cleanup(keeping(1));
+  ASSERT_GOOD(graph().optimize({.compact_all = true}));
+  const auto held = graph().cleanup(keeping(1));
   ASSERT_GOOD(held);
   EXPECT_EQ(held->tables_cleaned, 0U);
   EXPECT_EQ(export_of(*early), was);
 
   const auto late = *core_->snapshot("main");
   load(item("i02", 502), "latest");
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
+  ASSERT_GOOD(graph().optimize({.compact_all = true}));
   EXPECT_EQ(export_of(*early), was);
   EXPECT_EQ(count_of(*late, "i02"), 2);
   expect_whole();
@@ -225,27 +225,27 @@ TEST_F(MaintenanceTest, SnapshotThatIsLetGoOpensTheWay) {
   make_history();
   auto early = *core_->snapshot("main");
   load(item("i00", 500), "later");
-  ASSERT_GOOD(core_->optimize({}));
-  ASSERT_GOOD(core_->cleanup(keeping(1)));
+  ASSERT_GOOD(graph().optimize({}));
+  ASSERT_GOOD(graph().cleanup(keeping(1)));
   EXPECT_GT(versions(), 0U);
   early.reset();
-  ASSERT_GOOD(core_->cleanup(keeping(1)));
+  ASSERT_GOOD(graph().cleanup(keeping(1)));
   EXPECT_EQ(versions(), 0U);
 }
 
 // G7
 TEST_F(MaintenanceTest, RetentionKeepsTheCommitsThatItNames) {
   make_history();
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(graph().optimize({}));
   load(item("i00", 500), "later");
-  const auto kept = core_->cleanup(keeping(3));
+  const auto kept = graph().cleanup(keeping(3));
   ASSERT_GOOD(kept);
   ReadAt at;
   at.revision = "main~2";
   EXPECT_GOOD(core_->snapshot(at));
   at.revision = "main~3";
   EXPECT_EQ(code_of(core_->snapshot(at)), ErrorCode::history_reclaimed);
-  const auto raised = core_->cleanup(keeping(2));
+  const auto raised = graph().cleanup(keeping(2));
   ASSERT_GOOD(raised);
   EXPECT_EQ(raised->tables_cleaned, 2U);
   expect_whole();
@@ -253,9 +253,9 @@ TEST_F(MaintenanceTest, RetentionKeepsTheCommitsThatItNames) {
 
 TEST_F(MaintenanceTest, OfOneCommitTheOnlyOneIsKept) {
   load(item("a", 1), "one");
-  ASSERT_GOOD(core_->optimize({}));
-  EXPECT_EQ(core_->cleanup(keeping(2))->tables_cleaned, 0U);
-  EXPECT_EQ(core_->cleanup(keeping(1))->tables_cleaned, 1U);
+  ASSERT_GOOD(graph().optimize({}));
+  EXPECT_EQ(graph().cleanup(keeping(2))->tables_cleaned, 0U);
+  EXPECT_EQ(graph().cleanup(keeping(1))->tables_cleaned, 1U);
   EXPECT_EQ(count_of(*core_, "a"), 1);
   EXPECT_EQ(versions(), 0U);
   expect_whole();
@@ -263,25 +263,25 @@ TEST_F(MaintenanceTest, OfOneCommitTheOnlyOneIsKept) {
 
 TEST_F(MaintenanceTest, RetentionByTimeKeepsWhatTheGraphWasThen) {
   make_history();
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(graph().optimize({}));
   machine_.clock.advance_ms(10'000);
   load(item("i00", 500), "later");
   machine_.clock.advance_ms(10'000);
-  EXPECT_EQ(core_->cleanup(since(60'000))->tables_cleaned, 0U);
+  EXPECT_EQ(graph().cleanup(since(60'000))->tables_cleaned, 0U);
   // Fifteen seconds ago the graph was as the fold has it.
-  EXPECT_EQ(core_->cleanup(since(15'000))->tables_cleaned, 2U);
+  EXPECT_EQ(graph().cleanup(since(15'000))->tables_cleaned, 2U);
   expect_whole();
 }
 
 TEST_F(MaintenanceTest, OptionsOutOfBoundsAreRefused) {
-  EXPECT_EQ(code_of(core_->cleanup(keeping(0))), ErrorCode::bad_request);
-  EXPECT_EQ(code_of(core_->cleanup(since(-1))), ErrorCode::bad_request);
+  EXPECT_EQ(code_of(graph().cleanup(keeping(0))), ErrorCode::bad_request);
+  EXPECT_EQ(code_of(graph().cleanup(since(-1))), ErrorCode::bad_request);
   engine::CoreOptions reading = manual_options();
   reading.open.read_only = true;
   const auto reader = engine::GraphCore::open(machine_.env, kPath, reading);
   ASSERT_GOOD(reader);
-  EXPECT_EQ(code_of((*reader)->optimize({})), ErrorCode::read_only);
-  EXPECT_EQ(code_of((*reader)->cleanup({})), ErrorCode::read_only);
+  EXPECT_EQ(code_of(handle_of(**reader).optimize({})), ErrorCode::read_only);
+  EXPECT_EQ(code_of(handle_of(**reader).cleanup({})), ErrorCode::read_only);
 }
 
 // No commit has to come first.
@@ -289,10 +289,10 @@ TEST_F(MaintenanceTest, CleanupMendsWhatAFailedOneLeftOfTheLog) {
   load(item("a", 1), "a");
   machine_.files.fail(
       {.operation = env::FileOperation::write, .path_part = "/log/", .times = 1'000});
-  EXPECT_EQ(code_of(core_->cleanup({})), ErrorCode::unavailable);
+  EXPECT_EQ(code_of(graph().cleanup({})), ErrorCode::unavailable);
   machine_.files.clear_faults();
 
-  const auto again = core_->cleanup({});
+  const auto again = graph().cleanup({});
 
   ASSERT_GOOD(again);
   load(item("b", 2), "b");
@@ -304,16 +304,16 @@ TEST_F(MaintenanceTest, CleanupMendsWhatAFailedOneLeftOfTheLog) {
 // What one could not remove keeps the next from nothing.
 TEST_F(MaintenanceTest, CleanupGoesOnWhereAFileCannotBeRemovedAtFirst) {
   make_history();
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
+  ASSERT_GOOD(graph().optimize({.compact_all = true}));
   const env::FileFault stays{.operation = env::FileOperation::remove, .path_part = "/fragments/"};
   env::FileFault always = stays;
   always.times = 1'000;
   machine_.files.fail(always);
-  EXPECT_EQ(code_of(core_->cleanup(keeping(1))), ErrorCode::io_error);
+  EXPECT_EQ(code_of(graph().cleanup(keeping(1))), ErrorCode::io_error);
   machine_.files.clear_faults();
 
   machine_.files.fail(stays);
-  const auto cleaned = core_->cleanup(keeping(1));
+  const auto cleaned = graph().cleanup(keeping(1));
   ASSERT_GOOD(cleaned);
   EXPECT_GT(cleaned->entries_erased, 0U);
   EXPECT_EQ(files("fragments").size(), 2U);
@@ -322,30 +322,30 @@ TEST_F(MaintenanceTest, CleanupGoesOnWhereAFileCannotBeRemovedAtFirst) {
 
 TEST_F(MaintenanceTest, ReadOnlyHandleRetainsFilesOnlyWhileItHasASnapshot) {  // G2
   make_history();
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(graph().optimize({}));
   engine::CoreOptions reading = manual_options();
   reading.open.read_only = true;
   auto reader = *engine::GraphCore::open(machine_.env, kPath, reading);
   EXPECT_EQ(export_of(*reader), exported());
-  EXPECT_EQ(core_->cleanup(keeping(1), [] { return true; })->entries_erased, 0U);  // it yields
-  EXPECT_FALSE(core_->cleanup(keeping(1))->kept_for_reader);
+  EXPECT_EQ(run_cleanup(*core_, keeping(1), [] { return true; })->entries_erased, 0U);  // it yields
+  EXPECT_FALSE(graph().cleanup(keeping(1))->kept_for_reader);
   load(item("i00", 500), "later");
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
+  ASSERT_GOOD(graph().optimize({.compact_all = true}));
   EXPECT_EQ(export_of(*reader), exported());  // it follows folds, too
-  EXPECT_EQ(findings_of(reader->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*reader).verify()), "");
   auto snapshot = *reader->snapshot("main");
   ASSERT_GOOD(reader->close());
   reader.reset();
-  EXPECT_TRUE(core_->cleanup(keeping(1))->kept_for_reader);
+  EXPECT_TRUE(graph().cleanup(keeping(1))->kept_for_reader);
   snapshot.reset();
-  EXPECT_GT(core_->cleanup(keeping(1))->files_removed, 0U);
+  EXPECT_GT(graph().cleanup(keeping(1))->files_removed, 0U);
 }
 
 // The state is made again from the log although fragments of the log's commits are gone.
 TEST_F(MaintenanceTest, StateIsMadeAgainAfterCleanup) {
   make_history();
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
-  ASSERT_GOOD(core_->cleanup(keeping(1)));
+  ASSERT_GOOD(graph().optimize({.compact_all = true}));
+  ASSERT_GOOD(graph().cleanup(keeping(1)));
   load(item("i00", 500), "later");
   const std::string before = exported();
   ASSERT_GOOD(core_->close());
@@ -354,23 +354,23 @@ TEST_F(MaintenanceTest, StateIsMadeAgainAfterCleanup) {
   reopen();
   EXPECT_EQ(exported(), before);
   expect_whole();
-  ASSERT_GOOD(core_->cleanup(keeping(2)));
+  ASSERT_GOOD(graph().cleanup(keeping(2)));
   EXPECT_EQ(exported(), before);
   expect_whole();
 }
 
 TEST_F(MaintenanceTest, RowsOfACommitThatWasCleanedUpAreReclaimedHistory) {
   make_history();
-  const auto commits = *core_->history("main", 0);
+  const auto commits = *graph().log("main", 0);
   const std::string load = commits.back().id.to_string();
-  ASSERT_EQ(core_->show(load)->rows.size(), 60U);
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
-  EXPECT_EQ(core_->show(load)->rows.size(), 60U);
-  ASSERT_GOOD(core_->cleanup(keeping(1)));
+  ASSERT_EQ(graph().show(load)->rows.size(), 60U);
+  ASSERT_GOOD(graph().optimize({.compact_all = true}));
+  EXPECT_EQ(graph().show(load)->rows.size(), 60U);
+  ASSERT_GOOD(graph().cleanup(keeping(1)));
 
-  EXPECT_EQ(code_of(core_->show(load)), ErrorCode::history_reclaimed);
-  EXPECT_EQ(core_->history("main", 0)->size(), commits.size());
-  EXPECT_GOOD(core_->show(commits.front().id.to_string()));
+  EXPECT_EQ(code_of(graph().show(load)), ErrorCode::history_reclaimed);
+  EXPECT_EQ(graph().log("main", 0)->size(), commits.size());
+  EXPECT_GOOD(graph().show(commits.front().id.to_string()));
 }
 
 // ---- damage -------------------------------------------------------------------------------------
@@ -380,7 +380,7 @@ TEST_F(MaintenanceTest, DamagedOrMissingDeletionVectorIsCorruptAndFound) {
   for (int i = 0; i < 40; ++i) many += item(fmt::format("i{:02}", i), i);
   load(many, "load");
   load(item("i07", 100), "one");
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(graph().optimize({}));
   const auto paths = paths_below("/g/objects/deletes");
   ASSERT_EQ(paths.size(), 1U);
   const std::string& path = paths.front();
@@ -394,11 +394,11 @@ TEST_F(MaintenanceTest, DamagedOrMissingDeletionVectorIsCorruptAndFound) {
     EXPECT_EQ(
         code_of(snapshot->export_jsonl({}, [](std::string_view) -> Status { return Unit{}; })),
         ErrorCode::corrupt);
-    EXPECT_NE(findings_of(core_->verify()), "");
+    EXPECT_NE(findings_of(graph().verify()), "");
   }
   ASSERT_GOOD(machine_.files.remove(path));
   reopen();
-  EXPECT_NE(findings_of(core_->verify()), "");
+  EXPECT_NE(findings_of(graph().verify()), "");
   ASSERT_GOOD(env::replace_file(machine_.files, path, bytes));
   reopen();
   expect_whole();
@@ -417,9 +417,9 @@ void MaintenanceTest::spoil_a_note(const std::string& path) {
 TEST_F(MaintenanceTest, CleanupKeepsWhatADamagedFoldWasMadeFrom) {
   load(noted_items(), "load");
   const std::string before = exported();
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(graph().optimize({}));
   load(item("i07", 100), "one");
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
+  ASSERT_GOOD(graph().optimize({.compact_all = true}));
   const std::string after = exported();
   ASSERT_NE(after, before);
   const auto root = *core_->root();
@@ -436,14 +436,14 @@ TEST_F(MaintenanceTest, CleanupKeepsWhatADamagedFoldWasMadeFrom) {
   spoil_a_note(folded);
   reopen();
 
-  const auto refused = core_->cleanup(keeping(1));
+  const auto refused = graph().cleanup(keeping(1));
   EXPECT_EQ(code_of(refused), ErrorCode::corrupt);
   EXPECT_EQ(*refused.error().detail("file"), folded);
   EXPECT_EQ(paths_below("/g/objects/fragments").size(), 2U);
 
   ASSERT_GOOD(env::replace_file(machine_.files, folded, bytes));
   reopen();
-  ASSERT_GOOD(core_->cleanup(keeping(1)));
+  ASSERT_GOOD(graph().cleanup(keeping(1)));
   EXPECT_EQ(exported(), after);
   expect_whole();
 }
@@ -457,11 +457,11 @@ TEST_F(MaintenanceTest, WrongValueOfADamagedFragmentIsNotWrittenAgain) {
   spoil_a_note(paths[0]);
   reopen();
 
-  ASSERT_GOOD(core_->load(rows_of(item("fresh", 1)), keyed("fresh")));
-  EXPECT_EQ(code_of(core_->optimize({.compact_all = true})), ErrorCode::corrupt);
-  EXPECT_EQ(code_of(core_->load(rows_of(item("i07", 9)), keyed("m", LoadMode::kMerge))),
+  ASSERT_GOOD(graph().load(rows_of(item("fresh", 1)), keyed("fresh")));
+  EXPECT_EQ(code_of(graph().optimize({.compact_all = true})), ErrorCode::corrupt);
+  EXPECT_EQ(code_of(graph().load(rows_of(item("i07", 9)), keyed("m", LoadMode::kMerge))),
             ErrorCode::corrupt);
-  EXPECT_EQ(code_of(core_->load(rows_of(item("i07", 9)), keyed("o", LoadMode::kOverwrite))),
+  EXPECT_EQ(code_of(graph().load(rows_of(item("i07", 9)), keyed("o", LoadMode::kOverwrite))),
             ErrorCode::corrupt);
   // Nothing was made worse: the file put back, all is well.
   ASSERT_GOOD(env::replace_file(machine_.files, paths[0], bytes));
@@ -472,11 +472,11 @@ TEST_F(MaintenanceTest, WrongValueOfADamagedFragmentIsNotWrittenAgain) {
 
 TEST_F(MaintenanceTest, DirectoryWithTheNameOfAFileStopsNoSweep) {
   make_history();
-  ASSERT_GOOD(core_->optimize({.compact_all = true}));
+  ASSERT_GOOD(graph().optimize({.compact_all = true}));
   const std::string shard = env::parent_of(paths_below("/g/objects/fragments").front());
   const std::string odd = env::join(shard, "01ARZ3NDEKTSV4RRFFQ69G5FAV-0.arrow");
   ASSERT_GOOD(machine_.files.create_directory(odd));
-  ASSERT_GOOD(core_->cleanup(keeping(1)));
+  ASSERT_GOOD(graph().cleanup(keeping(1)));
   EXPECT_EQ(files("fragments").size(), 3U);  // two, and the odd one
 }
 

@@ -61,8 +61,8 @@ class Churn {
       }
       for (const auto& [slug, count] : written) text += item(slug, count);
       if (chance.one_in(4)) text += link(written.begin()->first, written.rbegin()->first);
-      const auto receipt =
-          core_.load(rows_of(text), keyed(fmt::format("{}-{}", writer, i), LoadMode::kMerge));
+      const auto receipt = handle_of(core_).load(
+          rows_of(text), keyed(fmt::format("{}-{}", writer, i), LoadMode::kMerge));
       ASSERT_GOOD(receipt);
       for (const auto& [slug, count] : written)
         last_[static_cast<std::size_t>(writer)][slug] = count;
@@ -83,8 +83,8 @@ class Churn {
     CleanupOptions retention;
     for (std::uint64_t i = 0; !done_; ++i) {
       retention.keep_commits = 1 + i % 4;
-      ASSERT_GOOD(core_.optimize({.compact_all = i % 3 == 0}));
-      ASSERT_GOOD(core_.cleanup(retention));
+      ASSERT_GOOD(handle_of(core_).optimize({.compact_all = i % 3 == 0}));
+      ASSERT_GOOD(handle_of(core_).cleanup(retention));
       cleanups_ += 1;
     }
   }
@@ -123,15 +123,15 @@ TEST(MaintenanceThreads, NoSnapshotChangesAndNothingIsLost) {
 
   EXPECT_GT(churn.cleanups(), 0);
   churn.expect_last_writes();
-  EXPECT_EQ(findings_of(core.verify()), "");
+  EXPECT_EQ(findings_of(handle_of(core).verify()), "");
   CleanupOptions last_only;
   last_only.keep_commits = 1;
-  ASSERT_GOOD(core.optimize({.compact_all = true}));
-  ASSERT_GOOD(core.cleanup(last_only));
-  EXPECT_EQ(core.cleanup(last_only)->files_removed, 0U);
+  ASSERT_GOOD(handle_of(core).optimize({.compact_all = true}));
+  ASSERT_GOOD(handle_of(core).cleanup(last_only));
+  EXPECT_EQ(handle_of(core).cleanup(last_only)->files_removed, 0U);
   churn.expect_last_writes();
   expect_edges_agree(**core.snapshot("main"));
-  EXPECT_EQ(findings_of(core.verify()), "");
+  EXPECT_EQ(findings_of(handle_of(core).verify()), "");
 }
 
 TEST(MaintenanceThreads, WritersAndOtherHandlesContinueAcrossTruncations) {
@@ -158,22 +158,22 @@ TEST(MaintenanceThreads, WritersAndOtherHandlesContinueAcrossTruncations) {
     while (goes_on()) {
       const auto handle = open();
       ASSERT_GOOD(handle);
-      EXPECT_EQ(findings_of((*handle)->verify()), "");
+      EXPECT_EQ(findings_of(handle_of(**handle).verify()), "");
     }
   });
   int commits = 0;
   for (; goes_on(); ++commits) {
-    EXPECT_GOOD((*made)->load(rows_of(item(slug_of(0, commits % kItems), commits)),
-                              keyed(std::to_string(commits), LoadMode::kMerge)));
+    EXPECT_GOOD(handle_of(**made).load(rows_of(item(slug_of(0, commits % kItems), commits)),
+                                       keyed(std::to_string(commits), LoadMode::kMerge)));
   }
   churn.finish();
   for (std::thread* const thread : {&reader, &cleaner, &verifier}) thread->join();
 
-  ASSERT_GOOD((*made)->cleanup({.keep_commits = 1, .older_than_ms = {}}));
+  ASSERT_GOOD(handle_of(**made).cleanup({.keep_commits = 1, .older_than_ms = {}}));
   for (int i = std::max(0, commits - kItems); i < commits; ++i)
     EXPECT_EQ(count_of(**idle, slug_of(0, i % kItems)), i);
-  EXPECT_EQ((*follower)->history("main", 0)->size(), static_cast<std::size_t>(commits));
-  EXPECT_EQ(findings_of((*made)->verify()), "");
+  EXPECT_EQ(handle_of(**follower).log("main", 0)->size(), static_cast<std::size_t>(commits));
+  EXPECT_EQ(findings_of(handle_of(**made).verify()), "");
 }
 
 std::string items(int count, int value) {
@@ -192,11 +192,11 @@ TEST(MaintenanceThreads, OpenGraphKeepsNoFileFromACleanup) {  // G4
   auto core = engine::GraphCore::init(env::real_env(), path, kSchema, {}, options);
   ASSERT_GOOD(core);
   for (int round = 0; round < 2; ++round) {
-    ASSERT_GOOD((*core)->load(rows_of(items(1'000, round)), keyed("", LoadMode::kMerge)));
-    ASSERT_GOOD((*core)->optimize({.compact_all = true}));
+    ASSERT_GOOD(handle_of(**core).load(rows_of(items(1'000, round)), keyed("", LoadMode::kMerge)));
+    ASSERT_GOOD(handle_of(**core).optimize({.compact_all = true}));
   }
   for (int round = 0; round < 30; ++round) {
-    ASSERT_GOOD((*core)->load(rows_of(items(1'000, round)), keyed("", LoadMode::kMerge)));
+    ASSERT_GOOD(handle_of(**core).load(rows_of(items(1'000, round)), keyed("", LoadMode::kMerge)));
   }
   ASSERT_GOOD((*core)->close());
   core->reset();
@@ -206,7 +206,7 @@ TEST(MaintenanceThreads, OpenGraphKeepsNoFileFromACleanup) {  // G4
   ASSERT_GOOD(core);
   CleanupOptions last_only;
   last_only.keep_commits = 1;
-  const auto cleaned = (*core)->cleanup(last_only);
+  const auto cleaned = handle_of(**core).cleanup(last_only);
   ASSERT_GOOD(cleaned);
   EXPECT_EQ(cleaned->tables_cleaned, 1U);
   EXPECT_GT(cleaned->files_removed, 0U);

@@ -78,7 +78,7 @@ TEST_F(ManyMutations, OfTheSameNewKeysLeaveOneRowEach) {
             6);  // twice beside the others, each time also in the sequencer; behind a barrier
   const std::string rows = export_of(*core_);
   EXPECT_EQ(std::count(rows.begin(), rows.end(), '\n'), kKeys);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST_F(ManyMutations, OfTheirOwnNewKeysAreBuiltOnce) {
@@ -100,7 +100,7 @@ TEST_F(ManyMutations, OfTheirOwnRowsNeverConflict) {
     const std::string slug = fmt::format("c{}", client);
     text += item(slug, 0) + link(slug, slug);
   }
-  ASSERT_GOOD(core_->load(rows_of(text), {}));
+  ASSERT_GOOD(handle_of(*core_).load(rows_of(text), {}));
   std::atomic<int> errors{0};
   run_all([&](int client) {
     const std::string slug = fmt::format("c{}", client);
@@ -111,7 +111,7 @@ TEST_F(ManyMutations, OfTheirOwnRowsNeverConflict) {
 
   EXPECT_EQ(errors, 0);
   EXPECT_EQ(export_of(*core_), "");
-  EXPECT_EQ(core_->history("main", 0)->size(), 1U + kClients * 11U);
+  EXPECT_EQ(handle_of(*core_).log("main", 0)->size(), 1U + kClients * 11U);
 }
 
 // M4
@@ -139,13 +139,13 @@ TEST_F(ManyMutations, OnABranchThatAFailingLoadHasJustMadeAreKept) {
   how.branch = "new";
   how.from = "main";
   std::thread failing([&] {
-    EXPECT_EQ(code_of(core_->load(rows_of(link("no", "where")), how)),
+    EXPECT_EQ(code_of(handle_of(*core_).load(rows_of(link("no", "where")), how)),
               ErrorCode::constraint_violation);
   });
   created.wait();
   std::thread others([&] {
     run_all([&](int client) {
-      ASSERT_GOOD(core_->load(rows_of(item(std::to_string(client), 1)), how));
+      ASSERT_GOOD(handle_of(*core_).load(rows_of(item(std::to_string(client), 1)), how));
     });
   });
   // So many that the failing load, which leads, commits them before it looks at its branch.
@@ -154,7 +154,7 @@ TEST_F(ManyMutations, OnABranchThatAFailingLoadHasJustMadeAreKept) {
   failing.join();
   others.join();
 
-  const auto history = core_->history("new", 0);
+  const auto history = handle_of(*core_).log("new", 0);
   ASSERT_GOOD(history);
   EXPECT_EQ(history->front().version, Version{kClients});
 }

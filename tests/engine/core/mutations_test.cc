@@ -13,8 +13,8 @@ class MutationsTest : public testing::Test {
     ASSERT_GOOD(made);
     core_ = *std::move(made);
   }
-  void load(std::string text) { ASSERT_GOOD(core_->load(rows_of(std::move(text)), {})); }
-  std::size_t commits() { return core_->history("main", 0)->size(); }
+  void load(std::string text) { ASSERT_GOOD(handle_of(*core_).load(rows_of(std::move(text)), {})); }
+  std::size_t commits() { return handle_of(*core_).log("main", 0)->size(); }
   std::uint64_t records() { return core_->log().tail().last.value; }
   static WriteOptions with_key(std::string key) {
     WriteOptions options;
@@ -106,7 +106,7 @@ TEST_F(MutationsTest, UpdateOfARowThatOthersChangedIsRefused) {
   EXPECT_EQ(count_of(*core_, "a"), 7);
 
   // Of another row, or of another branch, it is none of its business.
-  ASSERT_GOOD(core_->create_branch("dev", {}));
+  ASSERT_GOOD(handle_of(*core_).create_branch("dev", {}));
   const auto go_on = [&] {
     ASSERT_GOOD(put_item(*core_, "b", 8));
     ASSERT_GOOD(put_item(*core_, "a", 9, on_branch("dev")));
@@ -135,7 +135,7 @@ TEST_F(MutationsTest, RemovedNodeThatGotAnEdgeMeanwhileIsRefused) {
                    {});
   ASSERT_GOOD(removed);
   EXPECT_EQ(removed->edges_deleted, 2U);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST_F(MutationsTest, MoreRowsThanARecordHoldsGoIntoFragmentsRemovedOnesToo) {
@@ -158,10 +158,10 @@ TEST_F(MutationsTest, MoreRowsThanARecordHoldsGoIntoFragmentsRemovedOnesToo) {
   std::string expected;
   for (int i = 0; i < 100; i += 2) expected += item(fmt::format("i{:02}", i), i);
   EXPECT_EQ(export_of(*core_), expected);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
   const auto present = *core_->root();
   EXPECT_EQ(present->layers->tables().size(), 2U);  // both tables have fragments
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(handle_of(*core_).optimize({}));
   EXPECT_EQ(export_of(*core_), expected);
 }
 
@@ -172,20 +172,22 @@ TEST_F(MutationsTest, InWordsAreCommittedLikeAnyOther) {
   const Parameters a = {{"slug", "a"}, {"count", std::int64_t{1}}};
   MutateOptions options;
   options.key = "k";
-  const auto put = core_->mutate(kPut, a, options);
+  const auto put = handle_of(*core_).mutate(kPut, a, options);
   ASSERT_GOOD(put);
   EXPECT_EQ(put->nodes_inserted, 1U);
-  EXPECT_TRUE(core_->mutate(kPut, a, options)->replayed);
-  EXPECT_EQ(code_of(core_->mutate(kPut, {{"slug", "a"}, {"count", std::int64_t{2}}}, options)),
-            ErrorCode::idempotency_conflict);
+  EXPECT_TRUE(handle_of(*core_).mutate(kPut, a, options)->replayed);
+  EXPECT_EQ(
+      code_of(handle_of(*core_).mutate(kPut, {{"slug", "a"}, {"count", std::int64_t{2}}}, options)),
+      ErrorCode::idempotency_conflict);
 
   load(item("b", 2) + link("a", "b"));
-  const auto set =
-      core_->mutate("query q() { update Item set { count: count + 10 } where count >= 2 }", {}, {});
+  const auto set = handle_of(*core_).mutate(
+      "query q() { update Item set { count: count + 10 } where count >= 2 }", {}, {});
   ASSERT_GOOD(set);
   EXPECT_EQ(set->nodes_updated, 1U);
   EXPECT_EQ(count_of(*core_, "b"), 12);
-  const auto removed = core_->mutate("query q() { delete Item where slug = \"b\" }", {}, {});
+  const auto removed =
+      handle_of(*core_).mutate("query q() { delete Item where slug = \"b\" }", {}, {});
   ASSERT_GOOD(removed);
   EXPECT_EQ(removed->nodes_deleted, 1U);
   EXPECT_EQ(removed->edges_deleted, 1U);
@@ -197,7 +199,7 @@ TEST_F(MutationsTest, InsertedListWithoutElementsIsNotNull) {
       machine_.env, "node Item { slug: String @key tags: [String] marks: [I64]? }",
       manual_options());
   ASSERT_GOOD(core);
-  ASSERT_GOOD((*core)->mutate(
+  ASSERT_GOOD(handle_of(**core).mutate(
       "query q() { insert Item { slug: \"a\", tags: [], marks: coalesce(null, []) } }", {}, {}));
   EXPECT_EQ(export_of(**core),
             "{\"type\":\"Item\",\"data\":{\"slug\":\"a\",\"tags\":[],\"marks\":[]}}\n");
@@ -210,7 +212,7 @@ TEST_F(MutationsTest, NullInAListIsRefusedWhereItStands) {
   ASSERT_GOOD(core);
   for (const char* list :
        {"marks: [null]", "marks: [1, null]", "tags: [null]", "tags: [\"x\", null]"}) {
-    const auto refused = (*core)->mutate(
+    const auto refused = handle_of(**core).mutate(
         fmt::format("query q() {{ insert Item {{ slug: \"b\", {} }} }}", list), {}, {});
     EXPECT_EQ(code_of(refused), ErrorCode::type_error);
     ASSERT_TRUE(!refused && refused.error().span()) << list;
@@ -224,12 +226,13 @@ TEST_F(MutationsTest, OfAllRowsWantToBeConfirmed) {
   all.all = true;
   for (const char* text :
        {"query q() { update Item set { count: 7 } }", "query q() { delete Item }"}) {
-    EXPECT_EQ(code_of(core_->mutate(text, {}, {})), ErrorCode::confirmation_required);
-    EXPECT_GOOD(core_->mutate(text, {}, all));
+    EXPECT_EQ(code_of(handle_of(*core_).mutate(text, {}, {})), ErrorCode::confirmation_required);
+    EXPECT_GOOD(handle_of(*core_).mutate(text, {}, all));
   }
   EXPECT_EQ(export_of(*core_), "");
-  EXPECT_EQ(code_of(core_->mutate("query q() { match { $i: Item } return { $i } }", {}, {})),
-            ErrorCode::bad_request);
+  EXPECT_EQ(
+      code_of(handle_of(*core_).mutate("query q() { match { $i: Item } return { $i } }", {}, {})),
+      ErrorCode::bad_request);
 }
 
 TEST_F(MutationsTest, OfAllRowsAreTheSameRequestConfirmedOrNot) {
@@ -237,12 +240,12 @@ TEST_F(MutationsTest, OfAllRowsAreTheSameRequestConfirmedOrNot) {
   MutateOptions options;
   options.key = "k";
   options.all = true;
-  ASSERT_GOOD(core_->mutate("query q() { delete Item }", {}, options));
+  ASSERT_GOOD(handle_of(*core_).mutate("query q() { delete Item }", {}, options));
   load(item("b", 2));
 
   for (const bool all : {false, true}) {
     options.all = all;
-    const auto again = core_->mutate("query q() { delete Item }", {}, options);
+    const auto again = handle_of(*core_).mutate("query q() { delete Item }", {}, options);
     ASSERT_GOOD(again);
     EXPECT_TRUE(again->replayed);
   }

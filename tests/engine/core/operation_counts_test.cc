@@ -66,11 +66,11 @@ class OperationCounts : public testing::TestWithParam<Size> {
     core_ = *std::move(made);
     for (int i = 0; i < GetParam().commits; ++i) {
       const auto row = fmt::format(R"({{"type":"Other2","data":{{"slug":"{}"}}}})", i);
-      ASSERT_GOOD(core_->load(rows_of(row), keyed(fresh_key())));
+      ASSERT_GOOD(handle_of(*core_).load(rows_of(row), keyed(fresh_key())));
       if (i % 1'000 == 0) ASSERT_GOOD(core_->drain_state());
     }
-    ASSERT_GOOD(core_->load(rows_of(items("old", 4)), keyed("old")));
-    ASSERT_GOOD(core_->load(rows_of(item("a", 1)), keyed("a")));
+    ASSERT_GOOD(handle_of(*core_).load(rows_of(items("old", 4)), keyed("old")));
+    ASSERT_GOOD(handle_of(*core_).load(rows_of(item("a", 1)), keyed("a")));
     machine_.files.set_hook([this](env::FileOperation operation, std::string_view path) {
       const bool is_log = path.find("/log/") != std::string_view::npos;
       if (is_log && operation == env::FileOperation::write) ++log_writes_;
@@ -109,13 +109,14 @@ class OperationCounts : public testing::TestWithParam<Size> {
             made, state().reads() - reads};
   }
   Cost cost_of_load(const std::string& text, LoadMode mode) {
-    return cost_of([&] { return core_->load(rows_of(text), keyed(fresh_key(), mode)); });
+    return cost_of([&] { return handle_of(*core_).load(rows_of(text), keyed(fresh_key(), mode)); });
   }
   Cost cost_of_mutation(const std::string& statements) {
     MutateOptions options;
     options.key = fresh_key();
     options.actor = "tester";
-    return cost_of([&] { return core_->mutate("query q() { " + statements + " }", {}, options); });
+    return cost_of(
+        [&] { return handle_of(*core_).mutate("query q() { " + statements + " }", {}, options); });
   }
   /// Of inserting, updating and deleting so many edges of one node, each by one mutation. `route`
   /// has all but the reads of rows. What is updated and deleted was written inline.
@@ -222,7 +223,7 @@ TEST_P(OperationCounts, OfNoMatchAreOneRecordAndOfARetryNone) {
   keys_ -= 1;
   EXPECT_EQ(cost_of_mutation("delete Item where slug = \"none\""), (Cost{0, 0, 0, 0, 1}));
   // A load asks whether its key was used before it reads its input, and then for the answer.
-  EXPECT_EQ(cost_of([&] { return core_->load(rows_of(items("old", 4)), keyed("old")); }),
+  EXPECT_EQ(cost_of([&] { return handle_of(*core_).load(rows_of(items("old", 4)), keyed("old")); }),
             (Cost{0, 0, 0, 0, 2}));
 }
 
@@ -251,7 +252,7 @@ TEST_P(OperationCounts, OfSmallChangesDoNotGrowWithTheHistoryOfTheirTables) {
   for (int i = 0; i < GetParam().commits; ++i) {
     const std::string slug = "past" + std::to_string(i);
     const std::string rows = item("a", i) + item(slug, i) + link("a", slug);
-    ASSERT_GOOD(core_->load(rows_of(rows), keyed(fresh_key(), LoadMode::kMerge)));
+    ASSERT_GOOD(handle_of(*core_).load(rows_of(rows), keyed(fresh_key(), LoadMode::kMerge)));
     if (i % 1'000 == 0) ASSERT_GOOD(core_->drain_state());
   }
 
@@ -264,9 +265,11 @@ TEST_P(OperationCounts, OfBranchesAreOneWriteAndOneSync) {
   BranchOptions options;
   options.actor = "tester";
   options.key = fresh_key();
-  EXPECT_EQ(cost_of([&] { return core_->create_branch("b", options); }), (Cost{1, 1, 0, 0, 2}));
+  EXPECT_EQ(cost_of([&] { return handle_of(*core_).create_branch("b", options); }),
+            (Cost{1, 1, 0, 0, 2}));
   options.key = fresh_key();
-  EXPECT_EQ(cost_of([&] { return core_->delete_branch("b", options); }), (Cost{1, 1, 0, 0, 2}));
+  EXPECT_EQ(cost_of([&] { return handle_of(*core_).delete_branch("b", options); }),
+            (Cost{1, 1, 0, 0, 2}));
 }
 
 constexpr const char* kFourInserts = R"(
@@ -298,7 +301,7 @@ TEST_P(OperationCounts, OfALoadThatMakesItsBranchAreARecordMore) {
   options.from = "main";
   constexpr std::uint64_t kKeys = 1 + 2;
   constexpr std::uint64_t kRow = 2;
-  EXPECT_EQ(cost_of([&] { return core_->load(rows_of(item("n", 1)), options); }),
+  EXPECT_EQ(cost_of([&] { return handle_of(*core_).load(rows_of(item("n", 1)), options); }),
             (Cost{2, 2, 0, 0, kKeys + kRow}));
 }
 
@@ -354,7 +357,7 @@ TEST_P(PiecewiseOperationCounts, OfEdgesAreTwoFilesForEachPiece) {
   constexpr std::uint64_t kEnds = 2 * kRows;
   std::vector<LoadSource> sources = rows_of(links(2));
   sources.push_back(LoadSource::from_text("more", link("a", "old2") + link("a", "old3")));
-  EXPECT_EQ(cost_of([&] { return core_->load(std::move(sources), keyed(fresh_key())); }),
+  EXPECT_EQ(cost_of([&] { return handle_of(*core_).load(std::move(sources), keyed(fresh_key())); }),
             (Cost{2, 6, 2, 4, kKey + kRows + kEnds}));
 }
 
@@ -365,7 +368,8 @@ TEST_P(PiecewiseOperationCounts, AreAFileForEachPiece) {
   const auto cost_of_two_sources = [&](std::int64_t value, LoadMode mode) {
     std::vector<LoadSource> sources = rows_of(items("m", 2, value));
     sources.push_back(LoadSource::from_text("more", items("n", 2, value)));
-    return cost_of([&] { return core_->load(std::move(sources), keyed(fresh_key(), mode)); });
+    return cost_of(
+        [&] { return handle_of(*core_).load(std::move(sources), keyed(fresh_key(), mode)); });
   };
   EXPECT_EQ(cost_of_two_sources(0, LoadMode::kAppend), (Cost{2, 4, 2, 2, kKey + kRows}));
   EXPECT_EQ(cost_of_two_sources(7, LoadMode::kMerge), (Cost{2, 4, 2, 2, kKey + kRows}));

@@ -33,7 +33,7 @@ class ManyQueries : public testing::Test {
     for (int i = 0; i < kItems; ++i) {
       text += link(slug_of(i), slug_of(i + 1)) + link(slug_of(i), slug_of(i + 7));
     }
-    ASSERT_GOOD(core_->load(rows_of(text), {}));
+    ASSERT_GOOD(handle_of(*core_).load(rows_of(text), {}));
   }
   using Snapshot = std::shared_ptr<const engine::SnapshotCore>;
   static Result<QueryResult> neighbors_of(int number, const Result<Snapshot>& snapshot) {
@@ -82,7 +82,7 @@ TEST_F(ManyQueries, ShareWhatIsMadeBesideThemWhileTheGraphChanges) {
   std::thread writer([&] {
     for (int i = 0; !is_done; ++i) {
       const std::string slug = fmt::format("new{}", i);
-      EXPECT_GOOD(core_->load(rows_of(item(slug, i) + link(slug, slug_of(i))), {}));
+      EXPECT_GOOD(handle_of(*core_).load(rows_of(item(slug, i) + link(slug, slug_of(i))), {}));
     }
   });
   // The rows of both types, and the topology.

@@ -127,13 +127,13 @@ class History {
   void run_and_compare() {
     run(0);
     graph_.rest();
-    if (chance_.one_in(10)) EXPECT_GOOD(graph_.core().optimize({}));
+    if (chance_.one_in(10)) EXPECT_GOOD(handle_of(graph_.core()).optimize({}));
     if (!chance_.one_in(4)) return;
     EXPECT_TRUE(shown_by(graph_.core()) == model_);
   }
   void finish() {
     EXPECT_TRUE(shown_by(graph_.core()) == model_);
-    EXPECT_EQ(findings_of(graph_.core().verify()), "");
+    EXPECT_EQ(findings_of(handle_of(graph_.core()).verify()), "");
   }
 
  private:

@@ -20,7 +20,7 @@ class Interleaved : public testing::Test, public Interleaving {
   void fill(const std::map<std::string, std::int64_t>& items) {
     std::string text;
     for (const auto& [slug, count] : items) text += item(slug, count);
-    ASSERT_GOOD(core().load(rows_of(text), {}));
+    ASSERT_GOOD(handle_of(core()).load(rows_of(text), {}));
   }
 };
 
@@ -84,7 +84,7 @@ TEST_F(Interleaved, RowsThatCameInFragmentsCannotBeToldApart) {
   std::string many;
   for (int i = 0; i < 40; ++i) many += item(fmt::format("m{}", i), 100);  // more than a record has
   const auto refused = mutate("update Item set { count: 2 } where count = 1",
-                              [&] { ASSERT_GOOD(core().load(rows_of(many), {})); });
+                              [&] { ASSERT_GOOD(handle_of(core()).load(rows_of(many), {})); });
   EXPECT_EQ(code_of(refused), ErrorCode::read_set_changed);
 }
 
@@ -188,12 +188,13 @@ TEST_F(Interleaved, RandomHistoriesEqualOneAfterTheOther) {
     rest();
     if (i % 50 != 0) continue;
     ASSERT_EQ(export_of(core()), history.rows()) << "history " << i;
-    ASSERT_GOOD(core().optimize({}));  // a scan goes over every version of a row that is in no fold
+    ASSERT_GOOD(handle_of(core()).optimize(
+        {}));  // a scan goes over every version of a row that is in no fold
   }
   EXPECT_EQ(export_of(core()), history.rows());
   EXPECT_GT(history.refused, histories / 20);
   EXPECT_GT(history.committed, histories);
-  EXPECT_EQ(findings_of(core().verify()), "");
+  EXPECT_EQ(findings_of(handle_of(core()).verify()), "");
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ class Pair {
   }
   void stop_following() { follower_.reset(); }
   Result<Receipt> load(const std::string& slug) {
-    return core_->load(rows_of(item(slug, 1)), keyed("load " + slug, LoadMode::kMerge));
+    return handle_of(*core_).load(rows_of(item(slug, 1)), keyed("load " + slug, LoadMode::kMerge));
   }
   /// Whatever runs in the background, a look each 25 ms.
   void idle(int looks) {
@@ -97,7 +97,7 @@ TEST_P(ShownFirst, HereWhereWhatARecoveryFoundCouldNotBeRead) {  // C15, L16
   pair_.mend_disk();
 
   pair_.stop_following();  // readers keep a cleanup out
-  ASSERT_GOOD(pair_.core().cleanup({}));
+  ASSERT_GOOD(handle_of(pair_.core()).cleanup({}));
   pair_.idle(400);
   pair_.follow();
   EXPECT_LE(position_of(pair_.follower()), position_of(pair_.core()));
@@ -181,7 +181,7 @@ void fail_and_go_on(FileOperation operation, std::uint64_t after, std::uint64_t 
   EXPECT_EQ(position_of(pair.follower()), position_of(pair.core()));
   const std::string rows = export_of(pair.core());
   EXPECT_EQ(export_of(pair.follower()), rows);
-  EXPECT_EQ(pair.core().history("main", 0)->size(), 5U);  // each load once
+  EXPECT_EQ(handle_of(pair.core()).log("main", 0)->size(), 5U);  // each load once
   pair.cut_power(after);
   EXPECT_EQ(export_of(pair.core()), rows);
 }

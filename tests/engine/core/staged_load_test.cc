@@ -29,6 +29,7 @@ engine::CoreOptions staging_options() {
 
 class StagedLoad : public testing::Test {
  protected:
+  Graph graph() { return handle_of(*core_); }
   void SetUp() override {
     auto made = engine::GraphCore::init(machine_.env, kPath, kSchema, {}, staging_options());
     ASSERT_GOOD(made);
@@ -96,7 +97,7 @@ void with_each_bit_flipped(
 // G3
 TEST_F(StagedLoad, IsOneCommitWhoseRowsAreReadLikeAnyOther) {
   const auto receipt =
-      core_->load(rows_of(many_items(0, 10) + link("i000001", "i000002")), keyed("k"));
+      graph().load(rows_of(many_items(0, 10) + link("i000001", "i000002")), keyed("k"));
 
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->nodes_inserted, 10U);
@@ -108,8 +109,8 @@ TEST_F(StagedLoad, IsOneCommitWhoseRowsAreReadLikeAnyOther) {
     EXPECT_EQ(count_of(*core_, fmt::format("i{:06}", i)), i);
   }
   EXPECT_EQ(count_of(*core_, "i000010"), std::nullopt);
-  EXPECT_EQ(findings_of(core_->verify()), "");
-  const auto shown = core_->show(receipt->commit->to_string());
+  EXPECT_EQ(findings_of(graph().verify()), "");
+  const auto shown = graph().show(receipt->commit->to_string());
   ASSERT_GOOD(shown);
   ASSERT_EQ(shown->rows.size(), 11U);
   EXPECT_EQ(shown->rows[3].id, "i000003");
@@ -117,7 +118,7 @@ TEST_F(StagedLoad, IsOneCommitWhoseRowsAreReadLikeAnyOther) {
   reopen();
   EXPECT_EQ(count_of(*core_, "i000007"), 7);
   EXPECT_EQ(objects().size(), 2U);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(graph().verify()), "");
 }
 
 TEST_F(StagedLoad, BeyondTheRealBudgetToo) {
@@ -125,19 +126,19 @@ TEST_F(StagedLoad, BeyondTheRealBudgetToo) {
   engine::CoreOptions options;
   options.memory_state = true;
   core_ = *engine::GraphCore::open(machine_.env, kPath, options);
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 4'096)), keyed("inline")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 4'096)), keyed("inline")));
   EXPECT_EQ(objects().size(), 0U);
-  ASSERT_GOOD(core_->load(rows_of(many_items(10'000, 14'097)), keyed("staged")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(10'000, 14'097)), keyed("staged")));
   EXPECT_EQ(objects().size(), 1U);
   EXPECT_EQ(count_of(*core_, "i014096"), 14'096);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(graph().verify()), "");
 }
 
 TEST_F(StagedLoad, IsLaidOverAndUnderInlineCommits) {
-  ASSERT_GOOD(core_->load(rows_of(item("i000002", 77)), keyed("a")));
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 6)), keyed("b", LoadMode::kMerge)));
-  ASSERT_GOOD(core_->load(rows_of(item("i000003", 99)), keyed("c", LoadMode::kMerge)));
-  const auto receipt = core_->load(rows_of(many_items(4, 9, 100)), keyed("d", LoadMode::kMerge));
+  ASSERT_GOOD(graph().load(rows_of(item("i000002", 77)), keyed("a")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 6)), keyed("b", LoadMode::kMerge)));
+  ASSERT_GOOD(graph().load(rows_of(item("i000003", 99)), keyed("c", LoadMode::kMerge)));
+  const auto receipt = graph().load(rows_of(many_items(4, 9, 100)), keyed("d", LoadMode::kMerge));
 
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->nodes_inserted, 3U);
@@ -147,14 +148,14 @@ TEST_F(StagedLoad, IsLaidOverAndUnderInlineCommits) {
     EXPECT_EQ(count_of(*core_, "i000003"), 99);
     EXPECT_EQ(count_of(*core_, "i000004"), 104);
     EXPECT_EQ(count_of(*core_, "i000008"), 108);
-    EXPECT_EQ(findings_of(core_->verify()), "");
+    EXPECT_EQ(findings_of(graph().verify()), "");
     reopen();
   }
 }
 
 TEST_F(StagedLoad, AnswersItsKeyAgainAndLeavesNoSecondFile) {
-  const auto first = core_->load(rows_of(many_items(0, 10)), keyed("k"));
-  const auto again = core_->load(rows_of(many_items(0, 10)), keyed("k"));
+  const auto first = graph().load(rows_of(many_items(0, 10)), keyed("k"));
+  const auto again = graph().load(rows_of(many_items(0, 10)), keyed("k"));
 
   ASSERT_GOOD(first);
   ASSERT_GOOD(again);
@@ -164,9 +165,9 @@ TEST_F(StagedLoad, AnswersItsKeyAgainAndLeavesNoSecondFile) {
 }
 
 TEST_F(StagedLoad, RefusedLeavesNothing) {
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 5)), keyed("a")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 5)), keyed("a")));
   const auto before = objects();
-  const auto refused = core_->load(rows_of(many_items(4, 9)), keyed("b"));
+  const auto refused = graph().load(rows_of(many_items(4, 9)), keyed("b"));
 
   EXPECT_EQ(code_of(refused), ErrorCode::key_conflict);
   EXPECT_EQ(objects(), before);
@@ -177,12 +178,12 @@ TEST_F(StagedLoad, RefusedLeavesNothing) {
 TEST_F(StagedLoad, WhoseAppendFailsLeavesNothing) {
   core_->failpoints().arm(env::Failpoint::commit_before_append,
                           [] { return Status(Error(ErrorCode::no_space, "full")); });
-  EXPECT_EQ(code_of(core_->load(rows_of(many_items(0, 5)), keyed("k"))), ErrorCode::no_space);
+  EXPECT_EQ(code_of(graph().load(rows_of(many_items(0, 5)), keyed("k"))), ErrorCode::no_space);
   core_->failpoints().disarm(env::Failpoint::commit_before_append);
 
   EXPECT_EQ(objects().size(), 0U);
   EXPECT_EQ(core_->fragments().open_count(), 0U);
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 5)), keyed("k")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 5)), keyed("k")));
   EXPECT_EQ(count_of(*core_, "i000004"), 4);
 }
 
@@ -196,7 +197,7 @@ TEST_F(StagedLoad, WhoseFilesCannotBeWrittenLeavesNothing) {
       machine_.files.fail(
           {.operation = operation, .after_calls = after, .times = 1, .code = ErrorCode::no_space});
       const auto before = objects();
-      const auto receipt = core_->load(
+      const auto receipt = graph().load(
           rows_of(text),
           keyed(fmt::format("{}-{}", static_cast<int>(operation), after), LoadMode::kMerge));
       machine_.files.clear_faults();
@@ -207,12 +208,12 @@ TEST_F(StagedLoad, WhoseFilesCannotBeWrittenLeavesNothing) {
   }
   EXPECT_GT(refused, 4);
   reopen();
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(graph().verify()), "");
 }
 
 // G4
 TEST_F(StagedLoad, FilesOfOperationsThatDidNotPublishAreRemovedAtTheNextOpen) {
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 5)), keyed("k")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 5)), keyed("k")));
   const auto pinned = objects();
   const std::string shard = env::parent_of(pinned.front());
   const std::string stranger = env::join(shard, "notes.txt");
@@ -228,8 +229,8 @@ TEST_F(StagedLoad, FilesOfOperationsThatDidNotPublishAreRemovedAtTheNextOpen) {
 }
 
 TEST_F(StagedLoad, LostFragmentIsCorruptWhereItIsNeededAndNowhereElse) {
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 5)), keyed("a")));
-  ASSERT_GOOD(core_->load(rows_of(item("z", 1)), keyed("b")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 5)), keyed("a")));
+  ASSERT_GOOD(graph().load(rows_of(item("z", 1)), keyed("b")));
   ASSERT_GOOD(core_->close());
   core_.reset();
   const std::string path = objects().front();
@@ -242,12 +243,12 @@ TEST_F(StagedLoad, LostFragmentIsCorruptWhereItIsNeededAndNowhereElse) {
   ASSERT_EQ(code_of(lost), ErrorCode::corrupt);
   ASSERT_NE(lost.error().detail("file"), nullptr);
   EXPECT_EQ(*lost.error().detail("file"), path);
-  EXPECT_NE(findings_of(core_->verify()), "");
+  EXPECT_NE(findings_of(graph().verify()), "");
 }
 
 // Every byte of a fragment, one bit at a time: verify names the file.
 TEST_F(StagedLoad, FlippedBitIsFoundByVerify) {
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 5)), keyed("a")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 5)), keyed("a")));
   ASSERT_GOOD(core_->close());
   core_.reset();
   const std::string path = objects().front();
@@ -257,7 +258,7 @@ TEST_F(StagedLoad, FlippedBitIsFoundByVerify) {
     bytes[at] = static_cast<char>(bytes[at] ^ 0x10);
     ASSERT_GOOD(env::replace_file(machine_.files, path, bytes));
     open();
-    const auto report = core_->verify();
+    const auto report = graph().verify();
     ASSERT_GOOD(report);
     ASSERT_FALSE(report->findings.empty()) << at;
     const std::string* file = report->findings.front().detail("file");
@@ -271,7 +272,7 @@ TEST_F(StagedLoad, FlippedBitIsFoundByVerify) {
 
 // T14: a key that damage hides is not there a second time.
 TEST_F(StagedLoad, FlippedBitOfTheIdsLetsNobodyAppendThemAgain) {
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 5)), keyed("a")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 5)), keyed("a")));
   ASSERT_GOOD(core_->close());
   core_.reset();
   const std::string path = objects().front();
@@ -282,7 +283,7 @@ TEST_F(StagedLoad, FlippedBitOfTheIdsLetsNobodyAppendThemAgain) {
     with_each_bit_flipped(machine_, path, buffer, [&](const auto& core) {
       ASSERT_GOOD(core);
       for (const std::string& text : {item("i000003", 9), many_items(0, 5)}) {
-        const auto refused = (*core)->load(rows_of(text), keyed("b"));
+        const auto refused = handle_of(**core).load(rows_of(text), keyed("b"));
         ASSERT_EQ(code_of(refused), ErrorCode::corrupt) << text_of(refused);
         ASSERT_NE(refused.error().detail("file"), nullptr);
         EXPECT_EQ(*refused.error().detail("file"), path);
@@ -293,7 +294,7 @@ TEST_F(StagedLoad, FlippedBitOfTheIdsLetsNobodyAppendThemAgain) {
 
 // T14: neither a query nor an export gives a damaged value away, looked up or scanned.
 TEST_F(StagedLoad, FlippedBitOfAValueIsNeverAnAnswer) {
-  ASSERT_GOOD(core_->load(rows_of(item("b", kRare) + many_items(0, 4)), keyed("a")));
+  ASSERT_GOOD(graph().load(rows_of(item("b", kRare) + many_items(0, 4)), keyed("a")));
   ASSERT_GOOD(core_->close());
   core_.reset();
   with_each_bit_flipped(machine_, objects().front(), kRareBytes, [](const auto& core) {
@@ -313,10 +314,11 @@ TEST(StagedUniques, FlippedBitOfAValueLetsNobodyTakeItAgain) {
   SimMachine machine;
   const char* const schema = "node Item {\n  slug: String @key\n  count: I64 @unique\n}\n";
   auto core = *engine::GraphCore::init(machine.env, kPath, schema, {}, staging_options());
-  ASSERT_GOOD(core->load(rows_of(item("a", 1) + item("b", 2) + item("c", kRare) + item("d", 4)),
-                         keyed("k")));
+  ASSERT_GOOD(handle_of(*core).load(
+      rows_of(item("a", 1) + item("b", 2) + item("c", kRare) + item("d", 4)), keyed("k")));
   const std::string text = item("e", kRare);
-  EXPECT_EQ(code_of(core->load(rows_of(text), keyed("k2"))), ErrorCode::constraint_violation);
+  EXPECT_EQ(code_of(handle_of(*core).load(rows_of(text), keyed("k2"))),
+            ErrorCode::constraint_violation);
   ASSERT_GOOD(core->close());
   core.reset();
   const std::string root = env::join(kPath, "objects/fragments");
@@ -325,7 +327,7 @@ TEST(StagedUniques, FlippedBitOfAValueLetsNobodyTakeItAgain) {
   with_each_bit_flipped(machine, path, kRareBytes, [&](const auto& opened) {
     // The state is in memory: its entries are made from the rows.
     const auto refused =
-        opened ? code_of((*opened)->load(rows_of(text), keyed("b"))) : code_of(opened);
+        opened ? code_of(handle_of(**opened).load(rows_of(text), keyed("b"))) : code_of(opened);
     EXPECT_EQ(refused, ErrorCode::corrupt);
   });
 }
@@ -334,10 +336,10 @@ class StagedEdges : public StagedLoad {
  protected:
   void SetUp() override {
     StagedLoad::SetUp();
-    ASSERT_GOOD(core_->load(rows_of(many_items(0, 5) + link("i000000", "i000001") +
-                                    link("i000000", "i000002") + link("i000003", "i000000")),
-                            keyed("staged")));
-    ASSERT_GOOD(core_->load(rows_of(link("i000000", "i000004")), keyed("inline")));
+    ASSERT_GOOD(graph().load(rows_of(many_items(0, 5) + link("i000000", "i000001") +
+                                     link("i000000", "i000002") + link("i000003", "i000000")),
+                             keyed("staged")));
+    ASSERT_GOOD(graph().load(rows_of(link("i000000", "i000004")), keyed("inline")));
     ASSERT_EQ(objects("index").size(), 1U);
     path_ = objects("index").front();
   }
@@ -380,14 +382,14 @@ TEST_F(StagedEdges, AreFoundByTheIndexOfTheirFragment) {
   reopen();
   expect_all_edges();
   EXPECT_EQ(objects("index"), std::vector<std::string>{path_});
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(graph().verify()), "");
 }
 
 // G5
 TEST_F(StagedEdges, AreFoundWithoutAnIndexToo) {
   replace_index([&] { return machine_.files.remove(path_); });
   expect_all_edges();
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(graph().verify()), "");
 }
 
 // G5: whatever bit is flipped, no edge is lost or gained, and verify names the file.
@@ -398,7 +400,7 @@ TEST_F(StagedEdges, OfADamagedIndexAreFoundAllTheSame) {
     bytes[at] = static_cast<char>(bytes[at] ^ 0x04);
     replace_index([&] { return env::replace_file(machine_.files, path_, bytes); });
     expect_all_edges();
-    const auto report = core_->verify();
+    const auto report = graph().verify();
     ASSERT_GOOD(report);
     ASSERT_FALSE(report->findings.empty()) << at;
     const std::string* file = report->findings.front().detail("file");
@@ -407,13 +409,13 @@ TEST_F(StagedEdges, OfADamagedIndexAreFoundAllTheSame) {
     EXPECT_NE(report->findings.front().detail("remedy"), nullptr);
   }
   replace_index([&] { return env::replace_file(machine_.files, path_, whole); });
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(graph().verify()), "");
 }
 
 // G5
 TEST_F(StagedEdges, AreNotFoundByTheIndexOfAnotherFragment) {
   ASSERT_GOOD(
-      core_->load(rows_of(many_items(10, 14) + link("i000010", "i000011")), keyed("other")));
+      graph().load(rows_of(many_items(10, 14) + link("i000010", "i000011")), keyed("other")));
   std::vector<std::string> paths = objects("index");
   std::erase(paths, path_);
   ASSERT_EQ(paths.size(), 1U);
@@ -421,7 +423,7 @@ TEST_F(StagedEdges, AreNotFoundByTheIndexOfAnotherFragment) {
   replace_index([&] { return env::replace_file(machine_.files, path_, other); });
 
   expect_all_edges();
-  const auto report = core_->verify();
+  const auto report = graph().verify();
   ASSERT_GOOD(report);
   ASSERT_EQ(report->findings.size(), 1U);
   EXPECT_EQ(*report->findings.front().detail("file"), path_);
@@ -437,7 +439,7 @@ TEST_F(StagedEdges, LeaveNoIndexWithoutItsFragment) {
   core_->failpoints().arm(env::Failpoint::commit_before_append,
                           [] { return Status(Error(ErrorCode::no_space, "full")); });
   const std::string text = many_items(20, 24) + link("i000020", "i000021");
-  EXPECT_EQ(code_of(core_->load(rows_of(text), keyed("k"))), ErrorCode::no_space);
+  EXPECT_EQ(code_of(graph().load(rows_of(text), keyed("k"))), ErrorCode::no_space);
   core_->failpoints().disarm(env::Failpoint::commit_before_append);
   EXPECT_EQ(objects("index"), std::vector<std::string>{path_});
   expect_all_edges();
@@ -448,40 +450,40 @@ TEST_F(StagedLoad, IsSeenByAFollower) {
   options.open.read_only = true;
   const auto reader = *engine::GraphCore::open(machine_.env, kPath, options);
   EXPECT_EQ(count_of(*reader, "i000003"), std::nullopt);
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 5)), keyed("a")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 5)), keyed("a")));
   // The last group may be taken back by a crash until it is sealed: a follower waits for that.
   for (int i = 0; i < 3; ++i) {
     machine_.clock.advance_ms(60);
     machine_.workers.run_due();
   }
   EXPECT_EQ(count_of(*reader, "i000003"), 3);
-  EXPECT_EQ(findings_of(reader->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*reader).verify()), "");
 }
 
 TEST_F(StagedLoad, OverwritesRowsThatAreThereAndAddsOthers) {
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 5)), keyed("a")));
-  ASSERT_GOOD(core_->load(rows_of(item("i000002", 77)), keyed("b", LoadMode::kMerge)));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 5)), keyed("a")));
+  ASSERT_GOOD(graph().load(rows_of(item("i000002", 77)), keyed("b", LoadMode::kMerge)));
   const auto receipt =
-      core_->load(rows_of(many_items(0, 7, 100)), keyed("c", LoadMode::kOverwrite));
+      graph().load(rows_of(many_items(0, 7, 100)), keyed("c", LoadMode::kOverwrite));
 
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->nodes_inserted, 2U);
   EXPECT_EQ(receipt->nodes_updated, 5U);
   reopen();
   EXPECT_EQ(count_of(*core_, "i000002"), 102);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(graph().verify()), "");
 }
 
 // Rows of delta rows and of fragments, removed by a fragment.
 TEST_F(StagedLoad, OverwriteRemovesRowsHoweverMany) {
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 5)), keyed("a")));
-  ASSERT_GOOD(core_->load(rows_of(item("x", 1)), keyed("x")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 5)), keyed("a")));
+  ASSERT_GOOD(graph().load(rows_of(item("x", 1)), keyed("x")));
   const auto receipt =
-      core_->load(rows_of(many_items(1, 6, 100)), keyed("b", LoadMode::kOverwrite));
+      graph().load(rows_of(many_items(1, 6, 100)), keyed("b", LoadMode::kOverwrite));
   ASSERT_GOOD(receipt);
   EXPECT_EQ(receipt->nodes_inserted, 1U);
   EXPECT_EQ(receipt->nodes_updated, 4U);
-  const auto shown = core_->show(receipt->commit->to_string());
+  const auto shown = graph().show(receipt->commit->to_string());
   ASSERT_GOOD(shown);
   std::string kinds;
   for (const RowChange& row : shown->rows) {
@@ -492,25 +494,25 @@ TEST_F(StagedLoad, OverwriteRemovesRowsHoweverMany) {
     EXPECT_EQ(count_of(*core_, "i000000"), std::nullopt);
     EXPECT_EQ(count_of(*core_, "x"), std::nullopt);
     EXPECT_EQ(count_of(*core_, "i000003"), 103);
-    EXPECT_EQ(findings_of(core_->verify()), "");
+    EXPECT_EQ(findings_of(graph().verify()), "");
     if (round == 1) {
-      ASSERT_GOOD(core_->optimize({}));
+      ASSERT_GOOD(graph().optimize({}));
     }
     reopen();
   }
   // Whoever went may come again.
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 1, 7)), keyed("again")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 1, 7)), keyed("again")));
   EXPECT_EQ(count_of(*core_, "i000000"), 7);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(graph().verify()), "");
 }
 
 TEST_F(StagedLoad, OverwriteRemovesRowsByARecord) {
-  ASSERT_GOOD(core_->load(rows_of(many_items(0, 5)), keyed("a")));
-  ASSERT_GOOD(core_->load(rows_of(many_items(2, 5)), keyed("c", LoadMode::kOverwrite)));
+  ASSERT_GOOD(graph().load(rows_of(many_items(0, 5)), keyed("a")));
+  ASSERT_GOOD(graph().load(rows_of(many_items(2, 5)), keyed("c", LoadMode::kOverwrite)));
   for (int round = 0; round < 2; ++round) {
     EXPECT_EQ(count_of(*core_, "i000000"), std::nullopt);
     EXPECT_EQ(count_of(*core_, "i000003"), 3);
-    EXPECT_EQ(findings_of(core_->verify()), "");
+    EXPECT_EQ(findings_of(graph().verify()), "");
     reopen();
   }
 }
@@ -518,9 +520,9 @@ TEST_F(StagedLoad, OverwriteRemovesRowsByARecord) {
 TEST(StagedLoadInMemory, NeedsNoDirectory) {
   SimMachine machine;
   auto core = *engine::GraphCore::in_memory(machine.env, kSchema, staging_options());
-  ASSERT_GOOD(core->load(rows_of(many_items(0, 5)), keyed("a")));
+  ASSERT_GOOD(handle_of(*core).load(rows_of(many_items(0, 5)), keyed("a")));
   EXPECT_EQ(count_of(*core, "i000003"), 3);
-  EXPECT_EQ(findings_of(core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
 }
 
 // C14: each time that its files are there, somebody changes one of its rows. The third has to wait.
@@ -537,15 +539,15 @@ TEST_F(StagedLoad, BesideATrickleOfConflictingChangesIsCommitted) {
     core_->failpoints().arm(env::Failpoint::staging_after_files, [&]() -> Status {
       const auto i = static_cast<std::int64_t>(clients.size());
       clients.emplace_back([&, i] {
-        EXPECT_GOOD(core_->load(rows_of(item("a", 100 + i)), keyed("", LoadMode::kMerge)));
+        EXPECT_GOOD(graph().load(rows_of(item("a", 100 + i)), keyed("", LoadMode::kMerge)));
         ++answered;
       });
       while (answered < clients.size() && (*gateway)->waiting() == 0) std::this_thread::yield();
       return Unit{};
     });
     const std::string rows = item("a", 1) + item("b", 1) + item("c", 1) + item("d", 1);
-    const auto receipt = is_load ? core_->load(rows_of(rows), keyed("load", LoadMode::kMerge))
-                                 : core_->mutate(insert + others, {}, {});
+    const auto receipt = is_load ? graph().load(rows_of(rows), keyed("load", LoadMode::kMerge))
+                                 : graph().mutate(insert + others, {}, {});
     core_->failpoints().disarm(env::Failpoint::staging_after_files);
     for (std::thread& client : clients) client.join();
 
@@ -570,15 +572,15 @@ TEST(StagedLoadThreads, OfManyClientsAreAppliedOneAfterAnother) {
       for (int i = 0; i < kLoads; ++i) {
         const bool stages = (client + i) % 3 == 0;
         const std::string text = many_items(0, stages ? 6 : 2, 1000 * client + i);
-        const auto receipt =
-            core->load(rows_of(text), keyed(fmt::format("{}-{}", client, i), LoadMode::kMerge));
+        const auto receipt = handle_of(*core).load(
+            rows_of(text), keyed(fmt::format("{}-{}", client, i), LoadMode::kMerge));
         ASSERT_GOOD(receipt);
       }
     });
   }
   for (std::thread& client : clients) client.join();
 
-  const auto commits = core->history("main", 0);
+  const auto commits = handle_of(*core).log("main", 0);
   ASSERT_GOOD(commits);
   std::set<std::string> keys;
   for (const CommitInfo& commit : *commits) EXPECT_TRUE(keys.insert(commit.key).second);
@@ -588,7 +590,7 @@ TEST(StagedLoadThreads, OfManyClientsAreAppliedOneAfterAnother) {
   const std::int64_t add = 1000 * std::stoll(last.substr(0, last.find('-'))) +
                            std::stoll(last.substr(last.find('-') + 1));
   EXPECT_EQ(count_of(*core, "i000001"), 1 + add);
-  EXPECT_EQ(findings_of(core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
   EXPECT_GOOD(core->close());
 }
 

@@ -18,11 +18,11 @@ class Truncation : public testing::Test {
     core_ = *engine::GraphCore::init(machine_.env, "/g", kSchema, {}, options_);
   }
   Result<Receipt> put(int number) {
-    return core_->load(rows_of(item(std::to_string(number % 7), number)),
-                       keyed(std::to_string(number), LoadMode::kMerge));
+    return handle_of(*core_).load(rows_of(item(std::to_string(number % 7), number)),
+                                  keyed(std::to_string(number), LoadMode::kMerge));
   }
   Result<CleanupReport> keep(std::uint64_t commits) {
-    return core_->cleanup({.keep_commits = commits, .older_than_ms = {}});
+    return handle_of(*core_).cleanup({.keep_commits = commits, .older_than_ms = {}});
   }
   std::shared_ptr<engine::GraphCore> follower() {
     options_.open.read_only = true;
@@ -53,12 +53,12 @@ TEST_F(Truncation, FilesWithoutExpiredDataAreNotWrittenAgain) {
   EXPECT_EQ(files().keys.front(), before.keys.front());
   EXPECT_EQ(count_of(*follower(), "3"), 199);
   EXPECT_TRUE(put(0)->replayed);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST_F(Truncation, ASnapshotOfAnotherHandleKeepsItsRows) {
   ASSERT_GOOD(put(0));
-  ASSERT_GOOD(core_->cleanup({}));  // seals the log
+  ASSERT_GOOD(handle_of(*core_).cleanup({}));  // seals the log
   const auto other = follower();
   auto snapshot = *other->snapshot("main");
   for (const int number : {7, 14, 21}) {
@@ -70,7 +70,7 @@ TEST_F(Truncation, ASnapshotOfAnotherHandleKeepsItsRows) {
   snapshot.reset();
   ASSERT_GOOD(keep(1));
   EXPECT_EQ(count_of(*other, "0"), 21);
-  EXPECT_EQ(code_of(other->show("HEAD~3")), ErrorCode::history_reclaimed);
+  EXPECT_EQ(code_of(handle_of(*other).show("HEAD~3")), ErrorCode::history_reclaimed);
 }
 
 TEST_F(Truncation, AResultWithDataLastsAsLongAsItsKeyIsValid) {
@@ -79,7 +79,8 @@ TEST_F(Truncation, AResultWithDataLastsAsLongAsItsKeyIsValid) {
     task.queue = "q";
     MutateOptions options;
     options.key = "submit";
-    return core_->commit({.operations = {work::submit_request({&task, 1}, "default")}}, options);
+    return handle_of(*core_).commit({.operations = {work::submit_request({&task, 1}, "default")}},
+                                    options);
   };
   ASSERT_GOOD(put(0));
   const auto first = send();

@@ -16,19 +16,19 @@ class UnknownOutcomeInTheLog : public testing::Test {
   void SetUp() override { ASSERT_GOOD(load(item("old", 1), "old")); }
 
   Result<Receipt> load(const std::string& text, const std::string& key) {
-    return core_->load(rows_of(text), keyed(key));
+    return handle_of(*core_).load(rows_of(text), keyed(key));
   }
   Result<Receipt> mutate(const std::string& statements, const std::string& key) {
     MutateOptions options;
     options.key = key;
     options.actor = "tester";
-    return core_->mutate("query q() { " + statements + " }", {}, options);
+    return handle_of(*core_).mutate("query q() { " + statements + " }", {}, options);
   }
   Result<BranchReceipt> create_branch(const std::string& name, const std::string& key) {
     BranchOptions options;
     options.key = key;
     options.actor = "tester";
-    return core_->create_branch(name, options);
+    return handle_of(*core_).create_branch(name, options);
   }
   void wait_for_line(std::size_t length) {
     const write::Gateway gateway = *core_->enter(write::Method::load, {});
@@ -70,7 +70,8 @@ TEST_F(UnknownOutcomeInTheLog, IsAReceiptAlthoughItRestsOnAnotherOfItsGroup) {  
     return read(out, size);
   };
   std::thread appends([&] {
-    EXPECT_EQ(code_of(core_->load(std::move(sources), keyed("k"))), ErrorCode::outcome_unknown);
+    EXPECT_EQ(code_of(handle_of(*core_).load(std::move(sources), keyed("k"))),
+              ErrorCode::outcome_unknown);
   });
   has_snapshot.wait();
   EXPECT_GOOD(load(item("a", 1), "in the way"));
@@ -101,8 +102,9 @@ TEST_F(UnknownOutcomeInTheLog, IsNotRefusedToWhoWaitsBehindItWithItsKey) {  // G
   env::HeldAt ahead(core_->failpoints(), Failpoint::commit_before_append);
   std::thread leads([&] { EXPECT_GOOD(load(item("b", 1), "ahead")); });
   ahead.wait();
-  std::thread deletes(
-      [&] { EXPECT_EQ(code_of(core_->delete_branch("b", {})), ErrorCode::outcome_unknown); });
+  std::thread deletes([&] {
+    EXPECT_EQ(code_of(handle_of(*core_).delete_branch("b", {})), ErrorCode::outcome_unknown);
+  });
   wait_for_line(1);
   std::thread creates(
       [&] { EXPECT_EQ(code_of(create_branch("b", "k")), ErrorCode::outcome_unknown); });

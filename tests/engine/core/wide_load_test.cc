@@ -75,18 +75,18 @@ class Pair {
   }
 
   void merge(const Rows& rows) {
-    const auto receipt = core_->load(rows_of(rows.text()), keyed("", LoadMode::kMerge));
+    const auto receipt = handle_of(*core_).load(rows_of(rows.text()), keyed("", LoadMode::kMerge));
     EXPECT_EQ(receipt.ok(), model_.load(rows, LoadMode::kMerge)) << text_of(receipt);
   }
   void overwrite_links(const Rows& rows) {
-    EXPECT_GOOD(core_->load(rows_of(rows.text()), keyed("", LoadMode::kOverwrite)));
+    EXPECT_GOOD(handle_of(*core_).load(rows_of(rows.text()), keyed("", LoadMode::kOverwrite)));
     model_.links = rows.links;
   }
   void merge_on_another_branch(const Rows& rows) {
     LoadOptions options = keyed("", LoadMode::kMerge);
     options.branch = "other";
     options.from = "main";
-    EXPECT_GOOD(core_->load(rows_of(rows.text()), options));
+    EXPECT_GOOD(handle_of(*core_).load(rows_of(rows.text()), options));
   }
   /// Once recovery has taken a load over.
   void after_takeover(const std::function<void()>& others) {
@@ -117,8 +117,8 @@ class Pair {
     return calls > calls_before;
   }
   void remove(const std::string& slug) {
-    EXPECT_GOOD(
-        core_->mutate("query q($s: String) { delete Item where slug = $s }", {{"s", slug}}, {}));
+    EXPECT_GOOD(handle_of(*core_).mutate("query q($s: String) { delete Item where slug = $s }",
+                                         {{"s", slug}}, {}));
     model_.remove(slug);
   }
 
@@ -137,17 +137,17 @@ class Pair {
       if (dies) machine_.files.halt_after(0);
       return Unit{};
     });
-    auto receipt = core_->load(rows_of(rows.text()), keyed("wide", mode));
+    auto receipt = handle_of(*core_).load(rows_of(rows.text()), keyed("wide", mode));
     core_->failpoints().disarm(point);
     if (armed && dies) {
       kill_and_reopen();
       others();
       EXPECT_GOOD(core_->intents().end_all());
-      receipt = core_->load(rows_of(rows.text()), keyed("wide", mode));
+      receipt = handle_of(*core_).load(rows_of(rows.text()), keyed("wide", mode));
     }
     EXPECT_EQ(receipt.ok(), model_.load(rows, mode)) << text_of(receipt);
     EXPECT_EQ(shown().text(), model_.text());
-    EXPECT_EQ(findings_of(core_->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
     return armed && has_files_of_first();
   }
 
@@ -358,16 +358,17 @@ std::string update_before(const std::vector<std::string>& slugs, const Rows& loa
   const auto core = *engine::GraphCore::init(machine.env, kPath, kKeyedSchema, {}, options);
   Rows first{{{"a", 0}, {"c", 0}}};
   for (const std::string& slug : slugs) first.items[slug] = 0;
-  EXPECT_GOOD(core->load(rows_of(first.text()), {}));
-  EXPECT_GOOD(core->create_branch("other", {}));
+  EXPECT_GOOD(handle_of(*core).load(rows_of(first.text()), {}));
+  EXPECT_GOOD(handle_of(*core).create_branch("other", {}));
   const Steps steps = [&](table::MutationBuilder& builder, const table::Image& image) -> Status {
     for (const std::string& slug : slugs) {
       BRAID_TRY(builder.update(table_named(image, "Item"), slug, {{1, std::int64_t{7}}}));
     }
     LoadOptions merge = keyed("wide", LoadMode::kMerge);
     merge.branch = branch;
-    BRAID_TRY(core->load(rows_of(load.text()), merge));
-    return core->optimize({}) ? Status(Unit{}) : Error(ErrorCode::internal, "not folded");
+    BRAID_TRY(handle_of(*core).load(rows_of(load.text()), merge));
+    return handle_of(*core).optimize({}) ? Status(Unit{})
+                                         : Error(ErrorCode::internal, "not folded");
   };
   const auto receipt = core->write(request_of(*core, "", steps, write::WhenTouched::kRefused), {});
   return receipt ? "committed" : std::string(name_of(receipt.error().code()));
@@ -400,7 +401,7 @@ TEST(WideLoadOnThreads, IsStagedOnceBesideAConstantTrickleThatIsNeverRefused) {
   usual.memory_state = true;  // ThreadSanitizer sees only half of what Debian's RocksDB locks
   const auto core =
       *engine::GraphCore::init(env::real_env(), scratch.path("g"), kSchema, {}, usual);
-  ASSERT_GOOD(core->load(rows_of(item("old", 0)), {}));
+  ASSERT_GOOD(handle_of(*core).load(rows_of(item("old", 0)), {}));
   std::string text;
   for (std::int64_t i = 0; i < rows; ++i) text += item(fmt::format("{}-load", i), i);
 
@@ -409,10 +410,10 @@ TEST(WideLoadOnThreads, IsStagedOnceBesideAConstantTrickleThatIsNeverRefused) {
   std::thread trickle([&] {
     for (; !is_over; ++turns) {
       const Parameters given = {{"s", fmt::format("{}-trickle", turns.load())}, {"n", turns + 1}};
-      EXPECT_GOOD(
-          core->mutate("query q($s: String, $n: I64) { insert Item { slug: $s, count: $n } "
-                       "update Item set { count: $n } where slug = \"old\" }",
-                       given, {}));
+      EXPECT_GOOD(handle_of(*core).mutate(
+          "query q($s: String, $n: I64) { insert Item { slug: $s, count: $n } "
+          "update Item set { count: $n } where slug = \"old\" }",
+          given, {}));
     }
   });
   int stagings = 0;
@@ -425,14 +426,14 @@ TEST(WideLoadOnThreads, IsStagedOnceBesideAConstantTrickleThatIsNeverRefused) {
   });
   LoadOptions options;
   if (wanted == nullptr) options.memory_bytes = kLoadMemoryBytesMin;
-  const auto receipt = core->load(rows_of(std::move(text)), options);
+  const auto receipt = handle_of(*core).load(rows_of(std::move(text)), options);
   is_over = true;
   trickle.join();
 
   ASSERT_GOOD(receipt);
   EXPECT_EQ(stagings, 1);
   EXPECT_EQ(count_of(*core, "old"), turns);
-  EXPECT_EQ(core->verify()->rows, static_cast<std::uint64_t>(1 + rows + turns));
+  EXPECT_EQ(handle_of(*core).verify()->rows, static_cast<std::uint64_t>(1 + rows + turns));
 }
 
 }  // namespace

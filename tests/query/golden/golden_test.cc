@@ -14,6 +14,7 @@
 #include "engine/core/snapshot_core.h"
 #include "engine/operations/json_parameters.h"
 #include "query/golden/script.h"
+#include "support/handle_of.h"
 
 namespace braid::golden {
 namespace {
@@ -141,17 +142,17 @@ class Player {
       return i < statement.words.size() ? statement.words[i] : std::string(otherwise);
     };
     if (statement.verb == "optimize") {
-      BRAID_TRY(core_->optimize({.compact_all = true}));
+      BRAID_TRY(handle_of(*core_).optimize({.compact_all = true}));
       return Receipt{};
     }
     if (statement.verb == "branch") {
       BranchOptions options;
       options.from = word(2, "main");
-      BRAID_TRY(core_->create_branch(word(0, ""), options));
+      BRAID_TRY(handle_of(*core_).create_branch(word(0, ""), options));
       return Receipt{};
     }
     if (statement.verb == "drop") {
-      BRAID_TRY(core_->delete_branch(word(1, ""), {}));
+      BRAID_TRY(handle_of(*core_).delete_branch(word(1, ""), {}));
       return Receipt{};
     }
     if (statement.verb == "load") {
@@ -162,15 +163,15 @@ class Player {
       if (mode == "overwrite") options.mode = LoadMode::kOverwrite;
       std::vector<LoadSource> sources;
       sources.push_back(LoadSource::from_text("script", statement.text));
-      return core_->load(std::move(sources), options);
+      return handle_of(*core_).load(std::move(sources), options);
     }
     BRAID_ASSIGN(const Parameters parameters, ops::parse_parameters(statement.parameters));
     MutateOptions options;
     options.branch = word(0, "main");
     options.all = word(1, "") == "all";
     const bool is_whole = statement.text.starts_with("query");
-    return core_->mutate(is_whole ? statement.text : "query m() {" + statement.text + "}",
-                         parameters, options);
+    return handle_of(*core_).mutate(
+        is_whole ? statement.text : "query m() {" + statement.text + "}", parameters, options);
   }
 
   void query(const Statement& statement) {

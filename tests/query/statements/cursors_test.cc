@@ -132,10 +132,10 @@ TEST(CypherLimits, AProductThatCannotFitIsRefusedBeforeItFillsTheMemory) {
 TEST(Planning, ACountOfTwoHopsMultipliesTheDegreesOfTheMiddleNode) {
   SimMachine machine;
   const auto core = *engine::GraphCore::init(machine.env, "/g", kAccounts, {}, manual_options());
-  ASSERT_GOOD(
-      core->mutate("UNWIND range(1, 20) AS k CREATE (:Account {k: k}) WITH count(*) AS n "
-                   "MATCH (a), (b) CREATE (a)-[:Pays]->(b)",
-                   {}, in_cypher<MutateOptions>()));
+  ASSERT_GOOD(handle_of(*core).mutate(
+      "UNWIND range(1, 20) AS k CREATE (:Account {k: k}) WITH count(*) AS n "
+      "MATCH (a), (b) CREATE (a)-[:Pays]->(b)",
+      {}, in_cypher<MutateOptions>()));
   const Snapshot snapshot(*core->snapshot("main"));
 
   EXPECT_EQ(json_of(*snapshot.query(
@@ -159,7 +159,7 @@ TEST(CypherIndexes, LookupsRangesAndOrderedReadsScanNothing) {
   for (const char* schema : {kAccounts, "schemaless"}) {
     SimMachine machine;
     const auto core = *engine::GraphCore::init(machine.env, "/g", schema, {}, manual_options());
-    ASSERT_GOOD(core->mutate(
+    ASSERT_GOOD(handle_of(*core).mutate(
         "UNWIND range(1, 300) AS k CREATE (:Account {k: k, owner: 'o' + k, balance: -k})", {},
         in_cypher<MutateOptions>()));
     for (const auto& [ending, expected] : cases) {
@@ -177,9 +177,9 @@ TEST(CypherIndexes, ALookupThatFindsMostRowsBecomesAScan) {
   for (const char* schema : {kAccounts, "schemaless"}) {
     SimMachine machine;
     const auto core = *engine::GraphCore::init(machine.env, "/g", schema, {}, manual_options());
-    ASSERT_GOOD(
-        core->mutate("UNWIND range(1, 5000) AS k CREATE (:Account {k: k, balance: 100 / k})", {},
-                     in_cypher<MutateOptions>()));
+    ASSERT_GOOD(handle_of(*core).mutate(
+        "UNWIND range(1, 5000) AS k CREATE (:Account {k: k, balance: 100 / k})", {},
+        in_cypher<MutateOptions>()));
     const auto rows_of_query = [&](const char* text) {
       return json_of(*Snapshot(*core->snapshot("main")).query(text, {}, in_cypher<QueryOptions>()));
     };

@@ -48,7 +48,7 @@ class GraphOperations : public testing::Test {
  protected:
   void init(std::string_view schema, const Operations& operations) {
     core_ = *engine::GraphCore::in_memory(machine_.env, schema, manual_options());
-    ASSERT_GOOD(core_->apply(operations, {}));
+    ASSERT_GOOD(handle_of(*core_).apply(operations, {}));
   }
   /// Each row as its type, its id or endpoints, and its values.
   Lines rows() {
@@ -64,7 +64,7 @@ class GraphOperations : public testing::Test {
         return Unit{};
       }));
     }
-    EXPECT_EQ(findings_of(core_->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
     return lines;
   }
   /// Commits `other` after `operation` has been prepared, and refuses it if they conflict.
@@ -73,7 +73,7 @@ class GraphOperations : public testing::Test {
       table::MutationBuilder builder(image, {(*core_->writer())->hash_salt()});
       BRAID_TRY(write::apply_in_order(Operations{operation, person("witness")},
                                       std::array<Ulid, 2>{}, image, builder));
-      BRAID_TRY(core_->apply({other}, {}));
+      BRAID_TRY(handle_of(*core_).apply({other}, {}));
       return std::move(builder).finish();
     };
     write::WriteRequest request;
@@ -94,7 +94,7 @@ TEST_F(GraphOperations, InOneCallThenEachSeesTheEarlierOnes) {
 
   EXPECT_EQ(rows(), (Lines{"Person ada[ada,36,a@x]", "Person bob[bob,null,null]", "Post p[hi]",
                            "Knows ada>bob[null]", "Likes ada>p[]", "Likes bob>ada[]"}));
-  EXPECT_EQ(core_->history("main", 0)->size(), 1U);
+  EXPECT_EQ(handle_of(*core_).log("main", 0)->size(), 1U);
 }
 
 TEST_F(GraphOperations, WithoutASchemaThenLabelsAndPropertiesAreMerged) {
@@ -103,7 +103,7 @@ TEST_F(GraphOperations, WithoutASchemaThenLabelsAndPropertiesAreMerged) {
         AddEdge{"R", {"a"}, {"b"}}, AddEdge{"R", {"a"}, {"b"}},
         AddEdge{"S", {"a"}, {"b"}, {{"w", 1}}, "s"}, AddEdge{"T", {"b"}, {"a"}, {}, "t"}});
 
-  const auto receipt = core_->apply(
+  const auto receipt = handle_of(*core_).apply(
       {AddNode{{"C"}, {{"x", Value()}, {"w", "text"}}, "a"}, RemoveEdge{"R", {"a"}, {"b"}},
        RemoveEdge{.id = "t"}, AddEdge{"S", {"a"}, {"b"}, {{"v", true}}, "s"}},
       {});
@@ -111,8 +111,8 @@ TEST_F(GraphOperations, WithoutASchemaThenLabelsAndPropertiesAreMerged) {
   EXPECT_EQ(counts_in(receipt), (Counts{0, 1, 0, 0, 1, 3}));
   EXPECT_EQ(rows(),
             (Lines{"Node a[[A,B,C],{w:text,y:2}]", "Node b[[],{}]", "Edge a>b[S,{v:true,w:1}]"}));
-  EXPECT_EQ(code_of(core_->apply({AddNode{{""}}}, {})), ErrorCode::type_error);
-  EXPECT_EQ(code_of(core_->apply({AddEdge{"T", {"a"}, {"b"}, {}, "s"}}, {})),
+  EXPECT_EQ(code_of(handle_of(*core_).apply({AddNode{{""}}}, {})), ErrorCode::type_error);
+  EXPECT_EQ(code_of(handle_of(*core_).apply({AddEdge{"T", {"a"}, {"b"}, {}, "s"}}, {})),
             ErrorCode::key_conflict);
 }
 
@@ -121,8 +121,8 @@ TEST_F(GraphOperations, ClearThenOnlyLaterOperationsRemain) {
   many.insert(many.end(), 50, knows("ada", "ada"));
   init(kSocial, many);
 
-  const auto receipt =
-      core_->apply({person("bob"), knows("bob", "ada"), ClearGraph{}, person("ada")}, {});
+  const auto receipt = handle_of(*core_).apply(
+      {person("bob"), knows("bob", "ada"), ClearGraph{}, person("ada")}, {});
 
   EXPECT_EQ(counts_in(receipt), (Counts{0, 1, 0, 0, 0, 50}));
   EXPECT_EQ(rows(), Lines{"Person ada[ada,null,null]"});
@@ -147,7 +147,7 @@ TEST_F(GraphOperations, WithABadOperationThenItIsNamedAndNothingIsCommitted) {
       {RemoveNode{{"ada"}}, bad_request},
       {RemoveEdge{"Knows", {"ada"}}, bad_request}};
   for (const auto& [operation, code] : cases) {
-    const auto refused = core_->apply({person("bob"), operation}, {});
+    const auto refused = handle_of(*core_).apply({person("bob"), operation}, {});
     EXPECT_EQ(code_of(refused), code) << text_of(refused);
     EXPECT_EQ(detail_in(refused, "operation"), "1") << text_of(refused);
   }
@@ -179,25 +179,27 @@ TEST_F(GraphOperations, ReplaceThenOnlyTheDifferenceIsStored) {
       {knows("ada", "bob"), knows("di", "ada"),
        AddEdge{"Knows", {"bob"}, {"ada"}, {{"since", 7}}, "e"}}};
 
-  EXPECT_EQ(counts_in(core_->replace(content, Version{1}, {})), (Counts{1, 1, 1, 1, 1, 2}));
+  EXPECT_EQ(counts_in(handle_of(*core_).replace(content, Version{1}, {})),
+            (Counts{1, 1, 1, 1, 1, 2}));
 
   EXPECT_EQ(rows(),
             (Lines{"Person ada[ada,1,null]", "Person bob[bob,null,null]", "Person di[di,null,null]",
                    "Knows ada>bob[null]", "Knows di>ada[null]", "Knows bob>ada[7]"}));
-  EXPECT_EQ(counts_in(core_->replace(content, Version{2}, {})), Counts{});
+  EXPECT_EQ(counts_in(handle_of(*core_).replace(content, Version{2}, {})), Counts{});
 }
 
 TEST_F(GraphOperations, ReplaceWithBadContentOrVersionThenIsRefused) {
   init(kSocial, {person("ada"), person("bob"), knows("ada", "bob")});
 
-  const auto dangling = core_->replace({{person("ada")}, {knows("ada", "bob")}}, Version{1}, {});
-  const auto twice = core_->replace({{person("ada"), person("ada")}}, Version{1}, {});
+  const auto dangling =
+      handle_of(*core_).replace({{person("ada")}, {knows("ada", "bob")}}, Version{1}, {});
+  const auto twice = handle_of(*core_).replace({{person("ada"), person("ada")}}, Version{1}, {});
 
   EXPECT_EQ(code_of(dangling), ErrorCode::constraint_violation);
   EXPECT_EQ(detail_in(dangling, "edge"), "0");
   EXPECT_EQ(code_of(twice), ErrorCode::key_conflict);
   EXPECT_EQ(detail_in(twice, "node"), "1");
-  EXPECT_EQ(code_of(core_->replace({}, Version{0}, {})), ErrorCode::stale_version);
+  EXPECT_EQ(code_of(handle_of(*core_).replace({}, Version{0}, {})), ErrorCode::stale_version);
 }
 
 TEST(GraphOperationRequests, SentAgainThenReplayAndHonourKeyAndFence) {

@@ -59,7 +59,7 @@ class IndexedHistory {
       at.commit = commit;
       check(at, then);
     }
-    EXPECT_EQ(findings_of(core_->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
     EXPECT_GT(rows_compared_, 1000U);
   }
 
@@ -108,7 +108,7 @@ class IndexedHistory {
     }
     WriteOptions options;
     options.branch = name;
-    BRAID_ASSIGN(const Receipt receipt, core_->apply(operations, options));
+    BRAID_ASSIGN(const Receipt receipt, handle_of(*core_).apply(operations, options));
     if (receipt.commit) past_.emplace_back(*receipt.commit, branch);
     return Unit{};
   }
@@ -118,17 +118,17 @@ class IndexedHistory {
     if (choice < 3) {
       OptimizeOptions options;
       options.compact_all = choice == 0;
-      BRAID_TRY(core_->optimize(options));
+      BRAID_TRY(handle_of(*core_).optimize(options));
     } else if (choice < 5) {
       const std::string fork = fmt::format("fork{}", branches_.size());
-      BRAID_TRY(core_->create_branch(fork, {.from = name}));
+      BRAID_TRY(handle_of(*core_).create_branch(fork, {.from = name}));
       branches_[fork] = branch;
     } else if (choice < 9 && is_typed()) {
       SchemaOptions options;
       options.branch = name;
-      BRAID_TRY(core_->apply_schema(schema_text(++branch.schema_changes), options));
+      BRAID_TRY(handle_of(*core_).apply_schema(schema_text(++branch.schema_changes), options));
     } else if (choice == 9) {
-      BRAID_TRY(core_->cleanup({1, {}}));
+      BRAID_TRY(handle_of(*core_).cleanup({1, {}}));
       past_.clear();
     } else if (choice == 10) {
       core_.reset();

@@ -111,7 +111,7 @@ class Lookups : public testing::Test {
     std::vector<GraphOperation> rows;
     for (int n = begin; n < end; n += step)
       rows.emplace_back(AddNode{{"N"}, {{"k", std::to_string(n)}, {"n", n}}});
-    ASSERT_GOOD(core_->apply(rows, {}));
+    ASSERT_GOOD(handle_of(*core_).apply(rows, {}));
   }
   table::Image head() { return (*core_->snapshot("main"))->image(); }
   index::IndexStore& store() { return core_->fragments().indexes(); }
@@ -164,8 +164,8 @@ TEST_F(Lookups, WithALimitThenReadFewEntriesInBothDirections) {
 TEST_F(Lookups, OfARowWithManyVersionsThenReadOneEntry) {
   init(kSchemaless);
   for (int i = 0; i < 40; ++i)
-    ASSERT_GOOD(core_->apply({AddNode{{}, {{"n", 1}, {"i", i}}, "a"}}, {}));
-  ASSERT_GOOD(core_->apply({AddNode{{}, {{"n", 1.0}}, "b"}}, {}));
+    ASSERT_GOOD(handle_of(*core_).apply({AddNode{{}, {{"n", 1}, {"i", i}}, "a"}}, {}));
+  ASSERT_GOOD(handle_of(*core_).apply({AddNode{{}, {{"n", 1.0}}, "b"}}, {}));
 
   const LookupResult found = find(by("n", {1}));
 
@@ -211,28 +211,28 @@ TEST_F(Lookups, AfterARecordWasDiscardedThenFindTheOneInItsPlace) {
 TEST_F(Lookups, OfAnF32EdgePropertyByItsDecimalValueThenFindTheEdge) {
   init(schema_with("") + " edge E: N -> N { w: F32 @index }");
   add(0, 1);
-  ASSERT_GOOD(core_->apply({AddEdge{"E", {"0"}, {"0"}, {{"w", 4.1}}, "near"},
-                            AddEdge{"E", {"0"}, {"0"}, {{"w", 4.2}}, "far"}},
-                           {}));
+  ASSERT_GOOD(handle_of(*core_).apply({AddEdge{"E", {"0"}, {"0"}, {{"w", 4.1}}, "near"},
+                                       AddEdge{"E", {"0"}, {"0"}, {{"w", 4.2}}, "far"}},
+                                      {}));
   const TableId edges = head().schema().edge_types()[0].id;
   for (int flushes = 0; flushes < 2; ++flushes) {
     EXPECT_EQ(find({.table = edges, .properties = {"w"}, .equal = {4.1}}).ids, Ids{"near"});
     EXPECT_EQ(find({.table = edges, .properties = {"w"}, .low = 4.1, .high = 4.1}).ids,
               Ids{"near"});
-    ASSERT_GOOD(core_->optimize({}));
+    ASSERT_GOOD(handle_of(*core_).optimize({}));
   }
 }
 
 TEST_F(Lookups, ByAnEdgeTypeThenCompareTheWholeName) {
   init(kSchemaless);
   const std::string type(300, 'T');
-  ASSERT_GOOD(core_->apply({AddNode{.id = "a"}, AddEdge{type, {"a"}, {"a"}, {}, "short"},
-                            AddEdge{type + "T", {"a"}, {"a"}, {}, "long"}},
-                           {}));
+  ASSERT_GOOD(handle_of(*core_).apply({AddNode{.id = "a"}, AddEdge{type, {"a"}, {"a"}, {}, "short"},
+                                       AddEdge{type + "T", {"a"}, {"a"}, {}, "long"}},
+                                      {}));
   const TableId edges = head().schema().edge_types()[0].id;
   for (int flushes = 0; flushes < 2; ++flushes) {
     EXPECT_EQ(find({.table = edges, .by_label = true, .equal = {type}}).ids, Ids{"short"});
-    ASSERT_GOOD(core_->optimize({}));
+    ASSERT_GOOD(handle_of(*core_).optimize({}));
   }
 }
 
@@ -242,7 +242,7 @@ TEST_F(Lookups, WhenASchemaChangeAddsAnIndexThenItsFileIsWritten) {
   ASSERT_EQ(index_files().size(), 0U);
   ASSERT_EQ(code_of(look_up(head(), store(), by("n"))), ErrorCode::bad_request);
 
-  ASSERT_GOOD(core_->apply_schema(schema_with("@index"), {}));
+  ASSERT_GOOD(handle_of(*core_).apply_schema(schema_with("@index"), {}));
 
   EXPECT_EQ(index_files().size(), 1U);
 }
@@ -257,7 +257,7 @@ TEST_F(Lookups, WithoutTheFileThenAReaderWritesNoneAndOptimizeRestoresIt) {
   for (int n = 0; n < 8; ++n) EXPECT_EQ(find(by("n", {n})).ids, Ids{std::to_string(n)});
   EXPECT_EQ(index_files().size(), 0U);
   reopen(false);
-  ASSERT_GOOD(core_->optimize({}));
+  ASSERT_GOOD(handle_of(*core_).optimize({}));
   EXPECT_EQ(index_files().size(), 1U);
 }
 
@@ -268,13 +268,13 @@ TEST_F(Lookups, WithADamagedBlockThenVerifyReportsItAndALookupRepairsIt) {
   const std::string path = index_files().at(0);
   std::fstream(path).seekp(static_cast<std::streamoff>(std::filesystem::file_size(path) / 3))
       << "damage";
-  ASSERT_EQ(core_->verify()->findings.size(), 1U);
+  ASSERT_EQ(handle_of(*core_).verify()->findings.size(), 1U);
   Ids all;
   for (int n = 0; n < 1000; ++n) all.push_back(std::to_string(n));
 
   EXPECT_EQ(find(by("n")).ids, all);
 
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST_F(Lookups, AfterCleanupThenReplacedFilesAndFlushedEntriesAreGone) {
@@ -283,15 +283,15 @@ TEST_F(Lookups, AfterCleanupThenReplacedFilesAndFlushedEntriesAreGone) {
   add(100, 110);
   OptimizeOptions compaction;
   compaction.compact_all = true;
-  ASSERT_GOOD(core_->optimize(compaction));
+  ASSERT_GOOD(handle_of(*core_).optimize(compaction));
   ASSERT_EQ(index_files().size(), 2U);
   reopen(false);  // no background task holds an earlier version
 
-  ASSERT_GOOD(core_->cleanup({1, {}}));
+  ASSERT_GOOD(handle_of(*core_).cleanup({1, {}}));
 
   EXPECT_EQ(index_files().size(), 1U);
   EXPECT_EQ(find(by("n")).entries_read, 110U);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 }  // namespace

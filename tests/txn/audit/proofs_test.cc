@@ -78,7 +78,7 @@ class Proofs : public testing::Test {
                           ++items_, i, std::string(bytes, 'n'));
     }
     options.actor = fmt::format("\"ann\" \n\u00e4\u4e2d {}", items_ % 3);
-    const auto receipt = core_->load(rows_of(text), options);
+    const auto receipt = handle_of(*core_).load(rows_of(text), options);
     EXPECT_GOOD(receipt);
     commits_.push_back(*receipt->commit);
     return commits_.back();
@@ -105,7 +105,7 @@ class Proofs : public testing::Test {
     load(1);
     for (int i = 0; i < 8; ++i) load(1 + i % 3, 9'000);
     load(40);  // staged
-    ASSERT_GOOD(core_->create_branch("dev", {}));
+    ASSERT_GOOD(handle_of(*core_).create_branch("dev", {}));
     LoadOptions options;
     options.branch = "dev";
     options.purpose = "a try";
@@ -115,7 +115,7 @@ class Proofs : public testing::Test {
       crash();
       load(1);
     }
-    ASSERT_GOOD(core_->delete_branch("dev", {}));
+    ASSERT_GOOD(handle_of(*core_).delete_branch("dev", {}));
     load(35);
     for (int i = 0; i < 6; ++i) load(1);
   }
@@ -139,9 +139,9 @@ TEST_F(Proofs, HeadsAreThoseOfTheDefinition) {
   }
   const std::vector<std::string> expected = judged(questions);
   for (std::size_t i = 0; i < all.size(); ++i) {
-    EXPECT_EQ(core_->audit_head(all[i].position)->hash, expected[i]);
+    EXPECT_EQ(handle_of(*core_).audit_head(all[i].position)->hash, expected[i]);
   }
-  EXPECT_EQ(*core_->audit_head({}), *core_->audit_head(all.back().position));
+  EXPECT_EQ(*handle_of(*core_).audit_head({}), *handle_of(*core_).audit_head(all.back().position));
 }
 
 TEST_F(Proofs, OfEachCommitForEachHeadSayWhatShowSays) {
@@ -151,11 +151,12 @@ TEST_F(Proofs, OfEachCommitForEachHeadSayWhatShowSays) {
   std::vector<std::string> questions;
   std::vector<std::string> expected;
   for (const CommitId& commit : commits_) {
-    const CommitInfo info = core_->show(commit.to_string())->info;
+    const CommitInfo info = handle_of(*core_).show(commit.to_string())->info;
     for (Position up_to = info.position; up_to <= last; up_to = up_to.next()) {
-      const auto proof = core_->prove(commit.to_string(), up_to);
+      const auto proof = handle_of(*core_).prove(commit.to_string(), up_to);
       ASSERT_GOOD(proof);
-      questions.push_back(fmt::format("proof {} {}", core_->audit_head(up_to)->hash, *proof));
+      questions.push_back(
+          fmt::format("proof {} {}", handle_of(*core_).audit_head(up_to)->hash, *proof));
       expected.push_back(facts_of(info));
     }
   }
@@ -174,14 +175,14 @@ TEST_F(Proofs, OfEachLaterHeadAreGoodForEachEarlierOne) {
   fill();
   std::vector<AuditHead> heads;
   for (Position at{1}; at <= core_->log().tail().last; at = at.next()) {
-    heads.push_back(*core_->audit_head(at));
+    heads.push_back(*handle_of(*core_).audit_head(at));
   }
 
   std::vector<std::string> questions;
   std::vector<std::string> expected;
   for (const AuditHead& earlier : heads) {
     for (const AuditHead& later : heads) {
-      const auto proof = core_->prove_continuation(earlier.position, later.position);
+      const auto proof = handle_of(*core_).prove_continuation(earlier.position, later.position);
       EXPECT_EQ(code_of(proof), later.position < earlier.position
                                     ? std::optional(ErrorCode::bad_request)
                                     : std::nullopt);
@@ -204,18 +205,18 @@ TEST_F(Proofs, OfAForgottenActorHaveThePseudonymOnly) {
   ASSERT_GOOD(machine_.files.sync_directory(names));
   crash();
 
-  const auto proof = core_->prove(commit.to_string(), {});
+  const auto proof = handle_of(*core_).prove(commit.to_string(), {});
   ASSERT_GOOD(proof);
-  const CommitInfo info = core_->show(commit.to_string())->info;
+  const CommitInfo info = handle_of(*core_).show(commit.to_string())->info;
   EXPECT_EQ(info.actor, std::nullopt);
-  EXPECT_EQ(judged({fmt::format("proof {} {}", core_->audit_head({})->hash, *proof)}),
+  EXPECT_EQ(judged({fmt::format("proof {} {}", handle_of(*core_).audit_head({})->hash, *proof)}),
             std::vector{facts_of(info)});
 }
 
 TEST_F(Proofs, TellNoRows) {
   const std::string commit = load(1, 50).to_string();
 
-  const std::string proof = *core_->prove(commit, {});
+  const std::string proof = *handle_of(*core_).prove(commit, {});
 
   EXPECT_EQ(proof.find(base::hex(std::string(50, 'n'))), std::string::npos);
   EXPECT_NE(proof.find(base::hex("load")), std::string::npos);
@@ -225,15 +226,16 @@ TEST_F(Proofs, OfWhatIsNotThereAreRefused) {
   const std::string commit = load(1).to_string();
   const Position last = core_->log().tail().last;
 
-  EXPECT_EQ(code_of(core_->prove("x", {})), ErrorCode::bad_request);
-  EXPECT_EQ(code_of(core_->prove("01ARZ3NDEKTSV4RRFFQ69G5FAV", {})), ErrorCode::not_found);
-  EXPECT_EQ(code_of(core_->prove(commit, Position{1})), ErrorCode::bad_request);
-  EXPECT_EQ(code_of(core_->prove(commit, last.next())), ErrorCode::not_found);
-  EXPECT_EQ(code_of(core_->audit_head(last.next())), ErrorCode::not_found);
-  EXPECT_EQ(code_of(core_->prove_continuation({}, {})), ErrorCode::bad_request);
-  EXPECT_EQ(code_of(core_->prove_continuation(last, last.next())), ErrorCode::not_found);
+  EXPECT_EQ(code_of(handle_of(*core_).prove("x", {})), ErrorCode::bad_request);
+  EXPECT_EQ(code_of(handle_of(*core_).prove("01ARZ3NDEKTSV4RRFFQ69G5FAV", {})),
+            ErrorCode::not_found);
+  EXPECT_EQ(code_of(handle_of(*core_).prove(commit, Position{1})), ErrorCode::bad_request);
+  EXPECT_EQ(code_of(handle_of(*core_).prove(commit, last.next())), ErrorCode::not_found);
+  EXPECT_EQ(code_of(handle_of(*core_).audit_head(last.next())), ErrorCode::not_found);
+  EXPECT_EQ(code_of(handle_of(*core_).prove_continuation({}, {})), ErrorCode::bad_request);
+  EXPECT_EQ(code_of(handle_of(*core_).prove_continuation(last, last.next())), ErrorCode::not_found);
   ASSERT_GOOD(core_->close());
-  EXPECT_EQ(code_of(core_->prove(commit, {})), ErrorCode::unavailable);
+  EXPECT_EQ(code_of(handle_of(*core_).prove(commit, {})), ErrorCode::unavailable);
 }
 
 TEST_F(Proofs, OfADamagedLogAreRefused) {
@@ -245,7 +247,8 @@ TEST_F(Proofs, OfADamagedLogAreRefused) {
   ASSERT_GOOD(machine_.files.flip_bit(segment, 2 * 4096 + 300, 0));
   auto opened = engine::GraphCore::open(machine_.env, kPath, manual_options());
 
-  EXPECT_EQ(opened ? code_of((*opened)->prove(commit, {})) : code_of(opened), ErrorCode::corrupt);
+  EXPECT_EQ(opened ? code_of(handle_of(**opened).prove(commit, {})) : code_of(opened),
+            ErrorCode::corrupt);
 }
 
 }  // namespace

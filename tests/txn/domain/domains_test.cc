@@ -57,32 +57,32 @@ class Domains : public testing::Test {
 
 TEST_F(Domains, ARegisteredDomainCommitsWithOthersAndGetsEverythingElse) {
   const Transaction all{{next_, kv::put("count", "kv"), next_}, insert_items("i", 1)};
-  const auto receipt = (*open(true, false))->commit(all, with_key("k"));
+  const auto receipt = handle_of(**open(true, false)).commit(all, with_key("k"));
   ASSERT_GOOD(receipt);
   std::filesystem::remove_all(scratch_.path("g/state"));
   const auto core = *open(true, false);
 
-  EXPECT_EQ(code_of(core->commit({{next_, kv::cas("count", {"no", "x"})}}, {})),
+  EXPECT_EQ(code_of(handle_of(*core).commit({{next_, kv::cas("count", {"no", "x"})}}, {})),
             ErrorCode::precondition_failed);
-  const auto retried = core->commit(all, with_key("k"));
+  const auto retried = handle_of(*core).commit(all, with_key("k"));
   EXPECT_TRUE(retried->replayed);
   EXPECT_EQ(retried->results.at(2),
             (DomainResult{"counter", "next", "default", 1, {{"count"}, {"2"}}}));
   EXPECT_EQ(snapshot_of(*core).read(next_)->rows.at(0).at(0), Value("2"));
   EXPECT_EQ(entries_of(*core), (Entries{{"count", "kv"}}));
-  const CommitDetail shown = *core->show(receipt->commit->to_string());
+  const CommitDetail shown = *handle_of(*core).show(receipt->commit->to_string());
   std::vector<std::string> events;
   for (const OutboxRow& row : shown.outbox)
     events.push_back(fmt::format("{} {}", row.kind, row.sequence.value));
   EXPECT_THAT(events, testing::ElementsAre("engine.projection.rebuild 1", "counter.next 1",
                                            "kv.put 1", "counter.next 2"));
   EXPECT_EQ(shown.operations.size(), 3U);
-  EXPECT_EQ(findings_of(core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
 }
 
 TEST_F(Domains, AnUnknownDomainIsAnErrorFromTheLogAndFromTheState) {  // C23
   auto follower = *open(false, true);
-  ASSERT_GOOD((*open(true, false))->commit({{next_}}, {}));
+  ASSERT_GOOD(handle_of(**open(true, false)).commit({{next_}}, {}));
 
   EXPECT_EQ(code_of(follower->snapshot("main")), ErrorCode::format_mismatch);
   follower.reset();
@@ -99,7 +99,7 @@ TEST_F(Domains, AnUnknownDomainIsAnErrorFromTheLogAndFromTheState) {  // C23
 
 TEST_F(Domains, TheRowsOfATransactionAreFoundByAConflictCheckThatReadsTheLog) {
   const auto core = *open(false, false);
-  ASSERT_GOOD(core->mutate(insert_items("first", 1), {}, {}));
+  ASSERT_GOOD(handle_of(*core).mutate(insert_items("first", 1), {}, {}));
   const auto before = *core->root();
   commit::PreparedChange change;
   change.token = {before->position, BranchIncarnation{1}, {}, before->counters.catalog};
@@ -109,9 +109,9 @@ TEST_F(Domains, TheRowsOfATransactionAreFoundByAConflictCheckThatReadsTheLog) {
     return *commit::touched_since(change, core->log(), **core->root(), core->fragments());
   };
 
-  ASSERT_GOOD(core->commit({{kv::put("a", "1")}}, {}));
+  ASSERT_GOOD(handle_of(*core).commit({{kv::put("a", "1")}}, {}));
   EXPECT_EQ(touched(), "");
-  ASSERT_GOOD(core->commit({{kv::put("a", "2")}, insert_items("i", 1)}, {}));
+  ASSERT_GOOD(handle_of(*core).commit({{kv::put("a", "2")}, insert_items("i", 1)}, {}));
   EXPECT_NE(touched(), "");
 }
 

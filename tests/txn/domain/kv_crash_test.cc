@@ -37,7 +37,7 @@ TEST_P(KeyValueCrash, APowerCutAtAnyCallLeavesRowsAndKeysBothOrNeither) {  // D4
       SimMachine machine(calls + 1);
       auto core = *engine::GraphCore::init(machine.env, "/g", kSchema, {}, options());
       machine.files.halt_after(calls);
-      is_answered = core->commit(transaction(), with_key("k")).ok();
+      is_answered = handle_of(*core).commit(transaction(), with_key("k")).ok();
       machine.files.halt_after(0);
       core.reset();
       machine.files.crash(calls, mode);
@@ -52,11 +52,11 @@ TEST_P(KeyValueCrash, APowerCutAtAnyCallLeavesRowsAndKeysBothOrNeither) {  // D4
       EXPECT_TRUE(!has_landed ||
                   env::read_file(machine.files, "/g/FORMAT", 4096)->find("format: 2") !=
                       std::string::npos);
-      const auto retried = core->commit(transaction(), with_key("k"));
+      const auto retried = handle_of(*core).commit(transaction(), with_key("k"));
       ASSERT_GOOD(retried);
       EXPECT_EQ(retried->replayed, has_landed);
       EXPECT_TRUE(is_there(*core));
-      EXPECT_EQ(findings_of(core->verify()), "");
+      EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
     }
   }
   EXPECT_GT(outcomes[false], 0);
@@ -71,15 +71,15 @@ TEST_P(KeyValueCrash, AFailureAtEachCommitPointIsSettledByTheRetry) {
     SimMachine machine;
     const auto core = *engine::GraphCore::init(machine.env, "/g", kSchema, {}, options());
     core->failpoints().arm(point, [] { return Status(Error(ErrorCode::io_error, "injected")); });
-    const bool is_answered = core->commit(transaction(), with_key("k")).ok();
+    const bool is_answered = handle_of(*core).commit(transaction(), with_key("k")).ok();
     core->failpoints().disarm(point);
 
     EXPECT_EQ(is_there(*core), is_answered);
-    const auto retried = core->commit(transaction(), with_key("k"));
+    const auto retried = handle_of(*core).commit(transaction(), with_key("k"));
     ASSERT_GOOD(retried);
     EXPECT_EQ(retried->replayed, is_answered);
     EXPECT_TRUE(is_there(*core));
-    EXPECT_EQ(findings_of(core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
   }
 }
 

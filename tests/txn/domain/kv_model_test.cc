@@ -49,7 +49,7 @@ class KeyValueModel : public testing::TestWithParam<std::uint64_t> {
       holds = add_operation(transaction, after) && holds;
     const std::string prefix = fmt::format("s{}-", step);
     if (below(3) == 0) transaction.mutation = insert_items(prefix, below(8) == 0 ? 31 : 1);
-    const auto receipt = core_->commit(transaction, {});
+    const auto receipt = handle_of(*core_).commit(transaction, {});
     ASSERT_EQ(code_of(receipt),
               holds ? std::nullopt : std::optional(ErrorCode::precondition_failed));
     EXPECT_EQ(count_of(*core_, prefix + "0").has_value(), holds && transaction.mutation);
@@ -82,13 +82,13 @@ TEST_P(KeyValueModel, EverySnapshotEqualsTheModelOfItsTime) {
     if (event < 4) held.emplace_back(snapshot_of(*core_), model_);
     if (event == 4) held.clear();
     if (event == 5 || event == 6) {
-      ASSERT_GOOD(core_->cleanup({}));
+      ASSERT_GOOD(handle_of(*core_).cleanup({}));
     }
     if (event == 7 || event == 8) {
       ASSERT_GOOD(core_->drain_state());
     }
     if (event == 9) {
-      EXPECT_EQ(findings_of(core_->verify()), "");
+      EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
     }
     if (event == 10) {
       held.clear();
@@ -98,7 +98,7 @@ TEST_P(KeyValueModel, EverySnapshotEqualsTheModelOfItsTime) {
     expect_equal(snapshot_of(*core_), model_);
     for (const auto& [snapshot, model] : held) expect_equal(snapshot, model);
   }
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 }  // namespace

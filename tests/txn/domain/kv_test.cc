@@ -18,7 +18,7 @@ using testing::ElementsAre;
 class KeyValue : public testing::Test {
  protected:
   Result<Receipt> commit(std::vector<DomainRequest> operations, const MutateOptions& options = {}) {
-    return core_->commit({std::move(operations)}, options);
+    return handle_of(*core_).commit({std::move(operations)}, options);
   }
   static bool existed(const DomainResult& result) { return *result.values.values.at(0).as<bool>(); }
   std::string format_line() {
@@ -61,7 +61,7 @@ TEST_F(KeyValue, OperationsSeeTheEarlierOnesOfTheirTransaction) {
   EXPECT_EQ(entries_of(*core_), (Entries{{"a", "2"}}));
   EXPECT_EQ(receipt->version, Version{0});
   EXPECT_EQ(receipt->results.back().scope_version, 1U);
-  EXPECT_TRUE(core_->history("main", 0)->empty());
+  EXPECT_TRUE(handle_of(*core_).log("main", 0)->empty());
 }
 
 TEST_F(KeyValue, ScanTreatsZeroBytesAndSharedPrefixesAsPlainBytes) {
@@ -89,15 +89,15 @@ TEST_F(KeyValue, ARefusalOfEitherPartLeavesNothingAndKeepsTheKeyUnused) {
   const std::string dangling = R"(query q() { insert Link { from: "x", to: "y" } })";
 
   EXPECT_EQ(
-      code_of(core_->commit({{kv::put("a", "1"), kv::cas("b", {"no", "2"})}, insert_items("i", 1)},
-                            with_key("k"))),
+      code_of(handle_of(*core_).commit(
+          {{kv::put("a", "1"), kv::cas("b", {"no", "2"})}, insert_items("i", 1)}, with_key("k"))),
       ErrorCode::precondition_failed);
-  EXPECT_EQ(code_of(core_->commit({{kv::put("a", "1")}, dangling}, with_key("k"))),
+  EXPECT_EQ(code_of(handle_of(*core_).commit({{kv::put("a", "1")}, dangling}, with_key("k"))),
             ErrorCode::constraint_violation);
 
   EXPECT_EQ(core_->log().tail().last, before);
   EXPECT_EQ(format_line(), "format: 1");
-  ASSERT_GOOD(core_->commit({{kv::put("a", "1")}, insert_items("i", 1)}, with_key("k")));
+  ASSERT_GOOD(handle_of(*core_).commit({{kv::put("a", "1")}, insert_items("i", 1)}, with_key("k")));
   EXPECT_EQ(core_->log().tail().last, before.next());
   EXPECT_EQ(format_line(), "format: 2");
   EXPECT_EQ(count_of(*core_, "i0"), 0);
@@ -105,13 +105,13 @@ TEST_F(KeyValue, ARefusalOfEitherPartLeavesNothingAndKeepsTheKeyUnused) {
 
 TEST_F(KeyValue, ARefusedOperationRollsBackTheFilesOfALargeMutation) {
   const auto refused =
-      core_->commit({{kv::cas("a", {"no", "1"})}, insert_items("i", 40)}, with_key("k"));
+      handle_of(*core_).commit({{kv::cas("a", {"no", "1"})}, insert_items("i", 40)}, with_key("k"));
 
   EXPECT_EQ(code_of(refused), ErrorCode::precondition_failed);
   EXPECT_EQ(export_of(*core_), "");
   EXPECT_TRUE((*core_->root())->intents->empty());
   EXPECT_EQ(format_line(), "format: 2");  // the intent names the domain
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST_F(KeyValue, ARetryGetsTheFirstReceiptAndAnotherRequestAConflict) {
@@ -130,7 +130,7 @@ TEST_F(KeyValue, ARetryGetsTheFirstReceiptAndAnotherRequestAConflict) {
        {kv::cas("a", {.value = "9"}), kv::cas("a", {.value = "1"}, "other"), kv::put("a", "1")}) {
     EXPECT_EQ(code_of(commit({other}, with_key("k"))), ErrorCode::idempotency_conflict);
   }
-  EXPECT_EQ(code_of(core_->mutate(insert_items("i", 1), {}, with_key("k"))),
+  EXPECT_EQ(code_of(handle_of(*core_).mutate(insert_items("i", 1), {}, with_key("k"))),
             ErrorCode::idempotency_conflict);
   EXPECT_EQ(entries_of(*core_), (Entries{{"a", "2"}, {"b", "3"}}));
 }
@@ -141,20 +141,22 @@ TEST_F(KeyValue, AFenceCoversEveryNamespaceAndBranchThatATransactionWrites) {  /
   MutateOptions superseded;
   superseded.fence = Fence{1, 9};
   ASSERT_GOOD(commit({kv::remove("missing", "empty")}, owner));
-  ASSERT_GOOD(core_->commit({{kv::put("a", "1", "jobs")}, insert_items("i", 1)}, owner));
-  ASSERT_GOOD(core_->create_branch("dev", {}));
+  ASSERT_GOOD(handle_of(*core_).commit({{kv::put("a", "1", "jobs")}, insert_items("i", 1)}, owner));
+  ASSERT_GOOD(handle_of(*core_).create_branch("dev", {}));
   reopen();
 
   EXPECT_EQ(code_of(commit({kv::put("a", "2", "empty")}, superseded)), ErrorCode::stale_fence);
   EXPECT_EQ(code_of(commit({kv::cas("x", {"no", "1"}), kv::put("a", "2", "jobs")})),
             ErrorCode::stale_fence);
-  EXPECT_EQ(code_of(core_->mutate(insert_items("j", 1), {}, superseded)), ErrorCode::stale_fence);
+  EXPECT_EQ(code_of(handle_of(*core_).mutate(insert_items("j", 1), {}, superseded)),
+            ErrorCode::stale_fence);
   superseded.branch = "dev";
-  EXPECT_EQ(code_of(core_->commit({{kv::put("a", "2", "jobs")}, insert_items("j", 1)}, superseded)),
+  EXPECT_EQ(code_of(handle_of(*core_).commit({{kv::put("a", "2", "jobs")}, insert_items("j", 1)},
+                                             superseded)),
             ErrorCode::stale_fence);
   EXPECT_GOOD(commit({kv::put("a", "2", "free")}));
   EXPECT_GOOD(commit({kv::put("a", "2", "jobs")}, owner));
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST_F(KeyValue, AnExpectedVersionIsThatOfTheNamespace) {
@@ -172,11 +174,11 @@ TEST_F(KeyValue, AnExpectedVersionIsThatOfTheNamespace) {
 
 TEST_F(KeyValue, OutboxRowsHaveTheirOwnSequenceAndNoGraphVersion) {
   const auto alone = commit({kv::put("a", "1"), kv::remove("missing")});
-  ASSERT_GOOD(core_->mutate(insert_items("i", 1), {}, {}));
-  const auto both = core_->commit({{kv::remove("a")}, insert_items("j", 1)}, {});
+  ASSERT_GOOD(handle_of(*core_).mutate(insert_items("i", 1), {}, {}));
+  const auto both = handle_of(*core_).commit({{kv::remove("a")}, insert_items("j", 1)}, {});
 
-  const CommitDetail first = *core_->show(alone->commit->to_string());
-  const CommitDetail second = *core_->show(both->commit->to_string());
+  const CommitDetail first = *handle_of(*core_).show(alone->commit->to_string());
+  const CommitDetail second = *handle_of(*core_).show(both->commit->to_string());
   EXPECT_THAT(first.outbox,
               ElementsAre(OutboxRow{"kv", Sequence{1}, "non_graph", Version{0}, "kv.put"}));
   EXPECT_THAT(
@@ -187,7 +189,7 @@ TEST_F(KeyValue, OutboxRowsHaveTheirOwnSequenceAndNoGraphVersion) {
       ElementsAre(OutboxRow{"", Sequence{2}, "graph", Version{2}, "engine.projection.rebuild"},
                   OutboxRow{"kv", Sequence{2}, "non_graph", Version{0}, "kv.delete"}));
   EXPECT_EQ(second.rows.size(), 1U);
-  const std::vector<CommitInfo> log = *core_->domain_log("kv", 0);
+  const std::vector<CommitInfo> log = *handle_of(*core_).domain_log("kv", 0);
   ASSERT_EQ(log.size(), 2U);
   EXPECT_EQ(log[0].id, *both->commit);
   EXPECT_EQ(log[1].id, *alone->commit);
@@ -198,7 +200,7 @@ TEST_F(KeyValue, RequestsThatCannotBeMeantAreRefusedByName) {
   on_branch.branch = "dev";
   const std::string large(kv::kValueBytesMax, 'x');
   const auto stored = commit({kv::put("a", "1")});
-  const auto both = core_->commit({{kv::put("a", "2")}, insert_items("i", 1)}, {});
+  const auto both = handle_of(*core_).commit({{kv::put("a", "2")}, insert_items("i", 1)}, {});
 
   EXPECT_EQ(code_of(commit({})), ErrorCode::bad_request);
   EXPECT_EQ(code_of(commit({kv::put("a", "1")}, on_branch)), ErrorCode::bad_request);
@@ -229,8 +231,9 @@ TEST_F(KeyValue, EachNamespaceAndTheBranchAreAuthorised) {
 
   EXPECT_GOOD(commit({kv::put("a", "1", "mine")}));
   EXPECT_EQ(code_of(commit({kv::put("a", "2", "mine"), kv::put("a", "2")})), ErrorCode::denied);
-  EXPECT_EQ(code_of(core_->commit({{kv::put("a", "2", "mine")}, insert_items("i", 1)}, {})),
-            ErrorCode::denied);
+  EXPECT_EQ(
+      code_of(handle_of(*core_).commit({{kv::put("a", "2", "mine")}, insert_items("i", 1)}, {})),
+      ErrorCode::denied);
 }
 
 TEST_F(KeyValue, CleanupErasesOldVersionsButNotThoseOfAHeldSnapshot) {  // G17
@@ -239,13 +242,13 @@ TEST_F(KeyValue, CleanupErasesOldVersionsButNotThoseOfAHeldSnapshot) {  // G17
   std::optional held(snapshot_of(*core_));
   ASSERT_GOOD(commit({kv::put("hot", "new"), kv::remove("gone")}));
 
-  EXPECT_EQ(core_->cleanup({})->entries_erased, 39U);
+  EXPECT_EQ(handle_of(*core_).cleanup({})->entries_erased, 39U);
   EXPECT_EQ(entries_of(*held), (Entries{{"gone", "1"}, {"hot", "39"}}));
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
   held.reset();
-  EXPECT_EQ(core_->cleanup({})->entries_erased, 3U);
+  EXPECT_EQ(handle_of(*core_).cleanup({})->entries_erased, 3U);
   EXPECT_EQ(entries_of(*core_), (Entries{{"hot", "new"}}));
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST_F(KeyValue, VerifyFindsAStateThatWouldAnswerWrongly) {

@@ -29,17 +29,17 @@ struct SimGraph {
       : machine(seed),
         core(*engine::GraphCore::init(machine.env, "/g", kSchema, {}, manual_options())),
         graph(std::make_unique<Graph>(engine::Handles::graph(core))) {
-    EXPECT_GOOD(core->create_branch("side", {}));
+    EXPECT_GOOD(handle_of(*core).create_branch("side", {}));
   }
 
   void commit(int count, const std::string& branch = "main") {
     for (int i = 0; i < count; ++i) {
       LoadOptions options;
       options.branch = branch;
-      ASSERT_GOOD(core->load(rows_of(item(std::to_string(++commits), 0)), options));
+      ASSERT_GOOD(handle_of(*core).load(rows_of(item(std::to_string(++commits), 0)), options));
     }
   }
-  void put() const { ASSERT_GOOD(core->commit({{kv::put("k", "v")}}, {})); }
+  void put() const { ASSERT_GOOD(handle_of(*core).commit({{kv::put("k", "v")}}, {})); }
   void crash(std::uint64_t seed, env::CrashMode mode) {
     machine.files.halt_after(0);
     graph.reset();
@@ -175,7 +175,7 @@ TEST(Consumers, RandomHistoriesMatchAModel) {  // C27
       ASSERT_FALSE(HasFailure());
     }
     EXPECT_EQ((*sim.core->root())->counters.version.value, sim.commits);
-    EXPECT_EQ(findings_of(sim.core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*sim.core).verify()), "");
   }
   EXPECT_GT(dead_letters_seen, 0U);
 }
@@ -209,7 +209,7 @@ TEST(Consumers, ACommitThatIsNotDurableIsNotDelivered) {
     EXPECT_EQ(sequences_of(outbox::claim(*sim.graph, "kv", {{"", "kv"}})), Numbers{});
     return Status(Unit{});
   });
-  EXPECT_GOOD(sim.core->commit({{kv::put("k", "v")}, insert_items("i", 1)}, {}));
+  EXPECT_GOOD(handle_of(*sim.core).commit({{kv::put("k", "v")}, insert_items("i", 1)}, {}));
   sim.core->failpoints().disarm(env::Failpoint::commit_before_append);
   EXPECT_EQ(claims, 1);
 }
@@ -232,9 +232,9 @@ TEST(Consumers, AClaimSkipsTheHistoryOfOtherStreams) {  // C26
 
 TEST(Consumers, OneTransactionIsDeliveredAcrossSeveralClaims) {
   SimGraph sim;
-  ASSERT_GOOD(sim.core->commit({{kv::put("k", "", "a"), kv::remove("absent", "b"),
-                                 kv::put("k", "", "c"), kv::remove("k", "a")}},
-                               {}));
+  ASSERT_GOOD(handle_of(*sim.core).commit({{kv::put("k", "", "a"), kv::remove("absent", "b"),
+                                            kv::put("k", "", "c"), kv::remove("k", "a")}},
+                                          {}));
   for (const char* expected : {"kv.put a", "kv.put c", "kv.delete a"}) {
     const auto batch = outbox::claim(*sim.graph, "c", {{"", "kv"}, 1});
     ASSERT_EQ(sequences_of(batch).size(), 1U);
@@ -272,7 +272,7 @@ TEST(Consumers, APowerCutAtAnyCallLeavesTheAckWithItsWritesOrNeither) {
       sim.commit(2);
       sim.machine.files.halt_after(calls);
       const bool was_claimed = outbox::claim(*sim.graph, "c", {}, with_key("claim")).ok();
-      is_answered = was_claimed && sim.core->commit(work, with_key("ack")).ok();
+      is_answered = was_claimed && handle_of(*sim.core).commit(work, with_key("ack")).ok();
       sim.crash(calls, mode);
 
       const auto status = outbox::status(*sim.graph, "c");
@@ -284,9 +284,9 @@ TEST(Consumers, APowerCutAtAnyCallLeavesTheAckWithItsWritesOrNeither) {
       EXPECT_EQ(entries_of(*sim.core).size(), is_acked ? 1U : 0U);
       EXPECT_EQ(sequences_of(outbox::claim(*sim.graph, "c", {}, with_key("claim"))),
                 (Numbers{1, 2}));
-      ASSERT_GOOD(sim.core->commit(work, with_key("ack")));
+      ASSERT_GOOD(handle_of(*sim.core).commit(work, with_key("ack")));
       EXPECT_EQ(sequences_of(outbox::claim(*sim.graph, "c")), Numbers{3});
-      EXPECT_EQ(findings_of(sim.core->verify()), "");
+      EXPECT_EQ(findings_of(handle_of(*sim.core).verify()), "");
     }
   }
   EXPECT_EQ(outcomes.size(), 3U);

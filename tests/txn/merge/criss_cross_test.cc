@@ -138,10 +138,10 @@ class ModelledGraph {
     const Choices first(settings().size());
     core_ = *engine::GraphCore::init(machine_.env, "/g", schema_text(first, first), {},
                                      graph_test::manual_options());
-    const auto loaded = core_->load(graph_test::rows_of(row_of(first)), {});
+    const auto loaded = handle_of(*core_).load(graph_test::rows_of(row_of(first)), {});
     commits_.push_back({first, {}, *loaded->commit});
     for (const char* const name : {kBranchNames[1], kBranchNames[2]})
-      EXPECT_GOOD(core_->create_branch(name, {}));
+      EXPECT_GOOD(handle_of(*core_).create_branch(name, {}));
   }
 
   std::size_t head(std::size_t branch) const { return heads_.at(branch); }
@@ -158,13 +158,14 @@ class ModelledGraph {
     if (setting == kCell) {
       LoadOptions options = graph_test::keyed("", LoadMode::kMerge);
       options.branch = kBranchNames.at(branch);
-      const auto loaded = core_->load(graph_test::rows_of(row_of(next)), options);
+      const auto loaded = handle_of(*core_).load(graph_test::rows_of(row_of(next)), options);
       ASSERT_GOOD(loaded);
       return record(branch, next, {head(branch)}, *loaded->commit);
     }
     SchemaOptions options;
     options.branch = kBranchNames.at(branch);
-    const auto applied = core_->apply_schema(schema_text(next, choices(branch)), options);
+    const auto applied =
+        handle_of(*core_).apply_schema(schema_text(next, choices(branch)), options);
     ASSERT_GOOD(applied);
     record(branch, next, {head(branch)}, *applied->receipt.commit);
   }
@@ -175,7 +176,7 @@ class ModelledGraph {
     options.strategy = strategy;
     trace_ += fmt::format("{}@{}: merge {} strategy {}\n", options.branch, head(branch), source,
                           static_cast<int>(strategy));
-    const auto result = core_->merge(commits_[source].id.to_string(), options);
+    const auto result = handle_of(*core_).merge(commits_[source].id.to_string(), options);
     ASSERT_GOOD(result);
     const std::vector<std::size_t> bases = bases_of(commits_, {head(branch)}, source);
     Choices next = choices(branch);
@@ -220,7 +221,7 @@ class ModelledGraph {
     commits_.push_back({next, std::move(parents), id});
     heads_.at(branch) = commits_.size() - 1;
     const std::string expected = schema_text(next, next);
-    const auto plan = core_->plan_schema(expected, kBranchNames.at(branch));
+    const auto plan = handle_of(*core_).plan_schema(expected, kBranchNames.at(branch));
     ASSERT_GOOD(plan);
     for (const SchemaChange& change : plan->changes)
       ADD_FAILURE() << change.type << "." << change.property << ": " << change.before

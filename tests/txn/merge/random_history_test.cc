@@ -133,11 +133,11 @@ class History {
                   {{'P', "c"}, {}},
                   {{'K', "ab"}, {{'e', "ab"}}},
                   {{'L', "1"}, {{'e', "bc"}}}};
-    const auto loaded = core_->load(graph_test::rows_of(jsonl_of(first)), {});
+    const auto loaded = handle_of(*core_).load(graph_test::rows_of(jsonl_of(first)), {});
     ASSERT_GOOD(loaded);
     commits_.push_back({first, {}, *loaded->commit});
     for (const char* const name : kBranches) {
-      if (name != kBranches[0]) ASSERT_GOOD(core_->create_branch(name, {}));
+      if (name != kBranches[0]) ASSERT_GOOD(handle_of(*core_).create_branch(name, {}));
       heads_[name] = 0;
     }
     for (int step = 0; step < kSteps && !testing::Test::HasFailure(); ++step) {
@@ -146,7 +146,7 @@ class History {
       expect_state(branch_, head().state);
     }
     for (const auto& [name, commit] : heads_) expect_state(name, commits_[commit].state);
-    EXPECT_EQ(graph_test::findings_of(core_->verify()), "");
+    EXPECT_EQ(graph_test::findings_of(handle_of(*core_).verify()), "");
   }
 
   const std::string& trace() const { return trace_; }
@@ -221,7 +221,7 @@ class History {
     const std::string text =
         id.first == 'L' ? jsonl_of(next, 'L') : json_of(next.shape, id, written);
     log("put " + text);
-    expect_written(next, core_->load(graph_test::rows_of(text), options));
+    expect_written(next, handle_of(*core_).load(graph_test::rows_of(text), options));
   }
 
   void delete_row() {
@@ -238,7 +238,7 @@ class History {
     const std::string text = fmt::format(R"(query q() {{ delete {} where {} = "{}" }})", type,
                                          is_edge(type) ? "to" : "k", name);
     log(text);
-    expect_written(next, core_->mutate(text, {}, on_branch<MutateOptions>()));
+    expect_written(next, handle_of(*core_).mutate(text, {}, on_branch<MutateOptions>()));
   }
 
   void change_schema() {
@@ -259,7 +259,7 @@ class History {
     options.allow_drop = true;
     log(fmt::format("schema {} {}", change, shape.a_name));
     const auto applied =
-        core_->apply_schema(schema_text(shape, head().state.shape.a_name), options);
+        handle_of(*core_).apply_schema(schema_text(shape, head().state.shape.a_name), options);
     expect_written(next, applied ? Result<Receipt>(applied->receipt) : applied.error());
   }
 
@@ -307,7 +307,7 @@ class History {
     const MergeOptions options = merge_options();
     log(fmt::format("merge {}@{} base {} strategy {}", source, theirs, base,
                     static_cast<int>(options.strategy)));
-    const auto result = core_->merge(source, options);
+    const auto result = handle_of(*core_).merge(source, options);
     ASSERT_GOOD(result);
     EXPECT_EQ(result->base, commits_[base].id);
     const bool is_up_to_date = base == theirs || (commits_[theirs].is_fast_forward &&
@@ -336,8 +336,8 @@ class History {
     const MergeOptions options = merge_options();
     log(fmt::format("{} {} strategy {}", is_revert ? "revert" : "cherry-pick", index,
                     static_cast<int>(options.strategy)));
-    const auto result = is_revert ? core_->revert(commit.id.to_string(), options)
-                                  : core_->cherry_pick(commit.id.to_string(), options);
+    const auto result = is_revert ? handle_of(*core_).revert(commit.id.to_string(), options)
+                                  : handle_of(*core_).cherry_pick(commit.id.to_string(), options);
     if (is_cleaned_ && code_of(result) == ErrorCode::history_reclaimed) return;
     ASSERT_GOOD(result);
     const Merge model({is_revert ? commit.state : before}, head().state,
@@ -362,7 +362,7 @@ class History {
         if (before.row(id) != after.row(id) && !expected.contains(name)) expected.insert(name);
       }
     }
-    const auto diff = core_->diff(other, branch_, {});
+    const auto diff = handle_of(*core_).diff(other, branch_, {});
     ASSERT_GOOD(diff);
     Words listed;
     for (const RowDiff& row : diff->rows) listed.insert(row.type + without_punctuation(row.id));
@@ -373,10 +373,10 @@ class History {
     const char job = one_of("oocr");
     log(fmt::format("maintenance {}", job));
     if (job == 'o') {
-      ASSERT_GOOD(core_->optimize({}));
+      ASSERT_GOOD(handle_of(*core_).optimize({}));
     } else if (job == 'c') {
       is_cleaned_ = true;
-      ASSERT_GOOD(core_->cleanup({.keep_commits = 1, .older_than_ms = {}}));
+      ASSERT_GOOD(handle_of(*core_).cleanup({.keep_commits = 1, .older_than_ms = {}}));
     } else {
       core_.reset();
       auto reopened = engine::GraphCore::open(machine_.env, "/g", graph_test::manual_options());

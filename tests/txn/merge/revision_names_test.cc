@@ -16,14 +16,14 @@ class RevisionNames : public testing::Test {
     core_ = *engine::GraphCore::init(machine_.env, "/g", kSchema, {}, manual_options());
     first_ = put("main", "first");
     second_ = put("main", "second");
-    ASSERT_GOOD(core_->create_branch("draft", {}));
+    ASSERT_GOOD(handle_of(*core_).create_branch("draft", {}));
     other_ = put("draft", "other");
   }
 
   std::string put(const std::string& branch, const std::string& slug) {
     LoadOptions options;
     options.branch = branch;
-    return core_->load(rows_of(item(slug, 1)), options)->commit->to_string();
+    return handle_of(*core_).load(rows_of(item(slug, 1)), options)->commit->to_string();
   }
 
   /// Stores a branch or tag at the head of `draft`, without the check of its name.
@@ -86,18 +86,19 @@ TEST_F(RevisionNames, ANewNameReadsAsARevisionThenItIsRefused) {
     LoadOptions forking;
     forking.branch = name;
     forking.from = "main";
-    EXPECT_EQ(code_of(core_->create_branch(name, {})), ErrorCode::bad_request) << name;
-    EXPECT_EQ(code_of(core_->create_tag(name, {})), ErrorCode::bad_request) << name;
-    EXPECT_EQ(code_of(core_->load(rows_of(item("new", 1)), forking)), ErrorCode::bad_request)
+    EXPECT_EQ(code_of(handle_of(*core_).create_branch(name, {})), ErrorCode::bad_request) << name;
+    EXPECT_EQ(code_of(handle_of(*core_).create_tag(name, {})), ErrorCode::bad_request) << name;
+    EXPECT_EQ(code_of(handle_of(*core_).load(rows_of(item("new", 1)), forking)),
+              ErrorCode::bad_request)
         << name;
   }
-  EXPECT_EQ(core_->branches()->size(), 2U);
+  EXPECT_EQ(handle_of(*core_).branches()->size(), 2U);
 }
 
 TEST_F(RevisionNames, AnOrdinaryNameThenItIsAccepted) {
   for (const char* const name : {"cafe", "deadbeef", "2026", "1234", "0042", "01", "01-draft",
                                  "head", "HEADS", "a~b", "2026-12", "v2026-12-17", "2026-13-45"}) {
-    EXPECT_GOOD(core_->create_branch(name, {}));
+    EXPECT_GOOD(handle_of(*core_).create_branch(name, {}));
     EXPECT_EQ(resolved(name), second_);
     EXPECT_EQ(resolved(std::string(name) + "~1"), first_);
   }
@@ -119,7 +120,7 @@ TEST_F(RevisionNames, AnOldNameReadsAsAnotherCommitThenEachUseReportsIt) {
   EXPECT_NE(candidates->find(first_), std::string::npos);
   EXPECT_NE(candidates->find(other_), std::string::npos);
   EXPECT_EQ(resolved(first_), first_);
-  EXPECT_EQ(findings_of(core_->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
 TEST_F(RevisionNames, AnOldNameHasOneMeaningThenItResolves) {
@@ -133,9 +134,9 @@ TEST_F(RevisionNames, AnOldBranchThenItCanBeWrittenRenamedAndDeleted) {
   store_unchecked("main~1");
   store_unchecked(manifest::tag_branch_name("main^"));
   const std::string head = put("main~1", "later");
-  ASSERT_GOOD(core_->create_branch("renamed", {.from = head}));
-  EXPECT_GOOD(core_->delete_branch("main~1", {}));
-  EXPECT_GOOD(core_->delete_tag("main^", {}));
+  ASSERT_GOOD(handle_of(*core_).create_branch("renamed", {.from = head}));
+  EXPECT_GOOD(handle_of(*core_).delete_branch("main~1", {}));
+  EXPECT_GOOD(handle_of(*core_).delete_tag("main^", {}));
   EXPECT_EQ(resolved("renamed"), head);
   EXPECT_EQ(resolved("main~1"), first_);
   EXPECT_EQ(resolved("main^"), first_);
@@ -143,8 +144,8 @@ TEST_F(RevisionNames, AnOldBranchThenItCanBeWrittenRenamedAndDeleted) {
 
 TEST_F(RevisionNames, ANewNameReadsAsATimeThenOnlyATagIsRefused) {
   for (const char* const name : {"2026-12-17", "2026-12-17T06:00:00Z", "2026-12-17 06:00"}) {
-    EXPECT_EQ(code_of(core_->create_tag(name, {})), ErrorCode::bad_request) << name;
-    EXPECT_GOOD(core_->create_branch(name, {}));
+    EXPECT_EQ(code_of(handle_of(*core_).create_tag(name, {})), ErrorCode::bad_request) << name;
+    EXPECT_GOOD(handle_of(*core_).create_branch(name, {}));
   }
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/env/manual.h"
 #include "engine/core/graph_core.h"
+#include "support/handle_of.h"
 
 int main(int count, char** words) {
   if (count != 5 && count != 6) return 2;
@@ -47,7 +48,7 @@ int main(int count, char** words) {
   load.actor = "loop";
   std::vector<braid::LoadSource> sources;
   sources.push_back(braid::LoadSource::from_file(words[3]));
-  const auto receipt = (*core)->load(std::move(sources), load);
+  const auto receipt = handle_of(**core).load(std::move(sources), load);
   if (!receipt) return 4;
   std::cout << receipt->commit->to_string() << "\n";
 }

@@ -35,7 +35,7 @@ struct Chain {
       const std::string slug = fmt::format("i{}", size);
       std::string rows = item(slug, 0);
       if (size > 0) rows += item("i0", size) + link(fmt::format("i{}", size - 1), slug);
-      EXPECT_GOOD(core->load(rows_of(rows), keyed(slug, LoadMode::kMerge)));
+      EXPECT_GOOD(handle_of(*core).load(rows_of(rows), keyed(slug, LoadMode::kMerge)));
     }
   }
   void run_background() {
@@ -177,7 +177,7 @@ TEST(Projections, BackgroundCatchesUpThenQueriesFollowNoEdges) {
   EXPECT_EQ(chain.core->log().tail().last, end);
   for (const char* name : {"changes", "audit", "lineage", "reasoning"})
     EXPECT_EQ(chain.status(name).progress.cursor, Sequence{1'100}) << name;
-  EXPECT_GOOD(chain.core->load(rows_of(item("alone", 0)), {}));
+  EXPECT_GOOD(handle_of(*chain.core).load(rows_of(item("alone", 0)), {}));
   EXPECT_EQ(chain.expect_reachable(), 0U);
   chain.grow(1);
   EXPECT_GT(chain.expect_reachable(), 0U);
@@ -204,7 +204,7 @@ TEST(Projections, NoneIsUsedThenNoFileIsWritten) {
   Chain chain(kSchema);
   chain.grow(3);
   chain.run_background();
-  EXPECT_GOOD(chain.core->optimize({}));
+  EXPECT_GOOD(handle_of(*chain.core).optimize({}));
   chain.expect_commits();
   EXPECT_EQ(code_of(chain.machine.files.stat("/g/projections")), ErrorCode::not_found);
 }
@@ -295,7 +295,7 @@ TEST_F(EndlessProjections, BlockNeitherEachOtherNorCommitsNorCleanupNorClosing) 
   endless("first").started.wait();
   endless("second").started.wait();
   const std::weak_ptr<const manifest::Root> held = *core_->root();
-  EXPECT_GOOD(core_->load(rows_of(item("a", 0)), {}));
+  EXPECT_GOOD(handle_of(*core_).load(rows_of(item("a", 0)), {}));
   EXPECT_GOOD(core_->drain_state());
   runner_.wake();
   EXPECT_FALSE(held.expired());

@@ -58,7 +58,7 @@ class ModelRun {
     const std::uint64_t steps = 100 + chance_.below(200);
     for (std::uint64_t i = 0; i < steps && wrong_.empty(); ++i) {
       step();
-      if (verifies_ && wrong_.empty()) note(findings_of(core_->verify()));
+      if (verifies_ && wrong_.empty()) note(findings_of(handle_of(*core_).verify()));
     }
     if (wrong_.empty()) look_at_all();
     if (wrong_.empty()) reopen();
@@ -303,7 +303,7 @@ class ModelRun {
     }
     tell(fmt::format("create branch {} from {}", name, options.from));
     const bool is_taken = history_.branches.contains(name);
-    const auto made = core_->create_branch(name, options);
+    const auto made = handle_of(*core_).create_branch(name, options);
     if (!made) {
       const bool is_expected = (!is_kept && code_of(made) == ErrorCode::history_reclaimed) ||
                                (is_taken && code_of(made) == ErrorCode::already_exists);
@@ -320,7 +320,7 @@ class ModelRun {
   void delete_branch() {
     const std::string name = any_branch();
     tell("delete branch " + name);
-    const auto deleted = core_->delete_branch(name, {});
+    const auto deleted = handle_of(*core_).delete_branch(name, {});
     if (name == "main") {
       if (code_of(deleted) != ErrorCode::bad_request) note("main is deleted");
       return;
@@ -332,7 +332,7 @@ class ModelRun {
 
   void optimize() {
     tell("optimize");
-    const auto report = core_->optimize({.compact_all = chance_.one_in(3)});
+    const auto report = handle_of(*core_).optimize({.compact_all = chance_.one_in(3)});
     if (!report) return note("optimize: " + text_of(report));
     tally_["folds"] += report->tables_folded;
   }
@@ -343,7 +343,7 @@ class ModelRun {
     if (chance_.one_in(4)) options.older_than_ms = static_cast<std::int64_t>(chance_.below(500));
     tell(fmt::format("cleanup, keep {}, older than {}", options.keep_commits.value_or(0),
                      options.older_than_ms.value_or(-1)));
-    const auto report = core_->cleanup(options);
+    const auto report = handle_of(*core_).cleanup(options);
     if (!report) return note("cleanup: " + text_of(report));
     tally_["floors raised"] += report->tables_cleaned;
     history_.clean_up(options, machine_.clock.now_ms());
@@ -390,7 +390,7 @@ class ModelRun {
 
   void look_at_all() { look_at_all(*core_); }
   void look_at_all(engine::GraphCore& core) {
-    const auto shown = core.branches();
+    const auto shown = handle_of(core).branches();
     if (!shown) return note("branches: " + text_of(shown));
     const std::vector<BranchInfo> expected = history_.list();
     const std::string list = list_of(*shown);
@@ -398,7 +398,7 @@ class ModelRun {
     for (const BranchInfo& branch : expected) {
       if (wrong_.empty()) look(core, branch.name);
     }
-    if (wrong_.empty()) note(findings_of(core.verify()));
+    if (wrong_.empty()) note(findings_of(handle_of(core).verify()));
   }
 
   static std::string list_of(const std::vector<BranchInfo>& branches) {
@@ -412,7 +412,7 @@ class ModelRun {
   }
 
   void check_history(engine::GraphCore& core, const std::string& name) {
-    const auto shown = core.history(name, 0);
+    const auto shown = handle_of(core).log(name, 0);
     if (!shown) return note("history: " + text_of(shown));
     const std::vector<std::size_t>& way = history_.branches[name].commits;
     if (shown->size() != way.size()) return note("a history of another length");
@@ -497,7 +497,8 @@ class ModelRun {
   void follow() {
     tell("follow");
     // Readers do not believe in the last commit until something stands behind it.
-    if (const auto sealed = core_->cleanup({}); !sealed) return note("cleanup: " + text_of(sealed));
+    if (const auto sealed = handle_of(*core_).cleanup({}); !sealed)
+      return note("cleanup: " + text_of(sealed));
     engine::CoreOptions options = life_options();
     options.open.read_only = true;
     const auto reader = engine::GraphCore::open(machine_.env, kPath, options);

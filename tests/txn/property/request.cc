@@ -52,14 +52,14 @@ Result<Receipt> Request::send(engine::GraphCore& core) const {
   if (!mode) {
     MutateOptions options = fill(MutateOptions());
     options.all = all;
-    return core.mutate(text, {}, options);
+    return handle_of(core).mutate(text, {}, options);
   }
   LoadOptions options = fill(LoadOptions());
   options.mode = *mode;
   options.from = from;
   std::vector<LoadSource> sources;
   sources.push_back(LoadSource::from_text("rows", text));
-  return core.load(std::move(sources), options);
+  return handle_of(core).load(std::move(sources), options);
 }
 
 }  // namespace braid::model

@@ -8,6 +8,7 @@
 
 #include "base/env/manual.h"
 #include "engine/core/graph_core.h"
+#include "support/handle_of.h"
 #include "txn/property/model.h"
 
 namespace braid::model {

@@ -211,7 +211,7 @@ class CrashRun {
   }
 
   void send(Request& request) {
-    auto answer = core_->load(rows_of(request.text), keyed(request.key, request.mode));
+    auto answer = handle_of(*core_).load(rows_of(request.text), keyed(request.key, request.mode));
     if (answer) {
       acknowledge(request, *answer);
       return;
@@ -247,7 +247,7 @@ class CrashRun {
     Request& request = requests_[chance_.below(requests_.size())];
     const bool was_acknowledged = request.fate == Request::Fate::kAcknowledged;
     if (was_acknowledged && chance_.one_in(4)) {
-      const auto other = core_->load(rows_of(item("other", 1)), keyed(request.key));
+      const auto other = handle_of(*core_).load(rows_of(item("other", 1)), keyed(request.key));
       if (other || (!is_disturbed() && other.error().code() != ErrorCode::idempotency_conflict)) {
         note(request.key + " with another request: " + text_of(other));
       }
@@ -257,7 +257,7 @@ class CrashRun {
   }
 
   void optimize() {
-    const auto report = core_->optimize({.compact_all = chance_.one_in(3)});
+    const auto report = handle_of(*core_).optimize({.compact_all = chance_.one_in(3)});
     if (report) {
       counts_.folds += report->tables_folded;
     } else if (!is_disturbed()) {
@@ -268,7 +268,7 @@ class CrashRun {
   void clean_up() {
     CleanupOptions options;
     if (!chance_.one_in(4)) options.keep_commits = 1 + chance_.below(4);
-    const auto report = core_->cleanup(options);
+    const auto report = handle_of(*core_).cleanup(options);
     if (report) {
       counts_.cleanups += report->tables_cleaned;
     } else if (!is_disturbed()) {
@@ -339,7 +339,7 @@ class CrashRun {
 
   /// Compares all that a handle shows with what must be there; true if it could look.
   bool look(bool is_fresh) {
-    const auto commits = core_->history("main", 0);
+    const auto commits = handle_of(*core_).log("main", 0);
     if (!commits) return failed_look("history", commits.error());
     check_history(*commits, true);
     if (is_fresh) settle(*commits);
@@ -357,12 +357,12 @@ class CrashRun {
     options.open.read_only = true;
     const auto reader = engine::GraphCore::open(env_, kPath, options);
     if (!reader) return void(failed_look("follow", reader.error()));
-    const auto commits = (*reader)->history("main", 0);
+    const auto commits = handle_of(**reader).log("main", 0);
     if (!commits) return void(failed_look("follower's history", commits.error()));
     counts_.follower_looks += 1;
     check_history(*commits, false);
     if (!wrong_.empty() || !check_rows(**reader, *commits)) return;
-    const std::string findings = findings_of((*reader)->verify());
+    const std::string findings = findings_of(handle_of(**reader).verify());
     if (!findings.empty() && !is_disturbed()) note("follower's verify: " + findings);
   }
 
@@ -473,7 +473,7 @@ class CrashRun {
     }
     if (wrong_.empty()) look_at_recoveries();
     if (wrong_.empty()) look(true);
-    if (wrong_.empty()) note(findings_of(core_->verify()));
+    if (wrong_.empty()) note(findings_of(handle_of(*core_).verify()));
     if (wrong_.empty()) leave_nothing_stray();
   }
 
@@ -482,7 +482,7 @@ class CrashRun {
     if (const Status ended = core_->intents().end_all(); !ended) {
       return note("recovery: " + to_string(ended.error()));
     }
-    const auto recoveries = core_->recoveries();
+    const auto recoveries = handle_of(*core_).recoveries();
     if (!recoveries) return note("recoveries: " + to_string(recoveries.error()));
     for (const RecoveryInfo& info : *recoveries) {
       const Request* request = request_of(info.key);
@@ -504,14 +504,14 @@ class CrashRun {
   void leave_nothing_stray() {
     CleanupOptions options;
     options.keep_commits = 1;
-    const auto folded = core_->optimize({.compact_all = true});
+    const auto folded = handle_of(*core_).optimize({.compact_all = true});
     if (!folded) return note("last optimize: " + to_string(folded.error()));
-    const auto cleaned = core_->cleanup(options);
+    const auto cleaned = handle_of(*core_).cleanup(options);
     if (!cleaned) return note("last cleanup: " + to_string(cleaned.error()));
-    const auto again = core_->cleanup(options);
+    const auto again = handle_of(*core_).cleanup(options);
     if (!again || again->files_removed != 0) note("a cleanup left something for the next");
     if (!look(true)) return;
-    note(findings_of(core_->verify()));
+    note(findings_of(handle_of(*core_).verify()));
   }
 
   const bool stages_;

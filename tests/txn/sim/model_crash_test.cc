@@ -46,7 +46,7 @@ class ModelCrashRun {
     for (std::uint64_t i = 0; i < steps && wrong_.empty(); ++i) step();
     if (wrong_.empty()) die();
     if (wrong_.empty()) look();
-    if (wrong_.empty()) note(findings_of(core_->verify()));
+    if (wrong_.empty()) note(findings_of(handle_of(*core_).verify()));
     if (wrong_.empty()) count_recoveries();
     core_.reset();
     return wrong_.empty() ? "" : wrong_ + "\n" + model::schema_text(schema_) + told_;
@@ -195,7 +195,7 @@ class ModelCrashRun {
 
   /// A load that is refused leaves no branch that it made, unless a crash came between.
   void look_for_rest(const Request& request, bool was_disturbed) {
-    const auto branches = core_->branches();
+    const auto branches = handle_of(*core_).branches();
     if (!branches) return note("branches: " + text_of(branches));
     const bool is_there =
         std::any_of(branches->begin(), branches->end(),
@@ -203,7 +203,7 @@ class ModelCrashRun {
     if (!is_there) return;
     if (!was_disturbed) return note("a refused load left its branch");
     // What was to remove it may be in the log, and be found there when that is recovered.
-    const auto gone = core_->delete_branch(request.branch, {});
+    const auto gone = handle_of(*core_).delete_branch(request.branch, {});
     if (!gone && code_of(gone) != ErrorCode::not_found) note("its branch: " + text_of(gone));
     tally_["branches left"] += 1;
   }
@@ -232,7 +232,7 @@ class ModelCrashRun {
     options.key = new_key();
     tell(fmt::format("create branch {} from {}", name, options.from));
     const bool is_taken = history_.branches.contains(name);
-    const auto made = ask([&] { return core_->create_branch(name, options); });
+    const auto made = ask([&] { return handle_of(*core_).create_branch(name, options); });
     if (!wrong_.empty()) return;
     if (is_taken) {
       if (code_of(made) != ErrorCode::already_exists) note("made twice: " + text_of(made));
@@ -254,7 +254,7 @@ class ModelCrashRun {
     BranchOptions options;
     options.key = new_key();
     tell("delete branch " + name);
-    const auto gone = ask([&] { return core_->delete_branch(name, options); });
+    const auto gone = ask([&] { return handle_of(*core_).delete_branch(name, options); });
     if (!wrong_.empty()) return;
     if (!gone) return note("delete branch: " + text_of(gone));
     history_.branches.erase(name);
@@ -264,7 +264,7 @@ class ModelCrashRun {
   void optimize() {
     tell("optimize");
     const bool all = chance_.one_in(3);
-    const auto report = ask([&] { return core_->optimize({.compact_all = all}); });
+    const auto report = ask([&] { return handle_of(*core_).optimize({.compact_all = all}); });
     if (!report) return note("optimize: " + text_of(report));
     tally_["folds"] += report->tables_folded;
   }
@@ -273,7 +273,7 @@ class ModelCrashRun {
     tell("cleanup");
     CleanupOptions options;
     if (!chance_.one_in(4)) options.keep_commits = 1 + chance_.below(4);
-    const auto report = ask([&] { return core_->cleanup(options); });
+    const auto report = ask([&] { return handle_of(*core_).cleanup(options); });
     if (!report) return note("cleanup: " + text_of(report));
     tally_["floors raised"] += report->tables_cleaned;
   }
@@ -283,7 +283,7 @@ class ModelCrashRun {
   }
 
   void count_recoveries() {
-    const auto recoveries = core_->recoveries();
+    const auto recoveries = handle_of(*core_).recoveries();
     if (!recoveries) return note("recoveries: " + text_of(recoveries));
     for (const RecoveryInfo& info : *recoveries) {
       const bool is_forward = info.outcome == RecoveryInfo::Outcome::kPublished;
@@ -299,7 +299,7 @@ class ModelCrashRun {
       const std::string shown = export_of(**snapshot);
       if (shown != expected) return note(name + " shows\n" + shown + "and not\n" + expected);
     }
-    const auto branches = core_->branches();
+    const auto branches = handle_of(*core_).branches();
     if (!branches || branches->size() != history_.branches.size()) note("other branches");
   }
 

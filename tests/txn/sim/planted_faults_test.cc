@@ -38,7 +38,7 @@ Result<Receipt> mutate(engine::GraphCore& core, const Request& request, const st
   MutateOptions options;
   options.branch = request.branch;
   options.key = key;
-  return core.mutate(text, {}, options);
+  return handle_of(core).mutate(text, {}, options);
 }
 
 TEST(PlantedFault, DiskThatDoesNotSyncLosesWhatWasAcknowledged) {
@@ -257,7 +257,7 @@ class MergesRings final : public Gate {
     options.branch = request.branch;
     options.key = request.key;
     options.mode = LoadMode::kMerge;
-    return core.load({LoadSource::from_text("rows", request.change.text())}, options);
+    return handle_of(core).load({LoadSource::from_text("rows", request.change.text())}, options);
   }
 };
 TEST(PlantedFault, RingThatIsMergedIsNoRing) {

@@ -54,14 +54,15 @@ Status read_pairs(const engine::SnapshotCore& snapshot, const std::string& text,
 
 Result<Receipt> Gate::send(engine::GraphCore& core, const Request& request) {
   const auto mode = request.change.mode();
-  if (!mode) return core.mutate(request.change.text(), {}, options_of<MutateOptions>(request));
+  if (!mode)
+    return handle_of(core).mutate(request.change.text(), {}, options_of<MutateOptions>(request));
   auto options = options_of<LoadOptions>(request);
   options.mode = *mode;
-  return core.load(graph_test::rows_of(request.change.text()), options);
+  return handle_of(core).load(graph_test::rows_of(request.change.text()), options);
 }
 
 Result<std::vector<CommitInfo>> Gate::history(engine::GraphCore& core, const std::string& branch) {
-  return core.history(branch, 0);
+  return handle_of(core).log(branch, 0);
 }
 
 Result<World> Gate::read(const engine::SnapshotCore& snapshot) {
@@ -345,7 +346,7 @@ void Universe::reopen(const Opening& open) {
   }
   if (core_ == nullptr) return;
   tell([] { return "another process has the graph"; });
-  const auto head = core_->audit_head({});
+  const auto head = handle_of(*core_).audit_head({});
   if (!head) return ledger_.note(Check::chain, "audit head: " + to_string(head.error()));
   heads_.push_back(*head);
 }
@@ -361,17 +362,17 @@ void Universe::end() {
   look("main");
   ledger_.judge(lines());
   if (real_state_ != nullptr || chance_.one_in(4)) {  // it reads everything several times
-    ledger_.note(Check::chain, graph_test::findings_of(core_->verify()));
+    ledger_.note(Check::chain, graph_test::findings_of(handle_of(*core_).verify()));
   }
   for (const AuditHead& head : heads_) {
-    const auto now = core_->audit_head(head.position);
+    const auto now = handle_of(*core_).audit_head(head.position);
     if (!now || !(*now == head)) ledger_.note(Check::chain, "an audit head has changed");
   }
 }
 
 std::vector<Line> Universe::lines() {
   std::vector<Line> lines;
-  const auto branches = core_->branches();
+  const auto branches = handle_of(*core_).branches();
   if (!branches) {
     ledger_.note(Check::answers, "branches: " + to_string(branches.error()));
     return lines;
@@ -499,8 +500,9 @@ void Universe::send(BranchRequest& request) {
   tell([&] {
     return fmt::format("{}: {} {}", request.key, request.deletes ? "delete" : "make", request.name);
   });
-  const auto answer = request.deletes ? visit.core().delete_branch(request.name, options)
-                                      : visit.core().create_branch(request.name, options);
+  const auto answer = request.deletes
+                          ? handle_of(visit.core()).delete_branch(request.name, options)
+                          : handle_of(visit.core()).create_branch(request.name, options);
   tally_[request.deletes ? "branches deleted" : "branches made"] += answer.ok() ? 1 : 0;
   tell([&] { return request.key + ": " + graph_test::text_of(answer); });
   ledger_.heard(request, answer, visit.was_disturbed());
@@ -572,13 +574,14 @@ void Universe::keep_house() {
   const Visit visit(*this);
   std::optional<Error> error;
   if (chance_.one_in(2)) {
-    const auto report = visit.core().optimize(
-        {.compact_all = chance_.one_in(3), .checkpoint = real_state_ != nullptr});
+    const auto report =
+        handle_of(visit.core())
+            .optimize({.compact_all = chance_.one_in(3), .checkpoint = real_state_ != nullptr});
     if (!report) error = report.error();
   } else {
     CleanupOptions options;
     options.keep_commits = 1 + chance_.below(4);
-    const auto report = visit.core().cleanup(options);
+    const auto report = handle_of(visit.core()).cleanup(options);
     if (!report) error = report.error();
   }
   tally_["folds and cleanups"] += 1;

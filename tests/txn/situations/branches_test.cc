@@ -25,15 +25,15 @@ std::pair<Cost, Cost> costs_of(int types, int rows) {
   options.maintenance.in_background = false;
   auto core = *engine::GraphCore::init(machine.env, kPath, schema_of(types), {}, options);
   for (int i = 0; i < rows; ++i) EXPECT_GOOD(put_item(*core, fmt::format("i{}", i), i));
-  EXPECT_GOOD(core->create_branch("first", {}));  // remembers the actor's name
+  EXPECT_GOOD(handle_of(*core).create_branch("first", {}));  // remembers the actor's name
   const auto cost_of = [&](const auto& work) {
     const std::uint64_t records = core->log().tail().last.value;
     machine.files.reset_counters();
     EXPECT_GOOD(work());
     return Cost{core->log().tail().last.value - records, machine.files.counters()};
   };
-  const Cost made = cost_of([&] { return core->create_branch("dev", {}); });
-  return {made, cost_of([&] { return core->delete_branch("dev", {}); })};
+  const Cost made = cost_of([&] { return handle_of(*core).create_branch("dev", {}); });
+  return {made, cost_of([&] { return handle_of(*core).delete_branch("dev", {}); })};
 }
 
 // 11: 448 requests to the storage for a branch of a graph with 112 types and 58 rows, 1,281 later.
@@ -61,7 +61,7 @@ TEST(Situation12, AnAcknowledgedBranchSurvivesACrashAndBeginsAtTheLastCommit) {
       const auto receipt = put_item(*core, "a", i);
       ASSERT_GOOD(receipt);
       commits.push_back(*receipt->commit);
-      const auto made = core->create_branch(fmt::format("b{}", i), {});
+      const auto made = handle_of(*core).create_branch(fmt::format("b{}", i), {});
       ASSERT_GOOD(made);
       EXPECT_EQ(made->commit, commits.back());
     }
@@ -75,7 +75,7 @@ TEST(Situation12, AnAcknowledgedBranchSurvivesACrashAndBeginsAtTheLastCommit) {
       EXPECT_EQ((*snapshot)->branch().head->id, commits[static_cast<std::size_t>(i)]);
       EXPECT_EQ(count_of(**snapshot, "a"), i);
     }
-    EXPECT_EQ(findings_of(core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
   }
 }
 

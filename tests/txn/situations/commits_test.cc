@@ -26,7 +26,7 @@ CleanupOptions last_only() {
 
 std::shared_ptr<engine::GraphCore> make_graph(SimMachine& machine) {
   auto core = *engine::GraphCore::init(machine.env, kPath, kSchema, {}, staging_options());
-  EXPECT_GOOD(core->load(rows_of(items(0, 10)), keyed("first")));
+  EXPECT_GOOD(handle_of(*core).load(rows_of(items(0, 10)), keyed("first")));
   return core;
 }
 
@@ -41,12 +41,12 @@ void reopen(SimMachine& machine, std::shared_ptr<engine::GraphCore>& core) {
 void expect_lasting(SimMachine& machine, std::shared_ptr<engine::GraphCore>& core,
                     const std::string& rows) {
   EXPECT_EQ(export_of(*core), rows);
-  EXPECT_GOOD(core->optimize({.compact_all = true}));
-  EXPECT_GOOD(core->cleanup(last_only()));
+  EXPECT_GOOD(handle_of(*core).optimize({.compact_all = true}));
+  EXPECT_GOOD(handle_of(*core).cleanup(last_only()));
   EXPECT_EQ(export_of(*core), rows);
   ASSERT_NO_FATAL_FAILURE(reopen(machine, core));
   EXPECT_EQ(export_of(*core), rows);
-  EXPECT_EQ(findings_of(core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
 }
 
 // 9: a cleanup removed the files that a writer had written and not published yet.
@@ -59,11 +59,11 @@ TEST(Situation9, ACleanupKeepsTheFilesOfAWriteUnderWay) {
     int cleanups = 0;
     core->failpoints().arm(point, [&] {
       cleanups += 1;
-      EXPECT_GOOD(core->optimize({.compact_all = true}));
-      EXPECT_GOOD(core->cleanup(last_only()));
+      EXPECT_GOOD(handle_of(*core).optimize({.compact_all = true}));
+      EXPECT_GOOD(handle_of(*core).cleanup(last_only()));
       return Status(Unit{});
     });
-    ASSERT_GOOD(core->load(rows_of(items(10, 20)), keyed("second")));
+    ASSERT_GOOD(handle_of(*core).load(rows_of(items(10, 20)), keyed("second")));
     core->failpoints().disarm(point);
 
     EXPECT_GT(cleanups, 0);
@@ -79,7 +79,7 @@ TEST(Situation9, ACleanupKeepsTheFilesOfAWriteThatOthersWillFinish) {
     machine.files.halt_after(0);
     return Status(Error(ErrorCode::io_error, "the process is gone"));
   });
-  EXPECT_EQ(code_of(core->load(rows_of(items(10, 20)), keyed("second"))),
+  EXPECT_EQ(code_of(handle_of(*core).load(rows_of(items(10, 20)), keyed("second"))),
             ErrorCode::outcome_unknown);
   core.reset();
   machine.files.crash(1, env::CrashMode::kLoseUnsynced);
@@ -87,8 +87,8 @@ TEST(Situation9, ACleanupKeepsTheFilesOfAWriteThatOthersWillFinish) {
   core->failpoints().arm(Failpoint::recovery_before_look,
                          [] { return Status(Error(ErrorCode::io_error, "not now")); });
   for (int i = 0; i < 2; ++i) {
-    ASSERT_GOOD(core->optimize({.compact_all = true}));
-    ASSERT_GOOD(core->cleanup(last_only()));
+    ASSERT_GOOD(handle_of(*core).optimize({.compact_all = true}));
+    ASSERT_GOOD(handle_of(*core).cleanup(last_only()));
   }
   EXPECT_EQ(export_of(*core), items(0, 10));
   core->failpoints().disarm(Failpoint::recovery_before_look);
@@ -114,7 +114,8 @@ TEST(Situation10, TheSecondOverwriteOfAVersionIsRefusedAndTheFirstStays) {
     SimMachine machine;
     auto core = make_graph(machine);
     const auto overtake = [&] {
-      EXPECT_GOOD(core->load(rows_of(items(30, 30 + rows)), keyed("fast", LoadMode::kOverwrite)));
+      EXPECT_GOOD(handle_of(*core).load(rows_of(items(30, 30 + rows)),
+                                        keyed("fast", LoadMode::kOverwrite)));
     };
     std::vector<LoadSource> slow = rows_of(items(60, 60 + rows));
     if (rows == 3) {
@@ -127,7 +128,7 @@ TEST(Situation10, TheSecondOverwriteOfAVersionIsRefusedAndTheFirstStays) {
       });
     }
 
-    EXPECT_EQ(code_of(core->load(std::move(slow), keyed("slow", LoadMode::kOverwrite))),
+    EXPECT_EQ(code_of(handle_of(*core).load(std::move(slow), keyed("slow", LoadMode::kOverwrite))),
               ErrorCode::read_set_changed);
     expect_lasting(machine, core, items(30, 30 + rows));
   }
@@ -147,7 +148,7 @@ std::optional<Error> error_of(const Result<T>& result) {
 
 Work load_work(const char* name, const std::string& text, LoadMode mode, std::string after) {
   const auto run = [=](engine::GraphCore& core) {
-    return error_of(core.load(rows_of(text), keyed("work", mode)));
+    return error_of(handle_of(core).load(rows_of(text), keyed("work", mode)));
   };
   return {name, run, std::move(after)};
 }
@@ -182,8 +183,8 @@ bool fail_within(const Work& work, std::uint64_t calls, std::uint64_t times) {
 // 14: an error raised behind the commit point set off the undoing, which took a whole store along.
 TEST(Situation14, AnErrorAtAnyCallLeavesAllOfAChangeOrNothing) {
   const auto tidy = [](engine::GraphCore& core) {
-    const auto optimized = core.optimize({.compact_all = true});
-    return optimized ? error_of(core.cleanup(last_only())) : error_of(optimized);
+    const auto optimized = handle_of(core).optimize({.compact_all = true});
+    return optimized ? error_of(handle_of(core).cleanup(last_only())) : error_of(optimized);
   };
   const std::vector<Work> works = {
       load_work("a record", items(10, 12), LoadMode::kAppend, items(0, 12)),
@@ -251,22 +252,25 @@ TEST(Situation20, RefusedChangesTakeNoNumberThatACommitIsKnownBy) {
   std::uint64_t number = 1;  // of the first load
   const auto put_next = [&] {
     number += 1;
-    const auto receipt = core->load(rows_of(item(fmt::format("x{}", number), 1)), {});
+    const auto receipt = handle_of(*core).load(rows_of(item(fmt::format("x{}", number), 1)), {});
     ASSERT_GOOD(receipt);
     EXPECT_EQ(receipt->version.value, number);
     EXPECT_EQ(receipt->sequence.value, number);
   };
   const std::vector<std::pair<ErrorCode, std::function<Result<Receipt>()>>> refusals = {
-      {ErrorCode::key_conflict, [&] { return core->load(rows_of(items(9, 11)), keyed("r1")); }},
-      {ErrorCode::key_conflict, [&] { return core->load(rows_of(items(5, 95)), keyed("r2")); }},
+      {ErrorCode::key_conflict,
+       [&] { return handle_of(*core).load(rows_of(items(9, 11)), keyed("r1")); }},
+      {ErrorCode::key_conflict,
+       [&] { return handle_of(*core).load(rows_of(items(5, 95)), keyed("r2")); }},
       {ErrorCode::precondition_failed,
-       [&] { return core->load(rows_of(items(98, 99)), elsewhere); }},
+       [&] { return handle_of(*core).load(rows_of(items(98, 99)), elsewhere); }},
       {ErrorCode::idempotency_conflict,
-       [&] { return core->load(rows_of(items(98, 99)), keyed("first")); }},
+       [&] { return handle_of(*core).load(rows_of(items(98, 99)), keyed("first")); }},
       {ErrorCode::constraint_violation,
-       [&] { return core->load(rows_of(link("i00", "nobody")), keyed("r3")); }},
+       [&] { return handle_of(*core).load(rows_of(link("i00", "nobody")), keyed("r3")); }},
       {ErrorCode::read_set_changed, [&] {  // by the committer itself
-         return core->load(slow_rows(items(60, 62), put_next), keyed("r4", LoadMode::kOverwrite));
+         return handle_of(*core).load(slow_rows(items(60, 62), put_next),
+                                      keyed("r4", LoadMode::kOverwrite));
        }}};
 
   for (const auto& [code, refused] : refusals) {

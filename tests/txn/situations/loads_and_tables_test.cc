@@ -39,17 +39,18 @@ TEST(Situation28, RemovingOneRowChangesNoOther) {
     }
     return text;
   };
-  ASSERT_GOOD(core->load(rows_of(text_without(-1)), keyed("all")));
-  ASSERT_GOOD(core->optimize({}));
+  ASSERT_GOOD(handle_of(*core).load(rows_of(text_without(-1)), keyed("all")));
+  ASSERT_GOOD(handle_of(*core).optimize({}));
   ASSERT_EQ(export_of(*core), text_without(-1));
 
-  ASSERT_GOOD(core->load(rows_of(text_without(1'234)), keyed("one less", LoadMode::kOverwrite)));
+  ASSERT_GOOD(
+      handle_of(*core).load(rows_of(text_without(1'234)), keyed("one less", LoadMode::kOverwrite)));
   EXPECT_EQ(export_of(*core), text_without(1'234));
-  ASSERT_GOOD(core->optimize({}));  // the row is now marked in a fragment
+  ASSERT_GOOD(handle_of(*core).optimize({}));  // the row is now marked in a fragment
   EXPECT_EQ(export_of(*core), text_without(1'234));
-  EXPECT_EQ(core->history("main", 1)->front().changes,
+  EXPECT_EQ(handle_of(*core).log("main", 1)->front().changes,
             (std::vector<TypeChange>{{"Item", false, 0, 0, 1}}));
-  EXPECT_EQ(findings_of(core->verify()), "");
+  EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
 }
 
 // 30: a value out of range in a late row: no place in the error, and half of the load was there.
@@ -67,7 +68,7 @@ TEST(Situation30, ErrorInALateRowSaysWhereAndPublishesNothing) {
   const std::size_t line_at = text.size();
   text += R"({"type":"N","data":{"id":"last","small":2147483648}})"
           "\n";
-  const auto refused = core->load(rows_of(text), keyed("k"));
+  const auto refused = handle_of(*core).load(rows_of(text), keyed("k"));
 
   ASSERT_EQ(code_of(refused), ErrorCode::type_error);
   const Error& error = refused.error();
@@ -77,9 +78,10 @@ TEST(Situation30, ErrorInALateRowSaysWhereAndPublishesNothing) {
   EXPECT_EQ(detail_of(error, "field"), "small");
   EXPECT_EQ(detail_of(error, "value"), "2147483648");
   EXPECT_EQ(detail_of(error, "expected"), "I32");
-  EXPECT_EQ(core->history("main", 0)->size(), 0U);
+  EXPECT_EQ(handle_of(*core).log("main", 0)->size(), 0U);
   EXPECT_EQ(export_of(*core), "");
-  ASSERT_GOOD(core->load(rows_of(text.substr(0, line_at)), keyed("k")));  // the key is not burnt
+  ASSERT_GOOD(
+      handle_of(*core).load(rows_of(text.substr(0, line_at)), keyed("k")));  // the key is not burnt
 }
 
 // 31: export and import disagreed about the unit of times; finer digits were dropped in silence.
@@ -92,13 +94,13 @@ TEST(Situation31, TimesComeBackAsTheyWereAndFinerOnesWarn) {
 {"type":"T","data":{"id":"b","day":"2024-02-29","at":"2038-01-19T03:14:08.001Z"}}
 {"type":"T","data":{"id":"c","day":"0001-01-01","at":"9999-12-31T23:59:59.999Z"}}
 )";
-  ASSERT_GOOD(core->load(rows_of(rows), keyed("k")));
+  ASSERT_GOOD(handle_of(*core).load(rows_of(rows), keyed("k")));
   EXPECT_EQ(export_of(*core), rows);
-  ASSERT_GOOD(core->optimize({}));
+  ASSERT_GOOD(handle_of(*core).optimize({}));
   EXPECT_EQ(export_of(*core), rows);
   SimMachine other;
   auto again = *engine::GraphCore::init(other.env, kPath, schema, {}, small_options());
-  ASSERT_GOOD(again->load(rows_of(export_of(*core)), keyed("k")));
+  ASSERT_GOOD(handle_of(*again).load(rows_of(export_of(*core)), keyed("k")));
   EXPECT_EQ(export_of(*again), rows);
 
   for (const char* const finer : {"2024-02-29T00:00:00.0001Z", "2024-02-29T00:00:00.000000001Z"}) {
@@ -106,7 +108,7 @@ TEST(Situation31, TimesComeBackAsTheyWereAndFinerOnesWarn) {
     LoadOptions options;
     options.mode = LoadMode::kMerge;
     options.warn = [&](const LoadWarning& warning) { warned.push_back(warning.message); };
-    ASSERT_GOOD(core->load(
+    ASSERT_GOOD(handle_of(*core).load(
         rows_of(fmt::format(R"({{"type":"T","data":{{"id":"d","at":"{}"}}}})", finer)), options));
     ASSERT_EQ(warned.size(), 1U) << finer;
     EXPECT_NE(warned[0].find("--truncate-times"), std::string::npos);
@@ -141,10 +143,10 @@ TEST(Situation32, ManyTypesCostWhatTheirRowsCost) {
     auto core = *engine::GraphCore::init(machine.env, kPath, schema, {}, options);
     std::string text = nodes;
     for (int i = 0; i < edge_rows; ++i) text += edges[static_cast<std::size_t>(i)];
-    EXPECT_GOOD(core->load(rows_of(text), keyed("k")));
-    EXPECT_EQ(core->optimize({})->tables_folded,
+    EXPECT_GOOD(handle_of(*core).load(rows_of(text), keyed("k")));
+    EXPECT_EQ(handle_of(*core).optimize({})->tables_folded,
               static_cast<std::uint64_t>(kNodeTypes + edge_rows));
-    EXPECT_EQ(findings_of(core->verify()), "");
+    EXPECT_EQ(findings_of(handle_of(*core).verify()), "");
     const std::uint64_t before = machine.files.counters().of(env::FileOperation::map);
     const std::string rows = export_of(*core);
     EXPECT_EQ(std::count(rows.begin(), rows.end(), '\n'), kNodeTypes + edge_rows);
@@ -171,7 +173,7 @@ TEST(Situation33, PropertiesOfAnyNumberTypeTakeOnePath) {
                           "\n",
                           i);
     }
-    EXPECT_GOOD(core->load(rows_of(text), keyed("nodes")));
+    EXPECT_GOOD(handle_of(*core).load(rows_of(text), keyed("nodes")));
     text.clear();
     for (int i = 0; i < 5'000; ++i) {
       text += fmt::format(R"({{"edge":"E","from":"{}","to":"{}","data":{{"weight":{}}}}})"
@@ -179,7 +181,7 @@ TEST(Situation33, PropertiesOfAnyNumberTypeTakeOnePath) {
                           i % 500, i / 10, value);
     }
     const env::FileCounters before = machine.files.counters();
-    EXPECT_GOOD(core->load(rows_of(text), keyed("edges")));
+    EXPECT_GOOD(handle_of(*core).load(rows_of(text), keyed("edges")));
     std::uint64_t calls = 0;
     for (const env::FileOperation operation : env::kFileOperations) {
       calls += machine.files.counters().of(operation) - before.of(operation);
@@ -201,7 +203,7 @@ TEST(Situation34, SameKeyTwiceIsRefusedWithItsLineAndName) {
   for (const char* const twice :
        {R"({"type":"Item","data":{"slug":"b","count":1,"count":2}})",
         R"({"type":"Item","data":{"slug":"b","count":1,"\u0063ount":2}})"}) {
-    const auto refused = core->load(rows_of(good + twice + "\n"), keyed("k"));
+    const auto refused = handle_of(*core).load(rows_of(good + twice + "\n"), keyed("k"));
     ASSERT_EQ(code_of(refused), ErrorCode::parse_error) << twice;
     EXPECT_EQ(detail_of(refused.error(), "line"), "2");
     EXPECT_EQ(detail_of(refused.error(), "field"), "count");

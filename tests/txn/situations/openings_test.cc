@@ -33,12 +33,12 @@ std::string make_graph(SimMachine& machine) {
                          "\n",
                          i, i + 1);
   }
-  EXPECT_GOOD(core->load(rows_of(items(0, 20) + links), keyed("files")));
-  EXPECT_GOOD(core->load(rows_of(items(20, 22)), keyed("record")));
-  EXPECT_GOOD(core->load(rows_of(item("i07", 1)), keyed("again", LoadMode::kMerge)));
-  EXPECT_GOOD(core->mutate("query q() { delete Item where slug = \"i15\" }", {}, {}));
-  EXPECT_GOOD(core->optimize({}));  // the deleted row is marked in its file
-  EXPECT_GOOD(core->load(rows_of(items(22, 24)), keyed("last")));
+  EXPECT_GOOD(handle_of(*core).load(rows_of(items(0, 20) + links), keyed("files")));
+  EXPECT_GOOD(handle_of(*core).load(rows_of(items(20, 22)), keyed("record")));
+  EXPECT_GOOD(handle_of(*core).load(rows_of(item("i07", 1)), keyed("again", LoadMode::kMerge)));
+  EXPECT_GOOD(handle_of(*core).mutate("query q() { delete Item where slug = \"i15\" }", {}, {}));
+  EXPECT_GOOD(handle_of(*core).optimize({}));  // the deleted row is marked in its file
+  EXPECT_GOOD(handle_of(*core).load(rows_of(items(22, 24)), keyed("last")));
   EXPECT_GOOD(core->close());
   return items(0, 15) + items(16, 24) + links;
 }
@@ -210,8 +210,8 @@ TEST(Situation24, AFloatInPlaceOfAnyNumberIsFoundBeforeItIsUsed) {
         refusals += 1;
       }
       if (core) {
-        static_cast<void>((*core)->load(rows_of(items(30, 50)), keyed("more")).ok());
-        static_cast<void>((*core)->optimize({.compact_all = true}).ok());
+        static_cast<void>(handle_of(**core).load(rows_of(items(30, 50)), keyed("more")).ok());
+        static_cast<void>(handle_of(**core).optimize({.compact_all = true}).ok());
         static_cast<void>((*core)->close().ok());
       }
       std::uint64_t size_after = 0;

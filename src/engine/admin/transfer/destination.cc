@@ -12,6 +12,7 @@
 #include "storage/directory/new_directory.h"
 #include "storage/index/index_store.h"
 #include "storage/log/record_codec.h"
+#include "storage/manifest/hidden_branch.h"
 #include "storage/remote/new_shared_graph.h"
 #include "storage/remote/store/stores.h"
 #include "txn/history/topologies.h"
@@ -153,9 +154,9 @@ Status build_derived_files(GraphCore& core) {
   for (const manifest::Branch* const branch : root->branches.list())
     heads.push_back(history::image_of(core.store(), root, *branch));
   core.fragments().indexes().backfill(heads);
-  BRAID_ASSIGN(const std::vector<BranchInfo> branches, core.branches());
-  for (const BranchInfo& branch : branches) {
-    history::store_topologies(core.store(), branch.name,
+  for (const manifest::Branch* const branch : root->branches.list()) {
+    if (manifest::is_hidden(branch->name)) continue;
+    history::store_topologies(core.store(), branch->name,
                               {.may_go_on = [&] { return core.check_open(); },
                                .memory_bytes = env::memory_bytes() / 4,
                                .repairs = true});

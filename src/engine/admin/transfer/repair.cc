@@ -10,6 +10,7 @@
 #include "engine/admin/transfer/salvage.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
+#include "engine/core/handles.h"
 #include "storage/archive/archived_log.h"
 #include "storage/directory/new_directory.h"
 #include "storage/remote/store/stores.h"
@@ -78,7 +79,7 @@ Result<Diagnosis> diagnose(const std::string& location, OpenOptions open) {
       unopened.findings = verify::verify_unopened(env::real_env().files, location, cause).findings;
     return unopened;
   }
-  BRAID_ASSIGN(const VerifyReport verified, (*core)->verify());
+  BRAID_ASSIGN(const VerifyReport verified, Handles::graph(*core).verify());
   Diagnosis diagnosis{verified.findings, {}, {}};
   for (const Error& finding : verified.findings) {
     if (const auto path = derived_file_of(finding, (*core)->path())) {

@@ -7,9 +7,9 @@
 
 #include "base/value/fields.h"
 #include "engine/core/graph_core.h"
-#include "engine/core/graph_operations.h"
 #include "engine/core/guarded.h"
 #include "engine/core/handles.h"
+#include "engine/core/row_edits.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/data/series/owner.h"
 #include "engine/statements/branch_statement.h"
@@ -18,6 +18,7 @@
 #include "engine/statements/statement_write.h"
 #include "txn/domain/cross_modal/cross_modal_domain.h"
 #include "txn/domain/series/series_cursor.h"
+#include "txn/history/history.h"
 #include "txn/write/embedded_write.h"
 #include "txn/write/operation_rows.h"
 
@@ -286,7 +287,8 @@ Result<CrossModalTransaction> CrossModalTransaction::begin(Graph& graph,
         BRAID_ASSIGN(auto snapshot, core.snapshot(options.branch, permit.caller()));
         bool is_known = false;
         if (!options.key.empty()) {
-          BRAID_ASSIGN(const auto use, core.find_key(own.key, own.actor));
+          BRAID_ASSIGN(const auto root, core.root());
+          BRAID_ASSIGN(const auto use, history::find_key(core.store(), *root, own.key, own.actor));
           is_known = use && !use->operation && use->position <= snapshot->root().position;
         }
         return CrossModalTransaction(std::make_unique<Open>(std::move(snapshot), gateway.writer(),

@@ -9,6 +9,7 @@
 #include "engine/statements/graphql/graphql_run.h"
 #include "query/lang/graphql/response.h"
 #include "query/lang/graphql/validate.h"
+#include "txn/history/history.h"
 
 namespace braid::engine {
 namespace {
@@ -107,7 +108,9 @@ class GraphqlWrite {
 
   Result<bool> is_key_used() const {
     if (options_.key.empty()) return false;
-    BRAID_ASSIGN(const auto use, core_.find_key(options_.key, options_.actor));
+    BRAID_ASSIGN(const auto root, core_.root());
+    BRAID_ASSIGN(const auto use,
+                 history::find_key(core_.store(), *root, options_.key, options_.actor));
     return use.has_value();
   }
 

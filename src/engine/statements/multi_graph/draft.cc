@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/core/graph_operations.h"
+#include "engine/core/row_edits.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/multi_graph/site.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Graph::apply and Graph::replace: their request digests and their way through the gateway.
-#include "engine/core/graph_operations.h"
+#include "engine/core/row_edits.h"
 
 #include <functional>
 #include <memory>
@@ -11,12 +11,14 @@
 #include <vector>
 
 #include "base/value/document.h"
+#include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
 #include "engine/statements/request_vectors.h"
 #include "txn/write/content_difference.h"
 #include "txn/write/operation_list.h"
 
-namespace braid::engine {
+namespace braid {
+namespace engine {
 namespace {
 
 // Hashes operations as the client sent them. Digests are stored, so this encoding must not change.
@@ -125,28 +127,9 @@ write::WriteRequest edits_request(GraphCore& core, const write::Writer& writer, 
   return request;
 }
 
-}  // namespace
-
-write::WriteRequest apply_request(GraphCore& core, const write::Writer& writer,
-                                  const std::vector<GraphOperation>& operations) {
-  OperationsDigest digest("apply");
-  for (const GraphOperation& operation : operations) std::visit(digest, operation);
-  return edits_request(
-      core, writer,
-      {write::Method::apply, digest.finish(), operations.size(),
-       std::bind_front(write::apply_in_order, std::span(operations)),
-       [](const Error& error, std::size_t row) { return error.with("operation", row); }});
-}
-
-Result<Receipt> GraphCore::apply(const std::vector<GraphOperation>& operations,
-                                 const WriteOptions& options) {
-  BRAID_ASSIGN(const write::Writer* const side, writer());
-  return write::commit_request(*side, apply_request(*this, *side, operations), options);
-}
-
-Result<Receipt> GraphCore::replace(const GraphContent& content, Version expected,
-                                   const WriteOptions& options) {
-  BRAID_ASSIGN(const write::Writer* const side, writer());
+Result<Receipt> replace_content(GraphCore& core, const GraphContent& content, Version expected,
+                                const WriteOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, core.writer());
   if (options.if_version.value_or(expected) != expected) {
     return Error(ErrorCode::bad_request, "if_version differs from the expected version")
         .with("field", "if_version");
@@ -162,7 +145,42 @@ Result<Receipt> GraphCore::replace(const GraphContent& content, Version expected
   };
   const RowEdits edits{write::Method::replace, digest.finish(), nodes + content.edges.size(),
                        std::bind_front(write::apply_difference, std::cref(content)), locate};
-  return write::commit_request(*side, edits_request(*this, *side, edits), conditional);
+  return write::commit_request(*side, edits_request(core, *side, edits), conditional);
 }
 
-}  // namespace braid::engine
+}  // namespace
+
+write::WriteRequest apply_request(GraphCore& core, const write::Writer& writer,
+                                  const std::vector<GraphOperation>& operations) {
+  OperationsDigest digest("apply");
+  for (const GraphOperation& operation : operations) std::visit(digest, operation);
+  return edits_request(
+      core, writer,
+      {write::Method::apply, digest.finish(), operations.size(),
+       std::bind_front(write::apply_in_order, std::span(operations)),
+       [](const Error& error, std::size_t row) { return error.with("operation", row); }});
+}
+
+}  // namespace engine
+
+Result<Receipt> Graph::apply(const std::vector<GraphOperation>& operations,
+                             const WriteOptions& options) {
+  const engine::Permit permit(*this);
+  const auto edit = [&](engine::GraphCore& core) -> Result<Receipt> {
+    BRAID_ASSIGN(const write::Writer* const side, core.writer());
+    return write::commit_request(*side, engine::apply_request(core, *side, operations),
+                                 *permit.options(options));
+  };
+  return permit.run({engine::need::change(options.branch, "apply")}, edit);
+}
+
+Result<Receipt> Graph::replace(const GraphContent& content, Version expected,
+                               const WriteOptions& options) {
+  const engine::Permit permit(*this);
+  return permit.run(
+      {engine::need::change(options.branch, "replace")}, [&](engine::GraphCore& core) {
+        return engine::replace_content(core, content, expected, *permit.options(options));
+      });
+}
+
+}  // namespace braid

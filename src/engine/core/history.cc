@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+// The methods of Graph that read its history: commits, revisions, diffs, the feed and proofs.
+#include "txn/history/history.h"
+
+#include "engine/core/graph_calls.h"
+#include "engine/core/readable_commits.h"
+#include "txn/history/ancestry.h"
+#include "txn/history/branches.h"
+#include "txn/history/diff.h"
+#include "txn/history/feed.h"
+#include "txn/maintenance/verify/proof.h"
+
+namespace braid {
+
+Result<std::vector<CommitInfo>> Graph::log(std::string_view branch, std::uint64_t limit) const {
+  return engine::run_read(*this, {need::read(branch)}, [&](const auto& store, const auto& root) {
+    return history::list_commits(store, *root, branch, limit);
+  });
+}
+
+Result<std::vector<CommitInfo>> Graph::history(const HistoryOptions& options) const {
+  const auto read = [&](const auto& store, const auto& root) {
+    return history::list_ancestors(store, *root, options);
+  };
+  return engine::run_read(*this, {need::revision(options.revision, options.branch)}, read);
+}
+
+Result<RowHistory> Graph::row_history(const RowName& row, const HistoryOptions& options) const {
+  const auto read = [&](const auto& store, const auto& root) {
+    return history::row_history(store, *root, row, options);
+  };
+  return engine::run_read(*this, {need::revision(options.revision, options.branch)}, read);
+}
+
+Result<std::vector<CommitInfo>> Graph::domain_log(std::string_view domain,
+                                                  std::uint64_t limit) const {
+  const engine::Permit permit(*this);
+  const auto list = [&](engine::GraphCore& core) -> Result<std::vector<CommitInfo>> {
+    BRAID_ASSIGN(const auto root, core.root());
+    const history::Store store = history::seen_by(core.store(), caller_.get());
+    BRAID_ASSIGN(auto commits, history::list_domain_commits(store, *root, domain, limit));
+    BRAID_TRY(engine::omit_unreadable_graph_parts(permit, core, commits));
+    return commits;
+  };
+  return permit.run({need::domain_read(domain, {})}, list);
+}
+
+Result<CommitDetail> Graph::show(std::string_view commit) const {
+  const auto read = [&](const auto& store, const auto& root) -> Result<CommitDetail> {
+    BRAID_ASSIGN(CommitDetail detail, history::show_commit(store, *root, commit));
+    const engine::Permit permit(*this);
+    BRAID_TRY(permit.check_commit(Action::kRead,
+                                  manifest::CommitRef{detail.info.id, detail.info.position}));
+    BRAID_TRY(permit.filter_operations(detail));
+    return detail;
+  };
+  return engine::run_read(*this, {need::revision(commit)}, read);
+}
+
+Result<std::optional<CommitId>> Graph::resolve(std::string_view revision,
+                                               std::string_view branch) const {
+  const auto read = [&](const auto& store, const auto& root) -> Result<std::optional<CommitId>> {
+    BRAID_ASSIGN(const history::Revision commit, history::resolve(store, *root, revision, branch));
+    return commit ? std::optional(commit->id) : std::nullopt;
+  };
+  return engine::run_read(*this, {need::revision(revision, branch)}, read);
+}
+
+Result<std::optional<CommitId>> Graph::merge_base(std::string_view first,
+                                                  std::string_view second) const {
+  const auto read = [&](const auto& store, const auto& root) -> Result<std::optional<CommitId>> {
+    BRAID_ASSIGN(const history::Revision one, history::resolve(store, *root, first));
+    BRAID_ASSIGN(const history::Revision other, history::resolve(store, *root, second));
+    BRAID_ASSIGN(const history::Revision commit, history::merge_base(store.log, one, other));
+    return commit ? std::optional(commit->id) : std::nullopt;
+  };
+  return engine::run_read(*this, {need::revision(first), need::revision(second)}, read);
+}
+
+Result<Diff> Graph::diff(std::string_view from, std::string_view to,
+                         const DiffOptions& options) const {
+  const auto read = [&](const auto& store, const auto& root) -> Result<Diff> {
+    BRAID_ASSIGN(history::Revision earlier, history::resolve(store, *root, from, options.branch));
+    BRAID_ASSIGN(const history::Revision later, history::resolve(store, *root, to, options.branch));
+    if (options.from_merge_base) {
+      BRAID_ASSIGN(earlier, history::merge_base(store.log, earlier, later));
+    }
+    return history::diff_commits(store, *root, earlier, later, options,
+                                 engine::interruption_of(store.env.clock, caller_.get()));
+  };
+  return engine::run_read(
+      *this, {need::revision(from, options.branch), need::revision(to, options.branch)}, read);
+}
+
+Result<FeedPage> Graph::feed(const FeedOptions& options) const {
+  // Whether another revision is a valid cursor tells where it points. A whole id is not checked,
+  // so that the cursor of a deleted branch gives `feed_gap`.
+  const bool is_revision = options.cursor != kFeedBeginning && !Ulid::parse(options.cursor);
+  const auto read = [&](const auto& store, const auto& root) {
+    return history::read_feed(store, *root, options,
+                              engine::interruption_of(store.env.clock, caller_.get()));
+  };
+  return engine::run_read(*this,
+                          {need::read(options.branch),
+                           need::revision(options.cursor, options.branch).only_if(is_revision)},
+                          read);
+}
+
+Result<std::vector<RecoveryInfo>> Graph::recoveries() const {
+  return engine::run_read(
+      *this, {need::action({Action::kAdmin}), need::all_branches()},
+      [&](const auto& store, const auto& root) { return history::list_recoveries(store, *root); });
+}
+
+Result<std::optional<KeyUse>> Graph::find_key(std::string_view key, std::string_view actor) const {
+  if (caller_ != nullptr && !caller_->actor.empty()) actor = caller_->actor;
+  return engine::run_read(*this, {need::any_branch()}, [&](const auto& store, const auto& root) {
+    return history::find_key(store, *root, key, actor);
+  });
+}
+
+Result<AuditHead> Graph::audit_head(Position up_to) const {
+  return engine::run_read(
+      *this, {need::all_rows(), need::any_branch()},
+      [&](const auto& store, const auto& root) { return verify::audit_head(store, *root, up_to); });
+}
+
+Result<std::string> Graph::prove(std::string_view commit, Position up_to) const {
+  const auto read = [&](const auto& store, const auto& root) {
+    return verify::prove(store, *root, commit, up_to);
+  };
+  return engine::run_read(*this, {need::action({Action::kAdmin}), need::all_branches()}, read);
+}
+
+Result<std::string> Graph::prove_continuation(Position since, Position up_to) const {
+  const auto read = [&](const auto& store, const auto& root) {
+    return verify::prove_continuation(store, *root, since, up_to);
+  };
+  return engine::run_read(*this, {need::all_rows(), need::all_branches()}, read);
+}
+
+}  // namespace braid

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+// Graph::optimize() and Graph::cleanup().
+#include "engine/core/maintenance.h"
+
+#include <utility>
+
+#include "engine/core/access/permit.h"
+#include "engine/core/graph_core.h"
+#include "engine/core/index_repair.h"
+#include "storage/directory/directory_leases.h"
+#include "txn/maintenance/holders.h"
+#include "txn/projection/runner.h"
+#include "txn/write/branch_operation.h"
+
+namespace braid {
+namespace engine {
+namespace {
+
+WriteOptions for_whole_graph(const std::string& actor) {
+  WriteOptions who;
+  who.branch.clear();
+  who.actor = actor;
+  return who;
+}
+
+/// Cached views keep their files mapped, and a deleted file takes space until it is unmapped.
+void drop_views(exec::Views& views) {
+  views.note_failure(Error(ErrorCode::corrupt, "the views may refer to deleted files"));
+}
+
+Result<OptimizeReport> run_optimize(GraphCore& core, const OptimizeOptions& options) {
+  const WriteOptions who = for_whole_graph(options.actor);
+  BRAID_ASSIGN(const write::Gateway gateway, core.enter(write::Method::optimize, who));
+  gateway.writer().record_accepted_clock(gateway, who);
+  BRAID_ASSIGN(const OptimizeReport report, core.maintenance()->optimize(options));
+  repair_index_files(core.store(), core.projections());
+  // On a full disk the flush is what lets cleanup make room, and the projections follow then.
+  const Status advanced = core.projections().advance({}, ProjectionEffort::kAll);
+  if (!advanced && advanced.error().code() != ErrorCode::no_space) return advanced.error();
+  return report;
+}
+
+}  // namespace
+
+Result<CleanupReport> run_cleanup(GraphCore& core, const CleanupOptions& options,
+                                  const maintenance::ShouldYield& should_yield) {
+  const WriteOptions who = for_whole_graph(options.actor);
+  BRAID_ASSIGN(const write::Gateway gateway, core.enter(write::Method::cleanup, who));
+  if (options.keep_commits == 0U || (options.older_than_ms && *options.older_than_ms < 0)) {
+    return Error(ErrorCode::bad_request, "a cleanup keeps at least one commit, and the present")
+        .with("option", options.keep_commits == 0U ? "keep_commits" : "older_than_ms")
+        .with("min", options.keep_commits == 0U ? 1 : 0);
+  }
+  if (options.dry_run) {
+    BRAID_ASSIGN(const maintenance::RetentionPlan plan, core.maintenance()->plan_cleanup(options));
+    std::optional<Position> reader;
+    if (plan.expires()) {
+      BRAID_ASSIGN(reader, core.oldest_reader());
+    }
+    CleanupReport preview;
+    BRAID_ASSIGN(preview.held_by,
+                 maintenance::list_holders(gateway.writer(), plan, options, reader));
+    return preview;
+  }
+  gateway.writer().record_accepted_clock(gateway, who);
+  const auto loan = gateway.writer().borrow_space();
+  static_cast<void>(core.intents().end_all().ok());  // what cannot be ended now keeps its files
+  const env::Lock no_new_pins(core.pin_mutex());
+  maintenance::RetentionPlan plan;
+  {
+    const env::Lock lock(core.revision_mutex());
+    BRAID_ASSIGN(plan, core.maintenance()->plan_cleanup(options));
+    for (const manifest::Branch& reference : plan.unneeded_references)
+      BRAID_TRY(write::delete_if_unmoved(gateway, reference, who));
+  }
+  std::optional<projection::Runner::Pause> pause(std::in_place, core.projections());
+  // In an older format every reader holds all history, and overlapping readers would do so for
+  // ever.
+  const bool expires = options.keep_commits || options.older_than_ms;
+  if (expires && core.has_directory_lock() && backend::has_leased_reader(core.env(), core.path())) {
+    static_cast<void>(core.upgrade_format(backend::kLeasesFormat).ok());
+  }
+  auto layers = core.store().roots.get()->layers;
+  if (loan != nullptr) drop_views(core.views());
+  const auto between_steps = [&] {
+    const auto current = core.store().roots.get()->layers;
+    if (std::exchange(layers, current) != current) drop_views(core.views());
+    return should_yield && should_yield();
+  };
+  BRAID_ASSIGN(CleanupReport report, core.maintenance()->cleanup(options, plan, between_steps));
+  BRAID_ASSIGN(report.held_by,
+               maintenance::list_holders(gateway.writer(), plan, options, report.kept_for_reader));
+  if (report.files_removed > 0) drop_views(core.views());
+  pause.reset();
+  if (!expires || (should_yield && should_yield())) return report;
+  // The indexes of the deleted files hold their values. `projection status` reports other errors.
+  const Status advanced = core.projections().advance({}, ProjectionEffort::kAll);
+  if (!advanced && advanced.error().code() == ErrorCode::no_space) report.lacked_space = true;
+  if (advanced) return report;
+  const auto statuses = core.projections().status(core.store().roots.get(), {});
+  if (!statuses) return report;
+  for (const ProjectionStatus& status : *statuses) {
+    if (status.error && status.bytes > 0)
+      report.held_by.push_back({CleanupHolder::Kind::kProjection, status.info.name});
+  }
+  return report;
+}
+
+}  // namespace engine
+
+Result<OptimizeReport> Graph::optimize(const OptimizeOptions& options) {
+  const engine::Permit permit(*this);
+  return permit.run({engine::need::action({.action = Action::kMaintain, .method = "optimize"})},
+                    [&](engine::GraphCore& core) {
+                      return engine::run_optimize(core, *permit.options(options));
+                    });
+}
+
+Result<CleanupReport> Graph::cleanup(const CleanupOptions& options) {
+  const engine::Permit permit(*this);
+  return permit.run(
+      {engine::need::action({.action = Action::kReclaim, .method = "cleanup"})},
+      [&](engine::GraphCore& core) { return engine::run_cleanup(core, *permit.options(options)); });
+}
+
+}  // namespace braid

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+// The methods of Graph for merges, reverts, cherry-picks and schema changes.
+#include "engine/core/merges.h"
+
+#include "engine/core/graph_calls.h"
+#include "storage/index/index_store.h"
+#include "txn/history/branches.h"
+#include "txn/merge/merge_operation.h"
+#include "txn/merge/revision_commit.h"
+#include "txn/merge/schema_operation.h"
+
+namespace braid {
+
+namespace {
+
+using engine::GraphCore;
+using engine::Permit;
+
+/// Writes the index files that the branch lacks, if its last commit changed the schema.
+void index_new_schema(GraphCore& core, std::string_view branch) {
+  const auto present = core.root();
+  if (!present) return;
+  const auto found = history::find_branch(**present, branch);
+  if (!found || !(*found)->head || (*found)->head->position != (*found)->catalog) return;
+  core.fragments().indexes().backfill({history::image_of(core.store(), *present, **found)});
+}
+
+/// Calls `work(writer)` while no other merge or schema change runs.
+template <class Work>
+auto revise(GraphCore& core, const Work& work) -> decltype(work(**core.writer())) {
+  BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+  const env::Lock lock(core.revision_mutex());
+  return work(*writer);
+}
+
+/// The same for work that may give `branch` another schema.
+template <class Work>
+auto revise(GraphCore& core, std::string_view branch, const Work& work) {
+  return revise(core, [&](const write::Writer& writer) {
+    auto result = work(writer);
+    if (result) index_new_schema(core, branch);
+    return result;
+  });
+}
+
+Result<PendingMerge> find_pending_merge(GraphCore& core, std::string_view branch) {
+  BRAID_ASSIGN(const auto root, core.root());
+  BRAID_ASSIGN(const history::CommitView target, merge::head_view(core.store(), root, branch));
+  return merge::pending_merge(core.store(), target);
+}
+
+Status check_pending_merge(const Permit& permit, GraphCore& core, std::string_view branch,
+                           std::string_view method) {
+  if (!permit.is_checked()) return Unit{};
+  // A merge whose source is gone can still be aborted.
+  const Result<PendingMerge> pending = find_pending_merge(core, branch);
+  const std::string source = pending ? pending->source : "";
+  BRAID_TRY(permit.check(need::on_target(Action::kBranchMerge, source, branch, method)));
+  return permit.check(need::revision(source, branch));
+}
+
+Result<MergeResult> replay_revision(Graph& graph, write::Method method, std::string_view name,
+                                    std::string_view revision, const MergeOptions& options) {
+  const Permit permit(graph);
+  const auto replay = [&](const write::Writer& writer) {
+    return merge::replay_commit(writer, method, revision, *permit.options(options));
+  };
+  return permit.run({need::change(options.branch, name), need::revision(revision, options.branch),
+                     need::read(options.branch)},
+                    [&](GraphCore& core) { return revise(core, options.branch, replay); });
+}
+
+}  // namespace
+
+Result<MergeResult> engine::run_merge(GraphCore& core, std::string_view source,
+                                      const MergeOptions& options,
+                                      std::span<const DomainRequest> operations) {
+  return revise(core, options.branch, [&](const write::Writer& writer) {
+    return merge::merge_branch(writer, source, options, operations);
+  });
+}
+
+Result<MergeResult> Graph::merge(std::string_view source, const MergeOptions& options) {
+  const Permit permit(*this);
+  return permit.run(
+      {need::on_target(Action::kBranchMerge, source, options.branch, "merge"),
+       need::revision(source, options.branch), need::read(options.branch),
+       need::on_target(Action::kBranchDelete, {}, source, "merge").only_if(options.delete_source)},
+      [&](GraphCore& core) { return engine::run_merge(core, source, *permit.options(options)); });
+}
+
+Result<MergeResult> Graph::plan_merge(std::string_view source, const MergeOptions& options) const {
+  const auto plan = [&](const auto& store, const auto& root) -> Result<MergeResult> {
+    BRAID_ASSIGN(const history::CommitView target, merge::head_view(store, root, options.branch));
+    return merge::plan_merge(store, target, source, options);
+  };
+  return engine::run_read(
+      *this, {need::all_rows(), need::read(options.branch), need::revision(source, options.branch)},
+      plan);
+}
+
+Result<PendingMerge> Graph::pending_merge(std::string_view branch) const {
+  const Permit permit(*this);
+  return permit.run({need::all_rows(), need::read(branch)},
+                    [&](GraphCore& core) -> Result<PendingMerge> {
+                      BRAID_ASSIGN(PendingMerge pending, find_pending_merge(core, branch));
+                      BRAID_TRY(permit.check(need::revision(pending.source, branch)));
+                      return pending;
+                    });
+}
+
+Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
+                                              const WriteOptions& options) {
+  const Permit permit(*this);
+  const auto resolve_all = [&](const write::Writer& writer) {
+    return merge::resolve_conflicts(writer, resolutions, *permit.options(options));
+  };
+  return permit.run(
+      {need::all_rows(), need::read(options.branch)}, [&](GraphCore& core) -> Result<PendingMerge> {
+        BRAID_TRY(check_pending_merge(permit, core, options.branch, "resolve_conflicts"));
+        BRAID_ASSIGN(PendingMerge pending, revise(core, resolve_all));
+        BRAID_TRY(permit.check(need::revision(pending.source, options.branch)));
+        return pending;
+      });
+}
+
+Status Graph::abort_merge(const WriteOptions& options) {
+  const Permit permit(*this);
+  return permit.run({need::all_rows(), need::read(options.branch)}, [&](GraphCore& core) -> Status {
+    BRAID_TRY(check_pending_merge(permit, core, options.branch, "abort_merge"));
+    return revise(core, [&](const write::Writer& writer) {
+      return merge::abort_merge(writer, *permit.options(options));
+    });
+  });
+}
+
+Result<MergeResult> Graph::revert(std::string_view revision, const MergeOptions& options) {
+  return replay_revision(*this, write::Method::revert, "revert", revision, options);
+}
+
+Result<MergeResult> Graph::cherry_pick(std::string_view revision, const MergeOptions& options) {
+  return replay_revision(*this, write::Method::cherry_pick, "cherry_pick", revision, options);
+}
+
+Result<SchemaResult> Graph::apply_schema(std::string_view schema, const SchemaOptions& options) {
+  const Permit permit(*this);
+  const auto change = [&](const write::Writer& writer) {
+    return merge::apply_schema(writer, schema, *permit.options(options));
+  };
+  return permit.run({need::on_target(Action::kSchemaApply, {}, options.branch, "apply_schema")},
+                    [&](GraphCore& core) { return revise(core, options.branch, change); });
+}
+
+Result<SchemaPlan> Graph::plan_schema(std::string_view schema, std::string_view branch) const {
+  const auto plan = [&](const auto& store, const auto& root) -> Result<SchemaPlan> {
+    BRAID_ASSIGN(const history::CommitView target, merge::head_view(store, root, branch));
+    return merge::plan_schema(store, target, schema);
+  };
+  return engine::run_read(*this, {need::all_rows(), need::read(branch)}, plan);
+}
+
+}  // namespace braid
