@@ -39,9 +39,7 @@ TREE = {
     "tools/allow.txt": "",
     "README.md": "See `src/storage/log/log.h` and [invariants](docs/invariants.md).\n",
     "docs/README.md": "# The `.gq` manual\n[Invariants](invariants.md)\n",
-    "docs/invariants.md": "| number | text | checked in | tests |\n|---|---|---|---|\n"
-                          "| L1 | Appends are ordered. | src/storage/log/log.cc "
-                          "| Log.AppendsInOrder |\n",
+    "docs/invariants.md": "| Rule | Source |\n|---|---|\n| Appends are ordered. | L1 |\n",
     "tests/txn/situations/README.md": "| 1 | a hole | `Log.IsEmptyAtFirst`, `tests/log/a.test` |\n",
     "tests/log/a.test": "",
 }
@@ -335,43 +333,29 @@ class Invariants(CheckTest):
     def test_a_clean_tree_is_green(self):
         self.assert_green("check_invariants")
 
-    def test_a_number_that_the_named_file_does_not_repeat_is_red(self):
+    def test_a_number_that_the_code_does_not_cite_is_red(self):
         self.replace("src/storage/log/log.cc", "(L1)", "(L11)")
-        self.red("L1: no comment in src/storage/log/log.cc")
+        self.red("src/storage/log/log.h:5", "L1: no comment in the code cites it")
 
-    def test_a_missing_file_is_red(self):
-        self.replace("docs/invariants.md", "log.cc", "gone.cc")
-        self.red("there is no file src/storage/log/gone.cc")
-
-    def test_a_missing_test_is_red(self):
-        self.replace("src/storage/log/log_test.cc", "AppendsInOrder", "Appends")
-        self.red("there is no test Log.AppendsInOrder")
-
-    def test_a_test_that_does_not_name_the_number_is_red(self):
+    def test_a_number_that_no_test_cites_is_red(self):
         self.replace("src/storage/log/log_test.cc", "// L1\n", "")
-        self.red("no comment '// L1' at test Log.AppendsInOrder")
+        self.red("L1: no test cites it")
 
-    def test_the_comment_of_the_next_test_does_not_count(self):
-        self.replace("src/storage/log/log_test.cc", "// L1\n", "")
-        self.replace("src/storage/log/log_test.cc", "TEST(Log, IsEmpty", "// L1\nTEST(Log, IsEmpty")
-        self.red("no comment '// L1' at test Log.AppendsInOrder")
+    def test_a_word_that_looks_like_the_number_does_not_count(self):
+        self.replace("src/storage/log/log_test.cc", "// L1\n", "// L1 cache misses.\n")
+        self.red("L1: no test cites it")
 
     def test_a_row_without_a_statement_is_red(self):
         self.replace("src/storage/log/log.h", "//   L1  Appends", "// Appends")
-        self.red("L1: no header states it")
-
-    def test_a_statement_without_a_row_is_red(self):
-        self.replace("src/storage/log/log.h", "#pragma once",
-                     "//   L2  Reads are exact.\n#pragma once")
-        self.red("L2 is stated here but has no row")
+        self.red("docs/invariants.md:3", "L1: no header states it")
 
     def test_a_number_stated_twice_is_red(self):
         self.replace("src/txn/commit/commit.h", "#pragma once", "//   L1  Mine.\n#pragma once")
         self.red("src/txn/commit/commit.h", "L1 is already src/storage/log/log.h's")
 
-    def test_a_row_without_a_test_is_red(self):
-        self.replace("docs/invariants.md", "| Log.AppendsInOrder |", "| |")
-        self.red("number | text | file | tests")
+    def test_a_row_without_a_number_or_a_test_is_red(self):
+        self.replace("docs/invariants.md", "| L1 |", "| `src/storage/log/log.h` |")
+        self.red("neither an invariant nor a test")
 
     def test_a_missing_test_of_a_situation_is_red(self):
         self.append("tests/txn/situations/README.md", "| 2 | a crash | `Log.Closes` |\n")

@@ -119,7 +119,7 @@ struct RocksState::Database {
     if (stored == position_value(applied)) return Unit{};
     return error(rocksdb::Status::Corruption("a flush is missing"));
   }
-  /// What the state says about itself; S10.
+  /// What the state says about itself (S10).
   Result<Applied> check_stamp(const GraphId& graph) const {
     BRAID_ASSIGN(const auto stored_stamp, get(kStampKey));
     BRAID_ASSIGN(const auto stored_applied, get(kAppliedKey));
