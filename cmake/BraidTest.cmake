@@ -9,6 +9,17 @@ if(BRAID_TESTS)
   target_include_directories(braid_simulators PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
   target_compile_options(braid_simulators PRIVATE $<$<CONFIG:Release>:-O2>)
   target_link_libraries(braid_simulators PUBLIC braid_log PRIVATE fmt::fmt)
+
+  # braid_FOLDER_support: the code in tests/support/FOLDER, which needs LAYER.
+  function(braid_test_support folder layer)
+    file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/support/${folder}/*.cc)
+    add_library(braid_${folder}_support STATIC EXCLUDE_FROM_ALL ${sources})
+    target_include_directories(braid_${folder}_support PUBLIC ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
+    target_compile_options(braid_${folder}_support PRIVATE $<$<CONFIG:Release>:-O1>)
+    target_link_libraries(braid_${folder}_support PUBLIC braid_${layer} PRIVATE fmt::fmt)
+  endfunction()
+  braid_test_support(arrow columns)
+  braid_test_support(ir gq)
 endif()
 
 # braid_test(NAME [SOURCES …] [LAYERS …] [LIBS …] [LABELS …] [ENVIRONMENT …] [TIMEOUT s] [OPTIMISED])

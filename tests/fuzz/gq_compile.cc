@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Any text is one Error with a place inside of it, or queries that are verified, printed and parsed
-// back the same.
+// Any text is one Error with a place inside of it, or queries that are verified and lowered.
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -9,12 +8,11 @@
 
 #include "base/util/assert.h"
 #include "query/lang/gq/compile.h"
-#include "query/lang/gq/ir/text_form.h"
-#include "query/lang/gq/ir/verify.h"
 #include "query/lang/gq/lexer.h"
 #include "query/lang/gq/lower.h"
 #include "query/lang/gq/syntax_parser.h"
 #include "storage/schema/catalog.h"
+#include "support/ir/verify.h"
 
 namespace {
 
@@ -60,10 +58,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         [&](const auto& each) { return braid::ir::verify(each, schema); }, compiled->query);
     BRAID_ASSERT(verified.ok());  // Q6
     std::visit([&](const auto& each) { braid::gq::lower(each, schema); }, compiled->query);
-    const std::string printed = braid::ir::print(compiled->query, schema);
-    const auto again = braid::ir::parse(printed, schema);
-    BRAID_ASSERT(again.ok());
-    BRAID_ASSERT(*again == compiled->query);  // N4
   }
   return 0;
 }

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Arrow as others read and write it: Apache's own JavaScript library, from npm (tools/setup).
 add_executable(arrow_interop interop.cc)
-target_include_directories(arrow_interop PRIVATE ${PROJECT_SOURCE_DIR}/src)
-target_link_libraries(arrow_interop PRIVATE braid_columns)
+target_link_libraries(arrow_interop PRIVATE braid_arrow_support)
 find_program(NODE NAMES node nodejs)
 if(NOT NODE)
   set(NODE node)  # then the test fails and says so
@@ -12,7 +11,7 @@ add_test(NAME arrow_interop
           ${CMAKE_CURRENT_BINARY_DIR}/scratch)
 set_tests_properties(arrow_interop PROPERTIES LABELS interop TIMEOUT 600)
 
-braid_test(arrow SOURCES ipc_property_test.cc LAYERS columns LABELS unit)
+braid_test(arrow SOURCES ipc_property_test.cc LAYERS columns LIBS braid_arrow_support LABELS unit)
 
 add_test(NAME arrow_export
   COMMAND ${NODE} ${CMAKE_CURRENT_SOURCE_DIR}/export.mjs $<TARGET_FILE:braid>

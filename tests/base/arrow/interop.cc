@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "base/columns/arrow/dictionary.h"
 #include "base/columns/arrow/ipc_reader.h"
 #include "base/columns/arrow/ipc_writer.h"
 #include "base/columns/arrow/sink.h"
 #include "base/env/real.h"
 #include "interop_rows.h"
+#include "support/arrow/dictionary.h"
 
 namespace braid::test {
 namespace {

@@ -10,11 +10,12 @@
 #include <gtest/gtest.h>
 
 #include "base/columns/arrow/c_data.h"
-#include "base/columns/arrow/dictionary.h"
 #include "base/columns/arrow/ipc_reader.h"
 #include "base/columns/arrow/ipc_writer.h"
 #include "base/columns/arrow/sink.h"
 #include "base/env/manual.h"
+#include "support/arrow/c_data_import.h"
+#include "support/arrow/dictionary.h"
 
 namespace braid::columnar::arrow {
 namespace {

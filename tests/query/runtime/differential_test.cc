@@ -9,12 +9,12 @@
 
 #include "base/env/env.h"
 #include "base/value/value_text.h"
-#include "query/lang/gq/ir/text_form.h"
-#include "query/lang/gq/ir/verify.h"
 #include "query/runtime/naive.h"
 #include "query/runtime/naive_value.h"
 #include "query/runtime/random_query.h"
 #include "query/runtime/run_query.h"
+#include "support/ir/printer.h"
+#include "support/ir/verify.h"
 
 namespace braid::query_test {
 namespace {

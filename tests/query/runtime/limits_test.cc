@@ -8,7 +8,7 @@
 
 #include "base/env/env.h"
 #include "base/env/manual.h"
-#include "query/lang/gq/ir/text_form.h"
+#include "query/lang/gq/compile.h"
 #include "query/runtime/run_query.h"
 #include "query/runtime/slow_clock.h"
 #include "query/runtime/small_graph.h"
@@ -44,15 +44,14 @@ struct Settings : runtime::Options {
 /// What a read of items $a and $b fails with, if it does.
 std::optional<Error> fault_of(const std::string& text, const Settings& options,
                               const env::Clock& clock) {
-  const auto query = ir::parse(
-      "(read \"q\" (variables (\"a\" node Item) (\"b\" node Item)) " + text + ")", *schema());
+  const auto query = gq::compile("query q() { " + text + " }", "", *schema());
   if (!query) return query.error();
   Chance chance(1);
   const SmallWorld world(items(), chance);
   const table::Image image = world.image();
   exec::Views views;
   const runtime::Request request{clock, {}, options, options.limits, options.rows_max};
-  const auto answer = run_query(std::get<ir::ReadQuery>(*query), {}, request, image, views);
+  const auto answer = run_query(std::get<ir::ReadQuery>(query->query), {}, request, image, views);
   if (answer) return std::nullopt;
   return answer.error();
 }
@@ -66,21 +65,18 @@ std::string limit_hit(const std::string& text, const Settings& options,
   return resource == nullptr ? to_string(*fault) : *resource;
 }
 
-constexpr const char* kPairs = "(match (nodes $a $b) (filter (= (id $a) (id $b)))) ";
-constexpr const char* kId = "(columns (\"x\" (id $a)))";
+constexpr const char* kPairs = "match { $a: Item  $b: Item  $a.@id = $b.@id } ";
+constexpr const char* kId = "return { $a.@id }";
 
 TEST(QueryLimits, WhoeverKeepsRowsAsksForItsMemory) {
   Settings small;
   small.limits.memory_bytes = 3'000;
   small.switches.use_keys = false;  // pairs are joined
   Settings large;
-  for (const std::string& results :
-       {std::string(kId), std::string(kId) + " (distinct)",
-        std::string(kId) + " (order (desc (id $a)))",
-        std::string("(group (key (id $a))) (columns (\"x\" (key 0)))"),
-        std::string("(group (count (distinct) (id $a))) (columns (\"x\" (aggregate 0)))"),
-        std::string("(group (collect (id $a))) (columns (\"x\" (aggregate 0)))"),
-        std::string("(group (count (variable $a))) (columns (\"x\" (aggregate 0)))")}) {
+  for (const std::string results :
+       {kId, "return distinct { $a.@id }", "return { $a.@id } order { $a.@id desc }",
+        "return { $a.@id, count($a) }", "return { count(distinct $a.@id) }",
+        "return { collect($a.@id) }", "return { count($a) }"}) {
     EXPECT_EQ(limit_hit(kPairs + results, small), "query_memory_bytes") << results;
     EXPECT_EQ(limit_hit(kPairs + results, large), "") << results;
   }
@@ -88,12 +84,12 @@ TEST(QueryLimits, WhoeverKeepsRowsAsksForItsMemory) {
 
 // 100 times 100 matches, which need not all stand somewhere before they are collected.
 TEST(QueryLimits, WhatIsCollectedCountsAsOftenAsItIsKept) {
-  const std::string all = "(match (nodes $a $b)) (group (collect ";
-  const std::string rest = "(id $a))) (columns (\"x\" (aggregate 0)))";
+  const std::string all = "match { $a: Item  $b: Item } return { collect(";
+  const std::string rest = "$a.@id) }";
   Settings options;
   options.limits.memory_bytes = 200'000;
   EXPECT_EQ(limit_hit(all + rest, options), "query_memory_bytes");
-  EXPECT_EQ(limit_hit(all + "(distinct) " + rest, options), "");
+  EXPECT_EQ(limit_hit(all + "distinct " + rest, options), "");
 }
 
 TEST(QueryLimits, TheAnswerHasNoMoreRowsThanItMay) {
@@ -101,10 +97,10 @@ TEST(QueryLimits, TheAnswerHasNoMoreRowsThanItMay) {
   options.rows_max = 5;
   const std::string all = std::string(kPairs) + kId;
   EXPECT_EQ(limit_hit(all, options), "query_rows");
-  EXPECT_EQ(limit_hit(all + " (limit 5)", options), "");
-  EXPECT_EQ(limit_hit(all + " (limit 6)", options), "query_rows");
-  EXPECT_EQ(limit_hit(all + " (offset 95)", options), "");
-  EXPECT_EQ(limit_hit(all + " (order (asc (id $a))) (offset 10) (limit 5)", options), "");
+  EXPECT_EQ(limit_hit(all + " limit 5", options), "");
+  EXPECT_EQ(limit_hit(all + " limit 6", options), "query_rows");
+  EXPECT_EQ(limit_hit(all + " offset 95", options), "");
+  EXPECT_EQ(limit_hit(all + " order { $a.@id } offset 10 limit 5", options), "");
 }
 
 TEST(QueryLimits, ItEndsWhenItsTimeIsOver) {
@@ -117,15 +113,15 @@ TEST(QueryLimits, ItEndsWhenItsTimeIsOver) {
   EXPECT_EQ(limit_hit(all, options, SlowClock()), "");
 }
 
-constexpr const char* kAllPairs = "(match (nodes $a $b)) ";
+constexpr const char* kAllPairs = "match { $a: Item  $b: Item } ";
 
 TEST(QueryLimits, TheLastSortIsWorkThatTheClockSees) {
   Settings options;
   options.batch_rows = 100;
   options.limits.time_ms = 1'000'000;  // without one, nobody looks at the clock
-  const std::string ordered = std::string(kAllPairs) + kId + " (order (desc (id $a)))";
+  const std::string ordered = std::string(kAllPairs) + kId + " order { $a.@id desc }";
   const SlowClock first_of_all;
-  EXPECT_EQ(limit_hit(ordered + " (limit 1)", options, first_of_all), "");
+  EXPECT_EQ(limit_hit(ordered + " limit 1", options, first_of_all), "");
   const std::int64_t without_sorting = first_of_all.looks();
   const SlowClock all;
   EXPECT_EQ(limit_hit(ordered, options, all), "");
@@ -134,18 +130,15 @@ TEST(QueryLimits, TheLastSortIsWorkThatTheClockSees) {
 }
 
 /// Says how many matches have such a value.
-std::string count_of(const std::string& value) {
-  return "(group (count " + value + ")) (columns (\"x\" (aggregate 0)))";
-}
+std::string count_of(const std::string& value) { return "return { count(" + value + ") }"; }
 
 TEST(QueryLimits, WhatFunctionsMakeOfOneBatchCountsWhileItIsMade) {
   Settings options;
   options.limits.memory_bytes = kItems * kTextBytes / 2;
   Settings in_parts = options;
   in_parts.batch_rows = 10;
-  for (const std::string value :
-       {"(lower (property $a text))", "(length (upper (property $a text)))",
-        "(list (lower (property $a text)))", "(coalesce (lower (property $a text)) \"\")"}) {
+  for (const std::string value : {"lower($a.text)", "length(upper($a.text))", "[lower($a.text)]",
+                                  "coalesce(lower($a.text), \"\")"}) {
     const std::string text = kPairs + count_of(value);
     const auto fault = fault_of(text, options, env::real_env().clock);
     ASSERT_TRUE(fault) << value;
@@ -159,34 +152,31 @@ TEST(QueryLimits, WhatFunctionsMakeOfOneBatchCountsWhileItIsMade) {
 TEST(QueryLimits, LongTextsOfOneBatchAreWorkThatTheClockSees) {
   Settings options;
   options.limits.time_ms = 40;  // looks: some for each of five batches, 100 for 100 MB of text
-  const std::string cells = "(columns (\"x\" (property $a text)))";
+  const std::string cells = "return { $a.text }";
   for (const std::string& text :
-       {count_of("(lower (property $a text))"), count_of("(length (property $a text))"),
-        count_of("(substring (property $a text) 9000)"),
-        count_of("(contains-text (property $a text) \"b\")"), cells}) {
+       {count_of("lower($a.text)"), count_of("length($a.text)"),
+        count_of("substring($a.text, 9000)"), count_of("$a.text contains \"b\""), cells}) {
     EXPECT_EQ(limit_hit(kAllPairs + text, options, SlowClock()), "query_time_ms") << text;
   }
-  EXPECT_EQ(limit_hit(kAllPairs + count_of("(property $a text)"), options, SlowClock()), "");
+  EXPECT_EQ(limit_hit(kAllPairs + count_of("$a.text"), options, SlowClock()), "");
 }
 
 TEST(QueryLimits, OfRowsBeyondTheLimitNothingIsMade) {
   Settings options;
   options.limits.memory_bytes = 30 * kTextBytes;
   options.rows_max = 50;
-  const std::string texts = "(columns (\"x\" (property $a text)))";
-  const std::string made = "(columns (\"x\" (lower (property $a text))))";
+  const std::string texts = "return { $a.text }";
+  const std::string made = "return { lower($a.text) }";
   EXPECT_EQ(limit_hit(kPairs + texts, options), "query_rows");
-  EXPECT_EQ(limit_hit(kPairs + made + " (limit 5)", options), "");
+  EXPECT_EQ(limit_hit(kPairs + made + " limit 5", options), "");
   options.rows_max = 0;
   EXPECT_EQ(limit_hit(kPairs + texts, options), "query_memory_bytes");
 }
 
 // With so little time for each, all would fail for ever.
 TEST(QueryLimits, WhatAQueryHasNoTimeToMakeIsThereForTheNext) {
-  const auto query = ir::parse(
-      "(read \"q\" (variables (\"a\" node Item) (\"b\" node Item)) (match (nodes $a $b)"
-      " (step $a Link $b)) (group (count (variable $b))) (columns (\"n\" (aggregate 0))))",
-      *schema());
+  const auto query =
+      gq::compile("query q() { match { $a link $b } return { count($b) } }", "", *schema());
   ASSERT_TRUE(query.ok()) << to_string(query.error());
   Chance chance(1);
   const SmallWorld world(items(), chance);
@@ -198,7 +188,7 @@ TEST(QueryLimits, WhatAQueryHasNoTimeToMakeIsThereForTheNext) {
     const SlowClock clock;
     runtime::Request request{clock};
     request.limits.time_ms = time_ms;
-    return run_query(std::get<ir::ReadQuery>(*query), {}, request, image, views);
+    return run_query(std::get<ir::ReadQuery>(query->query), {}, request, image, views);
   };
   std::uint64_t time_ms = 1;
   std::size_t steps = 0;

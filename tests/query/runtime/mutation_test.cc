@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/env/env.h"
-#include "query/lang/gq/ir/text_form.h"
+#include "query/lang/gq/compile.h"
 #include "query/lang/gq/lower.h"
 #include "query/runtime/table_writes.h"
 #include "storage/index/index_store.h"
@@ -26,14 +26,16 @@ class MutationRun : public testing::Test {
   }
   Result<table::BuiltChanges> build(const std::string& statements, const table::Image& image,
                                     const optimizer::Switches& switches = {}) {
-    const auto query = ir::parse("(mutation \"m\" " + statements + ")", *table::test_schema());
-    EXPECT_TRUE(query.ok()) << to_string(query.error());
-    const auto& mutation = std::get<ir::Mutation>(*query);
+    const auto query = gq::compile("query m($none: String?, $large: I64) { " + statements + " }",
+                                   "", *table::test_schema());
+    if (!query) return Error(ErrorCode::internal, to_string(query.error()));
+    const auto& mutation = std::get<ir::Mutation>(query->query);
+    const std::vector<Value> values = {Value(), Value(std::int64_t{1} << 32)};
     table::MutationBuilder builder(image, {7});
     const std::vector<std::string> fresh(mutation.statements.size(), "fresh");
     request.options.switches = switches;
     const auto writes = std::make_shared<algebra::TableWrites>(gq::lower(mutation, image.schema()));
-    BRAID_ASSIGN(counters, runtime::apply_writes(writes, {{}, fresh, views, indexes}, request,
+    BRAID_ASSIGN(counters, runtime::apply_writes(writes, {values, fresh, views, indexes}, request,
                                                  image, builder));
     return std::move(builder).finish();
   }
@@ -62,34 +64,36 @@ class MutationRun : public testing::Test {
 };
 
 constexpr const char* kThree = R"(
-  (insert ("" node Person) (set email "ann") (set age 30))
-  (insert ("" node Person) (set email "bob") (set age 31))
-  (insert ("" node Person) (set email "eve")))";
+  insert Person { email: "ann", age: 30 }
+  insert Person { email: "bob", age: 31 }
+  insert Person { email: "eve" })";
 
 TEST_F(MutationRun, EveryRowIsChosenBeforeTheFirstIsChanged) {  // X5
   run(kThree);
   // Rows that grow into the condition while it runs would be changed again.
-  run(R"((update ("" node Person) (set age (+ (property $0 age) 1))
-      (where (<= (property $0 age) 31))))");
+  run(R"(update Person set { age: age + 1 } where age <= 31)");
   EXPECT_EQ(ages(), "ann=31 bob=32 eve=");
 }
 
 TEST_F(MutationRun, StatementsFindWhatEarlierOnesLeft) {  // X5
   run(std::string(kThree) +
-      R"((update ("" node Person) (set age 40) (where (is-null (property $0 age))))
-         (update ("" node Person) (set age 41) (where (= (property $0 email) "eve")))
-         (update ("" node Person) (set age 50) (where (= (property $0 age) 30))))");
+      R"(
+      update Person set { age: 40 } where age is null
+      update Person set { age: 41 } where email = "eve"
+      update Person set { age: 50 } where age = 30)");
   EXPECT_EQ(ages(), "ann=50 bob=31 eve=41");
-  run(R"((remove ("" node Person) (where (= (property $0 age) 41)))
-         (remove ("" node Person) (where (= (property $0 email) "eve")))
-         (remove ("" node Person) (where (> (property $0 age) 40))))");
+  run(R"(
+      delete Person where age = 41
+      delete Person where email = "eve"
+      delete Person where age > 40)");
   EXPECT_EQ(ages(), "bob=31");
 }
 
 TEST_F(MutationRun, GivesTheSameAgainOnTheSameImage) {  // X6
   run(kThree);
-  const std::string text = R"((insert ("" node Doc) (set title "t"))
-    (update ("" node Person) (set age 7) (where (starts-with (property $0 email) "a"))))";
+  const std::string text = R"(
+      insert Doc { title: "t" }
+      update Person set { age: 7 } where email starts_with "a")";
   const auto first = build(text);
   const auto second = build(text);
   ASSERT_TRUE(first.ok() && second.ok());
@@ -98,10 +102,8 @@ TEST_F(MutationRun, GivesTheSameAgainOnTheSameImage) {  // X6
 
 TEST_F(MutationRun, AKeyNamesOneRowAndTheTableIsNotRead) {
   run(kThree);
-  const auto by_key =
-      build(R"((update ("" node Person) (set age 1) (where (= (property $0 email) "ann"))))");
-  const auto by_age =
-      build(R"((update ("" node Person) (set age 1) (where (= (property $0 age) 31))))");
+  const auto by_key = build(R"(update Person set { age: 1 } where email = "ann")");
+  const auto by_age = build(R"(update Person set { age: 1 } where age = 31)");
   ASSERT_TRUE(by_key.ok() && by_age.ok());
   EXPECT_TRUE(by_key->footprint.tables.empty());
   EXPECT_TRUE(by_key->footprint.predicates.empty());
@@ -121,10 +123,11 @@ TEST_F(MutationRun, AKeyNamesOneRowAndTheTableIsNotRead) {
 
 TEST_F(MutationRun, AnIndexFindsRowsAsEarlierStatementsLeftThem) {
   run(kThree);
-  run(R"((update ("" node Person) (set badge (property $0 age))))");
-  run(R"((update ("" node Person) (set badge 7) (where (= (property $0 badge) 30)))
-         (update ("" node Person) (set age 1) (where (= (property $0 badge) 7)))
-         (update ("" node Person) (set age 2) (where (= (property $0 badge) 30))))");
+  run(R"(update Person set { badge: age })");
+  run(R"(
+      update Person set { badge: 7 } where badge = 30
+      update Person set { age: 1 } where badge = 7
+      update Person set { age: 2 } where badge = 30)");
   EXPECT_EQ(ages(), "ann=1 bob=31 eve=");
   EXPECT_EQ(counters.rows_scanned, 0U);
 }
@@ -139,7 +142,7 @@ TEST_F(MutationRun, WhatIsAssignedToAllRowsCountsAsHeld) {
   world.load(docs);
   request.options.batch_rows = 1;
   request.limits.memory_bytes = 5 * kTitleBytes;
-  const char* const text = R"((update ("" node Doc) (set title (lower (property $0 title)))))";
+  const char* const text = R"(update Doc set { title: lower(title) })";
   const auto refused = build(text);
   ASSERT_FALSE(refused.ok());
   EXPECT_EQ(refused.error().code(), ErrorCode::resource_limit);
@@ -148,9 +151,9 @@ TEST_F(MutationRun, WhatIsAssignedToAllRowsCountsAsHeld) {
 }
 
 constexpr const char* kThreeEdges = R"(
-  (insert ("" edge Knows) (from "ann") (to "bob"))
-  (insert ("" edge Knows) (from "ann") (to "eve") (set since (Date 2020-02-29)))
-  (insert ("" edge Knows) (from "bob") (to "eve")))";
+  insert Knows { from: "ann", to: "bob" }
+  insert Knows { from: "ann", to: "eve", since: date("2020-02-29") }
+  insert Knows { from: "bob", to: "eve" })";
 
 TEST_F(MutationRun, EdgesAreFoundByWhatIsSaidOfTheirIds) {
   run(kThree);
@@ -159,16 +162,16 @@ TEST_F(MutationRun, EdgesAreFoundByWhatIsSaidOfTheirIds) {
     const char* condition;
     std::uint64_t removed;
   } cases[] = {
-      {R"((= (id $0) "[\"ann\",\"bob\"]"))", 1},
-      {R"((= (id $0) "nobody"))", 0},
-      {R"((= (id $0) null))", 0},
-      {R"((and (= (source $0) "ann") (= (target $0) "bob")))", 1},
-      {R"((= "eve" (target $0)))", 2},
-      {R"((and (is-null (property $0 since)) (= (source $0) "ann")))", 1},
-      {R"((= (source $0) null))", 0},
+      {R"(@id = "[\"ann\",\"bob\"]")", 1},
+      {R"(@id = "nobody")", 0},
+      {R"(@id = $none)", 0},
+      {R"(from = "ann" and to = "bob")", 1},
+      {R"("eve" = to)", 2},
+      {R"(since is null and from = "ann")", 1},
+      {R"(from = $none)", 0},
   };
   for (const auto& [condition, removed] : cases) {
-    const std::string text = std::string("(remove (\"\" edge Knows) (where ") + condition + "))";
+    const std::string text = std::string("delete Knows where ") + condition;
     const auto looked_up = build(text);
     const auto scanned = build(text, {.use_keys = false});
     ASSERT_TRUE(looked_up.ok() && scanned.ok()) << condition;
@@ -183,13 +186,13 @@ TEST_F(MutationRun, EdgesAreFoundByWhatIsSaidOfTheirIds) {
 TEST_F(MutationRun, EdgesOfANodeAreThoseThatEarlierStatementsLeft) {  // X5
   run(kThree);
   run(kThreeEdges);
-  const auto built = build(std::string(R"((insert ("" edge Knows) (from "eve") (to "ann"))
-      (insert ("" edge Knows) (from "eve") (to "bob"))
-      (update ("" edge Knows) (set since (Date 2021-01-31)) (where (= (source $0) "eve")))
-      (update ("" edge Knows) (set since null) (where (and (= (source $0) "eve")
-        (= (target $0) "bob"))))
-      (update ("" edge Knows) (set since (Date 2021-01-31)) (where (= (source $0) "bob")))
-      (update ("" edge Knows) (set since null) (where (= (target $0) "eve"))))"));
+  const auto built = build(std::string(R"(
+      insert Knows { from: "eve", to: "ann" }
+      insert Knows { from: "eve", to: "bob" }
+      update Knows set { since: date("2021-01-31") } where from = "eve"
+      update Knows set { since: null } where from = "eve" and to = "bob"
+      update Knows set { since: date("2021-01-31") } where from = "bob"
+      update Knows set { since: null } where to = "eve")"));
   ASSERT_TRUE(built.ok()) << to_string(built.error());
   std::string out;
   for (const table::RowChange& change : built->changes.tables.at(0).rows) {
@@ -200,9 +203,8 @@ TEST_F(MutationRun, EdgesOfANodeAreThoseThatEarlierStatementsLeft) {  // X5
 
 TEST_F(MutationRun, WhetherAConditionFailsDoesNotDependOnHowRowsAreFound) {  // W2
   run(kThree);
-  run(R"((update ("" node Person) (set age 0) (where (= (property $0 email) "bob"))))");
-  const std::string text = R"((update ("" node Person) (set age 7)
-      (where (and (> (/ 60 (property $0 age)) 1) (= (property $0 email) "ann")))))";
+  run(R"(update Person set { age: 0 } where email = "bob")");
+  const std::string text = R"(update Person set { age: 7 } where 60 / age > 1 and email = "ann")";
   const auto looked_up = build(text);
   const auto scanned = build(text, {.use_keys = false});
   ASSERT_TRUE(looked_up.ok() && scanned.ok());
@@ -228,21 +230,21 @@ TEST_F(MutationRun, NodesThatGoHaveTheirEdgesLookedForInTheShorterWay) {
   const auto layers = table::Layers::none()->with(world.skip(), table::kMain, {pin});
   const table::Image image = world.image_with({layers, &fragments});
 
-  const auto few = build(R"((remove ("" node Person) (where (= (property $0 age) 1))))", image);
+  const auto few = build(R"(delete Person where age = 1)", image);
   ASSERT_TRUE(few.ok()) << to_string(few.error());
   EXPECT_EQ(few->counts, (table::RowCounts{.nodes_deleted = 10, .edges_deleted = 11}));
   // Both ways of each; and how many are left of the one whose edge went with another's end.
   EXPECT_EQ(fragments.adjacencies_asked, 2 * 10 + 1);
 
   fragments.adjacencies_asked = 0;
-  const auto all = build(R"((remove ("" node Person)))", image);
+  const auto all = build(R"(delete Person)", image);
   ASSERT_TRUE(all.ok()) << to_string(all.error());
   EXPECT_EQ(all->counts, (table::RowCounts{.nodes_deleted = kPersons, .edges_deleted = kPersons}));
   EXPECT_EQ(fragments.adjacencies_asked, 0);
 }
 
 TEST_F(MutationRun, ValueThatThePropertyCannotHoldIsRefusedWithItsPlace) {
-  const auto built = build(R"((insert ("" node Person) (set email "ann") (set age 4294967296)))");
+  const auto built = build(R"(insert Person { email: "ann", age: $large })");
   ASSERT_FALSE(built.ok());
   EXPECT_EQ(built.error().code(), ErrorCode::type_error);
   EXPECT_EQ(table::detail(built.error(), "field"), "age");

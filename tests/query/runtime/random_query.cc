@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "query/lang/gq/ir/typing.h"
-#include "query/lang/gq/ir/verify.h"
+#include "support/ir/verify.h"
 
 namespace braid::query_test {
 namespace {

@@ -9,7 +9,8 @@
 #include <gtest/gtest.h>
 
 #include "base/columns/arrow/builder.h"
-#include "base/columns/arrow/dictionary.h"
+#include "support/arrow/c_data_import.h"
+#include "support/arrow/dictionary.h"
 
 namespace braid::columnar::arrow {
 namespace {

@@ -8,11 +8,11 @@
 #include <gtest/gtest.h>
 
 #include "base/columns/arrow/builder.h"
-#include "base/columns/arrow/dictionary.h"
 #include "base/columns/arrow/ipc_reader.h"
 #include "base/columns/arrow/ipc_writer.h"
 #include "base/columns/arrow/sink.h"
 #include "base/env/memory_file_system.h"
+#include "support/arrow/dictionary.h"
 #include "support/sim_file_system.h"
 
 namespace braid::columnar::arrow {
@@ -279,13 +279,6 @@ TEST_P(IpcCompression, BatchBeyondTheReadersLimitIsAResourceLimit) {
 
 INSTANTIATE_TEST_SUITE_P(Both, IpcCompression,
                          testing::Values(Compression::lz4_frame, Compression::zstd));
-
-TEST(Dictionary, IsWorthItWhereValuesRepeat) {
-  EXPECT_TRUE(is_worth_a_dictionary(*repeated_texts(256, 64)));
-  EXPECT_FALSE(is_worth_a_dictionary(*repeated_texts(256, 65)));
-  EXPECT_FALSE(is_worth_a_dictionary(*repeated_texts(255, 2)));
-  EXPECT_FALSE(is_worth_a_dictionary(*repeated_texts(5000, 1000))) << "the first 1024 are new";
-}
 
 TEST(Dictionary, LaterBatchesContinueTheEntriesOfEarlierOnes) {  // A7
   DictionaryEncoder encoder(TypeId::utf8);

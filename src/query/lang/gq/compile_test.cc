@@ -8,8 +8,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "query/lang/gq/ir/text_form.h"
-#include "query/lang/gq/ir/verify.h"
+#include "support/ir/printer.h"
+#include "support/ir/verify.h"
 #include "support/schema_fixture.h"
 
 namespace braid::gq {

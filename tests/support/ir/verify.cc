@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "query/lang/gq/ir/verify.h"
+#include "support/ir/verify.h"
 
 #include <algorithm>
 #include <string_view>
@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "query/lang/gq/ir/expression_verifier.h"
 #include "query/lang/gq/ir/type_predicates.h"
 #include "query/lang/gq/ir/typing.h"
+#include "support/ir/expression_verifier.h"
 
 namespace braid::ir {
 namespace {

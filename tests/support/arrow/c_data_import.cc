@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "support/arrow/c_data_import.h"
+
 #include <charconv>
 #include <limits>
 #include <memory>
@@ -9,7 +11,6 @@
 #include <vector>
 
 #include "base/columns/arrow/builder.h"
-#include "base/columns/arrow/c_data.h"
 
 namespace braid::columnar::arrow {
 namespace {

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Repeated text, stored once: arrays of numbers into a shared array of entries.
-//
-// The rule: a column gets a dictionary for a whole file, decided by its first batch. It must have
-// 256 rows with a value; among the first 1,024 of them at most half may be new; and in the batch a
-// value must repeat four times on average, with 65,536 different ones at most. Later batches of the
-// file go into the same dictionary, whatever they hold.
+// Repeated text, stored once: arrays of numbers into a shared array of entries. Tests make
+// dictionary columns with it.
 //
 // Invariants
 //   A7  Entries are in the order of their first appearance and never move: the dictionary of an
 //       earlier batch is a prefix of that of a later one.
-// Layer: columnar.
 // Threads: an encoder belongs to one thread.
 #pragma once
 
@@ -23,9 +18,6 @@
 #include "braid/result.h"
 
 namespace braid::columnar::arrow {
-
-/// Whether the rule above gives `strings` a dictionary. Requires: utf8 or binary.
-bool is_worth_a_dictionary(const Array& strings);
 
 class DictionaryEncoder {
  public:

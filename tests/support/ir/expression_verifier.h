@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Verifies expressions and patterns by making them again (N1, N3). Internal to the layer.
-// Layer: ir.
+// Verifies expressions and patterns by making them again (N1, N3).
 // Threads: one thread at a time.
 #pragma once
 

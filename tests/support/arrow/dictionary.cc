@@ -1,35 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "base/columns/arrow/dictionary.h"
+#include "support/arrow/dictionary.h"
 
-#include <unordered_set>
+#include <algorithm>
 
 #include "base/util/hash.h"
 
 namespace braid::columnar::arrow {
 namespace {
 
-constexpr std::size_t kRowsMin = 256;
-constexpr std::size_t kFirstRows = 1024;
-constexpr std::size_t kRowsPerEntry = 4;
-constexpr std::size_t kEntriesMax = 65'536;
 constexpr std::size_t kSlotsMin = 1024;
 
 }  // namespace
-
-bool is_worth_a_dictionary(const Array& strings) {
-  const std::size_t rows = strings.length() - strings.null_count();
-  if (rows < kRowsMin) return false;
-  std::unordered_set<std::string_view> entries;
-  const std::size_t entries_max = std::min(kEntriesMax, rows / kRowsPerEntry);
-  std::size_t seen = 0;
-  for (std::size_t row = 0; row < strings.length(); ++row) {
-    if (strings.is_null(row)) continue;
-    entries.insert(strings.bytes(row));
-    if (entries.size() > entries_max) return false;
-    if (++seen == kFirstRows && entries.size() > kFirstRows / 2) return false;
-  }
-  return true;
-}
 
 DictionaryEncoder::DictionaryEncoder(const DataType& value) : value_(value) {
   BRAID_ASSERT(value.id() == TypeId::utf8 || value.id() == TypeId::binary);

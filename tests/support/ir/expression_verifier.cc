@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "query/lang/gq/ir/expression_verifier.h"
+#include "support/ir/expression_verifier.h"
 
 #include <algorithm>
 #include <utility>

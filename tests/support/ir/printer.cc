@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "support/ir/printer.h"
+
 #include <algorithm>
 #include <string>
 #include <unordered_map>
@@ -8,7 +10,6 @@
 #include "base/util/assert.h"
 #include "base/value/base64.h"
 #include "base/value/value_text.h"
-#include "query/lang/gq/ir/text_form.h"
 #include "query/lang/gq/ir/variables.h"
 
 namespace braid::ir {
@@ -383,14 +384,6 @@ std::string print(const AnyQuery& query, const schema::Schema& schema) {
   const auto& mutation = std::get<Mutation>(query);
   Printer printer(mutation.parameters, schema);
   printer.mutation(mutation);
-  return std::move(printer).take();
-}
-
-std::string print(const Expression& expression, const ReadQuery& query,
-                  const schema::Schema& schema) {
-  Printer printer(query.parameters, schema);
-  printer.name_variables(query.variables);
-  printer.expression(expression);
   return std::move(printer).take();
 }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whether a query may be planned and run (N3): every type computed again, every index looked up.
-// What a user writes is judged by his language; what fails here is a fault of that language, or a
-// text for parse() that nothing printed.
-// Layer: ir.
+// What a user writes is judged by his language; what fails here is a fault of that language.
 // Threads: pure functions.
 #pragma once
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "query/lang/gq/ir/verify.h"
-
+// The verifier that the compiler's tests rely on finds each kind of fault.
 #include <functional>
 #include <string>
 
 #include <gtest/gtest.h>
 
-#include "query/lang/gq/ir/text_form.h"
+#include "query/lang/gq/compile.h"
 #include "query/lang/gq/ir/typing.h"
+#include "support/ir/verify.h"
 #include "support/schema_fixture.h"
 
 namespace braid::ir {
@@ -20,16 +20,11 @@ const schema::Schema& test_schema() {
 }
 
 ReadQuery read_query() {
-  const auto parsed = parse(
-      "(read \"q\" (parameters (\"x\" I64))"
-      " (variables (\"a\" node A) (\"b\" node B) (\"c\" node A) (\"e\" edge AA))"
-      " (match (nodes $a $b) (step $a AB $b)"
-      "  (filter (= (property $a n) (parameter \"x\")))"
-      "  (optional (nodes $c) (step $a AA $c (edge $e))))"
-      " (columns (\"n\" (property $c n))) (limit 5))",
-      test_schema());
-  EXPECT_TRUE(parsed) << to_string(parsed.error());
-  return std::get<ReadQuery>(*parsed);
+  const auto compiled = gq::compile(
+      "query q($x: I64) { match { $a: A  $b: B  $a aB $b  $a.n = $x  optional { $a $e: aA $c } }"
+      " return { $c.n as n } limit 5 }",
+      "", test_schema());
+  return std::get<ReadQuery>(compiled->query);
 }
 
 /// What verify() says after a change: "" if nothing.
@@ -128,33 +123,27 @@ TEST(IrVerify, TooDeepIsFound) {  // N2
   EXPECT_EQ(status.error().code(), ErrorCode::resource_limit);
 }
 
-bool is_good(std::string_view statements) {
-  const auto read = parse("(mutation \"m\" " + std::string(statements) + ")", test_schema());
-  EXPECT_TRUE(read || read.error().code() == ErrorCode::type_error) << to_string(read.error());
-  return read.ok();
+/// Whether verify() passes the statement after a change.
+bool is_good(const std::string& statement, const std::function<void(Statement&)>& change) {
+  const auto compiled = gq::compile("query m() { " + statement + " }", "", test_schema());
+  auto mutation = std::get<Mutation>(compiled->query);
+  EXPECT_TRUE(verify(mutation, test_schema())) << statement;
+  change(mutation.statements.front());
+  return verify(mutation, test_schema()).ok();
 }
 
 TEST(IrVerify, Mutations) {  // N3
-  EXPECT_TRUE(is_good("(insert (\"\" node A) (id \"x\") (set k \"x\") (set n (F64 5)))"));
-  EXPECT_TRUE(is_good("(insert (\"\" edge AB) (id null) (from \"x\") (to \"y\"))"));
-  EXPECT_TRUE(is_good("(update (\"\" node A) (set n (+ (property $0 n) 1)) (where true))"));
-  EXPECT_TRUE(is_good("(remove (\"\" edge AB) (where (= (source $0) \"x\")))"));
-
-  EXPECT_FALSE(is_good(""));
-  EXPECT_FALSE(is_good("(insert (\"\" edge AB) (from \"x\"))"));
-  EXPECT_FALSE(is_good("(insert (\"\" node A) (from \"x\") (to \"x\"))"));
-  EXPECT_FALSE(is_good("(insert (\"\" node A) (id 5))"));
-  EXPECT_FALSE(is_good("(insert (\"\" node A) (set n (property $0 n)))"));
-  EXPECT_FALSE(is_good("(insert (\"\" node A) (set n 1) (set n 2))"));
-  EXPECT_FALSE(is_good("(insert (\"\" node A) (set n \"x\"))"));
-  EXPECT_FALSE(is_good("(insert (\"\" node A) (where true))"));
-  EXPECT_FALSE(is_good("(update (\"\" node A) (id \"x\") (set n 1))"));
-  EXPECT_FALSE(is_good("(update (\"\" node A) (set k \"x\"))"));
-  EXPECT_FALSE(is_good("(update (\"\" node A))"));
-  EXPECT_FALSE(is_good("(update (\"\" node A) (set n 1) (where 5))"));
-  EXPECT_FALSE(is_good("(update (\"\" node A) (set n 1) (where (exists (match))))"));
-  EXPECT_FALSE(is_good("(remove (\"\" node A) (set n 1))"));
-  EXPECT_FALSE(is_good("(remove (\"\" node A)) (insert (\"\" node B))"));
+  const std::string node = R"(insert A { k: "x", n: 5 })";
+  const std::string update = "update A set { n: n + 1 } where n > 1";
+  EXPECT_FALSE(is_good(R"(insert AB { from: "x", to: "y" })", [](Statement& s) { s.to.reset(); }));
+  EXPECT_FALSE(is_good(node, [](Statement& s) { s.from = s.to = literal("x"); }));
+  EXPECT_FALSE(is_good(node, [](Statement& s) { s.where = literal(true); }));
+  EXPECT_FALSE(is_good(node, [](Statement& s) { s.assignments.push_back(s.assignments[0]); }));
+  EXPECT_FALSE(is_good(node, [](Statement& s) { s.kind = Statement::Kind::update; }));  // a key
+  EXPECT_FALSE(is_good(update, [](Statement& s) { s.assignments[0].value = literal("x"); }));
+  EXPECT_FALSE(is_good(update, [](Statement& s) { s.assignments.clear(); }));
+  EXPECT_FALSE(is_good(update, [](Statement& s) { s.where = literal(1.5); }));
+  EXPECT_FALSE(is_good(update, [](Statement& s) { s.kind = Statement::Kind::remove; }));
 }
 
 }  // namespace
