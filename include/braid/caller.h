@@ -108,13 +108,16 @@ struct Caller {
   /// Null: all rows are visible.
   std::shared_ptr<const RowPolicy> rows = {};
   std::optional<RequestNonce> nonce = {};
-  /// These apply to every statement, in addition to its own limits. 0: no limit.
+  /// These apply to every call, in addition to its own limits. 0: no limit.
   std::optional<Cancellation> cancellation = {};
   std::uint64_t time_ms_max = 0;
   std::shared_ptr<MemoryPool> memory = {};
   /// Asked before apply_schema(), a merge, a revert or a cherry-pick changes a schema; its error is
   /// returned. It must not write to the graph.
   std::function<Status(const SchemaTransition&)> check_schema = {};
+  /// When the request began, in nanoseconds of std::chrono::steady_clock. `time_ms_max` then counts
+  /// from there for all calls together. Absent: it counts anew for each call.
+  std::optional<std::int64_t> began_ns = {};
 };
 
 }  // namespace braid

@@ -16,7 +16,7 @@ namespace need = engine::need;
 
 namespace braid::engine {
 
-/// Calls `work(store, root)`, with the store under the caller's row rules.
+/// Calls `work(store, root)`, with the store under the caller's row rules and budget.
 template <class Work>
 auto run_read(const Graph& graph, std::initializer_list<Need> needs, const Work& work) {
   const Permit permit(graph);

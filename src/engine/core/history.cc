@@ -2,6 +2,7 @@
 // The methods of Graph that read its history: commits, revisions, diffs, the feed and proofs.
 #include "txn/history/history.h"
 
+#include "engine/core/diff_reading.h"
 #include "engine/core/graph_calls.h"
 #include "engine/core/readable_commits.h"
 #include "txn/history/ancestry.h"
@@ -11,6 +12,20 @@
 #include "txn/maintenance/verify/proof.h"
 
 namespace braid {
+namespace {
+
+template <class Work>
+auto run_feed(const Graph& graph, const FeedOptions& options, const Work& work) {
+  // Whether another revision is a valid cursor tells where it points. A whole id is not checked,
+  // so that the cursor of a deleted branch gives `feed_gap`.
+  const bool is_revision = options.cursor != kFeedBeginning && !Ulid::parse(options.cursor);
+  return engine::run_read(graph,
+                          {need::read(options.branch),
+                           need::revision(options.cursor, options.branch).only_if(is_revision)},
+                          work);
+}
+
+}  // namespace
 
 Result<std::vector<CommitInfo>> Graph::log(std::string_view branch, std::uint64_t limit) const {
   return engine::run_read(*this, {need::read(branch)}, [&](const auto& store, const auto& root) {
@@ -47,6 +62,7 @@ Result<std::vector<CommitInfo>> Graph::domain_log(std::string_view domain,
 
 Result<CommitDetail> Graph::show(std::string_view commit) const {
   const auto read = [&](const auto& store, const auto& root) -> Result<CommitDetail> {
+    BRAID_TRY(store.poll());
     BRAID_ASSIGN(CommitDetail detail, history::show_commit(store, *root, commit));
     const engine::Permit permit(*this);
     BRAID_TRY(permit.check_commit(Action::kRead,
@@ -71,39 +87,69 @@ Result<std::optional<CommitId>> Graph::merge_base(std::string_view first,
   const auto read = [&](const auto& store, const auto& root) -> Result<std::optional<CommitId>> {
     BRAID_ASSIGN(const history::Revision one, history::resolve(store, *root, first));
     BRAID_ASSIGN(const history::Revision other, history::resolve(store, *root, second));
-    BRAID_ASSIGN(const history::Revision commit, history::merge_base(store.log, one, other));
+    BRAID_ASSIGN(const history::Revision commit, history::merge_base(store, one, other));
     return commit ? std::optional(commit->id) : std::nullopt;
   };
   return engine::run_read(*this, {need::revision(first), need::revision(second)}, read);
 }
 
+Status engine::read_diff(const Graph& graph, const DiffRange& range, const DiffSelection& selection,
+                         const DiffCursor::Visitor& visit) {
+  const auto read = [&](const auto& store, const auto& root) -> Status {
+    BRAID_TRY(store.poll());
+    BRAID_ASSIGN(history::Revision from, history::resolve(store, *root, range.from, range.branch));
+    BRAID_ASSIGN(const history::Revision to,
+                 history::resolve(store, *root, range.to, range.branch));
+    if (range.from_merge_base) {
+      BRAID_ASSIGN(from, history::merge_base(store, from, to));
+    }
+    return DiffCursor::read(store, *root, from, to, selection, visit);
+  };
+  return run_read(
+      graph, {need::revision(range.from, range.branch), need::revision(range.to, range.branch)},
+      read);
+}
+
 Result<Diff> Graph::diff(std::string_view from, std::string_view to,
                          const DiffOptions& options) const {
-  const auto read = [&](const auto& store, const auto& root) -> Result<Diff> {
-    BRAID_ASSIGN(history::Revision earlier, history::resolve(store, *root, from, options.branch));
-    BRAID_ASSIGN(const history::Revision later, history::resolve(store, *root, to, options.branch));
-    if (options.from_merge_base) {
-      BRAID_ASSIGN(earlier, history::merge_base(store.log, earlier, later));
-    }
-    return history::diff_commits(store, *root, earlier, later, options,
-                                 engine::interruption_of(store.env.clock, caller_.get()));
+  Diff diff;
+  BRAID_TRY(engine::read_diff(
+      *this, {std::string(from), std::string(to), options.branch, options.from_merge_base},
+      {.types = options.types}, history::collect_into(diff, options.totals_only)));
+  return diff;
+}
+
+Status engine::read_commit_diff(
+    const Graph& graph, std::string_view revision, std::string_view branch,
+    const DiffSelection& selection,
+    const std::function<Status(const CommitInfo&, DiffCursor&)>& visit) {
+  const auto read = [&](const auto& store, const auto& root) -> Status {
+    BRAID_TRY(store.poll());
+    BRAID_ASSIGN(const history::Revision at, history::resolve(store, *root, revision, branch));
+    if (!at)
+      return Error(ErrorCode::not_found, "the branch has no commits")
+          .with("revision", std::string(revision));
+    BRAID_ASSIGN(const history::ReadCommit stored, history::read_commit(store, at->position));
+    BRAID_ASSIGN(const history::CommitLinks links, history::links_of(stored.record));
+    const CommitInfo info = history::to_info(store, *root, stored);
+    return DiffCursor::read(store, *root, links.first_parent(), at, selection,
+                            [&](DiffCursor& cursor) { return visit(info, cursor); });
   };
-  return engine::run_read(
-      *this, {need::revision(from, options.branch), need::revision(to, options.branch)}, read);
+  return run_read(graph, {need::revision(revision, branch)}, read);
+}
+
+Result<std::string> engine::read_feed(const Graph& graph, const FeedOptions& options,
+                                      const DiffSelection& selection,
+                                      const history::FeedVisitor& visit) {
+  return run_feed(graph, options, [&](const auto& store, const auto& root) {
+    return history::visit_feed(store, *root, options, selection, visit);
+  });
 }
 
 Result<FeedPage> Graph::feed(const FeedOptions& options) const {
-  // Whether another revision is a valid cursor tells where it points. A whole id is not checked,
-  // so that the cursor of a deleted branch gives `feed_gap`.
-  const bool is_revision = options.cursor != kFeedBeginning && !Ulid::parse(options.cursor);
-  const auto read = [&](const auto& store, const auto& root) {
-    return history::read_feed(store, *root, options,
-                              engine::interruption_of(store.env.clock, caller_.get()));
-  };
-  return engine::run_read(*this,
-                          {need::read(options.branch),
-                           need::revision(options.cursor, options.branch).only_if(is_revision)},
-                          read);
+  return run_feed(*this, options, [&](const auto& store, const auto& root) {
+    return history::read_feed(store, *root, options);
+  });
 }
 
 Result<std::vector<RecoveryInfo>> Graph::recoveries() const {

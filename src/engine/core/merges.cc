@@ -43,20 +43,19 @@ auto revise(GraphCore& core, std::string_view branch, const Work& work) {
   });
 }
 
-Result<PendingMerge> find_pending_merge(GraphCore& core, std::string_view branch) {
+/// Returns the source that was authorised.
+Result<std::string> check_pending_merge(const Permit& permit, GraphCore& core,
+                                        std::string_view branch, std::string_view method) {
+  if (!permit.is_checked()) return std::string();
   BRAID_ASSIGN(const auto root, core.root());
-  BRAID_ASSIGN(const history::CommitView target, merge::head_view(core.store(), root, branch));
-  return merge::pending_merge(core.store(), target);
-}
-
-Status check_pending_merge(const Permit& permit, GraphCore& core, std::string_view branch,
-                           std::string_view method) {
-  if (!permit.is_checked()) return Unit{};
   // A merge whose source is gone can still be aborted.
-  const Result<PendingMerge> pending = find_pending_merge(core, branch);
-  const std::string source = pending ? pending->source : "";
+  std::string source;
+  if (const auto target = merge::head_view(core.store(), root, branch)) {
+    BRAID_ASSIGN(source, merge::pending_source(core.store(), *target));
+  }
   BRAID_TRY(permit.check(need::on_target(Action::kBranchMerge, source, branch, method)));
-  return permit.check(need::revision(source, branch));
+  BRAID_TRY(permit.check(need::revision(source, branch)));
+  return source;
 }
 
 Result<MergeResult> replay_revision(Graph& graph, write::Method method, std::string_view name,
@@ -100,13 +99,13 @@ Result<MergeResult> Graph::plan_merge(std::string_view source, const MergeOption
 }
 
 Result<PendingMerge> Graph::pending_merge(std::string_view branch) const {
-  const Permit permit(*this);
-  return permit.run({need::all_rows(), need::read(branch)},
-                    [&](GraphCore& core) -> Result<PendingMerge> {
-                      BRAID_ASSIGN(PendingMerge pending, find_pending_merge(core, branch));
-                      BRAID_TRY(permit.check(need::revision(pending.source, branch)));
-                      return pending;
-                    });
+  const auto read = [&](const auto& store, const auto& root) -> Result<PendingMerge> {
+    BRAID_ASSIGN(const history::CommitView target, merge::head_view(store, root, branch));
+    BRAID_ASSIGN(PendingMerge pending, merge::pending_merge(store, target));
+    BRAID_TRY(Permit(*this).check(need::revision(pending.source, branch)));
+    return pending;
+  };
+  return engine::run_read(*this, {need::all_rows(), need::read(branch)}, read);
 }
 
 Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
@@ -117,9 +116,11 @@ Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResoluti
   };
   return permit.run(
       {need::all_rows(), need::read(options.branch)}, [&](GraphCore& core) -> Result<PendingMerge> {
-        BRAID_TRY(check_pending_merge(permit, core, options.branch, "resolve_conflicts"));
+        BRAID_ASSIGN(const std::string source,
+                     check_pending_merge(permit, core, options.branch, "resolve_conflicts"));
         BRAID_ASSIGN(PendingMerge pending, revise(core, resolve_all));
-        BRAID_TRY(permit.check(need::revision(pending.source, options.branch)));
+        if (pending.source != source)
+          BRAID_TRY(permit.check(need::revision(pending.source, options.branch)));
         return pending;
       });
 }

@@ -107,15 +107,20 @@ Status read_changes(const Graph& graph, const ChangeFilter& filter,
     BRAID_ASSIGN(auto readable, engine::ReadableCommits::of(permit, core.log(), *root));
     return core.projections().get<projection::ChangesProjection>().read(
         *root, filter, [&](Position commit) { return readable.contains(commit); },
-        permit.caller() ? visit_readable : visit);
+        permit.caller() ? visit_readable : visit, permit.caller().get());
   });
 }
 
 Status read_audit(const Graph& graph, const AuditFilter& filter,
                   const ProjectionVisitor<AuditEntry>& visit) {
+  const auto interrupted = engine::Permit(graph).interruption();
+  const ProjectionVisitor<AuditEntry> visit_in_time = [&](const AuditEntry& entry) -> Result<bool> {
+    if (interrupted) BRAID_TRY(interrupted());
+    return visit(entry);
+  };
   return engine::read_projections(
       graph, engine::need::all_branches(), [&](const projection::Runner& runner, const auto& root) {
-        return runner.get<projection::AuditProjection>().read(*root, filter, visit);
+        return runner.get<projection::AuditProjection>().read(*root, filter, visit_in_time);
       });
 }
 

@@ -41,7 +41,8 @@ Result<std::shared_ptr<const SnapshotCore>> GraphCore::snapshot(const ReadAt& at
                                                                 const CallerPointer& caller) {
   if (!at.commit && !at.time_ms && at.revision.empty()) return snapshot(at.branch, caller);
   BRAID_ASSIGN(const auto present, root());
-  BRAID_ASSIGN(history::PastBranch past, history::past_branch(*store_, *present, at));
+  BRAID_ASSIGN(history::PastBranch past,
+               history::past_branch(history::with_budget(*store_, caller.get()), *present, at));
   if (leased_roots_ != nullptr) past.root = LeasedRoots::attach(past.root, present);
   return std::make_shared<const SnapshotCore>(shared_from_this(), std::move(past.root),
                                               std::move(past.branch), SnapshotCore::Age::kPast,
@@ -104,7 +105,10 @@ Result<QueryResult> SnapshotCore::read_unchecked(const DomainRequest& request) c
     return Error(ErrorCode::unsupported, "domain data cannot be read at an earlier commit or time")
         .with("domain", request.domain);
   }
-  return handler->read(request, commit::DomainView(root_->view(), request.domain, root_->position));
+  const env::Clock& clock = core_->env().clock;
+  base::Budget budget(clock, base::request_limits(clock, caller_.get()));
+  return handler->read(request, commit::DomainView(root_->view(), request.domain, root_->position,
+                                                   nullptr, &budget));
 }
 
 }  // namespace braid::engine

@@ -14,9 +14,13 @@
 
 #include "braid/result.h"
 
+namespace braid::base {
+class Budget;
+}  // namespace braid::base
+
 namespace braid::datum {
 
-class Budget;
+using base::Budget;
 
 enum class Type : std::uint8_t {
   null,

@@ -35,23 +35,6 @@ void build_views_in_background(const algebra::Relation& relation, const Source& 
 
 }  // namespace
 
-std::uint64_t size_of(const Value& value) {
-  std::uint64_t bytes = sizeof(Value);
-  if (const auto* text = value.as<std::string>()) {
-    bytes += text->size();
-  } else if (const auto* blob = value.as<Blob>()) {
-    bytes += blob->bytes.size();
-  } else if (const auto* vector = value.as<Value::Vector>()) {
-    bytes += vector->size() * sizeof(float);
-  } else if (const auto* list = value.as<Value::List>()) {
-    for (const Value& element : *list) bytes += size_of(element);
-  } else if (const auto* object = value.as<Value::Object>()) {
-    for (const std::string& name : object->names) bytes += sizeof(std::string) + name.size();
-    for (const Value& member : object->values) bytes += size_of(member);
-  }
-  return bytes;
-}
-
 Execution::Execution(const algebra::Statement& plan, Source source, Request request)
     : plan_(plan),
       context_(std::move(source), std::move(request), plan),

@@ -13,7 +13,7 @@ namespace braid::runtime {
 using Rows = std::vector<std::vector<Value>>;
 
 /// The approximate memory of a value, in bytes.
-std::uint64_t size_of(const Value& value);
+inline std::uint64_t size_of(const Value& value) { return base::memory_of(value); }
 
 class Execution {
  public:

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/budget/budget.h"
 #include "storage/state/keys.h"
 #include "txn/commit/domain_reads.h"
 
@@ -73,6 +74,7 @@ Status DomainView::scan(std::string_view scope, const Range& range,
   int skipped = 0;
   const auto step = [&](std::string_view key, std::string_view stored) -> Result<bool> {
     if (key >= end) return false;
+    if (budget_ != nullptr) BRAID_TRY(budget_->step(4));
     if (!visited.empty() && key.starts_with(visited)) {
       if (++skipped == kSkippedVersionsMax) from = past(visited);
       return !from;
@@ -100,6 +102,10 @@ Status DomainView::scan(std::string_view scope, const Range& range,
   return Unit{};
 }
 
+Status DomainView::keep(std::uint64_t bytes) const {
+  return budget_ == nullptr ? Status(Unit{}) : budget_->hold(bytes);
+}
+
 Result<std::vector<std::string>> DomainView::scopes() const {
   std::vector<std::string> names;
   const std::string prefix = state::domain_prefix(domain_);
@@ -112,6 +118,7 @@ Result<std::vector<std::string>> DomainView::scopes() const {
       names.push_back(entry.scope);
       return false;
     }));
+    BRAID_TRY(keep(sizeof(std::string) + entry.scope.size()));
     from = past(state::domain_entry_prefix(domain_, entry.scope, {}));
   }
 }

@@ -15,6 +15,10 @@
 #include "braid/result.h"
 #include "storage/state/state_view.h"
 
+namespace braid::base {
+class Budget;
+}  // namespace braid::base
+
 namespace braid::commit {
 
 struct DomainReads;
@@ -22,10 +26,15 @@ struct DomainReads;
 /// The entries of one domain as of one position.
 class DomainView {
  public:
-  /// With `reads`, the view adds to it what it reads, and belongs to one thread.
+  /// With `reads`, the view adds to it what it reads. With `budget`, its scans poll that. With
+  /// either, it belongs to one thread.
   DomainView(state::StateView state, std::string_view domain, Position position,
-             DomainReads* reads = nullptr)
-      : state_(std::move(state)), domain_(domain), position_(position), reads_(reads) {}
+             DomainReads* reads = nullptr, base::Budget* budget = nullptr)
+      : state_(std::move(state)),
+        domain_(domain),
+        position_(position),
+        reads_(reads),
+        budget_(budget) {}
 
   Result<std::optional<std::string>> get(std::string_view scope, std::string_view key) const;
   /// The record that last wrote the entry; nullopt if there is no such entry.
@@ -40,6 +49,8 @@ class DomainView {
   };
   /// Visits the entries of a scope in byte order of their keys, until `visit` returns false.
   Status scan(std::string_view scope, const Range& range, const state::EntryVisitor& visit) const;
+  /// Counts a part of a result that no page size limits, until the budget ends.
+  Status keep(std::uint64_t bytes) const;
   /// The scopes that have at least one entry, in byte order.
   Result<std::vector<std::string>> scopes() const;
 
@@ -48,6 +59,7 @@ class DomainView {
   std::string domain_;
   Position position_;
   DomainReads* reads_;
+  base::Budget* budget_;
 };
 
 /// Collects what one record writes to one domain. The last write to a key wins.

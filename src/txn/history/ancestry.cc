@@ -21,6 +21,7 @@
 namespace braid::history {
 namespace {
 
+constexpr std::size_t kRevisionBytesMax = 4096;
 constexpr std::size_t kIdDigits = 26;
 constexpr std::size_t kPrefixDigitsMin = 4;
 constexpr std::size_t kCandidatesShown = 5;
@@ -85,7 +86,7 @@ Result<Revision> commit_by_prefix(const manifest::Root& root, std::string_view t
 }
 
 const manifest::Branch* branch_or_tag(const manifest::Root& root, std::string_view name) {
-  if (manifest::is_hidden(name)) return nullptr;
+  if (name.size() > manifest::kBranchNameBytesMax || manifest::is_hidden(name)) return nullptr;
   const manifest::Branch* const branch = root.branch(name);
   return branch != nullptr ? branch : root.branch(manifest::tag_branch_name(name));
 }
@@ -110,9 +111,10 @@ std::optional<AncestorStep> take_last_step(std::string_view& text) {
   return step;
 }
 
-Result<Revision> follow_step(const log::CommitLog& log, Revision at, const AncestorStep& step) {
+Result<Revision> follow_step(const Store& store, Revision at, const AncestorStep& step) {
   for (std::uint64_t left = step.count; left > 0 && at; --left) {
-    BRAID_ASSIGN(const CommitLinks links, links_at(log, at->position));
+    BRAID_TRY(store.step_commit());
+    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, at->position));
     if (step.is_nth_parent)
       return step.count <= links.parents.size() ? Revision(links.parents[step.count - 1])
                                                 : Revision();
@@ -156,11 +158,11 @@ Result<std::vector<Reading>> readings_of(const manifest::Root& root, std::string
   return readings;
 }
 
-Result<Revision> follow_reading(const log::CommitLog& log, const Reading& reading,
+Result<Revision> follow_reading(const Store& store, const Reading& reading,
                                 const std::vector<AncestorStep>& steps, std::string_view text) {
   Revision at = reading.start;
   for (std::size_t left = reading.step_count; left > 0; --left) {
-    BRAID_ASSIGN(at, follow_step(log, at, steps[left - 1]));
+    BRAID_ASSIGN(at, follow_step(store, at, steps[left - 1]));
     if (!at) {
       return Error(ErrorCode::not_found, "the commit has no such ancestor")
           .with("revision", std::string(text));
@@ -253,20 +255,18 @@ Result<CommitLinks> links_at(const log::CommitLog& log, Position position) {
   return links_of(record);
 }
 
-Result<Revision> merge_base(const log::CommitLog& log, const Revision& first,
-                            const Revision& second) {
-  BRAID_ASSIGN(const auto bases, merge_bases(log, first, second));
+Result<Revision> merge_base(const Store& store, const Revision& first, const Revision& second) {
+  BRAID_ASSIGN(const auto bases, merge_bases(store, first, second));
   return bases.empty() ? Revision() : bases.front();
 }
 
-Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
-                                                     const Revision& first,
+Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store, const Revision& first,
                                                      const Revision& second) {
   if (!first || !second) return std::vector<manifest::CommitRef>();
-  return merge_bases(log, std::span(&*first, 1), *second);
+  return merge_bases(store, std::span(&*first, 1), *second);
 }
 
-Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
+Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store,
                                                      std::span<const manifest::CommitRef> merged,
                                                      const manifest::CommitRef& other) {
   constexpr unsigned kBothSides = 3;
@@ -293,19 +293,29 @@ Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
       bases.push_back({id, newest.key()});
       flags |= kBelowABase;
     }
-    BRAID_ASSIGN(const CommitLinks links, links_at(log, newest.key()));
+    BRAID_TRY(store.step_commit());
+    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, newest.key()));
     for (const manifest::CommitRef& parent : links.parents) reach(parent, flags);
   }
   return bases;
 }
 
+Status check_revision_size(std::string_view text) {
+  if (text.size() <= kRevisionBytesMax) return Unit{};
+  return Error(ErrorCode::bad_request, "the revision is too long")
+      .with("limit", kRevisionBytesMax)
+      .with("actual", text.size())
+      .with("remedy", "join its steps, as in main~100, or give the commit id");
+}
+
 Result<Revision> resolve(const Store& store, const manifest::Root& root, std::string_view text,
                          std::string_view head_branch) {
+  BRAID_TRY(check_revision_size(text));
   std::vector<AncestorStep> steps;
   BRAID_ASSIGN(const auto readings, readings_of(root, text, head_branch, steps));
-  BRAID_ASSIGN(const Revision commit, follow_reading(store.log, readings.front(), steps, text));
+  BRAID_ASSIGN(const Revision commit, follow_reading(store, readings.front(), steps, text));
   for (std::size_t i = 1; i < readings.size(); ++i) {
-    const Result<Revision> other = follow_reading(store.log, readings[i], steps, text);
+    const Result<Revision> other = follow_reading(store, readings[i], steps, text);
     if (other && *other != commit)
       return ambiguous_name(text, *readings.front().named, commit, *other);
     if (!other && other.error().code() != ErrorCode::not_found &&

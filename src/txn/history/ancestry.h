@@ -31,15 +31,14 @@ Result<CommitLinks> links_at(const log::CommitLog& log, Position position);
 
 /// The common ancestor, over all parents, that was committed last. No other common ancestor
 /// descends from it. Reads the commits of both sides since then.
-Result<Revision> merge_base(const log::CommitLog& log, const Revision& first,
-                            const Revision& second);
+Result<Revision> merge_base(const Store& store, const Revision& first, const Revision& second);
 
 /// The common ancestors from which no other common ancestor descends, newest first. There are
 /// several after two branches have each merged the other.
-Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
-                                                     const Revision& first, const Revision& second);
+Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store, const Revision& first,
+                                                     const Revision& second);
 /// The same between a merge of the commits `merged`, which need not exist, and `other`.
-Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
+Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store,
                                                      std::span<const manifest::CommitRef> merged,
                                                      const manifest::CommitRef& other);
 
@@ -47,6 +46,8 @@ Result<std::vector<manifest::CommitRef>> merge_bases(const log::CommitLog& log,
 Result<std::vector<manifest::Fork>> meeting_points(const log::CommitLog& log,
                                                    const std::set<Position>& commits);
 
+/// `bad_request` for a text that is too long to be a revision.
+Status check_revision_size(std::string_view text);
 /// The commit that a revision text names (braid/history.h). It may be one that changed only domain
 /// data. `not_found`; `bad_request` for an ambiguous prefix, and if a branch or tag has a name that
 /// check_is_no_revision() refuses and the text also reads as another commit.

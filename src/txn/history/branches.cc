@@ -37,6 +37,7 @@ Status check_not_deleted_since(const manifest::Root& present, const manifest::Ro
 Error no_branch(const manifest::Root& root, std::string_view name) {
   const Error error =
       Error(ErrorCode::not_found, "there is no such branch").with("branch", std::string(name));
+  if (name.size() > manifest::kBranchNameBytesMax) return error;
   if (root.branch(manifest::tag_branch_name(name)) != nullptr) {
     return error.with("remedy", "this is a tag: read it with --at, or create a branch from it");
   }

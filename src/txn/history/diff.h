@@ -1,52 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// The difference between two commits. Only rows that a commit between them wrote are compared, so
-// the cost follows the changes and not the size of the tables.
-// Threads: any.
+// The difference between two commits, read row by row.
+// Threads: a cursor belongs to one thread.
 #pragma once
 
-#include <map>
+#include <functional>
+#include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "braid/history.h"
-#include "storage/schema/evolution.h"
-#include "txn/history/branches.h"
+#include "txn/history/written_rows.h"
 
 namespace braid::history {
-
-/// The rows that may differ between two commits: those written on the first-parent paths from both
-/// to their common first-parent ancestor. That is all of them, because a merge commit stores its
-/// whole change against its first parent.
-class WrittenRows {
- public:
-  /// Both views outlive the result.
-  static Result<WrittenRows> between(const Store& store, const manifest::Root& root,
-                                     const CommitView& from, const CommitView& to);
-
-  /// The ids of the rows that may differ between a type of `from`, which need not exist, and its
-  /// counterpart in `to`.
-  Result<std::set<std::string>> candidates(schema::TypeRef from, schema::TypeRef to) const;
-
- private:
-  WrittenRows(const CommitView& from, const CommitView& to) : from_(&from), to_(&to) {}
-  Status add_commit(const Store& store, const manifest::Root& root, const log::Record& record);
-  /// Adds the edges of the written nodes that row-level security hides in only one of the commits.
-  Status add_edges_of_hidden_nodes(const schema::EdgeType& type, std::set<std::string>& ids) const;
-  /// Whether a schema change has replaced values without writing their rows.
-  bool needs_scan(schema::TypeRef from, schema::TypeRef to) const;
-
-  const CommitView* from_;
-  const CommitView* to_;
-  /// Of the common ancestor; null if there is none.
-  const schema::Schema* common_ = nullptr;
-  std::map<TableId, std::set<std::string>> written_;
-  /// Tables that were written by files that cleanup has removed.
-  std::set<TableId> unknown_;
-};
-
-/// Adds the ids of all rows of a type, if it exists.
-Status add_all_ids(const table::Image& image, schema::TypeRef type, std::set<std::string>& ids);
 
 /// One version of a row, with the version of its type. `row` is null if the row does not exist.
 struct TypedRow {
@@ -56,11 +23,125 @@ struct TypedRow {
 /// Nullopt if the rows are equal in all properties that the later type has.
 std::optional<RowDiff> compare_rows(const TypedRow& before, const TypedRow& after,
                                     const schema::Pairing& properties);
+/// An estimate.
+std::uint64_t memory_of(const RowDiff& row);
 
-/// Errors: `history_reclaimed`; `bad_request` for an unknown name in `options.types`.
-/// An error from `interrupted` stops the comparison.
+/// Which rows a cursor has. A row must pass every filter, and an empty list admits all.
+struct DiffSelection {
+  enum class Order : std::uint8_t {
+    kSchema,  ///< as Diff::rows
+    kName,    ///< nodes, then edges; by RowDiff::type; by id
+  };
+  Order order = Order::kSchema;
+  /// As DiffOptions::types: earlier names count, schema changes are filtered too, and an unknown
+  /// name is `bad_request`.
+  std::vector<std::string> types = {};
+  /// RowDiff::type, or a label on either side. An unknown name selects nothing.
+  std::vector<std::string> shown_types = {};
+  std::vector<RowChange::Kind> kinds = {};
+  bool has_nodes = true;
+  bool has_edges = true;
+  /// DiffCursor::position() for the same commits, selection and row rules. Empty: the start.
+  std::string position = {};
+  /// Schemaless rows are stored by id. For Order::kName, one pass over them sorts so many.
+  std::size_t sorted_rows_max = 8'192;
+};
+
+/// A lower bound in the order of a cursor, and how many rows from there on have been read. Long
+/// texts are cut, so that it stays small.
+struct DiffPosition {
+  std::uint64_t group = 0;
+  std::string label = {};
+  std::string id = {};
+  std::uint64_t rows = 0;
+
+  /// Base 64, at most 400 characters.
+  std::string text() const;
+  /// `bad_request` {field}.
+  static Result<DiffPosition> parse(std::string_view text);
+};
+
+/// After an error it must not be used again.
+class DiffCursor {
+ public:
+  using Visitor = std::function<Status(DiffCursor&)>;
+  /// Gives `visit` a cursor that ends with the call. Errors: `history_reclaimed`; `bad_request`.
+  static Status read(const Store& store, const manifest::Root& root, const Revision& from,
+                     const Revision& to, const DiffSelection& selection, const Visitor& visit);
+
+  /// Without rows and totals.
+  const Diff& summary() const { return summary_; }
+  const schema::Schema& later_schema() const { return later_.image.schema(); }
+  /// `limit` rows, or fewer at the end. They count against the budget until the next page.
+  Result<std::vector<RowDiff>> next(std::uint64_t limit);
+  /// Passes over rows without keeping them; inserted and deleted rows of a declared type are not
+  /// even read. Returns how many there were.
+  Result<std::uint64_t> skip(std::uint64_t count);
+  Result<bool> has_more();
+  /// Behind the last row that was returned or skipped.
+  std::string position() const { return position_.text(); }
+  /// Of the whole selection, in Order::kSchema, at the cost of skipping it. The cursor stays.
+  Result<std::vector<TypeChange>> totals() const;
+  /// The summary with the remaining rows and their totals, which count until the budget ends.
+  Result<Diff> rest();
+
+ private:
+  struct Table {
+    schema::TypeRef before;
+    schema::TypeRef after;
+    schema::Pairing properties;
+  };
+  /// Tables whose rows are listed together, by id.
+  using Group = std::vector<Table>;
+  struct Found {
+    const Table* table = nullptr;
+    /// It may lack `before` and `after` if they were not asked for.
+    RowDiff row;
+  };
+
+  DiffCursor(const Store& store, const CommitView& earlier, const CommitView& later,
+             const WrittenRows& written, const DiffSelection& selection);
+  Status resume(std::string_view text);
+  bool is_by_label() const;
+  Result<IdMerge> candidates(const std::string& first_id) const;
+  /// Nullopt unless the row differs and is selected.
+  Result<std::optional<Found>> compare(const Table& table, const std::string& id,
+                                       bool with_states) const;
+  Result<std::optional<Found>> next_among(IdMerge& ids, bool with_states) const;
+  Result<std::optional<Found>> next_in_group(bool with_states);
+  /// Fills `sorted_` with the first rows whose labels come after `label_`.
+  Status sort_later_labels();
+  /// Sets `head_` unless the cursor is at its end.
+  Status look_ahead(bool with_states);
+  Result<std::optional<RowDiff>> take(bool with_states);
+
+  const Store& store_;
+  const CommitView& earlier_;
+  const CommitView& later_;
+  const WrittenRows& written_;
+  const DiffSelection& selection_;
+  Diff summary_;
+  std::vector<Group> groups_;
+  DiffPosition position_;
+  std::optional<Found> head_;
+  Charge page_memory_;
+
+  std::size_t group_ = 0;
+  /// Where `ids_` will start.
+  std::string first_id_;
+  std::optional<IdMerge> ids_;
+  // Only if is_by_label(): the current label, and the next rows as (label, id).
+  std::optional<std::string> label_;
+  std::set<std::pair<std::string, std::string>> sorted_;
+  bool is_all_sorted_ = false;
+  Charge sorted_memory_;
+};
+
+/// Puts the whole diff, or only its totals, into `diff`, which outlives the result.
+DiffCursor::Visitor collect_into(Diff& diff, bool totals_only);
+
+/// The whole diff. It ignores `options.branch` and `options.from_merge_base`.
 Result<Diff> diff_commits(const Store& store, const manifest::Root& root, const Revision& from,
-                          const Revision& to, const DiffOptions& options,
-                          const std::function<Status()>& interrupted = {});
+                          const Revision& to, const DiffOptions& options);
 
 }  // namespace braid::history

@@ -8,7 +8,6 @@
 
 #include "storage/table/schemaless_row.h"
 #include "txn/commit/committed_rows.h"
-#include "txn/history/diff.h"
 #include "txn/history/history.h"
 #include "txn/history/shown_rows.h"
 #include "txn/history/visible_history.h"
@@ -39,14 +38,15 @@ Result<Revision> cursor_commit(const Store& store, const manifest::Root& root,
 }
 
 /// Up to `limit` commits of the branch after a position, oldest first.
-Result<std::vector<manifest::CommitRef>> commits_after(const log::CommitLog& log,
+Result<std::vector<manifest::CommitRef>> commits_after(const Store& store,
                                                        const manifest::Branch& branch,
                                                        Position after, std::uint64_t limit) {
   std::vector<manifest::CommitRef> commits;
   while (branch.head && after < branch.head->position && commits.size() < limit) {
     const Position last =
         std::min(Position{after.value + kFeedSliceRecords}, branch.head->position);
-    BRAID_TRY(log.read(after.next(), last, [&](const log::Record& record) -> Status {
+    BRAID_TRY(store.poll());
+    BRAID_TRY(store.log.read(after.next(), last, [&](const log::Record& record) -> Status {
       BRAID_ASSIGN(const bool is_commit, commit::changes_rows(record));
       if (!is_commit || commits.size() == limit) return Unit{};
       BRAID_ASSIGN(const CommitLinks links, links_of(record));
@@ -98,7 +98,8 @@ Result<std::optional<table::RowChange>> change_in(const Store& store, const mani
 }
 
 /// `older` is null if `newer` is the first version that is known.
-void add_entry(RowHistory& history, const RowVersion& newer, const RowVersion* older) {
+Status add_entry(const Store& store, RowHistory& history, const RowVersion& newer,
+                 const RowVersion* older) {
   TypedRow before;
   table::RowImage converted;  // without the values that schema changes have dropped since
   schema::Pairing properties;
@@ -114,9 +115,10 @@ void add_entry(RowHistory& history, const RowVersion& newer, const RowVersion* o
                    table::shown_type_name(*newer.type.record, newer.change.row), newer.type.is_edge,
                    newer.change.row.id};
   }
-  if (!diff) return;
+  if (!diff) return Unit{};
   if (newer.change.kind == table::ChangeKind::update) diff->kind = RowChange::Kind::kUpdated;
   history.entries.push_back({newer.commit, *std::move(diff)});
+  return store.keep(memory_of(newer.commit) + memory_of(history.entries.back().change));
 }
 
 /// In a schemaless graph the id alone identifies a node or an edge.
@@ -142,6 +144,7 @@ Result<RowHistory> history_in_table(const Store& store, const manifest::Root& ro
     return options.limit != 0 && history.entries.size() == options.limit;
   };
   while (at && !is_full()) {
+    BRAID_TRY(store.step_commit());
     BRAID_ASSIGN(const ReadCommit read, read_commit(store, at->position));
     BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
     at = links.first_parent();
@@ -159,42 +162,65 @@ Result<RowHistory> history_in_table(const Store& store, const manifest::Root& ro
       const schema::Catalog& earlier = *root.catalogs->at(links.meta.catalog)->previous->catalog;
       version.earlier_type.record = table::type_of(earlier.schema(), table);
     }
-    if (newer) add_entry(history, *newer, &version);
+    if (newer) BRAID_TRY(add_entry(store, history, *newer, &version));
     newer = std::move(version);
   }
-  if (newer && !is_full()) add_entry(history, *newer, nullptr);
+  if (newer && !is_full()) BRAID_TRY(add_entry(store, history, *newer, nullptr));
   return history;
 }
 
 }  // namespace
 
-Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
-                           const FeedOptions& options, const std::function<Status()>& interrupted) {
+Result<std::string> visit_feed(const Store& store, const manifest::Root& root,
+                               const FeedOptions& options, DiffSelection selection,
+                               const FeedVisitor& visit) {
   if (options.limit == 0) {
     return Error(ErrorCode::bad_request, "the limit must be at least 1").with("field", "limit");
   }
   BRAID_ASSIGN(const manifest::Branch* const branch, find_branch(root, options.branch));
   BRAID_ASSIGN(Revision last, cursor_commit(store, root, *branch, options));
-  BRAID_ASSIGN(
-      const auto commits,
-      commits_after(store.log, *branch, last ? last->position : Position{}, options.limit));
-  FeedPage page{{}, last ? last->id.to_string() : kFeedBeginning};
-  std::size_t rows = 0;
-  for (const manifest::CommitRef& commit : commits) {
-    Result<Diff> changes = diff_commits(store, root, last, commit, {}, interrupted);
-    if (!changes && changes.error().code() == ErrorCode::history_reclaimed) {
-      if (!page.entries.empty()) break;
-      return feed_gap("cleanup has removed the history after the cursor", page.cursor)
-          .with("commit", commit.id.to_string());
+  BRAID_ASSIGN(const auto commits,
+               commits_after(store, *branch, last ? last->position : Position{}, options.limit));
+  std::string cursor = last ? last->id.to_string() : kFeedBeginning;
+  bool goes_on = true;
+  for (auto commit = commits.begin(); goes_on && commit != commits.end(); ++commit) {
+    const Status done =
+        DiffCursor::read(store, root, last, *commit, selection, [&](DiffCursor& changes) -> Status {
+          BRAID_ASSIGN(const ReadCommit read, read_commit(store, commit->position));
+          BRAID_ASSIGN(goes_on, visit(to_info(store, root, read), changes));
+          return Unit{};
+        });
+    if (!done && done.error().code() == ErrorCode::history_reclaimed) {
+      return feed_gap("cleanup has removed the history after the cursor", cursor)
+          .with("commit", commit->id.to_string());
     }
-    if (!changes) return std::move(changes).error();
-    BRAID_ASSIGN(const ReadCommit read, read_commit(store, commit.position));
-    rows += changes->rows.size();
-    page.entries.push_back({to_info(store, root, read), *std::move(changes)});
-    page.cursor = commit.id.to_string();
-    last = commit;
-    if (rows >= kFeedPageRows) break;
+    BRAID_TRY(done);
+    selection.position.clear();
+    cursor = commit->id.to_string();
+    last = *commit;
   }
+  return cursor;
+}
+
+Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
+                           const FeedOptions& options) {
+  FeedPage page;
+  std::size_t rows = 0;
+  const auto add = [&](const CommitInfo& commit, DiffCursor& cursor) -> Result<bool> {
+    BRAID_ASSIGN(Diff changes, cursor.rest());
+    BRAID_TRY(store.keep(memory_of(commit)));
+    rows += changes.rows.size();
+    FeedPage::Entry& entry = page.entries.emplace_back(FeedPage::Entry{commit, std::move(changes)});
+    if (store.rows != nullptr) entry.commit.changes = entry.changes.totals;
+    return rows < kFeedPageRows;
+  };
+  const Result<std::string> cursor = visit_feed(store, root, options, {}, add);
+  // The page ends before a commit that is gone or does not fit, and the next page reports it.
+  const auto ends_page = {ErrorCode::feed_gap, ErrorCode::resource_limit, ErrorCode::unavailable};
+  if (!cursor &&
+      (page.entries.empty() || std::ranges::count(ends_page, cursor.error().code()) == 0))
+    return cursor.error();
+  page.cursor = cursor ? *cursor : page.entries.back().commit.id.to_string();
   return page;
 }
 

@@ -4,14 +4,22 @@
 #pragma once
 
 #include "braid/history.h"
-#include "txn/history/store.h"
+#include "txn/history/diff.h"
 
 namespace braid::history {
 
+/// Gets a commit and its changes against its first parent, and returns whether to go on. Under row
+/// rules, CommitInfo::changes is empty.
+using FeedVisitor = std::function<Result<bool>(const CommitInfo&, DiffCursor&)>;
+/// Visits the commits that Graph::feed() lists. `selection.position` applies to the first. Returns
+/// the cursor after the last one visited. `feed_gap` may also come after some visits.
+Result<std::string> visit_feed(const Store& store, const manifest::Root& root,
+                               const FeedOptions& options, DiffSelection selection,
+                               const FeedVisitor& visit);
+
 /// Graph::feed().
 Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
-                           const FeedOptions& options,
-                           const std::function<Status()>& interrupted = {});
+                           const FeedOptions& options);
 
 /// Graph::row_history(). It reads the rows from the commits themselves, so it works for history
 /// that cleanup has expired, except where a bulk write's files are gone.

@@ -36,10 +36,11 @@ std::string hex_of(const base::Hash128& hash) {
 class ShownRows {
  public:
   /// `parent`: the graph before the commit; nullptr if it was empty, or a cleanup has given it up.
-  ShownRows(const schema::Schema& schema, const table::Image* parent)
-      : schema_(schema), parent_(parent) {}
+  ShownRows(const Store& store, const schema::Schema& schema, const table::Image* parent)
+      : store_(store), schema_(schema), parent_(parent) {}
 
   Status add(TableId table, const table::RowChange& change) {
+    BRAID_TRY(store_.step_row());
     const schema::RecordType* const type = table::type_of(schema_, table);
     if (type == nullptr) return Error(ErrorCode::corrupt, "a change names a table that is no more");
     RowChange out;
@@ -70,6 +71,9 @@ class ShownRows {
         out.before = what_was(was.values, change, *type);
       }
     }
+    BRAID_TRY(store_.keep(sizeof(out) + out.type.size() + out.id.size() + out.from.size() +
+                          out.to.size() + base::memory_of(out.after) +
+                          (out.before ? base::memory_of(*out.before) : 0)));
     rows_.push_back(std::move(out));
     return Unit{};
   }
@@ -102,6 +106,7 @@ class ShownRows {
     return out;
   }
 
+  const Store& store_;
   const schema::Schema& schema_;
   const table::Image* const parent_;
   std::vector<RowChange> rows_;
@@ -252,15 +257,29 @@ CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCom
   info.branch = batch.scope.name;
   info.authored_ms = meta.authored_ms;
   info.committed_ms = meta.committed_ms;
-  if (store.rows != nullptr) {
-    info.changes = visible_totals(store, root, read);
-    return info;
-  }
+  if (store.rows != nullptr) return info;
   info.content_hash = hex_of(meta.content_hash);
   // A schema change may store rows again, to index them, but changes none.
   if (info.surface == "schema apply") return info;
   info.changes = totals_of(store, root, read, schema);
   return info;
+}
+
+Result<CommitInfo> listed_info(const Store& store, const manifest::Root& root,
+                               const ReadCommit& read) {
+  BRAID_TRY(store.step_commit());
+  CommitInfo info = to_info(store, root, read);
+  if (store.rows != nullptr && read.commit.meta) {
+    BRAID_ASSIGN(info.changes, visible_totals(store, root, read));
+  }
+  BRAID_TRY(store.keep(memory_of(info)));
+  return info;
+}
+
+std::uint64_t memory_of(const CommitInfo& commit) {
+  constexpr std::uint64_t kNamesAndHashesBytes = 300;
+  return sizeof(commit) + kNamesAndHashesBytes + commit.purpose.size() + commit.key.size() +
+         commit.changes.size() * sizeof(TypeChange);
 }
 
 Value::Object object_of(const std::vector<Value>& values, const schema::RecordType& type) {
@@ -309,6 +328,7 @@ Result<std::optional<manifest::CommitRef>> head_at(const Store& store, const man
   for (std::uint64_t steps = 16;; steps *= 2) {
     for (std::uint64_t i = 0; i < steps; ++i) {
       if (!at || at->position <= last) return at;
+      BRAID_TRY(store.step_commit());
       BRAID_ASSIGN(const manifest::CommitMeta meta, meta_at(log, at->position));
       at = meta.parents.empty() ? std::nullopt : std::optional(meta.parents.front());
     }
@@ -344,7 +364,7 @@ Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest:
   while (at && (limit == 0 || commits.size() < limit)) {
     BRAID_ASSIGN(const ReadCommit read, read_commit(store, at->position));
     if (!read.commit.meta) return commit::does_not_follow(at->position, "parent");
-    commits.push_back(to_info(store, root, read));
+    BRAID_ASSIGN(commits.emplace_back(), listed_info(store, root, read));
     const auto& parents = read.commit.meta->parents;
     at = parents.empty() ? std::nullopt : std::optional(parents.front());
   }
@@ -361,7 +381,7 @@ Result<std::vector<CommitInfo>> list_ancestors(const Store& store, const manifes
     BRAID_ASSIGN(const ReadCommit read,
                  read_commit(store, frontier.extract(*frontier.rbegin()).value()));
     BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
-    commits.push_back(to_info(store, root, read));
+    BRAID_ASSIGN(commits.emplace_back(), listed_info(store, root, read));
     if (const Revision first = links.first_parent()) frontier.insert(first->position);
     if (options.all_parents && !links.parents.empty())
       frontier.insert(links.parents.back().position);
@@ -380,7 +400,7 @@ Result<std::vector<CommitInfo>> list_domain_commits(const Store& store, const ma
     const auto& sections = read.commit.transaction->sections;
     const auto section = std::ranges::find(sections, domain, &commit::DomainSection::domain);
     if (section == sections.end()) return commit::does_not_follow(at, "domain");
-    commits.push_back(to_info(store, root, read));
+    BRAID_ASSIGN(commits.emplace_back(), listed_info(store, root, read));
     at = section->previous;
   }
   return commits;
@@ -414,7 +434,7 @@ Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
   BRAID_ASSIGN(const CommitId id, commit_id_of(store, root, commit));
   BRAID_ASSIGN(const ReadCommit read, find_commit(store, root, id));
   CommitDetail detail;
-  detail.info = to_info(store, root, read);
+  BRAID_ASSIGN(detail.info, listed_info(store, root, read));
   add_events(read.commit.outbox, detail);
   // A merge commit's only domain operation removes the record of the pending merge.
   if (read.commit.transaction && !read.commit.transaction->revision.merge)
@@ -439,7 +459,7 @@ Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
   BRAID_ASSIGN(const auto parent, parent_of(store, root, *read.commit.meta));
   std::optional<table::Image> before;
   if (parent) before.emplace(image_of(store, parent->root, parent->branch));
-  ShownRows rows(schema, before ? &*before : nullptr);
+  ShownRows rows(store, schema, before ? &*before : nullptr);
   for (const table::TableChanges& table : changes.tables) {
     for (const table::RowChange& change : table.rows) BRAID_TRY(rows.add(table.table, change));
   }

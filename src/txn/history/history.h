@@ -37,7 +37,13 @@ bool is_in_history(const manifest::Branch& branch, const manifest::CommitMeta& m
 
 /// `corrupt` unless the record is a commit.
 Result<ReadCommit> read_commit(const Store& store, Position position);
+/// Under row rules it has no `changes`.
 CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCommit& read);
+/// With the visible `changes`, as a part of the call's result (Store::keep()).
+Result<CommitInfo> listed_info(const Store& store, const manifest::Root& root,
+                               const ReadCommit& read);
+/// An estimate.
+std::uint64_t memory_of(const CommitInfo& commit);
 /// The values that are not null, by the names of their properties.
 Value::Object object_of(const std::vector<Value>& values, const schema::RecordType& type);
 

@@ -8,8 +8,28 @@
 
 namespace braid::history {
 
+Status Charge::grow(std::uint64_t bytes) {
+  bytes_ += bytes;
+  if (budget_ == nullptr) return Unit{};
+  BRAID_TRY(budget_->hold(bytes));
+  return budget_->step(16);
+}
+
+void Charge::release(std::uint64_t bytes) {
+  bytes_ -= bytes;
+  if (budget_ != nullptr) budget_->release(bytes);
+}
+
+Store with_budget(const Store& store, const Caller* caller) {
+  Store limited = store;
+  const env::Clock& clock = store.env.clock;
+  if (caller != nullptr)
+    limited.budget = std::make_shared<base::Budget>(clock, base::request_limits(clock, caller));
+  return limited;
+}
+
 Store seen_by(const Store& store, const Caller* caller) {
-  Store seen = store;
+  Store seen = with_budget(store, caller);
   if (caller != nullptr) seen.rows = caller->rows;
   return seen;
 }
@@ -18,7 +38,9 @@ table::Image image_seen_by(const Store& store, const Caller* caller,
                            const std::shared_ptr<const manifest::Root>& root,
                            const manifest::Branch& branch) {
   if (caller == nullptr || caller->rows == nullptr) return image_of(store, root, branch);
-  return image_of(seen_by(store, caller), root, branch);
+  Store seen = store;
+  seen.rows = caller->rows;
+  return image_of(seen, root, branch);
 }
 
 table::Image image_of(const Store& store, const std::shared_ptr<const manifest::Root>& root,

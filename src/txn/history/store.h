@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // References to the stored parts of an open graph. The layers below `engine` take this in place of
 // the whole open graph.
-// Threads: any; each part has its own rules.
+// Threads: any; each part has its own rules. A Store with a budget belongs to one thread.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <utility>
 
+#include "base/budget/budget.h"
 #include "base/env/env.h"
 #include "storage/fragments/fragment_store.h"
 #include "storage/log/log.h"
@@ -17,7 +20,6 @@
 #include "txn/history/names.h"
 
 namespace braid {
-struct Caller;
 struct RowPolicy;
 }  // namespace braid
 
@@ -42,9 +44,43 @@ struct Store {
   RowFilterSource row_filter = {};
   /// If set, every image and history that is read through this Store omits the hidden rows.
   std::shared_ptr<const RowPolicy> rows = {};
+  /// If set, it limits all that is done through this Store.
+  std::shared_ptr<base::Budget> budget = {};
+
+  Status poll() const { return budget ? budget->poll() : Status(Unit{}); }
+  /// For each turn of a loop over rows, or over commits.
+  Status step_row() const { return budget ? budget->step(16) : Status(Unit{}); }
+  Status step_commit() const { return budget ? budget->step(256) : Status(Unit{}); }
+  /// Counts a part of the call's result, until the budget ends.
+  Status keep(std::uint64_t bytes) const { return budget ? budget->hold(bytes) : Status(Unit{}); }
 };
 
-/// The store under the caller's row policy. `caller` may be null.
+/// A base::Reservation on the budget of a Store, if that has one.
+class Charge {
+ public:
+  Charge() = default;
+  explicit Charge(const Store& store) : budget_(store.budget) {}
+  Charge(Charge&& other) noexcept : budget_(std::move(other.budget_)), bytes_(other.bytes_) {}
+  Charge& operator=(Charge&& other) noexcept {
+    std::swap(budget_, other.budget_);
+    std::swap(bytes_, other.bytes_);
+    return *this;
+  }
+  ~Charge() { release(bytes_); }
+
+  /// Also a Store::step_row().
+  Status grow(std::uint64_t bytes);
+  void release(std::uint64_t bytes);
+  std::uint64_t bytes() const { return bytes_; }
+
+ private:
+  std::shared_ptr<base::Budget> budget_;
+  std::uint64_t bytes_ = 0;
+};
+
+/// The store with a budget for one call of the caller, which may be null.
+Store with_budget(const Store& store, const Caller* caller);
+/// The same under the caller's row policy.
 Store seen_by(const Store& store, const Caller* caller);
 /// As image_of(seen_by(store, caller), root, branch).
 table::Image image_seen_by(const Store& store, const Caller* caller,

@@ -63,17 +63,23 @@ Result<VisibleVersion> visible_version(const Store& store, const manifest::Root&
 
 }  // namespace
 
-std::vector<TypeChange> visible_totals(const Store& store, const manifest::Root& root,
-                                       const ReadCommit& read) {
+Result<std::vector<TypeChange>> visible_totals(const Store& store, const manifest::Root& root,
+                                               const ReadCommit& read) {
   Result<Diff> diff = diff_from_parent(store, root, read, {.totals_only = true});
-  return diff ? std::move(diff->totals) : std::vector<TypeChange>();
+  if (diff) return std::move(diff->totals);
+  const auto of_budget = {ErrorCode::cancelled, ErrorCode::deadline_exceeded,
+                          ErrorCode::resource_limit, ErrorCode::unavailable};
+  if (std::ranges::count(of_budget, diff.error().code()) > 0) return diff.error();
+  return std::vector<TypeChange>();
 }
 
 Result<std::vector<RowChange>> visible_changes(const Store& store, const manifest::Root& root,
                                                const ReadCommit& read) {
-  BRAID_ASSIGN(const Diff diff, diff_from_parent(store, root, read, {}));
-  std::vector<RowChange> rows(diff.rows.size());
-  std::ranges::transform(diff.rows, rows.begin(), as_row_change);
+  BRAID_ASSIGN(Diff diff, diff_from_parent(store, root, read, {}));
+  BRAID_TRY(store.keep(diff.rows.size() * sizeof(RowChange)));
+  std::vector<RowChange> rows;
+  rows.reserve(diff.rows.size());
+  for (RowDiff& row : diff.rows) rows.push_back(as_row_change(std::exchange(row, {})));
   return rows;
 }
 
@@ -82,6 +88,7 @@ Result<RowHistory> visible_row_history(const Store& store, const manifest::Root&
   RowHistory history;
   BRAID_ASSIGN(VisibleVersion after, visible_version(store, root, at, table, row));
   while (at && after.type && (limit == 0 || history.entries.size() < limit)) {
+    BRAID_TRY(store.step_commit());
     BRAID_ASSIGN(const ReadCommit read, read_commit(store, at->position));
     BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
     at = links.first_parent();
@@ -92,8 +99,11 @@ Result<RowHistory> visible_row_history(const Store& store, const manifest::Root&
     const schema::Pairing properties =
         before->type ? schema::pair_properties(*before->type.record, *after.type.record)
                      : schema::Pairing();
-    if (auto change = compare_rows(before->typed(), after.typed(), properties))
-      history.entries.push_back({to_info(store, root, read), *std::move(change)});
+    if (auto change = compare_rows(before->typed(), after.typed(), properties)) {
+      BRAID_TRY(store.keep(memory_of(*change)));
+      BRAID_ASSIGN(CommitInfo info, listed_info(store, root, read));
+      history.entries.push_back({std::move(info), *std::move(change)});
+    }
     after = *std::move(before);
   }
   return history;

@@ -13,9 +13,9 @@
 
 namespace braid::history {
 
-/// Empty if the commit or its parent can no longer be read.
-std::vector<TypeChange> visible_totals(const Store& store, const manifest::Root& root,
-                                       const ReadCommit& read);
+/// Empty if the commit or its parent can no longer be read. Errors: those of the budget.
+Result<std::vector<TypeChange>> visible_totals(const Store& store, const manifest::Root& root,
+                                               const ReadCommit& read);
 
 /// The rows of Graph::show(). `history_reclaimed`.
 Result<std::vector<RowChange>> visible_changes(const Store& store, const manifest::Root& root,

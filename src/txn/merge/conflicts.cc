@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/budget/budget.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/value/fields.h"
@@ -46,7 +47,14 @@ MergeConflict Conflicts::resolved(MergeConflict conflict) const {
   return conflict;
 }
 
+std::uint64_t memory_of(const MergeConflict& conflict) {
+  return sizeof(conflict) + conflict.row.size() + conflict.message.size() +
+         base::memory_of(conflict.base) + base::memory_of(conflict.ours) +
+         base::memory_of(conflict.theirs);
+}
+
 void Conflicts::add(MergeConflict conflict) {
+  new_bytes_ += memory_of(conflict);
   const auto [known, is_new] = index_by_id_.emplace(conflict.id, all_.size());
   (is_new ? all_.emplace_back() : all_[known->second]) = std::move(conflict);
 }

@@ -38,6 +38,8 @@ class Conflicts {
 
   MergeStrategy strategy() const { return strategy_; }
   bool are_all_resolved() const;
+  /// The memory of the conflicts that were added since the last call.
+  std::uint64_t take_new_bytes() { return std::exchange(new_bytes_, 0); }
   std::vector<MergeConflict> take() && { return std::move(all_); }
 
  private:
@@ -45,7 +47,11 @@ class Conflicts {
   const Resolutions* given_;
   std::vector<MergeConflict> all_;
   std::map<std::string, std::size_t> index_by_id_;
+  std::uint64_t new_bytes_ = 0;
 };
+
+/// An estimate.
+std::uint64_t memory_of(const MergeConflict& conflict);
 
 /// The side that a resolution chooses. Without one it is ours, so that planning can go on.
 Side winner_of(const std::optional<ConflictResolution>& resolution);

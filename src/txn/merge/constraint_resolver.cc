@@ -189,6 +189,7 @@ Result<std::optional<Deadlock>> resolve_violations(Draft& draft, const MergedTab
   for (bool has_progress = true; has_progress;) {
     has_progress = false;
     std::vector<MergeConflict> open;
+    history::Charge open_memory(draft.store());
     BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
     for (const Violation& violation : violations) {
       BRAID_ASSIGN(MergeConflict conflict, resolver.conflict_of(violation));
@@ -200,11 +201,13 @@ Result<std::optional<Deadlock>> resolve_violations(Draft& draft, const MergedTab
       }
       if (is_repeated) conflict.resolution.reset();  // the given value breaks the constraint too
       if (!conflict.resolution) {
+        BRAID_TRY(open_memory.grow(memory_of(conflict)));
         open.push_back(std::move(conflict));
         continue;
       }
       BRAID_TRY(resolver.apply(violation, *conflict.resolution));
       conflicts.add(std::move(conflict));
+      BRAID_TRY(draft.hold(conflicts.take_new_bytes()));
       has_progress = true;
     }
     if (has_progress) continue;

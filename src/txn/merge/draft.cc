@@ -29,6 +29,12 @@ bool has_other_endpoints(const schema::Schema& before, const schema::Schema& aft
 
 }  // namespace
 
+std::uint64_t memory_of(const table::RowImage& row) {
+  std::uint64_t bytes = row.id.size() + row.src.size() + row.dst.size();
+  for (const Value& value : row.values) bytes += base::memory_of(value);
+  return bytes;
+}
+
 Status check_values(const schema::RecordType& type, const table::RowImage& row) {
   for (std::size_t i = 0; i < row.values.size(); ++i)
     BRAID_TRY(table::check_assigned(type, i, row.values[i]));
@@ -97,6 +103,7 @@ Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, bool i
   if (!drops && !is_tightened && !has_new_endpoints && new_indexes.empty()) return Unit{};
   depend_on(before.id);
   return stored_.uncached().scan(before.id, [&](const table::StoredRow& stored) -> Status {
+    BRAID_TRY(store_.step_row());
     if (drops) {
       hash_.drop(before, is_edge, stored.row, after);
       note_dropped(before, after, stored.row);
@@ -107,9 +114,9 @@ Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, bool i
       return table::unique_tuple(*after, after->uniques[i], converted).has_value();
     });
     if (is_reindexed || has_new_endpoints || (is_tightened && !check_values(*after, converted))) {
-      Row& row = enter(before.id, stored.row.id, stored);
-      row.is_rechecked = true;
-      row.is_reindexed = is_reindexed;
+      BRAID_ASSIGN(Row* const row, enter(before.id, stored.row.id, stored));
+      row->is_rechecked = true;
+      row->is_reindexed = is_reindexed;
     }
     return Unit{};
   });
@@ -135,16 +142,21 @@ void Draft::note_dropped(const schema::RecordType& before, const schema::RecordT
   }
 }
 
-void Draft::note_key(TableId table, std::string key) {
-  if (!tables_read_.contains(table)) keys_read_.push_back(std::move(key));
+Status Draft::note_key(TableId table, std::string key) {
+  if (tables_read_.contains(table)) return store_.step_row();
+  return hold(sizeof(std::string) + keys_read_.emplace_back(std::move(key)).size());
 }
 
-Draft::Row& Draft::enter(TableId table, const std::string& id,
-                         std::optional<table::StoredRow> stored) {
+Result<Draft::Row*> Draft::enter(TableId table, const std::string& id,
+                                 std::optional<table::StoredRow> stored) {
   const auto [found, is_new] = tables_[table].try_emplace(id);
   Row& row = found->second;
-  if (!is_new) return row;
-  if (is_stored(table)) note_key(table, state::row_version_prefix(table, stored_.branch(), id));
+  if (!is_new) return &row;
+  // The row is there before and after, and again as a change.
+  BRAID_TRY(hold(sizeof(Rows::value_type) + sizeof(table::RowChange) + id.size() +
+                 (stored ? 2 * memory_of(stored->row) : 0)));
+  if (is_stored(table))
+    BRAID_TRY(note_key(table, state::row_version_prefix(table, stored_.branch(), id)));
   if (stored) {
     stored->row =
         table::convert_row(std::move(stored->row), *table::type_of(stored_.schema(), table),
@@ -152,7 +164,7 @@ Draft::Row& Draft::enter(TableId table, const std::string& id,
     row.after = stored->row;
     row.before = std::move(stored);
   }
-  return row;
+  return &row;
 }
 
 Result<Draft::Row*> Draft::row(TableId table, const std::string& id) {
@@ -160,7 +172,7 @@ Result<Draft::Row*> Draft::row(TableId table, const std::string& id) {
   if (is_stored(table) && !tables_[table].contains(id)) {
     BRAID_ASSIGN(stored, stored_.row(table, id));
   }
-  return &enter(table, id, std::move(stored));
+  return enter(table, id, std::move(stored));
 }
 
 Result<bool> Draft::exists(TableId table, const std::string& id) {
@@ -168,7 +180,7 @@ Result<bool> Draft::exists(TableId table, const std::string& id) {
   if (const auto found = known.find(id); found != known.end())
     return found->second.after.has_value();
   if (!is_stored(table)) return false;
-  note_key(table, state::row_version_prefix(table, stored_.branch(), id));
+  BRAID_TRY(note_key(table, state::row_version_prefix(table, stored_.branch(), id)));
   BRAID_ASSIGN(const auto pointer, stored_.find(table, id));
   return pointer.has_value();
 }
@@ -177,10 +189,11 @@ Result<std::vector<std::string>> Draft::stored_edges(TableId table, const std::s
                                                      state::Direction direction) {
   std::vector<std::string> ids;
   if (!is_stored(table)) return ids;
-  note_key(table, state::adjacency_endpoint_prefix(direction, table, stored_.branch(), node));
+  BRAID_TRY(
+      note_key(table, state::adjacency_endpoint_prefix(direction, table, stored_.branch(), node)));
   BRAID_TRY(stored_.edges(table, node, direction, [&](const table::AdjacentEdge& edge) -> Status {
     ids.emplace_back(edge.id);
-    return Unit{};
+    return store_.step_row();
   }));
   return ids;
 }
@@ -188,7 +201,8 @@ Result<std::vector<std::string>> Draft::stored_edges(TableId table, const std::s
 Result<std::optional<std::string>> Draft::stored_holder(TableId table, std::uint32_t constraint,
                                                         const std::string& tuple) {
   if (!is_index_kept(table, constraint)) return std::optional<std::string>();
-  note_key(table, state::unique_version_prefix(table, stored_.branch(), constraint, tuple));
+  BRAID_TRY(
+      note_key(table, state::unique_version_prefix(table, stored_.branch(), constraint, tuple)));
   return stored_.unique_holder(table, constraint, tuple);
 }
 
@@ -242,6 +256,7 @@ Draft::Finished Draft::finish() && {
     (total.is_edge ? counts.edges_updated : counts.nodes_updated) += total.updated;
     (total.is_edge ? counts.edges_deleted : counts.nodes_deleted) += total.deleted;
   }
+  out.memory = std::move(memory_);
   out.built.changes.hash_parts = hash_.parts();
   out.built.footprint.keys = std::move(keys_read_);
   out.built.footprint.tables.assign(tables_read_.begin(), tables_read_.end());

@@ -17,15 +17,20 @@
 #include "storage/table/row_hash.h"
 #include "txn/commit/revision_change.h"
 #include "txn/history/shown_rows.h"
+#include "txn/history/store.h"
 
 namespace braid::merge {
 
 class Draft {
  public:
-  /// Both outlive the draft. A table or property of `schema` with an id that `stored` has is the
+  /// All outlive the draft. A table or property of `schema` with an id that `stored` has is the
   /// same one, and reads its stored values (T19).
-  Draft(const table::Image& stored, const schema::Schema& schema, std::uint64_t hash_salt)
-      : stored_(stored), schema_(schema), hash_(hash_salt) {}
+  Draft(const history::Store& store, const table::Image& stored, const schema::Schema& schema)
+      : store_(store),
+        stored_(stored),
+        schema_(schema),
+        hash_(table::content_hash_salt(store.graph)),
+        memory_(store) {}
 
   struct Row {
     /// As it is stored, converted to the new schema.
@@ -47,7 +52,9 @@ class Draft {
   /// The row, loaded from the stored rows when it is first used.
   Result<Row*> row(TableId table, const std::string& id);
   /// The same for a caller that has read the row from stored() already.
-  Row& enter(TableId table, const std::string& id, std::optional<table::StoredRow> stored);
+  Result<Row*> enter(TableId table, const std::string& id, std::optional<table::StoredRow> stored);
+  /// Counts memory that belongs to the draft against the budget.
+  Status hold(std::uint64_t bytes) { return memory_.grow(bytes); }
   /// Whether the row exists in the result, without loading it.
   Result<bool> exists(TableId table, const std::string& id);
   /// The stored edges at a node, whatever the draft does to them.
@@ -60,6 +67,7 @@ class Draft {
   /// Makes a concurrent write to a stored table a conflict.
   void depend_on(TableId table) { tables_read_.insert(table); }
 
+  const history::Store& store() const { return store_; }
   const table::Image& stored() const { return stored_; }
   const schema::Schema& schema() const { return schema_; }
   bool is_stored(TableId table) const { return table::type_of(stored_.schema(), table) != nullptr; }
@@ -77,6 +85,7 @@ class Draft {
     std::vector<commit::MovedEdge> moved_edges;
     /// Without rows that are only reindexed.
     std::vector<TypeChange> totals;
+    history::Charge memory;
   };
   /// Requires: there are no violations.
   Finished finish() &&;
@@ -86,19 +95,24 @@ class Draft {
   bool is_index_kept(TableId table, std::uint32_t constraint) const;
   void note_dropped(const schema::RecordType& before, const schema::RecordType* after,
                     const table::RowImage& row);
-  void note_key(TableId table, std::string key);
+  Status note_key(TableId table, std::string key);
   void finish_row(const schema::RecordType& type, Row& row, Finished& out,
                   history::TypeTotals& totals);
 
+  const history::Store& store_;
   const table::Image& stored_;
   const schema::Schema& schema_;
   table::RowHash hash_;
+  history::Charge memory_;
   std::map<TableId, Rows> tables_;
   std::set<TableId> new_cardinalities_;
   std::vector<std::string> dropped_data_;
   std::set<TableId> tables_read_;
   std::vector<std::string> keys_read_;
 };
+
+/// An estimate.
+std::uint64_t memory_of(const table::RowImage& row);
 
 /// `type_error` or `constraint_violation` {constraint, field} unless the row's own values are
 /// valid.

@@ -10,12 +10,13 @@ namespace braid::merge {
 namespace {
 
 /// HasNewValues, against one version of the base. `ids`: the candidates.
-Result<bool> has_values_beyond(const MergeInput& base, schema::TypeRef before,
-                               const MergeInput& side, schema::TypeRef after,
-                               std::optional<std::size_t> property,
-                               const std::set<std::string>& ids) {
+Result<bool> has_values_beyond(const history::Store& store, const MergeInput& base,
+                               schema::TypeRef before, const MergeInput& side,
+                               schema::TypeRef after, std::optional<std::size_t> property,
+                               const history::IdSet& ids) {
   const schema::Pairing pairing = schema::pair_properties(*before.record, *after.record);
-  for (const std::string& id : ids) {
+  for (const std::string& id : ids.ids()) {
+    BRAID_TRY(store.step_row());
     BRAID_ASSIGN(const MaybeRow is, side.row(after->id, id));
     if (!is) continue;
     BRAID_ASSIGN(const MaybeRow was, base.row(before->id, id));
@@ -72,10 +73,11 @@ Result<const history::WrittenRows*> SideChanges::written_between(const View& fro
   return &found->second;
 }
 
-Result<std::set<std::string>> SideChanges::candidates(const MergeInputs& inputs, Side side,
-                                                      schema::TypeRef type) {
-  std::set<std::string> ids;
+Result<history::IdSet> SideChanges::candidates(const MergeInputs& inputs, Side side,
+                                               schema::TypeRef type) {
+  history::IdSet ids(store_);
   if (!type) return ids;
+  history::IdMerge merged;
   std::set<const View*> bases;
   for (const MergeInput* const base : inputs.bases) {
     for (const View* const commit : base->commits()) bases.insert(commit);
@@ -86,13 +88,15 @@ Result<std::set<std::string>> SideChanges::candidates(const MergeInputs& inputs,
     if (!own) continue;
     for (const View* const base : bases) {
       BRAID_ASSIGN(const history::WrittenRows* const written, written_between(*base, *commit));
-      BRAID_ASSIGN(auto more,
-                   written->candidates(counterpart(base->image.schema(), schema, own), own));
-      if (more.size() > ids.size()) ids.swap(more);
-      ids.merge(more);
+      BRAID_TRY(
+          written->add_candidates(counterpart(base->image.schema(), schema, own), own, 0, merged));
     }
   }
-  return ids;
+  for (;;) {
+    BRAID_ASSIGN(const auto entry, merged.next());
+    if (!entry) return ids;
+    BRAID_TRY(ids.insert(entry->first));
+  }
 }
 
 Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& changes,
@@ -115,8 +119,8 @@ Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& chang
     for (std::size_t i = 0; i < inputs.bases.size(); ++i) {
       if (!slot.base_type(i)) continue;
       BRAID_ASSIGN(const bool is_new,
-                   has_values_beyond(*inputs.bases[i], slot.base_type(i), inputs.of(side),
-                                     slot.types[side], index, ids));
+                   has_values_beyond(changes.store(), *inputs.bases[i], slot.base_type(i),
+                                     inputs.of(side), slot.types[side], index, ids));
       if (is_new) return true;
     }
     return false;

@@ -76,9 +76,9 @@ class SideChanges {
   SideChanges(const history::Store& store, const manifest::Root& root)
       : store_(store), root_(root) {}
 
+  const history::Store& store() const { return store_; }
   /// The ids of the rows of `type`, a type of the side, that may differ from a version of the base.
-  Result<std::set<std::string>> candidates(const MergeInputs& inputs, Side side,
-                                           schema::TypeRef type);
+  Result<history::IdSet> candidates(const MergeInputs& inputs, Side side, schema::TypeRef type);
 
  private:
   using View = history::CommitView;

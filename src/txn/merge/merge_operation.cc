@@ -83,7 +83,7 @@ Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitVie
     BRAID_ASSIGN(const manifest::Branch* const branch, branch_to_delete(target, session.source));
     deleted = branch->incarnation;
   }
-  BRAID_ASSIGN(const auto bases, history::merge_bases(store.log, target.branch.head, source));
+  BRAID_ASSIGN(const auto bases, history::merge_bases(store, target.branch.head, source));
   const Revision base = bases.empty() ? Revision() : bases.front();
   bool is_up_to_date = base == source;
   if (!is_up_to_date && base == target.branch.head) {
@@ -220,6 +220,7 @@ Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view s
                                  std::span<const DomainRequest> operations) {
   BRAID_ASSIGN(const write::Gateway gateway,
                writer.enter(write::Method::merge, options, operations));
+  const history::Store store = history::with_budget(writer.store(), options.caller.get());
   WriteOptions on_source = static_cast<const WriteOptions&>(options);
   on_source.branch = source;
   MergeResult result;
@@ -228,8 +229,7 @@ Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view s
     BRAID_ASSIGN(const auto pending, find_session(target));
     BRAID_ASSIGN(const MergeSession session, session_for(pending, source, options));
     if (session.delete_source) BRAID_TRY(writer.authorise(write::Method::delete_branch, on_source));
-    BRAID_ASSIGN(MergePlan plan,
-                 plan_branch_merge(writer.store(), target, session, options.strategy));
+    BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy));
     result = std::move(plan.result);
     merged_before.reset();
     if (plan.commit && !plan.commit->merge && session.delete_source)
@@ -258,7 +258,7 @@ Result<MergeResult> replay_commit(const write::Writer& writer, write::Method met
                  "only a merge can be resolved manually or delete its source")
         .with("remedy", "choose ours or theirs, or do this on a new branch and merge that");
   }
-  const history::Store& store = writer.store();
+  const history::Store store = history::with_budget(writer.store(), options.caller.get());
   MergeResult result;
   const Planner planner = [&](const CommitView& target) -> Result<std::optional<PlannedCommit>> {
     BRAID_ASSIGN(const Revision commit,
@@ -282,7 +282,7 @@ Result<MergeResult> replay_commit(const write::Writer& writer, write::Method met
       std::optional<Receipt> receipt,
       commit_revision(gateway, request_digest(method, revision, options), options, planner));
   if (!receipt) return result;
-  return with_receipt(store, std::move(result), *std::move(receipt));
+  return with_receipt(writer.store(), std::move(result), *std::move(receipt));
 }
 
 Result<PendingMerge> pending_merge(const history::Store& store, const CommitView& target) {
@@ -297,6 +297,13 @@ Result<PendingMerge> pending_merge(const history::Store& store, const CommitView
   return PendingMerge{session.source, session.delete_source, std::move(plan.result)};
 }
 
+Result<std::string> pending_source(const history::Store& store, const CommitView& target) {
+  BRAID_ASSIGN(const auto session, find_session(target));
+  if (!session) return std::string();
+  const auto source = history::resolve(store, *target.root, session->source, target.branch.name);
+  return source ? session->source : std::string();
+}
+
 Result<PendingMerge> resolve_conflicts(const write::Writer& writer,
                                        const std::vector<ConflictResolution>& resolutions,
                                        const WriteOptions& options) {
@@ -305,15 +312,15 @@ Result<PendingMerge> resolve_conflicts(const write::Writer& writer,
   BRAID_ASSIGN(auto root, writer.root());
   BRAID_ASSIGN(const CommitView target, head_view(writer.store(), std::move(root), options.branch));
   BRAID_ASSIGN(MergeSession session, required_session(target));
-  BRAID_ASSIGN(MergePlan plan,
-               plan_branch_merge(writer.store(), target, session, MergeStrategy::kManual));
+  const history::Store store = history::with_budget(writer.store(), options.caller.get());
+  BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, MergeStrategy::kManual));
   MergeSession added{session.source, session.delete_source};
   for (const ConflictResolution& resolution : resolutions) {
     BRAID_TRY(check_resolution(resolution, plan.result.conflicts, target.image.schema()));
     added.resolutions[resolution.conflict] = session.resolutions[resolution.conflict] = resolution;
   }
   // Before it is stored, so that a value of the wrong type is refused.
-  BRAID_ASSIGN(plan, plan_branch_merge(writer.store(), target, session, MergeStrategy::kManual));
+  BRAID_ASSIGN(plan, plan_branch_merge(store, target, session, MergeStrategy::kManual));
   BRAID_TRY(write_session(gateway, target, store_session(target, added), options));
   return PendingMerge{session.source, session.delete_source, std::move(plan.result)};
 }

@@ -24,6 +24,8 @@ Result<MergeResult> replay_commit(const write::Writer& writer, write::Method met
                                   std::string_view revision, const MergeOptions& options);
 
 Result<PendingMerge> pending_merge(const history::Store& store, const history::CommitView& target);
+/// PendingMerge::source, without planning. Empty if no merge is pending, or its source is gone.
+Result<std::string> pending_source(const history::Store& store, const history::CommitView& target);
 Result<PendingMerge> resolve_conflicts(const write::Writer& writer,
                                        const std::vector<ConflictResolution>& resolutions,
                                        const WriteOptions& options);

@@ -103,9 +103,10 @@ Result<Migration> plan_migration(const history::Store& store, const history::Com
   BRAID_ASSIGN(const auto catalog, next_catalog(target, text));
   if (catalog == target.version().catalog) return migration;
   migration.plan.changes = schema::list_changes(target.image.schema(), catalog->schema());
-  Draft draft(target.image, catalog->schema(), table::content_hash_salt(store.graph));
+  Draft draft(store, target.image, catalog->schema());
   BRAID_TRY(draft.adopt_schema());
   BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
+  BRAID_TRY(store.poll());
   migration.plan.violation_count = violations.size();
   for (const Violation& one : violations) {
     if (migration.plan.violations.size() == kViolationsListed) break;
@@ -160,9 +161,10 @@ std::vector<SchemaChange> schema_changes_at(const manifest::Root& root, Position
 Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view text,
                                   const SchemaOptions& options) {
   BRAID_ASSIGN(const write::Gateway gateway, writer.enter(write::Method::apply_schema, options));
+  const history::Store store = history::with_budget(writer.store(), options.caller.get());
   const Planner plan =
       [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
-    BRAID_ASSIGN(Migration migration, plan_migration(writer.store(), target, text));
+    BRAID_ASSIGN(Migration migration, plan_migration(store, target, text));
     if (!migration.plan.violations.empty()) return violated(migration.plan);
     if (!migration.plan.dropped_data.empty() && !options.allow_drop) {
       const std::string& first = migration.plan.dropped_data.front();

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -32,7 +31,7 @@ class ThreeWay {
     BRAID_ASSIGN(const MergedSchema merged,
                  merge_schemas(inputs_, changes_, relaxed_, supply, conflicts));
     const std::shared_ptr<const schema::Catalog>& catalog = merged.catalog;
-    Draft draft(ours_.image, catalog->schema(), table::content_hash_salt(store_.graph));
+    Draft draft(store_, ours_.image, catalog->schema());
     BRAID_TRY(draft.adopt_schema());
     MergedTables tables;
     for (const TypeSlot& slot : merged.slots) {
@@ -70,14 +69,15 @@ class ThreeWay {
 
   Status merge_rows(const MergedTable& table, Draft& draft, Conflicts& conflicts) {
     const Sides<schema::TypeRef>& types = table.slot().types;
-    BRAID_ASSIGN(std::set<std::string> ids, changes_.candidates(inputs_, kTheirs, types[kTheirs]));
+    BRAID_ASSIGN(history::IdSet ids, changes_.candidates(inputs_, kTheirs, types[kTheirs]));
     const bool is_rewritten = table.needs_rewrite();
     if (is_rewritten) {
       if (table.continues_ours()) draft.depend_on(table.type()->id);
-      BRAID_TRY(history::add_all_ids(ours_.image, types[kOurs], ids));
-      BRAID_TRY(history::add_all_ids(theirs_.image, types[kTheirs], ids));
+      BRAID_TRY(ids.insert_all(ours_.image, types[kOurs]));
+      BRAID_TRY(ids.insert_all(theirs_.image, types[kTheirs]));
     }
-    for (const std::string& id : ids) {
+    for (const std::string& id : ids.ids()) {
+      BRAID_TRY(store_.step_row());
       BRAID_ASSIGN(BaseRow base, table.base_row(id));
       Sides<MaybeRow> rows;
       rows[kBase] = std::move(base.row);
@@ -91,7 +91,9 @@ class ThreeWay {
       if (!table.continues_ours()) stored.reset();
       BRAID_ASSIGN(MaybeRow merged,
                    merge_row(table, id, std::move(rows), std::move(base.rivals), conflicts));
-      draft.enter(table.type()->id, id, std::move(stored)).after = std::move(merged);
+      BRAID_TRY(draft.hold(conflicts.take_new_bytes() + (merged ? memory_of(*merged) : 0)));
+      BRAID_ASSIGN(Draft::Row* const row, draft.enter(table.type()->id, id, std::move(stored)));
+      row->after = std::move(merged);
     }
     return Unit{};
   }
@@ -114,6 +116,7 @@ Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions
   ThreeWay merge(store, bases, ours, theirs);
   for (;;) {  // each further round relaxes one more type
     BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(Conflicts(strategy, resolutions)));
+    BRAID_TRY(store.poll());
     if (result) return *std::move(result);
   }
 }

@@ -9,7 +9,7 @@
 
 #include "storage/table/edge_tables.h"
 #include "storage/table/effects.h"
-#include "txn/history/diff.h"
+#include "txn/history/written_rows.h"
 
 namespace braid::merge {
 namespace {
@@ -28,6 +28,7 @@ class TypeCheck {
 
   Status run() {
     for (const auto& [id, row] : rows_) {
+      BRAID_TRY(draft_.store().step_row());
       if (needs_check(row)) check_row(*row.after);
     }
     for (std::uint32_t i = 0; i < type_->uniques.size(); ++i) BRAID_TRY(check_unique(i));
@@ -65,10 +66,12 @@ class TypeCheck {
       bool is_new = false;
     };
     std::map<std::string, Holders> by_tuple;
+    history::Charge memory(draft_.store());
     for (const auto& [id, row] : rows_) {
       if (!row.after || mistyped_.contains(id)) continue;
       const auto tuple = table::unique_tuple(*type_.record, members, *row.after);
       if (!tuple) continue;
+      BRAID_TRY(memory.grow(4 * sizeof(Holders) + tuple->size() + id.size()));
       Holders& holders = by_tuple[*tuple];
       holders.ids.insert(id);
       holders.is_new = holders.is_new || !row.before ||
@@ -120,7 +123,9 @@ class TypeCheck {
         if (row.after || !row.before) continue;
         BRAID_ASSIGN(const auto edges, draft_.stored_edges(type_->id, node, direction));
         for (const std::string& edge : edges) {
-          if (!rows_.contains(edge)) report(edge, node);
+          if (rows_.contains(edge)) continue;
+          BRAID_TRY(draft_.hold(2 * sizeof(Violation)));
+          report(edge, node);
         }
       }
     }
@@ -131,26 +136,25 @@ class TypeCheck {
     return Unit{};
   }
 
-  /// The nodes whose number of edges may be wrong.
-  Result<std::set<std::string>> sources_to_check() {
+  /// Adds the nodes whose number of edges may be wrong.
+  Status add_sources(history::IdSet& sources) {
     const schema::NodeType& nodes = end_type(Direction::kOut);
-    std::set<std::string> sources;
     if (draft_.has_new_cardinality(type_->id) && draft_.is_stored(nodes.id)) {
       draft_.depend_on(nodes.id);
       if (draft_.is_stored(type_->id)) draft_.depend_on(type_->id);
-      BRAID_TRY(history::add_all_ids(draft_.stored(), {&nodes, false}, sources));
+      BRAID_TRY(sources.insert_all(draft_.stored(), {&nodes, false}));
     }
     for (const auto& [id, row] : rows_) {
       if (!row.is_rechecked && row.before && row.after && row.before->row.src == row.after->src)
         continue;
-      if (row.before) sources.insert(row.before->row.src);
-      if (row.after) sources.insert(row.after->src);
+      if (row.before) BRAID_TRY(sources.insert(row.before->row.src));
+      if (row.after) BRAID_TRY(sources.insert(row.after->src));
     }
-    if (type_.edge()->cardinality.min == 0) return sources;
+    if (type_.edge()->cardinality.min == 0) return Unit{};
     for (const auto& [id, row] : draft_.rows(nodes.id)) {
-      if (row.after && !row.before) sources.insert(id);
+      if (row.after && !row.before) BRAID_TRY(sources.insert(id));
     }
-    return sources;
+    return Unit{};
   }
 
   Status check_cardinality() {
@@ -159,16 +163,16 @@ class TypeCheck {
     const auto tables = table::tables_with_same_source(draft_.schema(), *type_.edge());
     if (tables.front() != type_.edge()) return Unit{};  // the check of the first table covers all
     std::multimap<std::string_view, std::pair<TableId, std::string_view>> drafted;
-    std::set<std::string> sources;
+    history::IdSet sources(draft_.store());
     for (const schema::EdgeType* counted : tables) {
       for (const auto& [id, row] : draft_.rows(counted->id)) {
         if (row.after)
           drafted.emplace(row.after->src, std::pair(counted->id, std::string_view(id)));
       }
-      BRAID_ASSIGN(auto more, TypeCheck(draft_, {counted, true}, out_).sources_to_check());
-      sources.merge(more);
+      BRAID_TRY(TypeCheck(draft_, {counted, true}, out_).add_sources(sources));
     }
-    for (const std::string& source : sources) {
+    for (const std::string& source : sources.ids()) {
+      BRAID_TRY(draft_.store().step_row());
       std::vector<std::pair<TableId, std::string>> edges;
       for (const schema::EdgeType* counted : tables) {
         BRAID_ASSIGN(auto stored, draft_.stored_edges(counted->id, source, Direction::kOut));
@@ -182,6 +186,7 @@ class TypeCheck {
       if (edges.size() >= allowed.min && (!allowed.max || edges.size() <= *allowed.max)) continue;
       BRAID_ASSIGN(const bool exists, draft_.exists(nodes.id, source));
       if (!exists) continue;
+      BRAID_TRY(draft_.hold(2 * sizeof(Violation) + edges.size() * sizeof(edges.front())));
       std::string message =
           fmt::format("{} \"{}\" has {} {} edges, but the type has {}", nodes.name, source,
                       edges.size(), type_->name, schema::cardinality_text(allowed));

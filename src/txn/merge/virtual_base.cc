@@ -120,7 +120,7 @@ Result<BaseVersions> VirtualBases::merge_all(const std::vector<manifest::CommitR
   BaseVersions versions{inputs.front()};
   for (std::size_t i = 1; i < commits.size(); ++i) {
     BRAID_ASSIGN(const auto common,
-                 history::merge_bases(store_.log, std::span(commits).first(i), commits[i]));
+                 history::merge_bases(store_, std::span(commits).first(i), commits[i]));
     BRAID_ASSIGN(const BaseVersions ancestor, of(common));
     BRAID_ASSIGN(const MergeInput* const added,
                  merged_input({ancestor, versions.front(), inputs[i]}, kTheirs));

@@ -41,7 +41,8 @@ Result<LogIndex::Keys> ChangesProjection::keys_of(const manifest::Root& root,
 
 Status ChangesProjection::read(const manifest::Root& root, const ChangeFilter& filter,
                                const std::function<Result<bool>(Position)>& is_readable,
-                               const ProjectionVisitor<CommitDetail>& visit) const {
+                               const ProjectionVisitor<CommitDetail>& visit,
+                               const Caller* caller) const {
   if (filter.after > root.counters.sequence) {
     return Error(ErrorCode::feed_gap, "the sequence number is beyond the last visible commit")
         .with("after", filter.after.value)
@@ -60,7 +61,8 @@ Status ChangesProjection::read(const manifest::Root& root, const ChangeFilter& f
       return true;
     BRAID_ASSIGN(const bool is_shown, is_readable(write.record.position));
     if (!is_shown) return true;
-    auto detail = history::show_commit(store_, root, meta->id.to_string());
+    const history::Store store = history::with_budget(store_, caller);
+    auto detail = history::show_commit(store, root, meta->id.to_string());
     if (!detail && detail.error().code() == ErrorCode::history_reclaimed) {
       return Error(ErrorCode::feed_gap, "the rows of a bulk write are no longer stored")
           .with("sequence", meta->sequence.value)

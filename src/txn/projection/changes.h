@@ -18,10 +18,11 @@ class ChangesProjection final : public LogIndex {
   std::string_view description() const override {
     return "Row changes of all branches, in commit order";
   }
-  /// Omits the commits at the positions for which `is_readable` is false.
+  /// Omits the commits at the positions for which `is_readable` is false. Each one counts
+  /// against the budget of `caller`, which may be null.
   Status read(const manifest::Root& root, const ChangeFilter& filter,
               const std::function<Result<bool>(Position)>& is_readable,
-              const ProjectionVisitor<CommitDetail>& visit) const;
+              const ProjectionVisitor<CommitDetail>& visit, const Caller* caller = nullptr) const;
 
  private:
   Result<Keys> keys_of(const manifest::Root& root, const LoggedWrite& write) const override;

@@ -13,6 +13,13 @@
 namespace braid::write {
 namespace {
 
+template <class Options>
+Result<manifest::Branch> fork_for(const Writer& writer, const manifest::Root& root,
+                                  const Options& options) {
+  return history::forked_from(history::with_budget(writer.store(), options.caller.get()), root,
+                              options.from);
+}
+
 BranchReceipt receipt_of(const commit::BranchOutcome& outcome) {
   const commit::MutationBatch& batch = outcome.recorded.batch;
   return {history::info_of(outcome.recorded.change.branch), outcome.position, batch.idempotency_key,
@@ -90,7 +97,7 @@ Result<BranchReceipt> make_branch(const Gateway& gateway, std::string_view name,
     // Not before the key is looked for: the stored branch of a retry may have such a name.
     BRAID_TRY(history::check_is_no_revision(name, "branch"));
     commit::BranchChange change;
-    BRAID_ASSIGN(change.branch, history::forked_from(gateway.writer().store(), root, options.from));
+    BRAID_ASSIGN(change.branch, fork_for(gateway.writer(), root, options));
     change.branch.name = name;
     return change;
   };
@@ -118,7 +125,7 @@ Result<BranchReceipt> create_tag(const Writer& writer, std::string_view name,
   const auto plan = [&](const manifest::Root& root) -> Result<commit::BranchChange> {
     BRAID_TRY(history::check_is_no_revision(name, "tag"));
     commit::BranchChange change;
-    BRAID_ASSIGN(change.branch, history::forked_from(writer.store(), root, options.from));
+    BRAID_ASSIGN(change.branch, fork_for(writer, root, options));
     if (!change.branch.head)
       return Error(ErrorCode::not_found, "the branch has no commit to tag")
           .with("revision", options.from);
@@ -161,7 +168,7 @@ Result<manifest::Branch> target_of(const Writer& writer, const manifest::Root& r
   }
   BRAID_TRY(manifest::check_branch_name(options.branch));
   BRAID_TRY(history::check_is_no_revision(options.branch, "branch"));
-  BRAID_ASSIGN(manifest::Branch branch, history::forked_from(writer.store(), root, options.from));
+  BRAID_ASSIGN(manifest::Branch branch, fork_for(writer, root, options));
   branch.name = options.branch;
   return branch;
 }

@@ -80,6 +80,8 @@ constexpr std::size_t kThreadSegments = 16;
 
 // While a record is read, its text, the text of its largest value and the row are all in memory.
 constexpr std::uint64_t kRecordParts = 4;
+// What building a row takes besides its values.
+constexpr std::uint64_t kRowOverheadBytes = 320;
 // Readers use the memory that building the rows needs later.
 constexpr std::uint64_t kReaderParts = 4;
 constexpr std::uint64_t kWindowParts = 64;
@@ -257,6 +259,10 @@ class SourceReader {
       count += block.rows.size();
     }
     BRAID_TRY(target_.rows.add(std::move(blocks), target_.crew));
+    const LoadRows& rows = target_.rows;
+    const std::uint64_t built_bytes =
+        kRecordParts * rows.bytes() + rows.element_bytes() + kRowOverheadBytes * rows.size();
+    BRAID_TRY(target_.memory.resize(std::min(built_bytes, target_.options.memory_bytes)));
     return target_.progress.parsed_rows(count);
   }
 
@@ -290,6 +296,7 @@ class SourceReader {
 }  // namespace
 
 Status ProgressTeller::read_bytes(std::uint64_t size) {
+  BRAID_TRY(budget_.poll());
   if (!told_) return Unit{};
   const env::Lock lock(mutex_);
   progress_.bytes_read += size;
@@ -297,6 +304,7 @@ Status ProgressTeller::read_bytes(std::uint64_t size) {
 }
 
 Status ProgressTeller::parsed_rows(std::uint64_t count) {
+  BRAID_TRY(budget_.poll());
   if (!told_) return Unit{};
   const env::Lock lock(mutex_);
   progress_.rows_parsed += count;

@@ -9,6 +9,7 @@
 #include <functional>
 #include <vector>
 
+#include "base/budget/budget.h"
 #include "base/env/crew.h"
 #include "base/env/mutex.h"
 #include "base/util/hash.h"
@@ -20,11 +21,12 @@
 
 namespace braid::write {
 
-/// Tells who asked how far a load is, one thread at a time; `cancelled` if that throws. Threads:
-/// any.
+/// Tells who asked how far a load is, one thread at a time; `cancelled` if that throws. It
+/// also polls the budget, because a few bytes of a source may expand to much work. Threads: any.
 class ProgressTeller {
  public:
-  explicit ProgressTeller(std::function<void(const LoadProgress&)> told) : told_(std::move(told)) {}
+  ProgressTeller(std::function<void(const LoadProgress&)> told, const base::Budget& budget)
+      : told_(std::move(told)), budget_(budget) {}
   Status read_bytes(std::uint64_t size) BRAID_EXCLUDES(mutex_);
   Status parsed_rows(std::uint64_t count) BRAID_EXCLUDES(mutex_);
 
@@ -32,6 +34,7 @@ class ProgressTeller {
   Status tell() const BRAID_REQUIRES(mutex_);
 
   const std::function<void(const LoadProgress&)> told_;
+  const base::Budget& budget_;
   env::Mutex mutex_;
   LoadProgress progress_ BRAID_GUARDED_BY(mutex_);
 };
@@ -51,6 +54,8 @@ struct LoadTarget {
   ProgressTeller& progress;
   LoadRows& rows;
   BadRows& bad_rows;
+  /// Grows with the rows, up to `options.memory_bytes`.
+  base::Reservation& memory;
   /// Fails once the graph is closed. Called from any thread.
   std::function<Status()> check_open;
   /// The branch before the load.

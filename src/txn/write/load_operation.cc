@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/env/real.h"
+#include "braid/caller.h"
 #include "txn/commit/conditions.h"
 #include "txn/history/branches.h"
 #include "txn/history/topologies.h"
@@ -82,19 +83,22 @@ class LoadAttempts {
  public:
   /// The rows point into `catalog`.
   LoadAttempts(const Gateway& gateway, const LoadOptions& options, LoadRows& rows,
-               std::shared_ptr<const schema::Catalog> catalog, const table::BuildOptions& build)
+               std::shared_ptr<const schema::Catalog> catalog, const table::BuildOptions& build,
+               const base::Budget& budget)
       : writer_(gateway.writer()),
         gateway_(gateway),
         options_(options),
         rows_(rows),
         catalog_(std::move(catalog)),
-        build_(build) {}
+        build_(build),
+        budget_(budget) {}
 
   Result<commit::Outcome> run(commit::MutationBatch& batch,
                               std::shared_ptr<const manifest::Root> root) {
     const auto commit = [this](commit::PreparedChange& change,
                                const table::Image& image) -> Result<commit::Outcome> {
       BRAID_TRY(resolve_endpoints(image));
+      BRAID_TRY(budget_.poll());
       // Under row rules, an edge also depends on the values of its endpoints.
       if (!image.is_restricted()) change.reliance = reliance(image.schema());
       if (is_one_piece(image.schema())) return commit_whole(change, image);
@@ -202,7 +206,10 @@ class LoadAttempts {
             ids_max(),
             keys_max != 0 ? keys_max : share_of(options_, kKeysShare) / kKeyBytes,
             writer_.env().random.u64(),
-            [this] { return writer_.check_open(); },
+            [this]() -> Status {
+              BRAID_TRY(budget_.poll());
+              return writer_.check_open();
+            },
             options_.dry_run};
   }
 
@@ -262,6 +269,7 @@ class LoadAttempts {
     if (answered) return *std::move(answered);
     BRAID_ASSIGN(StagedPieces staged,
                  stage_pieces(rows_, piece_options(), image, writer_.fragments(), write.id()));
+    BRAID_TRY(budget_.poll());
     change.built = std::move(staged.built);
     change.revision.moved_edges = moved_edges_of(std::move(change.built.moved));
     std::uint64_t written = 0;
@@ -281,6 +289,7 @@ class LoadAttempts {
   LoadRows& rows_;
   const std::shared_ptr<const schema::Catalog> catalog_;
   const table::BuildOptions build_;
+  const base::Budget& budget_;
   /// Once they are wanted in one piece; whoever builds again may outlive this.
   std::shared_ptr<const table::PackedRows> all_;
 };
@@ -308,6 +317,14 @@ Result<commit::Outcome> commit_rows(LoadAttempts& load, const std::optional<Gate
     outcome = commit_on_new_branch(*forking, batch, options, commit);
   }
   return outcome;
+}
+
+/// A load leaves a quarter of its caller's pool to the other requests.
+std::uint64_t allowed_memory_bytes(const LoadOptions& options) {
+  std::uint64_t bytes = env::within_group_limit(options.memory_bytes);
+  if (options.caller != nullptr && options.caller->memory != nullptr)
+    bytes = std::min(bytes, options.caller->memory->bytes_max / 4 * 3);
+  return std::max(bytes, kLoadMemoryBytesMin);
 }
 
 Status check_load_options(const LoadOptions& options) {
@@ -369,8 +386,7 @@ Result<std::optional<Receipt>> answered(const Gateway& gateway, const commit::Mu
 
 Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> sources,
                             const LoadOptions& options) {
-  const std::uint64_t allowed =
-      std::max(env::within_group_limit(options.memory_bytes), kLoadMemoryBytesMin);
+  const std::uint64_t allowed = allowed_memory_bytes(options);
   if (allowed < options.memory_bytes) {
     LoadOptions limited = options;
     limited.memory_bytes = allowed;
@@ -382,7 +398,10 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
     BRAID_ASSIGN(forking, writer.enter(Method::create_branch, options));
   }
   BRAID_TRY(check_load_options(options));
-  ProgressTeller progress(options.progress);
+  const env::Clock& clock = writer.env().clock;
+  base::Budget budget(clock, base::request_limits(clock, options.caller.get()));
+  base::Reservation memory(budget);
+  ProgressTeller progress(options.progress, budget);
   BRAID_ASSIGN(const auto root, writer.root());
   manifest::Branch branch = history::branch_or_name(*root, options.branch);
   if (!options.from.empty()) branch.incarnation = {};  // the branch is meant by its name
@@ -411,14 +430,14 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   };
   const Result<base::Digest> request = read_sources(
       std::move(sources), {writer.env(), catalog->schema(), options, crew, progress, rows, bad_rows,
-                           [&writer] { return writer.check_open(); }, image});
+                           memory, [&writer] { return writer.check_open(); }, image});
   if (!request) {
     bad_rows.report();
     return bad_rows.failure() != nullptr ? *bad_rows.failure() : request.error();
   }
   batch.request_digest = *request;
   LoadAttempts load(gateway, options, rows, catalog,
-                    {write_mode_of(options.mode), writer.hash_salt(), crew});
+                    {write_mode_of(options.mode), writer.hash_salt(), crew}, budget);
   if (bad_rows.failure() != nullptr) return load.fail(*bad_rows.failure(), image(), bad_rows);
   if (options.skip_bad_rows || load.needs_vectors())
     BRAID_TRY(load.prepare_rows(image(), bad_rows));

@@ -137,7 +137,7 @@ Status Permit::check_commit(Action what, const std::optional<manifest::CommitRef
     if (!read.commit.meta) return check_all_branches(what);
     meta = *read.commit.meta;
   }
-  const auto interrupted = interruption();
+  std::optional<history::Store> limited;
   // First parents are tested in constant time. Merged commits need a walk of the log.
   for (const bool follows_merges : {false, true}) {
     for (const manifest::Branch* const branch : root->branches.list()) {
@@ -148,8 +148,9 @@ Status Permit::check_commit(Action what, const std::optional<manifest::CommitRef
       BRAID_ASSIGN(const bool is_allowed, allows(need::action({what, branch->name})));
       if (!is_allowed) continue;
       if (is_direct) return Unit{};
-      if (interrupted) BRAID_TRY(interrupted());
-      BRAID_ASSIGN(const auto common, history::merge_base(core_.log(), commit, branch->head));
+      if (!limited) limited.emplace(history::with_budget(core_.store(), caller_.get()));
+      BRAID_TRY(limited->poll());
+      BRAID_ASSIGN(const auto common, history::merge_base(*limited, commit, branch->head));
       if (common && common->position == commit->position) return Unit{};
     }
   }
@@ -160,6 +161,7 @@ Status Permit::check_commit(Action what, const std::optional<manifest::CommitRef
 // pass this check, and be deleted before the text is resolved again.
 Status Permit::check_revision(const Need& needed) const {
   const Action what = needed.request.action;
+  BRAID_TRY(history::check_revision_size(needed.revision));
   BRAID_ASSIGN(const auto root, core_.root());
   std::string_view name = needed.revision;
   bool is_known = false;
@@ -169,9 +171,7 @@ Status Permit::check_revision(const Need& needed) const {
     if (!allowed) BRAID_TRY(ask({what, name}));  // the same error as for an unknown name
     return allowed;
   };
-  constexpr std::size_t kLongerThanAnyName = 4096;
   for (bool has_more = true; has_more; has_more = remove_ancestor_step(name)) {
-    if (name.size() > kLongerThanAnyName) continue;
     if (const manifest::Branch* const branch = root->branch(name)) {
       is_known = true;
       BRAID_TRY(manifest::is_hidden(name) ? check_named(branch->head) : ask({what, name}));
@@ -235,21 +235,14 @@ Result<QueryResult> Permit::read_domain(const DomainRequest& request,
   return found;
 }
 
-std::function<Status()> interruption_of(const env::Clock& clock, const Caller* caller) {
-  if (caller == nullptr || (!caller->cancellation && caller->time_ms_max == 0)) return {};
-  return [stop = caller->cancellation, limit = caller->time_ms_max, &clock,
-          started = clock.steady_ns()]() -> Status {
-    if (stop && stop->is_cancelled()) return cancelled_by_caller();
-    const auto elapsed_ms = static_cast<std::uint64_t>(clock.steady_ns() - started) / 1'000'000;
-    if (limit == 0 || elapsed_ms <= limit) return Unit{};
-    return Error(ErrorCode::deadline_exceeded, "the request exceeded its time limit")
-        .with("resource", "query_time_ms")
-        .with("limit", limit);
-  };
+std::shared_ptr<base::Budget> Permit::budget() const {
+  const env::Clock& clock = core_.env().clock;
+  return std::make_shared<base::Budget>(clock, base::request_limits(clock, caller_.get()));
 }
 
 std::function<Status()> Permit::interruption() const {
-  return interruption_of(core_.env().clock, caller_.get());
+  if (caller_ == nullptr || (!caller_->cancellation && caller_->time_ms_max == 0)) return {};
+  return [limited = budget()] { return limited->poll(); };
 }
 
 ExportSink Permit::interruptible(const ExportSink& sink) const {
@@ -287,12 +280,7 @@ Permit permit_of(const Snapshot& snapshot) { return Handles::core(snapshot)->per
 
 datum::Budget::Limits callers_limits(const CallerPointer& caller, datum::Budget::Limits limits) {
   limits.memory_bytes = env::within_group_limit(limits.memory_bytes);
-  if (caller == nullptr) return limits;
-  if (caller->time_ms_max != 0 && (limits.time_ms == 0 || caller->time_ms_max < limits.time_ms))
-    limits.time_ms = caller->time_ms_max;
-  limits.caller_cancellation = caller->cancellation;
-  limits.pool = caller->memory;
-  return limits;
+  return caller == nullptr ? limits : base::with_caller(*caller, std::move(limits));
 }
 
 }  // namespace braid::engine

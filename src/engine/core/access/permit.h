@@ -155,8 +155,10 @@ class Permit {
   Result<QueryResult> read_domain(const DomainRequest& request,
                                   const std::function<Result<QueryResult>()>& read) const;
 
-  /// Fails once the caller has cancelled, or its time, counted from now, is over. Any thread may
-  /// call the result. Empty if the caller has neither limit.
+  /// For one call.
+  std::shared_ptr<base::Budget> budget() const;
+  /// Fails once the caller has cancelled, or its time is over. Any thread may call the result.
+  /// Empty if the caller has neither limit.
   std::function<Status()> interruption() const;
   /// These stop at an interruption. `sink` outlives the result.
   ExportSink interruptible(const ExportSink& sink) const;
@@ -182,8 +184,6 @@ Result<const SnapshotCore*> authorised_core(const Snapshot& snapshot, Action wha
 Result<GraphCore*> authorised_core(const Snapshot& snapshot, const Need& needed);
 Permit permit_of(const Snapshot& snapshot);
 
-/// As Permit::interruption(). `caller` may be null.
-std::function<Status()> interruption_of(const env::Clock& clock, const Caller* caller);
 /// Adds the caller's time limit, cancellation and memory pool.
 datum::Budget::Limits callers_limits(const CallerPointer& caller, datum::Budget::Limits limits);
 

@@ -11,8 +11,19 @@
 namespace braid::series {
 namespace {
 
-Cursor cursor_on(const Snapshot& snapshot, const Id& id, const Range& times) {
-  return {[&snapshot](const DomainRequest& request) { return snapshot.read(request); }, id, times};
+/// All of its pages share one budget, in which each point that was read counts as `point_bytes`.
+Cursor cursor_on(const Snapshot& snapshot, const Id& id, const Range& times,
+                 std::size_t point_bytes) {
+  const auto read = [&snapshot, point_bytes, budget = engine::permit_of(snapshot).budget()](
+                        const DomainRequest& request) -> Result<QueryResult> {
+    BRAID_ASSIGN(QueryResult page, snapshot.read(request));
+    BRAID_TRY(budget->poll());
+    BRAID_TRY(budget->hold(page.rows.size() * point_bytes));
+    // The next page would otherwise blame other requests for a full pool.
+    BRAID_TRY(budget->check_room(page.rows.size() * 3 * sizeof(Value)));
+    return page;
+  };
+  return {read, id, times};
 }
 
 Result<std::vector<Info>> read_infos(const Snapshot& snapshot, const std::string& name,
@@ -38,13 +49,15 @@ Result<std::vector<Info>> read_infos(const Snapshot& snapshot, const std::string
 
 Result<std::vector<Point>> range(const Snapshot& snapshot, const Id& id, const Range& times,
                                  std::uint64_t limit) {
-  return engine::guarded([&] { return cursor_on(snapshot, id, times).points(limit); });
+  return engine::guarded(
+      [&] { return cursor_on(snapshot, id, times, sizeof(Point)).points(limit); });
 }
 
 Result<std::vector<Window>> windows(const Snapshot& snapshot, const Id& id,
                                     const Windowing& windowing, const Range& times,
                                     std::uint64_t limit) {
-  return engine::guarded([&] { return cursor_on(snapshot, id, times).windows(windowing, limit); });
+  return engine::guarded(
+      [&] { return cursor_on(snapshot, id, times, 0).windows(windowing, limit); });
 }
 
 Result<std::vector<Info>> list(const Snapshot& snapshot, const Id& filter) {

@@ -209,10 +209,13 @@ Result<QueryResult> read_range(const DomainRequest& request, const commit::Domai
   const auto limit = argument<std::uint64_t>(request, "limit");
   const StoredSeries stored(view, request.scope, argument<std::string>(request, "node"));
   QueryResult result{{"time", "value"}, {}};
+  Status kept = Unit{};
   BRAID_TRY(stored.scan(range_of(request), [&](const Point& point) {
     result.rows.push_back({point.time, point.value});
-    return result.rows.size() != limit;
+    kept = view.keep(3 * sizeof(Value));
+    return kept.ok() && result.rows.size() != limit;
   }));
+  BRAID_TRY(kept);
   return result;
 }
 
@@ -234,7 +237,9 @@ Result<QueryResult> read_summaries(const DomainRequest& request, const commit::D
       if (!found || (node != nullptr && key != prefix)) return false;
       result.rows.push_back({name, std::string(key.substr(1)), found->points, found->first,
                              found->last, found->retention_ms});
-      return node == nullptr;
+      if (const Status kept = view.keep(7 * sizeof(Value) + key.size()); !kept)
+        found = kept.error();
+      return found.ok() && node == nullptr;
     }));
     if (!found) return found.error();
   }

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the rows that may differ between two commits. Only rows that a commit between them wrote
+// are candidates, so the cost follows the changes and not the size of the tables.
+// Threads: one.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "storage/schema/evolution.h"
+#include "txn/history/branches.h"
+
+namespace braid::history {
+
+/// Row ids that count against the budget of a Store.
+class IdSet {
+ public:
+  explicit IdSet(const Store& store) : memory_(store) {}
+  Status insert(std::string_view id);
+  /// The ids of all rows of a type, if it exists.
+  Status insert_all(const table::Image& image, schema::TypeRef type);
+  const std::set<std::string>& ids() const { return ids_; }
+  std::uint64_t bytes() const { return memory_.bytes(); }
+
+ private:
+  std::set<std::string> ids_;
+  Charge memory_;
+};
+
+/// Merges sorted sources of ids. Of a fragment, only the current id is in memory.
+class IdMerge {
+ public:
+  /// Lower ids are left out.
+  explicit IdMerge(std::string first_id = {}) : first_id_(std::move(first_id)) {}
+  /// `tag` is returned with each id of the source.
+  void add(std::size_t tag, std::shared_ptr<const IdSet> set);
+  Status add(std::size_t tag, std::shared_ptr<const table::Fragment> fragment);
+  const std::string& first_id() const { return first_id_; }
+
+  using Entry = std::pair<std::string, std::size_t>;
+  /// Each pair of id and tag once, in ascending order; nullopt at the end.
+  Result<std::optional<Entry>> next();
+
+ private:
+  struct Source {
+    std::shared_ptr<const IdSet> set;
+    std::set<std::string>::const_iterator in_set;
+    std::optional<table::FragmentCursor> in_fragment;
+  };
+  std::string first_id_;
+  /// By their current entries.
+  std::multimap<Entry, Source> sources_;
+};
+
+/// The rows written on the first-parent paths from two commits to their common first-parent
+/// ancestor. No others differ, because a merge commit stores its whole change against its first
+/// parent.
+class WrittenRows {
+ public:
+  /// All arguments outlive the result. If the ids in the commits' records take more than
+  /// `id_bytes_max`, all rows of their tables are candidates instead.
+  static Result<WrittenRows> between(const Store& store, const manifest::Root& root,
+                                     const CommitView& from, const CommitView& to,
+                                     std::uint64_t id_bytes_max = UINT64_MAX);
+
+  /// Adds the ids of the rows that may differ between a type of `from`, which need not exist, and
+  /// its counterpart in `to`. Some may exist in neither.
+  Status add_candidates(schema::TypeRef from, schema::TypeRef to, std::size_t tag,
+                        IdMerge& ids) const;
+
+ private:
+  struct Written {
+    std::shared_ptr<IdSet> in_records;
+    /// Each with the schema that it was written under.
+    std::vector<std::pair<table::Pin, std::shared_ptr<const schema::Schema>>> pins;
+  };
+
+  WrittenRows(const Store& store, const CommitView& from, const CommitView& to)
+      : store_(&store), from_(&from), to_(&to) {}
+  Status add_commit(const manifest::Root& root, const log::Record& record);
+  Status add_written(TableId table, std::size_t tag, IdMerge& ids) const;
+  Status add_stored(const table::Image& image, TableId table, std::size_t tag, IdMerge& ids) const;
+  /// Adds the edges of the written nodes that row-level security hides in only one of the commits.
+  Status add_edges_of_hidden_nodes(const schema::EdgeType& type, IdSet& edges) const;
+  /// Whether a schema change has replaced values without writing their rows.
+  bool needs_scan(schema::TypeRef from, schema::TypeRef to) const;
+
+  const Store* store_;
+  const CommitView* from_;
+  const CommitView* to_;
+  /// Of the common ancestor; null if there is none.
+  const schema::Schema* common_ = nullptr;
+  std::map<TableId, Written> written_;
+  std::uint64_t id_bytes_ = 0;
+  /// Tables whose written rows are not known, as when cleanup has removed the files.
+  std::set<TableId> unknown_;
+};
+
+}  // namespace braid::history

@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: Apache-2.0
+// Everything that a handle does obeys the memory, time and cancellation of its caller.
+#include "braid/caller.h"
+#include "braid/rdf.h"
+#include "braid/schemaless.h"
+#include "braid/series.h"
+#include "engine/core/diff_reading.h"
+#include "engine/core/handles.h"
+#include "support/graph_fixture.h"
+
+namespace braid::graph_test {
+namespace {
+
+constexpr int kItems = 2'000;
+/// Less than the items take as the rows of a result.
+constexpr std::uint64_t kSmallBytes = 200'000;
+constexpr const char* kUniqueCounts = R"(node Item {
+  slug: String @key
+  count: I64 @unique
+  note: String?
+}
+edge Link: Item -> Item
+)";
+
+/// Cancels a request in the middle: when it has looked at the time so often.
+class CancellingClock final : public env::Clock {
+ public:
+  explicit CancellingClock(const env::Clock& clock) : clock_(clock) {}
+  std::int64_t now_ms() const override { return clock_.now_ms(); }
+  std::int64_t steady_ns() const override {
+    if (--looks_left == 0) cancellation.cancel();
+    return clock_.steady_ns();
+  }
+  mutable std::int64_t looks_left = 0;
+  Cancellation cancellation;
+
+ private:
+  const env::Clock& clock_;
+};
+
+std::string items(int count, const std::string& prefix = "i") {
+  std::string text;
+  for (int i = 0; i < count; ++i) text += item(fmt::format("{}{:05}", prefix, i), i);
+  return text;
+}
+
+/// 32 KB of Zstandard that expand to 1 GiB of line ends (RFC 8878, run-length blocks).
+LoadSource expanding_source() {
+  std::string bytes("\x28\xB5\x2F\xFD\x00\x38", 6);
+  for (int i = 1; i < 8'192; ++i) bytes.append("\x02\x00\x10\n", 4);
+  return LoadSource::from_text("rows", bytes.append("\x03\x00\x10\n", 4));
+}
+
+using Call = std::function<std::optional<ErrorCode>(Graph&)>;
+
+class RequestBudget : public testing::Test {
+ protected:
+  /// `main` has one item; `big` has one more commit, with many.
+  void SetUp() override {
+    graph_ =
+        engine::Handles::graph(*engine::GraphCore::init(env_, "/g", kSchema, {}, manual_options()));
+    ASSERT_GOOD(graph_->load(rows_of(item("first", -1))));
+    ASSERT_GOOD(graph_->create_branch("big"));
+    ASSERT_GOOD(graph_->load(rows_of(items(kItems)), on<LoadOptions>("big")));
+  }
+
+  template <class Options>
+  static Options on(const std::string& branch) {
+    Options options;
+    options.branch = branch;
+    return options;
+  }
+  Graph as(Caller caller) const {
+    return *graph_->as(std::make_shared<const Caller>(std::move(caller)));
+  }
+  Graph overdue() {
+    const std::int64_t began_ns = machine_.clock.steady_ns();
+    machine_.clock.advance_ms(1'000);
+    return as({.time_ms_max = 1'000, .began_ns = began_ns});
+  }
+  /// The names and heads of all branches.
+  std::string heads() const {
+    std::string text;
+    const auto branches = graph_->branches();
+    for (const BranchInfo& branch : *branches)
+      text += fmt::format("{} {} ", branch.name, branch.version.value);
+    return text;
+  }
+
+  static std::map<std::string, Call> reads() {
+    return {{"diff", [](Graph& g) { return code_of(g.diff("main", "big")); }},
+            {"show", [](Graph& g) { return code_of(g.show("big")); }},
+            {"feed", [](Graph& g) { return code_of(g.feed({"big", "main"})); }},
+            {"plan_merge", [](Graph& g) { return code_of(g.plan_merge("big")); }},
+            {"plan_schema", [](Graph& g) { return code_of(g.plan_schema(kUniqueCounts, "big")); }}};
+  }
+  /// Each can succeed after those before it.
+  static std::map<std::string, Call> writes() {
+    LoadOptions forking = on<LoadOptions>("new");
+    forking.from = "main";
+    return {
+        {"1 load",
+         [forking](Graph& g) { return code_of(g.load(rows_of(items(kItems, "n")), forking)); }},
+        {"2 apply_schema",
+         [](Graph& g) { return code_of(g.apply_schema(kUniqueCounts, on<SchemaOptions>("new"))); }},
+        {"3 cherry_pick", [](Graph& g) { return code_of(g.cherry_pick("big")); }},
+        {"4 revert", [](Graph& g) { return code_of(g.revert("main")); }},
+        {"5 merge", [](Graph& g) { return code_of(g.merge("big")); }}};
+  }
+  void expect_all_to_fail(Graph limited, ErrorCode code) {
+    for (const auto& [name, call] : reads()) EXPECT_EQ(call(limited), code) << name;
+    for (const auto& [name, call] : writes()) {
+      const std::string before = heads();
+      EXPECT_EQ(call(limited), code) << name;
+      EXPECT_EQ(heads(), before) << name;
+      EXPECT_EQ(call(*graph_), std::nullopt) << name;
+    }
+  }
+  void add_commits(int count) {
+    for (int i = 0; i < count; ++i)
+      ASSERT_GOOD(graph_->load(rows_of(item("first", i)), keyed("", LoadMode::kMerge)));
+  }
+
+  SimMachine machine_;
+  CancellingClock clock_{machine_.clock};
+  env::Env env_{machine_.files, clock_, machine_.random, machine_.workers};
+  std::shared_ptr<MemoryPool> pool_ = std::make_shared<MemoryPool>(kSmallBytes);
+  std::optional<Graph> graph_;
+};
+
+TEST_F(RequestBudget, MoreThanThePoolThenRefusedAndNothingStays) {
+  expect_all_to_fail(as({.memory = pool_}), ErrorCode::resource_limit);
+  EXPECT_EQ(pool_->bytes_used, 0U);
+}
+
+TEST_F(RequestBudget, TimeUsedUpEarlierInTheRequestThenRefusedAndNothingStays) {
+  expect_all_to_fail(overdue(), ErrorCode::deadline_exceeded);
+}
+
+TEST_F(RequestBudget, PoolUsedByOthersThenUnavailable) {
+  const auto pool = std::make_shared<MemoryPool>(1U << 30U);
+  pool->bytes_used = pool->bytes_max;
+  Graph limited = as({.memory = pool});
+  for (const auto& [name, call] : reads()) EXPECT_EQ(call(limited), ErrorCode::unavailable) << name;
+  EXPECT_EQ(pool->bytes_used, pool->bytes_max);
+}
+
+TEST_F(RequestBudget, CancelledAtAnyMomentThenAWriteFailsWithoutTraceOrSucceeds) {
+  for (const auto& [name, call] : writes()) {
+    const std::string before = heads();
+    int cancelled = 0;
+    for (std::int64_t looks = 1;; looks += 1 + looks / 2) {
+      clock_.cancellation = {};
+      clock_.looks_left = looks;
+      Graph limited = as({.cancellation = clock_.cancellation, .time_ms_max = 1'000'000});
+      const auto code = call(limited);
+      if (!code) break;
+      ASSERT_EQ(code, ErrorCode::cancelled) << name;
+      ASSERT_EQ(heads(), before) << name;
+      ++cancelled;
+    }
+    EXPECT_GT(cancelled, 0) << name;
+    EXPECT_NE(heads(), before) << name;
+  }
+  EXPECT_EQ(findings_of(graph_->verify()), "");
+}
+
+TEST_F(RequestBudget, StatementThenTheTimeCountsFromTheRequestIfItsStartIsGiven) {
+  const QueryOptions cypher{.name = {}, .language = Language::kCypher};
+  const char* const query =
+      "MATCH (a:Item), (b:Item) WHERE a.count < 9 RETURN sum(a.count * b.count)";
+  const Graph per_call = as({.time_ms_max = 1'000});
+  EXPECT_EQ(code_of(overdue().read("big")->query(query, {}, cypher)), ErrorCode::deadline_exceeded);
+  EXPECT_GOOD(per_call.read("big")->query(query, {}, cypher));
+}
+
+TEST_F(RequestBudget, PagesOfACommitLargerThanThePoolThenEachFits) {
+  history::DiffSelection selection{.order = history::DiffSelection::Order::kName};
+  int count = 0;
+  const auto read_page = [&](const CommitInfo&, history::DiffCursor& cursor) -> Status {
+    BRAID_ASSIGN(const auto rows, cursor.next(100));
+    for (const RowDiff& row : rows) EXPECT_EQ(row.id, fmt::format("i{:05}", count++));
+    selection.position = cursor.position();
+    return Unit{};
+  };
+  const Graph limited = as({.memory = pool_});
+  for (int page = 0; page < kItems / 100; ++page)
+    ASSERT_GOOD(engine::read_commit_diff(limited, "big", "main", history::DiffSelection(selection),
+                                         read_page));
+  EXPECT_EQ(count, kItems);
+  const auto counted = limited.diff("main", "big", {.totals_only = true});
+  ASSERT_GOOD(counted);
+  EXPECT_EQ(counted->totals.at(0).inserted, std::uint64_t{kItems});
+}
+
+TEST_F(RequestBudget, IdsOfManySmallCommitsExceedThePoolThenTheTablesAreCompared) {
+  for (int i = 0; i < 10; ++i) ASSERT_GOOD(graph_->load(rows_of(items(25, std::to_string(i)))));
+  ASSERT_GOOD(graph_->optimize());
+  ASSERT_GOOD(graph_->load(rows_of(item("last", 0))));
+  const Graph limited = as({.memory = std::make_shared<MemoryPool>(15'000)});
+  const auto counted = limited.diff("main~11", "main", {.totals_only = true});
+  ASSERT_GOOD(counted);
+  EXPECT_EQ(counted->totals.at(0).inserted, 251U);
+}
+
+TEST_F(RequestBudget, FeedReachesACommitThatDoesNotFitThenThePageEndsBeforeIt) {
+  const auto page = as({.memory = pool_}).feed({"big"});
+  ASSERT_GOOD(page);
+  ASSERT_EQ(page->entries.size(), 1U);
+  EXPECT_EQ(page->cursor, (*graph_->resolve("main"))->to_string());
+}
+
+TEST_F(RequestBudget, LongHistoryThenEachWalkEnds) {
+  add_commits(40);
+  Graph late = overdue();
+  const std::vector codes{code_of(late.log()),
+                          code_of(late.history({})),
+                          code_of(late.row_history({"Item", "first"})),
+                          code_of(late.resolve("main~40")),
+                          code_of(late.read(ReadAt{"main", {}, {}, "main~40"})),
+                          code_of(late.merge_base("main", "big")),
+                          code_of(late.create_branch("old", {.from = "main~40"})),
+                          code_of(late.create_tag("old", {.from = "main~40"}))};
+  EXPECT_EQ(codes, decltype(codes)(codes.size(), ErrorCode::deadline_exceeded));
+  const Graph small = as({.memory = std::make_shared<MemoryPool>(10'000)});
+  EXPECT_EQ(code_of(small.log()), ErrorCode::resource_limit);
+  EXPECT_EQ(code_of(small.row_history({"Item", "first"})), ErrorCode::resource_limit);
+  EXPECT_GOOD(small.log("main", 3));
+  EXPECT_GOOD(late.history({.limit = 1}));  // as when a server describes the commit of a write
+}
+
+TEST_F(RequestBudget, VisibleTotalsAreInterruptedThenTheLogFailsAndIsNotWrong) {
+  machine_.clock.advance_ms(1'000);
+  const auto rules = std::make_shared<RowPolicy>(RowPolicy{{{"Item", "row.count > 0"}}});
+  EXPECT_EQ(code_of(as({.rows = rules, .time_ms_max = 1, .began_ns = 0}).log("big", 1)),
+            ErrorCode::deadline_exceeded);
+}
+
+TEST_F(RequestBudget, OverlongRevisionThenRefused) {
+  std::string revision = "main";
+  for (int i = 0; i < 2'046; ++i) revision += "~0";
+  const Graph checked = as({.authorise = [](const ActionRequest&) { return Status(Unit{}); }});
+  EXPECT_GOOD(checked.resolve(revision));
+  for (int i = 0; i < 400'000; ++i) revision += "~0";
+  EXPECT_EQ(code_of(checked.resolve(revision)), ErrorCode::bad_request);
+  EXPECT_EQ(code_of(graph_->read(ReadAt{"main", {}, {}, revision})), ErrorCode::bad_request);
+}
+
+TEST_F(RequestBudget, SmallInputExpandsHugelyThenCancellationEndsItAtOnce) {
+  const Cancellation stop;
+  LoadOptions options;
+  std::uint64_t expanded = 0;
+  options.progress = [&](const LoadProgress& progress) {
+    expanded = progress.bytes_read;
+    stop.cancel();
+  };
+  EXPECT_EQ(code_of(as({.cancellation = stop}).load({expanding_source()}, options)),
+            ErrorCode::cancelled);
+  EXPECT_LT(expanded, 4U << 20U);
+}
+
+TEST_F(RequestBudget, RdfExpandsBeyondThePoolThenRefused) {
+  Graph limited =
+      *Graph::in_memory(kSchemaless)->as(std::make_shared<const Caller>(Caller{.memory = pool_}));
+  EXPECT_EQ(code_of(load_rdf(limited, {{expanding_source()}})), ErrorCode::resource_limit);
+}
+
+TEST_F(RequestBudget, LongScanOfADomainThenItEnds) {
+  std::vector<series::Point> points;
+  for (int i = 1; i <= 13'000; ++i) {
+    points.push_back({DateTime{i}, 1});
+    if (i % 500 != 0) continue;
+    Transaction append;
+    append.operations = {series::append({"s"}, points)};
+    ASSERT_GOOD(graph_->commit(append));
+    points.clear();
+  }
+  const auto small = as({.memory = pool_}).read();
+  EXPECT_EQ(code_of(series::range(*small, {"s"})), ErrorCode::resource_limit);
+  EXPECT_GOOD(series::range(*small, {"s"}, {}, 100));
+  EXPECT_EQ(code_of(series::range(*overdue().read(), {"s"})), ErrorCode::deadline_exceeded);
+}
+
+}  // namespace
+}  // namespace braid::graph_test
