@@ -177,8 +177,8 @@ braid_error* braid_branch_delete(braid_graph* graph, const char* name,
 braid_error* braid_merge(braid_graph* graph, const char* source, const char* strategy,
                          const braid_options* options, braid_result** out);
 
-/// Runs a POST route of the HTTP API in this process, such as "search" or "commands/log". `fields`
-/// is NULL or a JSON object. braid_result_json() returns the response.
+/// Runs a route of one graph in this process, such as "search" or "commands/log". `fields` is
+/// NULL or a JSON object. braid_result_json() returns the response.
 braid_error* braid_call(braid_graph* graph, const char* route, const char* fields,
                         const braid_options* options, braid_result** out);
 

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple, Protocol
 
 from ._braid import Cancellation, Table, to_json
-from .errors import InvalidError
+from .errors import Error, InvalidError, MergeConflictsError, from_response
 
 Params = Mapping[str, Any]
 Options = dict[str, Any]
@@ -22,8 +22,20 @@ class Response(NamedTuple):
     media_type: str
     body: bytes
     notices: list[str]
+    value: Any = None
+    """The result with its types, if the backend has it. The rows of a read are a Table."""
+
+    def error(self) -> Error:
+        if self.value is None:
+            return from_response(self.body)
+        error = from_response(to_json(self.value, False))
+        if isinstance(error, MergeConflictsError):
+            error._values = self.value
+        return error
 
     def decoded(self) -> Any:
+        if self.value is not None:
+            return self.value
         if self.media_type == "application/x-ndjson":
             return [json.loads(line) for line in self.body.splitlines()]
         return json.loads(self.body) if self.media_type == "application/json" else self.body
@@ -41,17 +53,16 @@ class Backend(Protocol):
     @property
     def statements(self) -> Statements: ...
     def call(self, route: str, fields: Options, write: Options | None = None,
-             body: Body | None = None) -> Response:
-        """Runs a POST route, and raises its error. `write` is None for a read."""
+             body: Body | None = None, *, as_json: bool = False) -> Response:
+        """Runs a POST route, and raises its error. `write` is None for a read.
+
+        With `as_json`, the response has only a body.
+        """
     def close(self) -> None: ...
 
 
 def given(**fields: Any) -> Options:
     return {name: value for name, value in fields.items() if value is not None}
-
-
-def fields_json(fields: Options) -> bytes:
-    return to_json(fields, bool(fields.get("typed_values")))
 
 
 def milliseconds(seconds: float) -> int:

@@ -144,7 +144,10 @@ class Graph:
         """
         fields = {field.removesuffix("_"): value for field, value in fields.items()}
         write = {"key": fields.get("idempotency_key")}
-        return self._backend.call("/".join(["commands", *name.split()]), fields, write).decoded()
+        route = "/".join(["commands", *name.split()])
+        if route == "commands/branch/resolve":  # its value is stored
+            fields.setdefault("typed_values", True)
+        return self._backend.call(route, fields, write, as_json=True).decoded()
 
     # Statements
 
@@ -187,7 +190,7 @@ class Graph:
             source = Source(text, lang, params)
             fields.update(query=source.text, lang=source.lang, branch=self.branch,
                           typed_values=True)
-        response = self._backend.call("transaction", fields, self._write(write))
+        response = self._backend.call("transaction", fields, self._write(write), as_json=True)
         Rows(parse_rows(response.body))._warned()
         return _records.receipt(response.decoded())
 
@@ -212,7 +215,7 @@ class Graph:
                        vector=None if vector is None else list(map(float, vector)),
                        vector_property=vector_property, branch=self.branch, snapshot=self._at,
                        typed_values=True, **options)
-        return Rows(parse_rows(self._backend.call("search", fields).body))
+        return Rows(self._backend.call("search", fields).value)
 
     def schema(self) -> str:
         return self._schema()
@@ -271,7 +274,7 @@ class Graph:
         """
         return _records.diff(self._command(
             "diff", None, a=before, b=after or self._revision(), merge_base=merge_base,
-            type=None if types is None else list(types), branch=self.branch))
+            type=None if types is None else list(types), branch=self.branch, typed_values=True))
 
     def merge(self, source: "str | Graph", *,
               strategy: Literal["ours", "theirs", "manual"] | None = None,
@@ -289,12 +292,13 @@ class Graph:
                 write.get("fence"))
         fields = given(source=source._revision() if isinstance(source, Graph) else source,
                        target=self.branch, strategy=strategy, delete_branch=delete_source,
-                       dry_run=dry_run)
+                       dry_run=dry_run, typed_values=True)
         try:
             response = self._backend.call("branches/merge", fields, self._write(write))
             return _records.merge_result(response.decoded())
         except errors.MergeConflictsError as error:
-            result = _records.merge_result({"outcome": "conflicts", **error.response})
+            result = _records.merge_result({"outcome": "conflicts", **error._values})
+            del error._values
             if dry_run:
                 return result
             error.conflicts = tuple(each for each in result.conflicts if not each.resolved)
@@ -323,12 +327,14 @@ class Graph:
 
     def conflicts(self) -> list[Conflict]:
         """The conflicts of the merge that is pending on this branch."""
-        return _records.conflicts(self._command("branch/conflicts", None, into=self.branch))
+        return _records.conflicts(
+            self._command("branch/conflicts", None, into=self.branch, typed_values=True))
 
     def resolve(self, conflict: Conflict | str, choice: Any, **write: str | int | None) -> None:
         """Answers a conflict of the pending merge with OURS, THEIRS or a value."""
         fields: Options = {choice.value: True} if isinstance(choice, Side) else {"value": choice}
-        fields.update(conflict=getattr(conflict, "id", conflict), into=self.branch)
+        fields.update(conflict=getattr(conflict, "id", conflict), into=self.branch,
+                      typed_values=True)
         self._backend.call("commands/branch/resolve", fields, self._write(write))
 
     def abort_merge(self, **write: str | int | None) -> None:

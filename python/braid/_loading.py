@@ -332,10 +332,10 @@ def load_one(backend: Backend, data: Any, fields: Options, write: Options) -> _r
         if isinstance(fields.get(option), str):
             fields[option] = [fields[option]]
     source = _input(data, backend, fields)
+    name = str(source) if isinstance(source, pathlib.Path) else f"<{type(data).__name__}>"
     try:
         body = backend.call("load/file", given(**fields), write, source).decoded()
     except errors.Error as error:
-        name = str(source) if isinstance(source, pathlib.Path) else f"<{type(data).__name__}>"
         error.message = error.message.replace("<body>", name)
         if error.details.get("file") == "<body>":
             error.details["file"] = name
@@ -343,7 +343,8 @@ def load_one(backend: Backend, data: Any, fields: Options, write: Options) -> _r
     if source:  # the loader cannot tell the format of an empty input, and warns of the options
         _warn(f"{one['column']}: {one['message']}".removeprefix(": ") for one in body["warnings"])
     if body["rows_skipped"]:
-        _warn([f"bad rows skipped: {body['rows_skipped']}; the first: {body['bad_rows'][0]}"])
+        first = str(body["bad_rows"][0]).replace("<body>", name)
+        _warn([f"bad rows skipped: {body['rows_skipped']}; the first: {first}"])
     return _records.receipt(body)
 
 

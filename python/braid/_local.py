@@ -12,14 +12,8 @@ from collections.abc import Callable
 from typing import Any, TypeVar, cast
 
 from . import _braid
-from ._backend import Backend, Body, Options, Response, fields_json
-from .errors import (
-    AlreadyExistsError,
-    ClosedError,
-    ConstraintViolationError,
-    UnsupportedError,
-    from_response,
-)
+from ._backend import Backend, Body, Options, Response
+from .errors import AlreadyExistsError, ClosedError, ConstraintViolationError, UnsupportedError
 
 T = TypeVar("T")
 _CANCEL_GRACE_SECONDS = 1
@@ -98,13 +92,13 @@ class Local:
         _open_graphs[id(self)] = self
 
     def call(self, route: str, fields: Options, write: Options | None = None,
-             body: Body | None = None) -> Response:
-        cancel, text = _braid.Cancellation(), fields_json(fields)
+             body: Body | None = None, *, as_json: bool = False) -> Response:
+        cancel = _braid.Cancellation()
         data, file = (b"", bytes(body)) if isinstance(body, pathlib.Path) else (body or b"", b"")
-        response = Response(*_interruptibly(
-            lambda: self.statements.call(route, text, write or {}, data, file, cancel), cancel))
+        response = Response(*_interruptibly(lambda: self.statements.call(
+            route, fields, write or {}, data, file, cancel, not as_json), cancel))
         if response.status >= 400:
-            raise from_response(response.body)
+            raise response.error()
         return response
 
     def close(self) -> None:

@@ -4,7 +4,8 @@
 import os
 import pwd
 
-from ._backend import fields_json, milliseconds
+from ._backend import milliseconds
+from ._braid import to_json
 from ._graph import Graph
 from ._loading import schema_text
 from ._local import Local, check_existing
@@ -67,7 +68,7 @@ def init(location: str | os.PathLike[str], schema: str | os.PathLike[str] | None
         if not found:
             raise InvalidError("the URL does not name the new graph", remedy="append /graphs/NAME")
         try:
-            server.request(prefix + "/graphs", fields_json({"graph_id": name, "schema": text}))
+            server.request(prefix + "/graphs", to_json({"graph_id": name, "schema": text}, False))
         except AlreadyExistsError:
             check_existing(server, text, exist_ok)
         return Graph(server)

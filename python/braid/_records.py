@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Receipts and history, as read from the JSON of the routes."""
+"""Receipts and history, as read from the results of the routes."""
 
 import dataclasses
 import datetime as dt
@@ -122,8 +122,10 @@ def receipt(body: Json, rows: Rows = _NO_ROWS) -> Receipt:
 
 
 def commit(row: Json) -> Commit:
+    time = row["committed"]  # text if it comes from a server
     return Commit(row["commit"], row["parents"], row["version"], row["branch"], row["actor"],
-                  row["purpose"] or None, dt.datetime.fromisoformat(row["committed"]),
+                  row["purpose"] or None,
+                  dt.datetime.fromisoformat(time) if isinstance(time, str) else time,
                   row["changes"])
 
 

@@ -17,13 +17,15 @@ from collections.abc import Callable
 from typing import Any
 
 from . import errors
-from ._backend import Body, Options, Params, Response, fields_json, given
-from ._braid import Cancellation, Table, parse_rows
+from ._backend import Body, Options, Params, Response, given
+from ._braid import Cancellation, Table, from_json, parse_rows, to_json
 
 _CONNECT_SECONDS = 30
 _BLOCK_BYTES = 1 << 20
 _WRITE_HEADERS = {"key": "Idempotency-Key", "purpose": "Braid-Purpose", "fence": "Braid-Fence",
                   "if_commit": "Braid-If-Commit", "if_version": "Braid-If-Version"}
+_ROW_ROUTES = ("query", "mutate", "search")
+"""With `typed_values` these have typed rows. The whole response of the others is extended JSON."""
 _Connection = http.client.HTTPConnection
 
 
@@ -61,6 +63,10 @@ def _exchange(connection: _Connection, path: str, headers: Options, body: Body |
     response = connection.getresponse()
     return Response(response.status, response.headers.get_content_type(), response.read(),
                     response.headers.get_all("Braid-Notice") or [])
+
+
+def _with_value(response: Response) -> Response:
+    return response._replace(value=from_json(response.body))
 
 
 def _lost(cause: object, write: Options | None) -> errors.Error:
@@ -164,7 +170,7 @@ class Remote:
                 connection.close()  # the server then cancels the statement
 
     def request(self, path: str, body: Body | None = None, write: Options | None = None,
-                media_type: str = "application/json") -> Response:
+                media_type: str = "application/json", *, is_extended: bool = False) -> Response:
         headers: Options = {**self._headers, "Content-Type": media_type}
         if write is not None:
             write = {**write, "key": write.get("key") or uuid.uuid4().hex}
@@ -174,19 +180,24 @@ class Remote:
         deadline = time.monotonic() + self._wait
         while (response := self._send(path, headers, body, write)).status >= 300:
             try:
-                error = errors.from_response(response.body)
-            except (ValueError, LookupError, AttributeError, TypeError):
+                error = (_with_value(response) if is_extended else response).error()
+            except (ValueError, LookupError, AttributeError, TypeError, errors.InvalidError):
                 error = _lost(f"HTTP status {response.status} from another program", write)
             if error.code != "busy" or not can_repeat or time.monotonic() >= deadline:
                 raise error
             time.sleep(0.1)
-        return response
+        return _with_value(response) if is_extended else response
 
     def call(self, route: str, fields: Options, write: Options | None = None,
-             body: Body | None = None) -> Response:
+             body: Body | None = None, *, as_json: bool = False) -> Response:
         path = f"{self.path}/{urllib.parse.quote(route)}"
         if body is None:
-            return self.request(path, fields_json(fields), write)
+            is_typed = bool(fields.get("typed_values"))
+            is_extended = is_typed and not as_json and route not in _ROW_ROUTES
+            response = self.request(path, to_json(fields, is_typed), write, is_extended=is_extended)
+            if is_typed and route == "search":
+                return response._replace(value=parse_rows(response.body))
+            return response
         query = urllib.parse.urlencode({name: int(value) if isinstance(value, bool) else value
                                         for name, value in fields.items()}, doseq=True)
         return self.request(f"{path}?{query}", body, write, "application/octet-stream")

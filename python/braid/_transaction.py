@@ -5,7 +5,8 @@ import weakref
 from typing import Any
 
 from . import _records
-from ._backend import Options, Params, domain_operation, fields_json
+from ._backend import Options, Params, domain_operation
+from ._braid import to_json
 from ._braid import Cancellation
 from ._language import Source
 from ._local import Local
@@ -42,7 +43,7 @@ class Transaction:
 
     def stage(self, op: str, **arguments: Any) -> None:
         """Adds a domain operation, such as `stage("kv.put", key="a", value="b")`."""
-        operation = fields_json(domain_operation({"op": op, **arguments}))
+        operation = to_json(domain_operation({"op": op, **arguments}), False)
         self._backend.statements.stage(self._id, operation)
 
     def commit(self) -> _records.Receipt:

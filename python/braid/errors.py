@@ -104,6 +104,8 @@ class MergeConflictsError(ConflictError):
 
     code = "merge_conflicts"
     conflicts: "tuple[Conflict, ...]" = ()
+    _values: dict[str, Any]
+    """`response` with its types, until `Graph.merge` has made `conflicts` from it."""
 
 
 class IdempotencyConflictError(ConflictError):

@@ -149,10 +149,22 @@ py::tuple run_mutation(Connection& connection, py::handle text, py::handle param
                         share(std::move(written.rows)));
 }
 
-py::tuple run_route(Connection& connection, const std::string& path, const py::bytes& fields,
+/// Without `typed_values`, a value that JSON lacks is its text, as it would be for a server.
+Value::Object fields_of(const py::dict& given, bool passes_values) {
+  const Value fields = to_value(given);
+  if (json::member<bool>(*fields.as<Value::Object>(), api::kTypedValues))
+    return passes_values ? *fields.as<Value::Object>() : object_of(api::extended_json(fields));
+  const Value plain = api::map_scalars(fields, [](const Value& value) {
+    return columnar::find_non_json(value) == nullptr ? value
+                                                     : unwrap(json::parse(json::to_text(value)));
+  });
+  return *plain.as<Value::Object>();
+}
+
+py::tuple run_route(Connection& connection, const std::string& path, const py::dict& fields,
                     const py::dict& given, const py::bytes& body, const std::string& file,
-                    const Cancellation& token) {
-  capi::RouteRequest request{path, object_of(fields)};
+                    const Cancellation& token, bool passes_values) {
+  capi::RouteRequest request{path, fields_of(fields, passes_values), {}, passes_values};
   std::string_view unread = body;
   request.body.read = [&unread](char* out, std::size_t size) -> Result<std::size_t> {
     const std::size_t count = unread.copy(out, size);
@@ -161,10 +173,14 @@ py::tuple run_route(Connection& connection, const std::string& path, const py::b
   };
   if (!file.empty()) request.body = LoadSource::from_file(file);
   const Options options = with_token(to_options(given), token);
-  const auto response =
+  capi::RouteResponse response =
       unwrap(without_gil([&] { return connection.call(std::move(request), options); }));
+  py::object value = py::none();
+  if (passes_values)
+    value = response.rows ? py::cast(share(Table::of(*std::move(response.rows))))
+                          : to_python(response.value);
   return py::make_tuple(response.status, response.media_type, py::bytes(response.body),
-                        ToPython()(response.notices));
+                        ToPython()(response.notices), value);
 }
 
 using ConnectionClass = py::class_<Connection, std::shared_ptr<Connection>>;
@@ -262,6 +278,9 @@ PYBIND11_MODULE(_braid, scope) {
   bind_table(scope);
   bind_connection(scope);
   scope.def("to_json", json_of);
+  scope.def("from_json", [](const py::bytes& text) {
+    return to_python(unwrap(columnar::from_extended_json(object_of(text))));
+  });
   scope.def("declare_gq", declare_gq);
   scope.def("guard_exit", guard_exit);
 }

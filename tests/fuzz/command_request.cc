@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "clients/cli/groups.h"
-#include "clients/cli/remote/json_fields.h"
+#include "clients/cli/remote/request.h"
 #include "engine/operations/json_values.h"
 #include "engine/operations/work/worker_state.h"
 
@@ -18,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const cli::Command& command : cli::all_commands()) {
     if (command.name != name) continue;
     if (const auto fields = braid::ops::parse_json_object(body)) {
-      const auto request = cli::remote::request_of(command, *fields);
+      const auto request = braid::api::request_of(command, *fields, size % 2 == 1);
       if (request && request->arguments.check_values())
         static_cast<void>(request->arguments.check_together());
     }

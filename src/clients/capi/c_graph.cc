@@ -65,7 +65,11 @@ Result<ResultPointer> route_result(braid_graph* graph, RouteRequest request,
   if (response.status >= 400)
     return Error(ErrorCode::internal, "the route failed").with(kResponseDetail, response.body);
   BRAID_ASSIGN(ResultPointer result, rows_result(Table()));
-  if (const auto body = json_object(response.body.c_str())) read_receipt(*body, *result);
+  if (const auto* const body = response.value.as<Value::Object>()) {
+    read_receipt(*body, *result);
+  } else if (const auto parsed = json_object(response.body.c_str())) {  // rows with `typed_values`
+    read_receipt(*parsed, *result);
+  }
   result->json = std::move(response.body);
   return result;
 }

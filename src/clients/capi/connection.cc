@@ -36,18 +36,10 @@ struct CountedGraph {
 struct Connection::Shared {
   Shared(Graph opened, std::string place) : graph(std::move(opened)), location(std::move(place)) {}
 
-  LocalRoutes& routes() {
-    const env::Lock lock(mutex);
-    if (!made_routes) made_routes = LocalRoutes::of(graph, location);
-    return *made_routes;
-  }
-
   const CountedGraph counted;
   Graph graph;
   const std::string location;
   std::atomic<std::size_t> connections{0};
-  env::Mutex mutex;
-  std::unique_ptr<LocalRoutes> made_routes BRAID_GUARDED_BY(mutex);
 };
 
 struct Connection::OpenTransaction {
@@ -291,7 +283,7 @@ Result<Written> Connection::execute(const Statement& statement, const Parameters
 
 Result<RouteResponse> Connection::call(RouteRequest request, Options options) {
   return run(options, [&](Shared& shared) {
-    return shared.routes().call(std::move(request), options.statement, options.at);
+    return call_route(shared.graph, shared.location, std::move(request), options);
   });
 }
 

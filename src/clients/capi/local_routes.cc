@@ -2,53 +2,202 @@
 #include "clients/capi/local_routes.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "clients/cli/remote/command_routes.h"
+#include "base/util/hash.h"
+#include "base/util/http_status.h"
+#include "base/value/base64.h"
+#include "engine/api/command_routes.h"
+#include "engine/api/errors.h"
+#include "engine/api/fields.h"
+#include "engine/api/header_values.h"
+#include "engine/api/query_response.h"
+#include "engine/api/route_groups.h"
+#include "engine/api/typed_json.h"
+#include "engine/operations/table.h"
 #include "formats/json/json.h"
-#include "server/pipeline/error_response.h"
-#include "server/pipeline/fields.h"
-#include "server/pipeline/route_call.h"
-#include "server/routes/routes.h"
 
 namespace braid::capi {
 namespace {
 
 constexpr const char* kLocalGraph = "graph";
-constexpr const char* kGraphPrefix = "/graphs/{graph}/";
+constexpr std::string_view kGraphPrefix = "/graphs/{graph}/";
 
-net::Headers write_headers(const WriteOptions& options) {
-  net::Headers out;
-  if (!options.key.empty()) out.emplace_back("idempotency-key", options.key);
-  if (!options.purpose.empty()) out.emplace_back("braid-purpose", options.purpose);
-  if (options.if_commit) out.emplace_back("braid-if-commit", options.if_commit->to_string());
-  if (options.if_version)
-    out.emplace_back("braid-if-version", std::to_string(options.if_version->value));
-  if (const auto& fence = options.fence)
-    out.emplace_back("braid-fence", fmt::format("{}:{}", fence->epoch, fence->token));
-  return out;
+const api::Routes& library_routes() {
+  static const api::Routes kRoutes = [] {
+    api::Routes routes = api::graph_routes();
+    for (const ops::Operation& row : ops::all_operations()) {
+      if (row.run != nullptr && row.not_in.libraries.empty())
+        routes.push_back(api::command_route(row));
+    }
+    for (api::Route& route : routes) api::declare_placeholders(route);
+    return routes;
+  }();
+  return kRoutes;
 }
 
-class LocalExchange final : public net::Exchange {
+/// A library can pass a body only to a load.
+bool needs_transport(const api::Route& route) {
+  return route.body == api::Route::Body::kBytes && route.operation != "load";
+}
+
+Error no_transport(const std::string& path) {
+  return Error(ErrorCode::unsupported, "this request needs a body, which only a server can receive")
+      .with("route", path)
+      .with("remedy",
+            "run a mutation with the option lang, or call commands/load or "
+            "commands/blob/put-property");
+}
+
+/// For a route with one placeholder after the graph's. Adds its value to the fields.
+bool matches(const api::Route& route, std::string_view path, Value::Object& fields) {
+  const std::string_view pattern = std::string_view(route.path).substr(kGraphPrefix.size());
+  const std::size_t open = pattern.find('{');
+  if (open == std::string_view::npos) return false;
+  const std::size_t close = pattern.find('}');
+  const std::string_view suffix = pattern.substr(close + 1);
+  if (path.size() <= open + suffix.size() || !path.starts_with(pattern.substr(0, open)) ||
+      !path.ends_with(suffix))
+    return false;
+  const std::string_view segment = path.substr(open, path.size() - open - suffix.size());
+  const auto text = api::percent_decode(segment, false);
+  if (!text || segment.find('/') != std::string_view::npos) return false;
+  const api::Field& field =
+      *api::find_field(route.request, pattern.substr(open + 1, close - open - 1));
+  const auto number = net::parse_number<std::int64_t>(*text);
+  json::set(fields, field.name,
+            number && field.type == api::Field::Type::kInteger ? Value(*number) : Value(*text));
+  return true;
+}
+
+Result<const api::Route*> find_route(RouteRequest& request) {
+  const std::string_view given = request.path;
+  const std::size_t space = given.find(' ');
+  const bool has_method = space < given.find('/');
+  const std::string_view path = has_method ? given.substr(space + 1) : given;
+  const std::vector<std::string_view> methods = has_method
+                                                    ? std::vector{given.substr(0, space)}
+                                                    : std::vector<std::string_view>{"POST", "GET"};
+  bool is_refused = false;
+  for (const bool is_literal : {true, false}) {
+    for (const std::string_view method : methods) {
+      for (const api::Route& route : library_routes()) {
+        const bool fits =
+            route.method == method &&
+            (is_literal ? std::string_view(route.path).substr(kGraphPrefix.size()) == path
+                        : matches(route, path, request.fields));
+        if (fits && !needs_transport(route)) return &route;
+        is_refused = is_refused || fits;
+      }
+    }
+  }
+  if (is_refused) return no_transport(request.path);
+  return Error(ErrorCode::not_found, "there is no such route").with("route", request.path);
+}
+
+class LibraryCall final : public api::Call {
  public:
-  LocalExchange(const std::string& path, LoadSource body, const MutateOptions& options)
-      : head_{"POST", path, write_headers(options)},
-        body_(std::move(body)),
-        cancellation_(options.cancellation.value_or(Cancellation())) {}
+  LibraryCall(const api::Route& route, Graph graph, const std::string& location,
+              RouteRequest request, const MutateOptions& options)
+      : route_(route),
+        graph_(std::move(graph)),
+        location_(location),
+        request_(std::move(request)),
+        options_(options),
+        cancellation_(options.cancellation.value_or(Cancellation())) {
+    if (!options.key.empty()) stated_["idempotency_key"] = options.key;
+    if (!options.purpose.empty()) stated_["purpose"] = options.purpose;
+    if (options.if_commit) stated_["if_commit"] = options.if_commit->to_string();
+    if (options.if_version) stated_["if_version"] = std::to_string(options.if_version->value);
+    if (const auto& fence = options.fence)
+      stated_["fence"] = fmt::format("{}:{}", fence->epoch, fence->token);
+  }
 
-  RouteResponse take_response() { return std::move(response_); }
+  RouteResponse run() {
+    if (const Status outcome = handle(); !outcome)
+      static_cast<void>(reply_error(outcome.error(), {}).ok());
+    return std::move(response_);
+  }
 
-  const net::RequestHead& head() const override { return head_; }
+  const Value::Object& fields() const override { return request_.fields; }
+  const std::string* option(std::string_view name) const override {
+    const auto found = stated_.find(name);
+    return found == stated_.end() ? nullptr : &found->second;
+  }
   Result<std::size_t> read(char* out, std::size_t size) override {
-    return body_.read ? body_.read(out, size) : std::size_t{0};
+    return request_.body.read ? request_.body.read(out, size) : std::size_t{0};
   }
-  Status send(int status, const net::Headers& headers, std::string_view body) override {
+  api::Presets presets() const override { return {.passes_values = request_.passes_values}; }
+  Result<WriteOptions> write_options() const override {
+    WriteOptions write = static_cast<const WriteOptions&>(options_);
+    write.branch = text("branch", "main");
+    return write;
+  }
+  const Cancellation& cancellation() const override { return cancellation_; }
+
+  Graph& graph() override { return graph_; }
+  const std::string& graph_name() const override { return name_; }
+  const std::string& location() const override { return location_; }
+  const std::string& actor() const override { return options_.actor; }
+  bool is_local() const override { return true; }
+  Status authorise(const ActionRequest& request) override {
+    return api::check_declared(route_, request);
+  }
+  bool is_allowed(const ActionRequest& /*request*/) override { return true; }
+  /// The caller is trusted, so a checksum suffices to catch the cursor of another query.
+  std::string seal_cursor(std::string_view query, std::string_view cursor) const override {
+    std::string sum;
+    columnar::append_base64(sum, base::as_view(base::sha256(fmt::format("{}\n{}", query, cursor))));
+    std::ranges::replace(sum, '+', '-');
+    std::ranges::replace(sum, '/', '_');
+    return fmt::format("{}.{}", cursor, sum.substr(0, sum.find('=')));
+  }
+  Result<std::string> open_cursor(std::string_view query, std::string_view sealed) const override {
+    const std::string_view cursor = sealed.substr(0, sealed.rfind('.'));
+    if (seal_cursor(query, cursor) == sealed) return std::string(cursor);
+    return Error(ErrorCode::bad_request,
+                 "the cursor was altered, or belongs to another query or to a server; start again "
+                 "without it");
+  }
+
+  Status reply(Value result, int status, api::Headers headers) override {
+    if (!request_.body.name.empty()) result = with_file_name(result);
+    // GraphQL has its own format for errors.
+    if (reported_ && status >= 400) return status == 405 ? no_transport(request_.path) : *reported_;
     BRAID_TRY(begin(status, headers));
-    return write(body);
+    const bool is_line = response_.media_type.empty();
+    if (is_line) response_.media_type = api::kJsonMedia;
+    if (!request_.passes_values) {
+      const bool is_typed = route_.has_extended_json && flag(api::kTypedValues);
+      response_.body =
+          (is_typed ? api::extended_json(result) : json::to_text(result)) + (is_line ? "\n" : "");
+    }
+    response_.value = std::move(result);
+    return Unit{};
   }
-  Status begin(int status, const net::Headers& headers) override {
+  Status reply_error(const Error& error, const Value::Object& members) override {
+    reported_.reset();
+    Value::Object object = api::error_object(error);
+    for (std::size_t i = 0; i < members.names.size(); ++i)
+      json::set(object, members.names[i], members.values[i]);
+    return reply(std::move(object), net::status_of(error), {});
+  }
+  Status reply_rows(const api::Read& query) override {
+    if (!request_.passes_values) return Call::reply_rows(query);
+    if (!flag(api::kTypedValues)) return api::reply_rows_as_value(query);
+    response_ = {200};
+    BRAID_ASSIGN(response_.rows, api::run_read(query));
+    return Unit{};
+  }
+  Status send(int status, const api::Headers& headers, std::string_view bytes) override {
+    BRAID_TRY(begin(status, headers));
+    return write(bytes);
+  }
+  /// Replaces an unfinished response, so that a late error is not lost.
+  Status begin(int status, const api::Headers& headers) override {
     response_ = {status};
     for (const auto& [name, value] : headers) {
       if (name == "Content-Type") response_.media_type = value;
@@ -60,64 +209,65 @@ class LocalExchange final : public net::Exchange {
     response_.body += bytes;
     return Unit{};
   }
-  Status finish() override { return Unit{}; }
-  const Cancellation& cancellation() const override { return cancellation_; }
   bool pause(std::uint32_t /*milliseconds*/) override { return false; }
+  Error report(const Error& error) override { return reported_.emplace(error); }
 
  private:
-  net::RequestHead head_;
-  LoadSource body_;
-  Cancellation cancellation_;
-  RouteResponse response_;
-};
-
-server::Routes local_routes() {
-  server::Routes routes = api::all_routes();
-  for (server::Route& route : cli::command_routes()) routes.push_back(std::move(route));
-  std::erase_if(routes, [](const server::Route& route) {
-    return route.method != "POST" || !route.path.starts_with(kGraphPrefix);
-  });
-  return routes;
-}
-
-class PipelineRoutes final : public LocalRoutes {
- public:
-  PipelineRoutes(const Graph& graph, const std::string& location)
-      : cluster_(cluster::Cluster::borrowing(
-            {identity::Identity().tenant, kLocalGraph, location, graph})),
-        pipeline_(*cluster_, local_routes()) {}
-
-  Result<RouteResponse> call(RouteRequest request, const MutateOptions& options,
-                             const std::string& snapshot) override {
-    const auto route =
-        std::ranges::find(pipeline_.routes(), kGraphPrefix + request.path, &server::Route::path);
-    if (route == pipeline_.routes().end())
-      return Error(ErrorCode::not_found, "there is no such route").with("route", request.path);
-    const auto set_default = [&](const char* name, const std::string& value) {
-      if (api::find_field(route->request, name) == nullptr) return false;
-      if (json::find(request.fields, name) == nullptr) json::set(request.fields, name, value);
-      return true;
-    };
-    set_default("graph", kLocalGraph);
-    if (options.branch != "main") set_default("branch", options.branch);
-    if (!snapshot.empty() && !set_default("snapshot", snapshot) && !set_default("at", snapshot))
-      return Error(ErrorCode::bad_request, "the option \"snapshot\" does not apply to this call");
-    LocalExchange exchange(route->path, std::move(request.body), options);
-    server::RouteCall running(pipeline_, exchange);
-    running.conclude(running.run_inner(&*route, {identity::Identity::Proof::kLocal, options.actor},
-                                       std::move(request.fields)));
-    return exchange.take_response();
+  /// The load itself does not get the name, which would change format detection and its digest.
+  Value with_file_name(const Value& result) {
+    const std::string unnamed = body().name;
+    const std::string name = api::valid_utf8(request_.body.name);
+    return api::map_scalars(result, [&](const Value& value) -> Value {
+      if (!value.is<std::string>() || value.tag() != Value::Tag::kNone) return value;
+      std::string named = *value.as<std::string>();
+      if (const std::size_t at = named.find(unnamed); at != std::string::npos)
+        named.replace(at, unnamed.size(), name);
+      return named;
+    });
   }
 
- private:
-  std::unique_ptr<cluster::Cluster> cluster_;
-  server::Pipeline pipeline_;
+  Status handle() {
+    BRAID_TRY(api::check_fields(route_, fields()));
+    if (text("graph") != name_) BRAID_TRY(other_graph(text("graph")));
+    return route_.handle(*this);
+  }
+
+  const api::Route& route_;
+  Graph graph_;
+  const std::string name_ = kLocalGraph;
+  const std::string& location_;
+  RouteRequest request_;
+  const MutateOptions& options_;
+  Cancellation cancellation_;
+  std::map<std::string_view, std::string> stated_;
+  std::optional<Error> reported_;
+  RouteResponse response_;
 };
 
 }  // namespace
 
-std::unique_ptr<LocalRoutes> LocalRoutes::of(const Graph& graph, const std::string& location) {
-  return std::make_unique<PipelineRoutes>(graph, location);
+Result<RouteResponse> call_route(const Graph& graph, const std::string& location,
+                                 RouteRequest request, const Options& options) {
+  BRAID_ASSIGN(const api::Route* const route, find_route(request));
+  const auto set_default = [&](const char* name, const std::string& value) {
+    if (api::find_field(route->request, name) == nullptr) return false;
+    if (json::find(request.fields, name) == nullptr) json::set(request.fields, name, value);
+    return true;
+  };
+  set_default("graph", kLocalGraph);
+  if (options.statement.branch != "main") set_default("branch", options.statement.branch);
+  if (!options.at.empty() && !set_default("snapshot", options.at) && !set_default("at", options.at))
+    return Error(ErrorCode::bad_request, "the option \"snapshot\" does not apply to this call");
+  auto caller = std::make_shared<Caller>();
+  caller->cancellation = options.statement.cancellation;
+  // An operation that no server runs declares no actions.
+  if (!route->actions.empty())
+    caller->authorise = [route](const ActionRequest& action) {
+      return api::check_declared(*route, action);
+    };
+  BRAID_ASSIGN(Graph handle, graph.as(std::move(caller)));
+  return LibraryCall(*route, std::move(handle), location, std::move(request), options.statement)
+      .run();
 }
 
 std::string error_json(const Error& error) { return json::to_text(api::error_object(error)); }

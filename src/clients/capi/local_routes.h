@@ -1,39 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the POST routes of the HTTP API on an open graph, without a socket or a server's limits.
+// Calls the endpoints of engine/api on an open graph, without a server's policy or limits.
 // Layer: capi. Threads: any.
 #pragma once
 
-#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "braid/graph.h"
+#include "clients/capi/options.h"
+#include "engine/statements/result_types.h"
 
 namespace braid::capi {
 
 struct RouteRequest {
-  /// Below /graphs/NAME/, such as "search" or "commands/branch/create".
+  /// Below /graphs/NAME/, such as "search" or "commands/branch/create". It may follow a method and
+  /// a space; otherwise POST takes precedence over GET.
   std::string path;
   Value::Object fields = {};
   LoadSource body = {};
+  /// Whether fields and results keep their types. Otherwise both are those of JSON over HTTP.
+  bool passes_values = false;
 };
 
 struct RouteResponse {
   int status = 0;
   std::string media_type = {};
+  /// Null if the endpoint answered with bytes.
+  Value value = {};
+  /// With `passes_values`, it is empty if there is a value or there are rows.
   std::string body = {};
+  /// Of a read with `passes_values` and the field `typed_values`.
+  std::optional<engine::TypedResult> rows = {};
   std::vector<std::string> notices = {};
 };
 
-class LocalRoutes {
- public:
-  static std::unique_ptr<LocalRoutes> of(const Graph& graph, const std::string& location);
-  virtual ~LocalRoutes() = default;
-
-  /// The branch and the snapshot are defaults for routes that have these fields.
-  virtual Result<RouteResponse> call(RouteRequest request, const MutateOptions& options,
-                                     const std::string& snapshot) = 0;
-};
+/// The options `branch` and `snapshot` are defaults for routes that have these fields.
+Result<RouteResponse> call_route(const Graph& graph, const std::string& location,
+                                 RouteRequest request, const Options& options);
 
 /// The error as the HTTP API reports it.
 std::string error_json(const Error& error);

@@ -4,6 +4,7 @@
 
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
+#include "engine/api/typed_json.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -135,7 +136,7 @@ void add_merge_routes(Routes& routes) {
                               "How conflicts are handled; fail by default"),
                        flag("delete_branch", "Delete the source"),
                        flag("dry_run", "Report the outcome and change nothing"),
-                       flag("as_commit", "Not supported")};
+                       flag("as_commit", "Not supported"), extended_json_field()};
   const Fields merged{required(choice("outcome", {"already_up_to_date", "fast_forward", "merged"})),
                       flag("dry_run"), flag("branch_deleted"),
                       object("branch_delete_error_details"),
@@ -150,6 +151,7 @@ void add_merge_routes(Routes& routes) {
                     .body = Route::Body::kJson,
                     .request = join(sides, options),
                     .response = join(join(sides, merged), receipt_shape()),
+                    .has_extended_json = true,
                     .operation = "branch merge",
                     .handle = handle_merge});
   routes.push_back({.name = "branches_merge_base",

@@ -33,6 +33,10 @@ struct Presets {
   IdStyle ids = IdStyle::kDefault;
   /// Whether NDJSON that fails after its start gets the error as its last line.
   bool has_error_line = true;
+  /// Whether fields and replies cross as values, so that `typed_values` needs no extended JSON.
+  bool passes_values = false;
+  /// Whether the field `as` and the memory limits of an operation are the caller's to choose.
+  bool trusts_caller = false;
 };
 
 class Call {
@@ -45,10 +49,12 @@ class Call {
   virtual const Value::Object& fields() const = 0;
   /// `name` is in lower case. Null if it is absent, or if the adapter has no headers.
   virtual const std::string* header(std::string_view /*name*/) const { return nullptr; }
+  /// An option that the adapter takes beside the fields, by the name of an operation's field.
+  virtual const std::string* option(std::string_view /*name*/) const { return nullptr; }
   /// The next bytes of the body; 0 at its end.
   virtual Result<std::size_t> read(char* out, std::size_t size) = 0;
   /// The body as the input of a load.
-  virtual LoadSource body();
+  LoadSource body();
   /// False if only the status and the headers of the response are wanted.
   virtual bool wants_body() const { return true; }
   virtual Presets presets() const { return {}; }
@@ -61,6 +67,10 @@ class Call {
   /// Under this caller's policy and limits.
   virtual Graph& graph() = 0;
   virtual const std::string& graph_name() const = 0;
+  /// The graph's directory or storage URL.
+  virtual const std::string& location() const = 0;
+  /// Replaces location() in the text if the caller must not learn it.
+  virtual std::string without_location(std::string text) const { return text; }
   /// The state that the fields `branch` and `snapshot` name.
   virtual Result<Snapshot> snapshot();
   /// Another graph of the caller, under its own policy and row rules. It may be read-only.
@@ -86,7 +96,7 @@ class Call {
 
   // The response: values, or bytes whose Content-Type is among the headers.
 
-  /// Without headers it is a line of application/json, unless the adapter takes values.
+  /// As text, it is a line of application/json unless the headers have a Content-Type.
   virtual Status reply(Value body, int status = 200, Headers headers = {}) = 0;
   /// An error response with these members added. Returning the error sends it without any.
   virtual Status reply_error(const Error& error, const Value::Object& members) = 0;

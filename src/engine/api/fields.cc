@@ -105,6 +105,19 @@ Status check_fields(const Route& route, const Value::Object& fields) {
   return check_members(route.request, fields, "");
 }
 
+Status check_declared(const Route& route, const ActionRequest& request) {
+  if (std::ranges::count(route.actions, request.action) == 0) {
+    return Error(ErrorCode::denied, fmt::format("the route {} cannot perform the action {}",
+                                                route.name, name_of(request.action)));
+  }
+  const auto& owners = route.commit_owners;
+  if (!request.method.empty() && std::count(owners.begin(), owners.end(), request.method) == 0) {
+    return Error(ErrorCode::denied,
+                 fmt::format("the route {} cannot commit through {}", route.name, request.method));
+  }
+  return Unit{};
+}
+
 std::vector<std::string_view> placeholders_of(const Route& route) {
   std::vector<std::string_view> names;
   for (const std::string_view segment : split_trimmed(route.path, '/')) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Validates the fields of a request against the declaration of its route.
+// Checks the fields and the actions of a request against the declaration of its route.
 // Layer: api. Threads: pure; any thread.
 #pragma once
 
@@ -25,6 +25,8 @@ Status check_fields(const Route& route, const Value::Object& fields);
 Error field_error(const std::string& name, std::string_view problem);
 Error unknown_field(const std::vector<Field>& declared, const std::string& prefix,
                     const std::string& name);
+/// `denied` unless the route declares the action and the commit owner.
+Status check_declared(const Route& route, const ActionRequest& request);
 
 std::vector<std::string_view> placeholders_of(const Route& route);
 /// Makes each placeholder of the path a required field.

@@ -91,7 +91,10 @@ struct Route {
   std::vector<std::string> request_types = {};
   std::vector<std::string> response_types = {};
   bool needs_signature = false;
-  /// The row of ops::table() that does the same, such as "branch merge". Empty if there is none.
+  /// With the field `typed_values`, the whole response is extended JSON, also that of an error.
+  bool has_extended_json = false;
+  /// The row of the table of operations that does the same, such as "branch merge". Empty if there
+  /// is none.
   std::string_view operation = {};
   /// Answers through the call. The adapter turns a returned error into the response.
   Handler handle = {};

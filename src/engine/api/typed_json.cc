@@ -112,8 +112,43 @@ shape::Field typed_values_field() {
                      "Parameters and JSON rows mark the types that JSON lacks, such as dates");
 }
 
+shape::Field extended_json_field() {
+  return shape::flag(kTypedValues, "Values mark the types that JSON lacks, such as dates");
+}
+
+Value map_scalars(const Value& document, const std::function<Value(const Value&)>& change) {
+  const auto* const object = document.as<Value::Object>();
+  const Value::List* const items = object != nullptr ? &object->values : document.as<Value::List>();
+  if (items == nullptr) return change(document);
+  Value::List changed;
+  for (const Value& item : *items) changed.push_back(map_scalars(item, change));
+  if (object == nullptr) return changed;
+  return Value::tagged(document.tag(), Value::Object{object->names, std::move(changed)});
+}
+
+std::string extended_json(const Value& document) {
+  const auto widen = [](float single) {
+    return Value(datum::widen(single, datum::F32As::decimal));
+  };
+  std::string out;
+  columnar::append_extended_json(out, map_scalars(document, [&](const Value& value) -> Value {
+                                   const auto* const vector = value.as<Value::Vector>();
+                                   if (vector == nullptr)
+                                     return value.is<float>() ? widen(*value.as<float>()) : value;
+                                   Value::List numbers;
+                                   for (const float single : *vector)
+                                     numbers.push_back(widen(single));
+                                   return numbers;
+                                 }));
+  return out;
+}
+
+bool has_extended_fields(const Call& call) {
+  return call.flag(kTypedValues) && !call.presets().passes_values;
+}
+
 Result<Parameters> typed_parameters(const Call& call, Parameters parameters) {
-  if (!call.flag(kTypedValues)) return parameters;
+  if (!has_extended_fields(call)) return parameters;
   for (auto& [name, value] : parameters) {
     Result<Value> decoded = columnar::from_extended_json(value);
     if (!decoded) return decoded.error().with("parameter", name);

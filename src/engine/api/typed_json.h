@@ -3,6 +3,7 @@
 // Layer: api. Threads: pure functions.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -13,7 +14,16 @@ namespace braid::api {
 
 inline constexpr const char* kTypedValues = "typed_values";
 shape::Field typed_values_field();
+/// The same field for a route with Route::has_extended_json.
+shape::Field extended_json_field();
 
+/// Replaces everything in a document that is neither a list nor an object.
+Value map_scalars(const Value& document, const std::function<Value(const Value&)>& change);
+/// The JSON that columnar::from_extended_json() reads.
+std::string extended_json(const Value& document);
+
+/// Whether the request has `typed_values` and came as text.
+bool has_extended_fields(const Call& call);
 /// Decodes the extended JSON in the parameters if the request has `typed_values`.
 Result<Parameters> typed_parameters(const Call& call, Parameters parameters);
 

@@ -143,6 +143,8 @@ class Call {
   Status confirm(const std::string& consequence) const;
   /// Whether somebody sees notices and can answer questions.
   virtual bool can_ask() const { return false; }
+  /// Whether results reach the caller with the types that JSON lacks.
+  virtual bool keeps_types() const { return false; }
   /// Whether the results go to a terminal.
   virtual bool is_terminal() const { return false; }
   /// `bad_request` if they do, because a file of this format would garble it.

@@ -22,7 +22,8 @@ namespace {
 using columnar::make_fields;
 
 /// The value with each Blob as the text that export writes and load reads.
-Value as_exported(Value value) {
+Value as_exported(Value value, bool keeps_blobs = false) {
+  if (keeps_blobs) return value;
   if (const Blob* const blob = value.as<Blob>()) {
     std::string text = "base64:";
     columnar::append_base64(text, blob->bytes);
@@ -73,8 +74,8 @@ std::string without_line_breaks(std::string_view text) {
   return out;
 }
 
-Value properties_value(const std::optional<RowState>& state) {
-  return state ? as_exported(state->properties) : Value();
+Value properties_value(const std::optional<RowState>& state, bool keeps_blobs) {
+  return state ? as_exported(state->properties, keeps_blobs) : Value();
 }
 
 Value property_of(const RowState& state, const std::string& name) {
@@ -98,14 +99,15 @@ bool has_moved(const RowDiff& row) {
          (row.before->from != row.after->from || row.before->to != row.after->to);
 }
 
-Value resolution_value(const std::optional<ConflictResolution>& resolution) {
+Value resolution_value(const std::optional<ConflictResolution>& resolution,
+                       bool keeps_blobs = false) {
   if (!resolution) return {};
   switch (resolution->choice) {
     case ConflictResolution::Choice::kOurs: return "ours";
     case ConflictResolution::Choice::kTheirs: return "theirs";
     case ConflictResolution::Choice::kValue: break;
   }
-  return make_fields({{"value", as_exported(resolution->value)}});
+  return make_fields({{"value", as_exported(resolution->value, keeps_blobs)}});
 }
 
 }  // namespace
@@ -166,7 +168,7 @@ void append_labels_and_types(Value::Object& object, const std::string& type, con
   append_fields(object, make_fields({{"from_type", row.from_type}, {"to_type", row.to_type}}));
 }
 
-Value::Object row_diff_object(const RowDiff& row) {
+Value::Object row_diff_object(const RowDiff& row, bool keeps_blobs) {
   Value::Object out = make_fields({{"change", std::string(change_name(row.kind))},
                                    {type_member(row.is_edge), row.type},
                                    {"id", row.id}});
@@ -183,8 +185,8 @@ Value::Object row_diff_object(const RowDiff& row) {
                   make_fields({{"before_from", row.before->from}, {"before_to", row.before->to}}));
   }
   append_fields(out,
-                make_fields({{"before", properties_value(row.before)},
-                             {"after", properties_value(row.after)},
+                make_fields({{"before", properties_value(row.before, keeps_blobs)},
+                             {"after", properties_value(row.after, keeps_blobs)},
                              {"changed", Value::List(row.changed.begin(), row.changed.end())}}));
   return out;
 }
@@ -208,25 +210,26 @@ std::string row_diff_text(const RowDiff& row) {
   return printable(out) + '\n';
 }
 
-Value row_diffs_value(const std::vector<RowDiff>& rows) {
+Value row_diffs_value(const std::vector<RowDiff>& rows, bool keeps_blobs) {
   Value::List out;
-  for (const RowDiff& row : rows) out.emplace_back(row_diff_object(row));
+  for (const RowDiff& row : rows) out.emplace_back(row_diff_object(row, keeps_blobs));
   return out;
 }
 
-Value conflicts_value(const std::vector<MergeConflict>& conflicts) {
+Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_blobs) {
   Value::List out;
   for (const MergeConflict& conflict : conflicts) {
-    out.emplace_back(make_fields({{"conflict", conflict.id},
-                                  {"kind", name_of(conflict.kind)},
-                                  {type_member(conflict.is_edge), conflict.type},
-                                  {"id", null_if_empty(conflict.row)},
-                                  {"property", null_if_empty(conflict.property)},
-                                  {"base", as_exported(conflict.base)},
-                                  {"ours", as_exported(conflict.ours)},
-                                  {"theirs", as_exported(conflict.theirs)},
-                                  {"message", conflict.message},
-                                  {"resolution", resolution_value(conflict.resolution)}}));
+    out.emplace_back(
+        make_fields({{"conflict", conflict.id},
+                     {"kind", name_of(conflict.kind)},
+                     {type_member(conflict.is_edge), conflict.type},
+                     {"id", null_if_empty(conflict.row)},
+                     {"property", null_if_empty(conflict.property)},
+                     {"base", as_exported(conflict.base, keeps_blobs)},
+                     {"ours", as_exported(conflict.ours, keeps_blobs)},
+                     {"theirs", as_exported(conflict.theirs, keeps_blobs)},
+                     {"message", conflict.message},
+                     {"resolution", resolution_value(conflict.resolution, keeps_blobs)}}));
   }
   return out;
 }

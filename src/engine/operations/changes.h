@@ -28,12 +28,13 @@ std::string earlier_labels_text(const std::vector<std::string>& labels);
 /// Adds `labels`, `from_type` and `to_type` to the JSON of a row of `type`, where they apply.
 void append_labels_and_types(Value::Object& object, const std::string& type, const RowState& row);
 
-Value::Object row_diff_object(const RowDiff& row);
+/// Unless `keeps_blobs`, a Blob is the text that export writes.
+Value::Object row_diff_object(const RowDiff& row, bool keeps_blobs = false);
 /// One line: `~ Person ann role: "designer" -> "engineer"`.
 std::string row_diff_text(const RowDiff& row);
-Value row_diffs_value(const std::vector<RowDiff>& rows);
+Value row_diffs_value(const std::vector<RowDiff>& rows, bool keeps_blobs = false);
 
-Value conflicts_value(const std::vector<MergeConflict>& conflicts);
+Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_blobs);
 /// A paragraph per conflict.
 std::string conflicts_text(const std::vector<MergeConflict>& conflicts);
 

@@ -113,7 +113,11 @@ class OmnigraphCall final : public server::RouteCall {
   using RouteCall::RouteCall;
 
   api::Presets presets() const override {
-    return {.replace_on_insert = true, .ids = IdStyle::kOmniGraph, .has_error_line = false};
+    api::Presets options = RouteCall::presets();
+    options.replace_on_insert = true;
+    options.ids = IdStyle::kOmniGraph;
+    options.has_error_line = false;
+    return options;
   }
 
   Result<Snapshot> snapshot() override {

@@ -54,6 +54,7 @@ class Call : public api::Call {
   virtual InnerResponse dispatch(InnerRequest request) = 0;
 
   const std::string& graph_name() const final { return served().name; }
+  const std::string& location() const final { return served().path; }
   const std::string& actor() const final { return identity().actor; }
   bool is_local() const final { return identity().proof == identity::Identity::Proof::kLocal; }
   std::vector<std::string> other_graphs() final;

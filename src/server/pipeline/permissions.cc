@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/api/fields.h"
 #include "server/policy/binding.h"
 
 namespace braid::server {
@@ -14,15 +15,7 @@ bool Permissions::declares(Action action) const {
 }
 
 Status Permissions::authorise(const ActionRequest& request) {
-  if (!declares(request.action)) {
-    return Error(ErrorCode::denied, fmt::format("the route {} cannot perform the action {}",
-                                                route->name, name_of(request.action)));
-  }
-  const auto& owners = route->commit_owners;
-  if (!request.method.empty() && std::count(owners.begin(), owners.end(), request.method) == 0) {
-    return Error(ErrorCode::denied,
-                 fmt::format("the route {} cannot commit through {}", route->name, request.method));
-  }
+  BRAID_TRY(api::check_declared(*route, request));
   BRAID_TRY(check_policy(request));
   if (!request.method.empty()) allowed_write_ = true;
   return Unit{};

@@ -7,6 +7,7 @@
 #include "base/util/assert.h"
 #include "base/util/http_status.h"
 #include "engine/api/query_response.h"
+#include "engine/api/typed_json.h"
 #include "engine/core/signed_write.h"
 #include "formats/json/json.h"
 #include "server/cluster/shared_graph.h"
@@ -305,15 +306,20 @@ void RouteCall::conclude(const Status& outcome) {
 
 Status RouteCall::send_value(Value body, int status, const net::Headers& headers,
                              std::string_view end) {
-  BRAID_TRY(exchange_.send(status, headers, json::to_text(body).append(end)));
+  const Route* const route = permissions_->route;
+  const bool is_typed = route != nullptr && route->has_extended_json && flag(api::kTypedValues);
+  std::string bytes = is_typed ? api::extended_json(body) : json::to_text(body);
+  BRAID_TRY(exchange_.send(status, headers, bytes.append(end)));
   if (is_inner_) value_ = std::move(body);
   return Unit{};
 }
 
 Status RouteCall::reply(Value body, int status, net::Headers headers) {
   static const net::Headers kJson = {{"Content-Type", "application/json"}};
-  return headers.empty() ? send_value(std::move(body), status, kJson, "\n")
-                         : send_value(std::move(body), status, headers, "");
+  if (headers.empty()) return send_value(std::move(body), status, kJson, "\n");
+  const bool is_line = net::find_header(headers, "Content-Type") == nullptr;
+  if (is_line) headers.insert(headers.begin(), kJson.front());
+  return send_value(std::move(body), status, headers, is_line ? "\n" : "");
 }
 
 ErrorResponse RouteCall::response_to(const Error& error) const {
@@ -330,6 +336,18 @@ Status RouteCall::reply_error(const Error& error, const Value::Object& members) 
 
 Status RouteCall::reply_rows(const api::Read& query) {
   return is_inner_ ? api::reply_rows_as_value(query) : Call::reply_rows(query);
+}
+
+std::string RouteCall::without_location(std::string text) const {
+  if (!transport_.head().socket_path.empty()) return text;
+  const Result<std::string> canonical = env::real_env().files.canonical(location());
+  for (const std::string& path : {canonical ? *canonical : location(), location()}) {
+    if (path.find('/') == std::string::npos) continue;
+    for (std::size_t at = text.find(path); at != std::string::npos;
+         at = text.find(path, at + graph_name().size()))
+      text.replace(at, path.size(), graph_name());
+  }
+  return text;
 }
 
 Error RouteCall::report(const Error& error) {

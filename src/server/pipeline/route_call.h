@@ -56,6 +56,10 @@ class RouteCall : public Call, private ResponseChecks {
   Result<std::size_t> read(char* out, std::size_t size) override {
     return exchange_.read(out, size);
   }
+  api::Presets presets() const override {
+    return {.trusts_caller = !transport_.head().socket_path.empty()};
+  }
+  std::string without_location(std::string text) const override;
   bool wants_body() const override { return transport_.head().method != "HEAD"; }
   const Cancellation& cancellation() const override { return transport_.cancellation(); }
   Status reply(Value body, int status = 200, net::Headers headers = {}) override;

@@ -8,6 +8,7 @@
 
 #include "base/util/utf8.h"
 #include "base/value/document.h"
+#include "base/value/instant.h"
 #include "base/value/value_text.h"
 #include "formats/input/value_reader.h"
 #include "storage/table/edge_tables.h"
@@ -156,6 +157,17 @@ class ViolationResolver {
   const MergedTables& tables_;
 };
 
+/// Converts a datetime with an offset or without a zone, or a list of them, as a parameter would
+/// be.
+Value as_instants(const Value& value) {
+  if (const auto instant = columnar::instant_of(value)) return *instant;
+  const auto* const list = value.as<Value::List>();
+  if (list == nullptr) return value;
+  Value::List converted;
+  for (const Value& item : *list) converted.push_back(as_instants(item));
+  return converted;
+}
+
 }  // namespace
 
 Result<Value> resolution_value(const schema::RecordType& type, std::size_t property,
@@ -167,7 +179,8 @@ Result<Value> resolution_value(const schema::RecordType& type, std::size_t prope
   }
   // Read as a load would read it, so that a caller with only JSON can express every type.
   std::string json;
-  columnar::append_json(json, value, {.blob_prefix = true});
+  const bool is_time = type.properties[property].type.kind == columnar::ScalarKind::date_time;
+  columnar::append_json(json, is_time ? as_instants(value) : value, {.blob_prefix = true});
   if (base::utf8_end(json) != json.size())
     return Error(ErrorCode::type_error, "the value is not UTF-8");
   load::JsonCursor cursor(json);

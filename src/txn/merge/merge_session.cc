@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/merge/merge_session.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/value/document.h"
@@ -12,11 +13,17 @@ namespace {
 
 using Choice = ConflictResolution::Choice;
 
+bool has_tag(const Value& value) {
+  const auto* const list = value.as<Value::List>();
+  return list == nullptr ? value.tag() != Value::Tag::kNone : std::ranges::any_of(*list, has_tag);
+}
+
 /// A list of the one value, or a Blob with its encoded document. Fields keep no temporal tags and
 /// nest less deeply than documents.
 Value stored_resolution(const history::CommitView& target, const Value& value) {
   Value plain = Value::List{value};
-  if (!target.image.schema().is_schemaless() && columnar::check_fields({{""}, {plain}}))
+  if (!target.image.schema().is_schemaless() && !has_tag(value) &&
+      columnar::check_fields({{""}, {plain}}))
     return plain;
   const Result<Value> document = columnar::canonical_document(value);
   if (!document) return plain;

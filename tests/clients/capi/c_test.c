@@ -167,6 +167,40 @@ static void test_transactions(void) {
   CHECK(strstr(braid_result_json(result, NULL), "\"value\":\"v\"") != NULL);
 }
 
+static const char* call(const char* route, const char* fields) {
+  OK(braid_call(graph, route, fields, NULL, next_result()));
+  return braid_result_json(result, NULL);
+}
+
+static void test_routes(void) {
+  char fields[256];
+  CHECK(strstr(call("schema", NULL), "node Person") != NULL);
+  OK(braid_branch_create(graph, "a/b", NULL, NULL));
+  EQUAL(call("GET branches", NULL), "{\"branches\":[\"a/b\",\"main\"]}\n");
+  call("DELETE branches/a%2Fb", NULL);
+  EQUAL(call("GET branches", NULL), "{\"branches\":[\"main\"]}\n");
+  CHECK(strstr(call("commits/HEAD/changes", NULL), "\"id\":\"Bob\"") != NULL);
+  const char* token = strstr(call("commits", "{\"limit\":1}"), "\"next_page_token\":");
+  CHECK(token != NULL);
+  token += strlen("\"next_");
+  CHECK(snprintf(fields, sizeof fields, "{\"%.*s}", (int)strcspn(token, ","), token) > 0);
+  CHECK(strstr(call("commits", fields), "\"next_page_token\"") == NULL);
+  FAILS("bad_request", braid_call(graph, "changes", fields, NULL, NULL));
+  CHECK(strstr(call("sparql", "{\"query\":\"ASK {}\"}"), "true") != NULL);
+  CHECK(strstr(call("graphql", "{\"query\":\"{ __typename }\"}"), "Query") != NULL);
+  CHECK(strstr(call("graphql", "{\"query\":\"{\"}"), "parse_error") != NULL);
+  FAILS("unsupported", braid_call(graph, "graphql", "{\"query\":\"mutation { a }\"}", NULL, NULL));
+  FAILS("unsupported", braid_call(graph, "PUT rdf", NULL, NULL, NULL));
+  FAILS("not_found", braid_call(graph, "mcp-session", NULL, NULL, NULL));
+
+  FILE* file = fopen("wrong.jsonl", "w");
+  CHECK(file != NULL && fputs("{\"type\":\"Pet\",\"data\":{}}\n", file) >= 0 && fclose(file) == 0);
+  braid_error* error = braid_load_file(graph, "wrong.jsonl", NULL, NULL, NULL);
+  EQUAL(braid_error_detail(error, "file"), "wrong.jsonl");
+  CHECK(strstr(braid_error_json(error), "<body>") == NULL);
+  braid_error_free(error);
+}
+
 static void on_alarm(int number) {
   (void)number;
   braid_cancel(cancellation);  // NOLINT(bugprone-signal-handler): it only sets an atomic flag
@@ -208,6 +242,7 @@ int main(void) {
   test_values();
   test_keys_branches_and_merges();
   test_transactions();
+  test_routes();
   test_cancellation();
   test_handles_outlive_their_graph();
   OK(braid_close(graph));

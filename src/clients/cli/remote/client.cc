@@ -36,7 +36,7 @@ Result<std::optional<Endpoint>> endpoint_of(const Arguments& arguments) {
     return std::optional(std::move(endpoint));
   }
   // These need no lock. A follower outlives the server, and the others need the directory.
-  const bool reads_directory = arguments.has(kFollowOption) || arguments.has(ops::kUpTo) ||
+  const bool reads_directory = arguments.has(api::kFollowOption) || arguments.has(ops::kUpTo) ||
                                arguments.operation().name == "job stream";
   if (reads_directory || (arguments.session != nullptr && arguments.session->has_writer()))
     return std::optional<Endpoint>();
@@ -90,12 +90,12 @@ class RemoteCommand {
       arguments_.set(ops::kKey, {env::make_ulid(machine.clock, machine.random).to_string()});
     }
     BRAID_ASSIGN(upload_, Upload::prepare(context_, arguments_));
-    if (!arguments_.has(kRejectsOption)) return Unit{};
+    if (!arguments_.has(api::kRejectsOption)) return Unit{};
     Parts inputs;
     for (const ops::FileGroup& group : arguments_.file_groups)
       inputs.insert(inputs.end(), group.files.begin(), group.files.end());
-    rejects_ =
-        std::make_unique<RejectFiles>(console_.files(), arguments_.text(kRejectsOption), inputs);
+    rejects_ = std::make_unique<RejectFiles>(console_.files(), arguments_.text(api::kRejectsOption),
+                                             inputs);
     return rejects_->check();
   }
 
@@ -120,7 +120,7 @@ class RemoteCommand {
   }
 
   Status poll() {
-    if (arguments_.has(kFollowOption) && !console_.pause(0)) is_unfollowed_ = true;
+    if (arguments_.has(api::kFollowOption) && !console_.pause(0)) is_unfollowed_ = true;
     if (is_unfollowed_ || (arguments_.cancellation && arguments_.cancellation->is_cancelled()))
       return Error(ErrorCode::cancelled, "the command was cancelled");
     return Unit{};
@@ -133,7 +133,7 @@ class RemoteCommand {
     upload_.start(arguments_, console_);
     auto opened = endpoint_.open(
         {.method = "POST",
-         .url = "/graphs/" + endpoint_.graph_name + path_of(arguments_.operation()),
+         .url = "/graphs/" + endpoint_.graph_name + api::command_path(arguments_.operation()),
          .headers = {{"content-type", std::string(kFramesType)}},
          .timeout_ms = 0,
          .poll = [this] { return poll(); },
@@ -230,7 +230,7 @@ class RemoteCommand {
 
   /// A server may write only --output, or a visible file directly inside it.
   Status check_output_path(const std::string& path) const {
-    std::string allowed = arguments_.text(kOutputOption);
+    std::string allowed = arguments_.text(api::kOutputOption);
     while (allowed.size() > 1 && allowed.ends_with('/')) allowed.pop_back();
     const std::string name = path.substr(path.rfind('/') + 1);
     const bool is_inside = path == env::join(allowed, name) && !name.starts_with('.') &&

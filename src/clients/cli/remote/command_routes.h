@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One HTTP route for each command that works on a graph (docs/user/remote.md).
+// The routes of the operations that a server runs, which here also accept the command line's frames
+// (docs/formats/command-frames.md).
 // Layer: cli.
 // Threads: any.
 #pragma once

@@ -3,14 +3,12 @@
 
 #include <utility>
 
-#include "engine/operations/common_fields.h"
-#include "engine/operations/disk_usage.h"
+#include "clients/cli/commands.h"
 #include "server/pipeline/error_response.h"
 
 namespace braid::cli::remote {
 
 Status ServedConsole::run() {
-  request_.arguments.cancellation = call_.exchange().cancellation();
   Context context(request_.arguments, *this, this);
   const Result<int> outcome = context.run();
   if (is_interrupted_)
@@ -23,27 +21,38 @@ Status ServedConsole::run() {
     if (file == nullptr || !request_.inputs.contains(*file))
       return respond(context, call_.report(outcome.error()));
   }
-  return respond(context, outcome ? outcome : without_server_path(outcome.error()));
+  return respond(context, outcome ? outcome : api::without_location(call_, outcome.error()));
 }
 
-std::string ServedConsole::without_server_path(std::string text) const {
-  if (!call_.exchange().head().socket_path.empty()) return text;
-  const cluster::ServedGraph& served = call_.served();
-  const Result<std::string> canonical = env::real_env().files.canonical(served.path);
-  for (const std::string& path : {canonical ? *canonical : served.path, served.path}) {
-    if (path.find('/') == std::string::npos) continue;
-    for (std::size_t at = text.find(path); at != std::string::npos;
-         at = text.find(path, at + served.name.size()))
-      text.replace(at, path.size(), served.name);
-  }
-  return text;
+Status ServedConsole::respond(const Context& context, const Result<int>& outcome) {
+  const Parts status = {std::to_string(report_outcome(context, outcome))};
+  const env::Lock lock(mutex_);
+  append_frame(bytes_, FrameKind::kEnd, outcome ? status : with_error(status, outcome.error()));
+  if (has_begun_) return push();
+  return call_.send(outcome ? 200 : http_status_of(outcome.error().code()),
+                    {{"Content-Type", std::string(kFramesType)}}, bytes_);
 }
 
-Error ServedConsole::without_server_path(const Error& error) const {
-  std::vector<Error::Detail> details = error.details();
-  for (Error::Detail& detail : details) detail.second = without_server_path(detail.second);
-  const Error plain(error.code(), without_server_path(error.message()), std::move(details));
-  return error.span() ? plain.at(*error.span()) : plain;
+Status ServedConsole::push() {
+  if (!std::exchange(has_begun_, true))
+    sent_ = call_.begin(200, {{"Content-Type", std::string(kFramesType)}});
+  if (sent_ && !bytes_.empty()) sent_ = call_.write(bytes_);
+  bytes_.clear();
+  return sent_;
+}
+
+Status ServedConsole::flush() {
+  const env::Lock lock(mutex_);
+  return std::exchange(holds_output_, false) ? push() : sent_;
+}
+
+Status ServedConsole::emit(const Frame& frame) {
+  const env::Lock lock(mutex_);
+  append_frame(bytes_, frame.kind, frame.parts);
+  holds_output_ = holds_output_ || frame.kind == FrameKind::kOutput;
+  // A load reports progress before its commit, which also sends the last bad rows.
+  const bool is_urgent = frame.kind == FrameKind::kProgress && !frame.part(0).empty();
+  return is_urgent || bytes_.size() >= kPieceBytes ? push() : sent_;
 }
 
 Status ServedConsole::emit_pieces(FrameKind kind, std::string_view bytes) {
@@ -54,15 +63,13 @@ Status ServedConsole::emit_pieces(FrameKind kind, std::string_view bytes) {
 
 Status ServedConsole::write(std::string_view bytes) {
   has_output_ = true;
-  const Command& command = arguments().operation();
-  const bool prints_errors = command.name == "verify" || command.name == "recovery list" ||
-                             command.name == "projection status";
-  if (!prints_errors) return emit_pieces(FrameKind::kOutput, bytes);
-  return emit_pieces(FrameKind::kOutput, without_server_path(std::string(bytes)));
+  if (!api::reports_errors(request_.arguments.operation()))
+    return emit_pieces(FrameKind::kOutput, bytes);
+  return emit_pieces(FrameKind::kOutput, call_.without_location(std::string(bytes)));
 }
 
 void ServedConsole::message(std::string_view text) {
-  static_cast<void>(emit({FrameKind::kMessage, {without_server_path(std::string(text))}}));
+  static_cast<void>(emit({FrameKind::kMessage, {call_.without_location(std::string(text))}}));
 }
 
 void ServedConsole::show_progress(std::string_view text) {
@@ -72,13 +79,16 @@ void ServedConsole::show_progress(std::string_view text) {
 std::int64_t ServedConsole::steady_ns() const { return env::real_env().clock.steady_ns(); }
 
 bool ServedConsole::pause(std::uint32_t milliseconds) {
-  is_interrupted_ = !push() || !call_.exchange().pause(milliseconds);
+  {
+    const env::Lock lock(mutex_);
+    is_interrupted_ = !push();
+  }
+  is_interrupted_ = is_interrupted_ || !call_.pause(milliseconds);
   return !is_interrupted_;
 }
 
 Result<std::uint64_t> ServedConsole::folder_bytes(const char* folder) {
-  BRAID_TRY(call_.authorise({.action = Action::kAdmin}));
-  return ops::bytes_below(env::real_env().files, env::join(call_.served().path, folder));
+  return api::folder_bytes(call_, folder);
 }
 
 std::unique_ptr<ops::Rejects> ServedConsole::open_rejects() {

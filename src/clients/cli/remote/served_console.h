@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The console of a command that runs in a server. Its file system is empty.
+// The console of a command that runs in a server: it answers with frames. Its file system is empty.
 // Layer: cli.
 // Threads: as Console.
 #pragma once
@@ -9,15 +9,17 @@
 #include <string_view>
 
 #include "base/env/memory_file_system.h"
+#include "base/env/mutex.h"
 #include "clients/cli/context.h"
 #include "clients/cli/remote/request.h"
 #include "clients/cli/served.h"
+#include "engine/api/command_routes.h"
 #include "engine/api/knowledge_routes.h"
 #include "server/pipeline/call.h"
 
 namespace braid::cli::remote {
 
-class ServedConsole : public Console, public Served, public engine::OutputTarget {
+class ServedConsole final : public Console, public Served, public engine::OutputTarget {
  public:
   ServedConsole(server::Call& call, CommandRequest& request) : call_(call), request_(request) {}
 
@@ -25,6 +27,7 @@ class ServedConsole : public Console, public Served, public engine::OutputTarget
   Status run();
 
   Status write(std::string_view bytes) override;
+  Status flush() override;
   void message(std::string_view text) override;
   void show_progress(std::string_view text) override;
   std::int64_t steady_ns() const override;
@@ -52,30 +55,25 @@ class ServedConsole : public Console, public Served, public engine::OutputTarget
                const std::function<Status(const ExportSink&)>& produce) override;
   Status publish() override;
 
- protected:
-  /// Adds to the response. After a failure, the next call fails too.
-  virtual Status emit(const Frame& frame) = 0;
-  /// Begins the response if necessary, and sends what has been added.
-  virtual Status push() = 0;
-  virtual Status respond(const Context& context, const Result<int>& outcome) = 0;
-
-  server::Call& call() const { return call_; }
-  const Arguments& arguments() const { return request_.arguments; }
-
  private:
+  /// Adds to the response. After a failure, the next call fails too.
+  Status emit(const Frame& frame);
   Status emit_pieces(FrameKind kind, std::string_view bytes);
-  std::string without_server_path(std::string text) const;
-  Error without_server_path(const Error& error) const;
+  /// Begins the response if necessary, and sends what has been added.
+  Status push() BRAID_REQUIRES(mutex_);
+  Status respond(const Context& context, const Result<int>& outcome);
 
   server::Call& call_;
   CommandRequest& request_;
   env::MemoryFileSystem no_files_;
   bool has_output_ = false;
   bool is_interrupted_ = false;
+  env::Mutex mutex_;
+  /// The start of a response is held back, so that an early error still gets its HTTP status.
+  std::string bytes_ BRAID_GUARDED_BY(mutex_);
+  bool has_begun_ BRAID_GUARDED_BY(mutex_) = false;
+  bool holds_output_ BRAID_GUARDED_BY(mutex_) = false;
+  Status sent_ BRAID_GUARDED_BY(mutex_) = Unit{};
 };
-
-/// These run the command, and answer with frames or with the command's plain output.
-Status respond_with_frames(server::Call& call, CommandRequest& request);
-Status respond_with_output(server::Call& call, CommandRequest& request);
 
 }  // namespace braid::cli::remote

@@ -41,7 +41,7 @@ std::string argument_frames(const Arguments& arguments, Console& console) {
   for (const ops::FileGroup& group : arguments.file_groups) {
     append_frame(out, FrameKind::kFileGroup, group.files);
     for (const ops::FileGroup::Setting& setting : group.settings) {
-      if (file_setting(arguments.operation(), setting.name) != nullptr)
+      if (api::file_setting(arguments.operation(), setting.name) != nullptr)
         append_frame(out, FrameKind::kFileSetting,
                      {arguments.operation().spelled(setting.name), setting.value});
     }
@@ -54,8 +54,8 @@ std::string argument_frames(const Arguments& arguments, Console& console) {
   Value::Object parameters;
   for (const auto& [name, value] : arguments.parameters) ops::append_field(parameters, name, value);
   append_frame(out, FrameKind::kParameters, {ops::exact_json(std::move(parameters))});
-  if (arguments.has(kOutputOption)) {
-    if (const auto names = console.files().list(arguments.text(kOutputOption)))
+  if (arguments.has(api::kOutputOption)) {
+    if (const auto names = console.files().list(arguments.text(api::kOutputOption)))
       append_frame(out, FrameKind::kListing, *names);
   }
   return out;
@@ -71,8 +71,8 @@ Result<Upload> Upload::prepare(Context& context, Arguments& arguments) {
     names.insert(names.end(), group.files.begin(), group.files.end());
   }
   for (const Field& option : arguments.operation().fields) {
-    const bool is_file = option.is_file() || (arguments.has(kFromFileOption) &&
-                                              is_file_value(arguments.operation(), option));
+    const bool is_file = option.is_file() || (arguments.has(api::kFromFileOption) &&
+                                              api::is_file_value(arguments.operation(), option));
     if (!is_file || option.is_file_list) continue;
     for (std::string& name : arguments.texts(option)) names.push_back(std::move(name));
   }

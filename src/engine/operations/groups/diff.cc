@@ -84,7 +84,8 @@ Status run_diff(Call& call) {
                                       {"to", commit_value(diff.to)},
                                       {"schema", schema_changes_value(diff.schema)},
                                       {"changes", changes_value(diff.totals)}});
-  if (!how.totals_only) append_field(object, "rows", row_diffs_value(diff.rows));
+  if (!how.totals_only)
+    append_field(object, "rows", row_diffs_value(diff.rows, call.keeps_types()));
   return call.reply(object);
 }
 

@@ -92,10 +92,12 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result)
   append_fields(object, make_fields({{"base", commit_value(result.base)},
                                      {"source", commit_value(result.source)}}));
   if (is_json) {
-    append_fields(object, make_fields({{"source_deleted", result.source_deleted},
-                                       {"changes", changes_value(result.changes)},
-                                       {"schema", schema_changes_value(result.schema)},
-                                       {"conflicts", conflicts_value(result.conflicts)}}));
+    append_fields(
+        object,
+        make_fields({{"source_deleted", result.source_deleted},
+                     {"changes", changes_value(result.changes)},
+                     {"schema", schema_changes_value(result.schema)},
+                     {"conflicts", conflicts_value(result.conflicts, call.keeps_types())}}));
   } else {
     if (result.source_deleted) append_field(object, "source_deleted", true);
     if (!result.changes.empty()) append_field(object, "changes", changes_text(result.changes));

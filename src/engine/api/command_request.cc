@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/api/command_request.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/value/base64.h"
+#include "base/value/document_text.h"
+#include "base/value/fields.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/input_options.h"
+#include "engine/operations/json_values.h"
+
+namespace braid::api {
+namespace {
+
+using Words = std::vector<std::string>;
+
+/// Further inputs share one file, so that a request cannot use up the descriptors.
+constexpr std::size_t kSeparateInputsMax = 128;
+
+Field::Type field_type_of(const ops::Field& option) {
+  using enum Field::Type;
+  // By ops::FieldType.
+  constexpr Field::Type kTypes[] = {kString, kBoolean, kInteger, kNumber, kAny, kAny};
+  return option.name == kRejectsOption.name ? kBoolean
+                                            : kTypes[static_cast<std::size_t>(option.type)];
+}
+
+/// An operation that no server runs also takes the files that only the command line would name.
+bool is_json_field(const ops::Operation& command, const ops::Field& option) {
+  return !option.is_local || (option.is_file() && !command.is_served());
+}
+
+std::string field_help_of(const ops::Field& option) {
+  if (option.name == kFromFileOption.name) return "The value is in base 64";
+  if (option.name == kRejectsOption.name) return "Load the good rows, and return the others";
+  if (option.name == ops::kActor.name) return "Refuse the request unless the caller is this actor";
+  if (!option.is_file()) return option.description();
+  return R"(The contents of a file: a string, or an object with "text" or "base64", and "name")";
+}
+
+Value::List items_in(const Value& value) {
+  const auto* const list = value.as<Value::List>();
+  return list == nullptr ? Value::List{value} : *list;
+}
+
+/// A flag that is set has one empty word.
+Words option_words(const ops::Field& option, const Value& value) {
+  if (option.is_flag()) return value == Value(true) ? Words(1) : Words();
+  if (value == Value(false)) return {};
+  Words words;
+  for (const Value& item : items_in(value))
+    words.push_back(item.is<std::string>() ? *item.as<std::string>() : ops::exact_json(item));
+  return words;
+}
+
+Error invalid_input(const ops::Field& option, std::string_view problem) {
+  return Error(ErrorCode::bad_request, fmt::format("{}: {}", option.name, problem))
+      .with("field", std::string(option.name));
+}
+
+Status add_inline_input(const ops::Field& option, const Value& given, CommandRequest& request) {
+  ops::Arguments& arguments = request.arguments;
+  const Value::Object file =
+      given.is<Value::Object>() ? *given.as<Value::Object>() : Value::Object{{"text"}, {given}};
+  Words names = arguments.texts(option);
+  ops::FileGroup group{
+      {std::string(option.name) + (names.empty() ? "" : fmt::format("[{}]", names.size()))}, {}};
+  std::optional<std::string> bytes;
+  for (std::size_t i = 0; i < file.names.size(); ++i) {
+    const std::string& member = file.names[i];
+    const auto* const text = file.values[i].as<std::string>();
+    if (const ops::Field* const setting = file_setting(arguments.operation(), member)) {
+      for (std::string& word : option_words(*setting, file.values[i]))
+        group.settings.push_back({setting->name, std::move(word)});
+    } else if (text != nullptr && member == "name") {
+      group.files = {*text};
+    } else if (text != nullptr && !bytes && (member == "text" || member == "base64")) {
+      bytes = member == "text" ? *text : columnar::parse_base64(*text);
+    } else {
+      return invalid_input(option, fmt::format("\"{}\" is not expected or not a string", member));
+    }
+  }
+  if (!bytes) return invalid_input(option, R"(give "text", or valid "base64" with padding)");
+  names.push_back(group.files.front());
+  BRAID_TRY(request.inputs.begin(names.back(), false));
+  arguments.set(option, std::move(names));
+  if (option.is_file_list) arguments.file_groups.push_back(std::move(group));
+  return request.inputs.append(*bytes);
+}
+
+}  // namespace
+
+std::vector<Field> fields_of(const ops::Operation& command) {
+  std::vector<Field> fields;
+  for (const ops::Field& option : command.fields) {
+    Field field{std::string(option.name), field_type_of(option), field_help_of(option),
+                option.is_required};
+    // Every option of a file repeats on the command line, once for each file.
+    const bool repeats = file_setting(command, option.name) == nullptr
+                             ? option.repeats
+                             : option.help.ends_with("repeatable");
+    field.is_list = repeats || option.is_file_list || option.value_count > 1;
+    field.choices.assign(option.choices.begin(), option.choices.end());
+    if (is_json_field(command, option)) fields.push_back(std::move(field));
+  }
+  return fields;
+}
+
+Result<CommandRequest> request_of(const ops::Operation& command, const Value::Object& fields,
+                                  bool is_extended) {
+  constexpr std::size_t kInlineFilesMax = 1024;
+  CommandRequest request{ops::Arguments(command)};
+  ops::Arguments& arguments = request.arguments;
+  arguments.file_groups.emplace_back();
+  arguments.set(ops::kJson);
+  const bool* const is_base64 = columnar::find_field_as<bool>(fields, "base64");
+  for (const ops::Field& option : command.fields) {
+    const Value* const value =
+        is_json_field(command, option) ? columnar::find_field(fields, option.name) : nullptr;
+    if (value == nullptr || (value->is_null() && option.type != ops::FieldType::kJson)) continue;
+    if (is_base64 != nullptr && *is_base64 && is_file_value(command, option)) {
+      BRAID_TRY(add_inline_input(option, Value::Object{{"base64"}, {*value}}, request));
+    } else if (option.type == ops::FieldType::kJson) {
+      BRAID_ASSIGN(Value typed, is_extended ? columnar::from_extended_json(*value) : *value);
+      arguments.set_value(option, std::move(typed));
+    } else if (option.is_file()) {
+      const Value::List files = items_in(*value);
+      if (files.size() > kInlineFilesMax)
+        return invalid_input(option, fmt::format("give at most {} files", kInlineFilesMax));
+      for (const Value& file : files) BRAID_TRY(add_inline_input(option, file, request));
+    } else if (const Words words = option_words(option, *value); !words.empty()) {
+      arguments.set(option, option.is_flag() ? Words() : words);
+      if (option.excludes == ops::kJson.name) arguments.erase(ops::kJson);
+      if (file_setting(command, option.name) == nullptr) continue;
+      for (const std::string& word : words)
+        arguments.file_groups.front().settings.push_back({option.name, word});
+    }
+  }
+  return request;
+}
+
+Status CarriedInputs::begin(const std::string& name, bool is_stream) {
+  if (inputs_.contains(name))
+    return Error(ErrorCode::bad_request, "two inputs have the same name").with("file", name);
+  Input input{.has_path = !is_stream && inputs_.size() < kSeparateInputsMax};
+  if (inputs_.size() > kSeparateInputsMax) {
+    input.file = inputs_[last_].file;
+    input.begin = input.end = inputs_[last_].end;
+  } else {
+    Result<env::FileHandle> file = env::FileHandle::temporary();
+    if (!file) return Error(ErrorCode::io_error, "the server cannot create a temporary file");
+    input.file = std::make_shared<const env::FileHandle>(*std::move(file));
+  }
+  last_ = name;
+  inputs_[name] = std::move(input);
+  return Unit{};
+}
+
+Status CarriedInputs::append(std::string_view bytes) {
+  Input& input = inputs_[last_];
+  if (const Status written = input.file->write_at(input.end, bytes); !written)
+    return Error(written.error().code(), "the server cannot store the input in a temporary file");
+  input.end += bytes.size();
+  return Unit{};
+}
+
+void CarriedInputs::fail(Error error) {
+  inputs_[last_].error = std::move(error);
+  inputs_[last_].has_path = false;
+}
+
+LoadSource CarriedInputs::source(const std::string& name) const {
+  const auto found = inputs_.find(name);
+  const auto rest = std::make_shared<Input>(found == inputs_.end() ? Input() : found->second);
+  if (found == inputs_.end()) {
+    rest->error =
+        Error(ErrorCode::not_found, "the request does not contain this file").with("file", name);
+  }
+  const auto read = [rest](char* out, std::size_t size) -> Result<std::size_t> {
+    const Input& input = *rest;
+    if (input.begin == input.end && input.error) return *input.error;
+    BRAID_ASSIGN(const std::string bytes,
+                 input.file->read_at(input.begin, std::min(size, input.end - input.begin)));
+    rest->begin += bytes.size();
+    return bytes.copy(out, size);
+  };
+  return {name, read, nullptr, rest->has_path ? rest->file->path() : ""};
+}
+
+std::string command_path(const ops::Operation& command) {
+  std::string path = "/commands/" + std::string(command.name);
+  std::replace(path.begin(), path.end(), ' ', '/');
+  return path;
+}
+
+const ops::Field* file_setting(const ops::Operation& command, std::string_view name) {
+  const bool applies = std::ranges::any_of(command.fields, &ops::Field::is_file_list) &&
+                       std::ranges::count(ops::input_fields(), name, &ops::Field::name) > 0;
+  return applies ? command.find(name) : nullptr;
+}
+
+bool is_file_value(const ops::Operation& command, const ops::Field& option) {
+  if (command.find(kFromFileOption.name) == nullptr) return false;
+  const auto last = std::find_if(command.fields.rbegin(), command.fields.rend(),
+                                 [](const ops::Field& other) { return other.is_positional; });
+  return last->name == option.name;
+}
+
+}  // namespace braid::api

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// The arguments and input files of an operation, from the fields of a JSON request.
+// Layer: api. Threads: one at a time.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/env/file_handle.h"
+#include "engine/api/route.h"
+#include "engine/operations/arguments.h"
+
+namespace braid::api {
+
+/// The input files of a request, in temporary files without names. Their names are only labels.
+class CarriedInputs {
+ public:
+  /// A stream, unlike a file, is read only once by the command.
+  Status begin(const std::string& name, bool is_stream);
+  /// These apply to the input that was begun last. Requires: there is one.
+  Status append(std::string_view bytes);
+  void fail(Error error);
+
+  bool is_empty() const { return inputs_.empty(); }
+  bool contains(const std::string& name) const { return inputs_.contains(name); }
+  LoadSource source(const std::string& name) const;
+
+ private:
+  struct Input {
+    std::shared_ptr<const env::FileHandle> file = {};
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+    bool has_path = false;
+    /// The client met it after the last byte.
+    std::optional<Error> error = {};
+  };
+
+  std::map<std::string, Input> inputs_;
+  std::string last_;
+};
+
+struct CommandRequest {
+  ops::Arguments arguments;
+  CarriedInputs inputs = {};
+};
+
+std::vector<Field> fields_of(const ops::Operation& command);
+/// Requires: the fields have the types of fields_of(). The values are not checked yet.
+/// `is_extended`: a field of any type is extended JSON.
+Result<CommandRequest> request_of(const ops::Operation& command, const Value::Object& fields,
+                                  bool is_extended = false);
+
+/// Such as "/commands/work/claim".
+std::string command_path(const ops::Operation& command);
+/// The field of ops::input_fields() with this name, if the operation reads a list of files.
+const ops::Field* file_setting(const ops::Operation& command, std::string_view name);
+/// The positional argument that --from-file turns into a file name.
+bool is_file_value(const ops::Operation& command, const ops::Field& option);
+
+inline constexpr ops::Field kFromFileOption{.name = "base64"};
+inline constexpr ops::Field kOutputOption{.name = "output"};
+inline constexpr ops::Field kRejectsOption{.name = "rejects"};
+inline constexpr ops::Field kFollowOption{.name = "follow"};
+
+}  // namespace braid::api
