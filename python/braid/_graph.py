@@ -12,8 +12,8 @@ from typing import Any, Literal
 
 from . import _loading, _records, errors
 from ._backend import Backend, Options, Params, domain_operation, given, milliseconds
-from ._braid import Cancellation, parse_rows
-from ._language import Language, Source
+from ._braid import Cancellation, language_of, parse_rows
+from ._language import Language, show_line
 from ._local import Local
 from ._records import Branch, Commit, Conflict, Diff, MergeResult, Receipt, Side
 from ._rows import Rows
@@ -48,17 +48,18 @@ def _deliberate(choice: Any, conflict: Conflict) -> Any:
 class Statement:
     """A statement of `Graph.prepare`. Each run sees the current head of its branch."""
 
-    def __init__(self, graph: "Graph", source: Source, name: str | None) -> None:
-        self._graph, self._source = graph, source
+    def __init__(self, graph: "Graph", text: str, lang: Language | None, name: str | None) -> None:
+        self._graph, self._text = graph, text
         self._statements = graph._backend.statements
-        self._options = given(lang=source.lang, name=name, branch=graph.branch, snapshot=graph._at)
-        self._compiled: Any = source.text
+        self._options = given(lang=lang or language_of(text), name=name, branch=graph.branch,
+                              snapshot=graph._at)
+        self._compiled: Any = text
 
     def _prepare(self) -> "Statement":
         try:
-            self._compiled = self._statements.prepare(self._source.text, self._options)
+            self._compiled = self._statements.prepare(self._text, self._options)
         except errors.Error as error:
-            self._source.locate(error)
+            show_line(error, self._text)
             raise
         return self
 
@@ -71,7 +72,7 @@ class Statement:
         try:
             table = self._statements.query(self._compiled, params, options, cancel)
         except errors.Error as error:
-            self._source.locate(error)
+            show_line(error, self._text)
             raise
         return Rows(table, self._graph._schema)._warned()
 
@@ -84,7 +85,7 @@ class Statement:
         try:
             body, table = self._statements.mutate(self._compiled, params, options, cancel)
         except errors.Error as error:
-            self._source.locate(error)
+            show_line(error, self._text)
             raise
         return _records.receipt(body, Rows(table, self._graph._schema)._warned())
 
@@ -154,8 +155,8 @@ class Graph:
     def query(self, text: str, params: Params | None = None, lang: Language | None = None, *,
               name: str | None = None, timeout: float | None = None,
               max_memory: int | None = None, cancel: Cancellation | None = None) -> Rows:
-        """Runs a read. Cypher and .gq are recognised without `lang`. `timeout` is in seconds."""
-        return Statement(self, Source(text, lang, params), name).query(
+        """Runs a read. The language is detected without `lang`. `timeout` is in seconds."""
+        return Statement(self, text, lang, name).query(
             params, timeout=timeout, max_memory=max_memory, cancel=cancel)
 
     def mutate(self, text: str, params: Params | None = None, lang: Language | None = None, *,
@@ -163,13 +164,13 @@ class Graph:
                max_memory: int | None = None, cancel: Cancellation | None = None,
                **write: str | int | None) -> Receipt:
         """Commits one statement. `all` allows a .gq update or delete without `where`."""
-        return Statement(self, Source(text, lang, params), name).mutate(
+        return Statement(self, text, lang, name).mutate(
             params, all=all, timeout=timeout, max_memory=max_memory, cancel=cancel, **write)
 
     def prepare(self, text: str, lang: Language | None = None, *,
                 name: str | None = None) -> Statement:
         """Compiles a statement once. A .gq statement must declare its parameters."""
-        return Statement(self, Source(text, lang, None), name)._prepare()
+        return Statement(self, text, lang, name)._prepare()
 
     def transaction(self, lang: Literal["cypher", "gq"] = "cypher", *, all: bool = False,
                     timeout: float | None = None, max_memory: int | None = None,
@@ -187,8 +188,7 @@ class Graph:
         """Commits operations such as `{"op": "kv.put", ...}` together with a mutation."""
         fields = given(operations=list(map(domain_operation, operations)), params=params)
         if text is not None:
-            source = Source(text, lang, params)
-            fields.update(query=source.text, lang=source.lang, branch=self.branch,
+            fields.update(query=text, lang=lang or language_of(text), branch=self.branch,
                           typed_values=True)
         response = self._backend.call("transaction", fields, self._write(write), as_json=True)
         Rows(parse_rows(response.body))._warned()

@@ -8,7 +8,7 @@ from . import _records
 from ._backend import Options, Params, domain_operation
 from ._braid import to_json
 from ._braid import Cancellation
-from ._language import Source
+from ._language import show_line
 from ._local import Local
 from ._rows import Rows
 from .errors import Error, InvalidError
@@ -22,7 +22,6 @@ class Transaction:
 
     def __init__(self, backend: Local, options: Options) -> None:
         self._backend = backend
-        self._lang: str = options["lang"]
         self._cancel = Cancellation()
         self._receipt: _records.Receipt | None = None
         self._id, self.is_replay = backend.statements.begin(options, self._cancel)
@@ -31,11 +30,10 @@ class Transaction:
 
     def execute(self, text: str, params: Params | None = None) -> Rows:
         """Runs a read or a write. A statement that fails stages nothing."""
-        source = Source(text, self._lang, params)
         try:
-            table = self._backend.statements.execute(self._id, source.text, params, self._cancel)
+            table = self._backend.statements.execute(self._id, text, params, self._cancel)
         except Error as error:
-            source.locate(error)
+            show_line(error, text)
             raise
         return Rows(table)._warned()
 

@@ -5,7 +5,7 @@
 
 #include "blocking.h"
 #include "engine/api/typed_json.h"
-#include "engine/operations/statement.h"
+#include "engine/statements/language.h"
 #include "formats/json/json.h"
 #include "values.h"
 
@@ -238,11 +238,8 @@ py::bytes json_of(py::handle given, bool is_typed) {
   return out;
 }
 
-std::string declare_gq(py::handle text, py::handle params) {
-  ops::Statement statement(1);
-  statement.add_all(view_of(text));
-  statement.bind(to_parameters(params));
-  return statement.query();
+std::string_view language_of(py::handle text) {
+  return engine::language_name(engine::detect_language(view_of(text), Language::kCypher));
 }
 
 /// Skips the static destructors where they are unsafe, after Python has finalised. In a forked
@@ -281,7 +278,7 @@ PYBIND11_MODULE(_braid, scope) {
   scope.def("from_json", [](const py::bytes& text) {
     return to_python(unwrap(columnar::from_extended_json(object_of(text))));
   });
-  scope.def("declare_gq", declare_gq);
+  scope.def("language_of", language_of);
   scope.def("guard_exit", guard_exit);
 }
 

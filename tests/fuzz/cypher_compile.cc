@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/util/assert.h"
+#include "engine/statements/language.h"
 #include "query/lang/cypher/compile.h"
 #include "support/schema_fixture.h"
 
@@ -14,6 +15,8 @@ void check(std::string_view text, const braid::schema::Schema& schema) {
   using braid::ErrorCode;
   const auto statement = braid::cypher::compile(text, schema);
   if (statement) {
+    constexpr auto kCypher = braid::Language::kCypher;
+    BRAID_ASSERT(braid::engine::detect_language(text, kCypher) == kCypher);
     for (const auto& output : statement->outputs)
       BRAID_ASSERT(output.slot < statement->slot_names.size());
     return;

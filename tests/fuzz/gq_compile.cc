@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "base/util/assert.h"
+#include "engine/statements/language.h"
 #include "query/lang/gq/compile.h"
 #include "query/lang/gq/lexer.h"
 #include "query/lang/gq/lower.h"
@@ -47,6 +48,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check_error(document.error(), text);
     return 0;
   }
+  BRAID_ASSERT(braid::engine::detect_language(text, braid::Language::kGq) == braid::Language::kGq);
   const braid::schema::Schema& schema = schema_of_corpus();
   for (const braid::gq::syntax::Query& query : document->queries) {
     const auto compiled = braid::gq::compile(query, schema);

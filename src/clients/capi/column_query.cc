@@ -7,10 +7,9 @@
 #include <vector>
 
 #include "base/columns/arrow/property_column.h"
-#include "engine/core/graph_core.h"
-#include "engine/statements/branch_statement.h"
+#include "braid/query_warnings.h"
+#include "engine/core/access/permit.h"
 #include "engine/statements/query_run.h"
-#include "engine/statements/request_vectors.h"
 
 namespace braid::capi {
 namespace {
@@ -215,66 +214,24 @@ Status collect_chunks(const algebra::Statement& plan, runtime::Context& context,
   }
 }
 
-/// Otherwise a query with a short time limit would start the same work, and fail, every time.
-void finish_views_in_background(const algebra::Statement& plan, const runtime::Source& source) {
-  algebra::visit_all(plan.relation, {[&](const algebra::Operator& op) {
-                       for (const TableId id : algebra::tables_of(op))
-                         source.views.make_beside(id, source.image, source.keeps_image);
-                     }});
-}
-
-Result<Table> run_compiled(const engine::SnapshotCore& snapshot,
-                           const engine::CompiledQuery& compiled, const Parameters& parameters,
-                           const QueryOptions& options) {
-  engine::GraphCore& core = *snapshot.core();
-  const env::Clock& clock = core.env().clock;
-  runtime::Request request{
-      clock, DateTime{clock.now_ms()}, core.options().query,
-      engine::callers_limits(snapshot.caller(), {options.memory_bytes_max, options.time_ms_max,
-                                                 options.cancellation})};
-  runtime::Source source = snapshot.source();
-  BRAID_ASSIGN(const auto plan, compiled.plan(source, snapshot.root().layers, request.options,
-                                              datum::Budget(clock, request.limits)));
-  BRAID_ASSIGN(request.parameters, compiled.bind(parameters));
-  if (compiled.is_volatile()) request.random_seed = core.env().random.u64();
-  request.workers = &core.env().workers;
-  request.temporary_bytes_max = options.temporary_bytes_max;
-  engine::embed_search_text(core, request);
-
-  runtime::Context context(std::move(source), std::move(request), *plan);
-  runtime::Pipeline pipeline(context, plan->relation, /*runs_once=*/true);
-  pipeline.start({1});
-  Table out{compiled.columns(), engine::static_types_of(compiled)};
-  Status done = collect_chunks(*plan, context, pipeline, out);
-  if (!done && pipeline.restart_after(done.error()))
-    done = collect_chunks(*plan, context, pipeline, out);
-  if (done) {
-    core.count(context.counters());
-    return out;
-  }
-  if (done.error().code() == ErrorCode::deadline_exceeded &&
-      context.graph.context().has_unfinished_view)
-    finish_views_in_background(*plan, context.source);
-  core.views().note_failure(done.error());
-  return done.error();
-}
-
 }  // namespace
 
 Result<Table> query_columns(const Snapshot& snapshot, const engine::QueryText& query,
                             const Parameters& parameters, const QueryOptions& options) {
   BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kRead));
-  if (!engine::uses_front_end(query.language) &&
-      !engine::is_branch_statement(query.text, query.language)) {
-    BRAID_ASSIGN(const auto compiled, core->core()->queries().compile(query, core->catalog()));
-    if (compiled->is_query() && compiled->statement().mode == algebra::Statement::Mode::run) {
-      BRAID_ASSIGN(Table table, run_compiled(*core, *compiled, parameters, options));
-      if (const auto& find = compiled->statement().warnings) table.warnings = find(parameters);
-      return table;
-    }
+  BRAID_ASSIGN(const auto run, engine::QueryRun::start(*core, query, parameters, options));
+  const engine::CompiledQuery* const compiled = run->batched();
+  if (compiled == nullptr) {
+    BRAID_ASSIGN(engine::TypedResult rows, run->collect_with_types());
+    rows.warnings = query_warnings(snapshot, query.text, parameters, query.language);
+    return Table::of(std::move(rows));
   }
-  BRAID_ASSIGN(auto rows, engine::query_with_types(snapshot, query, parameters, options));
-  return Table::of(std::move(rows));
+  Table table{run->columns(), engine::static_types_of(*compiled)};
+  BRAID_TRY(run->read_batches([&table](const auto& plan, auto& context, auto& pipeline) {
+    return collect_chunks(plan, context, pipeline, table);
+  }));
+  if (const auto& find = compiled->statement().warnings) table.warnings = find(parameters);
+  return table;
 }
 
 }  // namespace braid::capi

@@ -139,9 +139,11 @@ Result<Snapshot> snapshot_for(Language language, const Graph& graph, const Optio
   return snapshot_of(own, options);
 }
 
-engine::QueryText query_of(const Statement& statement, const Options& options) {
-  if (statement.prepared) return statement.prepared->query();
-  return {statement.text, options.statement.name, options.statement.language};
+Result<engine::Script> script_of(const Statement& statement, const Parameters& parameters,
+                                 const Options& options) {
+  if (statement.prepared) return *statement.prepared;
+  return engine::Script::of(
+      {statement.text, options.statement.name, options.language, Language::kCypher}, parameters);
 }
 
 }  // namespace
@@ -245,10 +247,14 @@ Status Connection::close() {
 
 Result<Statement> Connection::prepare(std::string_view text, Options options) {
   return run(options, [&](Shared& shared) -> Result<Statement> {
-    const engine::QueryText source{text, options.statement.name, options.statement.language};
-    BRAID_ASSIGN(const Snapshot snapshot, snapshot_for(source.language, shared.graph, options));
-    BRAID_TRY(snapshot.prepare(text, source.language, source.name));
-    return Statement{{}, std::make_shared<const engine::PreparedCore>(source)};
+    BRAID_ASSIGN(engine::Script script, script_of({text}, {}, options));
+    script.keep();
+    // The later statements of a script may need what the first ones make.
+    const engine::QueryText first = script.statement(0);
+    BRAID_ASSIGN(const Snapshot snapshot, snapshot_for(first.language, shared.graph, options));
+    const auto compiled = snapshot.prepare(first.text, first.language, first.name);
+    if (!compiled) return script.placed(compiled.error(), 0);
+    return Statement{{}, std::move(script)};
   });
 }
 
@@ -259,9 +265,11 @@ Result<Table> Connection::query(const Statement& statement, const Parameters& pa
     QueryOptions limits{
         .name = {}, .time_ms_max = given.time_ms_max, .cancellation = given.cancellation};
     if (given.memory_bytes_max != 0) limits.memory_bytes_max = given.memory_bytes_max;
-    const engine::QueryText text = query_of(statement, options);
-    BRAID_ASSIGN(const Snapshot snapshot, snapshot_for(text.language, shared.graph, options));
-    return query_columns(snapshot, text, parameters, limits);
+    BRAID_ASSIGN(const engine::Script script, script_of(statement, parameters, options));
+    BRAID_ASSIGN(const Snapshot snapshot, snapshot_for(script.language(), shared.graph, options));
+    return script.each([&](std::size_t i) {
+      return query_columns(snapshot, script.statement(i), parameters, limits);
+    });
   });
 }
 
@@ -269,14 +277,12 @@ Result<Written> Connection::execute(const Statement& statement, const Parameters
                                     Options options) {
   BRAID_TRY(options.check_writable());
   return run(options, [&](Shared& shared) -> Result<Written> {
-    BRAID_ASSIGN(StatementResult done,
-                 statement.prepared
-                     ? shared.graph.execute(PreparedStatement(statement.prepared), parameters,
-                                            options.statement)
-                     : shared.graph.execute(statement.text, parameters, options.statement));
+    BRAID_ASSIGN(const engine::Script script, script_of(statement, parameters, options));
+    BRAID_ASSIGN(StatementResult done, script.execute(shared.graph, parameters, options.statement,
+                                                      {.runs_gq_reads = true}));
     return Written{std::move(done.receipt),
                    Table::of(engine::with_types(std::move(done.returned), shared.graph,
-                                                query_of(statement, options), parameters,
+                                                script.statement(script.size() - 1), parameters,
                                                 options.statement.branch))};
   });
 }
@@ -313,9 +319,12 @@ Result<Table> Connection::execute(TransactionId id, std::string_view text,
       id,
       [&](const OpenTransaction& open, CrossModalTransaction& staged,
           Graph& graph) -> Result<Table> {
-        BRAID_ASSIGN(QueryResult rows, staged.execute(text, parameters));
-        return Table::of(engine::with_types(std::move(rows), graph, {text, {}, open.language},
-                                            parameters, open.branch));
+        BRAID_ASSIGN(const auto script, engine::Script::of({text, {}, open.language}, parameters));
+        BRAID_ASSIGN(const engine::QueryText query, script.only());
+        auto rows = staged.execute(query.text, parameters);
+        if (!rows) return script.placed(rows.error(), 0);
+        return Table::of(
+            engine::with_types(*std::move(rows), graph, query, parameters, open.branch));
       });
 }
 

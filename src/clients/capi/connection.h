@@ -14,6 +14,7 @@
 #include "clients/capi/local_routes.h"
 #include "clients/capi/options.h"
 #include "clients/capi/table.h"
+#include "engine/statements/script.h"
 
 namespace braid::capi {
 
@@ -22,7 +23,7 @@ using TransactionId = Id<struct BindingTransactionTag>;
 struct Statement {
   std::string_view text;
   /// If set, replaces the text, and the language and name in the options.
-  std::shared_ptr<const engine::PreparedCore> prepared = {};
+  std::optional<engine::Script> prepared = {};
 };
 
 struct Written {

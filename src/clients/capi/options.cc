@@ -9,6 +9,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
+#include "engine/statements/language.h"
 
 namespace braid::capi {
 namespace {
@@ -18,12 +19,10 @@ Error bad_option(std::string_view name, std::string_view problem) {
       .with("option", std::string(name));
 }
 
-Status set_language(Language& out, std::string_view value) {
-  constexpr std::string_view kNames[] = {"gq", "cypher", "sql", "graphql", "sparql"};
-  const auto* const found = std::ranges::find(kNames, value);
-  if (found == std::end(kNames))
-    return bad_option("lang", "must be cypher, gq, sql, graphql or sparql");
-  out = static_cast<Language>(found - std::begin(kNames));
+Status set_language(Options& out, std::string_view value) {
+  out.language = engine::language_named(value);
+  if (!out.language) return bad_option("lang", "must be cypher, gq, sql, graphql or sparql");
+  out.statement.language = *out.language;
   return Unit{};
 }
 
@@ -68,7 +67,7 @@ Status Options::set(std::string_view name, std::string_view value) {
     *member = value == "true";
     return Unit{};
   }
-  if (name == "lang") return set_language(statement.language, value);
+  if (name == "lang") return set_language(*this, value);
   if (name == "fence") return set_fence(statement, value);
   if (name == "timeout_ms" || name == "max_memory_bytes" || name == "if_version" ||
       name == "wait_ms")

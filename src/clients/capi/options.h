@@ -23,6 +23,8 @@ struct Options {
 
   /// An empty actor stands for that of the connection.
   MutateOptions statement;
+  /// Absent if it is to be detected.
+  std::optional<Language> language;
   /// A revision or a time.
   std::string at;
   bool read_only = false;

@@ -8,6 +8,7 @@
 #include "engine/api/query_response.h"
 #include "engine/api/response.h"
 #include "engine/operations/groups/multi_graph.h"
+#include "engine/statements/language.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -94,9 +95,7 @@ multi_graph::Statement read_graph_statement(const Call& call, const Value::Objec
   multi_graph::Statement out{
       json::find(given, "graph") == nullptr ? call.text("graph") : text("graph"), text("query")};
   out.name = text("name");
-  if (text("lang") == "gq") out.language = Language::kGq;
-  if (text("lang") == "cypher") out.language = Language::kCypher;
-  if (text("lang") == "sparql") out.language = Language::kSparql;
+  out.language = engine::language_in_transaction(out.text, engine::language_named(text("lang")));
   const auto& values = json::member<Value::Object>(given, "params");
   for (std::size_t i = 0; i < values.names.size(); ++i)
     out.parameters.emplace(values.names[i], values.values[i]);

@@ -159,10 +159,17 @@ std::vector<std::string> row_media_types() {
   return {std::next(std::begin(kRowMedia)), std::end(kRowMedia)};
 }
 
-Status reply_with_rows(Call& call, const StatementText& statement) {
+Status reply_with_rows(Call& call, StatementText statement) {
   BRAID_ASSIGN(Snapshot snapshot, call.snapshot());
   BRAID_ASSIGN(QueryOptions options, query_options(call, statement));
-  return call.reply_rows({call, statement, std::move(snapshot), std::move(options)});
+  BRAID_ASSIGN(const engine::Script script, statement.script());
+  const Read read{call, statement, std::move(snapshot), std::move(options)};
+  return script.each([&](std::size_t i) -> Status {
+    statement.text = script.statement(i).text;
+    if (i + 1 == script.size()) return call.reply_rows(read);
+    BRAID_TRY(run_read(read));
+    return Unit{};
+  });
 }
 
 Result<engine::TypedResult> run_read(const Read& read) {

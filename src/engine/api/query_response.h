@@ -9,6 +9,7 @@
 
 #include "engine/api/request.h"
 #include "engine/statements/result_types.h"
+#include "engine/statements/script.h"
 
 namespace braid::api {
 
@@ -20,6 +21,10 @@ struct StatementText {
   Parameters parameters = {};
   /// The `query_name` of the response.
   std::string shown_name = {};
+
+  Result<engine::Script> script() const {
+    return engine::Script::of({text, name, language}, parameters);
+  }
 };
 
 /// The request fields that reply_with_rows() reads.
@@ -53,8 +58,8 @@ class RowWriter {
   bool has_safe_integers_;
 };
 
-/// Reads the options of the request, and calls Call::reply_rows().
-Status reply_with_rows(Call& call, const StatementText& statement);
+/// Reads the options of the request, and calls Call::reply_rows() for the last statement.
+Status reply_with_rows(Call& call, StatementText statement);
 Result<engine::TypedResult> run_read(const Read& read);
 /// Sends bytes in the format that the request accepts.
 Status send_rows(const Read& read, RowWriter& writer);

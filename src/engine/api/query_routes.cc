@@ -14,13 +14,13 @@ namespace braid::api {
 namespace {
 
 Status handle_query(Call& call) {
-  BRAID_ASSIGN(const StatementText statement, sent_statement(call));
-  return reply_with_rows(call, statement);
+  BRAID_ASSIGN(StatementText statement, sent_statement(call));
+  return reply_with_rows(call, std::move(statement));
 }
 
 Status handle_mutate(Call& call) {
-  BRAID_ASSIGN(const StatementText statement, sent_statement(call));
-  return reply_with_write(call, statement);
+  BRAID_ASSIGN(StatementText statement, sent_statement(call));
+  return reply_with_write(call, std::move(statement));
 }
 
 }  // namespace
@@ -38,19 +38,14 @@ Result<StatementText> sent_statement(const Call& call) {
   return out;
 }
 
-Status reply_with_write(Call& call, const StatementText& statement) {
-  BRAID_ASSIGN(MutateOptions options, requested_mutation(call));
-  options.name = statement.name;
-  options.language = statement.language;
-  const bool is_branch = engine::is_branch_statement(statement.text, statement.language);
-  StatementResult result;
-  if (statement.language == Language::kGq && !is_branch) {
-    BRAID_ASSIGN(result.receipt,
-                 call.graph().mutate(statement.text, statement.parameters, options));
-  } else {
-    BRAID_ASSIGN(result, call.graph().execute(statement.text, statement.parameters, options));
-  }
-  return reply_with_written(call, statement, options, std::move(result), is_branch);
+Status reply_with_write(Call& call, StatementText statement) {
+  BRAID_ASSIGN(const MutateOptions options, requested_mutation(call));
+  BRAID_ASSIGN(const engine::Script script, statement.script());
+  BRAID_ASSIGN(StatementResult result,
+               script.execute(call.graph(), statement.parameters, options, {}));
+  statement.text = script.statement(script.size() - 1).text;
+  return reply_with_written(call, statement, options, std::move(result),
+                            engine::is_branch_statement(statement.text, statement.language));
 }
 
 Status reply_with_written(Call& call, const StatementText& statement, const MutateOptions& options,
@@ -62,9 +57,9 @@ Status reply_with_written(Call& call, const StatementText& statement, const Muta
        {"affected_nodes", receipt.nodes_inserted + receipt.nodes_updated + receipt.nodes_deleted},
        {"affected_edges", receipt.edges_inserted + receipt.edges_updated + receipt.edges_deleted}});
   add_receipt(body, receipt, options);
-  engine::TypedResult rows = engine::with_types(std::move(result.returned), call.graph(),
-                                                {statement.text, options.name, options.language},
-                                                statement.parameters, options.branch);
+  engine::TypedResult rows = engine::with_types(
+      std::move(result.returned), call.graph(),
+      {statement.text, statement.name, statement.language}, statement.parameters, options.branch);
   if (!rows.warnings.empty()) json::set(body, "warnings", text_list(rows.warnings));
   QueryResult& returned = rows.result;
   if (call.flag(kTypedValues)) return call.reply_typed(body, rows);

@@ -10,7 +10,7 @@ namespace braid::api {
 /// From the fields `query`, `name`, `lang` and `params`.
 Result<StatementText> sent_statement(const Call& call);
 /// Runs a mutation, and calls reply_with_written().
-Status reply_with_write(Call& call, const StatementText& statement);
+Status reply_with_write(Call& call, StatementText statement);
 Status reply_with_written(Call& call, const StatementText& statement, const MutateOptions& options,
                           StatementResult result, bool is_branch);
 

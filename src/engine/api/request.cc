@@ -6,16 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "engine/statements/language.h"
+
 namespace braid::api {
-namespace {
-
-constexpr std::pair<std::string_view, Language> kLanguageNames[] = {{"gq", Language::kGq},
-                                                                    {"cypher", Language::kCypher},
-                                                                    {"sql", Language::kSql},
-                                                                    {"graphql", Language::kGraphql},
-                                                                    {"sparql", Language::kSparql}};
-
-}  // namespace
 
 Error bad_field(std::string_view name, std::string_view problem) {
   return Error(ErrorCode::bad_request, fmt::format("\"{}\" {}", name, problem))
@@ -42,17 +35,16 @@ Parameters requested_parameters(const Call& call) {
 }
 
 shape::Field language_field() {
-  shape::Field field = shape::text("lang", "The language of the statement; gq by default");
-  for (const auto& each : kLanguageNames) field.choices.emplace_back(each.first);
+  shape::Field field = shape::text("lang", "The language of the statement; detected by default");
+  field.choices.assign(std::begin(engine::kLanguageNames), std::end(engine::kLanguageNames));
   return field;
 }
 
 Language requested_language(const Call& call) {
-  const std::string given = call.text("lang");
-  for (const auto& [name, language] : kLanguageNames) {
-    if (name == given) return language;
-  }
-  return Language::kGq;
+  if (const auto named = engine::language_named(call.text("lang"))) return *named;
+  const Value* const query = call.field("query");
+  const std::string* const text = query == nullptr ? nullptr : query->as<std::string>();
+  return text == nullptr ? Language::kGq : engine::detect_language(*text, Language::kGq);
 }
 
 Result<MutateOptions> requested_mutation(Call& call) {

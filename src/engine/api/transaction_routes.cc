@@ -29,8 +29,12 @@ Status check_finish(Graph& graph, const DomainRequest& request) {
 Status handle_transaction(Call& call) {
   BRAID_ASSIGN(const MutateOptions options, requested_mutation(call));
   Transaction transaction;
-  if (call.field("query") != nullptr) transaction.mutation = call.text("query");
+  const std::string text = call.text("query");
   BRAID_ASSIGN(transaction.parameters, typed_parameters(call, requested_parameters(call)));
+  BRAID_ASSIGN(const engine::Script script,
+               engine::Script::of({text, options.name, options.language}, transaction.parameters));
+  BRAID_ASSIGN(const engine::QueryText mutation, script.only());
+  if (call.field("query") != nullptr) transaction.mutation = mutation.text;
   if (!transaction.mutation && !transaction.parameters.empty())
     return bad_field("params", "needs \"query\"");
   for (const Value& given : *call.field("operations")->as<Value::List>()) {
@@ -43,7 +47,8 @@ Status handle_transaction(Call& call) {
     BRAID_TRY(check_finish(call.graph(), *request));
     transaction.operations.push_back(*std::move(request));
   }
-  BRAID_ASSIGN(const Receipt receipt, call.graph().commit(transaction, options));
+  BRAID_ASSIGN(const Receipt receipt,
+               script.each([&](std::size_t) { return call.graph().commit(transaction, options); }));
   Value::List results;
   for (const DomainResult& result : receipt.results) {
     results.emplace_back(json::object({{"op", result.domain + '.' + result.operation},

@@ -7,9 +7,7 @@
 #include <fmt/format.h>
 
 #include "braid/schemaless.h"
-#include "engine/operations/cypher_script.h"
 #include "engine/operations/json_parameters.h"
-#include "engine/operations/statement.h"
 #include "query/lang/cypher/errors.h"
 #include "query/lang/gq/lexer.h"
 
@@ -28,46 +26,10 @@ Result<std::string> read_query_text(Call& call) {
   return text;
 }
 
-/// The name of a domain operation's mutation is left to the engine.
-bool names_query(const Arguments& arguments) {
-  return arguments.has(kQueryName) && arguments.operation().find(kQueryName.name)->is_positional;
-}
-
-Error unnamed_statement(const Arguments& arguments) {
-  const std::string name = arguments.text(kQueryName);
-  return Error(ErrorCode::not_found, fmt::format("the text has no query {}", name))
-      .with("query", name)
-      .with("remedy", "a single statement has no name; omit NAME");
-}
-
-/// As in the shell, a .gq statement does not need an enclosing query.
-Status enclose_statement(Call& call, std::string& text) {
-  Statement statement(1);
-  statement.add_all(text);
-  if (!statement.begins_anew()) return Unit{};
-  if (!statement.is_query() && names_query(call.arguments()))
-    return unnamed_statement(call.arguments());
-  call.set_source(statement.source("-e"));
-  text = statement.query();
-  return Unit{};
-}
-
-Language choose_language(const Arguments& arguments, const Graph& graph, std::string_view text) {
-  if (const auto stated = stated_language(arguments)) return *stated;
-  Statement statement(1);
-  statement.add_all(text);
-  if (statement.is_query()) return Language::kGq;
-  const auto snapshot = graph.read();  // the statement reports a failure
-  return snapshot ? default_language(snapshot->schema()) : Language::kGq;
-}
-
 Error with_language_hint(const Error& error, const Call& call, Language language) {
   if (language != Language::kGq || error.code() != ErrorCode::parse_error) return error;
-  const std::string_view text = call.source()->text;
-  const auto spans = split_script(text);
-  if (!spans || spans->empty() ||
-      !inspect_cypher(text.substr(spans->front().byte, spans->front().length)))
-    return error;
+  const auto cypher = engine::Script::of({call.source()->text, {}, Language::kCypher}, {});
+  if (!cypher || !cypher->writes(0)) return error;
   std::vector<Error::Detail> details = error.details();
   std::erase_if(details, [](const Error::Detail& detail) { return detail.first == "remedy"; });
   details.emplace_back("remedy", call.arguments().statement
@@ -121,21 +83,15 @@ Result<QueryInput> read_query(Call& call) {
   return QueryInput{std::move(text), std::move(parameters)};
 }
 
-std::optional<Language> language_named(std::string_view name) {
-  const auto* const found = std::ranges::find(kLanguageNames, name);
-  if (found == std::end(kLanguageNames)) return std::nullopt;
-  return static_cast<Language>(found - std::begin(kLanguageNames));
-}
-
 std::optional<Language> stated_language(const Arguments& arguments) {
-  if (arguments.has(kLanguage)) return language_named(arguments.text(kLanguage));
+  if (arguments.has(kLanguage)) return engine::language_named(arguments.text(kLanguage));
   std::string path = arguments.text(kQueryFile);
   for (char& c : path) {
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   }
   if (path.ends_with(".rq") || path.ends_with(".ru")) return Language::kSparql;
   const std::size_t dot = path.rfind('.');
-  return dot == std::string::npos ? std::nullopt : language_named(path.substr(dot + 1));
+  return dot == std::string::npos ? std::nullopt : engine::language_named(path.substr(dot + 1));
 }
 
 Language default_language(std::string_view schema) {
@@ -148,30 +104,28 @@ std::size_t query_bytes_max(const Arguments& arguments) {
 
 Status split_query(Call& call, const Graph& graph, QueryInput& input) {
   const Arguments& arguments = call.arguments();
-  input.language = choose_language(arguments, graph, input.text);
-  if (input.language == Language::kCypher || input.language == Language::kSql) {
-    if (names_query(arguments)) return unnamed_statement(arguments);
-    BRAID_ASSIGN(input.statements, split_script(input.text, input.language));
-  } else if (input.language == Language::kGq && arguments.has(kQueryText) && !arguments.statement) {
-    BRAID_TRY(enclose_statement(call, input.text));
+  input.name = arguments.text(kQueryName);
+  engine::SentText sent{input.text, input.name, stated_language(arguments)};
+  if (!sent.language) {
+    // The statement reports a failure.
+    if (const auto snapshot = graph.read()) sent.usual = default_language(snapshot->schema());
   }
-  if (input.statements.empty()) input.statements.push_back({.length = input.text.size()});
-  if (input.statements.size() == 1) return Unit{};
-  for (std::size_t i = 0; i < input.statements.size(); ++i) {
-    const auto shape = statement_writes(input.statement(i), input.language);
-    if (!shape) return statement_error(shape.error(), call, input, i);
-  }
-  return Unit{};
+  BRAID_ASSIGN(input.script, engine::Script::of(sent, input.parameters));
+  const Language language = input.script->language();
+  const bool has_no_name = engine::has_scripts(language) ||
+                           (language == Language::kGq && engine::is_bare_gq(input.text));
+  // The name of a domain operation's mutation is left to the engine.
+  if (!has_no_name || !arguments.has(kQueryName) ||
+      !arguments.operation().find(kQueryName.name)->is_positional)
+    return Unit{};
+  return Error(ErrorCode::not_found, fmt::format("the text has no query {}", input.name))
+      .with("query", input.name)
+      .with("remedy", "a single statement has no name; omit NAME");
 }
 
-Error statement_error(const Error& error, const Call& call, const QueryInput& input,
-                      std::size_t i) {
-  const Error hinted =
-      with_parameter_hint(with_language_hint(error, call, input.language), call.arguments());
-  Error placed = placed_in_script(hinted, input.statements[i]);
-  if (input.statements.size() == 1) return placed;
-  if (placed.span()) return placed.with("statement", i + 1);
-  return placed.with("statement", i + 1).at(input.statements[i]);
+Error statement_error(const Error& error, const Call& call, const QueryInput& input) {
+  return with_parameter_hint(with_language_hint(error, call, input.script->language()),
+                             call.arguments());
 }
 
 }  // namespace braid::ops

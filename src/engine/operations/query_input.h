@@ -12,6 +12,8 @@
 #include "braid/graph.h"
 #include "engine/operations/arguments.h"
 #include "engine/operations/call.h"
+#include "engine/statements/language.h"
+#include "engine/statements/script.h"
 
 namespace braid::ops {
 
@@ -41,30 +43,22 @@ inline constexpr Field kParametersFile{
     .placeholder = "FILE",
     .help = "Read the parameters from FILE; - for standard input",
     .is_local = true};
-/// By the values of Language.
-inline constexpr std::string_view kLanguageNames[] = {"gq", "cypher", "sql", "graphql", "sparql"};
 inline constexpr Field kLanguage{
     .name = "lang",
     .placeholder = "LANGUAGE",
-    .help = "gq, cypher, sql, graphql or sparql (default: by file suffix or kind of graph)",
-    .choices = kLanguageNames};
+    .help = "gq, cypher, sql, graphql or sparql (default: by file suffix, or detected)",
+    .choices = engine::kLanguageNames};
 inline constexpr Field kQueryInputFields[] = {kQueryText, kQueryFile, kLanguage, kParameters,
                                               kParametersFile};
 
 struct QueryInput {
   std::string text;
   Parameters parameters;
-  // Set by split_query().
-  Language language = Language::kGq;
-  /// At least one. A .gq text is one statement.
-  std::vector<SourceSpan> statements = {};
-
-  std::string_view statement(std::size_t i) const {
-    return std::string_view(text).substr(statements[i].byte, statements[i].length);
-  }
+  /// Set by split_query(). It refers to the text and the name.
+  std::optional<engine::Script> script = {};
+  std::string name = {};
 };
 
-std::optional<Language> language_named(std::string_view name);
 /// From --lang, or else from the suffix of --file.
 std::optional<Language> stated_language(const Arguments& arguments);
 /// Cypher for a schemaless graph.
@@ -83,7 +77,7 @@ Result<QueryInput> read_query(Call& call);
 /// Chooses the language and finds the statements. If there are several, checks the syntax of all.
 Status split_query(Call& call, const Graph& graph, QueryInput& input);
 
-/// The error of statement `i` with its position in the whole text, and with hints about fields.
-Error statement_error(const Error& error, const Call& call, const QueryInput& input, std::size_t i);
+/// Adds hints about options to the error of a statement.
+Error statement_error(const Error& error, const Call& call, const QueryInput& input);
 
 }  // namespace braid::ops

@@ -9,12 +9,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/utf8.h"
 #include "base/value/value_text.h"
 #include "engine/operations/changes.h"
-#include "engine/operations/cypher_script.h"
 #include "engine/operations/text/rows.h"
 #include "engine/operations/text/text.h"
 #include "engine/statements/built_in_procedures.h"
+#include "engine/statements/script.h"
+#include "engine/statements/script_scanner.h"
 #include "query/lang/cypher/compile.h"
 #include "storage/schema/parser.h"
 #include "storage/schema/schema.h"
@@ -418,13 +420,16 @@ LintReport lint_queries(std::string_view text, const schema::Schema& schema) {
 }
 
 LintReport lint_cypher(std::string_view text, const schema::Schema& schema) {
-  const auto statements = split_script(text);
-  if (!statements) return {{finding_of(statements.error())}};
+  if (base::utf8_end(text) != text.size())
+    return {{finding_of(engine::inspect_cypher(text).error())}};
+  engine::ScriptScanner scanner(Language::kCypher);
+  scanner.scan(text);
   LintReport report;
-  for (const SourceSpan& span : *statements) {
+  for (const SourceSpan& span : scanner.statements()) {
     const auto compiled = cypher::compile(text.substr(span.byte, span.length), schema, {},
                                           engine::built_in_procedures());
-    if (!compiled) report.findings.push_back(finding_of(placed_in_script(compiled.error(), span)));
+    if (!compiled)
+      report.findings.push_back(finding_of(engine::placed_in_script(compiled.error(), span)));
   }
   return report;
 }

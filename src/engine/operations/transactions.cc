@@ -75,12 +75,12 @@ Status commit_transaction(Call& call, const std::function<Status(Graph&, Transac
   return call.write_graph([&](Graph& graph) -> Status {
     if (has_mutation(arguments)) {
       BRAID_TRY(split_query(call, graph, input));
-      if (input.statements.size() > 1)
+      if (input.script->size() > 1)
         return Error(ErrorCode::bad_request,
                      "a transaction takes one Cypher statement; combine the statements with WITH");
-      transaction.mutation = input.statement(0);
+      transaction.mutation = input.script->statement(0).text;
       transaction.parameters = std::move(input.parameters);
-      write.language = input.language;
+      write.language = input.script->language();
     }
     BRAID_TRY(complete(graph, transaction));
     Result<Receipt> receipt = graph.commit(transaction, write);
@@ -90,7 +90,7 @@ Status commit_transaction(Call& call, const std::function<Status(Graph&, Transac
       receipt = graph.commit(transaction, write);
     }
     if (!receipt && !has_mutation(arguments)) return receipt.error();
-    if (!receipt) return statement_error(receipt.error(), call, input, 0);
+    if (!receipt) return statement_error(input.script->placed(receipt.error(), 0), call, input);
     const Value::Object printed = transaction_receipt(*receipt, has_mutation(arguments));
     if (const auto* const plain = columnar::find_field_as<std::string>(printed, plain_field)) {
       if (receipt->replayed && !wants_json(arguments))

@@ -4,10 +4,10 @@
 #include <optional>
 #include <string>
 
-#include "base/value/value_text.h"
 #include "engine/core/graph_core.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/front_end.h"
+#include "engine/statements/request_digest.h"
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/statement_write.h"
 #include "query/lang/gq/compile.h"
@@ -19,17 +19,6 @@ namespace braid::engine {
 namespace {
 
 using Kind = ir::Statement::Kind;
-
-// JSON does not tell 1 from 1.0, or a date from its text, but an untyped parameter does.
-void put_types(base::ByteWriter& writer, const Value& value) {
-  const bool is_float = value.is<double>() || value.is<float>();
-  writer.u8(is_float ? 1 : value.is<Date>() || value.is<DateTime>() ? 2 : value.is<Blob>() ? 3 : 0);
-  writer.u8(static_cast<std::uint8_t>(value.tag()));
-  const auto* const object = value.as<Value::Object>();
-  if (const auto* const parts = object != nullptr ? &object->values : value.as<Value::List>()) {
-    for (const Value& part : *parts) put_types(writer, part);
-  }
-}
 
 Status check_confirmed(const ir::Mutation& mutation, bool all) {
   for (const ir::Statement& statement : mutation.statements) {
@@ -94,26 +83,6 @@ Error in_text(const Error& error, const ir::Mutation& mutation,
 
 }  // namespace
 
-// As the client sent it. `all` is consent and no part of it: who was asked for that at the first
-// attempt sends the retry without.
-base::Digest statement_digest(const QueryText& query, const Parameters& parameters) {
-  constexpr std::string_view kPrefixes[] = {"mutate\n", "cypher\n", "sql\n", "graphql\n",
-                                            "sparql\n"};
-  base::ByteWriter writer;
-  writer.bytes(query.text);
-  writer.bytes(query.name);
-  writer.u8(0);  // where `all` stood: keys that earlier builds stored without it still fit
-  writer.varint(parameters.size());
-  for (const auto& [name, value] : parameters) {
-    std::string json;
-    columnar::append_json(json, value);
-    writer.bytes(name);
-    writer.bytes(json);
-    if (query.language != Language::kGq) put_types(writer, value);
-  }
-  return base::sha256({kPrefixes[static_cast<std::size_t>(query.language)], writer.view()});
-}
-
 write::WriteRequest GraphCore::mutation_request(const QueryText& query,
                                                 const Parameters& parameters,
                                                 const MutateOptions& options,
@@ -166,8 +135,13 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
 
 Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& parameters,
                                   const MutateOptions& options) {
-  if (uses_front_end(options.language)) {
-    const QueryText query{text, options.name, options.language};
+  if (is_branch_statement(text, options.language)) {
+    BRAID_ASSIGN(StatementResult done, execute_branch_statement(*this, text, parameters, options));
+    return std::move(done.receipt);
+  }
+  const auto commit = [&](const QueryText& query) -> Result<Receipt> {
+    if (!uses_front_end(query.language))
+      return write(mutation_request(query, parameters, options), options);
     BRAID_ASSIGN(const bool writes, front_end_writes(query));
     if (!writes) {
       return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
@@ -175,23 +149,20 @@ Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& param
     }
     BRAID_ASSIGN(StatementResult done, front_end_execute(*this, query, parameters, options));
     return std::move(done.receipt);
-  }
-  if (is_branch_statement(text, options.language)) {
-    BRAID_ASSIGN(StatementResult done, execute_branch_statement(*this, text, parameters, options));
-    return std::move(done.receipt);
-  }
-  return write(mutation_request({text, options.name, options.language}, parameters, options),
-               options);
+  };
+  return write_identified({text, options.name, options.language}, commit);
 }
 
 Result<Receipt> GraphCore::commit(const Transaction& transaction, const MutateOptions& options) {
   BRAID_ASSIGN(const write::Writer* const side, writer());
   if (!transaction.mutation)
     return write::commit_operations(*side, transaction.operations, options);
-  write::WriteRequest request = mutation_request(
-      {*transaction.mutation, options.name, options.language}, transaction.parameters, options);
-  request.operations = transaction.operations;
-  return write::commit_request(*side, request, options);
+  return write_identified(
+      {*transaction.mutation, options.name, options.language}, [&](const QueryText& query) {
+        write::WriteRequest request = mutation_request(query, transaction.parameters, options);
+        request.operations = transaction.operations;
+        return write::commit_request(*side, request, options);
+      });
 }
 
 }  // namespace braid::engine

@@ -9,6 +9,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -32,6 +33,12 @@ struct QueryText {
   Language language = Language::kGq;
   /// If set, it keeps the compiled query even when the cache does not.
   const PreparedCore* prepared = nullptr;
+  /// Where a write stands in its script. Digests cover the number, so that a script is not taken
+  /// for a longer one that begins with it.
+  enum class Place : std::uint8_t { kUnknown = 0, kLastWrite = 2, kBeforeWrite = 3 };
+  Place place = Place::kUnknown;
+  /// Stands for the text in the digest (request_digest.h).
+  std::optional<std::string_view> digested = {};
 };
 
 struct Description {
@@ -47,9 +54,10 @@ class PreparedCore {
       : text_(source.text),
         name_(source.name),
         language_(source.language),
+        place_(source.place),
         description_(std::move(description)) {}
 
-  QueryText query() const { return {text_, name_, language_, this}; }
+  QueryText query() const { return {text_, name_, language_, this, place_}; }
   Description describe() const;
   /// As it was last compiled; nullptr before that.
   std::shared_ptr<const CompiledQuery> latest() const BRAID_EXCLUDES(mutex_);
@@ -59,6 +67,7 @@ class PreparedCore {
   const std::string text_;
   const std::string name_;
   const Language language_;
+  const QueryText::Place place_;
   /// For a language with a FrontEnd.
   const Description description_;
   mutable env::Mutex mutex_;

@@ -107,12 +107,19 @@ Result<runtime::Rows> QueryRun::next_streamed() {
   return rows;
 }
 
-void QueryRun::note_end(const Result<runtime::Rows>& rows) {
-  if (rows) {
+template <class T>
+void QueryRun::note_end(const Result<T>& outcome) {
+  if (outcome) {
     core_.count(execution_->counters());
   } else {
-    core_.views().note_failure(rows.error());
+    core_.views().note_failure(outcome.error());
   }
+}
+
+Status QueryRun::read_batches(const runtime::Execution::BatchReader& read) {
+  Status done = execution_->read_batches(read);
+  note_end(done);
+  return done;
 }
 
 Result<runtime::Rows> QueryRun::next() {

@@ -29,13 +29,19 @@ class QueryRun {
   /// All rows. The run is then used up.
   Result<QueryResult> collect();
   Result<TypedResult> collect_with_types();
+  /// Null unless read_batches() can take the place of the rows.
+  const CompiledQuery* batched() const {
+    return execution_ && !columns().empty() ? compiled_.get() : nullptr;
+  }
+  Status read_batches(const runtime::Execution::BatchReader& read);
 
  private:
   Status open_stream(const SnapshotCore& snapshot, const QueryText& query,
                      const Parameters& parameters, const QueryOptions& options);
   Result<runtime::Rows> next_streamed();
   /// Reports the end of the execution to the graph.
-  void note_end(const Result<runtime::Rows>& rows);
+  template <class T>
+  void note_end(const Result<T>& outcome);
 
   GraphCore& core_;
   std::shared_ptr<const CompiledQuery> compiled_;

@@ -5,6 +5,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
 #include "engine/statements/query_run.h"
+#include "engine/statements/request_digest.h"
 
 namespace braid {
 namespace {
@@ -15,6 +16,14 @@ Result<QueryCursor> open_cursor(const std::shared_ptr<const engine::SnapshotCore
   return engine::guarded([&]() -> Result<QueryCursor> {
     BRAID_ASSIGN(auto cursor, engine::CursorCore::open(snapshot, query, parameters, options));
     return QueryCursor(std::move(cursor));
+  });
+}
+
+Result<StatementResult> execute_identified(engine::GraphCore& core, const engine::QueryText& sent,
+                                           const Parameters& parameters,
+                                           const MutateOptions& options) {
+  return engine::write_identified(sent, [&](const engine::QueryText& query) {
+    return core.execute(query, parameters, options);
   });
 }
 
@@ -80,7 +89,7 @@ Result<StatementResult> Graph::execute(std::string_view text, const Parameters& 
   const engine::Permit permit(*this);
   return permit.run({engine::need::checked_by("GraphCore::execute")}, [&](engine::GraphCore& core) {
     const engine::PreparedCore prepared({text, options.name, options.language});
-    return core.execute(prepared.query(), parameters, *permit.options(options));
+    return execute_identified(core, prepared.query(), parameters, *permit.options(options));
   });
 }
 
@@ -88,7 +97,7 @@ Result<StatementResult> Graph::execute(const PreparedStatement& statement,
                                        const Parameters& parameters, const MutateOptions& options) {
   const engine::Permit permit(*this);
   return permit.run({engine::need::checked_by("GraphCore::execute")}, [&](engine::GraphCore& core) {
-    return core.execute(statement.core_->query(), parameters, *permit.options(options));
+    return execute_identified(core, statement.core_->query(), parameters, *permit.options(options));
   });
 }
 

@@ -43,20 +43,25 @@ Execution::Execution(const algebra::Statement& plan, Source source, Request requ
   pipeline_.start({1});
 }
 
-Result<Batch> Execution::next_batch() {
-  auto batch = pipeline_.next();
+void Execution::note_failure(const Error& error) {
   // Otherwise a query with a short time limit would start the same work, and fail, every time.
-  if (!batch && batch.error().code() == ErrorCode::deadline_exceeded &&
-      context_.graph.context().has_unfinished_view) {
+  if (error.code() == ErrorCode::deadline_exceeded && context_.graph.context().has_unfinished_view)
     build_views_in_background(plan_.relation, context_.source);
-  }
-  return batch;
+}
+
+Status Execution::read_batches(const BatchReader& read) {
+  Status done = read(plan_, context_, pipeline_);
+  if (!done && pipeline_.restart_after(done.error())) done = read(plan_, context_, pipeline_);
+  if (!done) note_failure(done.error());
+  return done;
 }
 
 Status Execution::fetch(Rows& out) {
   BRAID_TRY(context_.budget.poll());
   while (batch_row_ == batch_.size || plan_.outputs.empty()) {
-    BRAID_ASSIGN(batch_, next_batch());
+    auto next = pipeline_.next();
+    if (!next) note_failure(next.error());
+    BRAID_ASSIGN(batch_, std::move(next));
     batch_row_ = 0;
     if (batch_.size == 0) return Unit{};
     if (!plan_.outputs.empty()) result_rows_ += batch_.size;

@@ -3,6 +3,7 @@
 // Layer: runtime. Threads: one at a time.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,10 @@ class Execution {
   Result<Rows> next();
   /// All remaining rows. They count against the memory limit.
   Result<Rows> collect();
+  using BatchReader = std::function<Status(const algebra::Statement&, Context&, Pipeline&)>;
+  /// Instead of next(), for a reader that builds no rows. `read` takes all batches. It is called
+  /// again if the execution starts anew in order to spill.
+  Status read_batches(const BatchReader& read);
   /// What a writing statement changes. Requires: all rows have been read.
   Result<table::BuiltChanges> changes(table::MutationBuilder builder);
 
@@ -33,7 +38,7 @@ class Execution {
   const Counters& counters() { return context_.counters(); }
 
  private:
-  Result<Batch> next_batch();
+  void note_failure(const Error& error);
   /// Appends some rows; none after the last.
   Status fetch(Rows& out);
   /// fetch(). If the operators leave no memory for the result, starts again and lets them spill.

@@ -27,9 +27,24 @@ class Typed(GraphCase):
         self.refused("not_found", "query --file q.Cypher named")
         self.refused("usage", "query --lang gremlin -e", NAMES)
 
+    def test_the_language_is_detected(self):
+        texts = [NAMES, NAMES.lower().replace("person", "Person"),
+                 "-- all\nSELECT name FROM Person ORDER BY name",
+                 "SELECT ?name { ?p a braid:Person; braid:name ?name } ORDER BY ?name",
+                 "match { $p: Person }\nreturn { $p.name } order { $p.name }"]
+        for text in texts:
+            self.assertEqual(self.query(text), PEOPLE)
+        out = self.braid("shell --json", data=";\n".join([*texts, ""]))
+        self.assertEqual([[tuple(row.values()) for row in line["rows"]] for line in lines_of(out)],
+                         [PEOPLE] * len(texts))
+
+    def test_detected_sql_has_the_user_tables_of_its_actor(self):
+        self.braid("mutate --as ada -e", "CREATE TABLE t (a TEXT); INSERT INTO t VALUES ($$;$$)")
+        self.assertEqual(self.query("FROM t", "--as ada"), [(";",)])
+
     def test_errors_name_the_missing_option_or_command(self):
         for text in NAMES, NAMES.lower():
-            error = self.refused("parse_error", "query -e", text)
+            error = self.refused("parse_error", "query --lang gq -e", text)
             self.assertIn("--lang cypher", error["details"]["remedy"])
         self.assertNotIn("--lang", str(self.refused("parse_error", "query -e", "match {")))
         error = self.refused("bad_request", "query --lang cypher -e", "MATCH (n) DELETE n")

@@ -96,9 +96,20 @@ class GraphTest(LocalCase):
         ]:
             with self.subTest(text):
                 self.assertEqual(self.graph.query(text, {"n": "Bob"}, lang).scalar(), expected)
+                self.assertEqual(self.graph.query(text, {"n": "Bob"}).scalar(), expected)
                 self.assertEqual(self.graph.prepare(text, lang).query({"n": "Bob"})[0], (expected,))
         self.assertIs(self.graph.query("ASK { ?s ?p 'Bob' }", lang="sparql").scalar(), True)
         self.assertEqual(self.graph.query("EXPLAIN " + AGES).columns, ("plan",))
+
+    def test_a_script_returns_its_last_rows(self):
+        script = "CREATE (:Person {name: $n}); CREATE (:Person {name: 'Di'}); RETURN $n;"
+        for is_replay in False, True:
+            receipt = self.graph.mutate(script, {"n": "Cy"}, key="script")
+            self.assertEqual((receipt.nodes_inserted, receipt.replayed, receipt.rows.scalar()),
+                             (2, is_replay, "Cy"))
+        self.assertEqual(self.graph.prepare("RETURN 1; RETURN 2").query().scalar(), 2)
+        error = self.fails(braid.ParseError, self.graph.query, "RETURN 1;\nRETURN )")
+        self.assertEqual((error.line, error.column), (2, 8))
 
     def test_errors_are_typed_and_placed(self):
         query = self.graph.query

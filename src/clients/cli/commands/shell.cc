@@ -15,10 +15,10 @@
 #include "clients/cli/line_reader.h"
 #include "clients/cli/shell/names.h"
 #include "clients/cli/shell/runner.h"
+#include "clients/cli/shell/statement.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/json_parameters.h"
 #include "engine/operations/query_input.h"
-#include "engine/operations/statement.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/transactions.h"
 #include "engine/operations/words.h"
@@ -146,7 +146,7 @@ class Shell {
       ShellRunner::take_interrupt();
       BRAID_ASSIGN(const auto line, lines_->next(statement_.is_empty() ? "braid> " : "  ...> "));
       if (ShellRunner::take_interrupt() && !line) {
-        statement_ = ops::Statement(1);
+        statement_ = Statement(1);
         console_.message("\n");
       } else if (line) {
         take_line(++line_number_ == 1 ? without_mark(*line) : std::string_view(*line));
@@ -167,7 +167,7 @@ class Shell {
   }
 
   void take_line(std::string_view line) {
-    if (is_person_ && line == "\\q") statement_ = ops::Statement(1);
+    if (is_person_ && line == "\\q") statement_ = Statement(1);
     if (statement_.ends_before(line)) execute();
     if (exit_status_) return;
     if (statement_.is_empty() &&
@@ -189,8 +189,8 @@ class Shell {
     for (;;) {
       // A person counts the lines of a statement, a file all of its own.
       if (statement_.is_empty())
-        statement_ = ops::Statement(is_person_ ? 1 : line_number_, language_);
-      const std::size_t used = statement_.add_until_semicolon(rest);
+        statement_ = Statement(is_person_ ? 1 : line_number_, stated_, usual_);
+      const std::size_t used = statement_.add(rest);
       if (statement_.is_terminated() && !execute()) return false;
       if (used == rest.size()) return true;
       // Spaces replace the finished statement, so that errors name the right column.
@@ -201,8 +201,8 @@ class Shell {
 
   Status choose_language() {
     BRAID_ASSIGN(const BranchReader reader, runner_.read(branch_, is_json()));
-    language_ =
-        ops::stated_language(context_.arguments()).value_or(ops::default_language(reader.schema));
+    stated_ = ops::stated_language(context_.arguments());
+    usual_ = ops::default_language(reader.schema);
     return Unit{};
   }
 
@@ -215,7 +215,8 @@ class Shell {
     if (word.starts_with('.') || word.starts_with('\\')) return complete_command(word);
     const Result<GraphNames> names = read_names();
     if (!runner_.unlock() || !names) return {};  // the next statement reports the error
-    return complete_word(word, *names, language_);
+    return complete_word(word, *names,
+                         statement_.is_empty() ? stated_.value_or(usual_) : statement_.language());
   }
 
   int fail(const Error& error) { return report(error, std::nullopt, is_json(), console_); }
@@ -262,8 +263,8 @@ class Shell {
       supply(ops::kFence, own.texts(ops::kFence));
     }
     if (!arguments.statement) arguments.parameters = parameters_;
-    if (language_ != Language::kGq && arguments.has(ops::kQueryText))
-      supply(ops::kLanguage, {language_name()});
+    if (stated_.value_or(Language::kGq) != Language::kGq && arguments.has(ops::kQueryText))
+      supply(ops::kLanguage, {std::string(engine::language_name(*stated_))});
     const Field* const format = target.find(ops::kFormat.name);
     if (format != nullptr && format->is_row_format) {
       supply(ops::kFormat, {std::string(ops::kFormatNames[static_cast<std::size_t>(format_)])});
@@ -280,12 +281,12 @@ class Shell {
 
   /// Runs the pending statement, if there is one. Returns false if it fails.
   bool execute() {
-    ops::Statement statement = std::exchange(statement_, ops::Statement(1));
+    const Statement statement = std::exchange(statement_, Statement(1));
     if (statement.is_empty()) return true;
     Arguments arguments(command_named(statement.writes() ? "mutate" : "query"));
-    arguments.parameters = statement.bind(parameters_);
-    arguments.set(ops::kQueryText, {statement.query()});
-    arguments.set(ops::kLanguage, {statement.is_script() ? language_name() : "gq"});
+    arguments.parameters = statement.parameters(parameters_);
+    arguments.set(ops::kQueryText, {statement.text()});
+    arguments.set(ops::kLanguage, {std::string(engine::language_name(statement.language()))});
     arguments.statement = statement.source(is_person_ ? "statement" : "standard input");
     // The shell's --yes covers statements only, not commands such as .cleanup.
     if (context_.arguments().has(ops::kYes)) arguments.set(ops::kYes);
@@ -401,14 +402,10 @@ class Shell {
     return 0;
   }
 
-  std::string language_name() const {
-    return std::string(ops::kLanguageNames[static_cast<std::size_t>(language_)]);
-  }
-
   int set_language(const std::string& name) {
-    const auto language = ops::language_named(name);
+    const auto language = engine::language_named(name);
     if (!language) return refuse("the language must be gq, cypher, sql, graphql or sparql");
-    language_ = *language;
+    stated_ = language;
     return 0;
   }
 
@@ -429,11 +426,12 @@ class Shell {
   const bool is_person_;
   std::string branch_;
   ops::Format format_;
-  Language language_ = Language::kGq;
+  std::optional<Language> stated_;
+  Language usual_ = Language::kGq;
   Parameters parameters_;
   bool shows_time_ = false;
   bool uses_pager_ = true;
-  ops::Statement statement_{1};
+  Statement statement_{1};
   std::uint32_t line_number_ = 0;
   std::optional<int> exit_status_;
 };

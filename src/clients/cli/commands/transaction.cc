@@ -67,7 +67,8 @@ Result<Request> read_request(Context& context) {
       BRAID_ASSIGN(text, context.read_input(own.text(ops::kQueryFile), ops::query_bytes_max(own)));
     }
     request.statements.push_back(
-        {request.graphs.members()[index].name, text, parameters, ops::stated_language(own)});
+        {request.graphs.members()[index].name, text, parameters,
+         engine::language_in_transaction(text, ops::stated_language(own))});
   }
   for (const std::string& word : arguments.texts(kWith)) BRAID_TRY(request.graphs.add(word));
   words = arguments.texts(kVersions);
@@ -128,9 +129,7 @@ Value::Object request_body(const Request& request, const WriteOptions& write) {
     for (const auto& [name, value] : one.parameters) json::set(values, name, value);
     Value::Object item =
         json::object({{"graph", one.graph}, {"query", one.text}, {"params", values}});
-    if (one.language)
-      json::set(item, "lang",
-                std::string(ops::kLanguageNames[static_cast<std::size_t>(*one.language)]));
+    if (one.language) json::set(item, "lang", std::string(engine::language_name(*one.language)));
     statements.emplace_back(std::move(item));
   }
   return json::object({{"graphs", graphs}, {"statements", statements}, {"branch", write.branch}});

@@ -11,12 +11,10 @@
 #include "braid/statement.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/cypher_script.h"
 #include "engine/operations/query_input.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
-#include "query/lang/gq/syntax_parser.h"
 #include "query/lang/sparql/rdf/formats.h"
 
 namespace braid::ops::query_group {
@@ -120,7 +118,7 @@ void reply_query_warnings(const Call& call, const std::vector<std::string>& warn
                           const QueryInput& input, std::size_t i) {
   for (const std::string& warning : warnings) {
     const std::string text =
-        input.statements.size() > 1 ? fmt::format("statement {}, {}", i + 1, warning) : warning;
+        input.script->size() > 1 ? fmt::format("statement {}, {}", i + 1, warning) : warning;
     call.notify({{{"warning"}, {text}}, fmt::format("warning: {}\n", printable(text))});
   }
 }
@@ -128,13 +126,13 @@ void reply_query_warnings(const Call& call, const std::vector<std::string>& warn
 Status reply_query_result(Call& call, const Snapshot& snapshot, const QueryInput& input,
                           std::size_t i) {
   const Arguments& arguments = call.arguments();
-  const QueryOptions query = query_options(arguments, input.language);
-  const std::string_view text = input.statement(i);
+  const QueryOptions query = query_options(arguments, input.script->language());
+  const std::string_view text = input.script->statement(i).text;
   const auto results =
       rdf::find_format<SparqlFormat>(rdf::kResultNames, arguments.text(kQueryFormat));
   const auto syntax = rdf::find_format<RdfSyntax>(rdf::kSyntaxNames, arguments.text(kQueryFormat));
   if (results || syntax) {
-    if (input.language != Language::kSparql)
+    if (input.script->language() != Language::kSparql)
       return Error(ErrorCode::bad_request, "this --format requires --lang sparql");
     SparqlQueryOptions standard{query};
     standard.format = results.value_or(standard.format);
@@ -161,24 +159,25 @@ Status reply_query_result(Call& call, const Snapshot& snapshot, const QueryInput
   return reply_row_count(call, rows.rows.size());
 }
 
-Status read_statement(Call& call, const Snapshot& snapshot, const QueryInput& input,
-                      std::size_t i) {
-  BRAID_TRY(reply_query_result(call, snapshot, input, i));
-  const auto warnings =
-      query_warnings(snapshot, input.statement(i), input.parameters, input.language);
-  if (!warnings.empty()) BRAID_TRY(call.flush());
-  reply_query_warnings(call, warnings, input, i);
-  return Unit{};
-}
-
 Status separate_results(Call& call, std::size_t i) {
   if (i == 0 || wants_json(call.arguments())) return Unit{};
   return call.reply_bytes(is_csv(format_of(call.arguments())) ? "\r\n" : "\n");
 }
 
+Status read_statement(Call& call, const Snapshot& snapshot, const QueryInput& input,
+                      std::size_t i) {
+  BRAID_TRY(separate_results(call, i));
+  BRAID_TRY(reply_query_result(call, snapshot, input, i));
+  const auto warnings = query_warnings(snapshot, input.script->statement(i).text, input.parameters,
+                                       input.script->language());
+  if (!warnings.empty()) BRAID_TRY(call.flush());
+  reply_query_warnings(call, warnings, input, i);
+  return Unit{};
+}
+
 /// SQL reads the user tables of an actor. In a server, the handle already has one.
-Graph as_actor(const Graph& graph, const Arguments& arguments) {
-  if (stated_language(arguments) != Language::kSql) return graph;
+Graph as_actor(const Graph& graph, const Arguments& arguments, Language language) {
+  if (language != Language::kSql) return graph;
   const auto handle = graph.as(std::make_shared<Caller>(Caller{arguments.text(kActor)}));
   return handle ? *handle : graph;
 }
@@ -190,97 +189,56 @@ Status run_query(Call& call) {
   if (is_binary) BRAID_TRY(call.check_binary_output(format));
   BRAID_ASSIGN(QueryInput input, read_query(call));
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(as_actor(graph, arguments), arguments));
   BRAID_TRY(split_query(call, graph, input));
-  if (input.statements.size() > 1 && is_binary) {
+  BRAID_ASSIGN(const Snapshot snapshot,
+               read_snapshot(as_actor(graph, arguments, input.script->language()), arguments));
+  if (input.script->size() > 1 && is_binary) {
     return Error(ErrorCode::bad_request,
                  "an Arrow or Parquet file holds one result; run each statement separately");
   }
-  for (std::size_t i = 0; i < input.statements.size(); ++i) {
-    BRAID_TRY(separate_results(call, i));
-    const Status done = read_statement(call, snapshot, input, i);
-    if (!done) return statement_error(done.error(), call, input, i);
-  }
-  return Unit{};
+  const Status done =
+      input.script->each([&](std::size_t i) { return read_statement(call, snapshot, input, i); });
+  return done ? done : statement_error(done.error(), call, input);
 }
 
-/// Runs the statements of a text in order, each as a commit of its own.
-class MutationRun {
- public:
-  MutationRun(Call& call, Graph& graph, const QueryInput& input)
-      : call_(call), graph_(graph), input_(input), options_{write_options_of(call.arguments())} {
-    const QueryOptions query = query_options(call.arguments(), input.language);
-    options_.name = query.name;
-    options_.all = call.arguments().has(kYes);
-    options_.memory_bytes_max = query.memory_bytes_max;
-    options_.language = query.language;
-    options_.time_ms_max = query.time_ms_max;
-    options_.cancellation = query.cancellation;
-  }
-
-  Status run() {
-    for (std::size_t i = 0; i < input_.statements.size(); ++i) {
-      const Status done = run_statement(i);
-      if (done) continue;
-      const Error error = statement_error(done.error(), call_, input_, i);
-      return is_script() ? error.with("statements_committed", commits_) : error;
-    }
-    return Unit{};
-  }
-
- private:
-  bool is_script() const { return input_.statements.size() > 1; }
-
-  Status run_statement(std::size_t i) {
-    BRAID_TRY(separate_results(call_, i));
-    if (is_script() && !*statement_writes(input_.statement(i), input_.language)) {
-      BRAID_ASSIGN(const Snapshot snapshot,
-                   as_actor(graph_, call_.arguments()).read(options_.branch));
-      return read_statement(call_, snapshot, input_, i);
-    }
-    BRAID_ASSIGN(const StatementResult result, execute(i));
-    if (result.receipt.commit) {
-      ++commits_;
-      if (options_.if_commit) options_.if_commit = result.receipt.commit;
-      if (options_.if_version) options_.if_version = result.receipt.version;
-    }
+Status run_script(Call& call, Graph graph, const QueryInput& input) {
+  const engine::Script& script = *input.script;
+  const QueryOptions query = query_options(call.arguments(), script.language());
+  MutateOptions options{write_options_of(call.arguments())};
+  options.all = call.arguments().has(kYes);
+  options.memory_bytes_max = query.memory_bytes_max;
+  options.language = query.language;
+  options.time_ms_max = query.time_ms_max;
+  options.cancellation = query.cancellation;
+  engine::Script::Steps steps;
+  steps.read = [&](std::size_t i) -> Status {
+    BRAID_ASSIGN(const Snapshot snapshot, graph.read(options.branch));
+    return read_statement(call, snapshot, input, i);
+  };
+  steps.done = [&](std::size_t i, const StatementResult& result) -> Status {
+    BRAID_TRY(separate_results(call, i));
     reply_query_warnings(
-        call_, mutation_warnings(graph_, input_.statement(i), input_.parameters, options_), input_,
+        call, mutation_warnings(graph, script.statement(i).text, input.parameters, options), input,
         i);
-    if (!result.returned.columns.empty()) return call_.reply_returned(result);
-    return call_.reply_receipt(result.receipt, "no row matched, or all already had these values");
+    if (!result.returned.columns.empty()) return call.reply_returned(result);
+    return call.reply_receipt(result.receipt, "no row matched, or all already had these values");
+  };
+  auto done = script.execute(graph, input.parameters, options, steps);
+  // Only languages without scripts ask, so nothing runs twice.
+  if (!done && done.error().code() == ErrorCode::confirmation_required && script.size() == 1) {
+    BRAID_TRY(call.confirm(done.error().message()));
+    options.all = true;
+    done = script.execute(graph, input.parameters, options, steps);
   }
-
-  Result<StatementResult> execute(std::size_t i) {
-    MutateOptions mutate = options_;
-    if (i > 0 && !mutate.key.empty()) mutate.key += fmt::format("#{}", i + 1);
-    auto result = submit(input_.statement(i), mutate);
-    if (result || result.error().code() != ErrorCode::confirmation_required) return result;
-    BRAID_TRY(call_.confirm(result.error().message()));
-    mutate.all = true;
-    return submit(input_.statement(i), mutate);
-  }
-
-  Result<StatementResult> submit(std::string_view text, const MutateOptions& mutate) {
-    if (input_.language != Language::kGq || gq::syntax::is_branch_statement(text))
-      return as_actor(graph_, call_.arguments()).execute(text, input_.parameters, mutate);
-    // Unlike execute(), this rejects a query that only reads.
-    BRAID_ASSIGN(Receipt receipt, graph_.mutate(text, input_.parameters, mutate));
-    return StatementResult{std::move(receipt), {}};
-  }
-
-  Call& call_;
-  Graph& graph_;
-  const QueryInput& input_;
-  MutateOptions options_;
-  std::uint64_t commits_ = 0;
-};
+  if (!done) return statement_error(done.error(), call, input);
+  return Unit{};
+}
 
 Status run_mutate(Call& call) {
   BRAID_ASSIGN(QueryInput input, read_query(call));
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_TRY(split_query(call, graph, input));
-    return MutationRun(call, graph, input).run();
+    return run_script(call, as_actor(graph, call.arguments(), input.script->language()), input);
   });
 }
 
@@ -294,7 +252,7 @@ void declare(Operations& table) {
        .examples = {R"(braid query shop.braid --file people.gq person --params '{"slug":"ann"}')",
                     "braid query shop.braid -e 'query q() { match { $p: Person { slug: \"ann\" } } "
                     "return { $p } }'",
-                    "braid query shop.braid --lang cypher -e 'MATCH (p:Person) RETURN p.slug'"},
+                    "braid query shop.braid -e 'MATCH (p:Person) RETURN p.slug'"},
        .fields = fields(kGraph, kQueryName, kQueryInputFields, kReadFields, kQueryFormat,
                         kJsonSafeIntegers, kLimitRows, kTimeout, kMemory, kTempSpace, kQueryThreads,
                         kExplain, kProfile, kExact, kSqlActor),

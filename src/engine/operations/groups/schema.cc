@@ -159,7 +159,8 @@ Result<LintReport> lint_files(Call& call) {
   BRAID_ASSIGN(const std::string queries,
                call.read_source(arguments.text(kQueries), query_bytes_max(arguments)));
   const Language usual = catalog.schema().is_schemaless() ? Language::kCypher : Language::kGq;
-  if (stated_language(arguments).value_or(usual) == Language::kCypher)
+  if (stated_language(arguments).value_or(engine::detect_language(queries, usual)) ==
+      Language::kCypher)
     return lint_cypher(queries, catalog.schema());
   return lint_queries(queries, catalog.schema());
 }

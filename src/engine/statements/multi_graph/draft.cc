@@ -9,6 +9,7 @@
 #include "engine/statements/front_end.h"
 #include "engine/statements/multi_graph/site.h"
 #include "engine/statements/request_vectors.h"
+#include "engine/statements/script.h"
 #include "engine/statements/statement_write.h"
 #include "txn/commit/hold.h"
 #include "txn/domain/multi_graph/multi_graph_domain.h"
@@ -67,13 +68,23 @@ Result<QueryResult> Draft::run(const multi_graph::Statement& statement) {
     BRAID_TRY(stage(apply_request(core(), *writer, statement.operations)));
     return QueryResult{};
   }
-  const Language language = statement.language.value_or(
-      snapshot_->image().schema().is_schemaless() ? Language::kCypher : Language::kGq);
-  if (uses_front_end(language))
+  const Language usual =
+      snapshot_->image().schema().is_schemaless() ? Language::kCypher : Language::kGq;
+  BRAID_ASSIGN(const Script script,
+               Script::of({statement.text, statement.name, statement.language, usual},
+                          statement.parameters));
+  BRAID_ASSIGN(const QueryText query, script.only());
+  auto rows = run_text(query, statement);
+  if (!rows) return script.placed(rows.error(), 0);
+  return rows;
+}
+
+Result<QueryResult> Draft::run_text(const QueryText& query,
+                                    const multi_graph::Statement& statement) {
+  if (uses_front_end(query.language))
     return Error(ErrorCode::unsupported, "a multi-graph transaction takes .gq, Cypher or SPARQL");
-  if (is_branch_statement(statement.text, language))
+  if (is_branch_statement(query.text, query.language))
     return Error(ErrorCode::unsupported, "a branch statement cannot be part of a transaction");
-  const QueryText query{statement.text, statement.name, language};
   BRAID_ASSIGN(const auto compiled, core().queries().compile(query, snapshot_->catalog()));
   const auto returned = std::make_shared<QueryResult>();
   if (!compiled->is_query()) {

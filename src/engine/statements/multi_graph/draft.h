@@ -38,6 +38,7 @@ class Draft {
   Status prepare(const multi_graph::Entry& entry, std::string images) const;
 
  private:
+  Result<QueryResult> run_text(const QueryText& query, const multi_graph::Statement& statement);
   Status stage(const write::WriteRequest& request);
 
   std::string name_;

@@ -9,6 +9,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/statements/rdf/rdf_access.h"
 #include "engine/statements/rdf/sparql_context.h"
+#include "engine/statements/request_digest.h"
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/statement_write.h"
 #include "formats/output/buffered_sink.h"
@@ -147,13 +148,14 @@ base::Digest sparql_digest(std::string_view text, const Result<sparql::Bindings>
   return base::sha256({"sparql\n", writer.view()});
 }
 
-/// `text`, `parameters` and `options` outlive the result.
-write::WriteRequest sparql_write_request(GraphCore& core, std::string_view text,
+/// The text, `parameters` and `options` outlive the result.
+write::WriteRequest sparql_write_request(GraphCore& core, const QueryText& query,
                                          const Parameters& parameters, const SparqlDataset& dataset,
                                          const MutateOptions& options) {
   const Result<sparql::Bindings> bindings = sparql_bindings(parameters);
   write::WriteRequest request;
-  request.digest = sparql_digest(text, bindings, dataset);
+  const std::string_view text = query.text;
+  request.digest = sparql_digest(query.digested.value_or(text), bindings, dataset);
   if (core.embedder() != nullptr)
     request.vectors = make_vector_table(core, request_for_write(core, options).limits);
   request.plan = [&core, &options, &parameters, text, bindings, dataset, vectors = request.vectors,
@@ -185,9 +187,8 @@ Result<StatementResult> commit_sparql_update(GraphCore& core, const QueryText& q
                                              const Parameters& parameters,
                                              const MutateOptions& options) {
   BRAID_TRY(Permit(core, options.caller).check(need::change(options.branch, "mutate")));
-  BRAID_ASSIGN(
-      Receipt receipt,
-      core.write(sparql_write_request(core, query.text, parameters, {}, options), options));
+  BRAID_ASSIGN(Receipt receipt,
+               core.write(sparql_write_request(core, query, parameters, {}, options), options));
   return StatementResult{std::move(receipt), {}};
 }
 
@@ -235,7 +236,9 @@ Result<Receipt> update_sparql(Graph& graph, std::string_view text, const SparqlD
   const engine::Permit permit(graph);
   return permit.run({engine::need::change(options.branch, "mutate")}, [&](engine::GraphCore& core) {
     const auto callers = permit.options(options);
-    return core.write(engine::sparql_write_request(core, text, {}, dataset, *callers), *callers);
+    return engine::write_identified({text, {}, Language::kSparql}, [&](const auto& query) {
+      return core.write(engine::sparql_write_request(core, query, {}, dataset, *callers), *callers);
+    });
   });
 }
 

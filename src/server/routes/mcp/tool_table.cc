@@ -13,7 +13,7 @@ constexpr BuiltInTool kBuiltInTools[] = {
      "It lists the node types, edge types and properties. Read it before you write a query."},
     {"queries", kReads, "Each is also a tool of its own."},
     {"query", kReads,
-     "For Cypher, set `lang` to cypher: MATCH (p:Person) WHERE p.age > $min RETURN p.name LIMIT "
+     "The language is detected. In Cypher: MATCH (p:Person) WHERE p.age > $min RETURN p.name LIMIT "
      "20. The same in .gq: query q($min: I32) { match { $p: Person $p.age > $min } return { "
      "$p.name } limit 20 }. With `name` and no `query`, it runs that stored query. Results are "
      "limited to 96 KiB."},
@@ -34,7 +34,8 @@ constexpr BuiltInTool kBuiltInTools[] = {
     {"work_show", kReads, "", "command_work_show"},
     {"work_stats", kReads, "", "command_work_stats"},
     {"mutate", kModifies,
-     "For Cypher, set `lang` to cypher: CREATE (:Person {name: 'Ada'}). The same in .gq: query m() "
+     "The language is detected. In Cypher: CREATE (:Person {name: 'Ada'}). The same in .gq: query "
+     "m() "
      "{ insert Person { name: \"Ada\" } }. With `name` and no `query`, it runs that stored "
      "mutation."},
     {"load", kModifies,

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/operations/statement.h"
+#include "clients/cli/shell/statement.h"
 
 #include <vector>
 
 #include <gtest/gtest.h>
 
-#include "query/lang/gq/syntax_parser.h"
+#include "engine/statements/script.h"
 
-namespace braid::ops {
+namespace braid::cli {
 namespace {
 
 /// After how many of these lines a statement is there; 0: after none.
@@ -43,11 +43,12 @@ TEST(ShellStatement, EndsWhereNoFurtherLineHelps) {
 TEST(ShellStatement, OnlyItsFirstWordBeginsOne) {
   const auto begins = [](std::string_view line) {
     Statement statement(1);
-    statement.add(line);
-    return statement.begins_anew();
+    statement.add("delete P");
+    return statement.ends_before(line);
   };
   EXPECT_TRUE(begins("  match { $p: P }"));
   EXPECT_TRUE(begins("/* all */ delete P"));
+  EXPECT_TRUE(begins("SELECT 1"));
   EXPECT_FALSE(begins("limit 5"));
   EXPECT_FALSE(begins("and match = 1"));
   EXPECT_FALSE(begins("matches = 1"));
@@ -64,17 +65,20 @@ TEST(ShellStatement, CommentsAloneAreNoStatement) {
   EXPECT_FALSE(statement.is_complete());
   statement.add("*/ query q() { match { $p: P } return { $p } }");
   EXPECT_TRUE(statement.is_complete());
-  EXPECT_TRUE(gq::syntax::parse(statement.query()).ok());
+  EXPECT_EQ(statement.language(), Language::kGq);
 }
 
 TEST(ShellStatement, FaultsAreShownWhereTheyWereWritten) {
   const auto place = [](const std::vector<std::string>& lines) {
     Statement statement(5);
     for (const std::string& line : lines) statement.add(line);
-    const auto parsed = gq::syntax::parse(statement.query());
+    const std::string text = statement.text();
+    const auto script = engine::Script::of({text}, {});
+    const auto parsed = script->writes(0);
     EXPECT_FALSE(parsed.ok());
     if (parsed) return std::string();
-    const Error error = placed_in(statement.source("input"), parsed.error());
+    const Error error =
+        ops::placed_in(statement.source("input"), script->placed(parsed.error(), 0));
     return std::to_string(error.span()->line) + ":" + std::to_string(error.span()->column) + " " +
            error.message().substr(error.message().find("found"));
   };
@@ -101,4 +105,4 @@ TEST(ShellStatement, OfManyLinesIsReadOnce) {
 }
 
 }  // namespace
-}  // namespace braid::ops
+}  // namespace braid::cli
