@@ -35,4 +35,8 @@ Access reads_domain();
 /// With an optional mutation of the graph.
 Access changes_domain();
 
+// Common reasons for `not_in.mcp`.
+inline constexpr std::string_view kAdministration = "it is for operators";
+inline constexpr std::string_view kIrreversible = "it destroys data that no revert restores";
+
 }  // namespace braid::ops

@@ -41,13 +41,6 @@ Error denial(const Identity& who, const Question& question) {
   return error;
 }
 
-bool includes(const Actors& actors, const Identity& who, const std::set<std::string>& groups) {
-  if (actors.kind == Actors::Kind::kGroup)
-    return groups.contains(qualified(actors.tenant, actors.name));
-  return actors.tenant == who.tenant &&
-         (actors.kind == Actors::Kind::kTenant || actors.name == who.actor);
-}
-
 class CompiledPolicy final : public Policy {
  public:
   CompiledPolicy(PolicyFile content, std::string digest, Status state = Unit{})
@@ -182,6 +175,13 @@ Result<PolicyFile> read_yaml_file(std::string_view text, const std::string& file
 }
 
 }  // namespace
+
+bool includes(const Actors& actors, const Identity& who, const std::set<std::string>& groups) {
+  if (actors.kind == Actors::Kind::kGroup)
+    return groups.contains(qualified(actors.tenant, actors.name));
+  return actors.tenant == who.tenant &&
+         (actors.kind == Actors::Kind::kTenant || actors.name == who.actor);
+}
 
 Result<std::shared_ptr<const Policy>> Policy::parse(std::string_view text, const std::string& file,
                                                     std::string_view default_tenant,

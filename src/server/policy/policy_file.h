@@ -25,6 +25,10 @@ struct Actors {
   std::string name = {};
 };
 
+/// `groups` is PolicyFile::groups_of(who).
+bool includes(const Actors& actors, const identity::Identity& who,
+              const std::set<std::string>& groups);
+
 /// Empty: no restriction.
 using Patterns = std::vector<std::string>;
 

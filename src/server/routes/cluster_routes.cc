@@ -256,9 +256,9 @@ void add_deployments(server::Routes& routes) {
 }  // namespace
 }  // namespace cluster_routes
 
-bool may_invoke_queries(server::Call& call,
-                        const std::shared_ptr<const cluster::ServedGraph>& graph) {
-  return cluster_routes::policy_allows(call, graph, {Action::kInvokeQuery});
+bool is_allowed_on(server::Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph,
+                   const ActionRequest& request) {
+  return cluster_routes::policy_allows(call, graph, request);
 }
 
 bool may_use(server::Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph) {

@@ -12,8 +12,8 @@ namespace braid::api {
 void add_cluster_routes(server::Routes& routes);
 
 // For listings, which have no graph of their own.
-bool may_invoke_queries(server::Call& call,
-                        const std::shared_ptr<const cluster::ServedGraph>& graph);
+bool is_allowed_on(server::Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph,
+                   const ActionRequest& request);
 /// Whether the caller may read or change its main branch or domain data, or run its stored queries.
 bool may_use(server::Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph);
 

@@ -21,7 +21,6 @@ ROUTES_WITHOUT_SUCCESS = {
     "resource_metadata_mcp": "the same",
     "studio_file": "a build may lack the studio",
 }
-TOOLS_WITHOUT_ERROR = {"graphs": "it needs no permission and ignores its arguments"}
 
 
 def compact(value: Any) -> str:
@@ -163,7 +162,7 @@ class Listings(RecordedCase):
         recorded = {(step.line.split()[1], first_output(step).split()[0])
                     for step in steps_of("mcp")}
         wanted = {(tool["name"], outcome) for tool in tools for outcome in ("ok", "error")}
-        self.assertEqual({(name, "error") for name in TOOLS_WITHOUT_ERROR}, wanted - recorded)
+        self.assertEqual(set(), wanted - recorded)
 
 
 if __name__ == "__main__":

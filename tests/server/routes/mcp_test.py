@@ -20,13 +20,13 @@ POLICY = {"version": 1,
 
 
 class Agent:
-    def __init__(self, case, *words):
+    def __init__(self, case, *words, **variables):
         if not (HERE / "node_modules/@modelcontextprotocol").exists():
             case.skipTest("the MCP SDK is not installed; run tools/setup")
         self.case = case
         self.process = case.enterContext(subprocess.Popen(
             ["node", HERE / "mcp_client.mjs", *words], stdin=subprocess.PIPE, text=True,
-            stdout=subprocess.PIPE, cwd=case.folder, env=case.environment))
+            stdout=subprocess.PIPE, cwd=case.folder, env=case.environment | variables))
 
     def ask(self, method, **argument):
         print(json.dumps([method, argument]), file=self.process.stdin, flush=True)
@@ -35,7 +35,7 @@ class Agent:
     def tools(self):
         return {tool["name"]: tool for tool in self.ask("listTools")["tools"]}
 
-    def __call__(self, tool, fails=None, **arguments):
+    def __call__(self, tool, /, fails=None, **arguments):
         result = self.ask("callTool", name=tool, arguments=arguments)
         self.case.assertEqual(result.get("isError"), fails is not None, result)
         body = json.loads(result["content"][0]["text"])
@@ -55,7 +55,7 @@ class Mcp(ServerCase):
 
     def check_workflow(self, agent):
         tools = agent.tools()
-        self.assertEqual(len(tools), 32 + 2)
+        self.assertEqual(len(tools), 49 + 2)
         self.assertEqual(tools["older"]["description"], "People above an age")
         self.assertEqual(tools["older"]["inputSchema"]["properties"]["age"]["type"], "integer")
         schema = agent.ask("readResource", uri=agent.ask("listResources")["resources"][1]["uri"])

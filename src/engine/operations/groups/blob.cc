@@ -205,7 +205,8 @@ void declare(Operations& table) {
   const auto counting = fields(kGraph, kDigest, kNamespace, kWriteFields, kTransactionFields);
   table.push_back({.name = "blob",
                    .summary = "Store and read files",
-                   .examples = {"braid blob put shop.braid manual.pdf"}});
+                   .examples = {"braid blob put shop.braid manual.pdf"},
+                   .not_in = {.mcp = "the contents are binary"}});
   table.push_back({.name = "blob put",
                    .summary = "Store a file, add a reference to it and print its digest",
                    .examples = {"braid blob put shop.braid manual.pdf"},

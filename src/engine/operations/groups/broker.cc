@@ -311,7 +311,8 @@ void declare_management(Operations& table) {
 void declare(Operations& table) {
   table.push_back({.name = "broker",
                    .summary = "Use message queues and topics",
-                   .examples = {"braid broker publish shop.braid o-17 --queue orders"}});
+                   .examples = {"braid broker publish shop.braid o-17 --queue orders"},
+                   .not_in = {.mcp = "it is for services; agents have the work tools"}});
   table.push_back(
       {.name = "broker publish",
        .summary = "Add a message to a queue or a topic",

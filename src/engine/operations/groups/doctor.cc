@@ -75,7 +75,8 @@ void declare(Operations& table) {
                    .examples = {"braid doctor shop.braid"},
                    .fields = fields(kGraph),
                    .access = {{kAdmin, kRead}},
-                   .run = run_doctor});
+                   .run = run_doctor,
+                   .not_in = {.mcp = kAdministration}});
 }
 
 }  // namespace braid::ops::doctor_group

@@ -62,7 +62,8 @@ void declare(Operations& table) {
        .fields = fields(kGraph, kType, kAll, kRowsPerCommit, kBranch, kFence, kActor, kPurpose,
                         kLockFields),
        .access = {{kChange, kRead}, {"mutate", "apply"}},
-       .run = run_embed});
+       .run = run_embed,
+       .not_in = {.mcp = "it runs long and calls another service"}});
 }
 
 }  // namespace braid::ops::embed_group

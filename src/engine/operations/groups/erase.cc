@@ -162,13 +162,15 @@ void declare(Operations& table) {
                         kYes.with_help("Allow the data to be erased permanently"), kActor, kPurpose,
                         kLockFields),
        .access = {{kReclaim, kAdmin}, {"erase"}},
-       .run = run_erase});
+       .run = run_erase,
+       .not_in = {.mcp = kIrreversible}});
   table.push_back({.name = "erasures",
                    .summary = "List who erased data, when and why",
                    .examples = {"braid erasures shop.braid"},
                    .fields = fields(kGraph, kRowFields),
                    .access = {{kAdmin}},
-                   .run = run_erasures});
+                   .run = run_erasures,
+                   .not_in = {.mcp = kAdministration}});
 }
 
 }  // namespace braid::ops::erase_group

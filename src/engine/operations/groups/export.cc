@@ -158,7 +158,8 @@ void declare(Operations& table) {
        .fields = fields(kGraph, kType, kFileFormat, kOutput, kRdfGraph, kReadFields, kUpTo),
        .access = {{kExport, kRead}},
        .check = check_output,
-       .run = run_export});
+       .run = run_export,
+       .not_in = {.mcp = "it is a stream of any size"}});
 }
 
 }  // namespace braid::ops::export_group

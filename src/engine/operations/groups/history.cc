@@ -170,7 +170,8 @@ void declare(Operations& table) {
                    .examples = {"braid audit shop.braid"},
                    .fields = fields(kGraph, kUpTo, kSince),
                    .access = reads_graph(),
-                   .run = run_audit});
+                   .run = run_audit,
+                   .not_in = {.mcp = kAdministration}});
 }
 
 }  // namespace braid::ops::history_group

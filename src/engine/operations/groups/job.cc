@@ -437,9 +437,11 @@ void declare(Operations& table) {
   using enum Action;
   constexpr std::string_view kExample =
       "braid job submit shop.braid --algorithm pagerank --type Person --write rank --run";
-  table.push_back({.name = "job",
-                   .summary = "Run analytics jobs that write their results to the graph",
-                   .examples = {kExample}});
+  table.push_back(
+      {.name = "job",
+       .summary = "Run analytics jobs that write their results to the graph",
+       .examples = {kExample},
+       .not_in = {.mcp = "jobs run long and stream Arrow; a query can call an algorithm"}});
   table.push_back(
       {.name = "job submit",
        .summary = "Create a job and pin the commit that it reads",

@@ -143,7 +143,8 @@ void declare(Operations& table) {
                    .examples = {"braid optimize shop.braid"},
                    .fields = fields(kGraph, kAll, kCheckpoint, kLockFields),
                    .access = {{kMaintain, kRead}, {"optimize"}},
-                   .run = run_optimize});
+                   .run = run_optimize,
+                   .not_in = {.mcp = kAdministration}});
   table.push_back(
       {.name = "cleanup",
        .summary = "Expire old history and delete data that is no longer needed",
@@ -151,7 +152,8 @@ void declare(Operations& table) {
        .fields = fields(kGraph, kKeep, kOlderThan, kPreview,
                         kYes.with_help("Allow history to be deleted permanently"), kLockFields),
        .access = {{kReclaim}, {"cleanup"}},
-       .run = run_cleanup});
+       .run = run_cleanup,
+       .not_in = {.mcp = kIrreversible}});
 }
 
 }  // namespace braid::ops::maintenance_group

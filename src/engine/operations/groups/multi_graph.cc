@@ -74,7 +74,8 @@ void declare(Operations& table) {
       "braid transaction run --on eu.braid @debit.cypher --on us.braid @credit.cypher";
   table.push_back({.name = "transaction",
                    .summary = "Change several graphs atomically",
-                   .examples = {kExample}});
+                   .examples = {kExample},
+                   .not_in = {.mcp = kAdministration}});
   table.push_back({.name = "transaction list",
                    .summary = "Show a graph's unfinished multi-graph transaction",
                    .examples = {"braid transaction list us.braid"},

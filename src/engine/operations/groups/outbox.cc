@@ -286,7 +286,8 @@ Status run_dead_letters(Call& call) {
 void declare(Operations& table) {
   table.push_back({.name = "outbox",
                    .summary = "Consume the events of commits",
-                   .examples = {"braid outbox claim shop.braid --consumer mailer"}});
+                   .examples = {"braid outbox claim shop.braid --consumer mailer"},
+                   .not_in = {.mcp = "it is for services; agents have changes_poll"}});
   table.push_back(
       {.name = "outbox claim",
        .summary = "Lease a consumer's next events",

@@ -190,13 +190,15 @@ void declare(Operations& table) {
                    .examples = {"braid projection changes shop.braid --after 120 --type Person"},
                    .fields = fields(kGraph, kAfter, kOnlyBranch, kType, kLimit),
                    .access = {{kRead, kDomainRead}},
-                   .run = run_changes});
+                   .run = run_changes,
+                   .not_in = {.mcp = "it is a stream; agents have changes_poll"}});
   table.push_back({.name = "projection audit",
                    .summary = "List writes by actor, idempotency key or time",
                    .examples = {"braid projection audit shop.braid --actor ann --since 2026-12-01"},
                    .fields = fields(kGraph, kByActor, kByKey, kSince, kUntil, kLimit, kRowFields),
                    .access = {{kRead, kDomainRead}},
-                   .run = run_audit});
+                   .run = run_audit,
+                   .not_in = {.mcp = kAdministration}});
   table.push_back({.name = "projection lineage",
                    .summary = "List the commits and merges that a row came from",
                    .examples = {"braid projection lineage shop.braid --node Person ann"},
@@ -209,7 +211,8 @@ void declare(Operations& table) {
                    .examples = {"braid projection closure shop.braid PartOf --from spoke"},
                    .fields = fields(kGraph, kEdgeType, kFrom, kTo, kLimit, kReadFields, kRowFields),
                    .access = reads_graph(),
-                   .run = run_closure});
+                   .run = run_closure,
+                   .not_in = {.mcp = "a query follows the same paths"}});
 }
 
 }  // namespace braid::ops::projection_reads_group

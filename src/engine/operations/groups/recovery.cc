@@ -20,7 +20,8 @@ void declare(Operations& table) {
   using enum Action;
   table.push_back({.name = "recovery",
                    .summary = "Inspect interrupted bulk writes",
-                   .examples = {"braid recovery list shop.braid"}});
+                   .examples = {"braid recovery list shop.braid"},
+                   .not_in = {.mcp = kAdministration}});
   table.push_back({.name = "recovery list",
                    .summary = "List interrupted bulk writes and their outcomes",
                    .examples = {"braid recovery list shop.braid"},

@@ -342,7 +342,8 @@ Status run_delete(Call& call) {
 void declare(Operations& table) {
   table.push_back({.name = "series",
                    .summary = "Store and read time series",
-                   .examples = {"braid series append shop.braid visitors --value 17"}});
+                   .examples = {"braid series append shop.braid visitors --value 17"},
+                   .not_in = {.mcp = "points come in bulk from programs"}});
   table.push_back(
       {.name = "series append",
        .summary = "Add one point, or the points of files",

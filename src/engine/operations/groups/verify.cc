@@ -50,7 +50,8 @@ void declare(Operations& table) {
                    .examples = {"braid verify shop.braid"},
                    .fields = fields(kGraph, kDeep),
                    .access = {{kAdmin, kRead}},
-                   .run = run_verify});
+                   .run = run_verify,
+                   .not_in = {.mcp = kAdministration}});
 }
 
 }  // namespace braid::ops::verify_group

@@ -475,7 +475,8 @@ void declare_writes(Operations& table) {
                                     kState.with_help("Remove only items in this final state"),
                                     kTenant, kActor, kLockFields),
                    .access = changes_domain(),
-                   .run = run_prune});
+                   .run = run_prune,
+                   .not_in = {.mcp = kIrreversible}});
 }
 
 }  // namespace

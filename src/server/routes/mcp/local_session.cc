@@ -42,9 +42,8 @@ bool is_used_by_tools(const server::Route& route) {
   if (route.name == "mcp" || route.name == "queries_invoke") return true;
   // The pipeline adds the public routes itself.
   return route.admission != server::Route::Admission::kPublic &&
-         std::ranges::any_of(built_in_tools(), [&](const BuiltInTool& tool) {
-           return tool.route_name() == route.name;
-         });
+         std::ranges::any_of(built_in_tools(),
+                             [&](const BuiltInTool& tool) { return tool.route == route.name; });
 }
 
 }  // namespace
@@ -116,7 +115,7 @@ bool calls_writing_tool(const Value& message, const cluster::StoredQueries& quer
   if (!message.is<Value::Object>()) return false;
   const auto& name =
       member<std::string>(member<Value::Object>(*message.as<Value::Object>(), "params"), "name");
-  if (const BuiltInTool* tool = find_tool(name)) return tool->effect != Effect::kReads;
+  if (const BuiltInTool* tool = find_tool(name); tool != nullptr && tool->writes()) return true;
   return std::ranges::any_of(queries, [&](const auto& entry) {
     return entry.second.is_mutation && stored_tool_name(entry.first) == name;
   });

@@ -1,17 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/routes/mcp/tool_table.h"
 
+#include <algorithm>
+#include <vector>
+
+#include "engine/api/command_routes.h"
+#include "engine/api/route_groups.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/table.h"
+
 namespace braid::api::mcp {
 namespace {
 
 using enum Effect;
 
-constexpr BuiltInTool kBuiltInTools[] = {
+struct Note {
+  std::string_view name;
+  Effect effect = kReads;
+  std::string_view guidance = {};
+  std::string_view list = {};
+};
+
+/// Each calls the resource endpoint of its name if there is one.
+constexpr Note kReleasedTools[] = {
     {"health"},
-    {"graphs", kReads, "Pass a graph_id as `graph` to the other tools.", "graphs_discovery"},
+    {"graphs", kReads, "Pass a graph_id as `graph` to the other tools."},
     {"schema", kReads,
      "It lists the node types, edge types and properties. Read it before you write a query."},
-    {"queries", kReads, "Each is also a tool of its own."},
+    {"queries", kReads, "Each is also a tool of its own.", "queries"},
     {"query", kReads,
      "The language is detected. In Cypher: MATCH (p:Person) WHERE p.age > $min RETURN p.name LIMIT "
      "20. The same in .gq: query q($min: I32) { match { $p: Person $p.age > $min } return { "
@@ -20,9 +36,14 @@ constexpr BuiltInTool kBuiltInTools[] = {
     {"search", kReads,
      "Give `type`, and either `text_property` and `text`, or `vector_property` and `vector`."},
     {"snapshot"},
-    {"access"},
+    {"access", kReads,
+     "Without `branch` and `target_branch`, it also returns `branches`, the ones that you may "
+     "read, and `branch_patterns`, which cover new names too: * matches any text, and a later "
+     "pattern overrides an earlier one. Each has your actions on it; branch_merge means merging "
+     "into it.",
+     "branches"},
     {"diff"},
-    {"branches_list"},
+    {"branches_list", kReads, "", "branches"},
     {"branches_diff", kReads, "Use it to review a branch before you merge it."},
     {"branches_merge_base"},
     {"commits_list"},
@@ -30,13 +51,12 @@ constexpr BuiltInTool kBuiltInTools[] = {
     {"commits_changes"},
     {"changes_poll", kReads, "Pass the returned cursor to the next call."},
     {"blobs_stat"},
-    {"work_list", kReads, "", "command_work_list"},
-    {"work_show", kReads, "", "command_work_show"},
-    {"work_stats", kReads, "", "command_work_stats"},
+    {"work_list"},
+    {"work_show"},
+    {"work_stats"},
     {"mutate", kModifies,
      "The language is detected. In Cypher: CREATE (:Person {name: 'Ada'}). The same in .gq: query "
-     "m() "
-     "{ insert Person { name: \"Ada\" } }. With `name` and no `query`, it runs that stored "
+     "m() { insert Person { name: \"Ada\" } }. With `name` and no `query`, it runs that stored "
      "mutation."},
     {"load", kModifies,
      "A node is {\"type\":\"Person\",\"data\":{\"name\":\"Ada\"}}, and an edge is "
@@ -46,30 +66,101 @@ constexpr BuiltInTool kBuiltInTools[] = {
     {"branches_delete", kModifies, "Changes that were not merged are lost."},
     {"branches_merge", kModifies,
      "If rows conflict, nothing is committed and the error lists them. `dry_run` shows the outcome "
-     "without writing."},
+     "without writing. The strategy manual leaves a merge with conflicts pending, which blocks "
+     "other merges into the target: call `branches_resolve` for each conflict and merge again, or "
+     "call `branches_abort`."},
     {"blobs_clear", kModifies},
-    {"work_submit", kModifies, "Give `queue` and `payload`.", "command_work_submit"},
+    {"work_submit", kModifies, "Give `queue` and `payload`."},
     {"work_claim", kAdds,
      "Pass the returned id and epoch to work_renew, work_finish or work_defer before the lease "
-     "ends.",
-     "command_work_claim"},
+     "ends."},
     {"work_renew", kModifies,
-     "The error stale_fence means that the lease is lost: stop working on the item.",
-     "command_work_renew"},
+     "The error stale_fence means that the lease is lost: stop working on the item."},
     {"work_finish", kModifies,
-     "The mutation (`query`) or merge commits only if you still hold the lease.",
-     "command_work_finish"},
-    {"work_defer", kModifies, "", "command_work_defer"},
-    {"work_cancel", kModifies, "", "command_work_cancel"},
+     "The mutation (`query`) or merge commits only if you still hold the lease."},
+    {"work_defer", kModifies},
+    {"work_cancel", kModifies},
 };
+
+/// A row needs no note to be a tool.
+constexpr Note kNotes[] = {
+    {"projection_lineage", kReads,
+     "It shows who wrote the row and why, newest first, without history that has expired. Give "
+     "`node` or `edge` as [type, id]."},
+    {"branches_conflicts", kReads, "", "conflicts"},
+    {"branches_resolve", kModifies,
+     "Give one of `ours`, `theirs` and `value`. When `unresolved` is 0, call `branches_merge` "
+     "again to commit."},
+    {"branches_abort", kModifies, "Its resolutions are lost; the rows of both sides stay."},
+    {"revert", kModifies, "`commit` is a commit id from `commits_list`, a tag or a branch's head."},
+    {"tag_create", kAdds, "Review and merge a tag to get exactly what you saw."},
+    {"kv_put", kModifies, "Keys are outside the graph, and are the same on all branches."},
+    {"schema_plan", kReads, "Read the current text with `schema`, and pass it with your changes."},
+    {"schema_apply", kModifies,
+     "Types and properties that the text lacks are dropped, so call `schema_plan` first."},
+};
+
+/// "branch resolve" becomes branches_resolve, beside the released branches_merge.
+std::string tool_name_of(const ops::Operation& row) {
+  std::string name(row.name);
+  if (row.parent_name() == "branch") name.insert(row.parent_name().size(), "es");
+  std::ranges::replace_if(name, [](char c) { return c == ' ' || c == '-'; }, '_');
+  return name;
+}
+
+const ops::Operation* row_named(std::string_view name) {
+  const auto found = std::ranges::find(ops::all_operations(), name, &ops::Operation::name);
+  return found == ops::all_operations().end() ? nullptr : &*found;
+}
+
+bool is_omitted(const ops::Operation* row) {
+  return row != nullptr && (!row->not_in.mcp.empty() || is_omitted(row_named(row->parent_name())));
+}
+
+BuiltInTool tool_of(const Note& note, bool is_released) {
+  const std::string name(note.name);
+  return {name, name, note.effect, note.guidance, note.list, is_released};
+}
+
+std::vector<BuiltInTool> derive_tools() {
+  std::vector<BuiltInTool> tools;
+  const Routes resources = graph_routes();
+  for (const Note& note : kReleasedTools) {
+    BuiltInTool& tool = tools.emplace_back(tool_of(note, true));
+    const auto route = std::ranges::find(resources, tool.route, &Route::name);
+    if (route != resources.end()) tool.row = row_named(route->operation);
+    if (tool.name == "graphs") tool.route = "graphs_discovery";
+  }
+  for (const ops::Operation& row : ops::all_operations()) {
+    if (!row.is_served() || is_omitted(&row) ||
+        std::ranges::count(tools, &row, &BuiltInTool::row) > 0)
+      continue;
+    const std::string name = tool_name_of(row);
+    auto tool = std::ranges::find(tools, name, &BuiltInTool::name);
+    if (tool == tools.end()) {
+      const Note* const note = std::ranges::find(kNotes, name, &Note::name);
+      const Note plain{name, row.access.writes() ? kModifies : kReads};
+      tool = tools.insert(tool, tool_of(note == std::end(kNotes) ? plain : *note, false));
+    }
+    tool->route = command_route(row).name;
+    tool->row = &row;
+    if (!tool->writes() && row.find(ops::kFormat.name) != nullptr) tool->list = "rows";
+  }
+  return tools;
+}
 
 }  // namespace
 
-std::span<const BuiltInTool> built_in_tools() { return kBuiltInTools; }
+std::span<const BuiltInTool> built_in_tools() {
+  static const std::vector<BuiltInTool> kTools = derive_tools();
+  return kTools;
+}
 
 const BuiltInTool* find_tool(std::string_view name) {
-  for (const BuiltInTool& tool : kBuiltInTools) {
-    if (tool.name == name) return &tool;
+  const bool has_prefix = name.starts_with(kBuiltInPrefix);
+  if (has_prefix) name.remove_prefix(kBuiltInPrefix.size());
+  for (const BuiltInTool& tool : built_in_tools()) {
+    if (tool.name == name && !(has_prefix && tool.is_released)) return &tool;
   }
   return nullptr;
 }

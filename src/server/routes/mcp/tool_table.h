@@ -1,26 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
-// The built-in MCP tools. Each one calls one route.
-// Layer: routes. Threads: constants.
+// The built-in MCP tools: the released ones, and one for each other row of the table of operations,
+// unless `not_in.mcp` of the row or of its group gives a reason. Each one calls one route.
+// Layer: routes. Threads: any.
 #pragma once
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
+
+#include "engine/operations/operation.h"
 
 namespace braid::api::mcp {
 
 enum class Effect : std::uint8_t { kReads, kAdds, kModifies };
 
 struct BuiltInTool {
-  std::string_view name;
+  std::string name;
+  std::string route;
   Effect effect = Effect::kReads;
   /// Follows the route's summary in the description.
   std::string_view guidance = {};
-  /// Empty: the route has the tool's name.
-  std::string_view route = {};
+  /// The member of the result that read_page() divides. Empty if the route has its own pages.
+  std::string_view list = {};
+  /// A stored query gives way to a released tool of its name. Any other tool gives way to the
+  /// query, and gets kBuiltInPrefix.
+  bool is_released = false;
+  /// Null if it has none.
+  const ops::Operation* row = nullptr;
 
-  std::string_view route_name() const { return route.empty() ? name : route; }
+  bool writes() const { return effect != Effect::kReads; }
 };
+
+inline constexpr std::string_view kBuiltInPrefix = "builtin_";
 
 std::span<const BuiltInTool> built_in_tools();
 /// Null if there is none.

@@ -10,9 +10,12 @@
 #include "base/util/hash.h"
 #include "engine/api/fields.h"
 #include "engine/api/shape.h"
+#include "engine/operations/common_fields.h"
 #include "formats/json/json.h"
 #include "server/pipeline/openapi.h"
 #include "server/routes/cluster_routes.h"
+#include "server/routes/mcp/branch_access.h"
+#include "server/routes/mcp/wording.h"
 
 namespace braid::api::mcp {
 namespace {
@@ -20,12 +23,18 @@ namespace {
 using json::member;
 using json::object;
 
-constexpr std::size_t kReadResultBytesMax = std::size_t{96} << 10U;
 /// Generous, because the write is already committed when its result is refused.
 constexpr std::size_t kWriteResultBytesMax = std::size_t{16} << 20U;
+/// Of a list before a page is cut from it.
+constexpr std::size_t kListBytesMax = std::size_t{128} << 20U;
 /// Fields of routes that are of no use to an agent.
-constexpr std::string_view kUnlistedFields[] = {"as", "format", "json_safe_integers", "settings",
-                                                "typed_values"};
+constexpr std::string_view kUnlistedFields[] = {"as",  "format",   "json_safe_integers",
+                                                "raw", "settings", "typed_values"};
+/// The arguments of a write that travel as headers.
+constexpr std::pair<std::string_view, const char*> kHeaderArguments[] = {
+    {"idempotency_key", "idempotency-key"},
+    {"if_graph_commit", "braid-if-commit"},
+    {"purpose", "braid-purpose"}};
 
 bool has_field(const shape::Fields& fields, std::string_view name) {
   return find_field(fields, name) != nullptr;
@@ -41,6 +50,8 @@ Field key_field() {
                      "does not write again");
 }
 
+Field purpose_field() { return {"purpose", Field::Type::kString, std::string(ops::kPurpose.help)}; }
+
 Field head_field() {
   return shape::text("if_graph_commit",
                      "Write only if the branch is still at this graph_commit_id");
@@ -52,9 +63,12 @@ Value tool_entry(std::string name, std::string description, const shape::Fields&
                              {"destructiveHint", effect == Effect::kModifies},
                              {"idempotentHint", effect == Effect::kReads},
                              {"openWorldHint", false}});
+  Value::Object schema = server::object_schema(fields);
+  // Some model providers refuse a schema without properties.
+  if (fields.empty()) schema = object({{"type", "object"}, {"properties", Value::Object()}});
   return object({{"name", std::move(name)},
                  {"description", std::move(description)},
-                 {"inputSchema", server::object_schema(fields)},
+                 {"inputSchema", std::move(schema)},
                  {"annotations", hints}});
 }
 
@@ -80,7 +94,7 @@ shape::Fields parameter_fields(const cluster::StoredQuery& query) {
 }
 
 shape::Fields stored_options(const cluster::StoredQuery& query) {
-  if (query.is_mutation) return {shape::branch(), key_field(), head_field()};
+  if (query.is_mutation) return {shape::branch(), key_field(), head_field(), purpose_field()};
   return {shape::branch(), shape::snapshot()};
 }
 
@@ -98,15 +112,16 @@ Value describe_stored(const std::string& name, const cluster::StoredQuery& query
                     query.is_mutation ? Effect::kModifies : Effect::kReads);
 }
 
-Value tool_result(const Value::Object& body, bool is_error) {
+Value tool_result(Answer answer, const Vocabulary& words) {
+  const bool is_error = answer.status >= 400;
+  // Other results hold data of users, which must not be changed.
+  if (is_error || (words.row != nullptr && words.row->name == "load"))
+    reword_report(answer.body, words);
+  const Value::Object body = is_error ? object({{"status", answer.status}, {"error", answer.body}})
+                                      : std::move(answer.body);
   const Value text = object({{"type", "text"}, {"text", json::to_text(body)}});
   return object(
       {{"content", Value::List(1, text)}, {"structuredContent", body}, {"isError", is_error}});
-}
-
-Value tool_failure(int status, const char* code, const std::string& message) {
-  return tool_result(
-      object({{"status", status}, {"error", object({{"code", code}, {"error", message}})}}), true);
 }
 
 /// Model providers accept at most 64 letters, digits, '_' and '-'. A checksum keeps changed names
@@ -125,10 +140,31 @@ bool runs_statements(const BuiltInTool& tool) {
   return tool.name == "query" || tool.name == "mutate";
 }
 
+/// Refuses an argument that the tool lacks. Its route checks the values.
+Status check_names(const BuiltInTool& tool, const shape::Fields& fields,
+                   const Value::Object& arguments) {
+  for (std::size_t i = 0; i < arguments.names.size(); ++i) {
+    const std::string& name = arguments.names[i];
+    // A write that is safe to repeat ignores a key.
+    if (has_field(fields, name) || arguments.values[i].is_null() ||
+        (tool.writes() && name == ops::kKey.name))
+      continue;
+    return unknown_field(fields, "", name);
+  }
+  return Unit{};
+}
+
+/// Null means that an argument is absent, except as the only choice for a conflict.
+bool keeps_null(std::string_view route, const std::string& name, const Value::Object& arguments) {
+  return route == "command_branch_resolve" && name == "value" && !member<bool>(arguments, "ours") &&
+         !member<bool>(arguments, "theirs");
+}
+
 }  // namespace
 
 std::string stored_tool_name(const std::string& query) {
-  const bool collides = find_tool(query) != nullptr || query.starts_with("stored_");
+  const BuiltInTool* const tool = find_tool(query);
+  const bool collides = (tool != nullptr && tool->is_released) || query.starts_with("stored_");
   return portable_name(collides ? "stored_" + query : query);
 }
 
@@ -150,14 +186,15 @@ Tools::Tools(server::Call& call)
 std::vector<std::string> Tools::graphs() {
   std::vector<std::string> names;
   for (const auto& graph : graphs_) {
-    if (may_use(call_, graph)) names.push_back(graph->name);
+    if (may_use(call_, graph) || !branch_patterns(call_, graph).empty())
+      names.push_back(graph->name);
   }
   return names;
 }
 
 const server::Route* Tools::route_of(const BuiltInTool& tool) const {
   for (const server::Route& route : call_.routes()) {
-    if (route.name == tool.route_name()) return &route;
+    if (route.name == tool.route) return &route;
   }
   return nullptr;
 }
@@ -165,7 +202,7 @@ const server::Route* Tools::route_of(const BuiltInTool& tool) const {
 std::vector<Tools::StoredTool> Tools::stored_tools() {
   std::vector<StoredTool> tools;
   for (const auto& graph : graphs_) {
-    if (graph->queries.empty() || !may_invoke_queries(call_, graph)) continue;
+    if (graph->queries.empty() || !is_allowed_on(call_, graph, {Action::kInvokeQuery})) continue;
     for (const auto& [name, query] : graph->queries) {
       tools.push_back({default_graph_.empty() ? portable_name(graph->name + "__" + name)
                                               : stored_tool_name(name),
@@ -175,7 +212,7 @@ std::vector<Tools::StoredTool> Tools::stored_tools() {
   return tools;
 }
 
-Value Tools::describe(const BuiltInTool& tool, const server::Route& route) const {
+shape::Fields Tools::fields_of(const BuiltInTool& tool, const server::Route& route) const {
   shape::Fields fields;
   if (takes_graph(route)) {
     fields.push_back(shape::text("graph", default_graph_.empty()
@@ -183,95 +220,130 @@ Value Tools::describe(const BuiltInTool& tool, const server::Route& route) const
                                               : "Optional, because there is only one graph"));
     fields.back().is_required = default_graph_.empty();
   }
-  if (tool.effect != Effect::kReads) fields.push_back(key_field());
+  if (tool.writes() && (tool.is_released || has_field(route.request, ops::kKey.name)))
+    fields.push_back(key_field());
   if (tool.name == "mutate") fields.push_back(head_field());
   for (Field field : route.request) {
     if (runs_statements(tool) && field.name == "query") field.is_required = false;
     if (std::ranges::count(kUnlistedFields, field.name) == 0) add_field(fields, std::move(field));
   }
-  return tool_entry(
-      std::string(tool.name),
-      fmt::format("{}.{}{}", route.summary, tool.guidance.empty() ? "" : " ", tool.guidance),
-      fields, tool.effect);
+  if (tool.writes()) add_field(fields, purpose_field());
+  if (!tool.list.empty()) add_page_fields(fields);
+  return fields;
 }
 
 Value::List Tools::list() {
   Value::List out;
+  const std::vector<StoredTool> stored = stored_tools();
   for (const BuiltInTool& tool : built_in_tools()) {
     const server::Route* route = route_of(tool);
-    if (route != nullptr && (!is_read_only_ || tool.effect == Effect::kReads))
-      out.push_back(describe(tool, *route));
+    if (route == nullptr || (is_read_only_ && tool.writes())) continue;
+    const bool is_taken = std::ranges::count(stored, tool.name, &StoredTool::name) > 0;
+    const std::string name = fmt::format("{}{}", is_taken ? kBuiltInPrefix : "", tool.name);
+    if (std::ranges::count(stored, name, &StoredTool::name) > 0) continue;
+    out.push_back(tool_entry(
+        name,
+        fmt::format("{}.{}{}", route->summary, tool.guidance.empty() ? "" : " ", tool.guidance),
+        reworded_fields({tool.row, fields_of(tool, *route)}, tool.is_released), tool.effect));
   }
-  for (const StoredTool& tool : stored_tools()) {
+  for (const StoredTool& tool : stored) {
     if (!is_read_only_ || !tool.query->is_mutation)
       out.push_back(describe_stored(tool.name, *tool.query));
   }
   return out;
 }
 
-Value Tools::dispatch(std::string route, const Value::Object& arguments, bool writes) {
-  if (writes && is_read_only_) return tool_failure(403, "denied", "this MCP server is read-only");
+Answer Tools::dispatch(std::string route, const Value::Object& arguments, bool writes,
+                       std::size_t read_bytes_max) {
+  if (writes && is_read_only_) return failure(403, "denied", "this MCP server is read-only");
   server::InnerRequest request{
       .route = std::move(route),
-      .response_bytes_max = writes ? kWriteResultBytesMax : kReadResultBytesMax};
+      .response_bytes_max = writes ? kWriteResultBytesMax : read_bytes_max};
   for (std::size_t i = 0; i < arguments.names.size(); ++i) {
     const std::string& name = arguments.names[i];
     const Value& value = arguments.values[i];
-    if (value.is_null()) continue;
-    if (!writes || (name != "idempotency_key" && name != "if_graph_commit")) {
+    if (value.is_null() && !keeps_null(request.route, name, arguments)) continue;
+    const auto* const header = std::ranges::find_if(
+        kHeaderArguments, [&](const auto& each) { return each.first == name; });
+    if (!writes || header == std::end(kHeaderArguments)) {
       request.fields.names.push_back(name);
       request.fields.values.push_back(value);
-    } else if (value.is<std::string>()) {
-      request.headers.emplace_back(
-          name == "idempotency_key" ? "idempotency-key" : "braid-if-commit",
-          *value.as<std::string>());
-    } else {
-      return tool_failure(400, "bad_request", name + " must be a string");
+    } else if (!value.is<std::string>()) {
+      return failure(400, "bad_request", name + " must be a string");
+    } else if (name != "purpose" || !value.as<std::string>()->empty()) {
+      request.headers.emplace_back(header->second, *value.as<std::string>());
     }
   }
   const server::InnerResponse response = call_.dispatch(std::move(request));
   // Only a tool that is asked for a text format answers with bytes.
   const auto parsed = response.value.is_null() ? json::parse(response.body) : response.value;
-  const Value::Object body = parsed && parsed->is<Value::Object>()
-                                 ? *parsed->as<Value::Object>()
-                                 : object({{"text", response.body}});
-  if (response.status < 400) return tool_result(body, false);
-  if (!writes &&
-      member<std::string>(member<Value::Object>(body, "details"), "resource") == "response_bytes") {
-    return tool_failure(response.status, "result_too_large",
-                        "the result exceeds 96 KiB; set a limit, or return fewer properties");
-  }
-  return tool_result(object({{"status", response.status}, {"error", body}}), true);
+  Value::Object body = parsed && parsed->is<Value::Object>() ? *parsed->as<Value::Object>()
+                                                             : object({{"text", response.body}});
+  if (!writes && response.status >= 400 &&
+      member<std::string>(member<Value::Object>(body, "details"), "resource") == "response_bytes")
+    return result_too_large();
+  return {response.status, std::move(body)};
 }
 
-Value Tools::run_built_in(const BuiltInTool& tool, const server::Route& route,
-                          Value::Object arguments) {
+Answer Tools::read_access(const Value::Object& arguments) {
+  Answer answer = dispatch("access", arguments, false);
+  const auto& name = member<std::string>(arguments, "graph");
+  const auto graph = call_.cluster().find(call_.identity().tenant, name);
+  if (!graph || (answer.status >= 400 && answer.status != 403) ||
+      json::find(arguments, "branch") != nullptr ||
+      json::find(arguments, "target_branch") != nullptr)
+    return answer;
+  Value::List patterns = branch_patterns(call_, *graph);
+  if (answer.status == 403) {
+    if (patterns.empty() && !may_use(call_, *graph)) return answer;
+    answer = {200, access_to_main(call_, *graph)};
+  }
+  Answer listed = dispatch("branches_list", object({{"graph", name}}), false, kListBytesMax);
+  if (listed.status >= 400 && listed.status != 403) return listed;
+  json::set(answer.body, "branch_patterns", std::move(patterns));
+  json::set(answer.body, "branches",
+            with_actions(call_, *graph, member<Value::List>(listed.body, "branches")));
+  return answer;
+}
+
+Answer Tools::run_built_in(const BuiltInTool& tool, const server::Route& route,
+                           Value::Object arguments) {
   if (takes_graph(route)) {
     const auto named = member<std::string>(arguments, "graph");
     if (json::find(arguments, "graph") == nullptr) {
       if (default_graph_.empty())
-        return tool_failure(400, "bad_request",
-                            "the argument `graph` is required; the tool `graphs` lists them");
+        return failure(400, "bad_request",
+                       "the argument `graph` is required; the tool `graphs` lists them");
       json::set(arguments, "graph", default_graph_);
     } else if (call_.field("graph") != nullptr) {
       const auto found = call_.cluster().find(call_.identity().tenant, named);
       if (!found || (*found)->name != default_graph_)
-        return tool_failure(404, "not_found",
-                            "this MCP server has only one graph; omit the argument `graph`");
+        return failure(404, "not_found",
+                       "this MCP server has only one graph; omit the argument `graph`");
     }
   }
-  const bool writes = tool.effect != Effect::kReads;
+  // The other released tools also accept the unlisted fields of their routes.
+  if (!tool.is_released || !takes_graph(route)) {
+    if (const Status valid = check_names(tool, fields_of(tool, route), arguments); !valid)
+      return failure(valid.error());
+  }
   if (runs_statements(tool) && json::find(arguments, "query") == nullptr &&
       json::find(arguments, "name") != nullptr) {
-    json::set(arguments, "expect_mutation", writes);
-    return dispatch("queries_invoke", arguments, writes);
+    json::set(arguments, "expect_mutation", tool.writes());
+    return dispatch("queries_invoke", arguments, tool.writes());
   }
-  if (tool.name != "graphs") return dispatch(route.name, arguments, writes);
+  if (!tool.list.empty() && json::find(arguments, "format") == nullptr) {
+    return read_page(tool, std::move(arguments), [&](const Value::Object& fields) {
+      return tool.name == "access" ? read_access(fields)
+                                   : dispatch(route.name, fields, false, kListBytesMax);
+    });
+  }
+  if (tool.name != "graphs") return dispatch(route.name, arguments, tool.writes());
   // Unlike the route, this respects the restriction to one graph.
   Value::List entries;
   for (const std::string& name : graphs())
     entries.emplace_back(object({{"graph_id", name}, {"display_name", name}}));
-  return tool_result(object({{"graphs", entries}}), false);
+  return {200, object({{"graphs", entries}})};
 }
 
 Value Tools::run_stored(const StoredTool& tool, const Value::Object& arguments) {
@@ -289,16 +361,19 @@ Value Tools::run_stored(const StoredTool& tool, const Value::Object& arguments) 
     target.values.push_back(arguments.values[i]);
   }
   json::set(fields, "params", std::move(parameters));
-  return dispatch("queries_invoke", fields, query.is_mutation);
+  return tool_result(dispatch("queries_invoke", fields, query.is_mutation), {nullptr, options});
 }
 
 Result<Value> Tools::run(const std::string& name, const Value::Object& arguments) {
-  if (const BuiltInTool* tool = find_tool(name)) {
-    if (const server::Route* route = route_of(*tool)) return run_built_in(*tool, *route, arguments);
+  const BuiltInTool* const tool = find_tool(name);
+  if (tool == nullptr || !tool->is_released) {
+    for (const StoredTool& stored : stored_tools()) {
+      if (stored.name == name) return run_stored(stored, arguments);
+    }
   }
-  for (const StoredTool& tool : stored_tools()) {
-    if (tool.name == name) return run_stored(tool, arguments);
-  }
+  if (const server::Route* const route = tool == nullptr ? nullptr : route_of(*tool))
+    return tool_result(run_built_in(*tool, *route, arguments),
+                       {tool->row, fields_of(*tool, *route)});
   return Error(ErrorCode::bad_request,
                fmt::format("unknown tool \"{}\"; tools/list names the tools", name));
 }

@@ -8,7 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "engine/api/shape.h"
 #include "server/pipeline/call.h"
+#include "server/routes/mcp/pages.h"
 #include "server/routes/mcp/tool_table.h"
 
 namespace braid::api::mcp {
@@ -32,10 +34,12 @@ class Tools {
   };
   const server::Route* route_of(const BuiltInTool& tool) const;
   std::vector<StoredTool> stored_tools();
-  Value describe(const BuiltInTool& tool, const server::Route& route) const;
-  Value run_built_in(const BuiltInTool& tool, const server::Route& route, Value::Object arguments);
+  shape::Fields fields_of(const BuiltInTool& tool, const server::Route& route) const;
+  Answer run_built_in(const BuiltInTool& tool, const server::Route& route, Value::Object arguments);
   Value run_stored(const StoredTool& tool, const Value::Object& arguments);
-  Value dispatch(std::string route, const Value::Object& arguments, bool writes);
+  Answer read_access(const Value::Object& arguments);
+  Answer dispatch(std::string route, const Value::Object& arguments, bool writes,
+                  std::size_t read_bytes_max = kReadResultBytesMax);
 
   server::Call& call_;
   bool is_read_only_;
