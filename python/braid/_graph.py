@@ -13,6 +13,7 @@ from typing import Any, Literal
 from . import _loading, _records, errors
 from ._backend import Backend, Options, Params, domain_operation, given, milliseconds
 from ._braid import Cancellation, language_of, parse_rows
+from ._directory import Directory
 from ._language import Language, show_line
 from ._local import Local
 from ._records import Branch, Commit, Conflict, Diff, MergeResult, Receipt, Side
@@ -176,11 +177,14 @@ class Graph:
                     timeout: float | None = None, max_memory: int | None = None,
                     **write: str | int | None) -> Transaction:
         """Begins a serializable transaction. The limits apply to each statement."""
-        if not isinstance(self._backend, Local):
+        backend = self._backend
+        if isinstance(backend, Directory):
+            backend = backend.own("a transaction of several statements")
+        if not isinstance(backend, Local):
             raise errors.UnsupportedError("a server has no transactions of several statements",
                                           remedy="use commit(), or write to a branch and merge it")
-        return Transaction(self._backend, {"lang": lang, "branch": self.branch, "all": all,
-                                           **_limits(timeout, max_memory), **self._write(write)})
+        return Transaction(backend, {"lang": lang, "branch": self.branch, "all": all,
+                                     **_limits(timeout, max_memory), **self._write(write)})
 
     def commit(self, operations: Iterable[Params], text: str | None = None,
                params: Params | None = None, lang: Language | None = None,

@@ -69,6 +69,11 @@ def _opened() -> "list[Local]":
     return [graph for reference in _open_graphs.valuerefs() if (graph := reference())]
 
 
+def is_open_here(location: str) -> bool:
+    directory = _identity(location)
+    return directory is not None and any(own.written_directory == directory for own in _opened())
+
+
 def _connect(location: str, schema: str | None, options: Options) -> _braid.Connection:
     directory = None if options.get("read_only") else _identity(location)
     for other in _opened():

@@ -4,8 +4,9 @@
 import os
 import pwd
 
-from ._backend import milliseconds
+from ._backend import Options, milliseconds
 from ._braid import to_json
+from ._directory import SETTLED_SECONDS, WAIT_SECONDS, Directory, find
 from ._graph import Graph
 from ._loading import schema_text
 from ._local import Local, check_existing
@@ -14,13 +15,14 @@ from .errors import AlreadyExistsError, DeniedError, InvalidError, UnsupportedEr
 
 
 def _server(location: str, token: str | None, ca_file: str | os.PathLike[str] | None,
-            actor: str | None, wait: float) -> Remote | None:
+            actor: str | None, wait: float | None) -> Remote | None:
     if not location.lower().startswith(("http://", "https://")):
         if token or ca_file:
             raise InvalidError("token and ca_file apply only to the URL of a server")
         return None
     authority = os.fspath(ca_file) if ca_file else os.environ.get("BRAID_CA_FILE") or None
-    return Remote.of_url(location, token or os.environ.get("BRAID_TOKEN"), authority, actor, wait)
+    return Remote.of_url(location, token or os.environ.get("BRAID_TOKEN"), authority, actor,
+                         WAIT_SECONDS if wait is None else wait)
 
 
 def _user() -> str:
@@ -30,16 +32,30 @@ def _user() -> str:
         return f"uid-{os.geteuid()}"
 
 
-def open(location: str | os.PathLike[str], *, read_only: bool = False, wait: float = 10,
+def _storage(path: str, schema: str | None, options: Options, wait: float | None) -> Graph:
+    """A stated `wait` is for the write lock, so it does not accept another program's graph."""
+    seconds = WAIT_SECONDS if wait is None else wait
+    options = {**options, "wait_ms": milliseconds(seconds)}
+    if options.get("read_only"):
+        return Graph(Local(path, None, options))
+    actor = options["actor"] = options["actor"] or _user()
+    place = find(path, schema, options, seconds, SETTLED_SECONDS if wait is None else None)
+    if isinstance(place, Local):
+        return Graph(place)
+    directory = Directory(path, place, actor, seconds)
+    if schema is not None:
+        check_existing(directory, schema, options["if_not_exists"])
+    return Graph(directory)
+
+
+def open(location: str | os.PathLike[str], *, read_only: bool = False, wait: float | None = None,
          actor: str | None = None, token: str | None = None,
          ca_file: str | os.PathLike[str] | None = None) -> Graph:
     """Opens a directory, an s3:// or postgresql:// URL, or a server's http(s):// URL."""
     path = os.fsdecode(location)
     server = _server(path, token, ca_file, actor, wait)
     if server is None:
-        served = None if read_only else Remote.of_directory(path, actor or _user(), wait)
-        options = {"read_only": bool(read_only), "wait_ms": milliseconds(wait), "actor": actor}
-        return Graph(served or Local(path, None, options))
+        return _storage(path, None, {"read_only": bool(read_only), "actor": actor}, wait)
     if read_only:
         raise UnsupportedError("read_only does not apply to a server; its policy decides")
     if "/graphs/" not in server.path:
@@ -58,7 +74,7 @@ def open(location: str | os.PathLike[str], *, read_only: bool = False, wait: flo
 
 
 def init(location: str | os.PathLike[str], schema: str | os.PathLike[str] | None = None, *,
-         exist_ok: bool = False, wait: float = 10, actor: str | None = None,
+         exist_ok: bool = False, wait: float | None = None, actor: str | None = None,
          token: str | None = None, ca_file: str | os.PathLike[str] | None = None) -> Graph:
     """Creates a graph from .pg text or a .pg file. Without a schema, the graph is schemaless."""
     path = os.fsdecode(location)
@@ -72,8 +88,4 @@ def init(location: str | os.PathLike[str], schema: str | os.PathLike[str] | None
         except AlreadyExistsError:
             check_existing(server, text, exist_ok)
         return Graph(server)
-    if served := Remote.of_directory(path, actor or _user(), wait):
-        check_existing(served, text, exist_ok)
-        return Graph(served)
-    options = {"if_not_exists": bool(exist_ok), "wait_ms": milliseconds(wait), "actor": actor}
-    return Graph(Local(path, text, options))
+    return _storage(path, text, {"if_not_exists": bool(exist_ok), "actor": actor}, wait)

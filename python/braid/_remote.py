@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A graph in a server, reached over HTTP."""
 
+import abc
 import contextlib
 import http.client
 import json
@@ -65,18 +66,61 @@ def _exchange(connection: _Connection, path: str, headers: Options, body: Body |
                     response.headers.get_all("Braid-Notice") or [])
 
 
-def _with_value(response: Response) -> Response:
+def with_value(response: Response) -> Response:
     return response._replace(value=from_json(response.body))
 
 
-def _lost(cause: object, write: Options | None) -> errors.Error:
+def has_extended_json(route: str, fields: Options, as_json: bool) -> bool:
+    return bool(fields.get("typed_values")) and not as_json and route not in _ROW_ROUTES
+
+
+def with_rows(route: str, fields: Options, response: Response) -> Response:
+    if route == "search" and fields.get("typed_values"):
+        return response._replace(value=parse_rows(response.body))
+    return response
+
+
+def lost(cause: object, write: Options | None, who: str = "the server") -> errors.Error:
     if write is None:
-        return errors.UnavailableError(f"the server did not answer: {cause}")
-    return errors.OutcomeUnknownError(f"the server did not answer: {cause}", key=write["key"],
+        return errors.UnavailableError(f"{who} did not answer: {cause}")
+    return errors.OutcomeUnknownError(f"{who} did not answer: {cause}", key=write["key"],
                                       remedy="repeat the write with this key")
 
 
-class Remote:
+class RoutedStatements(abc.ABC):
+    """Runs statements through the routes of another process."""
+
+    @abc.abstractmethod
+    def _post(self, route: str, fields: Options, write: Options | None,
+              cancel: Cancellation | None) -> Response: ...
+
+    @property
+    def statements(self) -> "RoutedStatements":
+        return self
+
+    def prepare(self, text: str, options: Options) -> str:
+        return text  # the engine caches plans by their text
+
+    def _run(self, route: str, text: str, params: Params | None, options: Options,
+             cancel: Cancellation | None) -> bytes:
+        if params is not None and not hasattr(params, "keys"):
+            raise errors.TypeCheckError("the parameters must be a mapping from names to values")
+        fields = given(query=text, params=None if params is None else dict(params),
+                       typed_values=True, **options)
+        write = {name: fields.pop(name, None) for name in _WRITE_HEADERS}
+        return self._post(route, fields, write if route == "mutate" else None, cancel).body
+
+    def query(self, text: str, params: Params | None, options: Options,
+              cancel: Cancellation | None) -> Table:
+        return parse_rows(self._run("query", text, params, options, cancel))
+
+    def mutate(self, text: str, params: Params | None, options: Options,
+               cancel: Cancellation | None) -> tuple[dict[str, Any], Table]:
+        body = self._run("mutate", text, params, options, cancel)
+        return json.loads(body), parse_rows(body)
+
+
+class Remote(RoutedStatements):
     def __init__(self, connect: Callable[[], _Connection], path: str, headers: Options,
                  wait: float) -> None:
         self.path = path
@@ -161,7 +205,7 @@ class Remote:
         except (OSError, http.client.HTTPException) as error:
             if self._is_closed and write is None:
                 raise errors.CancelledError("the graph was closed") from None
-            raise _lost(error, write) from error
+            raise lost(error, write) from error
         finally:
             self._busy.discard(connection)
             if is_reusable and not self._is_closed:
@@ -180,24 +224,21 @@ class Remote:
         deadline = time.monotonic() + self._wait
         while (response := self._send(path, headers, body, write)).status >= 300:
             try:
-                error = (_with_value(response) if is_extended else response).error()
+                error = (with_value(response) if is_extended else response).error()
             except (ValueError, LookupError, AttributeError, TypeError, errors.InvalidError):
-                error = _lost(f"HTTP status {response.status} from another program", write)
+                error = lost(f"HTTP status {response.status} from another program", write)
             if error.code != "busy" or not can_repeat or time.monotonic() >= deadline:
                 raise error
             time.sleep(0.1)
-        return _with_value(response) if is_extended else response
+        return with_value(response) if is_extended else response
 
     def call(self, route: str, fields: Options, write: Options | None = None,
              body: Body | None = None, *, as_json: bool = False) -> Response:
         path = f"{self.path}/{urllib.parse.quote(route)}"
         if body is None:
-            is_typed = bool(fields.get("typed_values"))
-            is_extended = is_typed and not as_json and route not in _ROW_ROUTES
-            response = self.request(path, to_json(fields, is_typed), write, is_extended=is_extended)
-            if is_typed and route == "search":
-                return response._replace(value=parse_rows(response.body))
-            return response
+            return with_rows(route, fields, self.request(
+                path, to_json(fields, bool(fields.get("typed_values"))), write,
+                is_extended=has_extended_json(route, fields, as_json)))
         query = urllib.parse.urlencode({name: int(value) if isinstance(value, bool) else value
                                         for name, value in fields.items()}, doseq=True)
         return self.request(f"{path}?{query}", body, write, "application/octet-stream")
@@ -211,29 +252,8 @@ class Remote:
                 if stream := connection.sock:
                     socket.socket.shutdown(stream, socket.SHUT_RDWR)
 
-    @property
-    def statements(self) -> "Remote":
-        return self
-
-    def prepare(self, text: str, options: Options) -> str:
-        return text  # the server caches plans by their text
-
-    def _run(self, route: str, text: str, params: Params | None, options: Options,
-             cancel: Cancellation | None) -> bytes:
+    def _post(self, route: str, fields: Options, write: Options | None,
+              cancel: Cancellation | None) -> Response:
         if cancel is not None:
             raise errors.UnsupportedError("cancel does not work through a server; use timeout")
-        if params is not None and not hasattr(params, "keys"):
-            raise errors.TypeCheckError("the parameters must be a mapping from names to values")
-        fields = given(query=text, params=None if params is None else dict(params),
-                       typed_values=True, **options)
-        write = {name: fields.pop(name, None) for name in _WRITE_HEADERS}
-        return self.call(route, fields, write if route == "mutate" else None).body
-
-    def query(self, text: str, params: Params | None, options: Options,
-              cancel: Cancellation | None) -> Table:
-        return parse_rows(self._run("query", text, params, options, cancel))
-
-    def mutate(self, text: str, params: Params | None, options: Options,
-               cancel: Cancellation | None) -> tuple[dict[str, Any], Table]:
-        body = self._run("mutate", text, params, options, cancel)
-        return json.loads(body), parse_rows(body)
+        return self.call(route, fields, write)

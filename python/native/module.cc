@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The extension module braid._braid. braid/_braid.pyi describes it.
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 
 #include "blocking.h"
 #include "engine/api/typed_json.h"
+#include "engine/local/holder.h"
 #include "engine/statements/language.h"
 #include "formats/json/json.h"
 #include "values.h"
@@ -161,17 +163,43 @@ Value::Object fields_of(const py::dict& given, bool passes_values) {
   return *plain.as<Value::Object>();
 }
 
+/// The file, if there is one. Otherwise the result must not outlive `bytes`.
+LoadSource body_of(std::string_view bytes, const std::string& file) {
+  if (!file.empty()) return LoadSource::from_file(file);
+  return {"", [bytes](char* out, std::size_t size) mutable -> Result<std::size_t> {
+            const std::size_t count = bytes.copy(out, size);
+            bytes.remove_prefix(count);
+            return count;
+          }};
+}
+
+/// None if the answer was lost or abandoned.
+py::object ask_holder(local::Guest& guest, const std::string& path, const std::string& fields,
+                      const py::dict& given, const py::bytes& body, const std::string& file,
+                      const py::tuple& tokens) {
+  local::GuestRequest request{.path = path, .fields = fields, .body = body_of(body, file)};
+  for (const auto& [name, value] : given) {
+    request.options.emplace_back(view_of(name));
+    request.options.emplace_back(view_of(py::str(value)));
+  }
+  std::vector<Cancellation> watched;
+  for (const py::handle token : tokens) watched.push_back(*token_of(token));
+  request.poll = [watched]() -> Status {
+    if (std::ranges::none_of(watched, &Cancellation::is_cancelled)) return Unit{};
+    return Error(ErrorCode::unavailable, "the call was abandoned");
+  };
+  auto answer = without_gil([&] { return guest.exchange(std::move(request)); });
+  if (!answer && answer.error().code() == ErrorCode::unavailable) return py::none();
+  const local::RouteResponse response = unwrap(std::move(answer));
+  return py::make_tuple(response.status, response.media_type, py::bytes(response.body),
+                        ToPython()(response.notices));
+}
+
 py::tuple run_route(Connection& connection, const std::string& path, const py::dict& fields,
                     const py::dict& given, const py::bytes& body, const std::string& file,
                     const Cancellation& token, bool passes_values) {
-  capi::RouteRequest request{path, fields_of(fields, passes_values), {}, passes_values};
-  std::string_view unread = body;
-  request.body.read = [&unread](char* out, std::size_t size) -> Result<std::size_t> {
-    const std::size_t count = unread.copy(out, size);
-    unread.remove_prefix(count);
-    return count;
-  };
-  if (!file.empty()) request.body = LoadSource::from_file(file);
+  capi::RouteRequest request{path, fields_of(fields, passes_values), body_of(body, file),
+                             passes_values};
   const Options options = with_token(to_options(given), token);
   capi::RouteResponse response =
       unwrap(without_gil([&] { return connection.call(std::move(request), options); }));
@@ -274,6 +302,10 @@ PYBIND11_MODULE(_braid, scope) {
       .def_property_readonly("cancelled", &Cancellation::is_cancelled);
   bind_table(scope);
   bind_connection(scope);
+  py::class_<local::Guest>(scope, "Guest").def("exchange", ask_holder);
+  scope.def("find_holder", [](const std::string& directory) {
+    return without_gil([&] { return local::Guest::connect(directory); });
+  });
   scope.def("to_json", json_of);
   scope.def("from_json", [](const py::bytes& text) {
     return to_python(unwrap(columnar::from_extended_json(object_of(text))));

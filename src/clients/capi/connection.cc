@@ -14,6 +14,7 @@
 #include "engine/api/domain_operations.h"
 #include "engine/core/guarded.h"
 #include "engine/data/work_branch.h"
+#include "engine/local/holder.h"
 #include "engine/operations/embedding_environment.h"
 #include "engine/statements/front_end.h"
 #include "formats/json/json.h"
@@ -40,6 +41,8 @@ struct Connection::Shared {
   Graph graph;
   const std::string location;
   std::atomic<std::size_t> connections{0};
+  /// May be null.
+  std::unique_ptr<env::LocalListener> listener;
 };
 
 struct Connection::OpenTransaction {
@@ -220,7 +223,10 @@ Result<std::shared_ptr<Connection>> Connection::open(const std::string& location
   const CountedGraph opening;
   BRAID_ASSIGN(Graph graph, open_graph(location, schema, options));
   if (options.read_only) BRAID_TRY(graph.awaits_recovery());  // waits for acknowledged commits
-  return connect(std::make_shared<Shared>(std::move(graph), printable_location(location)), options);
+  auto shared = std::make_shared<Shared>(std::move(graph), printable_location(location));
+  if (!options.read_only && !is_storage_url(location) && !(schema && location == ":memory:"))
+    shared->listener = local::listen_for_guests(shared->graph, location);
+  return connect(std::move(shared), options);
 }
 
 Result<std::shared_ptr<Connection>> Connection::share(const Options& options) {
@@ -242,6 +248,7 @@ Status Connection::close() {
   transactions_.clear();
   const std::shared_ptr<Shared> shared = std::exchange(shared_, nullptr);
   if (!shared || --shared->connections > 0) return Unit{};
+  shared->listener.reset();
   return shared->graph.close();
 }
 
@@ -289,7 +296,7 @@ Result<Written> Connection::execute(const Statement& statement, const Parameters
 
 Result<RouteResponse> Connection::call(RouteRequest request, Options options) {
   return run(options, [&](Shared& shared) {
-    return call_route(shared.graph, shared.location, std::move(request), options);
+    return local::call_route(shared.graph, shared.location, std::move(request), options);
   });
 }
 

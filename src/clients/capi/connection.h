@@ -11,12 +11,13 @@
 #include <vector>
 
 #include "base/env/mutex.h"
-#include "clients/capi/local_routes.h"
-#include "clients/capi/options.h"
 #include "clients/capi/table.h"
+#include "engine/local/local_routes.h"
 #include "engine/statements/script.h"
 
 namespace braid::capi {
+
+using local::error_json, local::Options, local::RouteRequest, local::RouteResponse;
 
 using TransactionId = Id<struct BindingTransactionTag>;
 

@@ -4,36 +4,18 @@
 #include <algorithm>
 #include <variant>
 
-#include <fmt/format.h>
-
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
 #include "engine/core/shared_graph.h"
+#include "engine/local/framed_call.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/load_report.h"
 
 namespace braid::cli {
-namespace {
 
-/// Where an error names a method of the library, names the corresponding command.
-Error with_command_hint(const Error& error) {
-  const std::string* const method = error.detail("method");
-  if (method == nullptr) return error;
-  return error.with("remedy", fmt::format("use \"braid {} …\"", *method));
-}
-
-}  // namespace
-
-int report(const Error& given, const std::optional<ops::Source>& source, bool json,
+int report(const Error& error, const std::optional<ops::Source>& source, bool json,
            Console& console) {
-  const int status = exit_status_of(given.code());
-  // Whoever read the output has enough of it: `braid log | head` is nothing to talk about.
-  if (given.code() == ErrorCode::cancelled && given.detail("stream") != nullptr) return status;
-  const Error error = source ? ops::placed_in(*source, given) : given;
-  console.message(json ? ops::json_line(ops::error_value(ops::with_hint(error)))
-                       : ops::error_text(error, source ? &*source : nullptr,
-                                         {.colours = console.colours_messages()}));
-  return status;
+  console.message(local::error_message(error, source, json, console.colours_messages()));
+  return exit_status_of(error.code());
 }
 
 int report(const Usage& usage, bool json, Console& console) {
@@ -59,20 +41,12 @@ int run(const Arguments& arguments, Console& console) {
   if (done) {
     for (const std::string& warning : engine::take_storage_warnings()) context.note(warning);
   }
-  return report_outcome(context, done);
-}
-
-int report_outcome(const Context& context, const Result<int>& done) {
-  Console& console = context.console();
   const Status flushed = console.flush();
-  const bool json = ops::wants_json(context.arguments());
-  if (!done && !context.bad_rows().empty()) {
-    console.message(ops::failed_load_text(done.error(), context.bad_rows(), json,
-                                          {.colours = console.colours_messages()}));
+  if (!done) {
+    console.message(local::failure_message(context, done.error(), console.colours_messages()));
     return exit_status_of(done.error().code());
   }
-  if (!done) return report(with_command_hint(done.error()), context.source(), json, console);
-  if (!flushed) return report(flushed.error(), {}, json, console);  // (K3)
+  if (!flushed) return report(flushed.error(), {}, ops::wants_json(arguments), console);  // (K3)
   return *done;
 }
 

@@ -25,9 +25,6 @@ int report(const Error& error, const std::optional<ops::Source>& source, bool js
 /// Prints the help or the usage error. Returns the exit status.
 int report(const Usage& usage, bool json, Console& console);
 
-/// Flushes the output and reports the error of Context::run(), if any. Returns the exit status.
-int report_outcome(const Context& context, const Result<int>& done);
-
 /// The exit status; errors have been reported.
 int run(const Arguments& arguments, Console& console);
 

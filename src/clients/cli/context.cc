@@ -10,7 +10,6 @@
 #include "clients/cli/reject_files.h"
 #include "clients/cli/remote/client.h"
 #include "clients/cli/remote/endpoint.h"
-#include "clients/cli/served.h"
 #include "engine/core/session.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/embedding_environment.h"
@@ -59,7 +58,6 @@ void advance_after_command(const Context& context, Graph& graph) {
 }  // namespace
 
 Result<int> Context::run() {
-  if (served_ != nullptr) return run_here();
   BRAID_ASSIGN(std::optional<int> sent, remote::run_in_server(*this));
   if (sent) return *sent;
   Result<int> status = run_on_directory();
@@ -103,11 +101,6 @@ void Context::catch_up(const Graph& graph) const {
 }
 
 Result<Graph> Context::reader(OpenOptions open) const {
-  if (served_ != nullptr) {
-    if (open.up_to == Position()) return served_->graph();
-    return Error(ErrorCode::unsupported, "a server cannot export with --up-to")
-        .with("remedy", "use --at, or run the command on the graph's directory");
-  }
   open.read_only = true;
   open.renew_state = ignores_state_;
   BRAID_ASSIGN(open.embedding, ops::embedding_from_environment());
@@ -116,6 +109,11 @@ Result<Graph> Context::reader(OpenOptions open) const {
                                 : Graph::open(ops::graph_of(arguments()), open));
   catch_up(graph);
   return graph;
+}
+
+bool Context::has_other_process() const {
+  return remote::Endpoint::of_directory(ops::graph_of(arguments())) ||
+         remote::Endpoint::of_holder(arguments());
 }
 
 Result<Graph> Context::wait_for_lock() const {
@@ -128,8 +126,7 @@ Result<Graph> Context::wait_for_lock() const {
     Result<Graph> graph = arguments().session != nullptr ? arguments().session->writer(open)
                                                          : Graph::open(path, open);
     if (graph) can_move_to_server_ = false;
-    if (graph || graph.error().code() != ErrorCode::locked || left_ms == 0 ||
-        remote::Endpoint::of_directory(path))
+    if (graph || graph.error().code() != ErrorCode::locked || left_ms == 0 || has_other_process())
       return graph;
   }
 }
@@ -138,8 +135,7 @@ Result<Graph> Context::open_for_writing() const {
   Result<Graph> graph = wait_for_lock();
   if (graph || graph.error().code() != ErrorCode::locked || !arguments().has(ops::kKey))
     return graph;
-  if (can_move_to_server_ && remote::Endpoint::of_directory(ops::graph_of(arguments())))
-    return graph;
+  if (can_move_to_server_ && has_other_process()) return graph;
   const auto use = find_key_without_lock(arguments());
   if (!use || !*use) return graph;  // `locked` is true in any case
   const std::string* const holder = graph.error().detail("holder");
@@ -149,7 +145,6 @@ Result<Graph> Context::open_for_writing() const {
 }
 
 Status Context::with_writer(const std::function<Status(Graph&)>& body) const {
-  if (served_ != nullptr) return body(served_->graph());
   BRAID_ASSIGN(Graph graph, open_for_writing());
   BRAID_TRY(body(graph));
   if (arguments().session == nullptr) return close(graph);
@@ -174,7 +169,6 @@ Status Context::close(Graph& graph) const {
 }
 
 Result<std::string> Context::read_input(const std::string& path, std::size_t size_bytes_max) {
-  if (served_ != nullptr) return Call::read_input(path, size_bytes_max);
   if (path != ops::kStandardInput) return env::read_file(console_.files(), path, size_bytes_max);
   set_begun();
   BRAID_ASSIGN(std::string bytes, read_all_input(console_, size_bytes_max));
@@ -182,16 +176,7 @@ Result<std::string> Context::read_input(const std::string& path, std::size_t siz
   return bytes;
 }
 
-engine::OutputTarget& Context::output_files() {
-  return served_ != nullptr ? served_->output_files() : output_files_;
-}
-
 LoadSource Context::stream_input(const std::string& path) {
-  if (served_ != nullptr) {
-    LoadSource carried = served_->input(path);
-    if (path == ops::kStandardInput) carried.name = ops::kStandardInputName;
-    return carried;
-  }
   if (path != ops::kStandardInput) {
     LoadSource file = LoadSource::from_file(path);
     if (!file.path.empty()) return file;
@@ -214,32 +199,18 @@ LoadSource Context::stream_input(const std::string& path) {
   return input;
 }
 
-Result<std::uint64_t> Context::folder_bytes(const char* folder) const {
-  return served_ != nullptr ? served_->folder_bytes(folder) : Call::folder_bytes(folder);
-}
-
-Status Context::seal_stream(job::StreamOptions& options) const {
-  return served_ != nullptr ? served_->seal_stream(options) : Unit{};
-}
-
 Result<std::vector<std::string>> Context::expand_inputs(std::vector<std::string> names) const {
-  if (served_ != nullptr) return names;  // the client has expanded them
   return expand_paths(*this, names);
 }
 
 Result<std::unique_ptr<ops::Rejects>> Context::open_rejects(
     const std::string& name, const std::vector<std::string>& inputs) {
-  if (served_ != nullptr) return served_->open_rejects();
   auto saved = std::make_unique<RejectFiles>(files(), name, inputs);
   BRAID_TRY(saved->check());
   return std::unique_ptr<ops::Rejects>(std::move(saved));
 }
 
 Status Context::ask(const std::string& question) const {
-  if (served_ != nullptr) {
-    served_->ask(question);
-    return Call::ask(question);
-  }
   BRAID_TRY(cli::confirm(console_, question));
   is_confirmed_ = true;
   return Unit{};

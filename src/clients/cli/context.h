@@ -18,15 +18,13 @@
 
 namespace braid::cli {
 
-class Served;
-
 class Context final : public ops::Call {
  public:
-  Context(const Arguments& given, Console& console, Served* in_server = nullptr)
-      : Call(given), console_(console), served_(in_server) {}
+  Context(const Arguments& given, Console& console) : Call(given), console_(console) {}
 
-  /// Runs the command, in the graph's server if it has one, and returns the exit status. If the
-  /// graph's state store is damaged, rebuilds it and runs the command again, unless it has begun.
+  /// Runs the command, in the graph's server or holder if it has one, and returns the exit status.
+  /// If the graph's state store is damaged, rebuilds it and runs the command again, unless it has
+  /// begun.
   Result<int> run();
   void set_exit_status(int status) { exit_status_ = status; }
 
@@ -42,14 +40,12 @@ class Context final : public ops::Call {
   /// repeat it. The exception is `io_error` if the log file itself is lost.
   Status close(Graph& graph) const;
 
-  bool holds_graph() const override { return served_ != nullptr; }
-  Result<std::uint64_t> folder_bytes(const char* folder) const override;
-  Status seal_stream(job::StreamOptions& options) const override;
+  bool holds_graph() const override { return false; }
   LoadSource stream_input(const std::string& path) override;
   Result<std::string> read_input(const std::string& path, std::size_t size_bytes_max) override;
   Result<std::vector<std::string>> expand_inputs(std::vector<std::string> names) const override;
   env::FileSystem& files() const override { return console_.files(); }
-  engine::OutputTarget& output_files() override;
+  engine::OutputTarget& output_files() override { return output_files_; }
   Result<std::unique_ptr<ops::Rejects>> open_rejects(
       const std::string& name, const std::vector<std::string>& inputs) override;
   Status flush() override { return console_.flush(); }
@@ -70,16 +66,14 @@ class Context final : public ops::Call {
  private:
   Result<int> run_here();
   Result<int> run_on_directory();
-  /// Stops waiting for the lock if a server takes it, provided that the server can take the
-  /// command.
+  /// Stops waiting for the lock if a server or a holder that can run the command takes it.
   Result<Graph> wait_for_lock() const;
+  bool has_other_process() const;
   Result<Graph> open_for_writing() const;
   /// Rebuilds the state store, on disk if the graph can be opened for writing now.
   void rebuild_state();
 
   Console& console_;
-  /// Null unless this process is a server that runs the command for a client.
-  Served* served_;
   engine::OutputFiles output_files_{env::real_env()};
   /// What read_input() took from standard input, in case the command moves to a server.
   std::optional<std::string> consumed_input_;

@@ -5,46 +5,20 @@
 #include <cerrno>
 #include <cstdint>
 #include <cstring>
-#include <fcntl.h>
 #include <netdb.h>
 #include <netinet/in.h>
-#include <sys/stat.h>
-#include <sys/un.h>
-#include <sys/xattr.h>
 #include <system_error>
 #include <unistd.h>
 
 #include <fmt/format.h>
 
-#include "base/env/file_system.h"
+#include "base/env/local_socket.h"
 #include "base/util/ascii.h"
 
 namespace braid::net {
 namespace {
 
 constexpr int kListenerType = SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK;
-
-/// Connecting needs write permission on the socket, so it gets that of its directory.
-bool copy_write_access(const std::string& directory, const std::string& path) {
-  struct stat info = {};
-  if (::stat(directory.c_str(), &info) != 0) return false;
-  const bool has_group = ::lchown(path.c_str(), info.st_uid, info.st_gid) == 0 ||
-                         ::lchown(path.c_str(), ::geteuid(), info.st_gid) == 0;
-  constexpr const char* kAcl = "system.posix_acl_access";
-  ::lremovexattr(path.c_str(), kAcl);  // inherited entries
-  mode_t mode = S_IRUSR | S_IWUSR;
-  // In a sticky directory, write permission gives no control over the graph's files.
-  if (has_group && (info.st_mode & S_ISVTX) == 0) {
-    std::string acl(std::size_t{64} << 10U, '\0');
-    const ssize_t size = ::getxattr(directory.c_str(), kAcl, acl.data(), acl.size());
-    if (size > 0) {
-      return ::lsetxattr(path.c_str(), kAcl, acl.data(), static_cast<std::size_t>(size), 0) == 0;
-    }
-    if ((info.st_mode & S_IWGRP) != 0) mode |= S_IRGRP | S_IWGRP;
-    if ((info.st_mode & S_IWOTH) != 0) mode |= S_IROTH | S_IWOTH;
-  }
-  return ::fchmodat(AT_FDCWD, path.c_str(), mode, AT_SYMLINK_NOFOLLOW) == 0;
-}
 
 }  // namespace
 
@@ -117,25 +91,9 @@ Result<Descriptor> listen_tcp(Address& address) {
 }
 
 Result<Descriptor> listen_unix(const std::string& path) {
-  const std::string action = "listen on " + path;
-  const std::string parent = env::parent_of(path);
-  const Descriptor directory(::open(parent.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  if (!directory.is_open()) return errno_error(action);
-  sockaddr_un address = {};
-  address.sun_family = AF_UNIX;
-  const std::string short_path =
-      path.size() < sizeof address.sun_path
-          ? path
-          : fmt::format("/proc/self/fd/{}/{}", directory.get(), path.substr(path.rfind('/') + 1));
-  short_path.copy(address.sun_path, sizeof address.sun_path - 1);
-  ::unlink(path.c_str());
   Descriptor socket(::socket(AF_UNIX, kListenerType, 0));
-  // No client can connect before listen(), so the initial permissions do not matter.
-  if (!socket.is_open() ||
-      ::bind(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
-      !copy_write_access(parent, path) || ::listen(socket.get(), SOMAXCONN) != 0) {
-    return errno_error(action);
-  }
+  if (!socket.is_open() || !env::listen_at(socket.get(), path))
+    return errno_error("listen on " + path);
   return socket;
 }
 

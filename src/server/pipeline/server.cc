@@ -39,7 +39,8 @@ std::string default_advertised_url(const ServerOptions& options, const net::Addr
 Result<std::unique_ptr<cluster::Cluster>> open_cluster(cluster::ClusterOptions options,
                                                        net::HttpServer& http, EventLog& events) {
   // The graph's lock is held by then, so an existing socket is stale.
-  options.on_open = [&](const std::string& path) -> Status {
+  options.on_open = [&, has_lock = !options.open.read_only](const std::string& path) -> Status {
+    if (!has_lock) return Unit{};
     const Status added = http.add_socket(socket_path_of(path));
     if (!added) events.add("warning", "no_local_socket", added.error().message());
     return Unit{};

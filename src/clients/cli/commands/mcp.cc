@@ -13,6 +13,7 @@
 #include "clients/cli/groups.h"
 #include "clients/cli/remote/command_routes.h"
 #include "clients/cli/remote/endpoint.h"
+#include "clients/cli/remote/relay.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/embedding_environment.h"
 #include "formats/json/json.h"
@@ -60,7 +61,12 @@ class Relay {
   Status follow_policy();
   Result<std::string> ask_url(const std::string& line, const net::Headers& mirrored) const;
   Result<std::string> ask_directory(const std::string& line, bool writes);
-  Result<std::string> run_here(const Graph& graph, const std::string& line) const {
+  Result<std::string> run_here(const Graph& graph, const std::string& line,
+                               bool is_relayed = false) const {
+    const auto find_holder = [this]() -> Result<std::unique_ptr<local::Guest>> {
+      if (auto guest = local::Guest::connect(path_)) return guest;
+      return Error(ErrorCode::unavailable, "the graph's holder has closed it; try again");
+    };
     return session_.answer({std::string(identity::kDefaultTenant),
                             name_,
                             printable_location(path_),
@@ -68,7 +74,8 @@ class Relay {
                             {},
                             {},
                             cursor_secret_},
-                           routes_, line);
+                           is_relayed ? remote::relayed_routes(routes_, find_holder) : routes_,
+                           line);
   }
 
   Context& context_;
@@ -183,9 +190,13 @@ Result<std::string> Relay::ask_directory(const std::string& line, bool writes) {
                  "the server whose policy applies to this agent has stopped")
         .with("remedy", "start the server again, or start `braid mcp` with --policy");
   }
-  if (!holder && !writes) {
+  // A holder applies no policy and has no stored queries. With those, a write waits for the lock.
+  const bool is_relayed = !holder && writes && session_.policy.path.empty() &&
+                          api::mcp::calls_writing_tool(*json::parse(line), {}) &&
+                          local::Guest::connect(path_);
+  if (!holder && (!writes || is_relayed)) {
     BRAID_ASSIGN(const Graph graph, context_.open_for_reading());
-    return run_here(graph, line);
+    return run_here(graph, line, is_relayed);
   }
   if (!holder) {
     std::string text;

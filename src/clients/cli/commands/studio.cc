@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid studio.
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "clients/cli/groups.h"
 #include "clients/cli/remote/command_routes.h"
 #include "clients/cli/remote/endpoint.h"
+#include "clients/cli/remote/relay.h"
 #include "clients/cli/studio/bundle.h"
 #include "clients/cli/studio/page_routes.h"
 #include "engine/operations/common_fields.h"
@@ -97,6 +99,44 @@ class Session final : public identity::Authenticator {
   std::string link_token_ BRAID_GUARDED_BY(mutex_) = random_token();
 };
 
+/// The writer of a studio that found its graph in another program. When that has closed the graph,
+/// the studio's next write makes the studio the holder, and its own guest.
+class Successor {
+ public:
+  Successor(std::string path, OpenOptions open) : path_(std::move(path)), open_(std::move(open)) {}
+
+  Result<std::unique_ptr<local::Guest>> find_holder() {
+    constexpr std::uint32_t kLockSliceMs = 2'000;  // also how long erasing waits for readers
+    OpenOptions open = open_;
+    for (std::uint32_t left_ms = open_.lock_wait_ms;;) {
+      const env::Lock lock(mutex_);
+      if (auto guest = local::Guest::connect(path_)) return guest;
+      open.lock_wait_ms = std::min(left_ms, kLockSliceMs);
+      left_ms -= open.lock_wait_ms;
+      const Result<Graph> graph = Graph::open(path_, open);
+      if (!graph && graph.error().code() == ErrorCode::locked && left_ms > 0) continue;
+      if (!graph) return graph.error();
+      auto listener = local::listen_for_guests(*graph, path_);
+      if (!listener) return Error(ErrorCode::io_error, "the graph's socket cannot be created");
+      graph_ = *graph;
+      listener_ = std::move(listener);
+    }
+  }
+
+  Status close() {
+    const env::Lock lock(mutex_);
+    listener_.reset();
+    return graph_ ? graph_->close() : Unit{};
+  }
+
+ private:
+  const std::string path_;
+  const OpenOptions open_;
+  env::Mutex mutex_;
+  std::optional<Graph> graph_ BRAID_GUARDED_BY(mutex_);
+  std::unique_ptr<env::LocalListener> listener_ BRAID_GUARDED_BY(mutex_);
+};
+
 /// Empty if there is no desktop.
 std::string browser_program() {
   const auto variable = [](const char* name) {
@@ -177,7 +217,18 @@ Result<int> run_studio(Context& context) {
     }
     return Unit{};
   };
-  BRAID_TRY(server::serve(std::move(settings), session_routes(session), announce));
+  if (!local::Guest::connect(graph)) {
+    const Status served = server::serve(settings, session_routes(session), announce);
+    if (served) return 0;
+    if (served.error().code() != ErrorCode::locked || !local::Guest::connect(graph))
+      return served.error();
+  }
+  Successor successor(graph, settings.cluster.open);
+  settings.cluster.open.read_only = true;
+  const auto find_holder = [&] { return successor.find_holder(); };
+  BRAID_TRY(server::serve(std::move(settings),
+                          remote::relayed_routes(session_routes(session), find_holder), announce));
+  BRAID_TRY(successor.close());
   return 0;
 }
 

@@ -9,8 +9,8 @@
 #include "base/util/hash.h"
 #include "clients/cli/reject_files.h"
 #include "clients/cli/remote/endpoint.h"
-#include "clients/cli/remote/request.h"
 #include "clients/cli/remote/upload.h"
+#include "engine/api/command_request.h"
 #include "engine/core/session.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/words.h"
@@ -40,7 +40,8 @@ Result<std::optional<Endpoint>> endpoint_of(const Arguments& arguments) {
                                arguments.operation().name == "job stream";
   if (reads_directory || (arguments.session != nullptr && arguments.session->has_writer()))
     return std::optional<Endpoint>();
-  return Endpoint::of_directory(graph);
+  if (auto server = Endpoint::of_directory(graph)) return server;
+  return Endpoint::of_holder(arguments);
 }
 
 class RemoteCommand {
@@ -155,7 +156,7 @@ class RemoteCommand {
   }
 
   Result<Frame> next_frame() {
-    return read_frame([this](char* out, std::size_t size) -> Result<std::size_t> {
+    return local::read_frame([this](char* out, std::size_t size) -> Result<std::size_t> {
       if (!response_->has_buffered_bytes()) BRAID_TRY(check_printed(console_.flush()));
       return response_->read(out, size);
     });

@@ -10,7 +10,7 @@
 #include "base/env/terminal.h"
 #include "base/util/hash.h"
 #include "base/value/fields.h"
-#include "clients/cli/remote/frames.h"
+#include "engine/local/holder.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/json_values.h"
 #include "server/identity/authenticator.h"
@@ -26,11 +26,22 @@ constexpr std::uint32_t kJsonExchangeMs = 600'000;
 Result<Value::Object> read_json_body(env::HttpStream& response) {
   std::string body;
   std::string piece(kPieceBytes, '\0');
-  for (std::size_t count = 1; count > 0 && body.size() < kFrameBytesMax;) {
+  for (std::size_t count = 1; count > 0 && body.size() < local::kFrameBytesMax;) {
     BRAID_ASSIGN(count, response.read(piece.data(), piece.size()));
     body.append(piece, 0, count);
   }
   return ops::parse_json_object(body);
+}
+
+Result<std::unique_ptr<env::HttpStream>> ask_holder(const std::string& directory,
+                                                    const env::HttpRequest& request) {
+  auto guest = local::Guest::connect(directory);
+  if (!guest) return Error(ErrorCode::unavailable, "the graph's holder has closed it; try again");
+  BRAID_TRY(guest->send({.path = request.url.substr(request.url.find("commands/")),
+                         .headers = {request.headers.begin(), request.headers.end()},
+                         .body = {"", request.read_body},
+                         .poll = request.poll}));
+  return std::unique_ptr<env::HttpStream>(std::move(guest));
 }
 
 }  // namespace
@@ -65,6 +76,18 @@ std::optional<Endpoint> Endpoint::of_directory(const std::string& path) {
   return endpoint;
 }
 
+std::optional<Endpoint> Endpoint::of_holder(const Arguments& arguments) {
+  const Command& command = arguments.operation();
+  const bool needs_lock = command.access.writes() || command.find(ops::kWait.name) != nullptr;
+  // Only the process that opens the graph can accept the clock.
+  if (!command.is_served() || !needs_lock || arguments.has(ops::kAcceptClock)) return std::nullopt;
+  const std::string path = ops::graph_of(arguments);
+  if (!local::Guest::connect(path)) return std::nullopt;
+  Result<env::FileHandle> opened = env::FileHandle::open(path);
+  if (!opened) return std::nullopt;
+  return Endpoint{"", "-", std::make_shared<const env::FileHandle>(*std::move(opened)), "", true};
+}
+
 Status Endpoint::resolve_name() {
   if (!graph_name.empty()) return Unit{};
   BRAID_ASSIGN(const Value::Object listing, exchange_json("/graphs", ""));
@@ -85,6 +108,7 @@ bool Endpoint::signs() const { return directory == nullptr && identity::signs_re
 Result<std::unique_ptr<env::HttpStream>> Endpoint::open(env::HttpRequest request,
                                                         std::string_view body_digest) const {
   static env::HttpClient client;  // the shell and a worker reuse its connection
+  if (is_holder) return ask_holder(directory->path(), request);
   if (directory != nullptr) {
     request.socket_path = env::join(directory->path(), kServerSocketName);
   } else {

@@ -13,8 +13,12 @@
 #include "base/env/http.h"
 #include "braid/value.h"
 #include "clients/cli/command.h"
+#include "engine/local/frames.h"
 
 namespace braid::cli::remote {
+
+using local::append_frame, local::error_in, local::Frame, local::FrameKind, local::kFramesType,
+    local::kPieceBytes, local::malformed_frames, local::Parts, local::with_error;
 
 struct Endpoint {
   /// Such as "https://db.example.com:7070".
@@ -25,11 +29,15 @@ struct Endpoint {
   std::shared_ptr<const env::FileHandle> directory = {};
   /// The server refuses the request unless the credentials are this actor's.
   std::string expected_actor = {};
+  /// Whether it is a program's socket, which takes only commands.
+  bool is_holder = false;
 
   /// Requires: is_server_url() for the graph of `arguments`.
   static Result<Endpoint> of_url(const Arguments& arguments);
   /// Nothing unless a server answers on the graph's socket.
   static std::optional<Endpoint> of_directory(const std::string& path);
+  /// Nothing unless the command needs the write lock, and a program that has it answers.
+  static std::optional<Endpoint> of_holder(const Arguments& arguments);
 
   /// Without a name, asks the server for that of its only graph.
   Status resolve_name();

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "clients/cli/input_paths.h"
-#include "clients/cli/remote/request.h"
+#include "engine/api/command_request.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/json_values.h"

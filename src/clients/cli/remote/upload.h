@@ -11,7 +11,7 @@
 
 #include "base/env/file_handle.h"
 #include "clients/cli/context.h"
-#include "clients/cli/remote/frames.h"
+#include "clients/cli/remote/endpoint.h"
 
 namespace braid::cli::remote {
 
@@ -38,7 +38,7 @@ class Upload {
 
   std::vector<Input> inputs_;
   std::size_t next_input_ = 0;
-  ReadBytes read_input_;
+  local::ReadBytes read_input_;
   std::string pending_;
   std::size_t offset_ = 0;
   bool has_ended_ = false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "clients/cli/remote/frames.h"
+#include "engine/local/frames.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 #include "base/util/coding.h"
 
-namespace braid::cli::remote {
+namespace braid::local {
 namespace {
 
 constexpr std::size_t kFrameHeaderBytes = 5;
@@ -90,4 +90,4 @@ Error error_in(const Frame& frame, std::size_t first) {
   return {code, frame.part(first + 1), std::move(details)};
 }
 
-}  // namespace braid::cli::remote
+}  // namespace braid::local

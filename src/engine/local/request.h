@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // A command as a server receives it, from frames.
-// Layer: cli.
+// Layer: local.
 // Threads: one at a time.
 #pragma once
 
 #include <optional>
 
-#include "clients/cli/command.h"
-#include "clients/cli/remote/frames.h"
 #include "engine/api/command_request.h"
+#include "engine/local/frames.h"
 
-namespace braid::cli::remote {
+namespace braid::local {
 
 struct Terminal {
   bool can_ask = false;
@@ -24,6 +23,6 @@ struct CommandRequest : api::CommandRequest {
   std::optional<Parts> output_listing = {};
 };
 
-Result<CommandRequest> read_request(const Command& command, const ReadBytes& read);
+Result<CommandRequest> read_request(const ops::Operation& command, const ReadBytes& read);
 
-}  // namespace braid::cli::remote
+}  // namespace braid::local

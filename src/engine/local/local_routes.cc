@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "clients/capi/local_routes.h"
+#include "engine/local/local_routes.h"
 
 #include <algorithm>
 #include <map>
@@ -17,10 +17,12 @@
 #include "engine/api/query_response.h"
 #include "engine/api/route_groups.h"
 #include "engine/api/typed_json.h"
+#include "engine/local/framed_call.h"
+#include "engine/local/frames.h"
 #include "engine/operations/table.h"
 #include "formats/json/json.h"
 
-namespace braid::capi {
+namespace braid::local {
 namespace {
 
 constexpr const char* kLocalGraph = "graph";
@@ -31,7 +33,7 @@ const api::Routes& library_routes() {
     api::Routes routes = api::graph_routes();
     for (const ops::Operation& row : ops::all_operations()) {
       if (row.run != nullptr && row.not_in.libraries.empty())
-        routes.push_back(api::command_route(row));
+        routes.push_back(row.is_served() ? framed_route(row, nullptr) : api::command_route(row));
     }
     for (api::Route& route : routes) api::declare_placeholders(route);
     return routes;
@@ -42,6 +44,11 @@ const api::Routes& library_routes() {
 /// A library can pass a body only to a load.
 bool needs_transport(const api::Route& route) {
   return route.body == api::Route::Body::kBytes && route.operation != "load";
+}
+
+/// The others reach this process's files, or need the lock.
+bool is_served(const api::Route& route) {
+  return !route.name.starts_with("command_") || !route.request_types.empty();
 }
 
 Error no_transport(const std::string& path) {
@@ -89,7 +96,7 @@ Result<const api::Route*> find_route(RouteRequest& request) {
             route.method == method &&
             (is_literal ? std::string_view(route.path).substr(kGraphPrefix.size()) == path
                         : matches(route, path, request.fields));
-        if (fits && !needs_transport(route)) return &route;
+        if (fits && (request.guest_headers || !needs_transport(route))) return &route;
         is_refused = is_refused || fits;
       }
     }
@@ -123,6 +130,13 @@ class LibraryCall final : public api::Call {
   }
 
   const Value::Object& fields() const override { return request_.fields; }
+  const std::string* header(std::string_view name) const override {
+    if (!request_.guest_headers) return nullptr;
+    for (const auto& [given, value] : *request_.guest_headers) {
+      if (given == name) return &value;
+    }
+    return nullptr;
+  }
   const std::string* option(std::string_view name) const override {
     const auto found = stated_.find(name);
     return found == stated_.end() ? nullptr : &found->second;
@@ -130,7 +144,9 @@ class LibraryCall final : public api::Call {
   Result<std::size_t> read(char* out, std::size_t size) override {
     return request_.body.read ? request_.body.read(out, size) : std::size_t{0};
   }
-  api::Presets presets() const override { return {.passes_values = request_.passes_values}; }
+  api::Presets presets() const override {
+    return {.passes_values = request_.passes_values, .trusts_caller = has_frames(*this)};
+  }
   Result<WriteOptions> write_options() const override {
     WriteOptions write = static_cast<const WriteOptions&>(options_);
     write.branch = text("branch", "main");
@@ -166,10 +182,14 @@ class LibraryCall final : public api::Call {
   Status reply(Value result, int status, api::Headers headers) override {
     if (!request_.body.name.empty()) result = with_file_name(result);
     // GraphQL has its own format for errors.
-    if (reported_ && status >= 400) return status == 405 ? no_transport(request_.path) : *reported_;
+    if (reported_ && status >= 400 && header("content-type") == nullptr)
+      return status == 405 ? no_transport(request_.path) : *reported_;
     BRAID_TRY(begin(status, headers));
     const bool is_line = response_.media_type.empty();
-    if (is_line) response_.media_type = api::kJsonMedia;
+    if (is_line) {
+      response_.media_type = api::kJsonMedia;
+      response_.headers.emplace_back("Content-Type", api::kJsonMedia);
+    }
     if (!request_.passes_values) {
       const bool is_typed = route_.has_extended_json && flag(api::kTypedValues);
       response_.body =
@@ -198,16 +218,12 @@ class LibraryCall final : public api::Call {
   }
   /// Replaces an unfinished response, so that a late error is not lost.
   Status begin(int status, const api::Headers& headers) override {
-    response_ = {status};
-    for (const auto& [name, value] : headers) {
-      if (name == "Content-Type") response_.media_type = value;
-      if (name == "Braid-Notice") response_.notices.push_back(value);
-    }
+    response_ = begun_response(status, headers);
     return Unit{};
   }
   Status write(std::string_view bytes) override {
     response_.body += bytes;
-    return Unit{};
+    return has_frames(*this) ? request_.flush(response_) : Unit{};
   }
   bool pause(std::uint32_t /*milliseconds*/) override { return false; }
   Error report(const Error& error) override { return reported_.emplace(error); }
@@ -227,7 +243,11 @@ class LibraryCall final : public api::Call {
   }
 
   Status handle() {
-    BRAID_TRY(api::check_fields(route_, fields()));
+    if (!has_frames(*this)) {
+      BRAID_TRY(api::check_fields(route_, fields()));
+    } else if (std::ranges::count(route_.request_types, kFramesType) == 0) {
+      return malformed_frames("the route is not that of a command");
+    }
     if (text("graph") != name_) BRAID_TRY(other_graph(text("graph")));
     return route_.handle(*this);
   }
@@ -246,9 +266,32 @@ class LibraryCall final : public api::Call {
 
 }  // namespace
 
+RouteResponse begun_response(int status, api::Headers headers) {
+  RouteResponse response{.status = status, .headers = std::move(headers)};
+  for (const auto& [name, value] : response.headers) {
+    if (name == "Content-Type") response.media_type = value;
+    if (name == "Braid-Notice") response.notices.push_back(value);
+  }
+  return response;
+}
+
+bool is_guest_route(const api::Route& route) {
+  return std::ranges::count(library_routes(), route.name, &api::Route::name) > 0;
+}
+
+std::string guest_path(const api::Route& route) {
+  return route.method + ' ' + route.path.substr(kGraphPrefix.size());
+}
+
 Result<RouteResponse> call_route(const Graph& graph, const std::string& location,
                                  RouteRequest request, const Options& options) {
   BRAID_ASSIGN(const api::Route* const route, find_route(request));
+  if (request.guest_headers && !is_served(*route)) {
+    return Error(ErrorCode::unsupported,
+                 "another process has the graph, and cannot run this for you")
+        .with("route", request.path)
+        .with("reason", "held");
+  }
   const auto set_default = [&](const char* name, const std::string& value) {
     if (api::find_field(route->request, name) == nullptr) return false;
     if (json::find(request.fields, name) == nullptr) json::set(request.fields, name, value);
@@ -260,6 +303,10 @@ Result<RouteResponse> call_route(const Graph& graph, const std::string& location
     return Error(ErrorCode::bad_request, "the option \"snapshot\" does not apply to this call");
   auto caller = std::make_shared<Caller>();
   caller->cancellation = options.statement.cancellation;
+  if (request.guest_headers) {
+    caller->time_ms_max = options.statement.time_ms_max;
+    if (route->name == "query") caller->actor = options.statement.actor;  // SQL's user tables
+  }
   // An operation that no server runs declares no actions.
   if (!route->actions.empty())
     caller->authorise = [route](const ActionRequest& action) {
@@ -272,4 +319,4 @@ Result<RouteResponse> call_route(const Graph& graph, const std::string& location
 
 std::string error_json(const Error& error) { return json::to_text(api::error_object(error)); }
 
-}  // namespace braid::capi
+}  // namespace braid::local

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "clients/capi/options.h"
+#include "engine/local/options.h"
 
 #include <algorithm>
 #include <string>
@@ -11,7 +11,7 @@
 #include "base/util/utf8.h"
 #include "engine/statements/language.h"
 
-namespace braid::capi {
+namespace braid::local {
 namespace {
 
 Error bad_option(std::string_view name, std::string_view problem) {
@@ -84,4 +84,4 @@ Status Options::check_writable() const {
   return bad_option("snapshot", "applies only to queries; create a branch to change that state");
 }
 
-}  // namespace braid::capi
+}  // namespace braid::local

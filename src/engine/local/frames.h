@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The media type in which the command line talks to a server (docs/formats/command-frames.md).
-// Layer: cli.
+// The media type in which the command line talks to a server or a holder
+// (docs/formats/command-frames.md).
+// Layer: local.
 // Threads: pure functions.
 #pragma once
 
@@ -13,7 +14,7 @@
 
 #include "braid/result.h"
 
-namespace braid::cli::remote {
+namespace braid::local {
 
 inline constexpr std::string_view kFramesType = "application/vnd.braid.command";
 inline constexpr std::size_t kPieceBytes = std::size_t{64} << 10U;
@@ -22,6 +23,7 @@ inline constexpr std::size_t kFrameBytesMax = std::size_t{256} << 20U;
 enum class FrameKind : char {
   kData = 'D',
   kEnd = 'Z',
+  kHead = 'H',  ///< only on a holder's socket
   // In a request.
   kTerminal = 'T',
   kOption = 'O',
@@ -67,4 +69,4 @@ Parts with_error(Parts parts, const Error& error);
 /// The error that begins at part `first`.
 Error error_in(const Frame& frame, std::size_t first);
 
-}  // namespace braid::cli::remote
+}  // namespace braid::local

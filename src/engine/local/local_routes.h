@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // Calls the endpoints of engine/api on an open graph, without a server's policy or limits.
-// Layer: capi. Threads: any.
+// Layer: local. Threads: any.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "braid/graph.h"
-#include "clients/capi/options.h"
+#include "engine/api/call.h"
+#include "engine/local/options.h"
 #include "engine/statements/result_types.h"
 
-namespace braid::capi {
+namespace braid::local {
+
+struct RouteResponse;
 
 struct RouteRequest {
   /// Below /graphs/NAME/, such as "search" or "commands/branch/create". It may follow a method and
@@ -21,6 +25,10 @@ struct RouteRequest {
   LoadSource body = {};
   /// Whether fields and results keep their types. Otherwise both are those of JSON over HTTP.
   bool passes_values = false;
+  /// Set if the request comes from another process, which gets only what a server would run.
+  std::optional<api::Headers> guest_headers = {};
+  /// Takes the body so far, of a response in frames.
+  std::function<Status(RouteResponse&)> flush = {};
 };
 
 struct RouteResponse {
@@ -33,7 +41,14 @@ struct RouteResponse {
   /// Of a read with `passes_values` and the field `typed_values`.
   std::optional<engine::TypedResult> rows = {};
   std::vector<std::string> notices = {};
+  api::Headers headers = {};
 };
+
+RouteResponse begun_response(int status, api::Headers headers);
+/// Whether a holder has this route of a server.
+bool is_guest_route(const api::Route& route);
+/// Its RouteRequest::path, if the placeholders are among the fields.
+std::string guest_path(const api::Route& route);
 
 /// The options `branch` and `snapshot` are defaults for routes that have these fields.
 Result<RouteResponse> call_route(const Graph& graph, const std::string& location,
@@ -42,4 +57,4 @@ Result<RouteResponse> call_route(const Graph& graph, const std::string& location
 /// The error as the HTTP API reports it.
 std::string error_json(const Error& error);
 
-}  // namespace braid::capi
+}  // namespace braid::local

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The options of a call, set by name (docs/user/c-api.md).
-// Layer: capi. Threads: values.
+// Layer: local. Threads: values.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 #include "braid/graph_types.h"
 
-namespace braid::capi {
+namespace braid::local {
 
 struct Options {
   Options() {
@@ -32,4 +32,4 @@ struct Options {
   std::uint32_t wait_ms = 10'000;
 };
 
-}  // namespace braid::capi
+}  // namespace braid::local

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "clients/cli/remote/request.h"
+#include "engine/local/request.h"
 
 #include <algorithm>
 #include <utility>
@@ -11,14 +11,14 @@
 #include "engine/operations/query_input.h"
 #include "engine/operations/words.h"
 
-namespace braid::cli::remote {
+namespace braid::local {
 namespace {
 
 /// Of everything but the contents of inputs.
 constexpr std::size_t kArgumentBytesMax = std::size_t{64} << 20U;
 
 Status take_request_frame(const Frame& frame, CommandRequest& request) {
-  Arguments& arguments = request.arguments;
+  ops::Arguments& arguments = request.arguments;
   const std::string& first = frame.part(0);
   const auto number = [&](std::size_t i) {
     return static_cast<std::uint32_t>(ops::count_of(frame.part(i)).value_or(0));
@@ -28,7 +28,7 @@ Status take_request_frame(const Frame& frame, CommandRequest& request) {
       request.terminal = {number(0) != 0, number(1) != 0, number(2) != 0};
       return Unit{};
     case FrameKind::kOption: {
-      const Field* const option =
+      const ops::Field* const option =
           first == ops::kJson.spelled() ? &ops::kJson : arguments.operation().find_spelled(first);
       if (option == nullptr)
         return ops::invalid_field(first, "the server does not know this option");
@@ -37,7 +37,7 @@ Status take_request_frame(const Frame& frame, CommandRequest& request) {
     }
     case FrameKind::kFileGroup: arguments.file_groups.push_back({frame.parts, {}}); return Unit{};
     case FrameKind::kFileSetting: {
-      const Field* option = arguments.operation().find_spelled(first);
+      const ops::Field* option = arguments.operation().find_spelled(first);
       if (option != nullptr) option = api::file_setting(arguments.operation(), option->name);
       if (option == nullptr || arguments.file_groups.empty())
         return ops::invalid_field(first, "it does not apply to a file");
@@ -66,8 +66,8 @@ Status take_request_frame(const Frame& frame, CommandRequest& request) {
 
 }  // namespace
 
-Result<CommandRequest> read_request(const Command& command, const ReadBytes& read) {
-  CommandRequest request{{Arguments(command)}};
+Result<CommandRequest> read_request(const ops::Operation& command, const ReadBytes& read) {
+  CommandRequest request{{ops::Arguments(command)}};
   for (std::size_t held_bytes = 0;;) {
     BRAID_ASSIGN(const Frame frame, read_frame(read));
     if (frame.kind == FrameKind::kEnd) break;
@@ -87,10 +87,10 @@ Result<CommandRequest> read_request(const Command& command, const ReadBytes& rea
   BRAID_TRY(request.arguments.check_values());
   if (request.arguments.check_together()) return request;
   // The shell adds its settings after the command line has been checked.
-  Arguments typed = request.arguments;
-  for (const Field& setting : {ops::kBranch, ops::kFence, ops::kJson}) typed.erase(setting);
+  ops::Arguments typed = request.arguments;
+  for (const ops::Field& setting : {ops::kBranch, ops::kFence, ops::kJson}) typed.erase(setting);
   BRAID_TRY(typed.check_together());
   return request;
 }
 
-}  // namespace braid::cli::remote
+}  // namespace braid::local

@@ -1,0 +1,203 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A graph directory that another process has open, and may let go of at any time."""
+
+import contextlib
+import functools
+import math
+import os
+import pathlib
+import threading
+import time
+import uuid
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from . import errors
+from ._backend import Body, Options, Params, Response, given, milliseconds
+from ._braid import Cancellation, Table, find_holder, to_json
+from ._local import Local, _interruptibly, is_open_here
+from ._remote import Remote, RoutedStatements, has_extended_json, lost, with_rows, with_value
+
+T = TypeVar("T")
+WAIT_SECONDS = 10
+_LOCK_SLICE_SECONDS = 2
+"""The engine also waits for old readers this long, but no longer than for the lock."""
+SETTLED_SECONDS = 2
+"""A younger holder is probably a script. Scripts that take turns each get the graph alone."""
+_MOVES_MAX = 10
+_NOT_REPEATABLE = ("commands/branch/abort", "commands/erase", "commands/transaction/settle")
+"""These take no key, and a second run would not report what the first has done."""
+
+
+class Held(RoutedStatements):
+    """A graph in another program, reached through its socket."""
+
+    def __init__(self, path: str, actor: str) -> None:
+        self._path, self._actor, self._closed = os.fsencode(path), actor, Cancellation()
+
+    def call(self, route: str, fields: Options, write: Options | None = None,
+             body: Body | None = None, *, as_json: bool = False,
+             cancel: Cancellation | None = None) -> Response:
+        interrupted, text = Cancellation(), to_json(fields, bool(fields.get("typed_values")))
+        tokens = (interrupted, self._closed, cancel or interrupted)
+        data, file = (b"", bytes(body)) if isinstance(body, pathlib.Path) else (body or b"", b"")
+        options = given(**(write or {}), actor=self._actor)
+        if cancel is not None and cancel.cancelled:
+            raise errors.CancelledError("the call was cancelled")
+        guest = find_holder(self._path)
+        if guest is None:
+            raise errors.UnavailableError("the process that has the graph does not answer")
+        exchange = functools.partial(guest.exchange, route, text, options, data, file, tokens)
+        answer = _interruptibly(exchange, interrupted)
+        if answer is None and write is None and any(token.cancelled for token in tokens):
+            raise errors.CancelledError("the call was cancelled")
+        if answer is None:
+            raise lost("the connection has ended", write, "the process that has the graph")
+        response = Response(*answer)
+        if has_extended_json(route, fields, as_json):
+            response = with_value(response)
+        if response.status >= 400:
+            raise response.error()
+        return with_rows(route, fields, response)
+
+    def _post(self, route: str, fields: Options, write: Options | None,
+              cancel: Cancellation | None) -> Response:
+        return self.call(route, fields, write, cancel=cancel)
+
+    def close(self) -> None:
+        self._closed.cancel()
+
+
+Place = Local | Remote | Held
+
+
+def _holder_age(path: str) -> float:
+    with contextlib.suppress(OSError, ValueError):
+        return abs(time.time() - os.stat(os.path.join(path, "holder.sock")).st_mtime)
+    return -math.inf
+
+
+def find(path: str, schema: str | None, options: Options, wait: float,
+         settled: float | None) -> Place:
+    """The graph's server, a holder that has had it for `settled` seconds, or else the graph."""
+    deadline, actor = time.monotonic() + wait, options["actor"]
+    locked: errors.LockedError | None = None
+    while True:
+        if served := Remote.of_directory(path, actor, wait):
+            return served
+        left = wait if locked is None else deadline - time.monotonic()
+        if (settled is not None and _holder_age(path) >= (settled if left > 0 else 0)
+                and not is_open_here(path) and find_holder(os.fsencode(path))):
+            return Held(os.path.abspath(path), actor)
+        if locked is not None and left <= 0:
+            if _holder_age(path) >= 0 and settled is None:
+                locked.details["remedy"] = "omit wait, to use the graph through that process"
+            raise locked
+        if settled is not None and "://" not in path:
+            left = min(left, _LOCK_SLICE_SECONDS)
+        try:
+            return Local(path, schema, {**options, "wait_ms": milliseconds(left)})
+        except errors.LockedError as error:
+            locked = error.with_traceback(None)
+
+
+class Directory:
+    """Follows a graph from process to process, until this one gets it."""
+
+    def __init__(self, path: str, place: Place, actor: str, wait: float) -> None:
+        self._path, self._place, self._options = os.path.abspath(path), place, {"actor": actor}
+        self._wait = max(wait, WAIT_SECONDS)  # a server that stops releases the lock last
+        self._moving = threading.Lock()
+        self._is_closed = False
+
+    def _check_open(self) -> None:
+        if self._is_closed:
+            raise errors.ClosedError("the graph is closed")
+
+    def _move(self, old: Place, settled: float | None) -> Place:
+        with self._moving:
+            self._check_open()
+            if self._place is old:
+                self._place = find(self._path, None, self._options, self._wait, settled)
+            if self._is_closed:
+                self._place.close()
+            return self._place
+
+    def own(self, feature: str) -> Local | Remote:
+        """Waits for a holder to close the graph, but not for a server."""
+        place = self._place
+        with contextlib.suppress(errors.LockedError):
+            if not isinstance(place, Local):
+                place = self._move(place, None)
+        if not isinstance(place, Held):
+            return place
+        raise errors.UnsupportedError(
+            f"{feature} does not work through another process, which has the graph open",
+            remedy="close the graph there; for a transaction, use commit() or a branch instead")
+
+    def _has_gone(self, place: Place, error: errors.Error) -> bool:
+        if isinstance(place, Local) or self._is_closed:
+            return False
+        # A server that is stopping still answers, with an error.
+        return not error.response or (
+            isinstance(place, Remote) and not Remote.of_directory(self._path, "", 0))
+
+    def _run(self, work: Callable[[Place, Any], T], write: Options | None,
+             cancel: Cancellation | None = None, can_repeat: bool = True) -> T:
+        self._check_open()
+        place = self._place
+        if write is not None and not isinstance(place, Local):
+            write = {**write, "key": write.get("key") or uuid.uuid4().hex}
+        unknown: errors.Error | None = None
+        moves = 0
+        while True:
+            try:
+                return work(place, write)
+            except errors.UnsupportedError as error:
+                if error.details.get("reason") == "held":
+                    place = self.own(error.details["route"].removeprefix("commands/"))
+                    continue
+                raise unknown or error from None
+            except (errors.UnavailableError, errors.ClosedError) as error:
+                if isinstance(error, errors.OutcomeUnknownError):
+                    unknown = error
+                moves += 1
+                if (moves > _MOVES_MAX or (cancel is not None and cancel.cancelled)
+                        or (not can_repeat and (unknown or error.response))
+                        or not self._has_gone(place, error)):
+                    raise unknown or error from None
+            try:
+                place = self._move(place, 0)
+            except errors.Error as error:
+                if unknown is None:
+                    raise
+                raise unknown from error
+
+    def call(self, route: str, fields: Options, write: Options | None = None,
+             body: Body | None = None, *, as_json: bool = False) -> Response:
+        is_pipe = isinstance(body, pathlib.Path) and not body.is_file()
+        return self._run(
+            lambda place, keyed: place.call(route, fields, keyed, body, as_json=as_json),
+            write, can_repeat=not is_pipe and route not in _NOT_REPEATABLE)
+
+    def close(self) -> None:
+        self._is_closed = True
+        self._place.close()
+
+    @property
+    def statements(self) -> "Directory":
+        return self
+
+    def prepare(self, text: str, options: Options) -> str:
+        self._place.statements.prepare(text, options)
+        return text  # it must outlast the place
+
+    def query(self, text: str, params: Params | None, options: Options,
+              cancel: Cancellation | None) -> Table:
+        return self._run(lambda place, _: place.statements.query(text, params, options, cancel),
+                         None, cancel)
+
+    def mutate(self, text: str, params: Params | None, options: Options,
+               cancel: Cancellation | None) -> tuple[dict[str, Any], Table]:
+        return self._run(lambda place, keyed: place.statements.mutate(text, params, keyed, cancel),
+                         options, cancel)

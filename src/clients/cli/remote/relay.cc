@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "clients/cli/remote/relay.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "engine/operations/common_fields.h"
+#include "engine/operations/json_values.h"
+#include "engine/operations/table.h"
+#include "formats/json/json.h"
+#include "server/pipeline/admission.h"
+#include "server/pipeline/header_checks.h"
+
+namespace braid::cli::remote {
+namespace {
+
+bool needs_write_lock(const server::Route& route) {
+  const ops::Operations& table = ops::all_operations();
+  const auto row = std::ranges::find(table, route.operation, &ops::Operation::name);
+  return route.admission == server::Route::Admission::kWrite || !route.commit_owners.empty() ||
+         (row != table.end() && row->find(ops::kWait.name) != nullptr);
+}
+
+local::Parts relayed_options(const server::Route& route, const WriteOptions& write) {
+  local::Parts options = {"actor", write.actor, "key", write.key, "purpose", write.purpose};
+  const auto add = [&](const char* name, const std::string& value) {
+    options.insert(options.end(), {name, value});
+  };
+  if (write.if_commit) add("if_commit", write.if_commit->to_string());
+  if (write.if_version) add("if_version", std::to_string(write.if_version->value));
+  if (write.fence) add("fence", fmt::format("{}:{}", write.fence->epoch, write.fence->token));
+  if (route.admission != server::Route::Admission::kStream)
+    add("timeout_ms", std::to_string(server::Limits().time_ms_max));
+  return options;
+}
+
+Status relay_call(const server::Route& route, server::Call& call, const FindHolder& find) {
+  if (!local::is_guest_route(route) || !call.policy_version().empty() ||
+      call.header(server::kOmnigraphHeader) != nullptr) {
+    return Error(ErrorCode::locked, "this request cannot go through the program that has the graph")
+        .with("remedy", "close the graph there, or share it with \"braid serve\"");
+  }
+  BRAID_TRY(call.authorise({route.actions.front()}));
+  BRAID_ASSIGN(const WriteOptions write, call.write_options());
+  Value::Object fields = call.fields();
+  json::set(fields, "graph", "graph");
+  local::GuestRequest request{local::guest_path(route), ops::exact_json(fields),
+                              relayed_options(route, write)};
+  for (const char* const name : {"accept", "content-type", "if-match", "if-none-match"}) {
+    if (const std::string* const value = call.header(name))
+      request.headers.emplace_back(name, *value);
+  }
+  request.body.read = call.body().read;
+  request.poll = [&]() -> Status {
+    if (call.cancellation().is_cancelled()) return Error(ErrorCode::cancelled, "it was cancelled");
+    return Unit{};
+  };
+  BRAID_ASSIGN(const auto guest, find());
+  const Result<local::RouteResponse> response = guest->exchange(std::move(request));
+  if (response) return call.send(response->status, response->headers, response->body);
+  if (response.error().kind() != ErrorKind::kUnavailable) return response.error();
+  const Error lost = Error(ErrorCode::outcome_unknown,
+                           "the program that had the graph did not answer; the write may have "
+                           "been committed")
+                         .with("remedy",
+                               "retry with the same idempotency key; without one, check "
+                               "the data first");
+  return write.key.empty() ? lost : lost.with("key", write.key);
+}
+
+}  // namespace
+
+server::Routes relayed_routes(server::Routes routes, const FindHolder& find) {
+  for (server::Route& route : routes) {
+    if (!route.path.starts_with("/graphs/{graph}/") || route.actions.empty()) continue;
+    route.handle = [own = route, find, writes = needs_write_lock(route)](server::Call& call) {
+      if (writes) return relay_call(own, call, find);
+      // The last commits of a holder that was killed are visible only once the graph has another.
+      const Result<bool> is_behind = call.served().graph.awaits_recovery();
+      if (is_behind && *is_behind) static_cast<void>(find().ok());
+      return own.handle(call);
+    };
+  }
+  return routes;
+}
+
+}  // namespace braid::cli::remote

@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/local/framed_call.h"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/env/memory_file_system.h"
+#include "base/env/mutex.h"
+#include "engine/api/command_routes.h"
+#include "engine/api/knowledge_routes.h"
+#include "engine/local/request.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/load_report.h"
+
+namespace braid::local {
+namespace {
+
+class FramedCall final : public ops::Call, private engine::OutputTarget {
+ public:
+  FramedCall(api::Call& outer, const CommandRequest& request)
+      : Call(request.arguments), outer_(outer), request_(request) {}
+
+  Status run(bool (*is_private)(const Error&)) {
+    const Status outcome = arguments().operation().run(*this);
+    if (is_interrupted_)
+      return respond(Error(ErrorCode::unavailable, "the server has ended the stream"));
+    if (outcome) return respond(outcome);
+    const Error& error = outcome.error();
+    const std::string* const file = error.detail("file");
+    const bool is_hidden = is_private != nullptr && is_private(error) &&
+                           !outer_.presets().trusts_caller &&
+                           (file == nullptr || !request_.inputs.contains(*file));
+    return respond(is_hidden ? outer_.report(error) : api::without_location(outer_, error));
+  }
+
+  bool holds_graph() const override { return true; }
+  Result<std::uint64_t> folder_bytes(const char* folder) const override {
+    return api::folder_bytes(outer_, folder);
+  }
+  Status seal_stream(job::StreamOptions& options) const override {
+    return api::seal_stream(outer_, options);
+  }
+  LoadSource stream_input(const std::string& name) override {
+    LoadSource input = request_.inputs.source(name);
+    if (name == ops::kStandardInput) input.name = ops::kStandardInputName;
+    return input;
+  }
+  env::FileSystem& files() const override { return no_files_; }
+  engine::OutputTarget& output_files() override { return *this; }
+  Result<std::unique_ptr<ops::Rejects>> open_rejects(
+      const std::string& /*name*/, const std::vector<std::string>& /*inputs*/) override {
+    return std::unique_ptr<ops::Rejects>(std::make_unique<RowSender>(*this));
+  }
+
+  Status flush() override {
+    const env::Lock lock(mutex_);
+    return std::exchange(holds_output_, false) ? push() : sent_;
+  }
+  void notify(const ops::Notice& notice) const override { message(text_of(notice)); }
+  void show_progress(std::string_view text) const override {
+    static_cast<void>(emit({FrameKind::kProgress, {std::string(text)}}));
+  }
+  bool can_ask() const override { return request_.terminal.can_ask; }
+  bool is_terminal() const override { return request_.terminal.shows_output; }
+  bool pause(std::uint32_t milliseconds) const override {
+    {
+      const env::Lock lock(mutex_);
+      is_interrupted_ = !push();
+    }
+    is_interrupted_ = is_interrupted_ || !outer_.pause(milliseconds);
+    return !is_interrupted_;
+  }
+
+ private:
+  struct RowSender final : ops::Rejects {
+    explicit RowSender(const FramedCall& to) : owner(&to) {}
+    Status add(const BadRow& row) override {
+      return owner->emit(
+          {FrameKind::kBadRow,
+           with_error({std::to_string(row.source), row.text, row.header}, row.error)});
+    }
+    void finish(const ops::Call& /*call*/) override {
+      static_cast<void>(owner->emit({FrameKind::kBadRowsEnd}));
+    }
+    const FramedCall* owner;
+  };
+
+  Result<Graph> reader(OpenOptions open) const override {
+    if (open.up_to == Position()) return outer_.graph();
+    return Error(ErrorCode::unsupported, "a server cannot export with --up-to")
+        .with("remedy", "use --at, or run the command on the graph's directory");
+  }
+  Status with_writer(const std::function<Status(Graph&)>& body) const override {
+    return body(outer_.graph());
+  }
+  /// The command then ends. A client that can ask does so, and sends the command again. It cannot
+  /// if a script has printed a receipt, and so has committed.
+  Status ask(const std::string& question) const override {
+    if (can_ask() && !has_printed_) static_cast<void>(emit({FrameKind::kQuestion, {question}}));
+    return Call::ask(question);
+  }
+  Status send_bytes(std::string_view bytes) override {
+    has_printed_ = true;
+    if (!api::reports_errors(arguments().operation()))
+      return emit_pieces(FrameKind::kOutput, bytes);
+    return emit_pieces(FrameKind::kOutput, outer_.without_location(std::string(bytes)));
+  }
+
+  bool is_directory(const std::string& /*path*/) override {
+    return request_.output_listing.has_value();
+  }
+  Result<Parts> list(const std::string& /*directory*/) override {
+    return request_.output_listing.value_or(Parts());
+  }
+  Status create_directory(const std::string& path) override {
+    return emit({FrameKind::kDirectory, {path}});
+  }
+  Status write(const std::string& path,
+               const std::function<Status(const ExportSink&)>& produce) override {
+    BRAID_TRY(emit({FrameKind::kFile, {path}}));
+    Status produced =
+        produce([this](std::string_view piece) { return emit_pieces(FrameKind::kData, piece); });
+    BRAID_TRY(emit({FrameKind::kFileEnd}));
+    return produced;
+  }
+  Status publish() override { return emit({FrameKind::kPublish}); }
+
+  void message(std::string text) const {
+    static_cast<void>(emit({FrameKind::kMessage, {outer_.without_location(std::move(text))}}));
+  }
+
+  /// Adds to the response. After a failure, the next call fails too.
+  Status emit(const Frame& frame) const {
+    const env::Lock lock(mutex_);
+    append_frame(bytes_, frame.kind, frame.parts);
+    holds_output_ = holds_output_ || frame.kind == FrameKind::kOutput;
+    // A load reports progress before its commit, which also sends the last bad rows.
+    const bool is_urgent = frame.kind == FrameKind::kProgress && !frame.part(0).empty();
+    return is_urgent || bytes_.size() >= kPieceBytes ? push() : sent_;
+  }
+
+  Status emit_pieces(FrameKind kind, std::string_view bytes) const {
+    for (std::size_t at = 0; at < bytes.size(); at += kPieceBytes)
+      BRAID_TRY(emit({kind, {std::string(bytes.substr(at, kPieceBytes))}}));
+    return Unit{};
+  }
+
+  /// Begins the response if necessary, and sends what has been added.
+  Status push() const BRAID_REQUIRES(mutex_) {
+    if (!std::exchange(is_streaming_, true))
+      sent_ = outer_.begin(200, {{"Content-Type", std::string(kFramesType)}});
+    if (sent_ && !bytes_.empty()) sent_ = outer_.write(bytes_);
+    bytes_.clear();
+    return sent_;
+  }
+
+  Status respond(const Status& outcome) {
+    const Status flushed = flush();
+    if (outcome && !flushed) return flushed.error();
+    if (!outcome) message(failure_message(*this, outcome.error(), request_.terminal.has_colours));
+    const std::optional<ErrorCode> code = outcome ? failure() : outcome.error().code();
+    const Parts status = {std::to_string(code ? exit_status_of(*code) : 0)};
+    const env::Lock lock(mutex_);
+    append_frame(bytes_, FrameKind::kEnd, outcome ? status : with_error(status, outcome.error()));
+    if (is_streaming_) return push();
+    return outer_.send(outcome ? 200 : http_status_of(outcome.error().code()),
+                       {{"Content-Type", std::string(kFramesType)}}, bytes_);
+  }
+
+  api::Call& outer_;
+  const CommandRequest& request_;
+  mutable env::MemoryFileSystem no_files_;
+  bool has_printed_ = false;
+  mutable bool is_interrupted_ = false;
+  /// Any thread may show progress.
+  mutable env::Mutex mutex_;
+  /// The start of a response is held back, so that an early error still gets its HTTP status.
+  mutable std::string bytes_ BRAID_GUARDED_BY(mutex_);
+  mutable bool is_streaming_ BRAID_GUARDED_BY(mutex_) = false;
+  mutable bool holds_output_ BRAID_GUARDED_BY(mutex_) = false;
+  mutable Status sent_ BRAID_GUARDED_BY(mutex_) = Unit{};
+};
+
+}  // namespace
+
+bool has_frames(const api::Call& call) {
+  const std::string* const type = call.header("content-type");
+  return type != nullptr && *type == kFramesType;
+}
+
+api::Route framed_route(const ops::Operation& command, bool (*is_private)(const Error&)) {
+  api::Route route = api::command_route(command);
+  route.request_types = {std::string(kFramesType)};
+  route.handle = [&command, is_private, with_json = route.handle](api::Call& call) -> Status {
+    if (!has_frames(call)) return with_json(call);
+    const auto read = [&](char* out, std::size_t size) { return call.read(out, size); };
+    BRAID_ASSIGN(CommandRequest request, read_request(command, read));
+    BRAID_TRY(api::apply_caller(call, request.arguments));
+    return FramedCall(call, request).run(is_private);
+  };
+  return route;
+}
+
+std::string error_message(const Error& error, const std::optional<ops::Source>& source, bool json,
+                          bool colours) {
+  // Whoever read the output has enough of it: `braid log | head` is nothing to talk about.
+  if (error.code() == ErrorCode::cancelled && error.detail("stream") != nullptr) return "";
+  const Error placed = source ? ops::placed_in(*source, error) : error;
+  return json ? ops::json_line(ops::error_value(ops::with_hint(placed)))
+              : ops::error_text(placed, source ? &*source : nullptr, {.colours = colours});
+}
+
+std::string failure_message(const ops::Call& call, const Error& error, bool colours) {
+  const bool json = ops::wants_json(call.arguments());
+  if (!call.bad_rows().empty())
+    return ops::failed_load_text(error, call.bad_rows(), json, {.colours = colours});
+  // Where an error names a method of the library, name the corresponding command.
+  const std::string* const method = error.detail("method");
+  return error_message(
+      method == nullptr ? error : error.with("remedy", fmt::format("use \"braid {} …\"", *method)),
+      call.source(), json, colours);
+}
+
+}  // namespace braid::local
