@@ -5,6 +5,9 @@
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
 #include "engine/api/typed_json.h"
+#include "engine/operations/changes.h"
+#include "engine/operations/groups/branch.h"
+#include "engine/operations/words.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -32,10 +35,8 @@ Result<BranchOptions> branch_options(Call& call) {
   if (options.if_commit || options.if_version)
     return Error(ErrorCode::unsupported,
                  "a branch cannot be created or deleted conditionally; remove the precondition");
-  return BranchOptions{.actor = options.actor,
-                       .purpose = options.purpose,
-                       .key = options.key,
-                       .fence = options.fence};
+  return ops::branch_group::branch_options(options,
+                                           call.text("from_commit", call.text("from", "main")));
 }
 
 Value::Object branch_response(const Call& call, const BranchReceipt& done,
@@ -52,10 +53,9 @@ Value::Object branch_response(const Call& call, const BranchReceipt& done,
 }
 
 Status handle_create_branch(Call& call) {
-  BRAID_ASSIGN(BranchOptions options, branch_options(call));
+  BRAID_ASSIGN(const BranchOptions options, branch_options(call));
   if (call.field("from") != nullptr && call.field("from_commit") != nullptr)
     return bad_field("from_commit", "cannot be combined with \"from\"");
-  options.from = call.text("from_commit", call.text("from", "main"));
   BRAID_ASSIGN(const BranchReceipt done, call.graph().create_branch(call.text("name"), options));
   Value::Object body = branch_response(call, done, options.actor);
   json::set(body, "from", options.from);
@@ -77,11 +77,7 @@ Result<MergeOptions> merge_options(Call& call) {
   MergeOptions options{std::move(common)};
   options.branch = call.text("target", "main");
   options.delete_source = call.flag("delete_branch");
-  const std::string strategy = call.text("strategy");
-  if (strategy == "ours") options.strategy = MergeStrategy::kOurs;
-  if (strategy == "theirs") options.strategy = MergeStrategy::kTheirs;
-  if (strategy == "manual") options.strategy = MergeStrategy::kManual;
-  if (strategy == "whole_rows") options.strategy = MergeStrategy::kWholeRows;
+  options.strategy = ops::enum_named<MergeStrategy>(ops::kStrategyNames, call.text("strategy"));
   return options;
 }
 
@@ -96,7 +92,7 @@ Status handle_merge(Call& call) {
   }
   Value::Object body = json::object({{"source", source},
                                      {"target", options.branch},
-                                     {"outcome", merge_outcome(result)},
+                                     {"outcome", ops::outcome_name(result.outcome)},
                                      {"commit", Value()}});
   if (result.receipt) add_receipt(body, *result.receipt, options);
   if (is_dry_run) json::set(body, "dry_run", true);
@@ -108,21 +104,16 @@ Status handle_merge(Call& call) {
 Status handle_merge_base(Call& call) {
   const std::string source = call.text("source");
   const std::string target = call.text("target", "main");
-  BRAID_ASSIGN(const auto source_head, call.graph().resolve(source));
-  BRAID_ASSIGN(const auto target_head, call.graph().resolve(target));
+  BRAID_ASSIGN(const auto found, ops::branch_group::find_merge_base(call.graph(), source, target));
   Value ancestor;
-  if (source_head && target_head) {
-    BRAID_ASSIGN(const auto id,
-                 call.graph().merge_base(source_head->to_string(), target_head->to_string()));
-    if (id) {
-      BRAID_ASSIGN(const CommitInfo commit, find_commit(call, id->to_string(), "main"));
-      ancestor = commit_value(commit);
-    }
+  if (found.base) {
+    BRAID_ASSIGN(const CommitInfo commit, find_commit(call, found.base->to_string(), "main"));
+    ancestor = commit_value(commit);
   }
   return call.reply(json::object({{"source", source},
                                   {"target", target},
-                                  {"source_commit_id", commit_id_value(source_head)},
-                                  {"target_commit_id", commit_id_value(target_head)},
+                                  {"source_commit_id", commit_id_value(found.source)},
+                                  {"target_commit_id", commit_id_value(found.target)},
                                   {"merge_base", ancestor}}));
 }
 
@@ -132,11 +123,12 @@ void add_merge_routes(Routes& routes) {
   using enum Action;
   const Fields sides{required(text("source", "A branch, tag or commit")),
                      text("target", "The branch to merge into; main by default")};
-  const Fields options{choice("strategy", {"fail", "ours", "theirs", "manual", "whole_rows"},
-                              "How conflicts are handled; fail by default"),
-                       flag("delete_branch", "Delete the source"),
-                       flag("dry_run", "Report the outcome and change nothing"),
-                       flag("as_commit", "Not supported"), extended_json_field()};
+  const Fields options{
+      choice("strategy", {std::begin(ops::kStrategyNames), std::end(ops::kStrategyNames)},
+             "How conflicts are handled; fail by default"),
+      flag("delete_branch", "Delete the source"),
+      flag("dry_run", "Report the outcome and change nothing"), flag("as_commit", "Not supported"),
+      extended_json_field()};
   const Fields merged{required(choice("outcome", {"already_up_to_date", "fast_forward", "merged"})),
                       flag("dry_run"), flag("branch_deleted"),
                       object("branch_delete_error_details"),
@@ -145,9 +137,7 @@ void add_merge_routes(Routes& routes) {
                     .method = "POST",
                     .path = "/graphs/{graph}/branches/merge",
                     .summary = "Merge a revision into a branch",
-                    .admission = Route::Admission::kWrite,
                     .actions = {kBranchMerge, kRead, kBranchDelete, kSchemaApply},
-                    .commit_owners = {"merge", "delete_branch", "apply_schema"},
                     .body = Route::Body::kJson,
                     .request = join(sides, options),
                     .response = join(join(sides, merged), receipt_shape()),
@@ -158,11 +148,11 @@ void add_merge_routes(Routes& routes) {
                     .method = "GET",
                     .path = "/graphs/{graph}/branches/merge-base",
                     .summary = "Find the newest common ancestor of two revisions",
-                    .actions = {kRead},
                     .request = sides,
                     .response = join(sides, {nullable(text("source_commit_id")),
                                              nullable(text("target_commit_id")),
                                              nullable(object("merge_base", commit_shape()))}),
+                    .operation = "branch merge-base",
                     .handle = handle_merge_base});
 }
 
@@ -178,7 +168,6 @@ void add_branch_routes(Routes& routes) {
                     .method = "GET",
                     .path = "/graphs/{graph}/branches",
                     .summary = "List the branches",
-                    .actions = {Action::kRead},
                     .request = {flag("detailed", "Also return each branch's head")},
                     .response = {required(list(text("branches"))), list(object("details", detail))},
                     .operation = "branch list",
@@ -191,9 +180,6 @@ void add_branch_routes(Routes& routes) {
        .method = "POST",
        .path = "/graphs/{graph}/branches",
        .summary = "Create a branch",
-       .admission = Route::Admission::kWrite,
-       .actions = {Action::kBranchCreate, Action::kRead},
-       .commit_owners = {"create_branch"},
        .body = Route::Body::kJson,
        .request = {required(text("name")), text("from", "A branch, tag or commit; main by default"),
                    text("from_commit", "In place of from")},
@@ -205,9 +191,7 @@ void add_branch_routes(Routes& routes) {
                  .method = "DELETE",
                  .path = "/graphs/{graph}/branches/{name}",
                  .summary = "Delete a branch",
-                 .admission = Route::Admission::kWrite,
                  .actions = {Action::kBranchDelete},
-                 .commit_owners = {"delete_branch"},
                  .response = done,
                  .operation = "branch delete",
                  .handle = handle_delete_branch};

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/api/call.h"
 
-#include "base/value/value_text.h"
-#include "engine/api/changes.h"
 #include "engine/api/errors.h"
 #include "engine/api/query_response.h"
 #include "engine/api/typed_json.h"
+#include "engine/operations/words.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -20,9 +19,9 @@ Result<Snapshot> Call::snapshot() {
   if (field("snapshot") == nullptr) return graph().read(at.branch);
   const std::string given = text("snapshot");
   if (given.empty()) return bad_field("snapshot", "is empty; name a revision or a time");
-  if (const auto time = columnar::parse_date_time(given)) {
-    at.time_ms = time->ms;
-  } else {
+  // As a revision, a text in the form of a commit id can also name an old branch or tag.
+  if (!ops::read_at(given, at) || at.commit) {
+    at.commit.reset();
     at.revision = given;
   }
   return graph().read(at);
@@ -40,11 +39,6 @@ Status Call::reply_rows(const Read& query) {
 
 Status Call::reply_typed(Value::Object& head, const engine::TypedResult& rows) {
   return send(200, {{"Content-Type", std::string(kJsonMedia)}}, with_typed_rows(head, rows));
-}
-
-Status Call::add_changes(Value::Object& body, const Diff& diff, std::uint64_t offset,
-                         std::uint64_t limit) {
-  return api::add_changes(body, *this, diff, offset, limit);
 }
 
 Value::Object Call::error_body(const Error& error) { return error_object(report(error)); }

@@ -20,6 +20,10 @@ namespace braid::engine {
 struct TypedResult;
 }  // namespace braid::engine
 
+namespace braid::schema {
+class Schema;
+}  // namespace braid::schema
+
 namespace braid::api {
 
 using Headers = std::vector<std::pair<std::string, std::string>>;
@@ -37,6 +41,8 @@ struct Presets {
   bool passes_values = false;
   /// Whether the field `as` and the memory limits of an operation are the caller's to choose.
   bool trusts_caller = false;
+  /// A page without the field `limit` ends before its JSON exceeds this. 0: no limit.
+  std::size_t response_bytes_max = 0;
 };
 
 class Call {
@@ -104,9 +110,10 @@ class Call {
   virtual Status reply_rows(const Read& query);
   /// The result of a write with `typed_values`: `head`, followed by the rows that it returned.
   virtual Status reply_typed(Value::Object& head, const engine::TypedResult& rows);
-  /// The default is api::add_changes() of changes.h.
-  virtual Status add_changes(Value::Object& body, const Diff& diff, std::uint64_t offset,
-                             std::uint64_t limit);
+  /// Gets each diff, without its rows, before they are sent.
+  virtual Status check_diff(const Diff& /*summary*/) { return Unit{}; }
+  /// A member of `changes`. `types` is the schema of the later side.
+  virtual Value change_value(RowDiff row, const schema::Schema& types);
   virtual Status send(int status, const Headers& headers, std::string_view body) = 0;
   /// Begins a streamed response, which is complete if the handler succeeds.
   virtual Status begin(int status, const Headers& headers) = 0;

@@ -2,51 +2,45 @@
 #include "engine/api/changes.h"
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/env/env.h"
 #include "base/util/ascii.h"
-#include "base/value/base64.h"
 #include "engine/api/header_values.h"
 #include "engine/api/response.h"
+#include "engine/core/handles.h"
+#include "engine/operations/changes.h"
+#include "engine/operations/words.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
 namespace {
 
-std::vector<std::string> sorted_set(std::vector<std::string> texts) {
+/// By RowChange::Kind.
+constexpr std::string_view kChangeOps[] = {"insert", "update", "delete"};
+/// For the token, and the members that a page has besides its entries.
+constexpr std::int64_t kPageFrameBytes = 1'024;
+
+Value sorted_set(std::vector<std::string> texts) {
   std::sort(texts.begin(), texts.end());
   texts.erase(std::unique(texts.begin(), texts.end()), texts.end());
-  return texts;
+  return text_list(texts);
 }
 
-bool is_selected(const std::vector<std::string>& wanted, std::string_view name) {
-  return wanted.empty() || std::binary_search(wanted.begin(), wanted.end(), name);
-}
-
-const char* change_op(RowChange::Kind kind) {
-  if (kind == RowChange::Kind::kInserted) return "insert";
-  return kind == RowChange::Kind::kUpdated ? "update" : "delete";
-}
-
-Value schema_change_value(const SchemaChange& change) {
-  constexpr const char* kNames[] = {"add", "drop", "rename", "relax", "tighten", "alter"};
-  return json::object({{"change", kNames[static_cast<std::size_t>(change.kind)]},
-                       {"entity_kind", entity_kind(change.is_edge)},
-                       {"type_name", change.type},
-                       {"property", optional_text(change.property)},
-                       {"before", optional_text(change.before)},
-                       {"after", optional_text(change.after)}});
+/// Exchanges the signs of base 64 with those that need no escape in a URL, in both directions.
+std::string swap_url_signs(std::string text) {
+  constexpr std::string_view kPairs = "+-/~=.";
+  for (char& c : text) {
+    if (const std::size_t at = kPairs.find(c); at != std::string_view::npos) c = kPairs[at ^ 1U];
+  }
+  return text;
 }
 
 Value row_image_value(RowState row, bool is_edge) {
   for (Value& value : row.properties.values) {
-    if (!value.is<Blob>()) continue;
-    std::string text = "base64:";
-    columnar::append_base64(text, value.as<Blob>()->bytes);
-    value = std::move(text);
+    if (value.is<Blob>()) value = ops::as_exported(std::move(value));
   }
   Value::Object out;
   json::set(out, "properties", std::move(row.properties));
@@ -61,59 +55,49 @@ Value row_image_value(RowState row, bool is_edge) {
   return out;
 }
 
-Value change_value(RowDiff row, const schema::Schema& types) {
+}  // namespace
+
+Value Call::change_value(RowDiff row, const schema::Schema& types) {
   const schema::RecordType* const type = declared_type(types, row.type, row.is_edge);
   const std::string type_id = type == nullptr ? row.type : std::to_string(type->id.value);
-  Value::Object out = json::object({{"kind", entity_kind(row.is_edge)},
-                                    {"type", json::object({{"id", type_id}, {"name", row.type}})},
-                                    {"id", row.id},
-                                    {"op", change_op(row.kind)}});
+  Value::Object out =
+      json::object({{"kind", entity_kind(row.is_edge)},
+                    {"type", json::object({{"id", type_id}, {"name", row.type}})},
+                    {"id", row.id},
+                    {"op", std::string(kChangeOps[static_cast<std::size_t>(row.kind)])}});
   if (row.before) json::set(out, "before", row_image_value(*std::move(row.before), row.is_edge));
   if (row.after) json::set(out, "after", row_image_value(*std::move(row.after), row.is_edge));
   if (!row.changed.empty()) json::set(out, "changed", text_list(row.changed));
   return out;
 }
 
-}  // namespace
-
-ChangeFilter::ChangeFilter(const Call& call)
-    : kinds_(sorted_set(call.texts("kind"))),
-      types_(sorted_set(call.texts("type"))),
-      operations_(sorted_set(call.texts("op"))) {}
-
-shape::Fields ChangeFilter::fields() {
+shape::Fields filter_fields() {
   using shape::choice, shape::list, shape::text;
   return {list(choice("kind", {"node", "edge"}, "Only these kinds of rows")),
           list(text("type", "Only these types")),
           list(choice("op", {"insert", "update", "delete"}, "Only these operations"))};
 }
 
-bool ChangeFilter::admits_kind(bool is_edge) const {
-  return is_selected(kinds_, entity_kind(is_edge));
+engine::DiffSelection selected_changes(const Call& call, std::string position) {
+  const std::vector<std::string> kinds = call.texts("kind");
+  engine::DiffSelection selection{
+      .order = engine::DiffSelection::Order::kName,
+      .shown_types = call.texts("type"),
+      .has_nodes = kinds.empty() || std::ranges::count(kinds, "node") > 0,
+      .has_edges = kinds.empty() || std::ranges::count(kinds, "edge") > 0,
+      .position = std::move(position)};
+  for (const std::string& op : call.texts("op"))
+    selection.kinds.push_back(ops::enum_named<RowChange::Kind>(kChangeOps, op));
+  return selection;
 }
 
-bool ChangeFilter::admits_type(const std::string& type, bool is_edge) const {
-  return admits_kind(is_edge) && is_selected(types_, type);
-}
-
-void ChangeFilter::apply(Diff& diff) const {
-  const auto has_label = [&](const std::optional<RowState>& side) {
-    return side && std::ranges::any_of(side->labels, [&](const std::string& label) {
-             return admits_type(label, false);
-           });
-  };
-  std::erase_if(diff.rows, [&](const RowDiff& row) {
-    return !is_selected(operations_, change_op(row.kind)) ||
-           !(admits_type(row.type, row.is_edge) || has_label(row.before) || has_label(row.after));
-  });
-  std::sort(diff.rows.begin(), diff.rows.end(), [](const RowDiff& a, const RowDiff& b) {
-    return std::tie(a.is_edge, a.type, a.id) < std::tie(b.is_edge, b.type, b.id);
-  });
-}
-
-std::string ChangeFilter::binding(Value::List subject) const {
-  subject.insert(subject.end(), {text_list(kinds_), text_list(types_), text_list(operations_)});
+std::string filter_binding(const Call& call, Value::List subject) {
+  for (const char* name : {"kind", "type", "op"}) subject.push_back(sorted_set(call.texts(name)));
   return json::to_text(std::move(subject));
+}
+
+std::string feed_binding(const Call& call) {
+  return filter_binding(call, {"feed", call.text("branch", "main")});
 }
 
 shape::Fields page_fields() {
@@ -121,30 +105,49 @@ shape::Fields page_fields() {
           shape::text("page_token", "The next_page_token of the previous page")};
 }
 
-Result<std::uint64_t> page_limit(const Call& call) {
-  return count_field(call, "limit", 1'000, 8'192);
+PageRoom::PageRoom(Call& call)
+    : memory_(env::real_env().clock,
+              base::request_limits(env::real_env().clock,
+                                   engine::Handles::caller(call.graph()).get())) {}
+
+Status PageRoom::read_limit(const Call& call) {
+  BRAID_ASSIGN(entries_, count_field(call, "limit", 1'000, 8'192));
+  const std::size_t bytes_max = call.presets().response_bytes_max;
+  if (bytes_max != 0 && call.field("limit") == nullptr)
+    bytes_ =
+        static_cast<std::int64_t>(std::min<std::size_t>(bytes_max, INT64_MAX)) - kPageFrameBytes;
+  return Unit{};
+}
+
+void PageRoom::spend(const Value& part) {
+  if (bytes_) *bytes_ -= std::ssize(json::to_text(part)) + 1;
+}
+
+Result<bool> PageRoom::take(const Value& entry) {
+  spend(entry);
+  if (!std::exchange(is_empty_, false) && bytes_.value_or(0) < 0) entries_ = 0;
+  if (entries_ == 0) return false;
+  --entries_;
+  BRAID_TRY(memory_.hold(base::memory_of(entry)));
+  return true;
 }
 
 std::string seal_page_token(const Call& call, const std::string& binding, const PageToken& token) {
-  return call.seal_cursor("page" + binding,
-                          fmt::format("{}_{}_{}", token.from, token.to, token.offset));
+  return call.seal_cursor(
+      "page" + binding,
+      fmt::format("{}_{}_{}{}{}", token.from, token.to, token.offset,
+                  token.position.empty() ? "" : "_", swap_url_signs(token.position)));
 }
 
 Result<PageToken> open_page_token(const Call& call, const std::string& binding) {
   if (call.field("page_token") == nullptr) return PageToken{};
   BRAID_ASSIGN(const std::string text, call.open_cursor("page" + binding, call.text("page_token")));
-  const auto parts = split_trimmed(text, '_');
-  const auto offset = net::parse_number<std::uint64_t>(parts.back());
-  if (parts.size() != 3 || !offset) return bad_field("page_token", "is not a token of this route");
-  return PageToken{std::string(parts[0]), std::string(parts[1]), *offset};
-}
-
-std::string feed_binding(const Call& call) {
-  return ChangeFilter(call).binding({"feed", call.text("branch", "main")});
-}
-
-std::string feed_position(const Snapshot& snapshot) {
-  return head_of(snapshot) ? snapshot.commit().to_string() : kFeedBeginning;
+  auto parts = split_trimmed(text, '_');
+  parts.resize(4);
+  const auto offset = net::parse_number<std::uint64_t>(parts[2]);
+  if (!offset) return bad_field("page_token", "is not a token of this route");
+  return PageToken{std::string(parts[0]), std::string(parts[1]), *offset,
+                   swap_url_signs(std::string(parts[3]))};
 }
 
 shape::Fields changes_shape() {
@@ -162,29 +165,42 @@ shape::Fields changes_shape() {
   return {required(list(object("changes", change))), list(object("schema_changes"))};
 }
 
-Result<Snapshot> snapshot_after(Call& call, const Diff& diff) {
-  ReadAt at;
-  at.branch = call.text("source", call.text("branch", "main"));
-  at.commit = diff.to;
-  Result<Snapshot> exact = call.graph().read(at);
-  return exact ? std::move(exact) : call.graph().read(at.branch);
+Value schema_change_list(const Diff& diff) {
+  Value::List out;
+  for (const SchemaChange& change : diff.schema) {
+    out.emplace_back(json::object({{"change", ops::schema_change_name(change.kind)},
+                                   {"entity_kind", entity_kind(change.is_edge)},
+                                   {"type_name", change.type},
+                                   {"property", optional_text(change.property)},
+                                   {"before", optional_text(change.before)},
+                                   {"after", optional_text(change.after)}}));
+  }
+  return out;
 }
 
-Status add_changes(Value::Object& body, Call& call, const Diff& diff, std::uint64_t offset,
-                   std::uint64_t limit) {
-  Value::List changes;
-  if (offset < diff.rows.size()) {
-    BRAID_ASSIGN(const Snapshot snapshot, snapshot_after(call, diff));
-    for (std::size_t i = offset; i < diff.rows.size() && changes.size() < limit; ++i)
-      changes.push_back(change_value(diff.rows[i], schema_of(snapshot)));
+Result<bool> add_changes(Value::Object& body, Call& call, engine::DiffCursor& cursor,
+                         PageToken& page, PageRoom& room) {
+  BRAID_TRY(call.check_diff(cursor.summary()));
+  json::set(body, "changes", Value::List());
+  if (page.is_at_start() && !cursor.summary().schema.empty())
+    json::set(body, "schema_changes", schema_change_list(cursor.summary()));
+  room.spend(body);
+  BRAID_TRY(cursor.skip(std::exchange(page.offset, 0)));
+  for (Value::List changes;;) {
+    page.position = cursor.position();
+    BRAID_ASSIGN(const bool has_more, cursor.has_more());
+    if (has_more && room.entries() > 0) {
+      BRAID_ASSIGN(std::vector<RowDiff> next, cursor.next(1));
+      Value change = call.change_value(std::move(next.front()), cursor.later_schema());
+      BRAID_ASSIGN(const bool fits, room.take(change));
+      if (fits) {
+        changes.push_back(std::move(change));
+        continue;
+      }
+    }
+    json::set(body, "changes", std::move(changes));
+    return has_more;
   }
-  json::set(body, "changes", std::move(changes));
-  if (offset > 0 || diff.schema.empty()) return Unit{};
-  Value::List declarations;
-  for (const SchemaChange& change : diff.schema)
-    declarations.push_back(schema_change_value(change));
-  json::set(body, "schema_changes", std::move(declarations));
-  return Unit{};
 }
 
 shape::Field cause_shape() {

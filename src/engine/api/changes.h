@@ -6,55 +6,67 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
+#include "base/budget/budget.h"
 #include "engine/api/request.h"
+#include "engine/core/diff_reading.h"
 
 namespace braid::api {
 
-/// The fields `kind`, `type` and `op`.
-class ChangeFilter {
- public:
-  explicit ChangeFilter(const Call& call);
-  static shape::Fields fields();
-
-  bool admits_kind(bool is_edge) const;
-  bool admits_type(const std::string& type, bool is_edge) const;
-  /// Keeps the matching rows, sorted by kind, type and id.
-  void apply(Diff& diff) const;
-  /// What a cursor is bound to: `subject` and this filter.
-  std::string binding(Value::List subject) const;
-
- private:
-  std::vector<std::string> kinds_;
-  std::vector<std::string> types_;
-  std::vector<std::string> operations_;
-};
+/// `kind`, `type` and `op`.
+shape::Fields filter_fields();
+/// The rows that those fields select, sorted by kind, type and id.
+engine::DiffSelection selected_changes(const Call& call, std::string position = {});
+/// What a cursor is bound to: `subject` and those fields.
+std::string filter_binding(const Call& call, Value::List subject);
+/// The binding of the feed's cursors, for the request's branch and filter.
+std::string feed_binding(const Call& call);
 
 /// `limit` and `page_token`.
 shape::Fields page_fields();
-Result<std::uint64_t> page_limit(const Call& call);
+
+/// What is left of a page: entries, bytes of Presets::response_bytes_max, and memory.
+class PageRoom {
+ public:
+  explicit PageRoom(Call& call);
+  /// Of the field `limit`. Call it first.
+  Status read_limit(const Call& call);
+
+  std::uint64_t entries() const { return entries_; }
+  /// Counts a part that is not an entry.
+  void spend(const Value& part);
+  /// Counts an entry, or returns false if it belongs on the next page. The first always fits.
+  Result<bool> take(const Value& entry);
+
+ private:
+  std::uint64_t entries_ = 0;
+  /// Absent: no limit.
+  std::optional<std::int64_t> bytes_;
+  bool is_empty_ = true;
+  base::Budget memory_;
+};
 
 /// Where a page starts. It names commits, so later writes do not shift the pages.
 struct PageToken {
   std::string from = {};
   std::string to = {};
+  /// The rows to skip. Only the tokens of release 0.1.0 have any.
   std::uint64_t offset = 0;
+  /// Of the DiffCursor.
+  std::string position = {};
+
+  bool is_at_start() const { return offset == 0 && position.empty(); }
 };
 std::string seal_page_token(const Call& call, const std::string& binding, const PageToken& token);
 /// Empty without the field `page_token`.
 Result<PageToken> open_page_token(const Call& call, const std::string& binding);
-/// The binding of the feed's cursors, for the request's branch and filter.
-std::string feed_binding(const Call& call);
-/// The unsealed cursor at which the feed continues after this snapshot.
-std::string feed_position(const Snapshot& snapshot);
 
 shape::Fields changes_shape();
-/// A snapshot with the schema of the diff's later side, or else that of the request's branch.
-Result<Snapshot> snapshot_after(Call& call, const Diff& diff);
-/// Adds up to `limit` rows as `changes`, and `schema_changes` if `offset` is 0.
-Status add_changes(Value::Object& body, Call& call, const Diff& diff, std::uint64_t offset,
-                   std::uint64_t limit);
+Value schema_change_list(const Diff& diff);
+/// Adds the rows that fit as `changes`, and `schema_changes` at the start of a diff. `cursor` began
+/// at `page.position`. Moves `page` behind these rows, and returns whether more follow.
+Result<bool> add_changes(Value::Object& body, Call& call, engine::DiffCursor& cursor,
+                         PageToken& page, PageRoom& room);
 shape::Field cause_shape();
 Value cause_value(const CommitInfo& commit);
 

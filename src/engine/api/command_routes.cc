@@ -263,8 +263,11 @@ Status take_write_options(const Call& call, ops::Arguments& arguments) {
     const std::string* value = call.header(name);
     if (value == nullptr) value = call.option(option.name);
     if (value == nullptr) continue;
+    const bool is_label = option.name == ops::kKey.name || option.name == ops::kPurpose.name;
+    // A field of that name in a read is a filter.
+    if (is_label && !arguments.operation().access.writes()) continue;
     if (arguments.operation().find(option.name) == nullptr) {
-      if (option.name == ops::kKey.name || option.name == ops::kPurpose.name) continue;
+      if (is_label) continue;
       return Error(ErrorCode::bad_request, fmt::format("this command takes no {} header", name));
     }
     if (arguments.has(option) && arguments.text(option) != *value)

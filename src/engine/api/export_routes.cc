@@ -7,6 +7,8 @@
 #include "engine/api/header_values.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
+#include "engine/operations/changes.h"
+#include "engine/operations/words.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -14,12 +16,9 @@ namespace {
 
 constexpr std::string_view kExportMedia[] = {kNdjsonMedia, kCsvMedia, kArrowMedia, kParquetMedia,
                                              "application/graphml+xml"};
-
-ExportFormat export_format(std::string_view media) {
-  if (media == kCsvMedia) return ExportFormat::kCsv;
-  if (media == kArrowMedia) return ExportFormat::kArrow;
-  return media == kParquetMedia ? ExportFormat::kParquet : ExportFormat::kGraphml;
-}
+constexpr ExportFormat kExportFormats[] = {ExportFormat::kJsonl, ExportFormat::kCsv,
+                                           ExportFormat::kArrow, ExportFormat::kParquet,
+                                           ExportFormat::kGraphml};
 
 /// Keeps the records of one kind.
 std::string records_of_kind(std::string_view lines, bool wants_edges) {
@@ -30,37 +29,28 @@ std::string records_of_kind(std::string_view lines, bool wants_edges) {
   return out;
 }
 
-Status write_records(Call& call, const Snapshot& snapshot, const ExportOptions& options,
-                     BodyStream& body) {
-  const ChangeFilter filter(call);
-  return snapshot.export_jsonl(options, [&](std::string_view lines) -> Status {
-    std::string kept;
-    if (filter.admits_kind(true) != filter.admits_kind(false)) {
-      kept = records_of_kind(lines, filter.admits_kind(true));
-      lines = kept;
-    }
-    return body.write(lines);
-  });
-}
-
 Status handle_export(Call& call) {
   BRAID_ASSIGN(const Snapshot snapshot, call.snapshot());
   const ExportOptions options{call.texts("type_names")};
   const std::string_view media = preferred_media(call.header("accept"), kExportMedia);
   BodyStream body(call, media, snapshot_headers(snapshot));
-  if (media == kNdjsonMedia) return body.end(write_records(call, snapshot, options, body));
-  BRAID_TRY(export_stream(snapshot, export_format(media), options, body.sink()));
-  return body.end(Unit{});
+  const ExportFormat format = kExportFormats[ops::enum_named<std::size_t>(kExportMedia, media)];
+  const Result<ExportReport> written = export_stream(snapshot, format, options, body.sink());
+  return body.end(written ? Status(Unit{}) : written.error());
 }
 
 Status handle_baseline(Call& call) {
   BRAID_ASSIGN(const Snapshot snapshot, call.snapshot());
   BodyStream body(call, kNdjsonMedia, snapshot_headers(snapshot));
-  const Status written = write_records(call, snapshot, {call.texts("type")}, body);
+  const engine::DiffSelection kinds = selected_changes(call);
+  const Status written = snapshot.export_jsonl({call.texts("type")}, [&](std::string_view lines) {
+    if (kinds.has_nodes && kinds.has_edges) return body.write(lines);
+    return body.write(records_of_kind(lines, kinds.has_edges));
+  });
   if (!written) return body.end(written);
   const Value baseline = json::object(
       {{"snapshot_commit_id", commit_id_value(head_of(snapshot))},
-       {"resume_cursor", call.seal_cursor(feed_binding(call), feed_position(snapshot))}});
+       {"resume_cursor", call.seal_cursor(feed_binding(call), ops::feed_position(snapshot))}});
   return body.write(json::to_text(json::object({{"baseline", baseline}})) + '\n');
 }
 
@@ -74,7 +64,6 @@ void add_export_routes(Routes& routes) {
        .path = "/graphs/{graph}/export",
        .summary = "Stream the rows of a branch",
        .admission = Route::Admission::kStream,
-       .actions = {Action::kExport, Action::kRead},
        .body = Route::Body::kJson,
        .request = {branch(), snapshot(),
                    list(text("type_names",
@@ -89,7 +78,7 @@ void add_export_routes(Routes& routes) {
                     .admission = Route::Admission::kStream,
                     .actions = {Action::kExport, Action::kRead},
                     .body = Route::Body::kJson,
-                    .request = join({branch()}, ChangeFilter::fields()),
+                    .request = join({branch()}, filter_fields()),
                     .response_types = {std::string(kNdjsonMedia)},
                     .operation = "feed",
                     .handle = handle_baseline});

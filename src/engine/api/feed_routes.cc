@@ -9,12 +9,13 @@
 #include "engine/api/changes.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
+#include "engine/operations/changes.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
 namespace {
 
-/// The engine's pages are held in memory with all their rows.
+/// The engine looks for so many commits before it visits the first.
 constexpr std::uint64_t kFeedBatchCommits = 32;
 constexpr std::uint32_t kFeedPollMs = 50;
 
@@ -28,7 +29,7 @@ Result<std::string> feed_start(Call& call, const Snapshot& head) {
   if (call.field("cursor") != nullptr)
     return call.open_cursor(feed_binding(call), call.text("cursor"));
   const std::string start = call.text("start", "now");
-  if (start == "now") return feed_position(head);
+  if (start == "now") return ops::feed_position(head);
   constexpr std::string_view kAfter = "after:";
   if (start == kFeedBeginning || start == std::string(kAfter) + CommitId{}.to_string())
     return kFeedBeginning;
@@ -39,35 +40,26 @@ Result<std::string> feed_start(Call& call, const Snapshot& head) {
   return commit ? commit->to_string() : kFeedBeginning;
 }
 
-Result<Value> feed_block(Call& call, const FeedPage::Entry& entry, std::uint64_t offset,
-                         std::uint64_t limit) {
-  Value::Object block = json::object({{"cause", cause_value(entry.commit)}});
-  BRAID_TRY(call.add_changes(block, entry.changes, offset, limit));
-  return Value(std::move(block));
-}
-
-/// Advances `page` towards `page.to` by up to `left` changes. A commit without any counts as one.
-Status collect_blocks(Call& call, PageToken& page, std::uint64_t left, Value::List& blocks) {
-  const ChangeFilter filter(call);
-  while (page.from != page.to && left > 0) {
-    BRAID_ASSIGN(FeedPage batch, call.graph().feed({call.text("branch", "main"), page.from,
-                                                    std::min(left, kFeedBatchCommits)}));
-    if (batch.entries.empty()) page.to = page.from;
-    for (FeedPage::Entry& entry : batch.entries) {
-      if (page.from == page.to || left == 0) break;
-      filter.apply(entry.changes);
-      BRAID_ASSIGN(Value block, feed_block(call, entry, page.offset, left));
-      blocks.push_back(std::move(block));
-      const std::uint64_t rows =
-          std::max<std::uint64_t>(entry.changes.rows.size(), page.offset + 1) - page.offset;
-      if (rows > left) {
-        page.offset += left;
-        return Unit{};
-      }
-      left -= rows;
-      page.from = entry.commit.id.to_string();
-      page.offset = 0;
+/// Advances `page` towards `page.to` while there is room. A commit without changes counts as one.
+Status collect_blocks(Call& call, PageToken& page, PageRoom& room, Value::List& blocks) {
+  const auto add = [&](const CommitInfo& commit, engine::DiffCursor& cursor) -> Result<bool> {
+    Value::Object block = json::object({{"cause", cause_value(commit)}});
+    PageToken next = page;
+    BRAID_ASSIGN(const bool has_more, add_changes(block, call, cursor, next, room));
+    if (json::member<Value::List>(block, "changes").empty()) {
+      BRAID_ASSIGN(const bool fits, room.take(Value()));
+      if (!fits) return false;
     }
+    blocks.emplace_back(std::move(block));
+    page = has_more ? next : PageToken{commit.id.to_string(), page.to};
+    return page.from != page.to && room.entries() > 0;
+  };
+  while (page.from != page.to && room.entries() > 0) {
+    const FeedOptions next{call.text("branch", "main"), page.from,
+                           std::min(room.entries(), kFeedBatchCommits)};
+    BRAID_ASSIGN(const std::string last,
+                 engine::read_feed(call.graph(), next, selected_changes(call, page.position), add));
+    if (last == next.cursor) page.to = page.from;
   }
   return Unit{};
 }
@@ -75,20 +67,21 @@ Status collect_blocks(Call& call, PageToken& page, std::uint64_t left, Value::Li
 Status handle_poll(Call& call) {
   BRAID_ASSIGN(const Snapshot head, call.graph().read(call.text("branch", "main")));
   const std::string binding = feed_binding(call);
-  BRAID_ASSIGN(const std::uint64_t limit, page_limit(call));
+  PageRoom room(call);
+  BRAID_TRY(room.read_limit(call));
   BRAID_ASSIGN(const std::string start, feed_start(call, head));
   BRAID_ASSIGN(PageToken page, open_page_token(call, binding));
   // A poll ends at the head that its first page saw, however fast commits arrive.
-  if (page.to.empty()) page = {start, feed_position(head)};
+  if (page.to.empty()) page = {start, ops::feed_position(head)};
   Value::List blocks;
-  const Status collected = collect_blocks(call, page, limit, blocks);
+  const Status collected = collect_blocks(call, page, room, blocks);
   // The blocks before an error are delivered, and the next page reports it.
   if (!collected && blocks.empty()) return collected.error();
   Value::Object body;
   json::set(body, "blocks", std::move(blocks));
   if (page.from == page.to) {
     json::set(body, "cursor", call.seal_cursor(binding, page.from));
-    json::set(body, "caught_up", page.from == feed_position(head));
+    json::set(body, "caught_up", page.from == ops::feed_position(head));
   } else {
     json::set(body, "next_page_token", seal_page_token(call, binding, page));
   }
@@ -101,7 +94,6 @@ class FeedEvents {
       : call_(call),
         body_(call, "text/event-stream",
               {{"Cache-Control", "no-cache"}, {"X-Accel-Buffering", "no"}}),
-        filter_(call),
         binding_(feed_binding(call)),
         next_{call.text("branch", "main"), std::move(position), kFeedBatchCommits} {}
 
@@ -109,12 +101,13 @@ class FeedEvents {
     BRAID_ASSIGN(const std::uint64_t heartbeat_ms, count_field(call_, "heartbeat_ms", 15'000));
     BRAID_ASSIGN(const std::uint64_t duration_ms, count_field(call_, "duration_ms", INT64_MAX));
     // Read first, so that a cursor that cannot be followed gets an error status.
-    BRAID_ASSIGN(FeedPage first, call_.graph().feed(next_));
-    BRAID_TRY(body_.write("retry: 1000\n"));
-    BRAID_TRY(send_event("ready", Value::Object()));
-    Status status = send_page(std::move(first));
+    BRAID_TRY(engine::read_feed(call_.graph(), {next_.branch, next_.cursor, 1}, {},
+                                [](const CommitInfo&, engine::DiffCursor&) { return false; }));
+    BRAID_TRY(write("retry: 1000\n" + event_head("ready", next_.cursor) + "{}\n\n"));
+    Status status = send_commits();
     if (status) status = follow(heartbeat_ms, duration_ms);
-    if (!status)
+    // A client discards an event that does not end.
+    if (!status && !is_within_event_)
       BRAID_TRY(body_.write(fmt::format("event: error\ndata: {}\n\n",
                                         json::to_text(call_.error_body(status.error())))));
     return status;
@@ -128,41 +121,54 @@ class FeedEvents {
   Status follow(std::uint64_t heartbeat_ms, std::uint64_t duration_ms) {
     const std::uint64_t end_ms = now_ms() + duration_ms;
     while (now_ms() < end_ms) {
-      BRAID_ASSIGN(FeedPage page, call_.graph().feed(next_));
+      const std::string before = next_.cursor;
+      BRAID_TRY(send_commits());
       if (!call_.is_current()) break;
-      const bool is_idle = page.entries.empty();
-      BRAID_TRY(send_page(std::move(page)));
-      if (now_ms() - sent_ms_ >= heartbeat_ms) {
-        sent_ms_ = now_ms();
-        BRAID_TRY(body_.write(": heartbeat\n\n"));
-      }
-      if (!call_.pause(is_idle ? kFeedPollMs : 0)) break;
+      if (now_ms() - sent_ms_ >= heartbeat_ms) BRAID_TRY(write(": heartbeat\n\n"));
+      if (!call_.pause(next_.cursor == before ? kFeedPollMs : 0)) break;
     }
     return Unit{};
   }
 
-  Status send_page(FeedPage page) {
-    for (FeedPage::Entry& entry : page.entries) {
-      filter_.apply(entry.changes);
-      BRAID_ASSIGN(const Value block, feed_block(call_, entry, 0, UINT64_MAX));
-      next_.cursor = entry.commit.id.to_string();
-      BRAID_TRY(send_event("change", block));
-    }
+  Status send_commits() {
+    const auto send = [&](const CommitInfo& commit, engine::DiffCursor& cursor) -> Result<bool> {
+      if (!call_.is_current()) return false;  // the commit may be newer than the caller's rules
+      const Diff& diff = cursor.summary();
+      BRAID_TRY(call_.check_diff(diff));
+      const std::string declarations =
+          R"(,"schema_changes":)" + json::to_text(schema_change_list(diff));
+      BRAID_TRY(ops::write_changed_rows(
+          cursor,
+          {fmt::format(R"({}{{"cause":{},"changes":[)", event_head("change", commit.id.to_string()),
+                       json::to_text(cause_value(commit))),
+           ",", fmt::format("]{}}}\n\n", diff.schema.empty() ? "" : declarations)},
+          [&](RowDiff row) {
+            return json::to_text(call_.change_value(std::move(row), cursor.later_schema()));
+          },
+          [&](std::string_view piece) { return write(piece); }));
+      next_.cursor = commit.id.to_string();
+      return true;
+    };
+    BRAID_TRY(engine::read_feed(call_.graph(), FeedOptions(next_), selected_changes(call_), send));
     return Unit{};
   }
 
-  Status send_event(std::string_view name, const Value& data) {
+  std::string event_head(std::string_view name, const std::string& cursor) const {
+    return fmt::format("event: {}\nid: {}\ndata: ", name, call_.seal_cursor(binding_, cursor));
+  }
+
+  Status write(std::string_view text) {
     sent_ms_ = now_ms();
-    return body_.write(fmt::format("event: {}\nid: {}\ndata: {}\n\n", name,
-                                   call_.seal_cursor(binding_, next_.cursor), json::to_text(data)));
+    is_within_event_ = !text.ends_with("\n\n");
+    return body_.write(text);
   }
 
   Call& call_;
   BodyStream body_;
-  ChangeFilter filter_;
   std::string binding_;
   FeedOptions next_;
   std::uint64_t sent_ms_ = 0;
+  bool is_within_event_ = false;
 };
 
 Result<std::string> event_start(Call& call) {
@@ -186,7 +192,7 @@ void add_feed_routes(Routes& routes) {
   const Fields start =
       join({branch(), text("start", "now (the default), beginning or after:COMMIT"),
             text("cursor", "Continue after an earlier poll, event or baseline")},
-           ChangeFilter::fields());
+           filter_fields());
   routes.push_back(
       {.name = "changes_poll",
        .method = "GET",

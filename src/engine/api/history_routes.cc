@@ -10,35 +10,37 @@
 namespace braid::api {
 namespace {
 
-Status reply_with_page(Call& call, Value::Object body, Diff diff, const std::string& binding,
-                       std::uint64_t offset) {
-  BRAID_ASSIGN(const std::uint64_t limit, page_limit(call));
-  ChangeFilter(call).apply(diff);
-  BRAID_TRY(call.add_changes(body, diff, offset, limit));
-  if (offset + limit < diff.rows.size()) {
-    const PageToken next{diff.from ? diff.from->to_string() : "",
-                         diff.to ? diff.to->to_string() : "", offset + limit};
-    json::set(body, "next_page_token", seal_page_token(call, binding, next));
-  }
+Status reply_with_page(Call& call, Value::Object body, engine::DiffCursor& cursor,
+                       const std::string& binding, PageToken page) {
+  PageRoom room(call);
+  BRAID_TRY(room.read_limit(call));
+  BRAID_ASSIGN(const bool has_more, add_changes(body, call, cursor, page, room));
+  const Diff& diff = cursor.summary();
+  page.from = diff.from ? diff.from->to_string() : "";
+  page.to = diff.to ? diff.to->to_string() : "";
+  if (has_more) json::set(body, "next_page_token", seal_page_token(call, binding, page));
   return call.reply(std::move(body));
 }
 
 Status reply_with_diff(Call& call, const std::string& from, const std::string& to,
                        bool from_merge_base) {
-  const std::string binding = ChangeFilter(call).binding({"diff", from, to, from_merge_base});
+  const std::string binding = filter_binding(call, {"diff", from, to, from_merge_base});
   BRAID_ASSIGN(const PageToken page, open_page_token(call, binding));
-  const DiffOptions options{.branch = call.text("branch", "main"),
-                            .from_merge_base = from_merge_base};
-  BRAID_ASSIGN(Diff diff, call.graph().diff(page.from.empty() ? from : page.from,
-                                            page.to.empty() ? to : page.to, options));
-  if (page.offset > 0 && ((page.from.empty() && diff.from) || (page.to.empty() && diff.to))) {
-    return Error(ErrorCode::read_set_changed,
-                 "a branch that was empty at the first page has changed; request the diff again");
-  }
-  Value::Object body = json::object(
-      {{"from_commit_id", commit_id_value(diff.from)}, {"to_commit_id", commit_id_value(diff.to)}});
-  if (from_merge_base) json::set(body, "base_commit_id", commit_id_value(diff.from));
-  return reply_with_page(call, std::move(body), std::move(diff), binding, page.offset);
+  const auto reply = [&](engine::DiffCursor& cursor) -> Status {
+    const Diff& diff = cursor.summary();
+    if (!page.is_at_start() && ((page.from.empty() && diff.from) || (page.to.empty() && diff.to))) {
+      return Error(ErrorCode::read_set_changed,
+                   "a branch that was empty at the first page has changed; request the diff again");
+    }
+    Value::Object body = json::object({{"from_commit_id", commit_id_value(diff.from)},
+                                       {"to_commit_id", commit_id_value(diff.to)}});
+    if (from_merge_base) json::set(body, "base_commit_id", commit_id_value(diff.from));
+    return reply_with_page(call, std::move(body), cursor, binding, page);
+  };
+  return engine::read_diff(call.graph(),
+                           {page.from.empty() ? from : page.from, page.to.empty() ? to : page.to,
+                            call.text("branch", "main"), from_merge_base},
+                           selected_changes(call, page.position), reply);
 }
 
 Status handle_diff(Call& call) {
@@ -49,28 +51,16 @@ Status handle_branch_diff(Call& call) {
   return reply_with_diff(call, call.text("target", "main"), call.text("source"), true);
 }
 
-Result<Diff> changes_of_commit(Call& call, const CommitInfo& commit) {
-  const std::string branch = call.text("branch", "main");
-  if (!commit.parents.empty())
-    return call.graph().diff(commit.parents.front().to_string(), commit.id.to_string(),
-                             {.branch = branch});
-  // No revision names the empty graph, but the feed starts there.
-  BRAID_ASSIGN(FeedPage first,
-               call.graph().feed({.branch = call.text("branch", commit.branch), .limit = 1}));
-  if (!first.entries.empty() && first.entries.front().commit.id == commit.id)
-    return std::move(first.entries.front().changes);
-  return bad_field("branch", "must name a branch whose history starts with this commit");
-}
-
 Status handle_commit_changes(Call& call) {
-  const std::string binding = ChangeFilter(call).binding({"commit", call.text("id")});
+  const std::string binding = filter_binding(call, {"commit", call.text("id")});
   BRAID_ASSIGN(const PageToken page, open_page_token(call, binding));
-  BRAID_ASSIGN(
-      const CommitInfo commit,
-      find_commit(call, page.to.empty() ? call.text("id") : page.to, call.text("branch", "main")));
-  BRAID_ASSIGN(Diff diff, changes_of_commit(call, commit));
-  return reply_with_page(call, json::object({{"cause", cause_value(commit)}}), std::move(diff),
-                         binding, page.offset);
+  const auto reply = [&](const CommitInfo& commit, engine::DiffCursor& cursor) {
+    return reply_with_page(call, json::object({{"cause", cause_value(commit)}}), cursor, binding,
+                           page);
+  };
+  return engine::read_commit_diff(call.graph(), page.to.empty() ? call.text("id") : page.to,
+                                  call.text("branch", "main"),
+                                  selected_changes(call, page.position), reply);
 }
 
 Status handle_commit(Call& call) {
@@ -82,20 +72,26 @@ Status handle_commit(Call& call) {
 Status handle_commits(Call& call) {
   const std::string branch = call.text("branch", "main");
   const std::string binding = "commits " + branch;
-  BRAID_ASSIGN(const std::uint64_t limit, page_limit(call));
+  PageRoom room(call);
+  BRAID_TRY(room.read_limit(call));
   BRAID_ASSIGN(PageToken page, open_page_token(call, binding));
-  BRAID_ASSIGN(auto found,
-               call.graph().history({.revision = page.from, .branch = branch, .limit = limit + 1}));
+  BRAID_ASSIGN(
+      auto found,
+      call.graph().history({.revision = page.from, .branch = branch, .limit = room.entries() + 1}));
   if (page.to.empty() && !found.empty()) page.to = found.front().id.to_string();
   if (call.text("listing", "history") != "history") found.clear();  // all commits are published
   Value::Object body = json::object({{"head_commit_id", optional_text(page.to)}});
-  if (found.size() > limit) {
-    page.from = found.back().id.to_string();
-    found.pop_back();
-    json::set(body, "next_page_token", seal_page_token(call, binding, page));
-  }
   Value::List commits;
-  for (const CommitInfo& commit : found) commits.emplace_back(commit_value(commit));
+  for (const CommitInfo& commit : found) {
+    Value entry = commit_value(commit);
+    BRAID_ASSIGN(const bool fits, room.take(entry));
+    if (!fits) {
+      page.from = commit.id.to_string();
+      json::set(body, "next_page_token", seal_page_token(call, binding, page));
+      break;
+    }
+    commits.push_back(std::move(entry));
+  }
   json::set(body, "commits", std::move(commits));
   return call.reply(std::move(body));
 }
@@ -105,7 +101,7 @@ Status handle_commits(Call& call) {
 void add_history_routes(Routes& routes) {
   using shape::Fields, shape::branch, shape::choice, shape::join, shape::list, shape::nullable,
       shape::object, shape::required, shape::text;
-  const Fields filter = join(ChangeFilter::fields(), page_fields());
+  const Fields filter = join(filter_fields(), page_fields());
   const Fields page = join(changes_shape(), {text("next_page_token")});
   const Fields diff = join({nullable(text("from_commit_id")), nullable(text("to_commit_id")),
                             nullable(text("base_commit_id"))},
@@ -114,7 +110,6 @@ void add_history_routes(Routes& routes) {
                     .method = "GET",
                     .path = "/graphs/{graph}/diff",
                     .summary = "List the net changes between two revisions",
-                    .actions = {Action::kRead},
                     .request = join({required(text("from", "A branch, tag or commit")),
                                      required(text("to", "A branch, tag or commit")), branch()},
                                     filter),
@@ -126,7 +121,6 @@ void add_history_routes(Routes& routes) {
        .method = "GET",
        .path = "/graphs/{graph}/branches/diff",
        .summary = "List the changes of a branch since its merge base with another",
-       .actions = {Action::kRead},
        .request = join({required(text("source")), text("target", "main by default")}, filter),
        .response = diff,
        .operation = "diff",

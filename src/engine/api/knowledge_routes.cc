@@ -4,41 +4,21 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <utility>
 
-#include <fmt/format.h>
-
-#include "engine/api/call.h"
+#include "engine/api/response.h"
 
 namespace braid::api {
 namespace {
 
-constexpr const char* kKnowledgeMediaType = "application/vnd.apache.arrow.stream";
-
-Result<std::uint64_t> stream_count(const Call& call, std::string_view name,
-                                   std::uint64_t fallback) {
-  const auto value = call.integer(name);
-  if (!value) return fallback;
-  if (*value > 0) return static_cast<std::uint64_t>(*value);
-  return Error(ErrorCode::bad_request, fmt::format("`{}` must be at least 1", name))
-      .with("field", std::string(name));
-}
-
 Status stream_knowledge(Call& call) {
   job::StreamOptions options{call.text("type"), call.text("edge"), call.text("cursor")};
-  BRAID_ASSIGN(const std::uint64_t id, stream_count(call, "job", 0));
-  BRAID_ASSIGN(options.batch_rows, stream_count(call, "batch_rows", options.batch_rows));
-  BRAID_ASSIGN(options.batches_max, stream_count(call, "batches", 0));
+  BRAID_ASSIGN(const std::uint64_t id, count_field(call, "job", 0));
+  BRAID_ASSIGN(options.batch_rows, count_field(call, "batch_rows", options.batch_rows));
+  BRAID_ASSIGN(options.batches_max, count_field(call, "batches", 0));
   BRAID_TRY(seal_stream(call, options));
-  bool has_begun = false;
-  BRAID_TRY(
-      job::stream(call.graph(), job::JobId{id}, options, [&](std::string_view bytes) -> Status {
-        if (!std::exchange(has_begun, true)) {
-          BRAID_TRY(call.begin(200, {{"Content-Type", kKnowledgeMediaType}}));
-        }
-        return call.write(bytes);
-      }));
-  return Unit{};
+  BodyStream body(call, kArrowStreamMedia);
+  BRAID_TRY(job::stream(call.graph(), job::JobId{id}, options, body.sink()));
+  return body.end(Unit{});
 }
 
 }  // namespace
@@ -65,14 +45,13 @@ void add_knowledge_routes(Routes& routes) {
        .path = "/graphs/{graph}/knowledge/{job}",
        .summary = "Stream a job's pinned rows as Arrow, with a cursor in each batch",
        .admission = Route::Admission::kStream,
-       .actions = {Action::kDomainRead, Action::kRead},
        .request = {{"job", Type::kInteger, "The job's id", true},
                    {"type", Type::kString, "A node type; give this or `edge`"},
                    {"edge", Type::kString, "An edge type"},
                    {"cursor", Type::kString, "Continue after the batch with this `@cursor`"},
                    {"batch_rows", Type::kInteger, "The rows in each batch (default: 65536)"},
                    {"batches", Type::kInteger, "Stop after this many batches"}},
-       .response_types = {kKnowledgeMediaType},
+       .response_types = {std::string(kArrowStreamMedia)},
        .needs_signature = true,
        .operation = "job stream",
        .handle = stream_knowledge});

@@ -1,43 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // /load, /load/ndjson and /load/file.
-#include <algorithm>
 #include <utility>
 
 #include "braid/input.h"
 #include "engine/api/header_values.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
+#include "engine/operations/input_options.h"
+#include "engine/operations/words.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
 namespace {
 
-/// The values of a field, in the order of an enumeration.
-using EnumNames = std::vector<std::string>;
-EnumNames load_mode_names() { return {"append", "merge", "overwrite", "replace"}; }
-EnumNames input_format_names() { return {"detect", "json", "csv", "parquet", "arrow"}; }
-EnumNames date_order_names() { return {"detect", "dmy", "mdy"}; }
-EnumNames time_unit_names() { return {"default", "days", "s", "ms", "us", "ns", "digits"}; }
-
-template <class Enum>
-Enum enum_field(const Call& call, std::string_view field, const EnumNames& names,
-                Enum fallback = {}) {
-  const auto found = std::ranges::find(names, call.text(field));
-  return found == names.end() ? fallback : static_cast<Enum>(found - names.begin());
-}
-
-Status read_character(const Call& call, std::string_view field, char& out) {
-  if (call.field(field) == nullptr) return Unit{};
-  const std::string text = call.text(field);
-  if (text.size() != 1) return bad_field(field, "must be one ASCII character");
-  out = text.front();
-  return Unit{};
-}
-
 shape::Fields file_option_fields() {
   using shape::choice, shape::flag, shape::list, shape::text;
   return {text("type", "The node or edge type of all rows"),
-          choice("format", input_format_names(), "Detected from the content by default"),
+          choice("format", {"detect", "json", "csv", "parquet", "arrow"},
+                 "Detected from the content by default"),
           text("from_column", "The column with an edge's source"),
           text("to_column", "The column with an edge's target"),
           text("from_type"),
@@ -54,36 +34,30 @@ shape::Fields file_option_fields() {
           list(text("null", "A CSV field that means null")),
           text("list_delimiter"),
           choice("decimal_mark", {".", ","}),
-          choice("date_order", date_order_names()),
+          choice("date_order", {"detect", "dmy", "mdy"}),
           flag("truncate_times", "Drop the part of a time that its property cannot hold"),
-          choice("time_unit", time_unit_names())};
+          choice("time_unit", {"default", "days", "s", "ms", "us", "ns", "digits"})};
 }
 
 Result<InputOptions> file_options(const Call& call) {
-  InputOptions input{.type = call.text("type"),
-                     .from_column = call.text("from_column"),
-                     .to_column = call.text("to_column"),
-                     .from_type = call.text("from_type"),
-                     .to_type = call.text("to_type"),
-                     .id_column = call.text("id_column"),
-                     .skip = call.texts("skip"),
-                     .format = enum_field<InputFormat>(call, "format", input_format_names()),
-                     .csv = {.encoding = call.text("encoding"), .columns = call.texts("columns")},
-                     .json_rows = call.text("json_rows"),
-                     .create_nodes = call.flag("create_nodes")};
-  for (const std::string& pair : call.texts("rename")) {
-    const std::size_t sign = pair.rfind('=');
-    if (sign == std::string::npos) return bad_field("rename", "must have the form COLUMN=PROPERTY");
-    input.rename.emplace_back(pair.substr(0, sign), pair.substr(sign + 1));
+  InputOptions input;
+  for (const shape::Field& field : file_option_fields()) {
+    std::string_view name = field.name;
+    std::vector<std::string> values = call.texts(name);
+    if (call.flag(name)) values = {""};
+    if (name == "format") name = "input_format";
+    if (name == "skip") name = "skip_column";
+    for (const std::string& value : values) {
+      if (name == "list_delimiter" && value.size() == 1) {  // also a line end or a quote
+        input.values.list_delimiter = value.front();
+        continue;
+      }
+      const std::string problem = ops::apply_input_field(name, value, input);
+      if (!problem.empty()) return bad_field(field.name, "is not valid: " + problem);
+    }
   }
   if (call.field("header") != nullptr) input.csv.has_header = call.flag("header");
-  input.values.null_values = call.texts("null");
-  input.values.truncate_times = call.flag("truncate_times");
-  input.values.date_order = enum_field<DateOrder>(call, "date_order", date_order_names());
-  input.values.time_unit = enum_field<TimeUnit>(call, "time_unit", time_unit_names());
-  BRAID_TRY(read_character(call, "delimiter", input.csv.delimiter));
-  BRAID_TRY(read_character(call, "list_delimiter", input.values.list_delimiter));
-  BRAID_TRY(read_character(call, "decimal_mark", input.values.decimal_mark));
+  input.csv.columns = call.texts("columns");  // a name may contain a comma
   return input;
 }
 
@@ -97,7 +71,7 @@ struct LoadNotes {
 Result<LoadOptions> load_options(Call& call, LoadNotes& notes) {
   BRAID_ASSIGN(WriteOptions common, call.write_options());
   LoadOptions options{std::move(common)};
-  options.mode = enum_field(call, "mode", load_mode_names(), LoadMode::kMerge);
+  options.mode = ops::enum_named<LoadMode>(ops::kLoadModeNames, call.text("mode", "merge"));
   options.from = call.text("from");
   options.dry_run = call.flag("dry_run");
   options.skip_bad_rows = call.flag("skip_bad_rows");
@@ -184,7 +158,8 @@ void add_load_routes(Routes& routes) {
       shape::list, shape::nullable, shape::object, shape::required, shape::text;
   const Fields common{
       branch(), text("from", "Create the branch from this revision if it does not exist"),
-      choice("mode", load_mode_names(), "How existing rows are treated; merge by default"),
+      choice("mode", {std::begin(ops::kLoadModeNames), std::end(ops::kLoadModeNames)},
+             "How existing rows are treated; merge by default"),
       flag("dry_run", "Check the rows and commit nothing"),
       flag("skip_bad_rows", "Commit the valid rows instead of failing")};
   const Fields loaded{required(text("name")), required(integer("entities_loaded"))};
@@ -204,9 +179,7 @@ void add_load_routes(Routes& routes) {
               .method = "POST",
               .path = "/graphs/{graph}/load",
               .summary = "Load JSON Lines from a string as one commit",
-              .admission = Route::Admission::kWrite,
               .actions = {Action::kChange, Action::kBranchCreate, Action::kRead},
-              .commit_owners = {"load", "create_branch"},
               .body = Route::Body::kLargeJson,
               .request = join({required(text("data", "One JSON record on each line"))}, common),
               .response = join(response, receipt_shape()),

@@ -141,11 +141,6 @@ void add_receipt(Value::Object& body, const Receipt& receipt, const WriteOptions
   json::set(body, "receipt", receipt_value(receipt));
 }
 
-const char* merge_outcome(const MergeResult& result) {
-  constexpr const char* kNames[] = {"already_up_to_date", "fast_forward", "merged", "conflicts"};
-  return kNames[static_cast<std::size_t>(result.outcome)];
-}
-
 Value conflict_list(const MergeResult& result) {
   Value::List out;
   for (const MergeConflict& conflict : result.conflicts) {

@@ -41,7 +41,6 @@ std::optional<CommitInfo> logged_commit(Call& call, const std::string& id,
 shape::Fields receipt_shape();
 void add_receipt(Value::Object& body, const Receipt& receipt, const WriteOptions& options);
 
-const char* merge_outcome(const MergeResult& result);
 Value conflict_list(const MergeResult& result);
 Status reply_with_conflicts(Call& call, const MergeResult& result);
 

@@ -93,8 +93,8 @@ struct Route {
   bool needs_signature = false;
   /// With the field `typed_values`, the whole response is extended JSON, also that of an error.
   bool has_extended_json = false;
-  /// The row of the table of operations that does the same, such as "branch merge". Empty if there
-  /// is none.
+  /// The row of the table of operations that does the same, such as "branch merge". It supplies the
+  /// admission of a write, and `actions` and `commit_owners` unless the route narrows them.
   std::string_view operation = {};
   /// Answers through the call. The adapter turns a returned error into the response.
   Handler handle = {};

@@ -1,10 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/api/route_groups.h"
 
+#include <algorithm>
+
+#include "base/util/assert.h"
 #include "engine/api/knowledge_routes.h"
 #include "engine/api/multi_graph_routes.h"
+#include "engine/operations/table.h"
 
 namespace braid::api {
+namespace {
+
+template <class T>
+void inherit_or_narrow(std::vector<T>& own, const std::vector<T>& of_row) {
+  if (own.empty()) own = of_row;
+  for (const T& each : own) BRAID_ASSERT(std::ranges::count(of_row, each) > 0);
+}
+
+void take_access_of_row(Route& route) {
+  const auto row = std::ranges::find(ops::all_operations(), route.operation, &ops::Operation::name);
+  BRAID_ASSERT(row != ops::all_operations().end());
+  inherit_or_narrow(route.actions, row->access.actions);
+  inherit_or_narrow(route.commit_owners, row->access.commit_owners);
+  if (row->access.writes()) route.admission = Route::Admission::kWrite;
+}
+
+}  // namespace
 
 Routes graph_routes() {
   Routes routes;
@@ -23,6 +44,9 @@ Routes graph_routes() {
   add_knowledge_routes(routes);
   add_feed_routes(routes);
   add_blob_routes(routes);
+  for (Route& route : routes) {
+    if (!route.operation.empty()) take_access_of_row(route);
+  }
   return routes;
 }
 

@@ -33,6 +33,10 @@ Status read_commit_diff(const Graph& graph, std::string_view revision, std::stri
                         const DiffSelection& selection,
                         const std::function<Status(const CommitInfo&, DiffCursor&)>& visit);
 
+/// Graph::show(), as history::visit_commit(). Only the result has its operations filtered.
+Result<CommitDetail> read_commit(const Graph& graph, std::string_view commit,
+                                 const history::ShownRowVisitor& visit);
+
 /// See history::visit_feed().
 Result<std::string> read_feed(const Graph& graph, const FeedOptions& options,
                               const DiffSelection& selection, const history::FeedVisitor& visit);

@@ -60,17 +60,31 @@ Result<std::vector<CommitInfo>> Graph::domain_log(std::string_view domain,
   return permit.run({need::domain_read(domain, {})}, list);
 }
 
-Result<CommitDetail> Graph::show(std::string_view commit) const {
+Result<CommitDetail> engine::read_commit(const Graph& graph, std::string_view commit,
+                                         const history::ShownRowVisitor& visit) {
+  const Permit permit(graph);
+  bool is_checked = false;
+  const auto check = [&](const CommitInfo& info) -> Status {
+    if (std::exchange(is_checked, true)) return Unit{};
+    return permit.check_commit(Action::kRead, manifest::CommitRef{info.id, info.position});
+  };
+  const history::ShownRowVisitor checked = [&](const CommitDetail& head, RowChange row) -> Status {
+    BRAID_TRY(check(head.info));
+    return visit(head, std::move(row));
+  };
   const auto read = [&](const auto& store, const auto& root) -> Result<CommitDetail> {
     BRAID_TRY(store.poll());
-    BRAID_ASSIGN(CommitDetail detail, history::show_commit(store, *root, commit));
-    const engine::Permit permit(*this);
-    BRAID_TRY(permit.check_commit(Action::kRead,
-                                  manifest::CommitRef{detail.info.id, detail.info.position}));
+    BRAID_ASSIGN(CommitDetail detail,
+                 history::visit_commit(store, *root, commit, visit ? checked : visit));
+    BRAID_TRY(check(detail.info));
     BRAID_TRY(permit.filter_operations(detail));
     return detail;
   };
-  return engine::run_read(*this, {need::revision(commit)}, read);
+  return run_read(graph, {need::revision(commit)}, read);
+}
+
+Result<CommitDetail> Graph::show(std::string_view commit) const {
+  return engine::read_commit(*this, commit, {});
 }
 
 Result<std::optional<CommitId>> Graph::resolve(std::string_view revision,

@@ -12,6 +12,7 @@
 #include "base/value/document_text.h"
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
+#include "engine/core/diff_reading.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/text/rows.h"
 #include "engine/operations/text/text.h"
@@ -21,43 +22,13 @@ namespace {
 
 using columnar::make_fields;
 
-/// The value with each Blob as the text that export writes and load reads.
-Value as_exported(Value value, bool keeps_blobs = false) {
-  if (keeps_blobs) return value;
-  if (const Blob* const blob = value.as<Blob>()) {
-    std::string text = "base64:";
-    columnar::append_base64(text, blob->bytes);
-    return text;
-  }
-  if (const auto* const object = value.as<Value::Object>()) {
-    Value::Object members = *object;
-    for (Value& member : members.values) member = as_exported(std::move(member));
-    return members;
-  }
-  return value;
-}
-
 std::string json_text(const Value& value) {
   std::string out;
   columnar::append_json(out, as_exported(value));
   return out;
 }
 
-Value null_if_empty(const std::string& text) { return text.empty() ? Value() : Value(text); }
-
 const char* type_member(bool is_edge) { return is_edge ? "edge" : "type"; }
-
-const char* schema_change_name(SchemaChange::Kind kind) {
-  switch (kind) {
-    case SchemaChange::Kind::kAdd: return "add";
-    case SchemaChange::Kind::kDrop: return "drop";
-    case SchemaChange::Kind::kRename: return "rename";
-    case SchemaChange::Kind::kRelax: return "relax";
-    case SchemaChange::Kind::kTighten: return "tighten";
-    case SchemaChange::Kind::kAlter: return "alter";
-  }
-  return "";
-}
 
 /// A declaration on one line.
 std::string without_line_breaks(std::string_view text) {
@@ -112,6 +83,35 @@ Value resolution_value(const std::optional<ConflictResolution>& resolution,
 
 }  // namespace
 
+const char* outcome_name(MergeResult::Outcome outcome) {
+  constexpr const char* kNames[] = {"already_up_to_date", "fast_forward", "merged", "conflicts"};
+  return kNames[static_cast<std::size_t>(outcome)];
+}
+
+const char* schema_change_name(SchemaChange::Kind kind) {
+  constexpr const char* kNames[] = {"add", "drop", "rename", "relax", "tighten", "alter"};
+  return kNames[static_cast<std::size_t>(kind)];
+}
+
+Value as_exported(Value value, bool keeps_blobs) {
+  if (keeps_blobs) return value;
+  if (const Blob* const blob = value.as<Blob>()) {
+    std::string text = "base64:";
+    columnar::append_base64(text, blob->bytes);
+    return text;
+  }
+  if (const auto* const object = value.as<Value::Object>()) {
+    Value::Object members = *object;
+    for (Value& member : members.values) member = as_exported(std::move(member));
+    return members;
+  }
+  return value;
+}
+
+std::string feed_position(const Snapshot& snapshot) {
+  return snapshot.commit().ulid.is_zero() ? kFeedBeginning : snapshot.commit().to_string();
+}
+
 void append_field(Value::Object& object, std::string name, Value value) {
   object.names.push_back(std::move(name));
   object.values.push_back(std::move(value));
@@ -127,9 +127,9 @@ Value schema_changes_value(const std::vector<SchemaChange>& changes) {
   for (const SchemaChange& change : changes) {
     out.emplace_back(make_fields({{"change", schema_change_name(change.kind)},
                                   {type_member(change.is_edge), change.type},
-                                  {"property", null_if_empty(change.property)},
-                                  {"before", null_if_empty(change.before)},
-                                  {"after", null_if_empty(change.after)}}));
+                                  {"property", text_or_null(change.property)},
+                                  {"before", text_or_null(change.before)},
+                                  {"after", text_or_null(change.after)}}));
   }
   return out;
 }
@@ -210,10 +210,16 @@ std::string row_diff_text(const RowDiff& row) {
   return printable(out) + '\n';
 }
 
-Value row_diffs_value(const std::vector<RowDiff>& rows, bool keeps_blobs) {
-  Value::List out;
-  for (const RowDiff& row : rows) out.emplace_back(row_diff_object(row, keeps_blobs));
-  return out;
+Status write_changed_rows(history::DiffCursor& cursor, RowFrame frame,
+                          const std::function<std::string(RowDiff)>& text_of,
+                          const ExportSink& sink) {
+  std::string& out = frame.before;
+  for (std::string_view separator;; separator = frame.between) {
+    BRAID_ASSIGN(std::vector<RowDiff> next, cursor.next(1));
+    if (next.empty()) return sink(out + frame.after);
+    if (out.size() >= kChangesPieceBytes) BRAID_TRY(sink(std::exchange(out, {})));
+    out.append(separator).append(text_of(std::move(next.front())));
+  }
 }
 
 Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_blobs) {
@@ -223,8 +229,8 @@ Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_bl
         make_fields({{"conflict", conflict.id},
                      {"kind", name_of(conflict.kind)},
                      {type_member(conflict.is_edge), conflict.type},
-                     {"id", null_if_empty(conflict.row)},
-                     {"property", null_if_empty(conflict.property)},
+                     {"id", text_or_null(conflict.row)},
+                     {"property", text_or_null(conflict.property)},
                      {"base", as_exported(conflict.base, keeps_blobs)},
                      {"ours", as_exported(conflict.ours, keeps_blobs)},
                      {"theirs", as_exported(conflict.theirs, keeps_blobs)},

@@ -4,12 +4,29 @@
 // Threads: pure; any thread.
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "braid/graph.h"
 
+namespace braid::history {
+class DiffCursor;
+}  // namespace braid::history
+
 namespace braid::ops {
+
+/// By MergeStrategy.
+inline constexpr std::string_view kStrategyNames[] = {"fail", "ours", "theirs", "manual",
+                                                      "whole_rows"};
+const char* outcome_name(MergeResult::Outcome outcome);
+const char* schema_change_name(SchemaChange::Kind kind);
+/// The value with each Blob as the text that export writes and load reads.
+Value as_exported(Value value, bool keeps_blobs = false);
+/// The cursor at which the feed continues after this snapshot.
+std::string feed_position(const Snapshot& snapshot);
 
 void append_field(Value::Object& object, std::string name, Value value);
 void append_fields(Value::Object& object, const Value::Object& fields);
@@ -32,7 +49,19 @@ void append_labels_and_types(Value::Object& object, const std::string& type, con
 Value::Object row_diff_object(const RowDiff& row, bool keeps_blobs = false);
 /// One line: `~ Person ann role: "designer" -> "engineer"`.
 std::string row_diff_text(const RowDiff& row);
-Value row_diffs_value(const std::vector<RowDiff>& rows, bool keeps_blobs = false);
+
+/// A longer text of changed rows is written in pieces of about this size.
+inline constexpr std::size_t kChangesPieceBytes = std::size_t{256} << 10U;
+/// The text before, between and after the rows.
+struct RowFrame {
+  std::string before = {};
+  std::string_view between = {};
+  std::string after = {};
+};
+/// Writes the remaining rows of the cursor, and holds only one piece of them.
+Status write_changed_rows(history::DiffCursor& cursor, RowFrame frame,
+                          const std::function<std::string(RowDiff)>& text_of,
+                          const ExportSink& sink);
 
 Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_blobs);
 /// A paragraph per conflict.

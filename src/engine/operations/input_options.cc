@@ -31,6 +31,7 @@ constexpr std::string_view kTimeUnitNames[] = {"days", "s", "ms", "us", "ns", "d
 constexpr TimeUnit kTimeUnits[] = {TimeUnit::kDays,         TimeUnit::kSeconds,
                                    TimeUnit::kMilliseconds, TimeUnit::kMicroseconds,
                                    TimeUnit::kNanoseconds,  TimeUnit::kDigits};
+constexpr DateOrder kDateOrders[] = {DateOrder::kDayFirst, DateOrder::kMonthFirst};
 
 template <class T, std::size_t N>
 T chosen(const std::string_view (&names)[N], const T (&values)[N], std::string_view name) {
@@ -187,7 +188,7 @@ constexpr InputSetting kInputSettings[] = {
       .help = "Whether the day or the month is first in a date such as 01/02/2026",
       .choices = kDateOrderNames},
      [](InputOptions& in, const std::string& text) {
-       in.values.date_order = text == "dmy" ? DateOrder::kDayFirst : DateOrder::kMonthFirst;
+       in.values.date_order = chosen(kDateOrderNames, kDateOrders, text);
      }},
     {{.name = "time_unit",
       .placeholder = "UNIT",
@@ -214,14 +215,6 @@ constexpr InputSetting kInputSettings[] = {
        in.values.list_delimiter = delimiter_of(text);
      }},
 };
-
-void apply_settings(const FileGroup& group, InputOptions& input) {
-  for (const FileGroup::Setting& given : group.settings) {
-    for (const InputSetting& setting : kInputSettings) {
-      if (setting.field.name == given.name) setting.apply(input, given.value);
-    }
-  }
-}
 
 /// --header and --no-header count as one field.
 std::ptrdiff_t times_given(const FileGroup& group, std::string_view name) {
@@ -268,6 +261,17 @@ std::span<const Field> input_fields() {
   return kAll;
 }
 
+std::string apply_input_field(std::string_view name, const std::string& text, InputOptions& input) {
+  for (const auto& [field, apply] : kInputSettings) {
+    if (field.name != name) continue;
+    std::string problem =
+        field.check == nullptr || field.check == not_empty ? "" : field.check(text);
+    if (!problem.empty()) return problem;
+    apply(input, text);
+  }
+  return {};
+}
+
 std::string check_input_fields(const Arguments& arguments, const Field& files) {
   for (const InputSetting& setting : kInputSettings) {
     if (arguments.has(setting.field) && !arguments.has(files))
@@ -284,12 +288,11 @@ Result<std::vector<InputFile>> input_files(const Call& call, const Field& files)
   const std::vector<FileGroup>& groups = call.arguments().file_groups;
   for (const FileGroup& group : groups) {
     InputOptions input;
-    apply_settings(groups.front(), input);
-    apply_settings(group, input);
     BRAID_ASSIGN(std::vector<std::string> paths, call.expand_inputs(group.files));
     std::string_view format;
     for (const FileGroup* each : {&groups.front(), &group}) {
       for (const FileGroup::Setting& setting : each->settings) {
+        apply_input_field(setting.name, setting.value, input);
         if (setting.name == "input_format") format = setting.value;
       }
     }

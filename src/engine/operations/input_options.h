@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "braid/graph_types.h"
@@ -17,9 +18,15 @@
 
 namespace braid::ops {
 
+/// By LoadMode.
+inline constexpr std::string_view kLoadModeNames[] = {"append", "merge", "overwrite", "replace"};
+
 /// --type, --delimiter and the others. Each applies to the files before it, or to all files if it
 /// precedes the first one.
 std::span<const Field> input_fields();
+
+/// Applies a value of one of those fields; that of a flag is empty. Returns the problem, or "".
+std::string apply_input_field(std::string_view name, const std::string& text, InputOptions& input);
 
 /// For Operation::check. `files` is the field that names the files; it has Field::is_file_list.
 std::string check_input_fields(const Arguments& arguments, const Field& files);

@@ -51,11 +51,6 @@ void add(Value::Object& object, std::string name, Value value) {
   object.values.push_back(std::move(value));
 }
 
-Value text_or_null(const std::string& text) {
-  if (text.empty()) return {};
-  return text;
-}
-
 RowState heading_of(const RowChange& row) {
   return {row.from, row.to, {}, row.labels, row.from_type, row.to_type};
 }
@@ -94,20 +89,6 @@ std::string changed_values(const RowChange& row) {
                  : row.after.values[static_cast<std::size_t>(after - row.after.names.begin())]);
   }
   return out;
-}
-
-std::string row_text(const RowChange& row) {
-  std::string out = fmt::format("{} {} {}", sign_of(row.kind), type_text(row.type), row.id);
-  if (row.is_edge) out += endpoints_text(heading_of(row));
-  if (row.labels_before) out += earlier_labels_text(*row.labels_before);
-  if (row.kind == RowChange::Kind::kUpdated && row.before) {
-    out += changed_values(row);
-  } else if (row.kind != RowChange::Kind::kDeleted || row.before) {
-    out += ' ';
-    columnar::append_json(out,
-                          Value(row.kind == RowChange::Kind::kDeleted ? *row.before : row.after));
-  }
-  return printable(out) + '\n';
 }
 
 schema::Finding finding_of(const Error& error) {
@@ -160,6 +141,8 @@ Value::Object query_object(const gq::QuerySummary& query) {
 
 }  // namespace
 
+Value text_or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
+
 Value commit_value(const std::optional<CommitId>& commit) {
   if (!commit) return {};
   return commit->to_string();
@@ -196,24 +179,22 @@ std::string changes_text(const std::vector<TypeChange>& changes, std::size_t wid
 }
 
 std::string_view change_name(RowChange::Kind kind) {
-  switch (kind) {
-    case RowChange::Kind::kInserted: return "inserted";
-    case RowChange::Kind::kUpdated: return "updated";
-    case RowChange::Kind::kDeleted: return "deleted";
-  }
-  return "";
+  constexpr std::string_view kNames[] = {"inserted", "updated", "deleted"};
+  return kNames[static_cast<std::size_t>(kind)];
 }
 
-char sign_of(RowChange::Kind kind) {
-  switch (kind) {
-    case RowChange::Kind::kInserted: return '+';
-    case RowChange::Kind::kUpdated: return '~';
-    case RowChange::Kind::kDeleted: return '-';
-  }
-  return ' ';
-}
+char sign_of(RowChange::Kind kind) { return "+~-"[static_cast<std::size_t>(kind)]; }
 
 namespace {
+
+Value::Object branch_object(const BranchInfo& branch) {
+  Value::Object out;
+  add(out, "branch", branch.name);
+  add(out, "commit", commit_value(branch.commit));
+  add(out, "version", branch.version.value);
+  add(out, "committed", branch.commit ? Value(DateTime{branch.committed_ms}) : Value());
+  return out;
+}
 
 template <class AnyReceipt>
 void add_key(Value::Object& out, const AnyReceipt& receipt) {
@@ -240,15 +221,6 @@ Value::Object receipt_object(const Receipt& receipt) {
   add(out, "nodes_deleted", receipt.nodes_deleted);
   add(out, "edges_deleted", receipt.edges_deleted);
   add_key(out, receipt);
-  return out;
-}
-
-Value::Object branch_object(const BranchInfo& branch) {
-  Value::Object out;
-  add(out, "branch", branch.name);
-  add(out, "commit", commit_value(branch.commit));
-  add(out, "version", branch.version.value);
-  add(out, "committed", branch.commit ? Value(DateTime{branch.committed_ms}) : Value());
   return out;
 }
 
@@ -357,6 +329,20 @@ Value::Object detail_object(const CommitDetail& detail) {
   add(out, "rows", std::move(rows));
   if (!detail.schema.empty()) add(out, "schema", schema_changes_value(detail.schema));
   return out;
+}
+
+std::string row_text(const RowChange& row) {
+  std::string out = fmt::format("{} {} {}", sign_of(row.kind), type_text(row.type), row.id);
+  if (row.is_edge) out += endpoints_text(heading_of(row));
+  if (row.labels_before) out += earlier_labels_text(*row.labels_before);
+  if (row.kind == RowChange::Kind::kUpdated && row.before) {
+    out += changed_values(row);
+  } else if (row.kind != RowChange::Kind::kDeleted || row.before) {
+    out += ' ';
+    columnar::append_json(out,
+                          Value(row.kind == RowChange::Kind::kDeleted ? *row.before : row.after));
+  }
+  return printable(out) + '\n';
 }
 
 std::string detail_text(const CommitDetail& detail) {

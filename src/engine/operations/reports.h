@@ -19,6 +19,7 @@
 
 namespace braid::ops {
 
+Value text_or_null(const std::string& text);
 /// The id, or null.
 Value commit_value(const std::optional<CommitId>& commit);
 Value changes_value(const std::vector<TypeChange>& changes);
@@ -30,7 +31,6 @@ char sign_of(RowChange::Kind kind);
 
 Value::Object receipt_object(const Receipt& receipt);
 
-Value::Object branch_object(const BranchInfo& branch);
 Value::Object branch_receipt_object(const BranchReceipt& receipt);
 QueryResult branch_rows(const std::vector<BranchInfo>& branches);
 QueryResult recovery_rows(const std::vector<RecoveryInfo>& recoveries);
@@ -46,6 +46,7 @@ QueryResult short_commit_rows(const std::vector<CommitInfo>& commits);
 Value::Object detail_object(const CommitDetail& detail);
 /// `name: value` lines, then a line a changed row: `+ Person ann {…}`.
 std::string detail_text(const CommitDetail& detail);
+std::string row_text(const RowChange& row);
 
 /// `status` (ok, damaged), counts, and `findings`, one error object each.
 Value::Object verify_object(const VerifyReport& report);

@@ -4,8 +4,10 @@
 // Threads: pure; any thread.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,5 +32,12 @@ bool read_at(std::string_view word, ReadAt& at);
 /// Splits a line at spaces and tabs. Single or double quotes group words; within double quotes a
 /// backslash escapes a double quote or a backslash. Nothing if a quote is not closed.
 std::optional<std::vector<std::string>> split_words(std::string_view line);
+
+/// `names` are in the order of the enumeration. The first value stands for any other name.
+template <class Enum>
+Enum enum_named(std::span<const std::string_view> names, std::string_view name) {
+  const auto found = std::ranges::find(names, name);
+  return found == names.end() ? Enum{} : static_cast<Enum>(found - names.begin());
+}
 
 }  // namespace braid::ops

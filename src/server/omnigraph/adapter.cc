@@ -7,10 +7,10 @@
 
 #include "base/util/ascii.h"
 #include "base/value/value_text.h"
-#include "engine/api/changes.h"
 #include "engine/api/query_routes.h"
 #include "engine/api/response.h"
 #include "engine/api/typed_json.h"
+#include "engine/operations/changes.h"
 #include "engine/statements/branch_statement.h"
 #include "formats/input/omnigraph_id.h"
 #include "formats/json/json.h"
@@ -160,29 +160,18 @@ class OmnigraphCall final : public server::RouteCall {
   }
 
   /// These clients cannot receive a schema change.
-  Status add_changes(Value::Object& body, const Diff& diff, std::uint64_t offset,
-                     std::uint64_t limit) override {
-    if (!diff.schema.empty()) {
-      return Error(ErrorCode::schema_conflict,
-                   "the schema changes here; start again from a baseline")
-          .with("reason", "schema_boundary")
-          .with("commit", diff.to.value_or(CommitId{}).to_string());
-    }
-    Diff page;
-    page.to = diff.to;
-    if (offset < diff.rows.size()) {
-      BRAID_ASSIGN(const Snapshot after, api::snapshot_after(*this, diff));
-      const schema::Schema& types = api::schema_of(after);
-      for (std::size_t i = offset; i < diff.rows.size() && page.rows.size() < limit; ++i) {
-        RowDiff& row = page.rows.emplace_back(diff.rows[i]);
-        row.changed.clear();
-        if (const auto* const type = api::declared_type(types, row.type, row.is_edge))
-          convert_ids(row, types, *type);
-      }
-    }
-    BRAID_TRY(RouteCall::add_changes(body, page, 0, limit));
-    json::set(body, "changes", convert_value(*json::find(body, "changes")));
-    return Unit{};
+  Status check_diff(const Diff& summary) override {
+    if (summary.schema.empty()) return Unit{};
+    return Error(ErrorCode::schema_conflict, "the schema changes here; start again from a baseline")
+        .with("reason", "schema_boundary")
+        .with("commit", summary.to.value_or(CommitId{}).to_string());
+  }
+
+  Value change_value(RowDiff row, const schema::Schema& types) override {
+    row.changed.clear();
+    if (const auto* const type = api::declared_type(types, row.type, row.is_edge))
+      convert_ids(row, types, *type);
+    return convert_value(RouteCall::change_value(std::move(row), types));
   }
 
   Status begin(int status, const net::Headers& headers) override {
@@ -283,7 +272,8 @@ class OmnigraphCall final : public server::RouteCall {
                                         MergeStrategy::kWholeRows}));
     if (!merged.receipt) return api::reply_with_conflicts(*this, merged);
     StatementResult result{*merged.receipt, {{"kind", "source", "target", "merge"}, {}}};
-    result.returned.rows.push_back({"merged", source, options.branch, api::merge_outcome(merged)});
+    result.returned.rows.push_back(
+        {"merged", source, options.branch, ops::outcome_name(merged.outcome)});
     return api::reply_with_written(*this, statement, options, std::move(result), true);
   }
 

@@ -68,6 +68,7 @@ InnerResponse Pipeline::dispatch(const identity::Identity& who, InnerRequest req
   head.content_length = request.body.size();
   MemoryExchange exchange(std::move(head), request, cancellation);
   RouteCall call(*this, exchange);
+  call.set_response_bytes_max(request.response_bytes_max);
   call.conclude(call.run_inner(route, who, std::move(request.fields)));
   InnerResponse response = exchange.take_response();
   response.value = call.take_value();

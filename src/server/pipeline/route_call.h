@@ -23,6 +23,7 @@ class RouteCall : public Call, private ResponseChecks {
   Status run_http();
   /// Runs an InnerRequest. `route` is null if its name is unknown.
   Status run_inner(const Route* route, const identity::Identity& who, Value::Object given);
+  void set_response_bytes_max(std::size_t bytes) { response_bytes_max_ = bytes; }
   /// Sends the error, if there is one, and counts and logs the request.
   void conclude(const Status& outcome);
   /// What an inner request was answered with; null for bytes.
@@ -57,7 +58,8 @@ class RouteCall : public Call, private ResponseChecks {
     return exchange_.read(out, size);
   }
   api::Presets presets() const override {
-    return {.trusts_caller = !transport_.head().socket_path.empty()};
+    return {.trusts_caller = !transport_.head().socket_path.empty(),
+            .response_bytes_max = response_bytes_max_};
   }
   std::string without_location(std::string text) const override;
   bool wants_body() const override { return transport_.head().method != "HEAD"; }
@@ -109,6 +111,7 @@ class RouteCall : public Call, private ResponseChecks {
   Pipeline& pipeline_;
   net::Exchange& transport_;
   const std::int64_t started_ns_;
+  std::size_t response_bytes_max_ = 0;
   bool is_inner_ = false;
   bool is_identified_ = false;
   bool may_have_written_ = false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Changes in commit order: of a whole branch, and of one row.
+// Changes in commit order: of a whole branch, of one commit, and of one row.
 // Threads: any.
 #pragma once
 
@@ -20,6 +20,13 @@ Result<std::string> visit_feed(const Store& store, const manifest::Root& root,
 /// Graph::feed().
 Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
                            const FeedOptions& options);
+
+/// Gets the commit without its rows, and one row.
+using ShownRowVisitor = std::function<Status(const CommitDetail&, RowChange)>;
+/// show_commit(), except that `visit` gets the rows instead of the result. The result has them
+/// if `visit` is empty, and under row rules.
+Result<CommitDetail> visit_commit(const Store& store, const manifest::Root& root,
+                                  std::string_view commit, const ShownRowVisitor& visit);
 
 /// Graph::row_history(). It reads the rows from the commits themselves, so it works for history
 /// that cleanup has expired, except where a bulk write's files are gone.

@@ -17,6 +17,7 @@
 #include "txn/commit/record_time.h"
 #include "txn/commit/replay.h"
 #include "txn/history/branches.h"
+#include "txn/history/feed.h"
 #include "txn/history/shown_rows.h"
 #include "txn/history/stored_totals.h"
 #include "txn/history/visible_domains.h"
@@ -36,8 +37,9 @@ std::string hex_of(const base::Hash128& hash) {
 class ShownRows {
  public:
   /// `parent`: the graph before the commit; nullptr if it was empty, or a cleanup has given it up.
-  ShownRows(const Store& store, const schema::Schema& schema, const table::Image* parent)
-      : store_(store), schema_(schema), parent_(parent) {}
+  ShownRows(const Store& store, const schema::Schema& schema, const table::Image* parent,
+            std::function<Status(RowChange)> receive)
+      : store_(store), schema_(schema), parent_(parent), receive_(std::move(receive)) {}
 
   Status add(TableId table, const table::RowChange& change) {
     BRAID_TRY(store_.step_row());
@@ -71,13 +73,8 @@ class ShownRows {
         out.before = what_was(was.values, change, *type);
       }
     }
-    BRAID_TRY(store_.keep(sizeof(out) + out.type.size() + out.id.size() + out.from.size() +
-                          out.to.size() + base::memory_of(out.after) +
-                          (out.before ? base::memory_of(*out.before) : 0)));
-    rows_.push_back(std::move(out));
-    return Unit{};
+    return receive_(std::move(out));
   }
-  std::vector<RowChange> take() && { return std::move(rows_); }
 
  private:
   /// Unlike table::convert_row(), it follows a property that a merge or revert gave another id.
@@ -109,7 +106,7 @@ class ShownRows {
   const Store& store_;
   const schema::Schema& schema_;
   const table::Image* const parent_;
-  std::vector<RowChange> rows_;
+  std::function<Status(RowChange)> receive_;
 };
 
 // The rows of a fragment, as changes.
@@ -431,6 +428,11 @@ void add_operations(const commit::TransactionPart& part, CommitDetail& detail) {
 
 Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
                                  std::string_view commit) {
+  return visit_commit(store, root, commit, {});
+}
+
+Result<CommitDetail> visit_commit(const Store& store, const manifest::Root& root,
+                                  std::string_view commit, const ShownRowVisitor& visit) {
   BRAID_ASSIGN(const CommitId id, commit_id_of(store, root, commit));
   BRAID_ASSIGN(const ReadCommit read, find_commit(store, root, id));
   CommitDetail detail;
@@ -459,25 +461,36 @@ Result<CommitDetail> show_commit(const Store& store, const manifest::Root& root,
   BRAID_ASSIGN(const auto parent, parent_of(store, root, *read.commit.meta));
   std::optional<table::Image> before;
   if (parent) before.emplace(image_of(store, parent->root, parent->branch));
-  ShownRows rows(store, schema, before ? &*before : nullptr);
-  for (const table::TableChanges& table : changes.tables) {
-    for (const table::RowChange& change : table.rows) BRAID_TRY(rows.add(table.table, change));
-  }
-  const std::shared_ptr<const schema::Schema> shared = version.schema();
   for (const table::Pin& pin : read.commit.pins) {
     if (!root.layers->names(pin.object)) {
       return Error(ErrorCode::history_reclaimed,
                    "the rows of this commit have been cleaned up; log still lists it")
           .with("commit", id.to_string());
     }
-    BRAID_TRY(append_rows(store.fragments, pin, shared, rows));
   }
-  detail.rows = std::move(rows).take();
-  if (schema.is_schemaless() && !read.commit.pins.empty()) {
-    TypeTotals totals;
-    for (const RowChange& row : detail.rows) totals.count(row.type, row.is_edge, row.kind);
-    detail.info.changes = std::move(totals).take();
-  }
+  const auto read_rows = [&](std::function<Status(RowChange)> receive) -> Status {
+    ShownRows rows(store, schema, before ? &*before : nullptr, std::move(receive));
+    for (const table::TableChanges& table : changes.tables) {
+      for (const table::RowChange& change : table.rows) BRAID_TRY(rows.add(table.table, change));
+    }
+    for (const table::Pin& pin : read.commit.pins)
+      BRAID_TRY(append_rows(store.fragments, pin, version.schema(), rows));
+    return Unit{};
+  };
+  const bool needs_totals = schema.is_schemaless() && !read.commit.pins.empty();
+  TypeTotals totals;
+  const auto collect = [&](RowChange row) -> Status {
+    if (needs_totals) totals.count(row.type, row.is_edge, row.kind);
+    if (visit) return Unit{};
+    BRAID_TRY(store.keep(sizeof(row) + row.type.size() + row.id.size() + row.from.size() +
+                         row.to.size() + base::memory_of(row.after) +
+                         (row.before ? base::memory_of(*row.before) : 0)));
+    detail.rows.push_back(std::move(row));
+    return Unit{};
+  };
+  if (needs_totals || !visit) BRAID_TRY(read_rows(collect));
+  if (needs_totals) detail.info.changes = std::move(totals).take();
+  if (visit) BRAID_TRY(read_rows([&](RowChange row) { return visit(detail, std::move(row)); }));
   return detail;
 }
 

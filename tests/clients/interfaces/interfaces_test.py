@@ -28,9 +28,6 @@ ENDPOINTS_WITHOUT_ROW = {
     "it commits several operations at once": ["transaction"],
     "they concern several graphs, or the server's list of them": [
         "multi_graph", "multi_graph_recover", "graphs_delete"],
-    "a query or a mutation does the same in the other interfaces": [
-        "search", "snapshot", "branches_merge_base", "blobs_clear"],
-    "it asks a server's policy": ["access"],
     "it carries the messages of `braid mcp`": ["mcp_session"],
 }
 

@@ -22,9 +22,9 @@ constexpr std::uint32_t kBusyPauseMs = 100;
 
 /// A key changes what these commands do. Their leases expire, so they can simply be repeated.
 bool takes_generated_key(const Command& command) {
-  return command.find(ops::kKey.name) != nullptr && command.name != "work claim" &&
-         command.name != "outbox claim" && command.name != "broker consume" &&
-         command.name != "job run";
+  return command.access.writes() && command.find(ops::kKey.name) != nullptr &&
+         command.name != "work claim" && command.name != "outbox claim" &&
+         command.name != "broker consume" && command.name != "job run";
 }
 
 Result<std::optional<Endpoint>> endpoint_of(const Arguments& arguments) {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Operations: blob put, get, ref, unref, stat, list, put-property, get-property.
+// Operations: blob put, get, ref, unref, stat, list, and put-, get-, stat- and clear-property.
 #include "braid/blob.h"
 
 #include "base/env/real.h"
 #include "base/value/value_codec.h"
 #include "braid/domain_snapshot.h"
 #include "engine/admin/output_files.h"
+#include "engine/data/blob_property.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
@@ -177,15 +178,29 @@ Result<std::string> read_value(const LoadSource& source) {
       .with("remedy", "store it with `blob put`, and its digest in a String property");
 }
 
-Status run_put_property(Call& call) {
+Status change_property(Call& call, std::optional<std::string_view> bytes) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const std::string bytes, read_value(call.stream_input(arguments.text(kSource))));
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const Receipt receipt,
-                 blob::put_property(graph, row_of(arguments), arguments.text(kProperty), bytes,
-                                    write_options_of(arguments)));
+                 blob::change_property(graph, row_of(arguments), arguments.text(kProperty), {bytes},
+                                       write_options_of(arguments)));
     return call.reply_receipt(receipt, "the property already has this value");
   });
+}
+
+Status run_put_property(Call& call) {
+  BRAID_ASSIGN(const std::string bytes,
+               read_value(call.stream_input(call.arguments().text(kSource))));
+  return change_property(call, bytes);
+}
+
+Status run_stat_property(Call& call) {
+  const Arguments& arguments = call.arguments();
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
+  BRAID_ASSIGN(const blob::Info info,
+               blob::stat_property(snapshot, row_of(arguments), arguments.text(kProperty)));
+  return call.reply({{"digest", "size_bytes"}, {info.digest, info.size_bytes}});
 }
 
 Status run_get_property(Call& call) {
@@ -196,6 +211,36 @@ Status run_get_property(Call& call) {
     return blob::read_property(snapshot, row_of(arguments), arguments.text(kProperty), sink,
                                range_of(arguments));
   });
+}
+
+void declare_properties(Operations& table) {
+  using enum Action;
+  table.push_back(
+      {.name = "blob put-property",
+       .summary = "Set a Blob property of a row to the contents of a file",
+       .examples = {"braid blob put-property shop.braid node Product lamp photo lamp.jpg"},
+       .fields = fields(kGraph, kCell, kSource, kWriteFields, kBranchWriteFields),
+       .access = {{kChange, kRead}, {"mutate", "apply"}},
+       .run = run_put_property});
+  table.push_back(
+      {.name = "blob get-property",
+       .summary = "Write the bytes of a Blob property of a row",
+       .examples = {"braid blob get-property shop.braid node Product lamp photo --output lamp.jpg"},
+       .fields = fields(kGraph, kCell, kRangeOptions, kReadFields),
+       .access = reads_graph(),
+       .run = run_get_property});
+  table.push_back({.name = "blob stat-property",
+                   .summary = "Print the digest and size of a Blob property of a row",
+                   .examples = {"braid blob stat-property shop.braid node Product lamp photo"},
+                   .fields = fields(kGraph, kCell, kReadFields),
+                   .access = reads_graph(),
+                   .run = run_stat_property});
+  table.push_back({.name = "blob clear-property",
+                   .summary = "Set a Blob property of a row to null",
+                   .examples = {"braid blob clear-property shop.braid node Product lamp photo"},
+                   .fields = fields(kGraph, kCell, kWriteFields, kBranchWriteFields),
+                   .access = {{kChange, kRead}, {"apply"}},
+                   .run = [](Call& call) { return change_property(call, std::nullopt); }});
 }
 
 }  // namespace
@@ -247,20 +292,7 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kNamespace, kAfter, kLimit, kRowFields),
                    .access = reads_domain(),
                    .run = run_list});
-  table.push_back(
-      {.name = "blob put-property",
-       .summary = "Set a Blob property of a row to the contents of a file",
-       .examples = {"braid blob put-property shop.braid node Product lamp photo lamp.jpg"},
-       .fields = fields(kGraph, kCell, kSource, kWriteFields, kBranchWriteFields),
-       .access = {{kChange, kRead}, {"mutate", "apply"}},
-       .run = run_put_property});
-  table.push_back(
-      {.name = "blob get-property",
-       .summary = "Write the bytes of a Blob property of a row",
-       .examples = {"braid blob get-property shop.braid node Product lamp photo --output lamp.jpg"},
-       .fields = fields(kGraph, kCell, kRangeOptions, kReadFields),
-       .access = reads_graph(),
-       .run = run_get_property});
+  declare_properties(table);
 }
 
 }  // namespace braid::ops::blob_group

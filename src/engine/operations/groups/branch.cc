@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations: branch create, list, delete.
+#include "engine/operations/groups/branch.h"
+
 #include <fmt/format.h>
 
 #include "engine/operations/call.h"
@@ -18,20 +20,13 @@ constexpr Field kFrom{.name = "from",
                       .help = "The branch, tag or commit to start from",
                       .default_value = "main"};
 
-BranchOptions branch_options(const Arguments& arguments) {
-  const WriteOptions write = write_options_of(arguments);
-  return {.from = arguments.text(kFrom),
-          .actor = write.actor,
-          .purpose = write.purpose,
-          .key = write.key,
-          .fence = write.fence};
-}
-
 Status run_create(Call& call) {
   const Arguments& arguments = call.arguments();
   return call.write_graph([&](Graph& graph) -> Status {
-    BRAID_ASSIGN(const BranchReceipt receipt,
-                 graph.create_branch(arguments.text(kName), branch_options(arguments)));
+    BRAID_ASSIGN(
+        const BranchReceipt receipt,
+        graph.create_branch(arguments.text(kName),
+                            branch_options(write_options_of(arguments), arguments.text(kFrom))));
     return call.reply(branch_receipt_object(receipt));
   });
 }
@@ -48,7 +43,8 @@ Status run_delete(Call& call) {
   BRAID_TRY(call.confirm(
       fmt::format("data that exists only on branch {} will be deleted", printable(name))));
   return call.write_graph([&](Graph& graph) -> Status {
-    BRAID_ASSIGN(const BranchReceipt receipt, graph.delete_branch(name, branch_options(arguments)));
+    BRAID_ASSIGN(const BranchReceipt receipt,
+                 graph.delete_branch(name, branch_options(write_options_of(arguments))));
     Value::Object object = branch_receipt_object(receipt);
     object.names.front() = "deleted";
     return call.reply(object);
@@ -56,6 +52,26 @@ Status run_delete(Call& call) {
 }
 
 }  // namespace
+
+BranchOptions branch_options(const WriteOptions& write, const std::string& from) {
+  return {.from = from,
+          .actor = write.actor,
+          .purpose = write.purpose,
+          .key = write.key,
+          .fence = write.fence};
+}
+
+Result<MergeBase> find_merge_base(const Graph& graph, std::string_view source,
+                                  std::string_view target) {
+  MergeBase found;
+  BRAID_ASSIGN(found.source, graph.resolve(source));
+  BRAID_ASSIGN(found.target, graph.resolve(target));
+  if (found.source && found.target) {
+    BRAID_ASSIGN(found.base,
+                 graph.merge_base(found.source->to_string(), found.target->to_string()));
+  }
+  return found;
+}
 
 void declare(Operations& table) {
   using enum Action;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations: diff, feed.
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -8,6 +9,7 @@
 #include "base/util/hash.h"
 #include "base/value/fields.h"
 #include "braid/caller.h"
+#include "engine/core/diff_reading.h"
 #include "engine/core/handles.h"
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
@@ -15,6 +17,7 @@
 #include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
+#include "formats/json/json.h"
 
 namespace braid::ops::diff_group {
 namespace {
@@ -22,7 +25,6 @@ namespace {
 using columnar::make_fields;
 
 constexpr std::uint32_t kPollMilliseconds = 100;
-/// A page is held in memory with all its rows.
 constexpr std::uint64_t kPageCommits = 16;
 
 constexpr Field kFirst{.name = "a",
@@ -58,35 +60,41 @@ constexpr Field kLimit{.name = "limit",
                        .help = "Exit after N commits",
                        .check = check_positive_number};
 
-std::string diff_text(const Diff& diff, bool is_stat) {
-  std::string out = schema_changes_text(diff.schema);
-  for (const RowDiff& row : diff.rows) out += row_diff_text(row);
-  if (!is_stat) return out;
-  for (const TypeChange& total : diff.totals) {
-    out += fmt::format("{}: {} inserted, {} updated, {} deleted\n", printable(total.type),
-                       total.inserted, total.updated, total.deleted);
-  }
-  return out;
-}
-
-Status run_diff(Call& call) {
-  const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  const DiffOptions how{.branch = arguments.text(kBranch),
-                        .from_merge_base = arguments.has(kMergeBase),
-                        .types = arguments.texts(kType),
-                        .totals_only = arguments.has(kStat)};
-  BRAID_ASSIGN(const Diff diff, graph.diff(arguments.text(kFirst), arguments.text(kSecond), how));
-  if (!wants_json(arguments)) {
-    return call.reply_bytes(diff_text(diff, how.totals_only));
+Status reply_diff(Call& call, engine::DiffCursor& cursor) {
+  const bool is_json = wants_json(call.arguments());
+  const bool is_stat = call.arguments().has(kStat);
+  std::string text = schema_changes_text(cursor.summary().schema);
+  if (!is_json && !is_stat)
+    return write_changed_rows(cursor, {std::move(text)}, row_diff_text, call.output_sink());
+  Diff diff;
+  BRAID_TRY(history::collect_into(diff, is_stat)(cursor));
+  if (!is_json) {
+    for (const TypeChange& total : diff.totals) {
+      text += fmt::format("{}: {} inserted, {} updated, {} deleted\n", printable(total.type),
+                          total.inserted, total.updated, total.deleted);
+    }
+    return call.reply_bytes(text);
   }
   Value::Object object = make_fields({{"from", commit_value(diff.from)},
                                       {"to", commit_value(diff.to)},
                                       {"schema", schema_changes_value(diff.schema)},
                                       {"changes", changes_value(diff.totals)}});
-  if (!how.totals_only)
-    append_field(object, "rows", row_diffs_value(diff.rows, call.keeps_types()));
-  return call.reply(object);
+  // The rows count against the budget while the cursor exists, and their values take their place.
+  Value::List rows;
+  for (RowDiff& row : diff.rows)
+    rows.emplace_back(row_diff_object(std::exchange(row, {}), call.keeps_types()));
+  if (!is_stat) append_field(object, "rows", std::move(rows));
+  return call.reply(std::move(object));
+}
+
+Status run_diff(Call& call) {
+  const Arguments& arguments = call.arguments();
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  return engine::read_diff(graph,
+                           {arguments.text(kFirst), arguments.text(kSecond),
+                            arguments.text(kBranch), arguments.has(kMergeBase)},
+                           {.types = arguments.texts(kType)},
+                           [&](engine::DiffCursor& cursor) { return reply_diff(call, cursor); });
 }
 
 /// Ends each cursor of an actor with row rules. Other rules show other rows without any commit, so
@@ -116,8 +124,7 @@ Result<std::string> revision_of_cursor(const std::string& cursor, const Graph& g
 /// Returns the cursor. It is sent last, so a consumer that has it also has all the rows.
 Result<std::string> reply_baseline(Call& call, const Graph& graph, const std::string& branch) {
   BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
-  const std::string cursor =
-      snapshot.version() == Version{} ? kFeedBeginning : snapshot.commit().to_string();
+  const std::string cursor = feed_position(snapshot);
   BRAID_TRY(call.reply_record(
       make_fields({{"baseline", cursor + rules_suffix(graph)}, {"schema", snapshot.schema()}})));
   BRAID_TRY(snapshot.export_jsonl({}, call.output_sink()));
@@ -127,20 +134,28 @@ Result<std::string> reply_baseline(Call& call, const Graph& graph, const std::st
 
 /// Replies with commits until the consumer has caught up or `left` is 0, and advances the cursor.
 Status reply_commits(Call& call, const Graph& graph, FeedOptions& next, std::uint64_t& left) {
-  while (left > 0) {
-    next.limit = std::min(left, kPageCommits);
-    BRAID_ASSIGN(const FeedPage page, graph.feed(next));
-    for (const FeedPage::Entry& entry : page.entries) {
-      BRAID_TRY(call.reply_record(
-          make_fields({{"cursor", entry.commit.id.to_string() + rules_suffix(graph)},
-                       {"commit", commit_object(entry.commit)},
-                       {"schema", schema_changes_value(entry.changes.schema)},
-                       {"rows", row_diffs_value(entry.changes.rows)}})));
+  const std::string suffix = rules_suffix(graph);
+  const auto reply = [&](CommitInfo commit, engine::DiffCursor& cursor) -> Result<bool> {
+    if (!suffix.empty()) {
+      BRAID_ASSIGN(commit.changes, cursor.totals());
     }
-    BRAID_TRY(call.flush());
-    next.cursor = page.cursor;
-    left -= page.entries.size();
-    if (page.entries.empty()) break;
+    std::string head =
+        json::to_text(make_fields({{"cursor", commit.id.to_string() + suffix},
+                                   {"commit", commit_object(commit)},
+                                   {"schema", schema_changes_value(cursor.summary().schema)}}));
+    head.back() = ',';
+    BRAID_TRY(write_changed_rows(
+        cursor, {head + R"("rows":[)", ",", "]}\n"},
+        [](const RowDiff& row) { return json::to_text(row_diff_object(row)); },
+        call.output_sink()));
+    return --left > 0;
+  };
+  for (std::uint64_t before = 0; left > 0 && left != before;) {
+    before = left;
+    next.limit = std::min(left, kPageCommits);
+    Result<std::string> last = engine::read_feed(graph, next, {}, reply);
+    if (last || left != before) BRAID_TRY(call.flush());
+    BRAID_ASSIGN(next.cursor, std::move(last));
   }
   return Unit{};
 }

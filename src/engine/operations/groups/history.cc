@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations: log, show, audit.
+#include <utility>
+
 #include <fmt/format.h>
 
+#include "engine/core/diff_reading.h"
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
@@ -118,6 +121,24 @@ Status run_log(Call& call) {
   return reply_commits(call, commits);
 }
 
+Status reply_commit_text(Call& call, const Graph& graph, const std::string& commit) {
+  std::string text;
+  const auto add = [&](const CommitDetail& head, RowChange row) -> Status {
+    if (text.empty()) {
+      CommitDetail first = head;
+      first.rows.push_back(std::move(row));
+      text = detail_text(first);
+      return Unit{};
+    }
+    if (text.size() >= kChangesPieceBytes) BRAID_TRY(call.reply_bytes(std::exchange(text, {})));
+    text += row_text(row);
+    return Unit{};
+  };
+  BRAID_ASSIGN(const CommitDetail detail, engine::read_commit(graph, commit, add));
+  return call.reply_bytes((text.empty() ? detail_text(detail) : text) +
+                          domain_changes_text(detail));
+}
+
 Status run_show(Call& call) {
   const Arguments& arguments = call.arguments();
   const std::string commit = arguments.text(kCommit);
@@ -126,13 +147,11 @@ Status run_show(Call& call) {
     BRAID_ASSIGN(const std::string proof, graph.prove(commit, up_to_of(arguments)));
     return call.reply_bytes(proof + '\n');
   }
+  if (!wants_json(arguments)) return reply_commit_text(call, graph, commit);
   BRAID_ASSIGN(const CommitDetail detail, graph.show(commit));
-  if (!wants_json(arguments)) {
-    return call.reply_bytes(detail_text(detail) + domain_changes_text(detail));
-  }
   Value::Object object = detail_object(detail);
   add_domain_changes(object, detail);
-  return call.reply(object);
+  return call.reply(std::move(object));
 }
 
 Status run_audit(Call& call) {

@@ -73,9 +73,7 @@ std::string check_load(const Arguments& arguments) {
 
 LoadOptions load_options_of(const Arguments& arguments) {
   LoadOptions load{write_options_of(arguments)};
-  if (arguments.text(kMode) == "merge") load.mode = LoadMode::kMerge;
-  if (arguments.text(kMode) == "replace") load.mode = LoadMode::kReplace;
-  if (arguments.text(kMode) == "overwrite") load.mode = LoadMode::kOverwrite;
+  load.mode = enum_named<LoadMode>(kLoadModeNames, arguments.text(kMode));
   load.from = arguments.text(kFrom);
   load.memory_bytes = memory_of(arguments.text(kMemory)).value_or(load.memory_bytes);
   load.skip_bad_rows = arguments.has(kRejects);

@@ -3,6 +3,7 @@
 #include "engine/core/cleanup_turns.h"
 #include "engine/core/holder_text.h"
 #include "engine/operations/call.h"
+#include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/rows.h"
@@ -38,10 +39,7 @@ Status run_optimize(Call& call) {
                  graph.optimize({arguments.has(kAll), arguments.has(kCheckpoint)}));
     Value::Object object{{"tables_folded", "fragments_before", "fragments_after"},
                          {report.tables_folded, report.fragments_before, report.fragments_after}};
-    if (report.checkpoint) {
-      object.names.emplace_back("checkpoint");
-      object.values.emplace_back(report.checkpoint->value);
-    }
+    if (report.checkpoint) append_field(object, "checkpoint", report.checkpoint->value);
     return call.reply(object);
   });
 }
@@ -50,18 +48,15 @@ Value holder_object(const CleanupHolder& holder) {
   using Kind = CleanupHolder::Kind;
   Value::Object object{{"kind", "name"},
                        {std::string(engine::holder_kind_name(holder.kind)), holder.name}};
-  const auto add = [&](const char* name, Value value) {
-    object.names.emplace_back(name);
-    object.values.push_back(std::move(value));
-  };
   if (holder.kind == Kind::kConsumer) {
-    add("domain", holder.domain);
-    add("from_sequence", holder.from_sequence.value);
+    append_field(object, "domain", holder.domain);
+    append_field(object, "from_sequence", holder.from_sequence.value);
   } else if (holder.kind != Kind::kProjection) {
-    add("branch", holder.commit ? Value(holder.branch) : Value());
-    add("commit", holder.commit ? Value(holder.commit->to_string()) : Value());
-    add("from_version", holder.from_version.value);
-    add("to_version", holder.to_version ? Value(holder.to_version->value) : Value());
+    append_field(object, "branch", holder.commit ? Value(holder.branch) : Value());
+    append_field(object, "commit", holder.commit ? Value(holder.commit->to_string()) : Value());
+    append_field(object, "from_version", holder.from_version.value);
+    append_field(object, "to_version",
+                 holder.to_version ? Value(holder.to_version->value) : Value());
   }
   return Value(std::move(object));
 }
@@ -74,10 +69,7 @@ Status reply_with_holders(Call& call, Value::Object object, const CleanupReport&
     text += "held_by: " + printable(engine::describe_holder(holder)) + "\n";
     holders.push_back(holder_object(holder));
   }
-  if (!holders.empty()) {
-    object.names.emplace_back("held_by");
-    object.values.emplace_back(std::move(holders));
-  }
+  if (!holders.empty()) append_field(object, "held_by", std::move(holders));
   return call.reply(object, text);
 }
 
@@ -85,20 +77,16 @@ Status reply_cleanup(Call& call, const CleanupReport& report) {
   Value::Object object{
       {"tables_cleaned", "entries_erased", "files_removed", "bytes_removed"},
       {report.tables_cleaned, report.entries_erased, report.files_removed, report.bytes_removed}};
-  if (report.records_truncated > 0) {
-    object.names.emplace_back("records_truncated");
-    object.values.emplace_back(report.records_truncated);
-  }
+  if (report.records_truncated > 0)
+    append_field(object, "records_truncated", report.records_truncated);
   if (report.lacked_space) {
-    object.names.emplace_back("lacked_space");
-    object.values.emplace_back(true);
+    append_field(object, "lacked_space", true);
     call.note(
         "there was no disk space to rewrite files, so some expired data remains; free space and "
         "run cleanup again");
   }
   if (report.kept_for_reader) {
-    object.names.emplace_back("kept_for_reader");
-    object.values.emplace_back(report.kept_for_reader->value);
+    append_field(object, "kept_for_reader", report.kept_for_reader->value);
     call.note(
         "a running reader still needs some expired data; run cleanup again when it has ended");
   }

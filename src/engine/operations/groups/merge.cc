@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Operations: branch merge, conflicts, resolve, abort; revert, cherry-pick.
+// Operations: branch merge, merge-base, conflicts, resolve, abort; revert, cherry-pick.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -8,10 +8,12 @@
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/groups/branch.h"
 #include "engine/operations/json_parameters.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
+#include "engine/operations/words.h"
 
 namespace braid::ops::merge_group {
 namespace {
@@ -33,18 +35,16 @@ constexpr Field kInto{.name = "into",
 constexpr Field kTarget[] = {
     kInto,
     {.name = kBranch.name, .placeholder = "BRANCH", .help = "The target if --into is absent"}};
-/// In the order of MergeStrategy.
-constexpr std::string_view kStrategies[] = {"fail", "ours", "theirs", "manual"};
 constexpr Field kStrategy{.name = "strategy",
                           .placeholder = "STRATEGY",
                           .help = "On conflicts: fail, ours (the target wins), theirs or manual",
                           .default_value = "fail",
-                          .choices = kStrategies};
+                          .choices = std::span(kStrategyNames).first(4)};
 constexpr Field kAutomaticStrategy{.name = "strategy",
                                    .placeholder = "STRATEGY",
                                    .help = "On conflicts: fail, ours (the branch wins) or theirs",
                                    .default_value = "fail",
-                                   .choices = std::span(kStrategies).first(3)};
+                                   .choices = std::span(kStrategyNames).first(3)};
 constexpr Field kDryRun{
     .name = "dry_run", .type = FieldType::kFlag, .help = "Show the result without writing"};
 constexpr Field kDeleteBranch{.name = "delete_branch",
@@ -65,20 +65,9 @@ constexpr Field kValue{.name = "value",
 MergeOptions merge_options(const Arguments& arguments) {
   MergeOptions how{write_options_of(arguments)};
   if (arguments.has(kInto)) how.branch = arguments.text(kInto);
-  how.strategy = static_cast<MergeStrategy>(
-      std::ranges::find(kStrategies, arguments.text(kStrategy)) - std::begin(kStrategies));
+  how.strategy = enum_named<MergeStrategy>(kStrategyNames, arguments.text(kStrategy));
   how.delete_source = arguments.has(kDeleteBranch);
   return how;
-}
-
-const char* outcome_name(Outcome outcome) {
-  switch (outcome) {
-    case Outcome::kAlreadyUpToDate: return "already_up_to_date";
-    case Outcome::kFastForward: return "fast_forward";
-    case Outcome::kMerged: return "merged";
-    case Outcome::kConflicts: return "conflicts";
-  }
-  return "";
 }
 
 std::uint64_t unresolved_count(const MergeResult& result) {
@@ -144,6 +133,16 @@ Status run_merge(Call& call) {
         (how.strategy == MergeStrategy::kManual || graph.pending_merge(how.branch).ok());
     return reply_outcome(call, result, is_pending ? kResolve : kChoose);
   });
+}
+
+Status run_merge_base(Call& call) {
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const branch_group::MergeBase found,
+               branch_group::find_merge_base(graph, call.arguments().text(kSource),
+                                             merge_options(call.arguments()).branch));
+  return call.reply(make_fields({{"base", commit_value(found.base)},
+                                 {"source", commit_value(found.source)},
+                                 {"target", commit_value(found.target)}}));
 }
 
 Status run_conflicts(Call& call) {
@@ -229,6 +228,12 @@ void declare(Operations& table) {
                    .access = {{kBranchMerge, kRead, kSchemaApply, kBranchDelete},
                               {"merge", "delete_branch", "apply_schema"}},
                    .run = run_merge});
+  table.push_back({.name = "branch merge-base",
+                   .summary = "Print the newest common ancestor of a revision and a branch",
+                   .examples = {"braid branch merge-base shop.braid trial"},
+                   .fields = fields(kGraph, kSource, kTarget),
+                   .access = reads_graph(),
+                   .run = run_merge_base});
   table.push_back({.name = "branch conflicts",
                    .summary = "List the conflicts of a pending manual merge",
                    .examples = {"braid branch conflicts shop.braid"},

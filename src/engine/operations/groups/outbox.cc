@@ -143,7 +143,9 @@ Value::Object event_object(const outbox::Event& event) {
                              {"scope", or_null(event.scope)}});
   if (event.changes) {
     append_field(object, "schema", schema_changes_value(event.changes->schema));
-    append_field(object, "rows", row_diffs_value(event.changes->rows));
+    Value::List rows;
+    for (const RowDiff& row : event.changes->rows) rows.emplace_back(row_diff_object(row));
+    append_field(object, "rows", std::move(rows));
   }
   if (event.effect) append_field(object, "effect", readable_fields(*event.effect));
   return object;
