@@ -4,9 +4,35 @@
 #include <algorithm>
 #include <string>
 
+#include "base/budget/request_memory.h"
 #include "braid/caller.h"
 
 namespace braid::base {
+namespace {
+
+/// The deleter of a request_share(), which all copies of that pointer have in common.
+struct PoolShare {
+  std::shared_ptr<MemoryPool> pool;
+  std::uint64_t bytes = 0;
+  void operator()(MemoryPool* /*unowned*/) const {}
+};
+
+/// Returns the new sum. It wraps around, so that `bytes` may be negated.
+std::uint64_t add_to_share(const std::shared_ptr<MemoryPool>& pool, std::uint64_t bytes) {
+  auto* const share = std::get_deleter<PoolShare>(pool);
+  return share == nullptr ? 0 : std::atomic_ref(share->bytes) += bytes;
+}
+
+}  // namespace
+
+std::shared_ptr<MemoryPool> request_share(std::shared_ptr<MemoryPool> pool) {
+  MemoryPool* const same = pool.get();
+  return {same, PoolShare{std::move(pool)}};
+}
+
+std::uint64_t share_bytes(const std::shared_ptr<MemoryPool>& share) {
+  return add_to_share(share, 0);
+}
 
 Budget::Budget(const env::Clock& clock, Limits limits)
     : clock_(clock),
@@ -24,8 +50,10 @@ Budget::Budget(Budget& parent, Cancellation stop)
 Status Budget::hold_shared(std::uint64_t bytes, std::uint64_t held) {
   if (parent_ != nullptr) return parent_->hold(bytes);
   const std::uint64_t pooled = limits_.pool ? limits_.pool->bytes_used += bytes : 0;
+  const std::uint64_t own = add_to_share(limits_.pool, bytes);
   if (held > limits_.memory_bytes) return exhausted(held);
   if (!limits_.pool || pooled <= limits_.pool->bytes_max) return Unit{};
+  if (own > limits_.pool->bytes_max) return exhausted(own);
   return Error(ErrorCode::unavailable,
                "other queries are using the available memory; try again later")
       .with("resource", "total_query_memory_bytes")
@@ -35,6 +63,7 @@ Status Budget::hold_shared(std::uint64_t bytes, std::uint64_t held) {
 void Budget::release_shared(std::uint64_t bytes) {
   if (parent_ != nullptr) parent_->release(bytes);
   if (limits_.pool) limits_.pool->bytes_used -= bytes;
+  add_to_share(limits_.pool, 0 - bytes);
 }
 
 Status Budget::check_room(std::uint64_t bytes) const {

@@ -116,13 +116,8 @@ Status handle_blob_put(Call& call) {
   // Refuses before the body is buffered.
   BRAID_TRY(call.authorise(
       {.action = Action::kChange, .branch = call.text("branch", "main"), .method = "apply"}));
-  std::string bytes;
-  std::string piece(std::size_t{64} << 10U, '\0');
-  for (;;) {
-    BRAID_ASSIGN(const std::size_t size, call.read(piece.data(), piece.size()));
-    if (size == 0) return change_blob(call, bytes);
-    bytes.append(piece, 0, size);
-  }
+  BRAID_ASSIGN(const std::string bytes, call.read_body());
+  return change_blob(call, bytes);
 }
 
 }  // namespace

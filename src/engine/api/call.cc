@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/api/call.h"
 
+#include <array>
+
 #include "engine/api/errors.h"
 #include "engine/api/query_response.h"
 #include "engine/api/typed_json.h"
@@ -8,6 +10,18 @@
 #include "formats/json/json.h"
 
 namespace braid::api {
+
+Result<std::string> Call::read_body(std::size_t bytes_max) {
+  std::string bytes;
+  std::array<char, std::size_t{16} << 10U> piece;
+  while (bytes.size() <= bytes_max) {
+    BRAID_ASSIGN(const std::size_t count, read(piece.data(), piece.size()));
+    if (count == 0) break;
+    if (bytes.size() >= piece.size()) BRAID_TRY(hold(count));
+    bytes.append(piece.data(), count);
+  }
+  return bytes;
+}
 
 LoadSource Call::body() {
   return {"<body>", [this](char* out, std::size_t size) { return read(out, size); }};

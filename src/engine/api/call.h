@@ -15,6 +15,7 @@
 #include "braid/graph.h"
 #include "braid/input.h"
 #include "engine/api/route.h"
+#include "engine/operations/host.h"
 
 namespace braid::engine {
 struct TypedResult;
@@ -45,10 +46,8 @@ struct Presets {
   std::size_t response_bytes_max = 0;
 };
 
-class Call {
+class Call : public ops::Host {
  public:
-  virtual ~Call() = default;
-
   // The request.
 
   /// Each has its declared type.
@@ -59,6 +58,8 @@ class Call {
   virtual const std::string* option(std::string_view /*name*/) const { return nullptr; }
   /// The next bytes of the body; 0 at its end.
   virtual Result<std::size_t> read(char* out, std::size_t size) = 0;
+  /// Reads the body into memory, which it holds. Stops soon after `bytes_max`.
+  Result<std::string> read_body(std::size_t bytes_max = SIZE_MAX);
   /// The body as the input of a load.
   LoadSource body();
   /// False if only the status and the headers of the response are wanted.

@@ -2,6 +2,7 @@
 #include "engine/api/command_request.h"
 
 #include <algorithm>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -43,9 +44,9 @@ std::string field_help_of(const ops::Field& option) {
   return R"(The contents of a file: a string, or an object with "text" or "base64", and "name")";
 }
 
-Value::List items_in(const Value& value) {
+std::span<const Value> items_in(const Value& value) {
   const auto* const list = value.as<Value::List>();
-  return list == nullptr ? Value::List{value} : *list;
+  return list == nullptr ? std::span(&value, 1) : std::span(*list);
 }
 
 /// A flag that is set has one empty word.
@@ -63,19 +64,22 @@ Error invalid_input(const ops::Field& option, std::string_view problem) {
       .with("field", std::string(option.name));
 }
 
-Status add_inline_input(const ops::Field& option, const Value& given, CommandRequest& request) {
+/// `form` is the member that `given` stands for unless it is an object.
+Status add_inline_input(const ops::Field& option, const Value& given, const std::string& form,
+                        CommandRequest& request) {
   ops::Arguments& arguments = request.arguments;
-  const Value::Object file =
-      given.is<Value::Object>() ? *given.as<Value::Object>() : Value::Object{{"text"}, {given}};
+  const auto* const file = form == "text" ? given.as<Value::Object>() : nullptr;
+  const auto members = file == nullptr ? std::span(&form, 1) : std::span(file->names);
+  const auto values = file == nullptr ? std::span(&given, 1) : std::span(file->values);
   Words names = arguments.texts(option);
   ops::FileGroup group{
       {std::string(option.name) + (names.empty() ? "" : fmt::format("[{}]", names.size()))}, {}};
   std::optional<std::string> bytes;
-  for (std::size_t i = 0; i < file.names.size(); ++i) {
-    const std::string& member = file.names[i];
-    const auto* const text = file.values[i].as<std::string>();
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const std::string& member = members[i];
+    const auto* const text = values[i].as<std::string>();
     if (const ops::Field* const setting = file_setting(arguments.operation(), member)) {
-      for (std::string& word : option_words(*setting, file.values[i]))
+      for (std::string& word : option_words(*setting, values[i]))
         group.settings.push_back({setting->name, std::move(word)});
     } else if (text != nullptr && member == "name") {
       group.files = {*text};
@@ -124,15 +128,15 @@ Result<CommandRequest> request_of(const ops::Operation& command, const Value::Ob
         is_json_field(command, option) ? columnar::find_field(fields, option.name) : nullptr;
     if (value == nullptr || (value->is_null() && option.type != ops::FieldType::kJson)) continue;
     if (is_base64 != nullptr && *is_base64 && is_file_value(command, option)) {
-      BRAID_TRY(add_inline_input(option, Value::Object{{"base64"}, {*value}}, request));
+      BRAID_TRY(add_inline_input(option, *value, "base64", request));
     } else if (option.type == ops::FieldType::kJson) {
       BRAID_ASSIGN(Value typed, is_extended ? columnar::from_extended_json(*value) : *value);
       arguments.set_value(option, std::move(typed));
     } else if (option.is_file()) {
-      const Value::List files = items_in(*value);
+      const auto files = items_in(*value);
       if (files.size() > kInlineFilesMax)
         return invalid_input(option, fmt::format("give at most {} files", kInlineFilesMax));
-      for (const Value& file : files) BRAID_TRY(add_inline_input(option, file, request));
+      for (const Value& file : files) BRAID_TRY(add_inline_input(option, file, "text", request));
     } else if (const Words words = option_words(option, *value); !words.empty()) {
       arguments.set(option, option.is_flag() ? Words() : words);
       if (option.excludes == ops::kJson.name) arguments.erase(ops::kJson);
@@ -163,6 +167,7 @@ Status CarriedInputs::begin(const std::string& name, bool is_stream) {
 
 Status CarriedInputs::append(std::string_view bytes) {
   Input& input = inputs_[last_];
+  BRAID_TRY(space_.grow(bytes.size()));
   if (const Status written = input.file->write_at(input.end, bytes); !written)
     return Error(written.error().code(), "the server cannot store the input in a temporary file");
   input.end += bytes.size();

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/env/file_handle.h"
+#include "base/env/upload_space.h"
 #include "engine/api/route.h"
 #include "engine/operations/arguments.h"
 
@@ -42,6 +43,7 @@ class CarriedInputs {
 
   std::map<std::string, Input> inputs_;
   std::string last_;
+  env::UploadSpace space_;
 };
 
 struct CommandRequest {

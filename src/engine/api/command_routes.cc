@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/budget/budget.h"
 #include "base/env/memory_file_system.h"
 #include "engine/api/knowledge_routes.h"
 #include "engine/api/response.h"
@@ -104,6 +105,7 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
     return is_streaming_ ? push() : outer_.send(200, headers(), bytes_);
   }
 
+  ops::Host& host() const override { return outer_; }
   bool holds_graph() const override { return true; }
   bool keeps_types() const override { return outer_.flag(kTypedValues); }
   Result<std::uint64_t> folder_bytes(const char* folder) const override {
@@ -219,7 +221,10 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
     Value::List rows;
     for (const Error& row : bad_rows()) rows.push_back(ops::error_value(row));
     if (!rows.empty()) json::set(members, "bad_rows", std::move(rows));
-    if (result_) json::set(members, "result", *std::move(result_));
+    // The receipt of what a script has committed is not lost to its next statement's refusal.
+    const bool is_refused =
+        error.kind() == ErrorKind::kDenied && !arguments().operation().access.writes();
+    if (result_ && !is_refused) json::set(members, "result", *std::move(result_));
     return outer_.reply_error(error, members);
   }
 
@@ -250,6 +255,7 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
 };
 
 Status run_command(const ops::Operation& command, Call& call) {
+  BRAID_TRY(call.hold(base::memory_of(call.fields())));  // the arguments are a copy
   BRAID_ASSIGN(CommandRequest request,
                request_of(command, call.fields(), has_extended_fields(call)));
   BRAID_TRY(apply_caller(call, request.arguments));
@@ -323,7 +329,8 @@ Route command_route(const ops::Operation& command) {
   route.needs_signature = command.name == "job stream";
   const bool streams = command.find(kFollowOption.name) != nullptr ||
                        command.find(kOutputOption.name) != nullptr || route.needs_signature;
-  if (streams) route.admission = Route::Admission::kStream;
+  // An operator needs `requests` most while reads are overloaded.
+  if (streams || command.parent_name() == "requests") route.admission = Route::Admission::kStream;
   if (command.access.writes()) route.admission = Route::Admission::kWrite;
   route.actions = command.access.actions;
   route.commit_owners = command.access.commit_owners;

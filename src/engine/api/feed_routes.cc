@@ -127,6 +127,8 @@ class FeedEvents {
       if (now_ms() - sent_ms_ >= heartbeat_ms) BRAID_TRY(write(": heartbeat\n\n"));
       if (!call_.pause(next_.cursor == before ? kFeedPollMs : 0)) break;
     }
+    if (call_.cancellation().is_cancelled())
+      return Error(ErrorCode::cancelled, "the request was cancelled");
     return Unit{};
   }
 

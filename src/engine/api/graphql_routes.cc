@@ -41,22 +41,19 @@ class GraphqlCall {
     return body ? send(200, *std::move(body)) : fail(body.error());
   }
 
+  Status refuse(const Error& denial) { return fail(denial); }
+
  private:
   Result<Value> read_body() {
-    std::string body;
-    std::array<char, 16'384> buffer{};
-    while (body.size() <= kGraphqlBodyBytesMax) {
-      BRAID_ASSIGN(const std::size_t count, call_.read(buffer.data(), buffer.size()));
-      if (count == 0) return json::parse(body);
-      body.append(buffer.data(), count);
-    }
+    BRAID_ASSIGN(const std::string body, call_.read_body(kGraphqlBodyBytesMax));
+    if (body.size() <= kGraphqlBodyBytesMax) return json::parse(body, call_.holder());
     return graphql::over_limit("body_bytes", kGraphqlBodyBytesMax);
   }
 
   Result<Value> read_url() const {
     Value::Object out = call_.fields();
     for (const char* name : {"variables", "extensions"}) {
-      BRAID_ASSIGN(Value parsed, json::parse_parameters(call_.text(name)));
+      BRAID_ASSIGN(Value parsed, json::parse_parameters(call_.text(name), call_.holder()));
       json::set(out, name, std::move(parsed));
     }
     return Value(std::move(out));
@@ -81,6 +78,7 @@ class GraphqlCall {
         return bad_field(name, "belongs in the URL");
     }
     text_ = json::member<std::string>(*members, "query");
+    call_.show_statement(text_);
     name_ = json::member<std::string>(*members, "operationName");
     const auto& variables = json::member<Value::Object>(*members, "variables");
     for (std::size_t i = 0; i < variables.names.size(); ++i)
@@ -187,7 +185,8 @@ void add_graphql_routes(Routes& routes) {
                    shape::object("extensions", {}, "The receipt of a commit")},
       .request_types = {std::string(kJsonMedia)},
       .response_types = {std::string(kGraphqlMedia)},
-      .handle = [](Call& call) { return GraphqlCall(call, false).run(); }};
+      .handle = [](Call& call) { return GraphqlCall(call, false).run(); },
+      .refuse = [](Call& call, const Error& why) { return GraphqlCall(call, false).refuse(why); }};
   routes.push_back(route);
   routes.push_back({.name = "graphql_get",
                     .method = "GET",
@@ -201,7 +200,8 @@ void add_graphql_routes(Routes& routes) {
                         route.request),
                     .response = route.response,
                     .response_types = route.response_types,
-                    .handle = [](Call& call) { return GraphqlCall(call, true).run(); }});
+                    .handle = [](Call& call) { return GraphqlCall(call, true).run(); },
+                    .refuse = route.refuse});
 }
 
 }  // namespace braid::api

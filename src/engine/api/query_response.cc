@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/budget/budget.h"
 #include "base/util/coding.h"
 #include "base/value/value_text.h"
 #include "braid/export.h"
@@ -76,7 +77,14 @@ Status send_json_rows(const Read& read, RowWriter& writer) {
     if (i > 0) out += ',';
     writer.append_row(out, result.columns, result.rows[i]);
     if (out.size() < kJsonPieceBytes) continue;
-    if (!std::exchange(has_begun, true)) BRAID_TRY(call.begin(200, headers));
+    if (!std::exchange(has_begun, true)) {
+      std::uint64_t bytes = 0;  // they stay for as long as the client takes
+      for (const auto& row : result.rows) {
+        for (const Value& cell : row) bytes += base::memory_of(cell);
+      }
+      BRAID_TRY(call.hold(bytes));
+      BRAID_TRY(call.begin(200, headers));
+    }
     BRAID_TRY(call.write(out));
     out.clear();
   }

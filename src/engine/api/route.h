@@ -98,6 +98,9 @@ struct Route {
   std::string_view operation = {};
   /// Answers through the call. The adapter turns a returned error into the response.
   Handler handle = {};
+  /// Answers instead of `handle` if the caller is denied all of `actions`. The call has only the
+  /// fields of the URL, and no graph. Null: the error is the response.
+  Status (*refuse)(Call& call, const Error& denial) = nullptr;
 };
 
 using Routes = std::vector<Route>;

@@ -51,13 +51,9 @@ Result<std::string> utf8_request_media(Call& call) {
 
 Result<std::string> read_sparql_body(Call& call) {
   constexpr std::size_t kBytesMax = std::size_t{16} << 20U;
-  std::string body;
-  char piece[16'384];
-  while (body.size() <= kBytesMax) {
-    BRAID_ASSIGN(const std::size_t count, call.read(piece, sizeof piece));
-    if (count == 0) return body;
-    body.append(piece, count);
-  }
+  BRAID_ASSIGN(std::string body, call.read_body(kBytesMax));
+  BRAID_TRY(call.hold(2 * body.size()));  // its parameters or parts are copies
+  if (body.size() <= kBytesMax) return body;
   return Error(ErrorCode::resource_limit, "the request body is larger than 16 MiB")
       .with("remedy", "send the data as one RDF document to /graphs/{graph}/rdf");
 }

@@ -43,6 +43,7 @@ struct ProtocolRequest {
 Status answer_sparql_query(const ProtocolRequest& request, std::string_view text) {
   Call& call = request.call;
   BRAID_TRY(request.refuse({"using-graph-uri", "using-named-graph-uri"}, "is only for updates"));
+  call.show_statement(text);  // not that of an update, which may have the data of other graphs
   BRAID_ASSIGN(const Snapshot snapshot, call.snapshot());
   const auto format = negotiate_media(call, rdf::kResultMedia);
   const auto syntax = negotiate_media(call, rdf::kSyntaxMedia);

@@ -24,9 +24,10 @@ class FramedCall final : public ops::Call, private engine::OutputTarget {
   Status run(bool (*is_private)(const Error&)) {
     const Status outcome = arguments().operation().run(*this);
     if (is_interrupted_)
-      return respond(Error(ErrorCode::unavailable, "the server has ended the stream"));
+      return respond(outer_.report({ErrorCode::unavailable, "the server has ended the stream"}));
     if (outcome) return respond(outcome);
     const Error& error = outcome.error();
+    if (error.code() == ErrorCode::cancelled) return respond(outer_.report(error));
     const std::string* const file = error.detail("file");
     const bool is_hidden = is_private != nullptr && is_private(error) &&
                            !outer_.presets().trusts_caller &&
@@ -34,6 +35,7 @@ class FramedCall final : public ops::Call, private engine::OutputTarget {
     return respond(is_hidden ? outer_.report(error) : api::without_location(outer_, error));
   }
 
+  ops::Host& host() const override { return outer_; }
   bool holds_graph() const override { return true; }
   Result<std::uint64_t> folder_bytes(const char* folder) const override {
     return api::folder_bytes(outer_, folder);
@@ -195,7 +197,7 @@ api::Route framed_route(const ops::Operation& command, bool (*is_private)(const 
   route.handle = [&command, is_private, with_json = route.handle](api::Call& call) -> Status {
     if (!has_frames(call)) return with_json(call);
     const auto read = [&](char* out, std::size_t size) { return call.read(out, size); };
-    BRAID_ASSIGN(CommandRequest request, read_request(command, read));
+    BRAID_ASSIGN(CommandRequest request, read_request(command, read, call.holder()));
     BRAID_TRY(api::apply_caller(call, request.arguments));
     return FramedCall(call, request).run(is_private);
   };

@@ -16,12 +16,14 @@ constexpr std::size_t kFrameHeaderBytes = 5;
 constexpr std::size_t kFramePartsMax = std::size_t{1} << 20U;
 
 /// Allocates only as the bytes arrive.
-Result<std::string> read_counted(const ReadBytes& read, std::size_t size) {
+Result<std::string> read_counted(const ReadBytes& read, std::size_t size,
+                                 const std::function<Status(std::size_t)>& grow = {}) {
   std::string bytes;
   for (std::size_t filled = 0; filled < size;) {
     bytes.resize(std::min(size, filled + 2 * kPieceBytes));
     BRAID_ASSIGN(const std::size_t count, read(bytes.data() + filled, bytes.size() - filled));
     if (count == 0) return malformed_frames("it ends before its last frame");
+    if (grow) BRAID_TRY(grow(2 * count));  // the parts are a copy
     filled += count;
   }
   return bytes;
@@ -51,18 +53,20 @@ void append_frame(std::string& out, FrameKind kind, const Parts& parts) {
   out += payload.view();
 }
 
-Result<Frame> read_frame(const ReadBytes& read) {
+Result<Frame> read_frame(const ReadBytes& read, const std::function<Status(std::size_t)>& grow) {
   BRAID_ASSIGN(const std::string header, read_counted(read, kFrameHeaderBytes));
   const std::size_t size = base::big_endian_u32(std::string_view(header).substr(1));
   if (size > kFrameBytesMax) {
     return Error(ErrorCode::resource_limit, "a frame of the command stream is too large")
         .with("limit", kFrameBytesMax);
   }
-  BRAID_ASSIGN(const std::string payload, read_counted(read, size));
+  BRAID_ASSIGN(const std::string payload, read_counted(read, size, grow));
   Frame frame{static_cast<FrameKind>(header.front())};
   base::ByteReader reader(payload);
-  while (reader.remaining() > 0 && frame.parts.size() < kFramePartsMax)
+  while (reader.remaining() > 0 && frame.parts.size() < kFramePartsMax) {
+    if (grow) BRAID_TRY(grow(2 * sizeof(std::string)));
     frame.parts.emplace_back(reader.bytes());
+  }
   if (!reader.finish("frame")) return malformed_frames("the parts of a frame do not fill it");
   return frame;
 }

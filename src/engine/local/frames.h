@@ -61,7 +61,9 @@ struct Frame {
 
 void append_frame(std::string& out, FrameKind kind, const Parts& parts = {});
 /// `bad_request` for a malformed or incomplete frame, `resource_limit`, and the errors of `read`.
-Result<Frame> read_frame(const ReadBytes& read);
+/// `grow` is told of the memory that the frame is about to take; its error is returned.
+Result<Frame> read_frame(const ReadBytes& read,
+                         const std::function<Status(std::size_t bytes)>& grow = {});
 Error malformed_frames(std::string_view problem);
 
 /// Appends the code, the message and the details to `parts`.

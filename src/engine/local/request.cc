@@ -17,7 +17,7 @@ namespace {
 /// Of everything but the contents of inputs.
 constexpr std::size_t kArgumentBytesMax = std::size_t{64} << 20U;
 
-Status take_request_frame(const Frame& frame, CommandRequest& request) {
+Status take_request_frame(const Frame& frame, CommandRequest& request, const json::Hold& hold) {
   ops::Arguments& arguments = request.arguments;
   const std::string& first = frame.part(0);
   const auto number = [&](std::size_t i) {
@@ -32,6 +32,11 @@ Status take_request_frame(const Frame& frame, CommandRequest& request) {
           first == ops::kJson.spelled() ? &ops::kJson : arguments.operation().find_spelled(first);
       if (option == nullptr)
         return ops::invalid_field(first, "the server does not know this option");
+      // Unlike the parameters, such a value is not counted when the operation parses it.
+      if (option->type == ops::FieldType::kJson && option->name != ops::kParameters.name) {
+        const Result<Value> parsed = json::parse(frame.part(1), hold);
+        if (!parsed && !parsed.error().span()) return parsed.error();
+      }
       arguments.set(*option, frame.parts_from(1));
       return Unit{};
     }
@@ -48,7 +53,7 @@ Status take_request_frame(const Frame& frame, CommandRequest& request) {
       arguments.statement = ops::Source{first, frame.part(1), number(2), number(3), number(4)};
       return Unit{};
     case FrameKind::kParameters: {
-      BRAID_ASSIGN(arguments.parameters, ops::parse_parameters(first));
+      BRAID_ASSIGN(arguments.parameters, ops::parse_parameters(first, hold));
       return Unit{};
     }
     case FrameKind::kListing: request.output_listing = frame.parts; return Unit{};
@@ -66,10 +71,20 @@ Status take_request_frame(const Frame& frame, CommandRequest& request) {
 
 }  // namespace
 
-Result<CommandRequest> read_request(const ops::Operation& command, const ReadBytes& read) {
+Result<CommandRequest> read_request(const ops::Operation& command, const ReadBytes& read,
+                                    const json::Hold& hold) {
   CommandRequest request{{ops::Arguments(command)}};
-  for (std::size_t held_bytes = 0;;) {
-    BRAID_ASSIGN(const Frame frame, read_frame(read));
+  std::size_t held_bytes = 0;
+  std::size_t frame_bytes = 0;
+  std::size_t counted_bytes = kPieceBytes;  // the peak; a small request is not counted
+  const std::function<Status(std::size_t)> grow = [&](std::size_t bytes) -> Status {
+    frame_bytes += bytes;
+    if (!hold || held_bytes + frame_bytes <= counted_bytes) return Unit{};
+    const std::size_t before = std::exchange(counted_bytes, held_bytes + frame_bytes + kPieceBytes);
+    return hold(counted_bytes - before);
+  };
+  for (;; frame_bytes = 0) {
+    BRAID_ASSIGN(const Frame frame, read_frame(read, grow));
     if (frame.kind == FrameKind::kEnd) break;
     if (frame.kind != FrameKind::kData) {
       held_bytes += sizeof(ops::FileGroup);
@@ -79,7 +94,7 @@ Result<CommandRequest> read_request(const ops::Operation& command, const ReadByt
       return Error(ErrorCode::resource_limit, "the arguments of the command are too large")
           .with("limit", kArgumentBytesMax);
     }
-    BRAID_TRY(take_request_frame(frame, request));
+    BRAID_TRY(take_request_frame(frame, request, hold));
   }
   char extra = 0;
   BRAID_ASSIGN(const std::size_t extra_bytes, read(&extra, 1));

@@ -8,6 +8,7 @@
 
 #include "engine/api/command_request.h"
 #include "engine/local/frames.h"
+#include "formats/json/json.h"
 
 namespace braid::local {
 
@@ -23,6 +24,7 @@ struct CommandRequest : api::CommandRequest {
   std::optional<Parts> output_listing = {};
 };
 
-Result<CommandRequest> read_request(const ops::Operation& command, const ReadBytes& read);
+Result<CommandRequest> read_request(const ops::Operation& command, const ReadBytes& read,
+                                    const json::Hold& hold = {});
 
 }  // namespace braid::local

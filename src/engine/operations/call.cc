@@ -52,6 +52,11 @@ Result<std::uint64_t> Call::folder_bytes(const char* folder) const {
   return bytes_below(files(), env::join(printable_graph_of(arguments_), folder));
 }
 
+Host& Call::host() const {
+  static Host none;
+  return none;
+}
+
 Result<std::string> Call::read_input(const std::string& name, std::size_t size_bytes_max) {
   const LoadSource input = stream_input(name);
   std::string bytes;
@@ -59,6 +64,7 @@ Result<std::string> Call::read_input(const std::string& name, std::size_t size_b
   while (bytes.size() <= size_bytes_max) {
     BRAID_ASSIGN(const std::size_t count, input.read(piece.data(), piece.size()));
     if (count == 0) return bytes;
+    BRAID_TRY(host().hold(2 * count));  // a source or a value is a copy
     bytes.append(piece, 0, count);
   }
   return Error(ErrorCode::resource_limit,

@@ -20,6 +20,7 @@
 #include "braid/job.h"
 #include "engine/admin/output_files.h"
 #include "engine/operations/arguments.h"
+#include "engine/operations/host.h"
 
 namespace braid::ops {
 
@@ -135,6 +136,7 @@ class Call {
 
   // The caller.
 
+  virtual Host& host() const;
   virtual void notify(const Notice& notice) const = 0;
   void note(const std::string& text) const;
   /// Shows a line in place of the previous one; empty removes it. Any thread, one at a time.

@@ -74,12 +74,13 @@ Result<Parameters> read_parameters(Call& call) {
   } else {
     return arguments.parameters;
   }
-  return parse_parameters(text);
+  return parse_parameters(text, call.host().holder());
 }
 
 Result<QueryInput> read_query(Call& call) {
   BRAID_ASSIGN(Parameters parameters, read_parameters(call));
   BRAID_ASSIGN(std::string text, read_query_text(call));
+  call.host().show_statement(text);
   return QueryInput{std::move(text), std::move(parameters)};
 }
 

@@ -13,7 +13,7 @@
   X(load) X(query) X(search) X(multi_graph) X(embed) X(history) X(diff) \
   X(backup) X(verify) X(maintenance) X(erase) X(projection) X(projection_reads) \
   X(export) X(branch) X(merge) X(tag) X(kv) X(blob) \
-  X(outbox) X(work) X(job) X(broker) X(series) X(access) X(recovery) \
+  X(outbox) X(work) X(job) X(broker) X(series) X(access) X(recovery) X(requests) \
   X(schema) X(doctor) X(work_step)
 // clang-format on
 

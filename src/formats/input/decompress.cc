@@ -37,6 +37,8 @@ class Decoder {
   virtual std::string_view name() const = 0;
   /// Whether zero bytes may follow the last member.
   virtual bool allows_padding() const { return false; }
+  /// Including the whole window, which becomes resident only as it fills.
+  virtual std::uint64_t memory_bytes() const { return 0; }
   virtual Step step(std::string_view in, char* out, std::size_t size) = 0;
 };
 
@@ -79,6 +81,7 @@ class ZstdDecoder final : public Decoder {
  public:
   ZstdDecoder() : stream_(ZSTD_createDStream(), &ZSTD_freeDStream) {}
   std::string_view name() const override { return "Zstandard"; }
+  std::uint64_t memory_bytes() const override { return ZSTD_sizeof_DStream(stream_.get()); }
   Step step(std::string_view in, char* out, std::size_t size) override {
     if (stream_ == nullptr) return {.outcome = Step::Outcome::too_large};
     ZSTD_inBuffer from{in.data(), in.size(), 0};
@@ -105,6 +108,7 @@ class Bzip2Decoder final : public Decoder {
   Bzip2Decoder& operator=(const Bzip2Decoder&) = delete;
 
   std::string_view name() const override { return "bzip2"; }
+  std::uint64_t memory_bytes() const override { return 3'700'000; }  // of the largest blocks
   Step step(std::string_view in, char* out, std::size_t size) override {
     if (stream_.state == nullptr && BZ2_bzDecompressInit(&stream_, 0, 0) != BZ_OK)
       return {.outcome = Step::Outcome::too_large};
@@ -137,6 +141,7 @@ class XzDecoder final : public Decoder {
   XzDecoder& operator=(const XzDecoder&) = delete;
 
   std::string_view name() const override { return "xz"; }
+  std::uint64_t memory_bytes() const override { return lzma_memusage(&stream_); }
   Step step(std::string_view in, char* out, std::size_t size) override {
     if (!begun_) return {.outcome = Step::Outcome::too_large};
     stream_.next_in = reinterpret_cast<const std::uint8_t*>(in.data());
@@ -188,13 +193,22 @@ class Decompression {
       }
       if (step.outcome == Step::Outcome::damaged) return damaged("is damaged");
       between_ = step.outcome == Step::Outcome::complete;
+      if (hold_) BRAID_TRY(count_memory(step.produced));
       if (step.produced > 0) return step.produced;
       // All that is there has been looked at, and it wants more.
       if (step.consumed == 0 && ended_ && !between_) return damaged("is cut short");
     }
   }
 
+  void set_hold(std::function<Status(std::uint64_t)> hold) { hold_ = std::move(hold); }
+
  private:
+  Status count_memory(std::size_t produced) {
+    produced_bytes_ += produced;
+    const std::uint64_t before = held_bytes_;
+    held_bytes_ = std::max(before, std::min(produced_bytes_, decoder_->memory_bytes()));
+    return hold_(held_bytes_ - before);
+  }
   Status fill() {
     buffer_.resize(kInputBytes);
     BRAID_ASSIGN(end_, source_(buffer_.data(), buffer_.size()));
@@ -229,6 +243,16 @@ class Decompression {
   /// A member or frame has just ended. Not before the first: an empty file is none.
   bool between_ = false;
   std::uint64_t byte_ = 0;
+  std::function<Status(std::uint64_t)> hold_;
+  std::uint64_t produced_bytes_ = 0;
+  std::uint64_t held_bytes_ = 0;
+};
+
+struct DecompressedSource {
+  std::shared_ptr<Decompression> state;
+  Result<std::size_t> operator()(char* out, std::size_t size) const {
+    return state->read(out, size);
+  }
 };
 
 }  // namespace
@@ -263,9 +287,13 @@ ByteSource decompressed(Compression compression, std::string file, ByteSource so
   } else {
     decoder = std::make_unique<ZstdDecoder>();
   }
-  const auto shared =
-      std::make_shared<Decompression>(std::move(decoder), std::move(file), std::move(source));
-  return [shared](char* out, std::size_t size) { return shared->read(out, size); };
+  return DecompressedSource{
+      std::make_shared<Decompression>(std::move(decoder), std::move(file), std::move(source))};
+}
+
+void count_decoder_memory(const ByteSource& source, std::function<Status(std::uint64_t)> hold) {
+  if (const auto* const found = source.target<DecompressedSource>())
+    found->state->set_hold(std::move(hold));
 }
 
 }  // namespace braid::load

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,5 +32,8 @@ std::optional<Compression> compression_by_magic(std::string_view head);
 /// what is damaged, cut short or empty; `resource_limit` {file} for a frame that wants a window of
 /// more than 128 MiB; those of `source`.
 ByteSource decompressed(Compression compression, std::string file, ByteSource source);
+/// If `source` is a result of decompressed(), `hold` is told by how much its decoder's memory
+/// grows. An error of `hold` ends the reading.
+void count_decoder_memory(const ByteSource& source, std::function<Status(std::uint64_t)> hold);
 
 }  // namespace braid::load

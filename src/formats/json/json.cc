@@ -43,8 +43,8 @@ SourceSpan span_at(std::string_view text, std::size_t byte, std::size_t length) 
 
 class Reader {
  public:
-  Reader(std::string_view text, bool is_parameters)
-      : text_(text), cursor_(text), is_parameters_(is_parameters) {}
+  Reader(std::string_view text, bool is_parameters, const Hold& hold)
+      : text_(text), cursor_(text), is_parameters_(is_parameters), hold_(hold) {}
 
   Result<Value> run();
 
@@ -62,6 +62,13 @@ class Reader {
                  "the parameters must be a JSON object, such as {\"name\": \"ann\", \"age\": 30}")
         .at(*fault.span());
   }
+  /// Counts an item that takes `bytes` besides the text of its token.
+  Status count(const JsonToken& token, std::size_t bytes) {
+    constexpr std::uint64_t kStepBytes = std::uint64_t{64} << 10U;
+    uncounted_bytes_ += 2 * (bytes + token.end - token.begin);
+    if (uncounted_bytes_ < kStepBytes || !hold_) return Unit{};
+    return hold_(std::exchange(uncounted_bytes_, 0));
+  }
   Status check_utf8() const;
   Result<Value> parameters();
   Result<Value> value(std::size_t depth);
@@ -72,6 +79,8 @@ class Reader {
   std::string_view text_;
   JsonCursor cursor_;
   bool is_parameters_;
+  const Hold& hold_;
+  std::uint64_t uncounted_bytes_ = 0;
 };
 
 Status Reader::check_utf8() const {
@@ -108,16 +117,22 @@ Result<Value> Reader::run() {
 }
 
 Result<Value::Object> Reader::object(std::size_t depth) {
+  constexpr std::ptrdiff_t kSearchedNames = 8;
+  constexpr std::size_t kNameBytes = 2 * sizeof(std::string);
   Value::Object out;
-  std::set<std::string> seen;
+  std::set<std::string> later_names;
   for (;;) {
     JsonToken name;
-    const Step step = cursor_.member(seen.empty(), name);
+    const Step step = cursor_.member(out.names.empty(), name);
     if (step == Step::fault) return fault();
     if (step == Step::end) return out;
+    BRAID_TRY(count(name, kNameBytes));
     const std::string& key = out.names.emplace_back(cursor_.string(name));
     BRAID_ASSIGN(out.values.emplace_back(), value(depth));
-    if (!seen.insert(key).second) {
+    const std::ptrdiff_t earlier = std::ssize(out.names) - 1;
+    const auto searched_end = out.names.begin() + std::min(earlier, kSearchedNames);
+    if (std::find(out.names.begin(), searched_end, key) != searched_end ||
+        (earlier >= kSearchedNames && !later_names.insert(key).second)) {
       return error_at(
           name, ErrorCode::parse_error,
           fmt::format("the {} {} is specified twice", depth == 0 ? "parameter" : "key", key));
@@ -138,6 +153,7 @@ Result<Value> Reader::list(std::size_t depth) {
 Result<Value> Reader::value(std::size_t depth) {
   JsonToken token;
   if (!cursor_.value_or_non_finite(token)) return fault();
+  BRAID_TRY(count(token, sizeof(Value)));
   switch (token.kind) {
     case JsonToken::Kind::null: return Value();
     case JsonToken::Kind::boolean: return Value(cursor_.raw(token) == "true");
@@ -175,9 +191,13 @@ Result<Value> Reader::number(const JsonToken& token) const {
 
 }  // namespace
 
-Result<Value> parse(std::string_view text) { return Reader(text, false).run(); }
+Result<Value> parse(std::string_view text, const Hold& hold) {
+  return Reader(text, false, hold).run();
+}
 
-Result<Value> parse_parameters(std::string_view text) { return Reader(text, true).run(); }
+Result<Value> parse_parameters(std::string_view text, const Hold& hold) {
+  return Reader(text, true, hold).run();
+}
 
 std::string to_text(const Value& value) {
   std::string out;
@@ -194,6 +214,12 @@ Value::Object object(std::initializer_list<std::pair<std::string_view, Value>> m
     out.values.push_back(value);
   }
   return out;
+}
+
+Value::Object take_object(Value value) {
+  const auto* const members = value.as<Value::Object>();
+  // Value gives no access for changing, but this one is not const.
+  return members == nullptr ? Value::Object() : std::move(*const_cast<Value::Object*>(members));
 }
 
 void set(Value::Object& members, std::string_view name, Value value) {

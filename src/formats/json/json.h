@@ -3,6 +3,8 @@
 // Layer: json. Threads: pure; any thread.
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <string>
 #include <string_view>
@@ -13,14 +15,21 @@
 
 namespace braid::json {
 
+/// Is told of further memory before it is allocated, in steps of at least 64 KiB. Its error ends
+/// the work. Parsing counts each value twice: a growing list is moved, and a statement copies its
+/// parameters.
+using Hold = std::function<Status(std::uint64_t bytes)>;
+
 /// `parse_error` with a span, also for a duplicate key; `resource_limit` beyond 256 levels.
-Result<Value> parse(std::string_view text);
+Result<Value> parse(std::string_view text, const Hold& hold = {});
 /// Query parameters: an object, or null for `null` or a blank text.
-Result<Value> parse_parameters(std::string_view text);
+Result<Value> parse_parameters(std::string_view text, const Hold& hold = {});
 /// One line, without a line end.
 std::string to_text(const Value& value);
 
 Value::Object object(std::initializer_list<std::pair<std::string_view, Value>> members);
+/// Moves the members out. Empty if it is not an object.
+Value::Object take_object(Value value);
 /// Replaces or appends.
 void set(Value::Object& members, std::string_view name, Value value);
 /// Null if there is no such member, or if its value is null.

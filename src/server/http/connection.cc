@@ -74,7 +74,10 @@ bool Connection::serve(bool may_wait) {
       return false;
     }
     if (request_.response == Response::kFailed) return false;
-    if (request_.response != Response::kFinished || !request_.keeps_alive) return drain();
+    // A cancellation is final, so it would also end the next request.
+    if (request_.response != Response::kFinished || !request_.keeps_alive ||
+        cancellation_.is_cancelled())
+      return drain();
     request_ = Request();
     deadline_ms_ = steady_ms() + options_.idle_timeout_ms;
     waits = may_wait;
@@ -85,7 +88,8 @@ Result<bool> Connection::parse_head() {
   if (!request_.parser) {
     if (unread_.empty()) return false;
     request_.parser = RequestParser::create(head_);
-    deadline_ms_ = steady_ms() + options_.client_timeout_ms;
+    head_.began_ns = env::system_clock().steady_ns();
+    deadline_ms_ = head_.began_ns / 1'000'000 + options_.client_timeout_ms;
   }
   BRAID_ASSIGN(const bool is_complete, request_.parser->read_head(unread_));
   if (!is_complete && steady_ms() >= deadline_ms_) return too_slow();
@@ -97,7 +101,7 @@ bool Connection::drain() {
     transport_.end_output();
     deadline_ms_ = steady_ms() + kDrainMs;
   }
-  while (steady_ms() < deadline_ms_ && !cancellation_.is_cancelled()) {
+  while (steady_ms() < deadline_ms_ && (!cancellation_.is_cancelled() || is_interrupted_)) {
     unread_ = {};
     const Transport::Io io = receive(false);
     if (io != Transport::Io::kProgress) return io == Transport::Io::kWouldBlock;

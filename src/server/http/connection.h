@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Serves the requests of one connection, in order.
-// Layer: http. Threads: one at a time, except for retire() and cancel().
+// Layer: http. Threads: one at a time, except for retire(), cancel() and interrupt().
 #pragma once
 
 #include <atomic>
@@ -41,6 +41,10 @@ class Connection final : public Exchange {
   Status write(std::string_view bytes) override;
   Status finish() override;
   const Cancellation& cancellation() const override { return cancellation_; }
+  void interrupt() override {
+    is_interrupted_ = true;
+    cancel();
+  }
   bool pause(std::uint32_t milliseconds) override;
   void on_stall(const std::function<bool()>& notify) override { request_.on_stall = notify; }
 
@@ -87,6 +91,7 @@ class Connection final : public Exchange {
 
   Cancellation cancellation_;
   std::atomic<bool> is_retired_ = false;
+  std::atomic<bool> is_interrupted_ = false;
   env::Mutex mutex_;
   env::CondVar interrupted_;
 };

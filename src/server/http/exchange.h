@@ -39,6 +39,8 @@ struct RequestHead {
   /// The path of the Unix socket on which the request arrived; empty for TCP.
   std::string socket_path = {};
   std::string peer = {};
+  /// When its first byte arrived, on the steady clock; 0 if that is unknown.
+  std::int64_t began_ns = 0;
 };
 
 class Exchange {
@@ -56,6 +58,8 @@ class Exchange {
   virtual Status finish() = 0;
   /// Cancelled when the client disconnects, or when the server's shutdown grace period ends.
   virtual const Cancellation& cancellation() const = 0;
+  /// Cancels for a client that still waits for the response. Any thread may call it.
+  virtual void interrupt() { cancellation().cancel(); }
   /// Waits. False as soon as the client has gone or the server is shutting down.
   virtual bool pause(std::uint32_t milliseconds) = 0;
   /// `notify` is called once if this exchange has to wait noticeably for a slow client. If it

@@ -24,6 +24,7 @@ Status Spool::append(std::string_view bytes) {
     if (!file_.is_open()) return errno_error("create a temporary file for the request body");
     ::unlink(path.c_str());
   }
+  BRAID_TRY(space_.grow(bytes.size()));
   while (!bytes.empty()) {
     const ssize_t count = ::write(file_.get(), bytes.data(), bytes.size());
     if (count < 0) {

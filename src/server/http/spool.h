@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/env/upload_space.h"
 #include "server/http/socket.h"
 
 namespace braid::net {
@@ -24,6 +25,7 @@ class Spool {
   /// The first bytes. The file has the rest.
   std::string memory_;
   Descriptor file_;
+  env::UploadSpace space_;
   std::size_t offset_ = 0;
   std::size_t size_bytes_ = 0;
 };

@@ -6,6 +6,11 @@
 
 #include <fmt/format.h>
 
+#include "base/budget/request_memory.h"
+#include "base/env/real.h"
+#include "base/util/coding.h"
+#include "base/util/hash.h"
+
 namespace braid::server {
 namespace {
 
@@ -16,6 +21,9 @@ Error lane_full(ErrorCode code, std::string_view subject, std::size_t lane, std:
 }
 
 }  // namespace
+
+Admission::Admission(const Limits& limits)
+    : limits_(limits), id_secret_(env::real_env().random.u64()) {}
 
 Status Admission::Ticket::enter(Lane lane, const identity::Identity& who) {
   const auto index = static_cast<std::size_t>(lane);
@@ -37,28 +45,66 @@ Status Admission::Ticket::enter(Lane lane, const identity::Identity& who) {
   if (const auto previous = std::exchange(lane_, index)) {
     --own[*previous];
     --admission_.running_[*previous];
+  } else {
+    number_ = ++admission_.admitted_;
+    index_ = admission_.tickets_.size();
+    admission_.tickets_.push_back(this);
   }
   return Unit{};
 }
 
-Status Admission::Ticket::hold_body(std::uint64_t bytes) {
-  const std::uint64_t limit =
-      std::max(std::uint64_t{256} << 20U, admission_.limits_.request_bytes_max);
+void Admission::Ticket::show_statement(std::string_view text) {
+  constexpr std::size_t kShownBytesMax = 1'000;
+  if (has_statement_.load(std::memory_order_relaxed)) return;
+  statement_ = text.substr(0, kShownBytesMax);
+  has_statement_.store(true, std::memory_order_release);
+}
+
+bool Admission::Ticket::is_peer(const Ticket& other) const {
+  return &other != this && !label_.graph.empty() && other.label_.graph == label_.graph &&
+         other.label_.tenant == label_.tenant;
+}
+
+std::string Admission::Ticket::public_id() const {
+  const std::string seed = fmt::format("{} {}", admission_.id_secret_, number_);
+  return base::hex_of(base::sha256(seed)).substr(0, 16);
+}
+
+std::vector<ops::RunningRequest> Admission::Ticket::list(std::int64_t now_ns) const {
+  std::vector<ops::RunningRequest> found;
   const env::Lock lock(admission_.mutex_);
-  if (admission_.body_bytes_ + bytes > limit) {
-    return Error(ErrorCode::unavailable, "the server holds too many large requests; retry later");
+  for (const Ticket* const other : admission_.tickets_) {
+    if (!is_peer(*other)) continue;
+    const Label& label = other->label_;
+    found.push_back({other->public_id(), label.actor, label.tenant, label.graph, label.route->name,
+                     std::max<std::int64_t>(now_ns - label.began_ns, 0) / 1'000'000,
+                     base::share_bytes(label.memory),
+                     other->has_statement_ ? other->statement_ : std::string(),
+                     std::ranges::count(label.route->actions, Action::kDomainChange) > 0});
   }
-  admission_.body_bytes_ += bytes;
-  body_bytes_ += bytes;
-  return Unit{};
+  std::ranges::sort(found, std::greater(), &ops::RunningRequest::age_ms);
+  return found;
+}
+
+bool Admission::Ticket::cancel(std::string_view id) const {
+  const env::Lock lock(admission_.mutex_);
+  for (Ticket* const other : admission_.tickets_) {
+    if (!is_peer(*other) || other->public_id() != id) continue;
+    other->is_cancelled_ = true;
+    other->transport_.interrupt();
+    return true;
+  }
+  return false;
 }
 
 void Admission::Ticket::release() {
   const auto lane = std::exchange(lane_, std::nullopt);
-  if (!lane && body_bytes_ == 0) return;
-  const env::Lock lock(admission_.mutex_);
-  admission_.body_bytes_ -= std::exchange(body_bytes_, 0);
   if (!lane) return;
+  const env::Lock lock(admission_.mutex_);
+  std::vector<Ticket*>& tickets = admission_.tickets_;
+  tickets.back()->index_ = index_;
+  tickets[index_] = tickets.back();
+  tickets.pop_back();
   --admission_.running_[*lane];
   const auto own = admission_.actors_.find(actor_);
   --own->second[*lane];

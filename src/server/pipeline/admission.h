@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // Limits the requests that run at once. Reads, writes and streams have separate capacity, and a
-// request that does not fit is refused, not queued.
-// Layer: pipeline. Threads: any; a Ticket belongs to one request.
+// request that does not fit is refused, not queued. An admitted request can be listed and
+// cancelled. Layer: pipeline. Threads: any; a Ticket belongs to one request.
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "base/env/mutex.h"
+#include "engine/api/route.h"
+#include "engine/operations/host.h"
+#include "server/http/exchange.h"
 #include "server/identity/authenticator.h"
 
 namespace braid::server {
@@ -20,9 +26,9 @@ namespace braid::server {
 struct Limits {
   std::uint64_t request_bytes_max = std::uint64_t{1} << 20U;
   std::uint64_t load_bytes_max = std::uint64_t{1} << 30U;
-  /// Of one statement. 0: no limit.
+  /// Of one request. 0: no limit.
   std::uint64_t time_ms_max = 60'000;
-  /// Of all statements together. 0: half of the machine's memory.
+  /// Of all requests together. 0: half of the machine's memory.
   std::uint64_t memory_bytes_max = 0;
   std::size_t reads_max = 256;
   std::size_t writes_max = 256;
@@ -37,37 +43,71 @@ using LaneCounts = std::array<std::size_t, kLaneNames.size()>;
 
 class Admission {
  public:
+  struct Label {
+    const api::Route* route = nullptr;
+    std::string tenant = {};
+    std::string actor = {};
+    /// Empty: the request is not listed.
+    std::string graph = {};
+    std::int64_t began_ns = 0;
+    /// A base::request_share().
+    std::shared_ptr<MemoryPool> memory = {};
+  };
+
   /// The capacity that one request holds.
   class Ticket {
    public:
-    explicit Ticket(Admission& admission) : admission_(admission) {}
+    /// `transport` outlives it.
+    Ticket(Admission& admission, net::Exchange& transport)
+        : admission_(admission), transport_(transport) {}
     Ticket(const Ticket&) = delete;
     Ticket& operator=(const Ticket&) = delete;
     ~Ticket() { release(); }
 
+    /// Requires: no enter() yet.
+    void set_label(Label label) { label_ = std::move(label); }
+    /// As in ops::Host.
+    void show_statement(std::string_view text);
     /// Enters a lane and leaves the previous one. `busy` at the actor's limit, `unavailable` at the
     /// server's. A local identity is counted, but never refused.
     Status enter(Lane lane, const identity::Identity& who);
-    /// Accounts for a further part of a large body that is held in memory.
-    Status hold_body(std::uint64_t bytes);
+    /// Once it has returned, no cancel() reaches the request.
     void release();
+    bool is_cancelled() const { return is_cancelled_; }
+    /// These two concern the other requests with the same tenant and graph, as in ops::Host.
+    std::vector<ops::RunningRequest> list(std::int64_t now_ns) const;
+    bool cancel(std::string_view id) const;
 
    private:
+    bool is_peer(const Ticket& other) const;
+    std::string public_id() const;
+
     Admission& admission_;
     std::string actor_;
     std::optional<std::size_t> lane_;
-    std::uint64_t body_bytes_ = 0;
+    net::Exchange& transport_;
+    Label label_;
+    /// Written once, before the flag.
+    std::string statement_;
+    std::atomic<bool> has_statement_ = false;
+    std::atomic<bool> is_cancelled_ = false;
+    /// These two are guarded by the mutex. `index_` is the position in `tickets_`.
+    std::uint64_t number_ = 0;
+    std::size_t index_ = 0;
   };
 
-  explicit Admission(const Limits& limits) : limits_(limits) {}
+  explicit Admission(const Limits& limits);
   LaneCounts running() const;
 
  private:
   const Limits limits_;
+  /// So that an id neither counts the requests of other tenants nor recurs after a restart.
+  const std::uint64_t id_secret_;
   mutable env::Mutex mutex_;
   LaneCounts running_ BRAID_GUARDED_BY(mutex_) = {};
   std::unordered_map<std::string, LaneCounts> actors_ BRAID_GUARDED_BY(mutex_);
-  std::uint64_t body_bytes_ BRAID_GUARDED_BY(mutex_) = 0;
+  std::vector<Ticket*> tickets_ BRAID_GUARDED_BY(mutex_);
+  std::uint64_t admitted_ BRAID_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace braid::server

@@ -28,6 +28,7 @@ net::Headers with_common_headers(const net::Headers& headers) {
 }  // namespace
 
 Error CheckedExchange::too_large(std::uint64_t actual) const {
+  if (excess_) return *excess_;
   return Error(ErrorCode::resource_limit,
                fmt::format("the request body exceeds this route's limit of {} bytes", bytes_max_))
       .with("resource", "request_body_bytes")
@@ -36,16 +37,22 @@ Error CheckedExchange::too_large(std::uint64_t actual) const {
       .with("remedy", "send less, or see --max-request-size and --max-load-size of braid serve");
 }
 
-Status CheckedExchange::limit_body(std::uint64_t bytes_max) {
+Status CheckedExchange::limit_body(std::uint64_t bytes_max, std::optional<Error> excess) {
   bytes_max_ = bytes_max;
+  excess_ = std::move(excess);
   const std::uint64_t announced = head().content_length.value_or(0);
   return announced > bytes_max ? Status(too_large(announced)) : Unit{};
 }
 
 Result<std::size_t> CheckedExchange::read(char* out, std::size_t size) {
   if (failure_) return *failure_;
+  if (unread_offset_ < unread_.size()) {
+    const std::size_t copied = unread_.copy(out, size, unread_offset_);
+    unread_offset_ += copied;
+    return copied;
+  }
   if (verified_) return verified_->read(out, size);
-  Result<std::size_t> count = inner_.read(out, size);
+  Result<std::size_t> count = checks_.receive(out, size);
   if (count) bytes_read_ += *count;
   if (bytes_read_ > bytes_max_) count = too_large(bytes_read_);
   if (count && recorded_) {
@@ -87,25 +94,12 @@ Result<net::Spool*> CheckedExchange::rewind_body() {
   return &*verified_;
 }
 
-Result<std::string> CheckedExchange::read_all() {
-  std::string body;
-  std::array<char, kPieceBytes> piece;
-  while (true) {
-    BRAID_ASSIGN(const std::size_t count, read(piece.data(), piece.size()));
-    if (count == 0) return body;
-    if (body.size() >= 4 * kPieceBytes && bytes_max_ != kUnlimited) {
-      BRAID_TRY(ticket_.hold_body(count));
-    }
-    body.append(piece.data(), count);
-  }
-}
-
 Status CheckedExchange::send(int status, const net::Headers& headers, std::string_view body) {
   if (is_muted_) return not_the_writer();
   if (status < 400) BRAID_TRY(checks_.check_authorised());
   checks_.store_nonce();
   // Otherwise the client's next request could find this one still counted.
-  if (body.size() <= kPieceBytes) ticket_.release();
+  if (body.size() <= kPieceBytes) checks_.release();
   BRAID_TRY(inner_.send(status, with_common_headers(headers), body));
   status_ = status;
   return Unit{};
@@ -135,7 +129,7 @@ Status CheckedExchange::write(std::string_view bytes) {
 Status CheckedExchange::finish() {
   checks_.store_nonce();
   if (is_revoked_ && failure_) return *failure_;
-  ticket_.release();
+  checks_.release();
   return inner_.finish();
 }
 

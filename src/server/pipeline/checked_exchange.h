@@ -11,31 +11,34 @@
 
 #include "server/http/exchange.h"
 #include "server/http/spool.h"
-#include "server/pipeline/admission.h"
 
 namespace braid::server {
 
 class ResponseChecks {
  public:
   virtual ~ResponseChecks() = default;
+  /// Reads from the client.
+  virtual Result<std::size_t> receive(char* out, std::size_t size) = 0;
   /// Before a successful response begins.
   virtual Status check_authorised() = 0;
   /// Before each piece of a streamed response, and while it pauses.
   virtual Status check_still_allowed() = 0;
   /// Before a response is complete.
   virtual void store_nonce() = 0;
+  /// Returns the request's capacity and memory, when only a small part of the response is left.
+  virtual void release() = 0;
 };
 
 class CheckedExchange final : public net::Exchange {
  public:
-  CheckedExchange(net::Exchange& inner, ResponseChecks& checks, Admission::Ticket& ticket)
-      : inner_(inner), checks_(checks), ticket_(ticket) {}
+  CheckedExchange(net::Exchange& inner, ResponseChecks& checks) : inner_(inner), checks_(checks) {}
 
-  /// Fails at once if Content-Length exceeds the limit.
-  Status limit_body(std::uint64_t bytes_max);
+  /// Fails at once if Content-Length exceeds the limit. `excess` replaces the usual error.
+  Status limit_body(std::uint64_t bytes_max, std::optional<Error> excess = {});
   /// Receives the whole body and compares its SHA-256. read() then returns the stored copy.
   Status verify_body(std::string_view digest);
-  Result<std::string> read_all();
+  /// read() returns these bytes first.
+  void unread(std::string bytes) { unread_ = std::move(bytes); }
   /// Keeps a copy of what is read from now on.
   void record_body();
   /// Requires: record_body() before the first read. Receives the rest of the body, and makes read()
@@ -60,17 +63,18 @@ class CheckedExchange final : public net::Exchange {
   bool pause(std::uint32_t milliseconds) override;
 
  private:
-  static constexpr std::uint64_t kUnlimited = std::numeric_limits<std::uint64_t>::max();
   Status check_stream();
   Error too_large(std::uint64_t actual) const;
 
   net::Exchange& inner_;
   ResponseChecks& checks_;
-  Admission::Ticket& ticket_;
   std::optional<net::Spool> verified_;
   std::optional<net::Spool> recorded_;
   std::optional<Error> failure_;
-  std::uint64_t bytes_max_ = kUnlimited;
+  std::optional<Error> excess_;
+  std::string unread_;
+  std::size_t unread_offset_ = 0;
+  std::uint64_t bytes_max_ = std::numeric_limits<std::uint64_t>::max();
   std::uint64_t bytes_read_ = 0;
   int status_ = 0;
   bool is_revoked_ = false;

@@ -46,7 +46,8 @@ Status add_url_fields(const Route& route, const UrlParameters& parameters, Value
 
 }  // namespace
 
-Result<Value::Object> parse_fields(const Match& match, std::string_view body) {
+Result<Value::Object> parse_fields(const Match& match, std::string_view body,
+                                   const json::Hold& hold) {
   const Route& route = *match.route;
   if (has_json_body(route) && !match.query.empty()) {
     return api::field_error(match.query.front().first,
@@ -54,13 +55,13 @@ Result<Value::Object> parse_fields(const Match& match, std::string_view body) {
   }
   Value::Object fields;
   if (!body.empty()) {
-    const Result<Value> parsed = json::parse(body);
-    if (!parsed) return parsed.error().prefixed("the request body");
-    const auto* const members = parsed->as<Value::Object>();
-    if (members == nullptr) {
+    Result<Value> parsed = json::parse(body, hold);
+    if (!parsed)
+      return parsed.error().span() ? parsed.error().prefixed("the request body") : parsed.error();
+    if (!parsed->is<Value::Object>()) {
       return Error(ErrorCode::bad_request, "the request body must be a JSON object");
     }
-    fields = *members;
+    fields = json::take_object(*std::move(parsed));
   }
   BRAID_TRY(add_url_fields(route, match.placeholders, fields));
   BRAID_TRY(add_url_fields(route, match.query, fields));

@@ -34,12 +34,37 @@ Status Permissions::check_policy(const ActionRequest& request) {
   } else if (rules) {
     return rules->check(who, graph->name, request);
   }
+  return check_without_policy(request.action);
+}
+
+Status Permissions::check_any(const cluster::ServedGraph* target,
+                              std::span<const Action> actions) const {
+  const auto policy =
+      target != nullptr ? cluster_.policy_of(*target) : cluster_.server_policy(who.tenant);
+  if (policy == nullptr) return check_without_policy(actions.front());
+  return policy->check_any(who, target != nullptr ? std::string_view(target->name) : "", actions);
+}
+
+Status Permissions::check_any_graph() const {
+  std::vector<Action> actions;
+  for (std::size_t i = 0; i < std::size(kActionNames); ++i) {
+    if (!is_server_action(static_cast<Action>(i))) actions.push_back(static_cast<Action>(i));
+  }
+  for (const auto& each : cluster_.graphs()) {
+    if (each->tenant != who.tenant) continue;
+    const Status allowed = check_any(each.get(), actions);
+    if (allowed || allowed.error().code() != ErrorCode::denied) return Unit{};
+  }
+  return Error(ErrorCode::denied, "the policy does not allow this actor anything on any graph")
+      .with("actor", who.actor);
+}
+
+Status Permissions::check_without_policy(Action action) const {
   // A server with identities lets no anonymous request get this far.
   if (who.proof == identity::Identity::Proof::kNone && !cluster_.has_policies()) return Unit{};
-  return Error(ErrorCode::denied,
-               fmt::format("no policy allows the action {}", name_of(request.action)))
+  return Error(ErrorCode::denied, fmt::format("no policy allows the action {}", name_of(action)))
       .with("actor", who.actor)
-      .with("action", std::string(name_of(request.action)))
+      .with("action", std::string(name_of(action)))
       .with("remedy", "allow it in a policy, and start the server with --policy FILE");
 }
 

@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <memory>
+#include <span>
 #include <string>
 
 #include "server/cluster/cluster.h"
@@ -25,6 +26,11 @@ class Permissions {
   Status authorise(const ActionRequest& request);
   /// Checks only the policy.
   Status check_policy(const ActionRequest& request);
+  /// Fails only if the policy of `target`, or else of the server, allows none of the actions on
+  /// anything. Requires: the caller is not local.
+  Status check_any(const cluster::ServedGraph* target, std::span<const Action> actions) const;
+  /// Fails only if the caller may do nothing on any graph.
+  Status check_any_graph() const;
   /// Refuses a schema that would break a row rule of the present policy, also on the local socket.
   Status check_schema(const SchemaTransition& transition) const;
   /// Whether one of the route's actions was checked.
@@ -45,6 +51,7 @@ class Permissions {
 
  private:
   bool declares(Action action) const;
+  Status check_without_policy(Action action) const;
 
   const cluster::Cluster& cluster_;
   std::atomic<bool> was_asked_ = false;

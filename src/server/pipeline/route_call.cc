@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/budget/request_memory.h"
 #include "base/util/assert.h"
 #include "base/util/http_status.h"
 #include "engine/api/query_response.h"
@@ -21,6 +22,11 @@ namespace {
 
 /// A JSON body is parsed in memory, so it cannot be as large as a streamed load.
 constexpr std::uint64_t kLargeJsonBytesMax = std::uint64_t{32} << 20U;
+
+/// A body or a response up to this size is not worth counting, nor an upload worth streaming.
+constexpr std::size_t kSmallBytes = std::size_t{64} << 10U;
+/// Of the MCP message of a caller without rights: enough to connect, and to learn just that.
+constexpr std::uint64_t kRightlessBytesMax = std::uint64_t{16} << 10U;
 
 std::uint64_t body_limit(const Route& route, bool is_raw, const Limits& limits) {
   if (route.body == Route::Body::kLargeJson && !is_raw) {
@@ -65,10 +71,13 @@ Status apply_commit_header(const std::string* expected, bool is_required, WriteO
 RouteCall::RouteCall(Pipeline& pipeline, net::Exchange& transport)
     : pipeline_(pipeline),
       transport_(transport),
-      started_ns_(pipeline.options().clock->steady_ns()),
+      started_ns_(now_ns()),
+      began_ns_(transport.head().began_ns == 0 ? started_ns_ : transport.head().began_ns),
       permissions_(std::make_shared<Permissions>(pipeline.cluster())),
-      ticket_(pipeline.admission()),
-      exchange_(transport, *this, ticket_) {}
+      memory_(base::request_share(pipeline.memory())),
+      budget_(*pipeline.options().clock, {.memory_bytes = UINT64_MAX, .pool = memory_}),
+      ticket_(pipeline.admission(), transport),
+      exchange_(transport, *this) {}
 
 Status RouteCall::run_http() {
   const net::RequestHead& head = transport_.head();
@@ -88,6 +97,13 @@ Status RouteCall::run_http() {
   BRAID_TRY(check_asserted_actor(head.headers, identity().actor));
   BRAID_TRY(find_graph(net::find_header(match.placeholders, "graph")));
   BRAID_TRY(pipeline_.forwarder().check_recipient(head, permissions_->graph.get()));
+  BRAID_TRY(check_signed());
+  if (const Status allowed = check_rights(); !allowed) {
+    if (match.route->refuse == nullptr || allowed.error().code() != ErrorCode::denied)
+      return allowed;
+    for (const auto& [name, value] : match.placeholders) json::set(fields_, name, value);
+    return match.route->refuse(*this, allowed.error());
+  }
   BRAID_TRY(admit());
   BRAID_TRY(check_nonce());
   if (const auto& digest = identity().body_digest) BRAID_TRY(exchange_.verify_body(*digest));
@@ -139,7 +155,8 @@ Status RouteCall::admit_write() {
 Status RouteCall::run_here(const Match& match) {
   if (match.route->admission == Route::Admission::kWrite) BRAID_TRY(require_writer());
   BRAID_TRY(read_fields(match));
-  BRAID_TRY(admit());  // a slow body has moved the request out of its lane
+  BRAID_TRY(check_time());
+  BRAID_TRY(enter_lane());  // a slow body has moved the request out of its lane
   return run_handler();
 }
 
@@ -150,9 +167,15 @@ Status RouteCall::run_inner(const Route* route, const identity::Identity& who,
   permissions_->who = who;
   fields_ = std::move(given);
   if (route == nullptr) return Error(ErrorCode::not_found, "no route has this name");
-  BRAID_TRY(check_fields(*route, fields_));
   const std::string name = text("graph");
-  BRAID_TRY(find_graph(route->path.find("{graph}") == std::string::npos ? nullptr : &name));
+  const Status found =
+      find_graph(route->path.find("{graph}") == std::string::npos ? nullptr : &name);
+  if (const Status valid = check_fields(*route, fields_); !valid) {
+    if (found && route->refuse == nullptr) BRAID_TRY(check_rights());
+    return valid;
+  }
+  BRAID_TRY(found);
+  BRAID_TRY(check_signed());
   BRAID_TRY(admit());
   if (route->admission == Route::Admission::kWrite) BRAID_TRY(require_writer());
   BRAID_TRY(check_nonce());
@@ -197,17 +220,81 @@ Status RouteCall::find_graph(const std::string* name) {
   return Error(ErrorCode::unavailable, "the graph of this socket is not being served");
 }
 
+Status RouteCall::check_signed() const {
+  if (!permissions_->route->needs_signature || permissions_->is_local() ||
+      identity().proof == identity::Identity::Proof::kSignature)
+    return Unit{};
+  return Error(ErrorCode::unauthenticated, "this route accepts only signed requests");
+}
+
+Status RouteCall::check_rights() {
+  const std::vector<Action>& actions = permissions_->route->actions;
+  if (actions.empty() || permissions_->is_local()) return Unit{};
+  return permissions_->check_any(permissions_->graph.get(), actions);
+}
+
 Status RouteCall::admit() {
   const Route& route = *permissions_->route;
+  const Limits& limits = pipeline_.options().limits;
   if (!permissions_->is_local()) {
-    if (route.needs_signature && identity().proof != identity::Identity::Proof::kSignature) {
-      return Error(ErrorCode::unauthenticated, "this route accepts only signed requests");
-    }
-    BRAID_TRY(exchange_.limit_body(body_limit(route, has_raw_body(), pipeline_.options().limits)));
+    const bool needs_rights =
+        route.admission == Route::Admission::kAdapter && !is_inner_ &&
+        transport_.head().content_length.value_or(UINT64_MAX) > kRightlessBytesMax;
+    const Status allowed = needs_rights ? permissions_->check_any_graph() : Unit{};
+    BRAID_TRY(allowed ? exchange_.limit_body(body_limit(route, has_raw_body(), limits))
+                      : exchange_.limit_body(kRightlessBytesMax, allowed.error()));
+    if (route.admission != Route::Admission::kStream) time_ms_max_ = limits.time_ms_max;
+    is_uploading_ = time_ms_max_ != 0 && !is_inner_ &&
+                    route.admission == Route::Admission::kWrite &&
+                    (route.body == Route::Body::kLargeJson || route.body == Route::Body::kBytes);
   }
+  ticket_.set_label({&route, identity().tenant, identity().actor,
+                     permissions_->graph ? served().name : std::string(), began_ns_, memory_});
+  return enter_lane();
+}
+
+Status RouteCall::enter_lane() {
   // A slow client counts as a stream, so that it cannot use up the capacity for reads and writes.
   transport_.on_stall([this] { return ticket_.enter(Lane::kStream, identity()).ok(); });
-  return ticket_.enter(lane_of(route), identity());
+  return ticket_.enter(lane_of(*permissions_->route), identity());
+}
+
+Status RouteCall::check_time() const {
+  return base::Budget(
+             *pipeline_.options().clock,
+             {.caller_time_ms = time_ms_max_, .caller_began_ns = began_ns_, .subject = "request"})
+      .poll();
+}
+
+Status RouteCall::hold(std::uint64_t bytes) {
+  if (cancellation().is_cancelled())
+    return Error(ErrorCode::cancelled, "the request was cancelled");
+  BRAID_TRY(check_time());
+  const Status held = held_.grow(bytes);
+  if (held || held.error().code() != ErrorCode::resource_limit) return held;
+  return Error(ErrorCode::resource_limit,
+               "the request's data, once parsed, or its response exceeds the server's memory limit",
+               held.error().details())
+      .with("remedy", "send or ask for less at a time, or see --max-query-memory of braid serve");
+}
+
+void RouteCall::release() {
+  held_.clear();
+  ticket_.release();
+}
+
+Result<std::size_t> RouteCall::receive(char* out, std::size_t size) {
+  if (ticket_.is_cancelled()) return Error(ErrorCode::cancelled, "the request was cancelled");
+  BRAID_TRY(check_time());
+  if (!is_uploading_) return transport_.read(out, size);
+  const std::int64_t before_ns = now_ns();
+  BRAID_ASSIGN(const std::size_t count, transport_.read(out, size));
+  began_ns_ += now_ns() - before_ns;
+  is_uploading_ = count > 0 || size == 0;
+  if (!is_uploading_ && graph_ && !has_used_graph_) {
+    BRAID_ASSIGN(graph_, handle_under(permissions_));
+  }
+  return count;
 }
 
 bool RouteCall::has_raw_body() {
@@ -221,9 +308,13 @@ bool RouteCall::has_raw_body() {
 Status RouteCall::read_fields(const Match& match) {
   if (has_raw_body()) {
     BRAID_ASSIGN(fields_, parse_fields(match, ""));
-    return has_json_body(*match.route) ? Unit{} : check_fields(*match.route, fields_);
+    if (!has_json_body(*match.route)) BRAID_TRY(check_fields(*match.route, fields_));
+    if (!is_uploading_) return Unit{};
+    BRAID_ASSIGN(std::string start, read_body(kSmallBytes));  // usually all of it
+    exchange_.unread(std::move(start));
+    return Unit{};
   }
-  BRAID_ASSIGN(const std::string body, exchange_.read_all());
+  BRAID_ASSIGN(const std::string body, read_body());
   if (match.route->body == Route::Body::kNone && !body.empty() && body != "{}") {
     return Error(ErrorCode::bad_request, "this route takes no body; put its fields in the URL");
   }
@@ -234,7 +325,7 @@ Status RouteCall::read_fields(const Match& match) {
                              "send uncompressed JSON with Content-Type: application/json");
     }
   }
-  BRAID_ASSIGN(fields_, parse_fields(match, body));
+  BRAID_ASSIGN(fields_, parse_fields(match, body, holder()));
   return check_fields(*match.route, fields_);
 }
 
@@ -252,13 +343,12 @@ Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permis
   }
   if (permissions == permissions_) caller->nonce = identity().nonce;
   caller->cancellation = transport_.cancellation();
-  caller->memory = pipeline_.memory();
+  caller->memory = memory_;
+  caller->time_ms_max = is_uploading_ ? 0 : time_ms_max_;
+  caller->began_ns = began_ns_;
   if (!permissions->is_local()) {
     caller->actor = identity().actor;
     if (permissions->rules) caller->rows = permissions->rules->rows(identity(), target->name);
-    if (permissions->route->admission != Route::Admission::kStream) {
-      caller->time_ms_max = pipeline_.options().limits.time_ms_max;
-    }
   }
   return target->graph.as(std::move(caller));
 }
@@ -279,6 +369,8 @@ Status RouteCall::run_handler() {
     if (permissions_->is_confined) json::set(fields_, "graph", target->name);
     BRAID_ASSIGN(graph_, handle_under(permissions_));
   }
+  if (const auto& statement = json::member<std::string>(fields_, "query"); !statement.empty())
+    show_statement(statement);
   BRAID_TRY(run_route(route, fields_));
   if (exchange_.status() == 0) return Error(ErrorCode::internal, "the route sent no response");
   return exchange_.finish();
@@ -297,7 +389,7 @@ void RouteCall::conclude(const Status& outcome) {
   constexpr int kClientClosed = 499;  // as in nginx
   pipeline_.record({.route = permissions_->route,
                     .status = exchange_.status() == 0 ? kClientClosed : exchange_.status(),
-                    .duration_ns = pipeline_.options().clock->steady_ns() - started_ns_,
+                    .duration_ns = now_ns() - started_ns_,
                     .peer = transport_.head().peer,
                     .who = is_identified_ ? &identity() : nullptr,
                     .graph = permissions_->graph ? served().name : forwarded_graph_,
@@ -309,9 +401,22 @@ Status RouteCall::send_value(Value body, int status, const net::Headers& headers
   const Route* const route = permissions_->route;
   const bool is_typed = route != nullptr && route->has_extended_json && flag(api::kTypedValues);
   std::string bytes = is_typed ? api::extended_json(body) : json::to_text(body);
-  BRAID_TRY(exchange_.send(status, headers, bytes.append(end)));
-  if (is_inner_) value_ = std::move(body);
+  if (!is_inner_) body = Value();  // the client may be slow
+  BRAID_TRY(send(status, headers, bytes.append(end)));
+  value_ = std::move(body);
   return Unit{};
+}
+
+Status RouteCall::send(int status, const net::Headers& headers, std::string_view body) {
+  if (body.size() > kSmallBytes) {
+    // An error, and the report of what is committed, are counted but never refused.
+    if (status >= 400 || may_have_written_) {
+      static_cast<void>(held_.grow(body.size()).ok());
+    } else {
+      BRAID_TRY(hold(body.size()));
+    }
+  }
+  return exchange_.send(status, headers, body);
 }
 
 Status RouteCall::reply(Value body, int status, net::Headers headers) {
@@ -350,7 +455,12 @@ std::string RouteCall::without_location(std::string text) const {
   return text;
 }
 
-Error RouteCall::report(const Error& error) {
+Error RouteCall::report(const Error& given) {
+  const bool is_cancelled = ticket_.is_cancelled() && (given.code() == ErrorCode::cancelled ||
+                                                       given.code() == ErrorCode::unavailable);
+  Error error = is_cancelled ? Error(ErrorCode::cancelled, "an operator has cancelled the request",
+                                     given.details())
+                             : given;
   error_ = error;
   if (permissions_->is_local()) return error;
   if (is_deposed(error) && permissions_->graph && served().shared != nullptr) {
@@ -409,6 +519,7 @@ void RouteCall::store_nonce() {
 
 Graph& RouteCall::graph() {
   BRAID_ASSERT(graph_.has_value());
+  if (!has_used_graph_) has_used_graph_ = true;  // later calls may come from several threads
   return *graph_;
 }
 

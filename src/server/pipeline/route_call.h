@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "base/budget/budget.h"
 #include "server/pipeline/checked_exchange.h"
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/permissions.h"
@@ -49,7 +50,12 @@ class RouteCall : public Call, private ResponseChecks {
   Result<WriteOptions> write_options() const override;
   const Routes& routes() const override { return pipeline_.routes(); }
   InnerResponse dispatch(InnerRequest request) override;
-  Error report(const Error& error) override;
+  Error report(const Error& given) override;
+
+  Status hold(std::uint64_t bytes) override;
+  void show_statement(std::string_view statement) override { ticket_.show_statement(statement); }
+  std::vector<ops::RunningRequest> running_requests() override { return ticket_.list(now_ns()); }
+  bool cancel_request(std::string_view id) override { return ticket_.cancel(id); }
 
   const std::string* header(std::string_view name) const override {
     return net::find_header(transport_.head().headers, name);
@@ -68,9 +74,7 @@ class RouteCall : public Call, private ResponseChecks {
   Status reply_error(const Error& error, const Value::Object& members) override;
   Status reply_rows(const api::Read& query) override;
   Value::Object error_body(const Error& error) override { return response_to(report(error)).body; }
-  Status send(int status, const net::Headers& headers, std::string_view body) override {
-    return exchange_.send(status, headers, body);
-  }
+  Status send(int status, const net::Headers& headers, std::string_view body) override;
   Status begin(int status, const net::Headers& headers) override {
     return exchange_.begin(status, headers);
   }
@@ -91,7 +95,14 @@ class RouteCall : public Call, private ResponseChecks {
   Status identify();
   /// `name` is null if the path has none.
   Status find_graph(const std::string* name);
+  Status check_signed() const;
+  /// Refuses, before the body is read, a caller who has none of the route's actions.
+  Status check_rights();
+  /// Sets the request's limits, and enters its lane.
   Status admit();
+  Status enter_lane();
+  std::int64_t now_ns() const { return pipeline_.options().clock->steady_ns(); }
+  Status check_time() const;
   /// Whether the handler reads the body itself.
   bool has_raw_body();
   Status read_fields(const Match& match);
@@ -102,6 +113,8 @@ class RouteCall : public Call, private ResponseChecks {
   Status require_writer();
   Status run_handler();
   Result<Graph> handle_under(const std::shared_ptr<Permissions>& permissions);
+  Result<std::size_t> receive(char* out, std::size_t size) override;
+  void release() override;
   Status check_authorised() override;
   Status check_still_allowed() override;
   /// Call it before the body is read: a slow body could outlast the stored nonce.
@@ -112,12 +125,25 @@ class RouteCall : public Call, private ResponseChecks {
   net::Exchange& transport_;
   const std::int64_t started_ns_;
   std::size_t response_bytes_max_ = 0;
+  /// The time limit counts from here. Waiting for an upload moves it.
+  std::int64_t began_ns_;
+  /// 0: none.
+  std::uint64_t time_ms_max_ = 0;
+  /// The body is a load or a blob that has not arrived completely. A handle that is made meanwhile
+  /// has no time limit, because it could not leave out the waiting; receive() checks the limit.
+  bool is_uploading_ = false;
+  bool has_used_graph_ = false;
   bool is_inner_ = false;
   bool is_identified_ = false;
   bool may_have_written_ = false;
   cluster::SharedGraph* needs_writer_of_ = nullptr;
   std::string_view forwarded_graph_;
   std::shared_ptr<Permissions> permissions_;
+  /// The request's share of the server's pool.
+  const std::shared_ptr<MemoryPool> memory_;
+  /// For the body and the response. The work on the graph has its own budgets.
+  base::Budget budget_;
+  base::Reservation held_{budget_};
   Admission::Ticket ticket_;
   CheckedExchange exchange_;
   Value::Object fields_;

@@ -164,6 +164,60 @@ void read_names(CedarTokens tokens, std::vector<CedarName>& names) {
   }
 }
 
+bool reads_context(CedarTokens tokens) {
+  return std::ranges::count(tokens, std::string_view("context"), &CedarToken::text) > 0;
+}
+
+std::string text_between(CedarTokens tokens) {
+  if (tokens.empty()) return {};
+  return {tokens.front().text.data(), tokens.back().text.data() + tokens.back().text.size()};
+}
+
+/// Removes a condition and its closing brace from `rest`. Returns the operands of its outermost
+/// `&&`, or else the whole condition.
+std::vector<CedarTokens> take_conjuncts(CedarTokens& rest) {
+  std::vector<CedarTokens> parts;
+  bool is_conjunction = true;
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  for (int depth = 0; end < rest.size(); ++end) {
+    const std::string_view word = rest[end].text;
+    if (word == "(" || word == "[" || word == "{") ++depth;
+    if ((word == ")" || word == "]" || word == "}") && --depth < 0) break;
+    if (depth > 0) continue;
+    if (word == "|" || word == "if") is_conjunction = false;
+    if (!begins_with(rest.subspan(end), {"&", "&"})) continue;
+    parts.push_back(rest.subspan(begin, end - begin));
+    begin = ++end + 1;
+  }
+  parts.push_back(rest.subspan(begin, end - begin));
+  if (!is_conjunction) parts = {rest.first(end)};
+  rest = rest.subspan(std::min(end + 1, rest.size()));
+  return parts;
+}
+
+/// `tokens` begin with the effect.
+std::string widest_policy(CedarTokens tokens) {
+  if (!reads_context(tokens)) return text_between(tokens) + ";";
+  if (!begins_with(tokens, {"permit"})) return {};
+  std::string out;
+  while (!tokens.empty()) {
+    const CedarTokens head = take_until(tokens, "{");
+    if (head.empty()) break;
+    out += text_between(head.first(head.size() - 1));  // the scope
+    const CedarTokens clause = tokens;
+    std::vector<CedarTokens> parts = take_conjuncts(tokens);
+    const bool is_when = head.back().text == "when";
+    if (!is_when && clause.size() > tokens.size())
+      parts = {clause.first(clause.size() - tokens.size() - 1)};
+    for (const CedarTokens part : parts) {
+      if (!reads_context(part))
+        out += (is_when ? " when {" : " unless {") + text_between(part) + "}";
+    }
+  }
+  return out + ";";
+}
+
 }  // namespace
 
 CedarOutline outline_of(std::string_view cedar) {
@@ -175,6 +229,7 @@ CedarOutline outline_of(std::string_view cedar) {
     const std::size_t end = rest.empty() ? cedar.size() : rest.front().offset;
     CedarStatement statement{begin, end - begin};
     read_scope(tokens, statement);
+    statement.widest = widest_policy(tokens);
     outline.statements.push_back(std::move(statement));
     read_names(tokens, outline.names);
   }

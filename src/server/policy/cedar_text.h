@@ -31,6 +31,9 @@ struct CedarStatement {
   std::string principal = {};
   std::vector<std::string> actions = {};
   std::string graph = {};
+  /// A policy that does not read `context`, and allows at least what this one allows in any
+  /// context. Empty for a `forbid` that reads it.
+  std::string widest = {};
 };
 
 /// A string literal that is compared with a name of the request.

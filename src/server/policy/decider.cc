@@ -38,6 +38,21 @@ bool passes(const AccessRule& rule, const Patterns& patterns, std::string_view v
   });
 }
 
+/// Whether `denial` matches every request that `grant` matches, apart from the graph.
+bool overrides(const AccessRule& denial, const AccessRule& grant, const Identity& who) {
+  const auto covers = [&](const Patterns& wide, const Patterns& narrow) {
+    if (wide.empty() || matches_any(wide, "")) return true;
+    // What matches the text of a pattern also matches every name that the pattern matches.
+    return !narrow.empty() && !matches_any(narrow, "") &&
+           std::ranges::all_of(narrow, [&](const std::string& pattern) {
+             return passes(denial, wide, expand(pattern, who), who);
+           });
+  };
+  return denial.denies && (!denial.is_protected || denial.is_protected == grant.is_protected) &&
+         covers(denial.branches, grant.branches) && covers(denial.domains, grant.domains) &&
+         covers(denial.scopes, grant.scopes);
+}
+
 Status check_request_names(const Identity& who, const Question& question) {
   constexpr std::size_t kRequestNameBytesMax = 4096;
   for (const std::string_view name :
@@ -138,12 +153,19 @@ Result<Decider::Matches> Decider::match(const Identity& who, const Question& que
         passes(rule, rule.scopes, question.scope, who))
       (rule.denies ? found.denying : found.allowing).push_back(index);
   }
+  found.statements = statements_of(principals, question);
+  return found;
+}
+
+std::vector<std::size_t> Decider::statements_of(const std::vector<std::string>& principals,
+                                                const Question& question) const {
+  std::vector<std::size_t> found;
   for (std::size_t i = 0; i < statements_.size(); ++i) {
     const CedarStatement& scope = statements_[i];
     if ((scope.graph.empty() || scope.graph == question.graph) &&
         (scope.principal.empty() || is_listed(principals, scope.principal)) &&
         (scope.actions.empty() || is_listed(scope.actions, question.action)))
-      found.statements.push_back(i);
+      found.push_back(i);
   }
   return found;
 }
@@ -195,6 +217,39 @@ Result<bool> Decider::allows(const Identity& who, const Question& question) cons
   BRAID_ASSIGN(const Decision decision, conclude(who, question, found));
   cache_.add(key, decision.is_allowed);
   return decision.is_allowed;
+}
+
+bool Decider::may_allow(const Identity& who, std::string_view action,
+                        std::string_view graph) const {
+  const std::vector<std::string> principals = principals_of(who);
+  std::vector<std::size_t> rules = rules_of(principals, action);
+  std::erase_if(rules, [&](std::size_t index) {
+    return !passes(file_.rules[index], file_.rules[index].graphs, graph, who);
+  });
+  const auto is_overridden = [&](const AccessRule& grant) {
+    return std::ranges::any_of(
+        rules, [&](std::size_t index) { return overrides(file_.rules[index], grant, who); });
+  };
+  const bool is_granted = std::ranges::any_of(rules, [&](std::size_t index) {
+    return !file_.rules[index].denies && !is_overridden(file_.rules[index]);
+  });
+  const Question question{action, graph};
+  const std::vector<std::size_t> statements = statements_of(principals, question);
+  if (statements.empty() || is_overridden({})) return is_granted;
+  // No other key has a scope that is not UTF-8.
+  const std::string key = cache_key(who, {.action = action, .graph = graph, .scope = "\xFF"});
+  if (const std::optional<bool> known = cache_.find(key)) return *known;
+  std::string text;
+  for (const std::size_t index : statements) text += statements_[index].widest;
+  if (text.empty()) return is_granted;
+  auto request = cedar_request(file_, who, question);
+  const auto answer = request ? slice_.decide(text, *std::move(request)) : request.error();
+  if (!answer) return true;  // the request's own check reports the failure
+  // An error may be that of a condition whose guard was left out.
+  const bool may =
+      answer->is_allowed || !answer->errors.empty() || (is_granted && answer->policies.empty());
+  cache_.add(key, may);
+  return may;
 }
 
 Result<bool> Decider::allows_any_scope(const Identity& who, Question question) const {

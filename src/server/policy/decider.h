@@ -43,6 +43,9 @@ class Decider {
   Result<bool> allows(const identity::Identity& who, const Question& question) const;
   /// Whether it allows the question for one of the scopes that the actor's rules suggest.
   Result<bool> allows_any_scope(const identity::Identity& who, Question question) const;
+  /// False only if it refuses the action on this graph for every branch, domain and scope.
+  bool may_allow(const identity::Identity& who, std::string_view action,
+                 std::string_view graph) const;
 
  private:
   /// Positions in the file, in order.
@@ -55,6 +58,8 @@ class Decider {
   std::vector<std::string> principals_of(const identity::Identity& who) const;
   std::vector<std::size_t> rules_of(const std::vector<std::string>& principals,
                                     std::string_view action) const;
+  std::vector<std::size_t> statements_of(const std::vector<std::string>& principals,
+                                         const Question& question) const;
   Result<Matches> match(const identity::Identity& who, const Question& question) const;
   Result<CedarAnswer> ask_cedar(const identity::Identity& who, const Question& question,
                                 const std::vector<std::size_t>& statements) const;

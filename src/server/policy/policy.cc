@@ -63,6 +63,15 @@ class CompiledPolicy final : public Policy {
     return is_allowed ? Status(Unit{}) : denial(who, question);
   }
 
+  Status check_any(const Identity& who, std::string_view graph,
+                   std::span<const Action> actions) const override {
+    if (!validity_) return check(who, graph, {});
+    for (const Action action : actions) {
+      if (decider_.may_allow(who, name_of(action), graph)) return Unit{};
+    }
+    return denial(who, {name_of(actions.front()), graph});
+  }
+
   Result<Decision> explain(const Identity& who, const Question& question) const override {
     return decider_.explain(who, question);
   }

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,6 +59,10 @@ class Policy {
   /// `denied` unless a rule allows it. `graph` is empty for an action on the server.
   virtual Status check(const identity::Identity& who, std::string_view graph,
                        const ActionRequest& request) const = 0;
+  /// `denied`, for the first action, only if check() refuses every request with one of the actions.
+  /// Requires: there is one.
+  virtual Status check_any(const identity::Identity& who, std::string_view graph,
+                           std::span<const Action> actions) const = 0;
   /// Null if this actor sees every row.
   virtual std::shared_ptr<const RowPolicy> rows(const identity::Identity& who,
                                                 std::string_view graph) const = 0;

@@ -26,15 +26,18 @@ Status handle_conditional_mutate(Call& call) {
   return write_conditionally(call, statement);
 }
 
+/// A caller without the permission does not learn which queries exist.
+Status unavailable_query(const Call& call) {
+  return Error(ErrorCode::not_found, "no stored query with this name is available to you")
+      .with("query", call.text("name"));
+}
+
 Status handle_invoke(server::Call& call, bool is_conditional) {
   const std::string name = call.text("name");
   const Status allowed = call.authorise({Action::kInvokeQuery});
   if (!allowed && allowed.error().code() != ErrorCode::denied) return allowed.error();
   const auto found = call.served().queries.find(name);
-  if (!allowed || found == call.served().queries.end()) {
-    return Error(ErrorCode::not_found, "no stored query with this name is available to you")
-        .with("query", name);
-  }
+  if (!allowed || found == call.served().queries.end()) return unavailable_query(call);
   const cluster::StoredQuery& stored = found->second;
   if (call.field("expect_mutation") != nullptr &&
       call.flag("expect_mutation") != stored.is_mutation) {
@@ -122,7 +125,8 @@ void add_stored_query_routes(Routes& routes) {
                        read_option_fields()),
        .response = read_or_write_shape(),
        .response_types = row_media_types(),
-       .handle = [](server::Call& call) { return handle_invoke(call, false); }});
+       .handle = [](server::Call& call) { return handle_invoke(call, false); },
+       .refuse = [](Call& call, const Error& /*denial*/) { return unavailable_query(call); }});
   added.push_back(conditional_variant(
       added.back(), [](server::Call& call) { return handle_invoke(call, true); }));
   routes.insert(std::next(mutate), added.begin(), added.end());

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "formats/input/decompress.h"
 #include "formats/input/row_elements.h"
 #include "formats/input/tabular/open_input.h"
 #include "formats/input/tabular/partitions.h"
@@ -159,6 +160,9 @@ class SourceReader {
         return Error(ErrorCode::bad_request, "--create-nodes requires --mode append or merge");
       creating_nodes_[index] = options;
     }
+    const env::Clock& clock = target_.env.clock;
+    base::Budget decoder(clock, base::request_limits(clock, target_.options.caller.get()));
+    load::count_decoder_memory(input.bytes, [&](std::uint64_t size) { return decoder.hold(size); });
     HashedBytes bytes(std::move(input.bytes), target_.progress);
     input.bytes = [&bytes](char* out, std::size_t size) { return bytes.read(out, size); };
     input.record_bytes_max = record_bytes_max();

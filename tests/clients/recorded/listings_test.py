@@ -15,7 +15,9 @@ from transcript import Masks, Step, factored
 
 Entries = list[tuple[str, str]]
 
+COMMANDS_WITHOUT_SUCCESS = {"requests cancel": "it needs a request that is running"}
 ROUTES_WITHOUT_SUCCESS = {
+    "command_requests_cancel": COMMANDS_WITHOUT_SUCCESS["requests cancel"],
     "mcp_session": "only `braid mcp` calls it, on the local socket; cli/conventions.txt does so",
     "resource_metadata": "it needs an issuer; tests/server/routes/sign_in_test.py has one",
     "resource_metadata_mcp": "the same",
@@ -102,7 +104,7 @@ class Listings(RecordedCase):
         succeeded = [step.line + " " for step in steps_of("cli")
                      if "(exit status" not in first_output(step)
                      and "text" in (step.option("only") or "text")]
-        self.assertEqual(set(), {
+        self.assertEqual(set(COMMANDS_WITHOUT_SUCCESS), {
             name for name, text in texts.items() if "Subcommands:" not in text
             and not any(line.startswith(f"$ braid {name} ") for line in succeeded)})
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decisions equal those of Cedar on the whole translated policy.
+#include <algorithm>
 #include <cstddef>
 #include <initializer_list>
 #include <random>
@@ -111,6 +112,9 @@ int compare_with_cedar(unsigned seed, std::size_t rules, std::size_t statements,
       const ActionRequest request{Action::kRead, branch, target, domain, scope};
       EXPECT_EQ(tested.check(who, graph, request).ok(), expected.is_allowed) << seed << ' ' << i;
     }
+    const Action asked[] = {
+        static_cast<Action>(std::ranges::find(kActionNames, action) - std::begin(kActionNames))};
+    EXPECT_TRUE(!expected.is_allowed || tested.check_any(who, graph, asked)) << seed << ' ' << i;
     allowed += expected.is_allowed ? 1 : 0;
   }
   return allowed;
@@ -143,6 +147,52 @@ rules:
   EXPECT_TRUE(may_list(""));
   EXPECT_FALSE(may_list("job"));
   EXPECT_FALSE(may_list("work"));
+}
+
+/// Whether the actor "anonymous" may have a right to read the graph "shop".
+bool may_read(const std::string& text, const char* file) {
+  const auto parsed = Policy::parse(text, file);
+  EXPECT_TRUE(parsed) << text << to_string(parsed.error());
+  constexpr Action kActions[] = {Action::kRead};
+  return parsed && (*parsed)->check_any({}, "shop", kActions);
+}
+
+TEST(Decider, RulesLeaveNoRightOnlyIfEachGrantIsDeniedAsAWhole) {
+  const auto may = [](const std::string& allowed, const std::string& denied) {
+    const std::string rule = R"({actors: "*", actions: [read], )";
+    return may_read("version: 1\nprotected_branches: [main]\nrules: [{id: a, allow: " + rule +
+                        allowed + "}}, {id: b, deny: " + rule + denied + "}}]",
+                    "p.yaml");
+  };
+  EXPECT_TRUE(may("branches: [$actor/*]", "branches: [main]"));
+  EXPECT_TRUE(may("branches: [a*]", "branches: [ab*]"));
+  EXPECT_TRUE(may("branches: [a, b]", "branches: [a]"));
+  EXPECT_TRUE(may("graphs: [shop]", "branch_scope: protected"));
+  EXPECT_TRUE(may("graphs: [shop]", "graphs: [other]"));
+  EXPECT_FALSE(may("graphs: [other]", "branches: [main]"));
+  EXPECT_FALSE(may("branches: [ab*]", "branches: [a*]"));
+  EXPECT_FALSE(may("branches: [a]", "graphs: [s*]"));
+  EXPECT_FALSE(may("branch_scope: protected", "branch_scope: protected"));
+}
+
+TEST(Decider, CedarLeavesNoRightOnlyIfNoContextCanMakeItAllow) {
+  const std::string permit = "permit (principal, action, resource) ";
+  const std::string forbid = permit + "; forbid (principal, action, resource) ";
+  const std::string other = R"(principal.name == "ada")";
+  const std::string draft = R"(context.branch == "draft")";
+  for (const std::string& text :
+       {permit + "when { " + draft + " }", permit + "when { " + other + " || " + draft + " }",
+        permit + "when { " + other + " && " + other + " || " + draft + " }",
+        permit + "when { if " + draft + " then true else " + draft + " && " + other + " }",
+        permit + "when { !(" + draft + " && " + other + ") }",
+        permit + "unless { !(" + other + ") && " + draft + " }",
+        forbid + "unless { " + draft + " }"})
+    EXPECT_TRUE(may_read(text + ";", "p.cedar")) << text;
+  for (const std::string& text :
+       {permit + "when { " + other + " }", permit + "when { " + draft + " && // x\n" + other + " }",
+        permit + "unless { " + draft + " } when { " + other + " }",
+        forbid + "unless { " + other + " }"})
+    EXPECT_FALSE(may_read(text + ";", "p.cedar")) << text;
 }
 
 TEST(DomainNames, EachIsARegisteredDomain) {

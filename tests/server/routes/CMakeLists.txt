@@ -11,5 +11,5 @@ if(TARGET braid)
   braid_label_tests(server sanitize api_data api_history api_omnigraph cluster graphql jwt mcp protocol
     mcp_stateless mcp_tasks signature sparql_protocol sql)
   braid_label_tests(server threads admission api_data api_history cluster feed_cursor graphql jwt mcp protocol
-    policy_binding restart retention signature sparql_protocol sql token)
+    policy_binding requests restart retention signature sparql_protocol sql token)
 endif()

@@ -57,6 +57,7 @@ def case(kind, route, /, **fields):
 
 
 # public needs no identity, and own describes only the caller. A read-only actor is refused inspect.
+# absent is as inspect, but an administrator gets 404.
 public, own, read, rows, inspect, write = (
     functools.partial(case, kind) for kind in ("public", "own", "read", "rows", "inspect", "write"))
 
@@ -110,6 +111,7 @@ READS = [
     rows("branches_diff", source="edited"), read("branches_merge_base", source="edited"),
     read("branches_list", detailed=True), read("command_branch_list"), read("command_audit"),
     inspect("command_verify"), inspect("command_doctor"), inspect("command_recovery_list"),
+    inspect("command_requests_list"), case("absent", "command_requests_cancel", id="ended"),
 ]
 
 WRITES = [

@@ -115,7 +115,7 @@ class Access(IdentityCase):
         if case.kind != "own":
             is_concealed = case.route.startswith("queries_invoke")  # the name of a stored query
             yield "no rights", as_actor("guest"), [404 if is_concealed else 403]
-        if case.kind in ("write", "inspect"):
+        if case.kind in ("write", "inspect", "absent"):
             yield "read-only token", as_actor("reader"), [403]
             yield "read-only key", request.signed("reader"), [403]
 
@@ -149,6 +149,9 @@ class Access(IdentityCase):
         if case.kind in ("read", "rows"):
             self.succeed(case, request.signed("reader"))
         valid = request.signed("admin")
+        if case.kind == "absent":
+            self.send(valid, 404)
+            return valid
         if case.kind == "local":
             self.send(valid, 403)
             with contextlib.closing(LocalConnection(self.graph)) as connection:
@@ -194,7 +197,7 @@ class Access(IdentityCase):
                 status, text = self.attempt(case, request.signed("restricted"))
                 self.assertNotIn(CANARY, text)
                 self.assertNotIn("Y2FuYXJ5", text)  # in base64
-                if case.kind != "local" and (status >= 300 or case.kind != "write"):
+                if case.kind not in ("local", "absent") and (status >= 300 or case.kind != "write"):
                     self.succeed(case, request.signed("admin"))  # later cases depend on it
                 self.assertIn(status, [200, 201, 202, 204, 403, 404], text[:400])
 

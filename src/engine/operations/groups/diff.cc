@@ -9,6 +9,7 @@
 #include "base/util/hash.h"
 #include "base/value/fields.h"
 #include "braid/caller.h"
+#include "engine/core/access/permit.h"
 #include "engine/core/diff_reading.h"
 #include "engine/core/handles.h"
 #include "engine/operations/call.h"
@@ -124,6 +125,7 @@ Result<std::string> revision_of_cursor(const std::string& cursor, const Graph& g
 /// Returns the cursor. It is sent last, so a consumer that has it also has all the rows.
 Result<std::string> reply_baseline(Call& call, const Graph& graph, const std::string& branch) {
   BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
+  BRAID_TRY(engine::authorised_core(snapshot, Action::kExport));  // before any result
   const std::string cursor = feed_position(snapshot);
   BRAID_TRY(call.reply_record(
       make_fields({{"baseline", cursor + rules_suffix(graph)}, {"schema", snapshot.schema()}})));

@@ -203,11 +203,11 @@ std::string check_submit(const Arguments& arguments) {
 }
 
 /// Splits the items of a file into the largest submissions that fit one operation.
-Status each_submission(std::string_view text, const work::NewItem& defaults,
+Status each_submission(const Call& call, std::string_view text, const work::NewItem& defaults,
                        const std::function<Status(std::span<const work::NewItem>)>& visit) {
   std::vector<work::NewItem> items;
   std::size_t dependencies = 0;
-  BRAID_TRY(read_items(text, defaults, [&](work::NewItem& item) -> Status {
+  BRAID_TRY(read_items(text, defaults, call.host().holder(), [&](work::NewItem& item) -> Status {
     dependencies += item.depends_on.size();
     if (items.size() == work::kSubmitItemsMax || dependencies > work::kSubmitDependenciesMax) {
       BRAID_TRY(visit(items));
@@ -227,16 +227,17 @@ Status submit_in_parts(Call& call, Graph& graph, std::string_view text,
   std::uint64_t submitted = 0;
   std::uint64_t commits = 0;
   bool is_replayed = true;
-  BRAID_TRY(each_submission(text, defaults, [&](std::span<const work::NewItem> items) -> Status {
-    if (++commits > 1 && arguments.has(kKey))
-      write.key = fmt::format("{}/{}", arguments.text(kKey), commits);
-    const auto receipt =
-        graph.commit({{work::submit_request(items, arguments.text(kTenant))}}, write);
-    if (!receipt) return receipt.error().with("submitted", submitted);
-    submitted += items.size();
-    is_replayed = is_replayed && receipt->replayed;
-    return Unit{};
-  }));
+  BRAID_TRY(
+      each_submission(call, text, defaults, [&](std::span<const work::NewItem> items) -> Status {
+        if (++commits > 1 && arguments.has(kKey))
+          write.key = fmt::format("{}/{}", arguments.text(kKey), commits);
+        const auto receipt =
+            graph.commit({{work::submit_request(items, arguments.text(kTenant))}}, write);
+        if (!receipt) return receipt.error().with("submitted", submitted);
+        submitted += items.size();
+        is_replayed = is_replayed && receipt->replayed;
+        return Unit{};
+      }));
   return call.reply_committed(columnar::make_fields(
       {{"submitted", submitted}, {"commits", commits}, {"replayed", is_replayed}}));
 }
@@ -250,10 +251,11 @@ Status run_submit(Call& call) {
   if (arguments.has(kItems)) {
     BRAID_ASSIGN(text, call.read_input(arguments.text(kItems), kItemFileBytesMax));
     // This pass finds any malformed line before the first commit.
-    BRAID_TRY(each_submission(text, defaults, [&](std::span<const work::NewItem> items) -> Status {
-      if (++parts == 1) first.assign(items.begin(), items.end());
-      return Unit{};
-    }));
+    BRAID_TRY(
+        each_submission(call, text, defaults, [&](std::span<const work::NewItem> items) -> Status {
+          if (++parts == 1) first.assign(items.begin(), items.end());
+          return Unit{};
+        }));
   }
   if (parts <= 1)
     return commit_operation(call, work::submit_request(first, arguments.text(kTenant)));

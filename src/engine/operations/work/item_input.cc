@@ -52,8 +52,9 @@ bool set_dependencies(const Value& value, work::NewItem& item) {
          });
 }
 
-Status read_item(std::string_view line, work::NewItem& item) {
-  const Result<Parameters> fields = parse_parameters(line);
+Status read_item(std::string_view line, work::NewItem& item, const json::Hold& hold) {
+  const Result<Parameters> fields = parse_parameters(line, hold);
+  if (!fields && !fields.error().span()) return fields.error();
   if (!fields) {
     return Error(fields.error().code(), "each line must be one JSON object")
         .with("cause", fields.error().message());
@@ -104,7 +105,7 @@ Status set_item_field(work::NewItem& item, std::string_view name, const Value& v
       .with("remedy", "name fields like the options of \"work submit\", for example depends_on");
 }
 
-Status read_items(std::string_view text, const work::NewItem& defaults,
+Status read_items(std::string_view text, const work::NewItem& defaults, const json::Hold& hold,
                   const std::function<Status(work::NewItem&)>& visit) {
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   for (std::uint64_t number = 1; !text.empty(); ++number) {
@@ -112,7 +113,8 @@ Status read_items(std::string_view text, const work::NewItem& defaults,
     text.remove_prefix(std::min(line.size() + 1, text.size()));
     if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
     work::NewItem item = defaults;
-    if (const Status read = read_item(line, item); !read) return read.error().with("line", number);
+    if (const Status read = read_item(line, item, hold); !read)
+      return read.error().with("line", number);
     BRAID_TRY(visit(item));
   }
   return Unit{};

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "braid/work_types.h"
+#include "formats/json/json.h"
 
 namespace braid::ops::work_group {
 
@@ -21,7 +22,7 @@ Status set_item_field(work::NewItem& item, std::string_view name, const Value& v
 
 /// Calls `visit` with the validated item of each line that is not blank. An error in the text has
 /// the detail `line`.
-Status read_items(std::string_view text, const work::NewItem& defaults,
+Status read_items(std::string_view text, const work::NewItem& defaults, const json::Hold& hold,
                   const std::function<Status(work::NewItem&)>& visit);
 
 }  // namespace braid::ops::work_group

@@ -267,20 +267,17 @@ Value answer_batch(server::Call& call, const Value::List& batch) {
   return answers.empty() ? Value() : Value(std::move(answers));
 }
 
-Result<Value> read_message(net::Exchange& exchange) {
-  if (exchange.head().content_length.value_or(0) > kMessageBytesMax) return message_too_large();
-  std::string text;
-  std::string piece(std::size_t{16} << 10U, '\0');
-  while (text.size() <= kMessageBytesMax) {
-    BRAID_ASSIGN(const std::size_t size, exchange.read(piece.data(), piece.size()));
-    if (size == 0) return json::parse(text);
-    text.append(piece, 0, size);
-  }
-  return message_too_large();
+Result<Value> read_message(server::Call& call) {
+  if (call.exchange().head().content_length.value_or(0) > kMessageBytesMax)
+    return message_too_large();
+  BRAID_ASSIGN(const std::string text, call.read_body(kMessageBytesMax));
+  if (text.size() > kMessageBytesMax) return message_too_large();
+  // A tool's arguments are copied for its route.
+  return json::parse(text, [&](std::uint64_t bytes) { return call.hold(2 * bytes); });
 }
 
 Status handle_message(server::Call& call) {
-  const auto message = read_message(call.exchange());
+  const auto message = read_message(call);
   if (!message && message.error().code() != ErrorCode::parse_error) return message.error();
   const Value unread;
   if (is_stateless(message ? *message : unread, call.exchange().head().headers))

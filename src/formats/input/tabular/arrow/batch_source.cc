@@ -6,6 +6,7 @@
 
 #include <fmt/core.h>
 
+#include "base/env/upload_space.h"
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
 #include "formats/input/ascii.h"
@@ -361,9 +362,11 @@ Result<env::FileHandle> seekable_file(env::Env& env, const Input& input) {
   }
   BRAID_ASSIGN(env::FileHandle file, env::FileHandle::temporary());
   std::string buffer(kBatchChunkBytes, '\0');
+  env::UploadSpace space;  // a few compressed bytes could fill the disk
   for (std::uint64_t offset = 0;;) {
     BRAID_ASSIGN(const std::size_t size, input.bytes(buffer.data(), buffer.size()));
     if (size == 0) return file;
+    BRAID_TRY(space.grow(size));
     BRAID_TRY(file.write_at(offset, {buffer.data(), size}));
     offset += size;
   }

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of a memory pool that one request holds.
+// Layer: budget. Threads: any.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "braid/query_types.h"
+
+namespace braid::base {
+
+/// Another pointer to the same pool. Budgets that get it, or a copy of it, are summed up. If they
+/// alone exceed the pool, they fail with `resource_limit` instead of `unavailable`.
+std::shared_ptr<MemoryPool> request_share(std::shared_ptr<MemoryPool> pool);
+/// That sum, in multiples of 64 KiB; 0 for any other pointer.
+std::uint64_t share_bytes(const std::shared_ptr<MemoryPool>& share);
+
+}  // namespace braid::base
