@@ -80,15 +80,6 @@ void check_row(const std::vector<PropertyType>& types, std::string_view bytes) {
   require(writer.view() == bytes.substr(0, reader.offset()));
 }
 
-void check_content_hash(std::string_view bytes) {
-  braid::base::ByteReader reader(bytes);
-  const auto hash = braid::columnar::ContentHash::decode(reader);
-  if (!hash) return;
-  braid::base::ByteWriter writer;
-  hash->encode(writer);
-  require(writer.view() == bytes.substr(0, reader.offset()));
-}
-
 /// A text that is read as a date or time prints and reads back as the same.
 void check_text_input(std::string_view text) {
   if (const auto date = braid::columnar::parse_date(text)) {
@@ -110,8 +101,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check_one(types[pick], bytes);
   } else if (pick == types.size()) {
     check_row(types, bytes);
-  } else if (pick == types.size() + 1) {
-    check_content_hash(bytes);
   } else {
     check_text_input(bytes);
   }

@@ -36,7 +36,6 @@ constexpr char kNodeTag = 'n';
 constexpr char kEdgeTag = 'e';
 // What a varint takes at most.
 constexpr std::size_t kLengthBytes = 10;
-constexpr std::string_view kTotalLabel = "braid content 1\n";
 
 bool comes_before(const std::pair<ContentHash::Part, base::Hash128>& sum, ContentHash::Part part) {
   return sum.first < part;
@@ -112,13 +111,6 @@ void put_value(base::ByteWriter& writer, const Value& value) {
         }
       },
       value.variant());
-}
-
-void put_part(base::ByteWriter& writer, ContentHash::Part part, const base::Hash128& sum) {
-  writer.u64(part.table.value);
-  writer.u64(part.property.value);
-  writer.u64(sum.low);
-  writer.u64(sum.high);
 }
 
 }  // namespace
@@ -238,26 +230,6 @@ void ContentHash::remove(Part part, const base::Hash128& hash) {
   add(part, negative);
 }
 
-void ContentHash::add_row(const HashScope& scope, const RowIdentity& row) {
-  add({scope.table, {}}, row_hash(scope, row));
-}
-
-void ContentHash::remove_row(const HashScope& scope, const RowIdentity& row) {
-  remove({scope.table, {}}, row_hash(scope, row));
-}
-
-void ContentHash::add_cell(const HashScope& scope, PropertyId property, const RowIdentity& row,
-                           const Value& value, const Value* initial_default) {
-  BRAID_ASSERT(property != PropertyId{});  // zero stands for the rows
-  add({scope.table, property}, cell_hash(scope, property, row, value, initial_default));
-}
-
-void ContentHash::remove_cell(const HashScope& scope, PropertyId property, const RowIdentity& row,
-                              const Value& value, const Value* initial_default) {
-  BRAID_ASSERT(property != PropertyId{});
-  remove({scope.table, property}, cell_hash(scope, property, row, value, initial_default));
-}
-
 ContentHash& ContentHash::operator+=(const ContentHash& other) {
   BRAID_ASSERT(this != &other);
   for (const auto& [part, sum] : other.parts_) add(part, sum);
@@ -268,50 +240,6 @@ ContentHash& ContentHash::operator+=(ContentHash&& other) {
   if (!parts_.empty()) return *this += std::as_const(other);
   parts_ = std::move(other.parts_);
   return *this;
-}
-
-ContentHash& ContentHash::operator-=(const ContentHash& other) {
-  BRAID_ASSERT(this != &other);
-  for (const auto& [part, sum] : other.parts_) remove(part, sum);
-  return *this;
-}
-
-base::Hash128 ContentHash::part(Part part) const {
-  const auto at = std::lower_bound(parts_.begin(), parts_.end(), part, comes_before);
-  return at == parts_.end() || at->first != part ? base::Hash128{} : at->second;
-}
-
-base::Digest ContentHash::total() const {
-  base::ByteWriter writer;
-  writer.raw(kTotalLabel);
-  for (const auto& [part, sum] : parts_) put_part(writer, part, sum);
-  return base::sha256(writer.view());
-}
-
-void ContentHash::encode(base::ByteWriter& writer) const {
-  writer.varint(parts_.size());
-  for (const auto& [part, sum] : parts_) put_part(writer, part, sum);
-}
-
-Result<ContentHash> ContentHash::decode(base::ByteReader& reader) {
-  ContentHash out;
-  const std::uint64_t count = reader.varint();
-  for (std::uint64_t i = 0; i < count && !reader.failed(); ++i) {
-    Part part;
-    part.table.value = reader.u64();
-    part.property.value = reader.u64();
-    base::Hash128 sum;
-    sum.low = reader.u64();
-    sum.high = reader.u64();
-    const bool ordered = out.parts_.empty() || out.parts_.back().first < part;
-    if (!ordered || sum.is_zero()) reader.fail();  // V7
-    out.parts_.emplace_back(part, sum);
-  }
-  if (reader.failed()) {
-    return Error(ErrorCode::corrupt, "the content hash is cut short or malformed")
-        .with("offset", reader.offset());
-  }
-  return out;
 }
 
 }  // namespace braid::columnar

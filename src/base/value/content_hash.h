@@ -10,7 +10,7 @@
 //   V5  The sums depend on the cells and rows only: not on the order of changes, nor on values that
 //       were there in between.
 //   V6  A number hashes by its value, whatever its width; null and the initial default add nothing.
-//   V7  No part is zero: equal contents have equal parts, equal encodings and equal totals.
+//   V7  No part is zero: equal contents have equal parts.
 // Layer: columnar.
 // Threads: values; functions are pure.
 #pragma once
@@ -100,28 +100,13 @@ class ContentHash {
 
   void add(Part part, const base::Hash128& hash);
   void remove(Part part, const base::Hash128& hash);
-  void add_row(const HashScope& scope, const RowIdentity& row);
-  void remove_row(const HashScope& scope, const RowIdentity& row);
-  void add_cell(const HashScope& scope, PropertyId property, const RowIdentity& row,
-                const Value& value, const Value* initial_default = nullptr);
-  void remove_cell(const HashScope& scope, PropertyId property, const RowIdentity& row,
-                   const Value& value, const Value* initial_default = nullptr);
 
-  /// Adds the parts of a layer, or takes them away.
+  /// Adds the parts of a layer.
   ContentHash& operator+=(const ContentHash& other);
   ContentHash& operator+=(ContentHash&& other);
-  ContentHash& operator-=(const ContentHash& other);
 
-  /// Zero for a part that is not there.
-  base::Hash128 part(Part part) const;
   /// In order; none is zero (V7).
   const std::vector<std::pair<Part, base::Hash128>>& parts() const { return parts_; }
-  /// One digest of all parts.
-  base::Digest total() const;
-
-  void encode(base::ByteWriter& writer) const;
-  /// `corrupt` unless the next bytes are what encode() writes.
-  static Result<ContentHash> decode(base::ByteReader& reader);
 
   friend bool operator==(const ContentHash&, const ContentHash&) = default;
 

@@ -126,56 +126,51 @@ TEST(ContentHash, EveryPartOfTheMessageCounts) {
 
 ContentHash two_people() {
   ContentHash hash;
-  hash.add_row(kScope, kAda);
-  hash.add_cell(kScope, kName, kAda, "Ada");
-  hash.add_row(kScope, kBob);
-  hash.add_cell(kScope, kName, kBob, "Bob");
+  hash.add({kScope.table, {}}, row_hash(kScope, kAda));
+  hash.add({kScope.table, kName}, cell_hash(kScope, kName, kAda, "Ada"));
+  hash.add({kScope.table, {}}, row_hash(kScope, kBob));
+  hash.add({kScope.table, kName}, cell_hash(kScope, kName, kBob, "Bob"));
   return hash;
 }
 
 // V5
 TEST(ContentHash, OrderAndDetoursLeaveNoTrace) {
   ContentHash other;
-  other.add_cell(kScope, kAge, kBob, std::int32_t{40});
-  other.add_row(kScope, kBob);
-  other.add_cell(kScope, kName, kBob, "Robert");
-  other.add_row(kScope, kAda);
-  other.remove_cell(kScope, kName, kBob, "Robert");
-  other.add_cell(kScope, kName, kBob, "Bob");
-  other.add_cell(kScope, kName, kAda, "Ada");
-  other.remove_cell(kScope, kAge, kBob, std::int32_t{40});
+  other.add({kScope.table, kAge}, cell_hash(kScope, kAge, kBob, std::int32_t{40}));
+  other.add({kScope.table, {}}, row_hash(kScope, kBob));
+  other.add({kScope.table, kName}, cell_hash(kScope, kName, kBob, "Robert"));
+  other.add({kScope.table, {}}, row_hash(kScope, kAda));
+  other.remove({kScope.table, kName}, cell_hash(kScope, kName, kBob, "Robert"));
+  other.add({kScope.table, kName}, cell_hash(kScope, kName, kBob, "Bob"));
+  other.add({kScope.table, kName}, cell_hash(kScope, kName, kAda, "Ada"));
+  other.remove({kScope.table, kAge}, cell_hash(kScope, kAge, kBob, std::int32_t{40}));
 
   EXPECT_EQ(other, two_people());
-  EXPECT_EQ(other.total(), two_people().total());
 }
 
 // V5
-TEST(ContentHash, LayersAddUpAndComeOff) {
+TEST(ContentHash, LayersAddUp) {
   ContentHash layer;
-  layer.add_row(kScope, kBob);
-  layer.add_cell(kScope, kName, kBob, "Bob");
+  layer.add({kScope.table, {}}, row_hash(kScope, kBob));
+  layer.add({kScope.table, kName}, cell_hash(kScope, kName, kBob, "Bob"));
   ContentHash below;
-  below.add_row(kScope, kAda);
-  below.add_cell(kScope, kName, kAda, "Ada");
+  below.add({kScope.table, {}}, row_hash(kScope, kAda));
+  below.add({kScope.table, kName}, cell_hash(kScope, kName, kAda, "Ada"));
 
   ContentHash sum = below;
   sum += layer;
   EXPECT_EQ(sum, two_people());
-  sum -= layer;
-  EXPECT_EQ(sum, below);
 }
 
 // V7
 TEST(ContentHash, WhatIsRemovedLeavesTheHashOfNothing) {
   ContentHash hash = two_people();
-  for (const RowIdentity* row : {&kAda, &kBob}) hash.remove_row(kScope, *row);
-  hash.remove_cell(kScope, kName, kAda, "Ada");
-  hash.remove_cell(kScope, kName, kBob, "Bob");
+  for (const RowIdentity* row : {&kAda, &kBob})
+    hash.remove({kScope.table, {}}, row_hash(kScope, *row));
+  hash.remove({kScope.table, kName}, cell_hash(kScope, kName, kAda, "Ada"));
+  hash.remove({kScope.table, kName}, cell_hash(kScope, kName, kBob, "Bob"));
 
   EXPECT_TRUE(hash.parts().empty());
-  // SHA-256 of "braid content 1\n", by Python's hashlib.
-  EXPECT_EQ(base::hex_of(hash.total()),
-            "2393073875e85a34532ad8050168569f84c1a4068b9e4cab4167fdefef6040d4");
 }
 
 TEST(ContentHash, PartsAreKeptApart) {
@@ -184,43 +179,8 @@ TEST(ContentHash, PartsAreKeptApart) {
   ASSERT_EQ(hash.parts().size(), 2U);
   base::Hash128 rows = row_hash(kScope, kAda);
   rows += row_hash(kScope, kBob);
-  EXPECT_EQ(hash.part({kScope.table, {}}), rows);
-  EXPECT_FALSE(hash.part({kScope.table, kName}).is_zero());
-  EXPECT_TRUE(hash.part({kScope.table, kAge}).is_zero());
-}
-
-TEST(ContentHash, PartsComeBackFromTheirBytes) {
-  base::ByteWriter writer;
-  two_people().encode(writer);
-  const std::string& bytes = writer.view();
-  ASSERT_EQ(bytes.size(), 1U + 2U * 32U);
-
-  base::ByteReader reader(bytes);
-  const auto back = ContentHash::decode(reader);
-
-  ASSERT_TRUE(back);
-  EXPECT_TRUE(reader.finish("content hash"));
-  EXPECT_EQ(*back, two_people());
-}
-
-// V7
-TEST(ContentHash, PartsOutOfOrderRepeatedZeroOrCutAreCorrupt) {
-  const std::string part1 = "\1\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\1\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0"s;
-  const std::string part2 = "\2\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\1\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0"s;
-  const std::string zero = "\2"s + std::string(31, '\0');
-  const auto decodes = [](const std::string& bytes) {
-    base::ByteReader reader(bytes);
-    return ContentHash::decode(reader).ok();
-  };
-
-  EXPECT_TRUE(decodes("\0"s));
-  EXPECT_TRUE(decodes("\2" + part1 + part2));
-  EXPECT_FALSE(decodes("\2" + part2 + part1));
-  EXPECT_FALSE(decodes("\2" + part1 + part1));
-  EXPECT_FALSE(decodes("\2" + part1 + zero));
-  EXPECT_FALSE(decodes("\2" + part1));
-  EXPECT_FALSE(decodes("\xFF\xFF\xFF\xFF\x0F" + part1));
-  EXPECT_FALSE(decodes(""));
+  EXPECT_EQ(hash.parts()[0].second, rows);
+  EXPECT_EQ(hash.parts()[1].first.property, kName);
 }
 
 }  // namespace

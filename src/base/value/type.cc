@@ -11,7 +11,6 @@ namespace {
 constexpr std::array<std::string_view, 12> kScalarNames = {
     "String", "Blob", "Bool", "I32", "U32", "I64", "U64", "F32", "F64", "Date", "DateTime", "Json"};
 
-constexpr std::array<std::string_view, 4> kShapeNames = {"scalar", "list", "vector", "enumeration"};
 
 }  // namespace
 
@@ -26,12 +25,6 @@ std::optional<ScalarKind> scalar_kind_named(std::string_view name) {
     if (kScalarNames[i] == name) return static_cast<ScalarKind>(i + 1);
   }
   return std::nullopt;
-}
-
-std::string_view name_of(Shape shape) {
-  const auto index = static_cast<std::size_t>(shape) - 1;
-  BRAID_ASSERT(index < kShapeNames.size());
-  return kShapeNames[index];
 }
 
 std::string to_string(const PropertyType& type) {

@@ -42,8 +42,6 @@ enum class Shape : std::uint8_t {
 std::string_view name_of(ScalarKind kind);
 /// The kind whose name_of() is `name` (exact case), if there is one.
 std::optional<ScalarKind> scalar_kind_named(std::string_view name);
-/// "scalar", "list", "vector" or "enumeration". Requires: a declared shape.
-std::string_view name_of(Shape shape);
 
 /// True for the kinds that are numbers: I32, U32, I64, U64, F32, F64.
 constexpr bool is_numeric(ScalarKind kind) {

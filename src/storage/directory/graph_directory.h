@@ -61,7 +61,6 @@ class GraphDirectory {
   std::string state_path() const { return env::join(path_, "state"); }
   std::string checkpoints_path() const { return env::join(path_, "checkpoints"); }
   std::string names_path() const { return env::join(path_, "names"); }
-  std::string archive_path() const { return env::join(path_, "archive"); }
   std::string objects_path() const { return env::join(path_, "objects"); }
 
   /// `not_found` when there is no graph or its init was not finished; the message says which.

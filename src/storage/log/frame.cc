@@ -93,18 +93,6 @@ bool is_consistent(const FrameHeader& header) {
 
 }  // namespace
 
-std::string_view name_of(FrameKind kind) {
-  switch (kind) {
-    case FrameKind::kRecords: return "records";
-    case FrameKind::kSeal: return "seal";
-    case FrameKind::kOpened: return "opened";
-    case FrameKind::kContinued: return "continued";
-    case FrameKind::kCleanStop: return "clean_stop";
-    case FrameKind::kTruncated: return "truncated";
-  }
-  return "unknown";
-}
-
 std::uint32_t SegmentKey::crc_seed() const {
   return base::ByteReader(as_view(salt).substr(0, 4)).u32();
 }

@@ -36,9 +36,6 @@ enum class FrameKind : std::uint16_t {
   kTruncated = 6,  ///< payload: u64, the first position of the log from now on
 };
 
-/// The kind's name, e.g. "clean_stop".
-std::string_view name_of(FrameKind kind);
-
 /// What ties a frame to its segment. The salt never leaves the segment's file.
 struct SegmentKey {
   GraphId graph;

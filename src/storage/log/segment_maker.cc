@@ -182,11 +182,6 @@ bool SegmentMaker::want_reserve(std::uint64_t size_bytes) {
   return true;
 }
 
-std::uint64_t SegmentMaker::reserve_bytes() const {
-  const env::Lock lock(mutex_);
-  return reserve_bytes_;
-}
-
 Status SegmentMaker::write_chunk() {
   if (unfinished_.file == nullptr) {
     const bool is_spare = goal_ == Goal::kSpare;

@@ -72,7 +72,6 @@ class SegmentMaker {
   /// background job.
   bool want_spare(std::uint64_t size_bytes, std::uint64_t due_bytes);
   bool want_reserve(std::uint64_t size_bytes);
-  std::uint64_t reserve_bytes() const;
   /// Deletes a spare, finished or not, that is larger than this.
   void drop_spare_above(std::uint64_t size_bytes);
 

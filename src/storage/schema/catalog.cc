@@ -265,8 +265,4 @@ Result<Catalog> decode_catalog(std::string_view bytes) {
   return catalog;
 }
 
-std::array<std::uint8_t, 32> schema_identity(const Catalog& catalog) {
-  return base::sha256(encode(catalog));
-}
-
 }  // namespace braid::schema

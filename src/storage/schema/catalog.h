@@ -85,7 +85,4 @@ std::string encode(const Catalog& catalog);
 /// Errors: format_mismatch for another version; corrupt for everything else.
 Result<Catalog> decode_catalog(std::string_view bytes);
 
-/// SHA-256 of the encoding: equal for equal texts under equal identities.
-std::array<std::uint8_t, 32> schema_identity(const Catalog& catalog);
-
 }  // namespace braid::schema

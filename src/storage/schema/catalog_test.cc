@@ -165,8 +165,6 @@ TEST(CatalogFormat, GoldenBytes) {  // P5
       made("// any white space\nnode A{k:String n:I64?} edge E:A->A{w:F64}", {.next_id_min = 300});
 
   EXPECT_EQ(base::hex(encode(catalog)), kGolden);
-  EXPECT_EQ(base::hex_of(schema_identity(catalog)),
-            "f17a316d1cecb723af98d9898d1867e295a959a11be41c52ed0e9f40cdef5492");
 }
 
 /// `node A { a: I32 }` as in docs/formats/schema.md, with parts to replace.

@@ -2,7 +2,6 @@
 #include "storage/table/numbered_rows.h"
 
 #include <algorithm>
-#include <numeric>
 #include <utility>
 
 #include "base/util/assert.h"
@@ -120,21 +119,6 @@ RowNumber NumberedRows::find(std::string_view id) const {
   if (delta != deltas_.end() && delta->row.id == id) return delta->is_live ? delta->number : kNoRow;
   const RowNumber row = base_->newest(id);
   return row != kNoRow && live_[row] ? row : kNoRow;
-}
-
-std::size_t NumberedRows::next(RowNumber& from, std::span<RowNumber> out) const {
-  if (is_plain_) {
-    const std::size_t size = std::min<std::size_t>(out.size(), end_ - from);
-    std::iota(out.begin(), out.begin() + static_cast<std::ptrdiff_t>(size), from);
-    from += static_cast<RowNumber>(size);
-    return size;
-  }
-  std::size_t count = 0;
-  for (; from < end_ && count < out.size(); ++from) {
-    out[count] = from;
-    count += live_[from] ? 1 : 0;
-  }
-  return count;
 }
 
 }  // namespace braid::table

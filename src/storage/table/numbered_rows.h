@@ -58,8 +58,6 @@ class NumberedRows {
   std::string_view id(RowNumber row) const;
   /// Of a live row; kNoRow if there is none.
   RowNumber find(std::string_view id) const;
-  /// Fills `out` with the next live numbers from `from` on, which moves behind them; how many.
-  std::size_t next(RowNumber& from, std::span<RowNumber> out) const;
 
   /// A row that is not, or not as it is, in the base.
   struct Delta {

@@ -24,7 +24,6 @@ class BitmapView {
       : bytes_(bytes), begin_(begin), size_(size) {}
 
   std::size_t size() const { return size_; }
-  bool is_all_ones() const { return bytes_ == nullptr; }
   /// Requires: index < size().
   bool operator[](std::size_t index) const {
     if (bytes_ == nullptr) return true;
