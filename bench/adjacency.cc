@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/env/env.h"
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "statistics.h"
 #include "storage/index/adjacency.h"
 #include "storage/index/adjacency_builder.h"

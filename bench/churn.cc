@@ -16,8 +16,8 @@
 #include <fmt/format.h>
 
 #include "base/env/env.h"
-#include "base/env/manual.h"
 #include "base/env/real.h"
+#include "base/env/seeded_random.h"
 #include "base/util/hash.h"
 #include "braid/braid.h"
 

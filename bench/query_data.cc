@@ -12,7 +12,7 @@
 
 #include <fmt/format.h>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "braid/braid.h"
 
 namespace braid::bench {

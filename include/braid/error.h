@@ -100,6 +100,9 @@ struct SourceSpan {
   friend bool operator==(const SourceSpan&, const SourceSpan&) = default;
 };
 
+/// Distinguishes failures with one code, for Braid's own layers. It is never printed or sent.
+enum class ErrorReason : std::uint8_t;
+
 /// One failure. Cheap to move, cheap to copy.
 class [[nodiscard]] Error {
  public:
@@ -125,6 +128,10 @@ class [[nodiscard]] Error {
   Error at(SourceSpan span) const;
   Error prefixed(std::string_view context) const;
 
+  /// Internal (src/base/util/error_reason.h). The copies above keep the reason.
+  Error because(ErrorReason reason) const;
+  ErrorReason reason() const { return body_->reason; }
+
  private:
   template <class T>
   friend class Result;
@@ -134,6 +141,7 @@ class [[nodiscard]] Error {
     std::string message;
     std::vector<Detail> details;
     std::optional<SourceSpan> span;
+    ErrorReason reason = {};
   };
   explicit Error(std::shared_ptr<const Body> body) : body_(std::move(body)) {}
 

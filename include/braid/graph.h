@@ -126,8 +126,7 @@ class Graph {
   /// all of them in one commit, or none. Without effect there is no commit. Errors of the text
   /// carry a span in it: `parse_error`, `type_error`, `mixed_mutation`, `unsupported`. Others:
   /// `confirmation_required` for an update or delete without `where` unless `options.all`;
-  /// `constraint_violation`, `key_conflict`; `read_set_changed` if others changed meanwhile what an
-  /// update or delete relied on: decide again; and those of load().
+  /// `constraint_violation`, `key_conflict`, and those of load(). After a conflict it runs again.
   Result<Receipt> mutate(std::string_view text, const Parameters& parameters = {},
                          const MutateOptions& options = {});
 

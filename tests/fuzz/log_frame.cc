@@ -10,11 +10,11 @@
 #include <string>
 #include <string_view>
 
-#include "base/env/manual.h"
 #include "base/env/memory_file_system.h"
 #include "base/util/coding.h"
 #include "storage/log/file_log.h"
 #include "storage/log/record_codec.h"
+#include "support/sim_time.h"
 
 namespace braid::log {
 namespace {

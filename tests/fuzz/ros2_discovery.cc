@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/env/manual.h"
 #include "base/env/memory_file_system.h"
 #include "base/util/assert.h"
+#include "support/sim_time.h"
 // NOLINTNEXTLINE(bugprone-suspicious-include): its library exists only with Cyclone DDS
 #include "clients/ros2/discovery.cc"
 

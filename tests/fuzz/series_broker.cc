@@ -7,7 +7,7 @@
 #include <memory>
 #include <vector>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "base/value/fields.h"
 #include "braid/broker_requests.h"
 #include "braid/series_requests.h"

@@ -8,12 +8,12 @@
 #include <utility>
 #include <vector>
 
-#include "base/env/manual.h"
 #include "base/env/memory_file_system.h"
 #include "storage/state/memory_state.h"
 #include "storage/table/row_hash.h"
 #include "support/fragment_fixture.h"
 #include "support/sim_log.h"
+#include "support/sim_time.h"
 #include "support/table_fixture.h"
 #include "txn/commit/group_decision.h"
 

@@ -16,12 +16,12 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
 #include "braid/graph.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
 #include "support/handle_of.h"
 #include "support/sim_file_system.h"
+#include "support/sim_time.h"
 
 namespace braid::graph_test {
 

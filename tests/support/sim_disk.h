@@ -15,8 +15,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/env/manual.h"
 #include "base/env/paged_bytes.h"
+#include "support/sim_time.h"
 
 namespace braid::env {
 

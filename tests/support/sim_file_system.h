@@ -29,9 +29,9 @@
 #include <vector>
 
 #include "base/env/file_system.h"
-#include "base/env/manual.h"
 #include "base/env/mutex.h"
 #include "support/sim_disk.h"
+#include "support/sim_time.h"
 
 // X(name): every kind of call; the names are those of FileSystem and File, but `stat` is also
 // File::size.

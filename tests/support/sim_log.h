@@ -9,9 +9,9 @@
 #include <memory>
 #include <optional>
 
-#include "base/env/manual.h"
 #include "base/env/mutex.h"
 #include "storage/log/memory_log.h"
+#include "support/sim_time.h"
 
 namespace braid::log {
 

@@ -9,8 +9,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
 #include "base/env/real.h"
+#include "support/sim_time.h"
 
 namespace braid::env {
 namespace {

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "base/env/manual.h"
-
 #include <array>
 #include <set>
 #include <thread>
@@ -9,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/env/failpoints.h"
+#include "support/sim_time.h"
 
 namespace braid::env {
 namespace {

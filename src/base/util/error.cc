@@ -103,6 +103,12 @@ Error Error::prefixed(std::string_view context) const {
   return Error(std::make_shared<const Body>(std::move(body)));
 }
 
+Error Error::because(ErrorReason reason) const {
+  Body body = *body_;
+  body.reason = reason;
+  return Error(std::make_shared<const Body>(std::move(body)));
+}
+
 std::string to_string(const Error& error) {
   std::string text(name_of(error.code()));
   text += ": " + error.message();

@@ -6,8 +6,8 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
 #include "base/env/memory_file_system.h"
+#include "support/sim_time.h"
 
 namespace braid::ros2 {
 namespace {

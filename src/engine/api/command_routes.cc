@@ -26,10 +26,6 @@ constexpr std::pair<std::string_view, ops::Field> kOptionHeaders[] = {
     {"braid-if-version", ops::kIfVersion}, {"omnigraph-if-graph-commit", ops::kIfCommit},
     {"braid-fence", ops::kFence},          {"braid-purpose", ops::kPurpose}};
 
-/// They take or return the values of properties, and have the field `typed_values`.
-constexpr std::string_view kTypedOperations[] = {
-    "diff", "branch merge", "branch conflicts", "branch resolve", "revert", "cherry-pick"};
-
 std::string output_type_of(const ops::Arguments& arguments) {
   const std::string_view name = arguments.operation().name;
   const std::string format = arguments.has(ops::kFormat) ? arguments.text(ops::kFormat) : "";
@@ -336,7 +332,7 @@ Route command_route(const ops::Operation& command) {
   route.commit_owners = command.access.commit_owners;
   route.body = command.access.writes() ? Route::Body::kLargeJson : Route::Body::kJson;
   route.request = fields_of(command);
-  route.has_extended_json = std::ranges::count(kTypedOperations, command.name) > 0;
+  route.has_extended_json = command.has_property_values;
   if (route.has_extended_json) route.request.push_back(extended_json_field());
   if (streams || command.find(ops::kFormat.name) != nullptr) {
     route.response_types = {std::string(kNdjsonMedia), std::string(kBytesMedia)};

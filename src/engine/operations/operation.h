@@ -55,6 +55,8 @@ struct Operation {
   Omissions not_in = {};
   /// Whether the result has a JSON form.
   bool has_json = true;
+  /// Whether it takes or returns values of properties, whose types JSON would lose.
+  bool has_property_values = false;
 
   /// Null if the operation does not declare the field.
   const Field* find(std::string_view field_name) const;

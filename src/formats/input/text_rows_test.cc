@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
 #include "base/env/real.h"
+#include "base/env/seeded_random.h"
 #include "support/load_fixture.h"
 
 namespace braid::load {

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
+#include "support/sim_time.h"
 
 namespace braid::algorithms {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
+#include "support/sim_time.h"
 #include "support/table_fixture.h"
 
 namespace braid::exec {

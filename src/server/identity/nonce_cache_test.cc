@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
+#include "support/sim_time.h"
 
 namespace braid::identity {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "storage/index/adjacency_builder.h"
 #include "support/fragment_fixture.h"
 #include "support/table_fixture.h"

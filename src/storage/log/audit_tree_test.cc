@@ -5,9 +5,9 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
 #include "base/util/coding.h"
 #include "storage/log/memory_log.h"
+#include "support/sim_time.h"
 
 namespace braid::log {
 namespace {

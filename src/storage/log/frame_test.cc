@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "base/util/coding.h"
 
 namespace braid::log {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "storage/log/record_codec.h"
 
 namespace braid::log {

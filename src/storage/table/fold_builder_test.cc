@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "support/pinned_world.h"
 
 namespace braid::table {

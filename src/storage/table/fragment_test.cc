@@ -6,7 +6,7 @@
 #include <map>
 
 #include "base/columns/arrow/property_column.h"
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "base/util/coding.h"
 #include "storage/table/fragment_columns.h"
 #include "storage/table/statistics.h"

@@ -4,7 +4,7 @@
 #include <optional>
 #include <set>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "support/fragment_fixture.h"
 #include "support/table_fixture.h"
 

@@ -3,7 +3,7 @@
 #include <map>
 #include <optional>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "support/pinned_world.h"
 
 namespace braid::table {

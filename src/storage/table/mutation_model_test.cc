@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "storage/table/mutation_builder.h"
 #include "support/table_fixture.h"
 

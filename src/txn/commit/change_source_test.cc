@@ -8,10 +8,10 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
 #include "storage/log/memory_log.h"
 #include "storage/state/registry.h"
 #include "support/forwarding_log.h"
+#include "support/sim_time.h"
 
 namespace braid::commit {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 
 namespace braid::commit {
 namespace {

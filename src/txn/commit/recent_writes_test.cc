@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "storage/state/keys.h"
 
 namespace braid::commit {

@@ -5,10 +5,10 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
 #include "storage/manifest/branch.h"
 #include "storage/state/keys.h"
 #include "storage/state/memory_state.h"
+#include "support/sim_time.h"
 
 namespace braid::commit {
 namespace {

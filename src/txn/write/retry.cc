@@ -29,7 +29,11 @@ Retry::Retry(const Gateway& gateway, const WriteOptions& options, int conflicts_
       caller_(options.caller.get()),
       conflicts_max_(conflicts_max),
       began_ns_(gateway.writer().env().clock.steady_ns()),
-      time_ms_max_(caller_ == nullptr ? 0 : caller_->time_ms_max) {}
+      time_ms_max_(caller_ == nullptr ? 0 : caller_->time_ms_max) {
+  if (time_ms_max_ == 0 || !caller_->began_ns) return;
+  const auto before_ms = std::max<std::int64_t>(began_ns_ - *caller_->began_ns, 0) / 1'000'000;
+  time_ms_max_ -= std::min(static_cast<std::uint64_t>(before_ms), time_ms_max_ - 1);
+}
 
 void Retry::observe(const Allowance& allowance) {
   owner_ = allowance.calls_out ? commit::BarrierOwner::kCallsOut : commit::BarrierOwner::kStatement;

@@ -34,7 +34,7 @@ class Retry final : public commit::Patience {
   /// to domain entries that it read, an erasure, or a failure of the log.
   static constexpr int kConflictsMax = 16;
 
-  /// Time limits count from here. The options outlive it.
+  /// Time limits count from here, or from Caller::began_ns. The options outlive it.
   Retry(const Gateway& gateway, const WriteOptions& options, int conflicts_max = kConflictsMax);
 
   /// The request is a statement with these limits.

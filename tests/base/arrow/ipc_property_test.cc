@@ -13,7 +13,7 @@
 #include "base/columns/arrow/ipc_reader.h"
 #include "base/columns/arrow/ipc_writer.h"
 #include "base/columns/arrow/sink.h"
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "support/arrow/c_data_import.h"
 #include "support/arrow/dictionary.h"
 

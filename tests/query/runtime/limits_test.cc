@@ -7,11 +7,11 @@
 #include <gtest/gtest.h>
 
 #include "base/env/env.h"
-#include "base/env/manual.h"
 #include "query/lang/gq/compile.h"
 #include "query/runtime/run_query.h"
 #include "query/runtime/slow_clock.h"
 #include "query/runtime/small_graph.h"
+#include "support/sim_time.h"
 
 namespace braid::query_test {
 namespace {

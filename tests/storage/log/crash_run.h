@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "base/env/manual.h"
 #include "storage/log/file_log.h"
 #include "support/sim_file_system.h"
+#include "support/sim_time.h"
 
 namespace braid::log {
 

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/env/env.h"
-#include "base/env/manual.h"
 #include "storage/log/log.h"
 #include "support/sim_file_system.h"
+#include "support/sim_time.h"
 
 namespace braid::log {
 

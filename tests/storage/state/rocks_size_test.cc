@@ -12,13 +12,13 @@
 #include <rocksdb/perf_context.h>
 #include <rocksdb/perf_level.h>
 
-#include "base/env/manual.h"
 #include "base/env/real.h"
 #include "storage/state/rocks_options.h"
 #include "storage/state/rocks_state.h"
 #include "storage/state/state_files.h"
 #include "storage/state/state_fixture.h"
 #include "storage/state/state_view.h"
+#include "support/sim_time.h"
 
 namespace braid::state {
 namespace {

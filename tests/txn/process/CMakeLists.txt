@@ -5,6 +5,7 @@ foreach(program IN ITEMS commit_loop staged_load)
   target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
   target_link_libraries(${program} PRIVATE braid_engine fmt::fmt Threads::Threads)
 endforeach()
+target_link_libraries(staged_load PRIVATE braid_simulators)
 add_library(clock_shift MODULE clock_shift.cc)
 
 file(GLOB tests CONFIGURE_DEPENDS *_test.cc)

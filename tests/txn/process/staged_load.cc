@@ -10,9 +10,9 @@
 #include <string_view>
 #include <unistd.h>
 
-#include "base/env/manual.h"
 #include "engine/core/graph_core.h"
 #include "support/handle_of.h"
+#include "support/sim_time.h"
 
 int main(int count, char** words) {
   if (count != 5 && count != 6) return 2;

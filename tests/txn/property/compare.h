@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <string>
 
-#include "base/env/manual.h"
 #include "engine/core/snapshot_core.h"
+#include "support/sim_time.h"
 #include "txn/property/model.h"
 
 namespace braid::model {

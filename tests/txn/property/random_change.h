@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/env/manual.h"
+#include "support/sim_time.h"
 #include "txn/property/model.h"
 
 namespace braid::model {

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "base/env/manual.h"
 #include "engine/core/graph_core.h"
 #include "support/handle_of.h"
+#include "support/sim_time.h"
 #include "txn/property/model.h"
 
 namespace braid::model {

@@ -7,10 +7,10 @@
 #include <cstdint>
 #include <memory>
 
-#include "base/env/manual.h"
 #include "braid/graph.h"
 #include "engine/core/graph_core.h"
 #include "support/sim_file_system.h"
+#include "support/sim_time.h"
 
 namespace braid::sim {
 

@@ -14,10 +14,10 @@
 #include <vector>
 
 #include "base/env/file_system.h"
-#include "base/env/manual.h"
 #include "base/env/name_tree.h"
 #include "base/env/real.h"
 #include "base/util/assert.h"
+#include "support/sim_time.h"
 
 namespace braid::sim {
 

@@ -15,8 +15,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/env/manual.h"
 #include "base/env/worker.h"
+#include "support/sim_time.h"
 
 namespace braid::sim {
 

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/env/manual.h"
 #include "braid/graph.h"
+#include "support/sim_time.h"
 
 namespace braid::sim {
 

@@ -188,7 +188,8 @@ void declare(Operations& table) {
        .fields = fields(kGraph, kFirst, kSecond, kStat, kMergeBase, kType,
                         kBranch.with_help("The branch that HEAD refers to")),
        .access = reads_graph(),
-       .run = run_diff});
+       .run = run_diff,
+       .has_property_values = true});
   table.push_back(
       {.name = "feed",
        .summary = "Print the changes of a branch in commit order, as JSON Lines",

@@ -227,7 +227,8 @@ void declare(Operations& table) {
                                     kIfCommit, kIfVersion, kFence, kWriteFields),
                    .access = {{kBranchMerge, kRead, kSchemaApply, kBranchDelete},
                               {"merge", "delete_branch", "apply_schema"}},
-                   .run = run_merge});
+                   .run = run_merge,
+                   .has_property_values = true});
   table.push_back({.name = "branch merge-base",
                    .summary = "Print the newest common ancestor of a revision and a branch",
                    .examples = {"braid branch merge-base shop.braid trial"},
@@ -239,7 +240,8 @@ void declare(Operations& table) {
                    .examples = {"braid branch conflicts shop.braid"},
                    .fields = fields(kGraph, kTarget),
                    .access = reads_graph(),
-                   .run = run_conflicts});
+                   .run = run_conflicts,
+                   .has_property_values = true});
   table.push_back({.name = "branch resolve",
                    .summary = "Resolve one conflict of a pending manual merge",
                    .examples = {"braid branch resolve shop.braid 3fa85f64d717 --theirs",
@@ -248,7 +250,8 @@ void declare(Operations& table) {
                                     kActor, kPurpose, kLockFields),
                    .access = {{kBranchMerge, kRead}, {"resolve_conflicts"}},
                    .check = check_resolve,
-                   .run = run_resolve});
+                   .run = run_resolve,
+                   .has_property_values = true});
   table.push_back({.name = "branch abort",
                    .summary = "Discard a pending manual merge",
                    .examples = {"braid branch abort shop.braid"},
@@ -261,14 +264,16 @@ void declare(Operations& table) {
        .examples = {"braid revert shop.braid HEAD"},
        .fields = fields(kGraph, kRevision, kAutomaticStrategy, kBranchWriteFields, kWriteFields),
        .access = {{kChange, kRead, kSchemaApply}, {"revert", "apply_schema"}},
-       .run = run_revert});
+       .run = run_revert,
+       .has_property_values = true});
   table.push_back(
       {.name = "cherry-pick",
        .summary = "Apply the changes of one commit to a branch",
        .examples = {"braid cherry-pick shop.braid trial~1"},
        .fields = fields(kGraph, kRevision, kAutomaticStrategy, kBranchWriteFields, kWriteFields),
        .access = {{kChange, kRead, kSchemaApply}, {"cherry_pick", "apply_schema"}},
-       .run = run_cherry_pick});
+       .run = run_cherry_pick,
+       .has_property_values = true});
 }
 
 }  // namespace braid::ops::merge_group

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "base/env/manual.h"
+#include "base/env/seeded_random.h"
 #include "braid/rdf.h"
 #include "engine/core/graph_core.h"
 #include "engine/statements/rdf/rdf_access.h"

@@ -7,12 +7,12 @@
 
 #include <gtest/gtest.h>
 
-#include "base/env/manual.h"
 #include "base/temporal/text.h"
 #include "braid/elements.h"
 #include "braid/temporal.h"
 #include "query/datum/compare.h"
 #include "query/datum/convert.h"
+#include "support/sim_time.h"
 
 namespace braid::functions {
 namespace {

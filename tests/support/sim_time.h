@@ -1,21 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Clock, chance and workers that do only what they are told: one seed decides everything.
-//
-// Invariants
-//   E8  With the same seed and the same calls, SeededRandom gives the same bytes and
-//       ManualWorkers runs the same steps in the same order.
+// A clock and workers that do only what they are told. With the same seed and the same calls,
+// ManualWorkers runs the same steps in the same order.
 // Threads: any, but the order of calls from several threads is not decided by the seed.
 #pragma once
 
-#include <array>
 #include <atomic>
 #include <cstdint>
 #include <memory>
 #include <optional>
 
 #include "base/env/clock.h"
-#include "base/env/mutex.h"
-#include "base/env/random.h"
+#include "base/env/seeded_random.h"
 #include "base/env/worker.h"
 
 namespace braid::env {
@@ -39,36 +34,6 @@ class ManualClock final : public Clock {
  private:
   std::atomic<std::int64_t> wall_ns_;
   std::atomic<std::int64_t> steady_ns_{0};
-};
-
-/// xoshiro256** 1.0, seeded through splitmix64: D. Blackman, S. Vigna, "Scrambled linear
-/// pseudorandom number generators", 2021, https://prng.di.unimi.it. Not for secrets.
-/// Threads: a value; no sharing.
-class Xoshiro256 {
- public:
-  explicit Xoshiro256(std::uint64_t seed);
-  /// Starts from these 256 bits, which must not all be zero.
-  explicit Xoshiro256(const std::array<std::uint64_t, 4>& state) : state_(state) {}
-
-  std::uint64_t next();
-  /// Evenly from [0, bound); `bound` > 0.
-  std::uint64_t below(std::uint64_t bound);
-  /// True once in `times` calls on average; never if 0.
-  bool one_in(std::uint64_t times) { return times != 0 && below(times) == 0; }
-  void fill(void* out, std::size_t size);
-
- private:
-  std::array<std::uint64_t, 4> state_{};
-};
-
-class SeededRandom final : public Random {
- public:
-  explicit SeededRandom(std::uint64_t seed) : generator_(seed) {}
-  void fill(void* out, std::size_t size) override;
-
- private:
-  Mutex mutex_;
-  Xoshiro256 generator_ BRAID_GUARDED_BY(mutex_);
 };
 
 /// Steps run in the thread that calls run_* or step_one, and only then. A step may wake, start
