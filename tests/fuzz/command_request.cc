@@ -8,8 +8,8 @@
 #include "clients/cli/groups.h"
 #include "engine/local/holder.h"
 #include "engine/local/request.h"
-#include "engine/operations/json_values.h"
 #include "engine/operations/work/worker_state.h"
+#include "formats/json/json.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace cli = braid::cli;
@@ -34,7 +34,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   for (const cli::Command& command : cli::all_commands()) {
     if (command.name != name) continue;
-    if (const auto fields = braid::ops::parse_json_object(body)) {
+    if (const auto fields = braid::json::parse_object(body)) {
       const auto request = braid::api::request_of(command, *fields, size % 2 == 1);
       if (request && request->arguments.check_values())
         static_cast<void>(request->arguments.check_together());

@@ -49,17 +49,11 @@ void append_document(std::string& out, const Value& value, bool is_extended) {
   if (is_extended)
     wrapper = object != nullptr && has_reserved_form(*object) ? kObjectKey : reserved_key_of(value);
   if (!wrapper.empty()) out.append("{\"").append(wrapper).append("\":");
-  if (const Value::List* children = children_of(value)) {
-    out += object != nullptr ? '{' : '[';
-    for (std::size_t i = 0; i < children->size(); ++i) {
-      if (i > 0) out += ',';
-      if (object != nullptr) {
-        append_json_string(out, object->names[i]);
-        out += ':';
-      }
-      append_document(out, (*children)[i], is_extended);
-    }
-    out += object != nullptr ? '}' : ']';
+  const auto append_child = is_extended ? append_extended_json : append_plain_json;
+  if (object != nullptr) {
+    append_json_object(out, object->names, object->values, append_child);
+  } else if (const auto* list = value.as<Value::List>()) {
+    append_json_array(out, *list, append_child);
   } else {
     const std::size_t begin = out.size();
     append_json(out, value);

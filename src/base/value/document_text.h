@@ -8,13 +8,42 @@
 // Threads: pure functions.
 #pragma once
 
+#include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 
+#include "base/value/value_text.h"
 #include "braid/result.h"
 #include "braid/value.h"
 
 namespace braid::columnar {
+
+// The syntax of arrays and objects, for every form of JSON. `append(out, value)` writes one value.
+
+template <class Elements, class Append>
+void append_json_array(std::string& out, const Elements& elements, const Append& append) {
+  out += '[';
+  for (std::size_t i = 0; i < elements.size(); ++i) {
+    if (i > 0) out += ',';
+    append(out, elements[i]);
+  }
+  out += ']';
+}
+
+/// Requires: a name for each value.
+template <class Append>
+void append_json_object(std::string& out, std::span<const std::string> names,
+                        std::span<const Value> values, const Append& append) {
+  out += '{';
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (i > 0) out += ',';
+    append_json_string(out, names[i]);
+    out += ':';
+    append(out, values[i]);
+  }
+  out += '}';
+}
 
 /// The first value in the document that plain JSON cannot express, or nullptr.
 const Value* find_non_json(const Value& document);

@@ -146,6 +146,8 @@ bool are_encodable(const Value::List& values, int depth) {
 
 Value::Object make_fields(std::initializer_list<std::pair<std::string_view, Value>> fields) {
   Value::Object object;
+  object.names.reserve(fields.size());
+  object.values.reserve(fields.size());
   for (const auto& [name, value] : fields) {
     object.names.emplace_back(name);
     object.values.push_back(value);

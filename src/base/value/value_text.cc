@@ -7,6 +7,7 @@
 
 #include "base/util/assert.h"
 #include "base/value/base64.h"
+#include "base/value/document_text.h"
 #include "base/value/value_codec.h"
 
 namespace braid::columnar {
@@ -82,28 +83,6 @@ void append_float(std::string& out, T value) {
   }
 }
 
-template <class Elements, class Append>
-void append_array(std::string& out, const Elements& elements, Append append) {
-  out += '[';
-  for (std::size_t i = 0; i < elements.size(); ++i) {
-    if (i > 0) out += ',';
-    append(elements[i]);
-  }
-  out += ']';
-}
-
-void append_object(std::string& out, const Value::Object& object, const JsonOptions& options) {
-  BRAID_ASSERT(object.names.size() == object.values.size());
-  out += '{';
-  for (std::size_t i = 0; i < object.names.size(); ++i) {
-    if (i > 0) out += ',';
-    append_json_string(out, object.names[i]);
-    out += ':';
-    append_json(out, object.values[i], options);
-  }
-  out += '}';
-}
-
 void append_blob(std::string& out, const Blob& blob, const JsonOptions& options) {
   out += options.blob_prefix ? "\"base64:" : "\"";
   append_base64(out, blob.bytes);
@@ -128,6 +107,9 @@ Result<std::string> key_text(std::span<const KeyMember> members) {
 }
 
 void append_json(std::string& out, const Value& value, const JsonOptions& options) {
+  const auto append_child = [&](std::string& to, const Value& child) {
+    append_json(to, child, options);
+  };
   std::visit(
       [&](const auto& held) {
         using T = std::decay_t<decltype(held)>;
@@ -146,11 +128,12 @@ void append_json(std::string& out, const Value& value, const JsonOptions& option
         } else if constexpr (std::is_same_v<T, Date> || std::is_same_v<T, DateTime>) {
           out += '"' + to_text(held) + '"';
         } else if constexpr (std::is_same_v<T, Value::Vector>) {
-          append_array(out, held, [&](float element) { append_float(out, element); });
+          append_json_array(out, held, append_float<float>);
         } else if constexpr (std::is_same_v<T, Value::List>) {
-          append_array(out, held, [&](const Value& each) { append_json(out, each, options); });
+          append_json_array(out, held, append_child);
         } else {
-          append_object(out, held, options);
+          BRAID_ASSERT(held.names.size() == held.values.size());
+          append_json_object(out, held.names, held.values, append_child);
         }
       },
       value.variant());

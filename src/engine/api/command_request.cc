@@ -13,7 +13,7 @@
 #include "base/value/fields.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/input_options.h"
-#include "engine/operations/json_values.h"
+#include "formats/json/json.h"
 
 namespace braid::api {
 namespace {
@@ -55,7 +55,7 @@ Words option_words(const ops::Field& option, const Value& value) {
   if (value == Value(false)) return {};
   Words words;
   for (const Value& item : items_in(value))
-    words.push_back(item.is<std::string>() ? *item.as<std::string>() : ops::exact_json(item));
+    words.push_back(item.is<std::string>() ? *item.as<std::string>() : json::to_exact_text(item));
   return words;
 }
 

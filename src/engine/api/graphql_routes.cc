@@ -53,7 +53,7 @@ class GraphqlCall {
   Result<Value> read_url() const {
     Value::Object out = call_.fields();
     for (const char* name : {"variables", "extensions"}) {
-      BRAID_ASSIGN(Value parsed, json::parse_parameters(call_.text(name), call_.holder()));
+      BRAID_ASSIGN(Value parsed, json::parse_parameter_object(call_.text(name), call_.holder()));
       json::set(out, name, std::move(parsed));
     }
     return Value(std::move(out));

@@ -20,36 +20,19 @@ constexpr std::pair<std::string_view, Value::Tag> kObjectWrappers[] = {
     {"$edge", Value::Tag::kEdge},
     {"$path", Value::Tag::kPath}};
 
-void append_typed(std::string& out, const Value& value);
-
-template <class List>
-void append_typed_list(std::string& out, const List& list) {
-  out += '[';
-  for (std::size_t i = 0; i < list.size(); ++i) {
-    if (i > 0) out += ',';
-    append_typed(out, list[i]);
-  }
-  out += ']';
-}
-
 void append_typed(std::string& out, const Value& value) {
   if (const auto* list = value.as<Value::List>()) {
-    append_typed_list(out, *list);
+    columnar::append_json_array(out, *list, append_typed);
   } else if (const auto* vector = value.as<Value::Vector>()) {
-    append_typed_list(out, *vector);
+    columnar::append_json_array(out, *vector, append_typed);
   } else if (const auto* single = value.as<float>()) {
     columnar::append_extended_json(out, datum::widen(*single, datum::F32As::decimal));
   } else if (const auto* object = value.as<Value::Object>()) {
     for (const auto& [key, tag] : kObjectWrappers) {
-      if (tag == value.tag()) out.append("{\"").append(key).append("\":{");
+      if (tag == value.tag()) out.append("{\"").append(key).append("\":");
     }
-    for (std::size_t i = 0; i < object->names.size(); ++i) {
-      if (i > 0) out += ',';
-      columnar::append_json_string(out, object->names[i]);
-      out += ':';
-      append_typed(out, object->values[i]);
-    }
-    out += "}}";
+    columnar::append_json_object(out, object->names, object->values, append_typed);
+    out += '}';
   } else {
     columnar::append_extended_json(out, value);
   }
@@ -159,7 +142,7 @@ Result<Parameters> typed_parameters(const Call& call, Parameters parameters) {
 
 void append_typed_row(std::string& out, const Value::List& row) {
   out += "{\"values\":";
-  append_typed_list(out, row);
+  columnar::append_json_array(out, row, append_typed);
   out += '}';
 }
 
@@ -186,12 +169,9 @@ std::string with_typed_rows(const Value::Object& body, const engine::TypedResult
   out.append(",\"row_count\":").append(std::to_string(result.rows.size()));
   out.append(",\"columns\":").append(json::to_text(text_list(result.columns)));
   append_column_types(out, rows.types);
-  out += ",\"rows\":[";
-  for (const Value::List& row : result.rows) {
-    if (out.back() != '[') out += ',';
-    append_typed_row(out, row);
-  }
-  return out + "]}\n";
+  out += ",\"rows\":";
+  columnar::append_json_array(out, result.rows, append_typed_row);
+  return out + "}\n";
 }
 
 Result<engine::TypedResult> parse_typed_rows(std::string_view json) {

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "engine/operations/common_fields.h"
-#include "engine/operations/json_parameters.h"
 #include "engine/operations/query_input.h"
 #include "engine/operations/words.h"
+#include "formats/json/json.h"
 
 namespace braid::local {
 namespace {
@@ -53,7 +53,7 @@ Status take_request_frame(const Frame& frame, CommandRequest& request, const jso
       arguments.statement = ops::Source{first, frame.part(1), number(2), number(3), number(4)};
       return Unit{};
     case FrameKind::kParameters: {
-      BRAID_ASSIGN(arguments.parameters, ops::parse_parameters(first, hold));
+      BRAID_ASSIGN(arguments.parameters, json::parse_parameters(first, hold));
       return Unit{};
     }
     case FrameKind::kListing: request.output_listing = frame.parts; return Unit{};

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "engine/operations/json_values.h"
 #include "engine/operations/words.h"
+#include "formats/json/json.h"
 
 namespace braid::ops {
 namespace {
@@ -33,7 +33,7 @@ std::string Arguments::text(const Field& field) const {
 }
 
 std::vector<std::string> Arguments::texts(const Field& field) const {
-  if (const Value* const typed = value(field)) return {exact_json(*typed)};
+  if (const Value* const typed = value(field)) return {json::to_exact_text(*typed)};
   const auto found = values_.find(field.name);
   return found == values_.end() ? std::vector<std::string>() : found->second.words;
 }

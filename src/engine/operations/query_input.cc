@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "braid/schemaless.h"
-#include "engine/operations/json_parameters.h"
+#include "formats/json/json.h"
 #include "query/lang/cypher/errors.h"
 #include "query/lang/gq/lexer.h"
 
@@ -74,7 +74,7 @@ Result<Parameters> read_parameters(Call& call) {
   } else {
     return arguments.parameters;
   }
-  return parse_parameters(text, call.host().holder());
+  return json::parse_parameters(text, call.host().holder());
 }
 
 Result<QueryInput> read_query(Call& call) {

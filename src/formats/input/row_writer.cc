@@ -12,15 +12,14 @@ namespace {
 void append_schemaless_data(std::string& out, std::string_view id, const Value& properties) {
   out += ",\"id\":";
   columnar::append_json_string(out, id);
-  out += ",\"data\":{";
-  const auto* object = properties.as<Value::Object>();
-  for (std::size_t i = 0; object != nullptr && i < object->names.size(); ++i) {
-    if (i > 0) out += ',';
-    columnar::append_json_string(out, object->names[i]);
-    out += ':';
-    columnar::append_extended_json(out, object->values[i]);
+  out += ",\"data\":";
+  if (const auto* object = properties.as<Value::Object>()) {
+    columnar::append_json_object(out, object->names, object->values,
+                                 columnar::append_extended_json);
+  } else {
+    out += "{}";
   }
-  out += "}}\n";
+  out += "}\n";
 }
 
 /// `,"data":{…}` and the end of the record.

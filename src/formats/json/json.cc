@@ -13,6 +13,8 @@
 
 #include "base/util/line_ends.h"
 #include "base/util/utf8.h"
+#include "base/value/document_text.h"
+#include "base/value/fields.h"
 #include "base/value/value_text.h"
 #include "formats/input/json_text.h"
 
@@ -195,8 +197,24 @@ Result<Value> parse(std::string_view text, const Hold& hold) {
   return Reader(text, false, hold).run();
 }
 
-Result<Value> parse_parameters(std::string_view text, const Hold& hold) {
+Result<Value::Object> parse_object(std::string_view text) {
+  BRAID_ASSIGN(Value value, parse(text));
+  if (value.is<Value::Object>()) return take_object(std::move(value));
+  return Error(ErrorCode::parse_error, "the JSON text is not an object");
+}
+
+Result<Value> parse_parameter_object(std::string_view text, const Hold& hold) {
   return Reader(text, true, hold).run();
+}
+
+Result<std::map<std::string, Value, std::less<>>> parse_parameters(std::string_view text,
+                                                                   const Hold& hold) {
+  BRAID_ASSIGN(Value document, parse_parameter_object(text, hold));
+  Value::Object members = take_object(std::move(document));
+  std::map<std::string, Value, std::less<>> out;
+  for (std::size_t i = 0; i < members.names.size(); ++i)
+    out.emplace(std::move(members.names[i]), std::move(members.values[i]));
+  return out;
 }
 
 std::string to_text(const Value& value) {
@@ -205,15 +223,14 @@ std::string to_text(const Value& value) {
   return out;
 }
 
-Value::Object object(std::initializer_list<std::pair<std::string_view, Value>> members) {
-  Value::Object out;
-  out.names.reserve(members.size());
-  out.values.reserve(members.size());
-  for (const auto& [name, value] : members) {
-    out.names.emplace_back(name);
-    out.values.push_back(value);
-  }
+std::string to_exact_text(const Value& value) {
+  std::string out;
+  columnar::append_plain_json(out, value);
   return out;
+}
+
+Value::Object object(std::initializer_list<std::pair<std::string_view, Value>> members) {
+  return columnar::make_fields(members);
 }
 
 Value::Object take_object(Value value) {
@@ -233,10 +250,25 @@ void set(Value::Object& members, std::string_view name, Value value) {
 }
 
 const Value* find(const Value::Object& members, std::string_view name) {
-  for (std::size_t i = 0; i < members.names.size(); ++i) {
-    if (members.names[i] == name) return members.values[i].is_null() ? nullptr : &members.values[i];
+  const Value* const value = columnar::find_field(members, name);
+  return value == nullptr || value->is_null() ? nullptr : value;
+}
+
+Value value_in(const Value::Object& members, std::string_view name) {
+  const Value* const value = find(members, name);
+  return value == nullptr ? Value() : *value;
+}
+
+std::string text_in(const Value::Object& members, std::string_view name) {
+  return member<std::string>(members, name);
+}
+
+std::vector<Value::Object> objects_in(const Value::Object& members, std::string_view name) {
+  std::vector<Value::Object> objects;
+  for (const Value& item : member<Value::List>(members, name)) {
+    if (const auto* const found = item.as<Value::Object>()) objects.push_back(*found);
   }
-  return nullptr;
+  return objects;
 }
 
 }  // namespace braid::json

@@ -6,9 +6,11 @@
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "braid/result.h"
 #include "braid/value.h"
@@ -22,10 +24,17 @@ using Hold = std::function<Status(std::uint64_t bytes)>;
 
 /// `parse_error` with a span, also for a duplicate key; `resource_limit` beyond 256 levels.
 Result<Value> parse(std::string_view text, const Hold& hold = {});
+/// The same, and `parse_error` for anything but an object.
+Result<Value::Object> parse_object(std::string_view text);
 /// Query parameters: an object, or null for `null` or a blank text.
-Result<Value> parse_parameters(std::string_view text, const Hold& hold = {});
+Result<Value> parse_parameter_object(std::string_view text, const Hold& hold = {});
+/// The members of that object.
+Result<std::map<std::string, Value, std::less<>>> parse_parameters(std::string_view text,
+                                                                   const Hold& hold = {});
 /// One line, without a line end.
 std::string to_text(const Value& value);
+/// Unlike to_text(), writes the float 1.0 so that it is read as a float again.
+std::string to_exact_text(const Value& value);
 
 Value::Object object(std::initializer_list<std::pair<std::string_view, Value>> members);
 /// Moves the members out. Empty if it is not an object.
@@ -42,5 +51,10 @@ const T& member(const Value::Object& members, std::string_view name) {
   const Value* value = find(members, name);
   return value != nullptr && value->is<T>() ? *value->as<T>() : kEmpty;
 }
+
+// These return null or an empty result for a member that is absent or has another type.
+Value value_in(const Value::Object& members, std::string_view name);
+std::string text_in(const Value::Object& members, std::string_view name);
+std::vector<Value::Object> objects_in(const Value::Object& members, std::string_view name);
 
 }  // namespace braid::json

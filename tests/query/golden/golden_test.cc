@@ -12,7 +12,7 @@
 #include "base/value/value_text.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
-#include "engine/operations/json_parameters.h"
+#include "formats/json/json.h"
 #include "query/golden/script.h"
 #include "support/handle_of.h"
 
@@ -165,7 +165,7 @@ class Player {
       sources.push_back(LoadSource::from_text("script", statement.text));
       return handle_of(*core_).load(std::move(sources), options);
     }
-    BRAID_ASSIGN(const Parameters parameters, ops::parse_parameters(statement.parameters));
+    BRAID_ASSIGN(const Parameters parameters, json::parse_parameters(statement.parameters));
     MutateOptions options;
     options.branch = word(0, "main");
     options.all = word(1, "") == "all";
@@ -178,7 +178,7 @@ class Player {
     const std::string branch = statement.words.empty() ? "main" : statement.words[0];
     const auto snapshot = core_->snapshot(branch);
     ASSERT_TRUE(snapshot.ok()) << to_string(snapshot.error());
-    const auto parameters = ops::parse_parameters(statement.parameters);
+    const auto parameters = json::parse_parameters(statement.parameters);
     ASSERT_TRUE(parameters.ok()) << to_string(parameters.error());
     const bool is_whole = statement.text.starts_with("query");
     const std::string text = is_whole ? statement.text : "query q() {" + statement.text + "}";

@@ -13,7 +13,6 @@
 #include "clients/cli/groups.h"
 #include "clients/cli/remote/endpoint.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/json_values.h"
 #include "formats/json/json.h"
 #include "server/cluster/administration.h"
 
@@ -134,17 +133,17 @@ class Target {
 };
 
 std::string qualified_name(const Value::Object& entry) {
-  const std::string tenant = ops::text_in(entry, "tenant");
-  const std::string graph = ops::text_in(entry, "graph_id");
+  const std::string tenant = json::text_in(entry, "tenant");
+  const std::string graph = json::text_in(entry, "graph_id");
   return (tenant == identity::kDefaultTenant ? "" : tenant + "/") +
          (graph.empty() ? "cluster" : graph);
 }
 
 std::string steps_text(const Value::Object& plan) {
   std::string text;
-  for (const Value::Object& step : ops::objects_in(plan, "steps")) {
-    const std::string detail = ops::text_in(step, "detail");
-    text += fmt::format("{}: {}{}{}\n", qualified_name(step), ops::text_in(step, "action"),
+  for (const Value::Object& step : json::objects_in(plan, "steps")) {
+    const std::string detail = json::text_in(step, "detail");
+    text += fmt::format("{}: {}{}{}\n", qualified_name(step), json::text_in(step, "action"),
                         detail.empty() ? "" : " (" + detail + ")",
                         member<bool>(step, "destructive") ? " DESTRUCTIVE" : "");
   }
@@ -165,7 +164,7 @@ Result<int> run_plan(Context& context) {
   BRAID_ASSIGN(const auto plan, target.plan(configuration));
   std::string text = steps_text(plan);
   if (member<bool>(plan, "destructive"))
-    text += fmt::format("apply it with --approve {}\n", ops::text_in(plan, "plan_id"));
+    text += fmt::format("apply it with --approve {}\n", json::text_in(plan, "plan_id"));
   BRAID_TRY(context.reply(plan, text));
   return 0;
 }
@@ -180,14 +179,14 @@ Result<int> run_apply(Context& context) {
     context.console().message(steps_text(plan));
     if (context.console().can_ask()) {
       BRAID_TRY(context.confirm("this plan has destructive steps"));
-      result = target.deploy(configuration, ops::text_in(plan, "plan_id"));
+      result = target.deploy(configuration, json::text_in(plan, "plan_id"));
     }
   }
   BRAID_ASSIGN(const auto deployment, std::move(result));
-  const std::string id = ops::text_in(deployment, "deployment_id");
-  const std::string status = ops::text_in(deployment, "status");
+  const std::string id = json::text_in(deployment, "deployment_id");
+  const std::string status = json::text_in(deployment, "status");
   if (status == "failed")
-    return Error(ErrorCode::schema_conflict, ops::text_in(deployment, "error"))
+    return Error(ErrorCode::schema_conflict, json::text_in(deployment, "error"))
         .with("deployment", id);
   if (status != "applied") {
     return Error(ErrorCode::unavailable,
@@ -207,19 +206,19 @@ Result<int> run_status(Context& context) {
   BRAID_ASSIGN(const Target target, Target::open(context, configuration));
   BRAID_ASSIGN(const auto status, target.status());
   std::string text;
-  for (const Value::Object& graph : ops::objects_in(status, "graphs")) {
+  for (const Value::Object& graph : json::objects_in(status, "graphs")) {
     text += qualified_name(graph);
     for (const char* field : {"state", "path", "failure"}) {
-      if (json::find(graph, field) != nullptr) text += "  " + ops::text_in(graph, field);
+      if (json::find(graph, field) != nullptr) text += "  " + json::text_in(graph, field);
     }
     text += '\n';
   }
   if (text.empty()) text = "no graphs\n";
-  if (const auto deployments = ops::objects_in(status, "deployments"); !deployments.empty()) {
+  if (const auto deployments = json::objects_in(status, "deployments"); !deployments.empty()) {
     const Value::Object& last = deployments.front();
-    text += fmt::format("deployment {} by {} at {}: {}\n", ops::text_in(last, "deployment_id"),
-                        ops::text_in(last, "actor_id"), ops::text_in(last, "created_at"),
-                        ops::text_in(last, "status"));
+    text += fmt::format("deployment {} by {} at {}: {}\n", json::text_in(last, "deployment_id"),
+                        json::text_in(last, "actor_id"), json::text_in(last, "created_at"),
+                        json::text_in(last, "status"));
   }
   BRAID_TRY(context.reply(status, text));
   return 0;

@@ -11,7 +11,6 @@
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/remote/remote_graph.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/json_values.h"
 #include "formats/json/json.h"
 #include "server/cluster/stored_query.h"
 
@@ -59,7 +58,7 @@ Result<Descriptions> queries_in_server(const Arguments& arguments) {
   BRAID_TRY(server->resolve_name());
   BRAID_ASSIGN(const auto response,
                server->exchange_json("/graphs/" + server->graph_name + "/queries", ""));
-  return ops::objects_in(response, "queries");
+  return json::objects_in(response, "queries");
 }
 
 Result<int> run_list(Context& context) {
@@ -69,14 +68,14 @@ Result<int> run_list(Context& context) {
   std::string text = queries.empty() ? "no stored queries\n" : "";
   for (const Value::Object& query : queries) {
     std::vector<std::string> parameters;
-    for (const Value::Object& parameter : ops::objects_in(query, "params")) {
-      parameters.push_back(fmt::format("${}: {}{}", ops::text_in(parameter, "name"),
-                                       ops::text_in(parameter, "kind"),
+    for (const Value::Object& parameter : json::objects_in(query, "params")) {
+      parameters.push_back(fmt::format("${}: {}{}", json::text_in(parameter, "name"),
+                                       json::text_in(parameter, "kind"),
                                        json::member<bool>(parameter, "nullable") ? "?" : ""));
     }
-    const std::string description = ops::text_in(query, "description");
+    const std::string description = json::text_in(query, "description");
     text += fmt::format("{} {}({}){}\n", json::member<bool>(query, "mutation") ? "write" : "read ",
-                        ops::text_in(query, "name"), fmt::join(parameters, ", "),
+                        json::text_in(query, "name"), fmt::join(parameters, ", "),
                         description.empty() ? "" : "  " + description);
   }
   BRAID_TRY(context.reply(json::object({{"queries", Value::List(queries.begin(), queries.end())}}),

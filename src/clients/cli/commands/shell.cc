@@ -17,11 +17,11 @@
 #include "clients/cli/shell/runner.h"
 #include "clients/cli/shell/statement.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/json_parameters.h"
 #include "engine/operations/query_input.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/transactions.h"
 #include "engine/operations/words.h"
+#include "formats/json/json.h"
 
 namespace braid::cli::shell_group {
 namespace {
@@ -388,7 +388,7 @@ class Shell {
   int set_parameter(std::string_view text) {
     if (text.starts_with('$')) text.remove_prefix(1);
     const auto [name, json] = split_first_word(text);
-    const auto parsed = ops::parse_parameters(fmt::format("{{\"value\":{}}}", json));
+    const auto parsed = json::parse_parameters(fmt::format("{{\"value\":{}}}", json));
     if (name.empty() || !parsed || parsed->size() != 1)
       return refuse("specify a name and a JSON value, for example .set city \"Paris\"");
     parameters_[name] = parsed->begin()->second;
@@ -396,7 +396,7 @@ class Shell {
   }
 
   int set_parameters(const std::string& json) {
-    const auto parsed = ops::parse_parameters(json);
+    const auto parsed = json::parse_parameters(json);
     if (!parsed) return report(parsed.error(), ops::Source{".params", json}, is_json(), console_);
     parameters_ = *parsed;
     return 0;

@@ -13,7 +13,6 @@
 #include "clients/cli/remote/client.h"
 #include "clients/cli/remote/endpoint.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/json_values.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/work/worker_steps.h"

@@ -12,7 +12,7 @@
 #include "base/value/fields.h"
 #include "engine/local/holder.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/json_values.h"
+#include "formats/json/json.h"
 #include "server/identity/authenticator.h"
 
 namespace braid::cli::remote {
@@ -30,7 +30,7 @@ Result<Value::Object> read_json_body(env::HttpStream& response) {
     BRAID_ASSIGN(count, response.read(piece.data(), piece.size()));
     body.append(piece, 0, count);
   }
-  return ops::parse_json_object(body);
+  return json::parse_object(body);
 }
 
 Result<std::unique_ptr<env::HttpStream>> ask_holder(const std::string& directory,
@@ -92,8 +92,8 @@ Status Endpoint::resolve_name() {
   if (!graph_name.empty()) return Unit{};
   BRAID_ASSIGN(const Value::Object listing, exchange_json("/graphs", ""));
   Parts names;
-  for (const Value::Object& graph : ops::objects_in(listing, "graphs"))
-    names.push_back(ops::text_in(graph, "graph_id"));
+  for (const Value::Object& graph : json::objects_in(listing, "graphs"))
+    names.push_back(json::text_in(graph, "graph_id"));
   if (names.size() != 1) {
     return Error(ErrorCode::bad_request, fmt::format("the server has {} graphs", names.size()))
         .with("graphs", fmt::format("{}", fmt::join(names, ", ")))
@@ -147,14 +147,14 @@ Result<Value::Object> Endpoint::exchange_json(const std::string& path, const std
 
 Error refusal_in(env::HttpStream& response) {
   const Result<Value::Object> body = read_json_body(response);
-  if (!body || ops::text_in(*body, "code").empty()) {
+  if (!body || json::text_in(*body, "code").empty()) {
     return Error(ErrorCode::unavailable, "the response is not that of a Braid server")
         .with("http_status", std::to_string(response.head().status));
   }
-  Frame error{.parts = {ops::text_in(*body, "code"), ops::text_in(*body, "error")}};
+  Frame error{.parts = {json::text_in(*body, "code"), json::text_in(*body, "error")}};
   if (const auto* const details = columnar::find_field_as<Value::Object>(*body, "details")) {
     for (const std::string& name : details->names)
-      error.parts.insert(error.parts.end(), {name, ops::text_in(*details, name)});
+      error.parts.insert(error.parts.end(), {name, json::text_in(*details, name)});
   }
   return error_in(error, 0);
 }

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "engine/operations/common_fields.h"
-#include "engine/operations/json_values.h"
 #include "engine/operations/table.h"
 #include "formats/json/json.h"
 #include "server/pipeline/admission.h"
@@ -46,7 +45,7 @@ Status relay_call(const server::Route& route, server::Call& call, const FindHold
   BRAID_ASSIGN(const WriteOptions write, call.write_options());
   Value::Object fields = call.fields();
   json::set(fields, "graph", "graph");
-  local::GuestRequest request{local::guest_path(route), ops::exact_json(fields),
+  local::GuestRequest request{local::guest_path(route), json::to_exact_text(fields),
                               relayed_options(route, write)};
   for (const char* const name : {"accept", "content-type", "if-match", "if-none-match"}) {
     if (const std::string* const value = call.header(name))

@@ -9,9 +9,9 @@
 #include "clients/cli/remote/client.h"
 #include "clients/cli/remote/endpoint.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/json_values.h"
 #include "engine/operations/load_report.h"
 #include "engine/operations/query_input.h"
+#include "formats/json/json.h"
 
 namespace braid::cli::remote {
 namespace {
@@ -27,7 +27,7 @@ Arguments arguments_for(const Context& context, const std::vector<std::string>& 
 Result<Value::Object> capture_json(const Context& context, Arguments arguments) {
   arguments.set(ops::kJson);
   BRAID_ASSIGN(const auto output, capture(arguments, context.console()));
-  return ops::parse_json_object(output.value_or(""));
+  return json::parse_object(output.value_or(""));
 }
 
 }  // namespace
@@ -36,7 +36,7 @@ Result<std::string> read_schema(const Context& context, const std::string& branc
   Arguments arguments = arguments_for(context, {"schema", "show"});
   arguments.set(ops::kBranch, {branch});
   BRAID_ASSIGN(const Value::Object shown, capture_json(context, std::move(arguments)));
-  return ops::text_in(shown, "schema");
+  return json::text_in(shown, "schema");
 }
 
 Result<QueryResult> run_cypher(const Context& context, const std::string& branch,
@@ -53,9 +53,9 @@ Result<QueryResult> run_cypher(const Context& context, const std::string& branch
       if (const auto* const name = column.as<std::string>()) result.columns.push_back(*name);
     }
   }
-  for (const Value::Object& row : ops::objects_in(printed, "rows")) {
+  for (const Value::Object& row : json::objects_in(printed, "rows")) {
     std::vector<Value>& values = result.rows.emplace_back();
-    for (const std::string& column : result.columns) values.push_back(ops::value_in(row, column));
+    for (const std::string& column : result.columns) values.push_back(json::value_in(row, column));
   }
   return result;
 }
@@ -81,9 +81,9 @@ Result<Value::Object> create_graph(const Context& context, const std::string& sc
   Arguments newest = arguments_for(context, {"log"});
   newest.set({.name = "limit"}, {"1"});
   BRAID_ASSIGN(const Value::Object commits, capture_json(context, std::move(newest)));
-  for (const Value::Object& row : ops::objects_in(commits, "rows"))
-    head.values = {head.values.front(), ops::value_in(row, "commit"),
-                   ops::value_in(row, "version")};
+  for (const Value::Object& row : json::objects_in(commits, "rows"))
+    head.values = {head.values.front(), json::value_in(row, "commit"),
+                   json::value_in(row, "version")};
   return head;
 }
 

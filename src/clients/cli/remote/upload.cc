@@ -9,7 +9,7 @@
 #include "engine/api/command_request.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/json_values.h"
+#include "formats/json/json.h"
 
 namespace braid::cli::remote {
 namespace {
@@ -53,7 +53,7 @@ std::string argument_frames(const Arguments& arguments, Console& console) {
   }
   Value::Object parameters;
   for (const auto& [name, value] : arguments.parameters) ops::append_field(parameters, name, value);
-  append_frame(out, FrameKind::kParameters, {ops::exact_json(std::move(parameters))});
+  append_frame(out, FrameKind::kParameters, {json::to_exact_text(std::move(parameters))});
   if (arguments.has(api::kOutputOption)) {
     if (const auto names = console.files().list(arguments.text(api::kOutputOption)))
       append_frame(out, FrameKind::kListing, *names);

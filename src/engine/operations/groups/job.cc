@@ -16,10 +16,10 @@
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/json_parameters.h"
 #include "engine/operations/table.h"
 #include "engine/operations/transactions.h"
 #include "engine/operations/words.h"
+#include "formats/json/json.h"
 
 namespace braid::ops::job_group {
 namespace {
@@ -225,7 +225,7 @@ Status run_submit(Call& call) {
                              .write = arguments.texts(kWrite),
                              .at = arguments.text(kRevision)};
   call.set_source({"--options", arguments.text(kOptions)});
-  BRAID_ASSIGN(const Parameters given, parse_parameters(arguments.text(kOptions)));
+  BRAID_ASSIGN(const Parameters given, json::parse_parameters(arguments.text(kOptions)));
   for (const auto& [name, value] : given) append_field(definition.options, name, value);
   return commit_and_run(call, [&](Graph& graph, const WriteOptions& write) {
     return job::submit(graph, definition, write);

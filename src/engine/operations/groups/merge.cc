@@ -9,11 +9,11 @@
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/groups/branch.h"
-#include "engine/operations/json_parameters.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
+#include "formats/json/json.h"
 
 namespace braid::ops::merge_group {
 namespace {
@@ -169,7 +169,8 @@ Result<ConflictResolution> resolution_of(const Arguments& arguments) {
   }
   if (const Value* const typed = arguments.value(kValue))
     return ConflictResolution{conflict, Choice::kValue, *typed};
-  const auto parsed = parse_parameters(fmt::format(R"({{"value":{}}})", arguments.text(kValue)));
+  const auto parsed =
+      json::parse_parameters(fmt::format(R"({{"value":{}}})", arguments.text(kValue)));
   if (parsed && parsed->size() == 1) {
     return ConflictResolution{conflict, Choice::kValue, parsed->begin()->second};
   }

@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "engine/operations/json_parameters.h"
 #include "engine/operations/words.h"
+#include "formats/json/json.h"
 
 namespace braid::ops::work_group {
 namespace {
@@ -53,7 +53,7 @@ bool set_dependencies(const Value& value, work::NewItem& item) {
 }
 
 Status read_item(std::string_view line, work::NewItem& item, const json::Hold& hold) {
-  const Result<Parameters> fields = parse_parameters(line, hold);
+  const Result<Parameters> fields = json::parse_parameters(line, hold);
   if (!fields && !fields.error().span()) return fields.error();
   if (!fields) {
     return Error(fields.error().code(), "each line must be one JSON object")

@@ -3,7 +3,6 @@
 
 #include <iterator>
 
-#include "engine/operations/json_values.h"
 #include "formats/json/json.h"
 
 namespace braid::ops::work_group {
@@ -36,7 +35,7 @@ Result<WorkerState> parse_worker_state(std::string_view json) {
   const auto number = [](const Value::Object& object, std::string_view name) {
     return static_cast<std::uint64_t>(json::member<std::int64_t>(object, name));
   };
-  BRAID_ASSIGN(const Value::Object given, parse_json_object(json));
+  BRAID_ASSIGN(const Value::Object given, json::parse_object(json));
   const auto& held = json::member<Value::Object>(given, "attempt");
   const auto& ended = json::member<Value::Object>(given, "report");
   if (number(held, "outcome") > static_cast<std::uint64_t>(work::Finish::Outcome::kFailed) ||
@@ -46,21 +45,21 @@ Result<WorkerState> parse_worker_state(std::string_view json) {
                     .answer = json::member<bool>(given, "answer")};
   if (!held.names.empty()) {
     Attempt& attempt = state.attempt.emplace();
-    attempt.claim.ticket = {text_in(held, "id"), number(held, "epoch")};
-    attempt.claim.queue = text_in(held, "queue");
-    attempt.claim.payload = text_in(held, "payload");
+    attempt.claim.ticket = {json::text_in(held, "id"), number(held, "epoch")};
+    attempt.claim.queue = json::text_in(held, "queue");
+    attempt.claim.payload = json::text_in(held, "payload");
     attempt.claim.attempt = number(held, "attempt");
-    attempt.branch = text_in(held, "branch");
+    attempt.branch = json::text_in(held, "branch");
     attempt.finish.outcome = static_cast<work::Finish::Outcome>(number(held, "outcome"));
-    attempt.finish.reason = text_in(held, "reason");
+    attempt.finish.reason = json::text_in(held, "reason");
     attempt.is_deferred = json::member<bool>(held, "deferred");
   }
   if (!ended.names.empty()) {
     work::Item& item = state.report.emplace();
-    item.id = text_in(ended, "id");
+    item.id = json::text_in(ended, "id");
     item.attempt = number(ended, "attempt");
     item.state = static_cast<work::State>(number(ended, "state"));
-    item.reason = text_in(ended, "reason");
+    item.reason = json::text_in(ended, "reason");
   }
   return state;
 }

@@ -23,25 +23,18 @@ using Siblings = std::vector<const Value*>;
 /// An object is never wrapped in `$object`: SQL shows `properties` as extended JSON, and such a
 /// value must be stored again as it was read.
 void append_parameter(std::string& out, const Value& value, bool is_extended) {
-  const auto* const object = value.as<Value::Object>();
-  const auto* const children = object != nullptr ? &object->values : value.as<Value::List>();
-  if (children == nullptr) {
-    const Value scalar = value.is<float>() ? Value(double{*value.as<float>()}) : value;
-    if (is_extended) return columnar::append_extended_json(out, scalar);
-    if (scalar.is<Blob>() || (scalar.is<double>() && columnar::find_non_json(scalar) != nullptr))
-      throw db::ConversionException("JSON cannot hold a blob, NaN or an infinity; pass a string");
-    return columnar::append_plain_json(out, scalar);
-  }
-  out += object != nullptr ? '{' : '[';
-  for (std::size_t i = 0; i < children->size(); ++i) {
-    if (i > 0) out += ',';
-    if (object != nullptr) {
-      columnar::append_json_string(out, object->names[i]);
-      out += ':';
-    }
-    append_parameter(out, (*children)[i], is_extended);
-  }
-  out += object != nullptr ? '}' : ']';
+  const auto append_child = [&](std::string& to, const Value& child) {
+    append_parameter(to, child, is_extended);
+  };
+  if (const auto* const object = value.as<Value::Object>())
+    return columnar::append_json_object(out, object->names, object->values, append_child);
+  if (const auto* const list = value.as<Value::List>())
+    return columnar::append_json_array(out, *list, append_child);
+  const Value scalar = value.is<float>() ? Value(double{*value.as<float>()}) : value;
+  if (is_extended) return columnar::append_extended_json(out, scalar);
+  if (scalar.is<Blob>() || (scalar.is<double>() && columnar::find_non_json(scalar) != nullptr))
+    throw db::ConversionException("JSON cannot hold a blob, NaN or an infinity; pass a string");
+  columnar::append_plain_json(out, scalar);
 }
 
 db::Value json_of(const Value& value, bool is_extended) {

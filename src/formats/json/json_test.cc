@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/operations/json_parameters.h"
+#include "formats/json/json.h"
 
 #include <cstdint>
 #include <limits>
 
 #include <gtest/gtest.h>
 
-namespace braid::ops {
+namespace braid::json {
 namespace {
 
 Value value_of(std::string_view json) {
@@ -72,5 +72,24 @@ TEST(CliParameters, ValuesNestUpToALimit) {
   EXPECT_EQ(fault_of("{\"a\":" + std::string(50'000, '[')).code(), ErrorCode::resource_limit);
 }
 
+TEST(JsonText, ExactTextKeepsAWholeFloatAFloatAtAnyDepth) {
+  const Value value = object({{"a", Value::List{1.0, std::int64_t{1}, 1e20, "1"}},
+                              {"b\"", object({{"$date", -0.0}})},
+                              {"c", Value::List{}}});
+  EXPECT_EQ(to_exact_text(value), R"({"a":[1.0,1,1e+20,"1"],"b\"":{"$date":-0.0},"c":[]})");
+  EXPECT_EQ(to_text(value), R"({"a":[1,1,1e+20,"1"],"b\"":{"$date":-0},"c":[]})");
+}
+
+TEST(JsonMembers, AbsentOrOfAnotherTypeThenEmpty) {
+  const auto members = parse_object(R"({"text":"a","none":null,"list":[1,{"k":true}]})");
+  ASSERT_TRUE(members.ok());
+  EXPECT_EQ(text_in(*members, "text"), "a");
+  EXPECT_EQ(text_in(*members, "list"), "");
+  EXPECT_EQ(find(*members, "none"), nullptr);
+  EXPECT_EQ(value_in(*members, "absent"), Value());
+  EXPECT_EQ(objects_in(*members, "list").size(), 1U);
+  EXPECT_EQ(parse_object("[]").error().code(), ErrorCode::parse_error);
+}
+
 }  // namespace
-}  // namespace braid::ops
+}  // namespace braid::json
