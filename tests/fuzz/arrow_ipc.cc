@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whatever the bytes: as a file and as a stream they are refused, or give batches. Checked batches
-// are valid and survive being written again; unchecked ones can be walked over.
+// Whatever the bytes: as a file and as a stream they are refused, or give batches. Valid batches
+// survive being written again; the others can be walked over.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -13,11 +13,10 @@
 #include "base/columns/arrow/ipc_reader.h"
 #include "base/columns/arrow/ipc_writer.h"
 #include "base/columns/arrow/sink.h"
+#include "support/arrow/same_values.h"
 
 namespace braid::columnar::arrow {
 namespace {
-
-constexpr std::size_t kDecodedMax = std::size_t{16} << 20;
 
 void require(bool condition) {
   if (!condition) std::abort();
@@ -28,7 +27,7 @@ void require_refusal(const Error& error) {
   if (error.code() == ErrorCode::corrupt) {
     require(error.detail("offset") != nullptr);
   } else {
-    require(error.code() == ErrorCode::unsupported || error.code() == ErrorCode::resource_limit);
+    require(error.code() == ErrorCode::unsupported);
   }
 }
 
@@ -40,20 +39,18 @@ std::size_t walk(const Array& array) {
     if (array.is_null(row)) continue;
     if (id >= TypeId::utf8 && id <= TypeId::fixed_size_binary) {
       for (const char byte : array.bytes(row)) seen += static_cast<unsigned char>(byte);
-    } else if (id == TypeId::dictionary) {
-      seen += array.entry(row);
     } else if (is_list) {
       const ListRange range = array.list(row);
       require(range.begin + range.size <= array.child().length());
       seen += range.size;
     }
   }
-  return is_list || id == TypeId::dictionary ? seen + walk(array.child()) : seen;
+  return is_list ? seen + walk(array.child()) : seen;
 }
 
 void rewrite(const RecordBatch& batch) {
   StringSink sink;
-  auto writer = IpcWriter::begin(sink, batch.shared_schema(), {.container = Container::stream});
+  auto writer = IpcWriter::begin(sink, batch.shared_schema(), Container::stream);
   require(writer.ok());
   require((*writer)->append(batch).ok());
   require((*writer)->finish().ok());
@@ -68,22 +65,22 @@ void rewrite(const RecordBatch& batch) {
   }
 }
 
-void take(const RecordBatch& batch, bool is_checked) {
+void take(const RecordBatch& batch) {
+  bool is_valid = true;
   for (const ArrayPointer& column : batch.columns()) {
-    if (is_checked) require(validate(*column).ok());
+    is_valid = validate(*column).ok() && is_valid;
     static_cast<void>(walk(*column));
   }
-  if (is_checked) rewrite(batch);
+  if (is_valid) rewrite(batch);
 }
 
-void read_file(const Buffer& bytes, bool check_rows) {
-  const auto reader = FileReader::open(
-      bytes.bytes(), bytes.owner(), {.check_rows = check_rows, .decoded_bytes_max = kDecodedMax});
+void read_file(const Buffer& bytes) {
+  const auto reader = FileReader::open(bytes.bytes(), bytes.owner());
   if (!reader) return require_refusal(reader.error());
   for (std::size_t i = 0; i < (*reader)->batch_count() && i < 8; ++i) {
     const auto batch = (*reader)->read(i);
     if (batch) {
-      take(*batch, check_rows);
+      take(*batch);
     } else {
       require_refusal(batch.error());
     }
@@ -95,23 +92,22 @@ void read_file(const Buffer& bytes, bool check_rows) {
   }
 }
 
-void read_stream(const Buffer& bytes, bool check_rows) {
-  auto reader = StreamReader::open(bytes.bytes(), bytes.owner(),
-                                   {.check_rows = check_rows, .decoded_bytes_max = kDecodedMax});
+void read_stream(const Buffer& bytes) {
+  auto reader = StreamReader::open(bytes.bytes(), bytes.owner());
   if (!reader) return require_refusal(reader.error());
   for (int i = 0; i < 8; ++i) {
     const auto batch = (*reader)->next();
     if (!batch) return require_refusal(batch.error());
     if (!batch->has_value()) return;
-    take(**batch, check_rows);
+    take(**batch);
   }
 }
 
 }  // namespace
 
-void read_all(const Buffer& bytes, bool check_rows) {
-  read_file(bytes, check_rows);
-  read_stream(bytes, check_rows);
+void read_all(const Buffer& bytes) {
+  read_file(bytes);
+  read_stream(bytes);
 }
 
 }  // namespace braid::columnar::arrow
@@ -123,8 +119,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::shared_ptr<const void> nobody;
   const braid::columnar::arrow::Buffer bytes({reinterpret_cast<const char*>(exact.get()), size},
                                              nobody);
-  for (const bool check_rows : {true, false}) {
-    braid::columnar::arrow::read_all(bytes, check_rows);
-  }
+  braid::columnar::arrow::read_all(bytes);
   return 0;
 }

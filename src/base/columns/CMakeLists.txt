@@ -13,5 +13,5 @@ target_include_directories(braid_columns SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_D
 add_custom_target(generated_headers DEPENDS ${wire_header})  # for tools/lint
 add_dependencies(braid_columns generated_headers)
 if(BRAID_TESTS)
-  target_link_libraries(columns_test PRIVATE braid_arrow_support)
+  target_link_libraries(columns_test PRIVATE braid_arrow_support PkgConfig::lz4 PkgConfig::zstd)
 endif()

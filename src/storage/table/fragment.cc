@@ -49,11 +49,6 @@ Result<T> unsupported_as_damage(Result<T> result) {
       .with("cause", std::string(result.error().message()));
 }
 
-// The type without dictionary: readers take both.
-const arrow::DataType& plain(const arrow::DataType& type) {
-  return type.id() == arrow::TypeId::dictionary ? type.value() : type;
-}
-
 // The type that `wide` was widened from, if `column` has such a type.
 std::optional<columnar::PropertyType> narrower_type(const arrow::DataType& column,
                                                     const columnar::PropertyType& wide) {
@@ -107,8 +102,7 @@ Result<std::shared_ptr<const Fragment>> Fragment::open(
     std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file_name,
     const BlobSource* blobs) {
   // The digest of the file is verify's business; a reader must not touch every row.
-  BRAID_ASSIGN(auto file,
-               unsupported_as_damage(arrow::FileReader::open(bytes, owner, {.check_rows = false})));
+  BRAID_ASSIGN(auto file, unsupported_as_damage(arrow::FileReader::open(bytes, owner)));
   BRAID_TRY(unsupported_as_damage(
       file->check_schema()));  // T14: a damaged id would pass for a dropped property
   const auto fragment = std::make_shared<Fragment>(Token{}, std::move(file), std::move(type),
@@ -185,9 +179,8 @@ Error Fragment::note_damage(const Error& error) const {
 }
 
 Status Fragment::check_sum(std::size_t batch, std::size_t index, const arrow::Array& array) const {
-  // A dictionary has no checksum.
-  if (sums_.empty() || array.type().id() == arrow::TypeId::dictionary) return Unit{};
-  BRAID_ASSIGN(const std::uint32_t sum, sum_of(array));
+  if (sums_.empty()) return Unit{};
+  const std::uint32_t sum = sum_of(array);
   const std::uint32_t written = sums_[batch * column_count_ + index];
   if (sum == written) return Unit{};
   return Error(ErrorCode::corrupt, "a column of a fragment is not what was written")
@@ -208,8 +201,7 @@ Status Fragment::resolve_columns() {
   }
   const auto has = [&](std::size_t column, std::string_view name, arrow::TypeId type) {
     return column < schema.fields.size() && schema.fields[column].name == name &&
-           plain(schema.fields[column].type).id() == type &&
-           !arrow::property_of(schema.fields[column]);
+           schema.fields[column].type.id() == type && !arrow::property_of(schema.fields[column]);
   };
   if (!has(kIdColumn, "id", arrow::TypeId::utf8)) return not_a_fragment("a column id");
   if (is_edge_) {
@@ -227,7 +219,7 @@ Status Fragment::resolve_columns() {
       auto* const known = number_column(field.name);
       if (known == nullptr) return not_a_fragment("known columns");
       auto& column = *known;
-      // They are read as numbers, without a look at what a dictionary or a null would say.
+      // They are read as numbers, without a look at what a null would say.
       if (column || field.nullable || field.type.id() != arrow::TypeId::u64) {
         return not_a_fragment("one column " + field.name + " of u64");
       }
@@ -237,7 +229,7 @@ Status Fragment::resolve_columns() {
     const auto index = type_->property_index(*property);
     if (!index) continue;  // dropped since
     if (columns_.properties[*index]) return not_a_fragment("one column for each property");
-    if (plain(field.type) != arrow::data_type_of(type_->properties[*index].type) &&
+    if (field.type != arrow::data_type_of(type_->properties[*index].type) &&
         !is_compact_vector(field.type, type_->properties[*index].type)) {
       const auto narrower = narrower_type(field.type, type_->properties[*index].type);
       if (!narrower)

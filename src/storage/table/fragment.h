@@ -14,8 +14,7 @@
 //       is nothing for every other id.
 //   T14 What is read is what was written, or reading it says `corrupt`: the checksum of a batch's
 //       column is compared when a value of it is first read. The two copies of the schema are
-//       compared at opening. Only dictionaries, and fragments of before there were checksums, have
-//       none.
+//       compared at opening. Only fragments of before there were checksums have none.
 // Errors: of reading, `corrupt` with details `file`, and `offset` where there is one.
 // Threads: a FragmentWriter belongs to one thread; a Fragment is immutable to its users, any
 // thread.
@@ -72,7 +71,6 @@ struct FragmentOptions {
   /// A batch ends with whichever comes first.
   std::size_t batch_rows = 65'536;
   std::size_t batch_bytes = std::size_t{64} << 20;
-  columnar::arrow::Compression compression = columnar::arrow::Compression::none;
   /// Whether rows may replace others; without it, all are inserts.
   bool with_previous = false;
   /// Whether rows carry stamps of their own, as those of a fold do.

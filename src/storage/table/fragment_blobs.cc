@@ -19,8 +19,7 @@ Result<ChunkedCells> chunked_cells_of(const columnar::arrow::Metadata& footer) {
 }
 
 Result<ChunkedCells> chunked_cells_in(std::string_view bytes, std::shared_ptr<const void> owner) {
-  BRAID_ASSIGN(const auto file,
-               columnar::arrow::FileReader::open(bytes, std::move(owner), {.check_rows = false}));
+  BRAID_ASSIGN(const auto file, columnar::arrow::FileReader::open(bytes, std::move(owner)));
   return chunked_cells_of(file->metadata());
 }
 

@@ -26,7 +26,7 @@ std::uint32_t add_bits(const arrow::Buffer& bits, std::size_t count, std::uint32
 }
 
 // Array::make has checked that the buffers have what is summed here.
-Result<std::uint32_t> add(const arrow::Array& array, std::uint32_t sum) {
+std::uint32_t add(const arrow::Array& array, std::uint32_t sum) {
   BRAID_ASSERT(array.first_row() == 0);
   const arrow::ArrayParts& parts = array.parts();
   if (array.null_count() > 0) sum = add_bits(parts.validity, array.length(), sum);
@@ -38,8 +38,6 @@ Result<std::uint32_t> add(const arrow::Array& array, std::uint32_t sum) {
     bytes = offsets.empty() ? 0 : static_cast<std::size_t>(offsets.back());
   }
   switch (id) {
-    case arrow::TypeId::dictionary:
-      return Error(ErrorCode::corrupt, "a column with a checksum has a dictionary");
     case arrow::TypeId::list:
     case arrow::TypeId::fixed_size_list: return add(array.child(), sum);
     case arrow::TypeId::boolean: return add_bits(parts.values, array.length(), sum);
@@ -51,7 +49,7 @@ Result<std::uint32_t> add(const arrow::Array& array, std::uint32_t sum) {
 
 }  // namespace
 
-Result<std::uint32_t> sum_of(const arrow::Array& array) { return add(array, 0); }
+std::uint32_t sum_of(const arrow::Array& array) { return add(array, 0); }
 
 std::string encode_checked(std::string_view bytes) {
   base::ByteWriter out;

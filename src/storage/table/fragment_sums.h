@@ -14,9 +14,8 @@
 
 namespace braid::table {
 
-/// CRC-32C of the buffers of an array as the file has them, uncompressed. `corrupt` if there is a
-/// dictionary, which has none. Requires: no slice.
-Result<std::uint32_t> sum_of(const columnar::arrow::Array& array);
+/// CRC-32C of the buffers of an array as the file has them. Requires: no slice, no dictionary.
+std::uint32_t sum_of(const columnar::arrow::Array& array);
 
 /// Base64 of a CRC-32C and the bytes, as a value for the footer.
 std::string encode_checked(std::string_view bytes);

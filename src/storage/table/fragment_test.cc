@@ -247,15 +247,11 @@ TEST(Fragment, EveryTypeAtItsLimitsReadsBack) {
     }
     rows.push_back(std::move(row));
   }
-  for (const auto compression :
-       {arrow::Compression::none, arrow::Compression::lz4_frame, arrow::Compression::zstd}) {
-    const Written written =
-        write(rows, type, false, {.batch_rows = 64, .compression = compression});
-    const auto fragment = open(written.bytes, type);
-    ASSERT_TRUE(fragment.ok()) << to_string(fragment.error());
-    EXPECT_EQ(scanned(*fragment), rows);
-    EXPECT_TRUE((*fragment)->check().ok());
-  }
+  const Written written = write(rows, type, false, {.batch_rows = 64});
+  const auto fragment = open(written.bytes, type);
+  ASSERT_TRUE(fragment.ok()) << to_string(fragment.error());
+  EXPECT_EQ(scanned(*fragment), rows);
+  EXPECT_TRUE((*fragment)->check().ok());
 }
 
 TEST(Fragment, BatchEndsWithItsBytesToo) {
@@ -503,14 +499,6 @@ arrow::ArrayPointer sevens(arrow::TypeId type = arrow::TypeId::u64) {
   return *arrow::Array::make({.type = type, .length = 1, .values = arrow::Buffer::copy_of(seven)});
 }
 
-// One row, entry 0, which is 7.
-arrow::ArrayPointer seven_by_number(arrow::TypeId index) {
-  return *arrow::Array::make({.type = arrow::DataType::dictionary(index, arrow::TypeId::u64),
-                              .length = 1,
-                              .values = arrow::Buffer::copy_of(std::string(8, '\0')),
-                              .child = sevens()});
-}
-
 TEST(BadFragment, WhosePositionsAreNotPlainNumbersIsCorrupt) {
   const schema::RecordType& doc = *test_schema()->node_type("Doc");
   for (const std::string_view name : {kPreviousField, kStampField}) {
@@ -527,8 +515,6 @@ TEST(BadFragment, WhosePositionsAreNotPlainNumbersIsCorrupt) {
          std::vector<std::vector<std::pair<arrow::Field, arrow::ArrayPointer>>>{
              {column(sevens(), true)},
              {column(sevens(arrow::TypeId::i64))},
-             {column(seven_by_number(arrow::TypeId::u64))},
-             {column(seven_by_number(arrow::TypeId::i32))},
              {column(sevens()), column(sevens())}}) {
       EXPECT_EQ(code(open(file_with(columns), doc)), "corrupt")
           << to_string(columns.back().first.type) << columns.size();

@@ -110,9 +110,7 @@ Result<std::unique_ptr<FragmentWriter>> FragmentWriter::begin(arrow::Sink& sink,
                                                               const FragmentOptions& options) {
   BRAID_ASSERT(options.batch_rows > 0);
   auto writer = std::make_unique<FragmentWriter>(Token{}, sink, type, is_edge, options);
-  BRAID_ASSIGN(writer->writer_,
-               arrow::IpcWriter::begin(writer->sink_, writer->schema_,
-                                       {arrow::Container::file, options.compression}));
+  BRAID_ASSIGN(writer->writer_, arrow::IpcWriter::begin(writer->sink_, writer->schema_));
   return writer;
 }
 
@@ -193,7 +191,7 @@ Status FragmentWriter::write_batch() {
   }
   if (is_packed_) return write_packed(columns);
   for (const arrow::ArrayPointer& column : columns) {
-    BRAID_ASSIGN(const std::uint32_t sum, sum_of(*column));
+    const std::uint32_t sum = sum_of(*column);
     sums_.push_back(sum);
   }
   BRAID_ASSIGN(

@@ -13,20 +13,18 @@
 #include "base/columns/arrow/sink.h"
 #include "base/env/real.h"
 #include "interop_rows.h"
-#include "support/arrow/dictionary.h"
+#include "support/arrow/same_values.h"
 
 namespace braid::test {
 namespace {
 
 using arrow::ArrayPointer;
-using arrow::Compression;
 using arrow::Container;
 using arrow::RecordBatch;
 
 struct Job {
   std::string name;
-  std::vector<std::uint64_t> batches;  ///< rows
-  Compression compression = Compression::none;
+  std::vector<std::uint64_t> batches;     ///< rows
   std::vector<std::string> columns = {};  ///< all if empty
 };
 
@@ -35,11 +33,9 @@ constexpr std::uint64_t kHugeRows = 1'000'000;
 
 std::vector<Job> jobs() {
   return {{.name = "plain", .batches = kBatches},
-          {.name = "lz4", .batches = kBatches, .compression = Compression::lz4_frame},
-          {.name = "zstd", .batches = kBatches, .compression = Compression::zstd},
           {.name = "empty", .batches = {}},
           {.name = "zero", .batches = {0}},
-          {.name = "huge", .batches = {kHugeRows}, .columns = {"i64", "f64", "utf8", "word"}}};
+          {.name = "huge", .batches = {kHugeRows}, .columns = {"i64", "f64", "utf8"}}};
 }
 
 bool has(const Job& job, const std::string& column) {
@@ -47,7 +43,7 @@ bool has(const Job& job, const std::string& column) {
          std::find(job.columns.begin(), job.columns.end(), column) != job.columns.end();
 }
 
-/// What one file is made of: the columns of the job, the word as a dictionary.
+/// What one file is made of: the columns of the job.
 class Maker {
  public:
   explicit Maker(const Job& job) {
@@ -58,8 +54,6 @@ class Maker {
       arrow::Field& field = all.fields[number];
       if (!has(job, field.name)) continue;
       numbers_.push_back(number);
-      plain_types_.push_back(field.type);
-      if (field.name == "word") field.type = words_.type();
       schema->fields.push_back(std::move(field));
     }
     schema_ = std::move(schema);
@@ -70,12 +64,8 @@ class Maker {
   Result<RecordBatch> batch(std::uint64_t begin, std::uint64_t count) {
     std::vector<ArrayPointer> columns;
     for (std::size_t i = 0; i < numbers_.size(); ++i) {
-      const bool is_word = schema_->fields[i].name == "word";
       BRAID_ASSIGN(ArrayPointer column,
-                   column_of(plain_types_[i], numbers_[i], begin, count, is_word));
-      if (is_word) {
-        BRAID_ASSIGN(column, words_.encode(*column));
-      }
+                   column_of(schema_->fields[i].type, numbers_[i], begin, count));
       columns.push_back(std::move(column));
     }
     return RecordBatch::make(schema_, count, std::move(columns));
@@ -84,8 +74,6 @@ class Maker {
  private:
   arrow::SchemaPointer schema_;
   std::vector<std::uint64_t> numbers_;
-  std::vector<arrow::DataType> plain_types_;
-  arrow::DictionaryEncoder words_{arrow::TypeId::utf8};
 };
 
 Status write(const std::string& directory, const Job& job, Container container) {
@@ -95,9 +83,7 @@ Status write(const std::string& directory, const Job& job, Container container) 
                                                               env::OpenMode::kCreateNew));
   arrow::FileSink sink(*file);
   Maker maker(job);
-  BRAID_ASSIGN(const auto writer,
-               arrow::IpcWriter::begin(sink, maker.schema(),
-                                       {.container = container, .compression = job.compression}));
+  BRAID_ASSIGN(const auto writer, arrow::IpcWriter::begin(sink, maker.schema(), container));
   std::uint64_t begin = 0;
   for (const std::uint64_t count : job.batches) {
     BRAID_ASSIGN(const RecordBatch batch, maker.batch(begin, count));
@@ -126,8 +112,9 @@ Status check_batch(const RecordBatch& batch, std::uint64_t begin) {
     const arrow::Field& field = batch.schema().fields[i];
     const auto number = expected.find(field.name);
     if (!number) return differs("column " + field.name);
-    BRAID_ASSIGN(const ArrayPointer column, column_of(expected.fields[*number].type, *number, begin,
-                                                      batch.length(), field.name == "word"));
+    BRAID_ASSIGN(const ArrayPointer column,
+                 column_of(expected.fields[*number].type, *number, begin, batch.length()));
+    BRAID_TRY(validate(batch.column(i)));
     if (!same_values(*column, batch.column(i))) {
       return differs(field.name + " of type " + to_string(field.type));
     }

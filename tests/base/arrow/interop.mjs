@@ -5,8 +5,7 @@
 //
 // PROGRAM (interop.cc) writes files, which the library reads here; the library writes files, which
 // PROGRAM reads. Both sides work out the expected values for themselves, by the rule in
-// interop_rows.h. What the library compresses is left out: up to 21.2.0 it writes the compressed
-// size where the format has the uncompressed one, and no reader but itself can open that.
+// interop_rows.h.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,16 +14,6 @@ import { join } from 'node:path';
 const arrow = await import('apache-arrow').catch(() => {
   console.error('interop.mjs: the npm packages of tests/base/arrow are missing: run tools/setup');
   process.exit(1);
-});
-const lz4 = (await import('lz4js')).default;
-const { decompress: zstdDecode } = await import('fzstd');
-
-// Copies: what the codecs return may begin anywhere, and the library wants it aligned.
-arrow.compressionRegistry.set(arrow.CompressionType.LZ4_FRAME, {
-  decode: (bytes) => Uint8Array.from(lz4.decompress(bytes)),
-});
-arrow.compressionRegistry.set(arrow.CompressionType.ZSTD, {
-  decode: (bytes) => Uint8Array.from(zstdDecode(bytes)),
 });
 
 // The rule, again.
@@ -84,8 +73,6 @@ const COLUMNS = [
     value: nested, plain: (outer) => list(outer, (inner) => list(inner)) },
   { name: 'vector', type: new arrow.FixedSizeList(3, item(new arrow.Float32())), plain: list,
     value: (g) => range(3).map((j) => f32(mix(g + j))) },
-  { name: 'word', type: new arrow.Dictionary(new arrow.Utf8(), new arrow.Int32()),
-    value: (g) => `word${g % 20n}` },
 ];
 COLUMNS.forEach((column, number) => { column.number = number; });
 
@@ -134,7 +121,6 @@ function checkOurs(scratch, name, batches, columns) {
 function tableOf(columns, batches) {
   const schema = new arrow.Schema(columns.map((column) => new arrow.Field(column.name, column.type,
     true, new Map([['number', String(column.number)]]))));
-  // One builder a column for all batches: its dictionary grows, and is written in parts.
   const builders = columns.map((column) =>
     arrow.makeBuilder({ type: column.type, nullValues: [null] }));
   let begin = 0;
@@ -168,15 +154,13 @@ mkdirSync(scratch, { recursive: true });
 
 execFileSync(program, ['write', scratch], { stdio: 'inherit' });
 const batches = [5, 0, 1000, 3];
-const wide = ['i64', 'f64', 'utf8', 'word'];
+const wide = ['i64', 'f64', 'utf8'];
 const narrow = COLUMNS.filter((column) => wide.includes(column.name));
 checkOurs(scratch, 'plain', batches, COLUMNS);
-checkOurs(scratch, 'lz4', batches, COLUMNS);
-checkOurs(scratch, 'zstd', batches, COLUMNS);
 checkOurs(scratch, 'empty', [], COLUMNS);
 checkOurs(scratch, 'zero', [0], COLUMNS);
 checkOurs(scratch, 'huge', [1000000], narrow);
-console.log('interop.mjs: 12 files of ours are right');
+console.log('interop.mjs: 8 files of ours are right');
 
 writeTheirs(scratch, 'one', tableOf(COLUMNS, [1000]));
 writeTheirs(scratch, 'none', tableOf(COLUMNS, [0]));

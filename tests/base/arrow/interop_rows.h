@@ -129,18 +129,15 @@ inline Status put_value(arrow::ArrayBuilder& to, std::uint64_t g) {
   }
 }
 
-/// Rows [begin, begin + count) of column `number`. `is_word` stands for the column that repeats.
+/// Rows [begin, begin + count) of column `number`.
 inline Result<arrow::ArrayPointer> column_of(const arrow::DataType& type, std::uint64_t number,
-                                             std::uint64_t begin, std::uint64_t count,
-                                             bool is_word) {
+                                             std::uint64_t begin, std::uint64_t count) {
   const auto builder = arrow::make_builder(type);
   for (std::uint64_t row = begin; row < begin + count; ++row) {
     const std::uint64_t h = mix((number << 32) + row);
     const std::uint64_t g = mix(h);
     if (h % 5 == 0) {
       builder->append_null();
-    } else if (is_word) {
-      BRAID_TRY(put_bytes(*builder, "word" + std::to_string(g % 20)));
     } else {
       BRAID_TRY(put_value(*builder, g));
     }
@@ -148,7 +145,7 @@ inline Result<arrow::ArrayPointer> column_of(const arrow::DataType& type, std::u
   return builder->finish();
 }
 
-/// The columns, in the order of their numbers. The last one is the word.
+/// The columns, in the order of their numbers.
 inline arrow::Schema interop_schema() {
   using arrow::DataType;
   using arrow::TypeId;
@@ -177,7 +174,6 @@ inline arrow::Schema interop_schema() {
   add("texts", DataType::list(item(TypeId::utf8)));
   add("nested", DataType::list(item(DataType::list(item(TypeId::i32)))));
   add("vector", DataType::fixed_size_list(item(TypeId::f32), 3));
-  add("word", TypeId::utf8);
   schema.metadata = {{"braid.table", "7"}};
   return schema;
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Random schemas and rows: what is written is what is read, in every container and compression,
-// sliced anyhow; and so through the C data interface.
+// Random schemas and rows: what is written is what is read, in every container, sliced anyhow;
+// and so through the C data interface.
 #include <cstdint>
+#include <cstdlib>
 #include <memory>
 #include <string>
 #include <utility>
@@ -13,9 +14,11 @@
 #include "base/columns/arrow/ipc_reader.h"
 #include "base/columns/arrow/ipc_writer.h"
 #include "base/columns/arrow/sink.h"
+#include "base/env/real.h"
 #include "base/env/seeded_random.h"
 #include "support/arrow/c_data_import.h"
 #include "support/arrow/dictionary.h"
+#include "support/arrow/same_values.h"
 
 namespace braid::columnar::arrow {
 namespace {
@@ -76,13 +79,14 @@ class RandomTables {
     return *DictionaryEncoder(field.type.value()).encode(*made);
   }
 
-  SchemaPointer schema() {
+  SchemaPointer schema(bool has_dictionaries = true) {
     Schema out;
     const std::uint64_t count = 1 + chance_.below(6);
     for (std::uint64_t i = 0; i < count; ++i) {
       DataType drawn = type(3);
       const bool is_text = drawn.id() == TypeId::utf8 || drawn.id() == TypeId::binary;
-      if (is_text && chance_.one_in(2)) drawn = DataType::dictionary(TypeId::i32, drawn);
+      if (has_dictionaries && is_text && chance_.one_in(2))
+        drawn = DataType::dictionary(TypeId::i32, drawn);
       out.fields.push_back({.name = "f" + std::to_string(i),
                             .type = std::move(drawn),
                             .nullable = chance_.one_in(2),
@@ -133,15 +137,15 @@ void expect_same(const RecordBatch& left, const RecordBatch& right) {
   ASSERT_EQ(left.schema(), right.schema());
   ASSERT_EQ(left.length(), right.length());
   for (std::size_t i = 0; i < left.columns().size(); ++i) {
+    ASSERT_TRUE(validate(right.column(i)).ok());
     ASSERT_TRUE(same_values(left.column(i), right.column(i)))
         << to_string(left.schema().fields[i].type);
   }
 }
 
-RecordBatch through_stream(const RecordBatch& batch, Compression compression) {
+RecordBatch through_stream(const RecordBatch& batch) {
   StringSink sink;
-  const auto writer = *IpcWriter::begin(
-      sink, batch.shared_schema(), {.container = Container::stream, .compression = compression});
+  const auto writer = *IpcWriter::begin(sink, batch.shared_schema(), Container::stream);
   EXPECT_TRUE(writer->append(batch));
   EXPECT_TRUE(writer->finish());
   const Buffer bytes = Buffer::copy_of(sink.bytes());
@@ -151,9 +155,9 @@ RecordBatch through_stream(const RecordBatch& batch, Compression compression) {
   return **read;
 }
 
-RecordBatch through_file(const RecordBatch& batch, Compression compression) {
+RecordBatch through_file(const RecordBatch& batch) {
   StringSink sink;
-  const auto writer = *IpcWriter::begin(sink, batch.shared_schema(), {.compression = compression});
+  const auto writer = *IpcWriter::begin(sink, batch.shared_schema());
   EXPECT_TRUE(writer->append(batch));
   EXPECT_TRUE(writer->finish());
   const Buffer bytes = Buffer::copy_of(sink.bytes());
@@ -166,12 +170,28 @@ TEST(IpcProperty, WhatIsWrittenIsRead) {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     SCOPED_TRACE(seed);
     RandomTables tables(seed);
-    const RecordBatch batch = tables.batch(tables.schema());
-    for (const Compression compression :
-         {Compression::none, Compression::lz4_frame, Compression::zstd}) {
-      ASSERT_NO_FATAL_FAILURE(expect_same(batch, through_stream(batch, compression)));
-      ASSERT_NO_FATAL_FAILURE(expect_same(batch, through_file(batch, compression)));
-    }
+    const RecordBatch batch = tables.batch(tables.schema(/*has_dictionaries=*/false));
+    ASSERT_NO_FATAL_FAILURE(expect_same(batch, through_stream(batch)));
+    ASSERT_NO_FATAL_FAILURE(expect_same(batch, through_file(batch)));
+  }
+}
+
+/// Reads the first batch of a file of a fuzzer's corpus.
+Result<RecordBatch> first_batch_of(const std::string& name) {
+  const char* const source = std::getenv("BRAID_SOURCE_DIR");
+  const std::string folder = source != nullptr ? source : ".";
+  BRAID_ASSIGN(const auto file,
+               env::posix_file_system().map(folder + "/tests/fuzz/corpus/" + name));
+  BRAID_ASSIGN(const auto reader, FileReader::open(file->bytes(), file));
+  return reader->read(0);
+}
+
+TEST(IpcProperty, DictionariesAndCompressionAreRefused) {
+  EXPECT_TRUE(first_batch_of("arrow_ipc/numbers_file").ok());
+  for (const char* name : {"arrow_ipc/words_file", "fragment/nodes_zstd"}) {
+    const auto batch = first_batch_of(name);
+    ASSERT_FALSE(batch.ok()) << name;
+    EXPECT_EQ(batch.error().code(), ErrorCode::unsupported) << name;
   }
 }
 

@@ -144,8 +144,4 @@ class Array {
 /// field allows them. Linear in the size of the array. Detail `row` where there is one.
 Status validate(const Array& array);
 
-/// Types equal, same rows null, same values in the others (bit by bit: NaN equals itself). A
-/// dictionary equals whatever has the same values after decoding.
-bool same_values(const Array& left, const Array& right);
-
 }  // namespace braid::columnar::arrow

@@ -71,25 +71,9 @@ Status flatten(const Array& array, FlatArrays& out) {
     default: {
       std::size_t width = width_of(type.id());
       if (type.id() == TypeId::fixed_size_binary) width = type.size();
-      if (type.id() == TypeId::dictionary) width = width_of(type.index());
       out.buffers.push_back(parts.values.part(array.first_row() * width, array.length() * width));
       return Unit{};
     }
-  }
-}
-
-void find_dictionaries(const Array& array, std::vector<ArrayPointer>& out) {
-  if (array.type().id() == TypeId::dictionary) {
-    out.push_back(array.shared_child());
-  } else if (array.shared_child() != nullptr) {
-    find_dictionaries(array.child(), out);
-  }
-}
-
-void find_dictionary_types(const DataType& type, std::vector<DataType>& out) {
-  if (type.id() == TypeId::dictionary) out.push_back(type.value());
-  if (type.id() == TypeId::list || type.id() == TypeId::fixed_size_list) {
-    find_dictionary_types(type.element().type, out);
   }
 }
 

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "base/columns/arrow/array.h"
-#include "base/columns/arrow/compression.h"
 #include "braid/result.h"
 
 namespace braid::columnar::arrow {
@@ -23,15 +22,9 @@ struct FlatArrays {
   std::vector<Buffer> buffers;
 };
 
-/// Adds an array and what is below it, but for entries of dictionaries. Slices become arrays of
-/// their own that begin at 0: of the buffers only the part that is needed, without copying where
-/// it can be cut out. `corrupt` if offsets do not rise.
+/// Adds an array and what is below it. Slices become arrays of their own that begin at 0: of the
+/// buffers only the part that is needed, without copying where it can be cut out. `corrupt` if
+/// offsets do not rise. Requires: no dictionary.
 Status flatten(const Array& array, FlatArrays& out);
-
-/// Appends the entries of the dictionaries in `array`, in the order of their fields.
-void find_dictionaries(const Array& array, std::vector<ArrayPointer>& out);
-
-/// How many dictionaries a type has, and of what: in the order of their fields.
-void find_dictionary_types(const DataType& type, std::vector<DataType>& out);
 
 }  // namespace braid::columnar::arrow

@@ -7,6 +7,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "support/arrow/same_values.h"
+
 namespace braid::columnar::arrow {
 namespace {
 

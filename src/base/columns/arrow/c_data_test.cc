@@ -11,6 +11,7 @@
 #include "base/columns/arrow/builder.h"
 #include "support/arrow/c_data_import.h"
 #include "support/arrow/dictionary.h"
+#include "support/arrow/same_values.h"
 
 namespace braid::columnar::arrow {
 namespace {

@@ -11,15 +11,9 @@ namespace {
 
 constexpr std::size_t kSizePrefix = sizeof(std::int64_t);
 constexpr std::int64_t kRaw = -1;
-constexpr int kZstdLevel = 1;
 
 Error damaged_frame(std::string_view what) {
   return Error(ErrorCode::corrupt, "compressed Arrow buffer: " + std::string(what));
-}
-
-std::size_t bound_of(Compression codec, std::size_t size) {
-  return codec == Compression::zstd ? ZSTD_compressBound(size)
-                                    : LZ4F_compressFrameBound(size, nullptr);
 }
 
 /// The most that a frame can hold. A block of zstd has at least 4 bytes and holds at most 128 KiB;
@@ -28,16 +22,6 @@ std::size_t bound_of(Compression codec, std::size_t size) {
 std::uint64_t held_at_most(Compression codec, std::size_t frame_size) {
   const std::uint64_t per_byte = codec == Compression::zstd ? (128U << 10U) / 4 : 255;
   return per_byte * frame_size;
-}
-
-/// The size of the frame; 0 if it could not be made.
-std::size_t make_frame(Compression codec, char* out, std::size_t capacity, std::string_view bytes) {
-  if (codec == Compression::zstd) {
-    const std::size_t size = ZSTD_compress(out, capacity, bytes.data(), bytes.size(), kZstdLevel);
-    return ZSTD_isError(size) != 0 ? 0 : size;
-  }
-  const std::size_t size = LZ4F_compressFrame(out, capacity, bytes.data(), bytes.size(), nullptr);
-  return LZ4F_isError(size) != 0 ? 0 : size;
 }
 
 bool open_zstd(std::string_view frame, char* out, std::size_t size) {
@@ -66,26 +50,6 @@ bool open_lz4(std::string_view frame, char* out, std::size_t size) {
 
 }  // namespace
 
-Result<Buffer> compress(Compression codec, std::string_view bytes) {
-  BRAID_ASSERT(codec != Compression::none);
-  if (bytes.empty()) return Buffer();
-  BufferBuilder out;
-  out.push(static_cast<std::int64_t>(bytes.size()));
-  const std::size_t bound = bound_of(codec, bytes.size());
-  char* const frame = out.extend(bound);
-  const std::size_t size = make_frame(codec, frame, bound, bytes);
-  if (size == 0) return Error(ErrorCode::internal, "an Arrow buffer could not be compressed");
-  if (size < bytes.size()) {
-    out.shrink(kSizePrefix + size);
-    return out.finish();
-  }
-  BufferBuilder raw;
-  raw.reserve(kSizePrefix + bytes.size());
-  raw.push(kRaw);
-  raw.append(bytes);
-  return raw.finish();
-}
-
 std::uint64_t decompressed_size(const Buffer& stored) {
   std::int64_t declared = 0;
   if (stored.size() >= kSizePrefix) std::memcpy(&declared, stored.data(), kSizePrefix);
@@ -93,7 +57,6 @@ std::uint64_t decompressed_size(const Buffer& stored) {
 }
 
 Result<Buffer> decompress(Compression codec, const Buffer& stored, std::size_t size_max) {
-  BRAID_ASSERT(codec != Compression::none);
   if (stored.size() < kSizePrefix) return damaged_frame("its size is missing");
   std::int64_t declared = 0;
   std::memcpy(&declared, stored.data(), kSizePrefix);

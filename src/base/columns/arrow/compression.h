@@ -11,24 +11,19 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <string_view>
 
 #include "base/columns/arrow/buffer.h"
 #include "braid/result.h"
 
 namespace braid::columnar::arrow {
 
-enum class Compression : std::uint8_t { none, lz4_frame, zstd };
-
-/// The buffer as stored; raw behind -1 if compressing does not make it smaller. Requires: not
-/// `none`.
-Result<Buffer> compress(Compression codec, std::string_view bytes);
+enum class Compression : std::uint8_t { lz4_frame, zstd };
 
 /// What decompress() needs of memory, as `stored` says: 0 if it is raw or says nothing sensible.
 std::uint64_t decompressed_size(const Buffer& stored);
 
-/// `corrupt` unless `stored` is what some compress() writes for 1 to `size_max` bytes. Raw bytes
-/// stay where they are. Requires: not `none`; not empty.
+/// `corrupt` unless `stored` holds 1 to `size_max` bytes. Raw bytes stay where they are. Requires:
+/// not empty.
 Result<Buffer> decompress(Compression codec, const Buffer& stored, std::size_t size_max);
 
 }  // namespace braid::columnar::arrow

@@ -7,7 +7,7 @@
 
 #include <wire_generated.h>
 
-#include "base/columns/arrow/dictionary_reader.h"
+#include "base/columns/arrow/body_reader.h"
 #include "base/columns/arrow/ipc_frame.h"
 #include "base/columns/arrow/schema_codec.h"
 
@@ -15,11 +15,8 @@ namespace braid::columnar::arrow {
 
 struct FileReader::Parts {
   Buffer file;
-  ReadOptions options;
   SchemaPointer schema = nullptr;
   Metadata metadata = {};
-  std::vector<std::int64_t> dictionary_ids = {};
-  std::vector<Block> dictionary_blocks = {};
   std::vector<Block> batches = {};
 };
 
@@ -54,7 +51,7 @@ Result<std::vector<FileReader::Block>> blocks_of(
   return blocks;
 }
 
-Result<DecodedSchema> schema_in(const MessageView& first, std::uint64_t offset) {
+Result<Schema> schema_in(const MessageView& first, std::uint64_t offset) {
   if (first.message == nullptr || first.message->header_as_Schema() == nullptr) {
     return damaged_ipc("a stream does not begin with its schema", offset);
   }
@@ -65,27 +62,24 @@ Result<DecodedSchema> schema_in(const MessageView& first, std::uint64_t offset) 
 
 FileReader::FileReader(Parts parts)
     : file_(std::move(parts.file)),
-      options_(parts.options),
       schema_(std::move(parts.schema)),
       metadata_(std::move(parts.metadata)),
-      dictionary_ids_(std::move(parts.dictionary_ids)),
-      dictionary_blocks_(std::move(parts.dictionary_blocks)),
       batches_(std::move(parts.batches)) {}
 
 FileReader::~FileReader() = default;
 
 Result<std::shared_ptr<const FileReader>> FileReader::open(std::string_view bytes,
-                                                           std::shared_ptr<const void> owner,
-                                                           ReadOptions options) {
-  Parts parts{.file = Buffer(bytes, std::move(owner)), .options = options};
+                                                           std::shared_ptr<const void> owner) {
+  Parts parts{.file = Buffer(bytes, std::move(owner))};
   BRAID_ASSIGN(const FooterView view, read_footer(parts.file));  // (A12) and no message
   const wire::Footer& footer = *view.footer;
   if (footer.schema() == nullptr) return damaged_ipc("a footer without schema", view.offset);
-  BRAID_ASSIGN(DecodedSchema decoded, decode_schema(*footer.schema(), view.offset));
-  parts.schema = std::make_shared<const Schema>(std::move(decoded.schema));
-  parts.dictionary_ids = std::move(decoded.dictionary_ids);
+  BRAID_ASSIGN(Schema decoded, decode_schema(*footer.schema(), view.offset));
+  parts.schema = std::make_shared<const Schema>(std::move(decoded));
   parts.metadata = decode_metadata(footer.custom_metadata());
-  BRAID_ASSIGN(parts.dictionary_blocks, blocks_of(footer.dictionaries(), view.offset));
+  if (footer.dictionaries() != nullptr && footer.dictionaries()->size() > 0) {
+    return damaged_ipc("a dictionary of no field", view.offset);
+  }
   BRAID_ASSIGN(parts.batches, blocks_of(footer.record_batches(), view.offset));
   return std::shared_ptr<const FileReader>(std::make_shared<const FileReader>(std::move(parts)));
 }
@@ -93,8 +87,8 @@ Result<std::shared_ptr<const FileReader>> FileReader::open(std::string_view byte
 Status FileReader::check_schema() const {
   constexpr std::uint64_t kOffset = kFileMagicPadded.size();
   BRAID_ASSIGN(const MessageView first, read_message(file_, kOffset));
-  BRAID_ASSIGN(const DecodedSchema decoded, schema_in(first, kOffset));
-  if (decoded.schema == *schema_) return Unit{};
+  BRAID_ASSIGN(const Schema decoded, schema_in(first, kOffset));
+  if (decoded == *schema_) return Unit{};
   return damaged_ipc("the footer has another schema than the first message", kOffset);
 }
 
@@ -105,28 +99,6 @@ Result<MessageView> FileReader::message_at(const Block& block) const {
     return damaged_ipc("a message is not as large as the footer says", block.offset);
   }
   return message;
-}
-
-Result<std::vector<ArrayPointer>> FileReader::load_dictionaries() const {
-  std::vector<ArrayPointer> entries(dictionary_ids_.size());
-  const DictionarySet set{.schema = *schema_, .ids = dictionary_ids_, .entries = entries};
-  for (const Block& block : dictionary_blocks_) {
-    BRAID_ASSIGN(const MessageView message, message_at(block));
-    if (message.message->header_as_DictionaryBatch() == nullptr) {
-      return damaged_ipc("no dictionary where one should be", block.offset);
-    }
-    BRAID_TRY(take_dictionary(message, options_, set));
-  }
-  return entries;
-}
-
-Result<std::vector<ArrayPointer>> FileReader::dictionaries() const {
-  if (dictionary_ids_.empty()) return std::vector<ArrayPointer>();
-  const env::Lock lock(mutex_);
-  if (!dictionaries_) {
-    BRAID_ASSIGN(dictionaries_, load_dictionaries());
-  }
-  return *dictionaries_;
 }
 
 Result<std::size_t> FileReader::length_of(std::size_t index) const {
@@ -147,47 +119,27 @@ Result<RecordBatch> FileReader::read(std::size_t index,
                                      std::span<const std::size_t> columns) const {
   BRAID_ASSERT(index < batches_.size());
   BRAID_ASSIGN(const MessageView message, message_at(batches_[index]));
-  BRAID_ASSIGN(const std::vector<ArrayPointer> entries, dictionaries());
-  return read_batch(message, options_, schema_, columns, entries);
+  return read_batch(message, schema_, columns);
 }
 
 Result<std::unique_ptr<StreamReader>> StreamReader::open(std::string_view bytes,
-                                                         std::shared_ptr<const void> owner,
-                                                         ReadOptions options) {
+                                                         std::shared_ptr<const void> owner) {
   std::unique_ptr<StreamReader> reader = std::make_unique<StreamReader>(StreamReader());
   reader->stream_ = Buffer(bytes, std::move(owner));
-  reader->options_ = options;
   BRAID_ASSIGN(const MessageView message, read_message(reader->stream_, 0));
-  BRAID_ASSIGN(DecodedSchema decoded, schema_in(message, 0));
-  reader->schema_ = std::make_shared<const Schema>(std::move(decoded.schema));
-  reader->dictionary_ids_ = std::move(decoded.dictionary_ids);
-  reader->dictionaries_.resize(reader->dictionary_ids_.size());
+  BRAID_ASSIGN(Schema decoded, schema_in(message, 0));
+  reader->schema_ = std::make_shared<const Schema>(std::move(decoded));
   reader->offset_ = message.end;
   return Result<std::unique_ptr<StreamReader>>(std::move(reader));
 }
 
 Result<std::optional<RecordBatch>> StreamReader::next() {
-  while (offset_ < stream_.size()) {
-    BRAID_ASSIGN(const MessageView message, read_message(stream_, offset_));
-    if (message.message == nullptr) {
-      offset_ = stream_.size();
-      break;
-    }
-    if (message.message->header_as_DictionaryBatch() != nullptr) {
-      const DictionarySet set{.schema = *schema_,
-                              .ids = dictionary_ids_,
-                              .entries = dictionaries_,
-                              .may_replace = true};
-      BRAID_TRY(take_dictionary(message, options_, set));
-      offset_ = message.end;
-      continue;
-    }
-    BRAID_ASSIGN(RecordBatch batch,
-                 read_batch(message, options_, schema_, all_columns(*schema_), dictionaries_));
-    offset_ = message.end;
-    return std::optional<RecordBatch>(std::move(batch));
-  }
-  return std::optional<RecordBatch>();
+  if (offset_ >= stream_.size()) return std::optional<RecordBatch>();
+  BRAID_ASSIGN(const MessageView message, read_message(stream_, offset_));
+  if (message.message == nullptr) return std::optional<RecordBatch>();
+  BRAID_ASSIGN(RecordBatch batch, read_batch(message, schema_, all_columns(*schema_)));
+  offset_ = message.end;
+  return std::optional<RecordBatch>(std::move(batch));
 }
 
 }  // namespace braid::columnar::arrow

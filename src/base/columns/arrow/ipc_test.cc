@@ -6,13 +6,17 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <lz4frame.h>
+#include <zstd.h>
 
 #include "base/columns/arrow/builder.h"
+#include "base/columns/arrow/compression.h"
 #include "base/columns/arrow/ipc_reader.h"
 #include "base/columns/arrow/ipc_writer.h"
 #include "base/columns/arrow/sink.h"
 #include "base/env/memory_file_system.h"
 #include "support/arrow/dictionary.h"
+#include "support/arrow/same_values.h"
 #include "support/sim_file_system.h"
 
 namespace braid::columnar::arrow {
@@ -61,9 +65,9 @@ const SchemaPointer kTwoColumns = std::make_shared<const Schema>(
            .metadata = {{"braid.table", "3"}}});
 
 std::string written(const SchemaPointer& schema, const std::vector<RecordBatch>& batches,
-                    WriteOptions options = {}, const Metadata& metadata = {}) {
+                    Container container = Container::file, const Metadata& metadata = {}) {
   StringSink sink;
-  const auto writer = must(IpcWriter::begin(sink, schema, options));
+  const auto writer = must(IpcWriter::begin(sink, schema, container));
   for (const RecordBatch& batch : batches) {
     const Status appended = writer->append(batch);
     EXPECT_TRUE(appended.ok());
@@ -76,8 +80,8 @@ std::string written(const SchemaPointer& schema, const std::vector<RecordBatch>&
 /// Bytes at an aligned address, as a mapping has them.
 Buffer mapped(std::string_view bytes) { return Buffer::copy_of(bytes); }
 
-Result<std::shared_ptr<const FileReader>> open(const Buffer& file, ReadOptions options = {}) {
-  return FileReader::open(file.bytes(), file.owner(), options);
+Result<std::shared_ptr<const FileReader>> open(const Buffer& file) {
+  return FileReader::open(file.bytes(), file.owner());
 }
 
 std::uint32_t u32_at(std::string_view bytes, std::size_t offset) {
@@ -107,7 +111,7 @@ TEST(IpcFile, IsFramedAsTheFormatPrescribes) {
 
 TEST(IpcStream, IsTheSameMessagesWithoutMagicAndFooter) {
   const RecordBatch batch = batch_of(kTwoColumns, {numbers({1}), texts({"a"})});
-  const std::string stream = written(kTwoColumns, {batch}, {.container = Container::stream});
+  const std::string stream = written(kTwoColumns, {batch}, Container::stream);
 
   EXPECT_EQ(stream.substr(0, 4), "\xFF\xFF\xFF\xFF");
   EXPECT_EQ(stream.substr(stream.size() - 8), std::string("\xFF\xFF\xFF\xFF\0\0\0\0", 8));
@@ -128,7 +132,8 @@ TEST(IpcFile, SameBatchesGiveTheSameBytes) {  // A9
 TEST(IpcFile, ReadsBackSchemaMetadataAndBatches) {
   const RecordBatch first = batch_of(kTwoColumns, {numbers({1, 2, 3}), texts({"a", "", "c"})});
   const RecordBatch empty = batch_of(kTwoColumns, {numbers({}), texts({})});
-  const Buffer file = mapped(written(kTwoColumns, {first, empty}, {}, {{"rows", "3"}}));
+  const Buffer file =
+      mapped(written(kTwoColumns, {first, empty}, Container::file, {{"rows", "3"}}));
 
   const auto reader = must(open(file));
 
@@ -189,52 +194,36 @@ TEST(IpcFile, MisalignedFileIsReadAllTheSame) {  // A10
       written(kTwoColumns, {batch_of(kTwoColumns, {numbers({1, 2}), texts({"a", "b"})})});
   for (std::size_t shift = 1; shift < 9; ++shift) {
     const Buffer all = mapped(std::string(shift, ' ') + bytes);
-    const auto reader =
-        must(FileReader::open(all.bytes().substr(shift), all.owner(), ReadOptions{}));
+    const auto reader = must(FileReader::open(all.bytes().substr(shift), all.owner()));
     EXPECT_THAT(must(reader->read(0)).column(0).values<std::int64_t>(), ElementsAre(1, 2));
   }
 }
 
 class IpcCompression : public testing::TestWithParam<Compression> {};
 
-TEST_P(IpcCompression, FilesAreSmallerAndReadBack) {
-  const RecordBatch batch =
-      batch_of(kTwoColumns, {numbers(std::vector<std::int64_t>(5000, 7)), repeated_texts(5000, 9)});
-  const std::string plain = written(kTwoColumns, {batch});
-  const std::string small = written(kTwoColumns, {batch}, {.compression = GetParam()});
-
-  EXPECT_LT(small.size() * 3, plain.size());
-  const Buffer file = mapped(small);
-  const RecordBatch read = must(must(open(file))->read(0));
-  EXPECT_TRUE(same_values(read.column(0), batch.column(0)));
-  EXPECT_TRUE(same_values(read.column(1), batch.column(1)));
+/// The size of `text`, then its frame.
+std::string compressed(Compression codec, const std::string& text) {
+  std::string frame(text.size() / 100 + LZ4F_compressFrameBound(text.size(), nullptr), '\0');
+  frame.resize(
+      codec == Compression::zstd
+          ? ZSTD_compress(frame.data(), frame.size(), text.data(), text.size(), 1)
+          : LZ4F_compressFrame(frame.data(), frame.size(), text.data(), text.size(), nullptr));
+  const std::uint64_t size = text.size();
+  return std::string(reinterpret_cast<const char*>(&size), sizeof(size)) + frame;
 }
 
-TEST_P(IpcCompression, WhatDoesNotShrinkStaysWhereItIs) {
-  const RecordBatch batch = batch_of(kTwoColumns, {numbers({1, 2}), texts({"a", ""})});
-  const Buffer file = mapped(written(kTwoColumns, {batch}, {.compression = GetParam()}));
+TEST_P(IpcCompression, RawBytesStayWhereTheyAre) {
+  const Buffer stored = mapped(std::string(8, '\xFF') + "x");
 
-  const RecordBatch read = must(must(open(file))->read(0));
+  const Buffer read = must(decompress(GetParam(), stored, 1));
 
-  EXPECT_TRUE(same_values(read.column(1), batch.column(1)));
-  EXPECT_EQ(read.column(1).parts().values.owner(), file.owner());
-}
-
-TEST_P(IpcCompression, BufferIsItsSizeThenItsFrame) {
-  const std::string text(1000, 'x');
-  const Buffer stored = must(compress(GetParam(), text));
-  const std::string_view magic =
-      GetParam() == Compression::zstd ? "\x28\xB5\x2F\xFD" : "\x04\x22\x4D\x18";
-  EXPECT_EQ(stored.bytes().substr(0, 8), std::string_view("\xE8\x03\0\0\0\0\0\0", 8));
-  EXPECT_EQ(stored.bytes().substr(8, 4), magic);
-
-  const Buffer raw = must(compress(GetParam(), "x"));
-  EXPECT_EQ(raw.bytes(), std::string(8, '\xFF') + "x");
+  EXPECT_EQ(read.bytes(), "x");
+  EXPECT_EQ(read.owner(), stored.owner());
 }
 
 TEST_P(IpcCompression, BombsAndDamageAreCorrupt) {  // A6
   const std::string text(100'000, 'x');
-  const std::string stored(must(compress(GetParam(), text)).bytes());
+  const std::string stored = compressed(GetParam(), text);
   const auto code = [&](std::string bytes, std::size_t size_max) {
     return code_of(decompress(GetParam(), Buffer::copy_of(bytes), size_max));
   };
@@ -256,7 +245,7 @@ TEST_P(IpcCompression, BombsAndDamageAreCorrupt) {  // A6
 TEST_P(IpcCompression, SizeThatNoSuchFrameHoldsTakesNoMemory) {  // A6
   constexpr std::size_t kMebibyte = 1U << 20U;
   const std::string text(64 * kMebibyte, 'x');  // as dense as frames are
-  const std::string stored(must(compress(GetParam(), text)).bytes());
+  const std::string stored = compressed(GetParam(), text);
   EXPECT_EQ(must(decompress(GetParam(), Buffer::copy_of(stored), text.size())).bytes(), text);
 
   std::string lie = stored.substr(0, 100);
@@ -264,17 +253,6 @@ TEST_P(IpcCompression, SizeThatNoSuchFrameHoldsTakesNoMemory) {  // A6
   const auto refused = decompress(GetParam(), Buffer::copy_of(lie), SIZE_MAX);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message(), testing::HasSubstr("larger than its frame can hold"));
-}
-
-TEST_P(IpcCompression, BatchBeyondTheReadersLimitIsAResourceLimit) {
-  const RecordBatch batch =
-      batch_of(kTwoColumns, {numbers(std::vector<std::int64_t>(5000, 7)), repeated_texts(5000, 9)});
-  const Buffer file = mapped(written(kTwoColumns, {batch}, {.compression = GetParam()}));
-
-  const auto reader = must(open(file, {.decoded_bytes_max = 50'000}));
-
-  EXPECT_EQ(code_of(reader->read(0)), ErrorCode::resource_limit);
-  EXPECT_TRUE(reader->read(0, std::vector<std::size_t>{0}));
 }
 
 INSTANTIATE_TEST_SUITE_P(Both, IpcCompression,
@@ -302,11 +280,6 @@ TEST(Dictionary, ManyEntriesAreToldApart) {
   EXPECT_TRUE(same_values(*plain, *encoded));
 }
 
-SchemaPointer dictionary_schema() {
-  return std::make_shared<const Schema>(
-      Schema{.fields = {{.name = "d", .type = DataType::dictionary(TypeId::i32, TypeId::utf8)}}});
-}
-
 class IpcContainer : public testing::TestWithParam<Container> {};
 
 std::vector<ArrayPointer> first_columns(const std::string& bytes, Container container) {
@@ -324,30 +297,24 @@ std::vector<ArrayPointer> first_columns(const std::string& bytes, Container cont
   return columns;
 }
 
-TEST_P(IpcContainer, DictionaryGrowsFromBatchToBatch) {
-  DictionaryEncoder encoder(TypeId::utf8);
-  const SchemaPointer schema = dictionary_schema();
-  const ArrayPointer first = must(encoder.encode(*texts({"b", "a", "b"})));
-  const ArrayPointer second = must(encoder.encode(*texts({"c", "a"})));
+TEST_P(IpcContainer, BatchesAreReadInOrder) {
+  const RecordBatch first = batch_of(kTwoColumns, {numbers({1, 2}), texts({"a", "b"})});
+  const RecordBatch second = batch_of(kTwoColumns, {numbers({3}), texts({"c"})});
 
-  const auto read =
-      first_columns(written(schema, {batch_of(schema, {first}), batch_of(schema, {second})},
-                            {.container = GetParam()}),
-                    GetParam());
+  const auto read = first_columns(written(kTwoColumns, {first, second}, GetParam()), GetParam());
 
   ASSERT_EQ(read.size(), 2U);
-  EXPECT_TRUE(same_values(*read[0], *texts({"b", "a", "b"})));
-  EXPECT_TRUE(same_values(*read[1], *texts({"c", "a"})));
+  EXPECT_THAT(read[0]->values<std::int64_t>(), ElementsAre(1, 2));
+  EXPECT_THAT(read[1]->values<std::int64_t>(), ElementsAre(3));
 }
 
 TEST_P(IpcContainer, NoBatchesThenNoneAreRead) {
-  const SchemaPointer schema = dictionary_schema();
-  EXPECT_TRUE(first_columns(written(schema, {}, {.container = GetParam()}), GetParam()).empty());
+  EXPECT_TRUE(first_columns(written(kTwoColumns, {}, GetParam()), GetParam()).empty());
 }
 
 TEST_P(IpcContainer, EveryCutIsCorruptOrAnEarlierEnd) {  // A11
   const RecordBatch batch = batch_of(kTwoColumns, {numbers({1, 2}), texts({"a", "b"})});
-  const std::string bytes = written(kTwoColumns, {batch, batch}, {.container = GetParam()});
+  const std::string bytes = written(kTwoColumns, {batch, batch}, GetParam());
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     const Buffer cut = mapped(bytes.substr(0, size));
     if (GetParam() == Container::file) {
@@ -372,62 +339,47 @@ TEST_P(IpcContainer, EveryCutIsCorruptOrAnEarlierEnd) {  // A11
 
 INSTANTIATE_TEST_SUITE_P(Both, IpcContainer, testing::Values(Container::file, Container::stream));
 
-TEST(IpcFile, DictionaryThatDoesNotContinueIsRefused) {
-  const SchemaPointer schema = dictionary_schema();
-  StringSink sink;
-  const auto writer = must(IpcWriter::begin(sink, schema));
-  ASSERT_TRUE(writer->append(
-      batch_of(schema, {must(DictionaryEncoder(TypeId::utf8).encode(*texts({"a"})))})));
-
-  EXPECT_EQ(code_of(writer->append(
-                batch_of(schema, {must(DictionaryEncoder(TypeId::utf8).encode(*texts({"b"})))}))),
-            ErrorCode::bad_request);
-}
-
 TEST(IpcFile, EveryFlippedBitIsFoundOrHarmless) {  // A11
-  DictionaryEncoder encoder(TypeId::utf8);
   const auto schema = std::make_shared<const Schema>(Schema{
-      .fields = {{.name = "d", .type = encoder.type()},
+      .fields = {{.name = "n", .type = TypeId::i64},
                  {.name = "t", .type = TypeId::utf8},
                  {.name = "v", .type = DataType::list({.name = "i", .type = TypeId::i32})}}});
   ListBuilder lists(schema->fields[2].type);
   static_cast<FixedBuilder<std::int32_t>&>(lists.element()).append(5);
   ASSERT_TRUE(lists.close());
   lists.append_null();
-  const RecordBatch batch = batch_of(
-      schema, {must(encoder.encode(*texts({"a", "b"}))), texts({"x", "yz"}), lists.finish()});
+  const RecordBatch batch = batch_of(schema, {numbers({1, 2}), texts({"x", "yz"}), lists.finish()});
   const std::string bytes = written(schema, {batch});
   std::size_t refused = 0;
   for (std::size_t bit = 0; bit < bytes.size() * 8; ++bit) {
     std::string damaged = bytes;
     damaged[bit / 8] = static_cast<char>(damaged[bit / 8] ^ (1 << bit % 8));
     const Buffer file = mapped(damaged);
-    for (const bool check_rows : {true, false}) {
-      const auto reader = open(file, {.check_rows = check_rows});
-      if (!reader || (*reader)->batch_count() == 0) {
-        ++refused;
-        continue;
-      }
-      const auto read = (*reader)->read(0);
-      if (!read) ++refused;
-      if (!read || read->columns().size() < 2) continue;
-      for (const ArrayPointer& column : read->columns()) {
-        EXPECT_TRUE(!check_rows || validate(*column).ok());
-        static_cast<void>(same_values(*column, *column));
-      }
+    const auto reader = open(file);
+    if (!reader || (*reader)->batch_count() == 0) {
+      ++refused;
+      continue;
+    }
+    const auto read = (*reader)->read(0);
+    if (!read) {
+      ++refused;
+      continue;
+    }
+    for (const ArrayPointer& column : read->columns()) {
+      if (!validate(*column)) ++refused;
+      static_cast<void>(same_values(*column, *column));
     }
   }
-  EXPECT_GT(refused, 1000U);
+  EXPECT_GT(refused, 500U);
 }
 
 TEST(IpcFile, BatchOfAnotherSchemaIsATypeError) {
   StringSink sink;
   const auto writer = must(IpcWriter::begin(sink, kTwoColumns));
+  const auto other =
+      std::make_shared<const Schema>(Schema{.fields = {{.name = "t", .type = TypeId::utf8}}});
 
-  EXPECT_EQ(
-      code_of(writer->append(batch_of(
-          dictionary_schema(), {must(DictionaryEncoder(TypeId::utf8).encode(*texts({"b"})))}))),
-      ErrorCode::type_error);
+  EXPECT_EQ(code_of(writer->append(batch_of(other, {texts({"b"})}))), ErrorCode::type_error);
 }
 
 TEST(RecordBatch, ColumnsMustFitTheirFields) {

@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <cstring>
 #include <string_view>
-#include <vector>
 
 #include <flatbuffers/flatbuffers.h>
 
@@ -31,7 +30,7 @@ T element_of(const Vector& vector, std::size_t index) {
   return element;
 }
 
-/// Dictionaries are numbered in the order in which their fields are met, parents before children.
+/// Requires: no dictionary, at any depth.
 flatbuffers::Offset<wire::Schema> encode_schema(flatbuffers::FlatBufferBuilder& out,
                                                 const Schema& schema);
 
@@ -41,14 +40,8 @@ flatbuffers::Offset<WireMetadata> encode_metadata(flatbuffers::FlatBufferBuilder
                                                   const Metadata& metadata);
 Metadata decode_metadata(const WireMetadata* metadata);
 
-struct DecodedSchema {
-  Schema schema;
-  /// The ids of the dictionaries, in the order of their fields.
-  std::vector<std::int64_t> dictionary_ids;
-};
-
 /// `unsupported` with detail `field` for what Braid has no column of; `corrupt` for what has no
 /// meaning; both with the `offset` given. Requires: `schema` was verified.
-Result<DecodedSchema> decode_schema(const wire::Schema& schema, std::uint64_t offset);
+Result<Schema> decode_schema(const wire::Schema& schema, std::uint64_t offset);
 
 }  // namespace braid::columnar::arrow

@@ -40,8 +40,8 @@ T* writable(const arrow::Buffer& buffer) {
 Result<arrow::ArrayPointer> read_stream(const arrow::Buffer& header) {
   constexpr std::size_t kSkipped = arrow::kAlignment - 12;
   if (header.size() < kSkipped) return damaged_column();
-  BRAID_ASSIGN(const auto stream, arrow::StreamReader::open(header.bytes().substr(kSkipped),
-                                                            header.owner(), {.check_rows = false}));
+  BRAID_ASSIGN(const auto stream,
+               arrow::StreamReader::open(header.bytes().substr(kSkipped), header.owner()));
   BRAID_ASSIGN(const auto batch, stream->next());
   if (!batch || batch->columns().size() != 1) return damaged_column();
   return batch->columns().front();

@@ -137,8 +137,7 @@ Result<std::string> encode_as_stream(const arrow::ArrayPointer& array) {
   BRAID_TRY(sink.append(std::string(arrow::kAlignment - 12, '\0')));  // the encoding and padding
   const auto schema = std::make_shared<arrow::Schema>();
   schema->fields.push_back({"values", array->type()});
-  BRAID_ASSIGN(const auto writer,
-               arrow::IpcWriter::begin(sink, schema, {arrow::Container::stream}));
+  BRAID_ASSIGN(const auto writer, arrow::IpcWriter::begin(sink, schema, arrow::Container::stream));
   BRAID_ASSIGN(const auto batch, arrow::RecordBatch::make(schema, array->length(), {array}));
   BRAID_TRY(writer->append(batch));
   BRAID_TRY(writer->finish());

@@ -57,9 +57,8 @@ class KnowledgeStream {
       start = {last_.table, last_.id + '\0'};
     }
     progress_.cursor = options.cursor;
-    BRAID_ASSIGN(writer_,
-                 columnar::arrow::IpcWriter::begin(
-                     sink_, batch_.schema(), {.container = columnar::arrow::Container::stream}));
+    BRAID_ASSIGN(writer_, columnar::arrow::IpcWriter::begin(sink_, batch_.schema(),
+                                                            columnar::arrow::Container::stream));
     const Status scanned =
         rows_.scan_from(start, [&](std::span<const Value> row, std::size_t table_index) -> Status {
           progress_.has_more = batches_ != 0 && batches_ == options.batches_max;
