@@ -110,7 +110,11 @@ class Limits(IdentityCase):
             frame(b"O", b"--params", text), frame(b"P", text), frame(b"L", large),
             frame(b"L", *[b""] * 100_000),
             frame(b"O", b"--params-file", b"f") + frame(b"I", b"f") + frame(b"D", text))]
+        cell = {b"KIND": b"node", b"TYPE": b"Person", b"ID": b"Ann", b"PROPERTY": b"name"}
+        value = (b"".join(frame(b"O", *pair) for pair in (cell | {b"FILE": b"f"}).items())
+                 + frame(b"I", b"f") + frame(b"D", large[:50_000]) * 100 + frame(b"Z"))
         for request in (
+                self.to("commands/blob/put-property", value).plus(FRAMES),
                 self.to("query", query), self.to("commands/mutate", query),
                 self.to("graphql", {"query": "{ __typename }", "variables": query["params"]}),
                 self.to("/mcp", {"jsonrpc": "2.0", "id": 1, "method": "ping", "params": query}),

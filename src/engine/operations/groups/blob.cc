@@ -164,12 +164,14 @@ Status run_list(Call& call) {
 }
 
 /// Unlike Call::read_input(), also reads a pipe.
-Result<std::string> read_value(const LoadSource& source) {
+Result<std::string> read_value(Call& call) {
+  const LoadSource source = call.stream_input(call.arguments().text(kSource));
   std::string bytes;
   std::string piece(std::size_t{64} << 10U, '\0');
   while (bytes.size() <= columnar::kValueBytesMax) {
     BRAID_ASSIGN(const std::size_t count, source.read(piece.data(), piece.size()));
     if (count == 0) return bytes;
+    BRAID_TRY(call.host().hold(count));
     bytes.append(piece, 0, count);
   }
   return Error(ErrorCode::resource_limit, "the file is too large for a Blob property")
@@ -189,8 +191,7 @@ Status change_property(Call& call, std::optional<std::string_view> bytes) {
 }
 
 Status run_put_property(Call& call) {
-  BRAID_ASSIGN(const std::string bytes,
-               read_value(call.stream_input(call.arguments().text(kSource))));
+  BRAID_ASSIGN(const std::string bytes, read_value(call));
   return change_property(call, bytes);
 }
 
