@@ -97,6 +97,32 @@ class UnderPolicy(ApiCase):
                          {"actor": "ann", "graph_wide": [], "actions": ["read", "change"]})
         self.refused("denied", "access")
 
+    def test_a_served_job_is_published_with_the_rights_of_its_caller(self):
+        self.create("node Doc { name: String @key, score: F64? }", [node("a", "Doc")])
+        self.braid("job submit --external scorer --type Doc --write score")
+        self.braid("job claim 1 --lease 1h")
+        actions = ["read", "domain_read", "domain_change"]
+        policy = self.write_file("policy.yaml", {"version": 1, "rules": [
+            {"id": actor, "allow": {"actors": {"actor": actor}, "actions": allowed}}
+            for actor, allowed in (("ann", [*actions, "change"]), ("bob", actions))]})
+        self.serve("--policy", policy, "--identities", self.write_identities(ann={}, bob={}))
+        statement, table = "MATCH (d:Doc) SET d.score = 0.5", "id,score\na,0.5\n"
+        for result in ({"query": statement}, {"data": table}):
+            self.post("commands/job/publish", {"job": 1, "token": 1} | result, token="token-bob",
+                      status=403)
+
+        self.graph = f"{self.server.url}/graphs/{self.graph.name}"
+        publish = "job publish 1 --token 1"
+        scores = ("query -e", "MATCH (d:Doc) RETURN d.score AS s")
+        self.environment["BRAID_TOKEN"] = "token-bob"
+        self.refused("denied", publish, "-e", statement)
+        self.refused("denied", publish, "--data", "-", data=table)
+        self.assertEqual(self.json(*scores)["rows"], [{"s": None}])
+        self.environment["BRAID_TOKEN"] = "token-ann"
+        self.braid(publish, "--file", "-", data=statement)
+        self.assertEqual(self.json(*scores)["rows"], [{"s": 0.5}])
+        self.assertEqual(self.json("log --limit 1")["rows"][0]["actor"], "ann")
+
 
 if __name__ == "__main__":
     unittest.main()
