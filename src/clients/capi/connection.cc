@@ -7,11 +7,11 @@
 
 #include "base/env/terminal.h"
 #include "base/value/value_text.h"
-#include "braid/caller.h"
 #include "braid/cross_modal.h"
 #include "braid/storage.h"
 #include "clients/capi/column_query.h"
 #include "engine/api/domain_operations.h"
+#include "engine/core/access/permit.h"
 #include "engine/core/guarded.h"
 #include "engine/data/work_branch.h"
 #include "engine/local/holder.h"
@@ -134,12 +134,8 @@ Result<Snapshot> snapshot_of(const Graph& graph, const Options& options) {
   return graph.read(at);
 }
 
-/// SQL reads the user tables of an actor.
-Result<Snapshot> snapshot_for(Language language, const Graph& graph, const Options& options) {
-  if (language != Language::kSql) return snapshot_of(graph, options);
-  BRAID_ASSIGN(const Graph own,
-               graph.as(std::make_shared<Caller>(Caller{.actor = options.statement.actor})));
-  return snapshot_of(own, options);
+Graph graph_for(Language language, const Graph& graph, const Options& options) {
+  return language == Language::kSql ? engine::with_actor(graph, options.statement.actor) : graph;
 }
 
 Result<engine::Script> script_of(const Statement& statement, const Parameters& parameters,
@@ -258,7 +254,8 @@ Result<Statement> Connection::prepare(std::string_view text, Options options) {
     script.keep();
     // The later statements of a script may need what the first ones make.
     const engine::QueryText first = script.statement(0);
-    BRAID_ASSIGN(const Snapshot snapshot, snapshot_for(first.language, shared.graph, options));
+    BRAID_ASSIGN(const Snapshot snapshot,
+                 snapshot_of(graph_for(first.language, shared.graph, options), options));
     const auto compiled = snapshot.prepare(first.text, first.language, first.name);
     if (!compiled) return script.placed(compiled.error(), 0);
     return Statement{{}, std::move(script)};
@@ -273,7 +270,8 @@ Result<Table> Connection::query(const Statement& statement, const Parameters& pa
         .name = {}, .time_ms_max = given.time_ms_max, .cancellation = given.cancellation};
     if (given.memory_bytes_max != 0) limits.memory_bytes_max = given.memory_bytes_max;
     BRAID_ASSIGN(const engine::Script script, script_of(statement, parameters, options));
-    BRAID_ASSIGN(const Snapshot snapshot, snapshot_for(script.language(), shared.graph, options));
+    BRAID_ASSIGN(const Snapshot snapshot,
+                 snapshot_of(graph_for(script.language(), shared.graph, options), options));
     return script.each([&](std::size_t i) {
       return query_columns(snapshot, script.statement(i), parameters, limits);
     });
@@ -285,10 +283,11 @@ Result<Written> Connection::execute(const Statement& statement, const Parameters
   BRAID_TRY(options.check_writable());
   return run(options, [&](Shared& shared) -> Result<Written> {
     BRAID_ASSIGN(const engine::Script script, script_of(statement, parameters, options));
-    BRAID_ASSIGN(StatementResult done, script.execute(shared.graph, parameters, options.statement,
-                                                      {.runs_gq_reads = true}));
+    Graph graph = graph_for(script.language(), shared.graph, options);
+    BRAID_ASSIGN(StatementResult done,
+                 script.execute(graph, parameters, options.statement, {.runs_gq_reads = true}));
     return Written{std::move(done.receipt),
-                   Table::of(engine::with_types(std::move(done.returned), shared.graph,
+                   Table::of(engine::with_types(std::move(done.returned), graph,
                                                 script.statement(script.size() - 1), parameters,
                                                 options.statement.branch))};
   });

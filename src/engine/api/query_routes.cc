@@ -7,20 +7,19 @@
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
 #include "engine/api/typed_json.h"
+#include "engine/core/access/permit.h"
 #include "engine/statements/branch_statement.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
 namespace {
 
-Status handle_query(Call& call) {
+template <Status (*Reply)(Call&, StatementText)>
+Status handle_statement(Call& call) {
   BRAID_ASSIGN(StatementText statement, sent_statement(call));
-  return reply_with_rows(call, std::move(statement));
-}
-
-Status handle_mutate(Call& call) {
-  BRAID_ASSIGN(StatementText statement, sent_statement(call));
-  return reply_with_write(call, std::move(statement));
+  if (statement.language == Language::kSql)
+    call.graph() = engine::with_actor(call.graph(), call.actor());
+  return Reply(call, std::move(statement));
 }
 
 }  // namespace
@@ -109,7 +108,7 @@ void add_query_routes(Routes& routes) {
                     .response = read_shape(),
                     .response_types = row_media_types(),
                     .operation = "query",
-                    .handle = handle_query});
+                    .handle = handle_statement<reply_with_rows>});
   routes.push_back({.name = "mutate",
                     .method = "POST",
                     .path = "/graphs/{graph}/mutate",
@@ -123,7 +122,7 @@ void add_query_routes(Routes& routes) {
                     .request = join(statement, join({branch(), all_field()}, limit_fields())),
                     .response = write_shape(),
                     .operation = "mutate",
-                    .handle = handle_mutate});
+                    .handle = handle_statement<reply_with_write>});
 }
 
 }  // namespace braid::api

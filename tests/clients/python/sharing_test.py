@@ -145,6 +145,14 @@ class SharingTest(FolderCase):
                 self.assertNotIn(expected[0], (0, 2))
                 self.assertEqual(self.command(*words, data=data), expected)
 
+    def test_a_sql_script_reads_the_user_tables_of_its_actor(self):
+        script = "CREATE TABLE mine AS SELECT 7 AS n; SELECT n * 6 AS answer FROM mine"
+        with braid.open(self.path) as graph:
+            done = self.command("mutate", "--lang", "sql", "--as", "ann", "--json", "-e", script)
+            self.assertEqual(done[0], 0, done)
+            self.assertEqual(json.loads(done[1].splitlines()[-1])["rows"], [{"answer": 42}])
+            self.assertEqual(graph.mutate(script, lang="sql").rows.scalar(), 42)
+
     def test_files_input_shell_worker_and_agent_reach_the_holder(self):
         (self.folder / "bad.csv").write_text("name,age\nEve,1\nFay,old\n")
         call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {

@@ -2,9 +2,10 @@
 """SQL in a server: policy, row rules, private user tables and concurrency."""
 
 import concurrent.futures
+import contextlib
 import unittest
 
-from server_case import ServerCase
+from server_case import LocalConnection, ServerCase, exchange
 
 POLICY = """
 version: 1
@@ -45,6 +46,22 @@ class Sql(ServerCase):
         self.send("ann", "SELECT * FROM mine", 404)
         self.send("eve", "DELETE FROM Person", 403)
         self.send("eve", "CREATE TABLE t (a INT)", 403)
+
+    def test_a_local_client_reads_the_user_tables_of_its_actor(self):
+        self.send("ann", "CREATE TABLE mine AS SELECT 7 AS n")
+        read = ("query --lang sql -e", "SELECT n FROM mine")
+        self.assertEqual(self.json(*read, "--as=ann")["rows"], [{"n": 7}])
+        self.refused("not_found", *read, "--as=bob")
+        with contextlib.closing(LocalConnection(self.graph)) as local:
+            response = exchange(local, "POST", "/graphs/-/query", {"lang": "sql", "query": read[1]},
+                                {"Braid-Actor": "ann"})
+        self.assertEqual(response.json().get("rows"), [{"n": 7}])
+
+    def test_a_remote_client_cannot_choose_the_user_tables(self):
+        self.send("ann", "CREATE TABLE mine AS SELECT 7 AS n")
+        read = {"lang": "sql", "query": "SELECT n FROM mine"}
+        self.post("commands/query", read | {"as": "ann"}, token="token-bob", status=412)
+        self.post("query", read, headers={"Braid-Actor": "ann"}, token="token-bob", status=404)
 
     def test_concurrent_updates_are_not_lost(self):
         self.send("ann", "CREATE TABLE counter AS SELECT 0 AS n")

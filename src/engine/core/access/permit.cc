@@ -276,6 +276,14 @@ const schema::Schema& snapshot_schema(const Snapshot& snapshot) {
   return Handles::core(snapshot)->catalog()->schema();
 }
 
+Graph with_actor(const Graph& graph, std::string actor) {
+  const CallerPointer& caller = Handles::caller(graph);
+  if (caller != nullptr && !caller->actor.empty()) return graph;
+  Caller named = caller == nullptr ? Caller() : *caller;
+  named.actor = std::move(actor);
+  return Handles::graph(Handles::core(graph), std::make_shared<const Caller>(std::move(named)));
+}
+
 Permit permit_of(const Snapshot& snapshot) { return Handles::core(snapshot)->permit(); }
 
 datum::Budget::Limits callers_limits(const CallerPointer& caller, datum::Budget::Limits limits) {

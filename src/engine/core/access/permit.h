@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -183,6 +184,10 @@ Result<const SnapshotCore*> authorised_core(const Snapshot& snapshot, Action wha
 /// For the rest of a domain read.
 Result<GraphCore*> authorised_core(const Snapshot& snapshot, const Need& needed);
 Permit permit_of(const Snapshot& snapshot);
+
+/// The handle with the same rights and limits, and with this actor unless its caller names one.
+/// SQL reads the user tables of a handle's actor.
+Graph with_actor(const Graph& graph, std::string actor);
 
 /// Adds the caller's time limit, cancellation and memory pool.
 datum::Budget::Limits callers_limits(const CallerPointer& caller, datum::Budget::Limits limits);

@@ -4,11 +4,11 @@
 
 #include <fmt/core.h>
 
-#include "braid/caller.h"
 #include "braid/export.h"
 #include "braid/query_warnings.h"
 #include "braid/rdf.h"
 #include "braid/statement.h"
+#include "engine/core/access/permit.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/query_input.h"
@@ -175,11 +175,8 @@ Status read_statement(Call& call, const Snapshot& snapshot, const QueryInput& in
   return Unit{};
 }
 
-/// SQL reads the user tables of an actor. In a server, the handle already has one.
 Graph as_actor(const Graph& graph, const Arguments& arguments, Language language) {
-  if (language != Language::kSql) return graph;
-  const auto handle = graph.as(std::make_shared<Caller>(Caller{arguments.text(kActor)}));
-  return handle ? *handle : graph;
+  return language == Language::kSql ? engine::with_actor(graph, arguments.text(kActor)) : graph;
 }
 
 Status run_query(Call& call) {
