@@ -15,9 +15,9 @@ namespace braid::python {
 namespace {
 
 using capi::Connection;
-using capi::Options;
 using capi::Table;
 using capi::TransactionId;
+using local::Options;
 using TablePointer = std::shared_ptr<Table>;
 
 constexpr const char* kStreamCapsule = "arrow_array_stream";
@@ -198,10 +198,10 @@ py::object ask_holder(local::Guest& guest, const std::string& path, const std::s
 py::tuple run_route(Connection& connection, const std::string& path, const py::dict& fields,
                     const py::dict& given, const py::bytes& body, const std::string& file,
                     const Cancellation& token, bool passes_values) {
-  capi::RouteRequest request{path, fields_of(fields, passes_values), body_of(body, file),
-                             passes_values};
+  local::RouteRequest request{path, fields_of(fields, passes_values), body_of(body, file),
+                              passes_values};
   const Options options = with_token(to_options(given), token);
-  capi::RouteResponse response =
+  local::RouteResponse response =
       unwrap(without_gil([&] { return connection.call(std::move(request), options); }));
   py::object value = py::none();
   if (passes_values)

@@ -32,7 +32,7 @@ braid_error memory_error{
 braid_error* to_c_error(const Error& error) {
   const std::string* const response = error.detail(kResponseDetail);
   return std::make_unique<braid_error>(
-             decoded_error(response != nullptr ? *response : error_json(error)))
+             decoded_error(response != nullptr ? *response : local::error_json(error)))
       .release();
 }
 

@@ -9,8 +9,8 @@ namespace {
 
 using ResultPointer = std::unique_ptr<braid_result>;
 
-Options options_of(const braid_options* options) {
-  return options == nullptr ? Options() : static_cast<const Options&>(*options);
+local::Options options_of(const braid_options* options) {
+  return options == nullptr ? local::Options() : static_cast<const local::Options&>(*options);
 }
 
 const Parameters& values_of(const braid_params* params) {
@@ -58,9 +58,9 @@ Result<ResultPointer> write_result(Result<Written> written) {
   return result;
 }
 
-Result<ResultPointer> route_result(braid_graph* graph, RouteRequest request,
+Result<ResultPointer> route_result(braid_graph* graph, local::RouteRequest request,
                                    const braid_options* options) {
-  BRAID_ASSIGN(RouteResponse response,
+  BRAID_ASSIGN(local::RouteResponse response,
                graph->connection->call(std::move(request), options_of(options)));
   if (response.status >= 400)
     return Error(ErrorCode::internal, "the route failed").with(kResponseDetail, response.body);

@@ -18,7 +18,7 @@ struct braid_error {
   std::string json;
   braid::Value::Object fields;
 };
-struct braid_options : braid::capi::Options {};
+struct braid_options : braid::local::Options {};
 struct braid_params {
   braid::Parameters values;
 };

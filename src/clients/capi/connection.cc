@@ -11,14 +11,13 @@
 #include "braid/storage.h"
 #include "clients/capi/column_query.h"
 #include "engine/api/domain_operations.h"
+#include "engine/api/response.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/guarded.h"
-#include "engine/data/work_branch.h"
 #include "engine/local/holder.h"
 #include "engine/operations/embedding_environment.h"
 #include "engine/statements/front_end.h"
 #include "formats/json/json.h"
-#include "txn/domain/work/work_requests.h"
 
 namespace braid::capi {
 namespace {
@@ -94,12 +93,12 @@ Error forked_error() {
 
 Error cancelled_error() { return {ErrorCode::cancelled, "the call was cancelled"}; }
 
-std::string actor_of(const Options& options) {
+std::string actor_of(const local::Options& options) {
   return options.statement.actor.empty() ? env::user_name() : options.statement.actor;
 }
 
 std::shared_ptr<Connection> connect(std::shared_ptr<Connection::Shared> shared,
-                                    const Options& options) {
+                                    const local::Options& options) {
   return {std::make_unique<Connection>(std::move(shared), actor_of(options)).release(),
           [](Connection* connection) {
             if (is_forked_child()) return;
@@ -109,7 +108,7 @@ std::shared_ptr<Connection> connect(std::shared_ptr<Connection::Shared> shared,
 }
 
 Result<Graph> open_graph(const std::string& location, const std::optional<std::string>& schema,
-                         const Options& options) {
+                         const local::Options& options) {
   if (location.starts_with("http://") || location.starts_with("https://"))
     return Error(ErrorCode::unsupported, "the C API cannot connect to a server; use the HTTP API");
   if (location.find('\0') != std::string::npos)
@@ -122,7 +121,7 @@ Result<Graph> open_graph(const std::string& location, const std::optional<std::s
   return Graph::init(location, *schema, {options.if_not_exists, actor_of(options)}, how);
 }
 
-Result<Snapshot> snapshot_of(const Graph& graph, const Options& options) {
+Result<Snapshot> snapshot_of(const Graph& graph, const local::Options& options) {
   if (options.at.empty()) return graph.read(options.statement.branch);
   ReadAt at;
   at.branch = options.statement.branch;
@@ -134,12 +133,12 @@ Result<Snapshot> snapshot_of(const Graph& graph, const Options& options) {
   return graph.read(at);
 }
 
-Graph graph_for(Language language, const Graph& graph, const Options& options) {
+Graph graph_for(Language language, const Graph& graph, const local::Options& options) {
   return language == Language::kSql ? engine::with_actor(graph, options.statement.actor) : graph;
 }
 
 Result<engine::Script> script_of(const Statement& statement, const Parameters& parameters,
-                                 const Options& options) {
+                                 const local::Options& options) {
   if (statement.prepared) return *statement.prepared;
   return engine::Script::of(
       {statement.text, options.statement.name, options.language, Language::kCypher}, parameters);
@@ -152,26 +151,15 @@ bool is_forked_child() { return was_forked.load(std::memory_order_relaxed); }
 bool has_open_graphs() { return open_graphs > 0; }
 
 Value::Object receipt_fields(const Receipt& receipt) {
-  Value::List results;
-  for (const DomainResult& result : receipt.results) {
-    results.emplace_back(json::object({{"op", result.domain + '.' + result.operation},
-                                       {"scope", result.scope},
-                                       {"scope_version", result.scope_version},
-                                       {"values", result.values}}));
-  }
   Value id;
   if (receipt.commit) id = json::object({{"graph_commit_id", receipt.commit->to_string()}});
-  return json::object({{"commit", id},
-                       {"receipt", json::object({{"key", receipt.key},
-                                                 {"replayed", receipt.replayed},
-                                                 {"version", receipt.version.value},
-                                                 {"nodes_inserted", receipt.nodes_inserted},
-                                                 {"nodes_updated", receipt.nodes_updated},
-                                                 {"nodes_deleted", receipt.nodes_deleted},
-                                                 {"edges_inserted", receipt.edges_inserted},
-                                                 {"edges_updated", receipt.edges_updated},
-                                                 {"edges_deleted", receipt.edges_deleted}})},
-                       {"results", std::move(results)}});
+  return json::object(
+      {{"commit", id},
+       {"receipt",
+        api::with_row_counts(receipt, json::object({{"key", receipt.key},
+                                                    {"replayed", receipt.replayed},
+                                                    {"version", receipt.version.value}}))},
+       {"results", api::domain_results(receipt)}});
 }
 
 Connection::Connection(std::shared_ptr<Shared> shared, std::string actor)
@@ -180,7 +168,8 @@ Connection::Connection(std::shared_ptr<Shared> shared, std::string actor)
 }
 
 template <class Work>
-auto Connection::run(Options& options, const Work& work) -> std::invoke_result_t<Work, Shared&> {
+auto Connection::run(local::Options& options, const Work& work)
+    -> std::invoke_result_t<Work, Shared&> {
   if (is_forked_child()) return forked_error();
   MutateOptions& statement = options.statement;
   if (statement.actor.empty()) statement.actor = actor_;
@@ -195,7 +184,7 @@ auto Connection::run(Options& options, const Work& work) -> std::invoke_result_t
 
 template <class T, class Work>
 Result<T> Connection::run_in(TransactionId id, const Work& work) {
-  Options options;
+  local::Options options;
   return run(options, [&](Shared& shared) -> Result<T> {
     std::shared_ptr<OpenTransaction> found;
     {
@@ -212,7 +201,7 @@ Result<T> Connection::run_in(TransactionId id, const Work& work) {
 
 Result<std::shared_ptr<Connection>> Connection::open(const std::string& location,
                                                      const std::optional<std::string>& schema,
-                                                     const Options& options) {
+                                                     const local::Options& options) {
   [[maybe_unused]] static const int kForkHandler =
       ::pthread_atfork(nullptr, nullptr, [] { was_forked = true; });
   if (is_forked_child()) return forked_error();
@@ -225,8 +214,8 @@ Result<std::shared_ptr<Connection>> Connection::open(const std::string& location
   return connect(std::move(shared), options);
 }
 
-Result<std::shared_ptr<Connection>> Connection::share(const Options& options) {
-  Options own;
+Result<std::shared_ptr<Connection>> Connection::share(const local::Options& options) {
+  local::Options own;
   return run(own, [&](Shared&) -> Result<std::shared_ptr<Connection>> {
     return connect(shared_, options);
   });
@@ -248,7 +237,7 @@ Status Connection::close() {
   return shared->graph.close();
 }
 
-Result<Statement> Connection::prepare(std::string_view text, Options options) {
+Result<Statement> Connection::prepare(std::string_view text, local::Options options) {
   return run(options, [&](Shared& shared) -> Result<Statement> {
     BRAID_ASSIGN(engine::Script script, script_of({text}, {}, options));
     script.keep();
@@ -263,7 +252,7 @@ Result<Statement> Connection::prepare(std::string_view text, Options options) {
 }
 
 Result<Table> Connection::query(const Statement& statement, const Parameters& parameters,
-                                Options options) {
+                                local::Options options) {
   return run(options, [&](Shared& shared) -> Result<Table> {
     const MutateOptions& given = options.statement;
     QueryOptions limits{
@@ -279,7 +268,7 @@ Result<Table> Connection::query(const Statement& statement, const Parameters& pa
 }
 
 Result<Written> Connection::execute(const Statement& statement, const Parameters& parameters,
-                                    Options options) {
+                                    local::Options options) {
   BRAID_TRY(options.check_writable());
   return run(options, [&](Shared& shared) -> Result<Written> {
     BRAID_ASSIGN(const engine::Script script, script_of(statement, parameters, options));
@@ -293,13 +282,13 @@ Result<Written> Connection::execute(const Statement& statement, const Parameters
   });
 }
 
-Result<RouteResponse> Connection::call(RouteRequest request, Options options) {
+Result<local::RouteResponse> Connection::call(local::RouteRequest request, local::Options options) {
   return run(options, [&](Shared& shared) {
     return local::call_route(shared.graph, shared.location, std::move(request), options);
   });
 }
 
-Result<TransactionId> Connection::begin(Options options) {
+Result<TransactionId> Connection::begin(local::Options options) {
   BRAID_TRY(options.check_writable());
   if (engine::uses_front_end(options.statement.language))
     return Error(ErrorCode::unsupported, "the statements of a transaction must be Cypher or .gq");
@@ -338,10 +327,7 @@ Status Connection::stage(TransactionId id, const Value::Object& operation) {
   return run_in<Unit>(
       id, [&](const OpenTransaction&, CrossModalTransaction& staged, Graph& graph) -> Status {
         BRAID_ASSIGN(const DomainRequest request, api::parse_domain_operation(operation));
-        if (json::member<std::string>(operation, "op") == "work.finish") {
-          BRAID_ASSIGN(const work::Operation finish, work::parse_operation(request));
-          BRAID_TRY(work::check_nothing_to_merge(graph, request.scope, finish.ticket));
-        }
+        BRAID_TRY(api::check_finish(graph, request));
         return staged.stage(request);
       });
 }

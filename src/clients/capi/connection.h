@@ -17,8 +17,6 @@
 
 namespace braid::capi {
 
-using local::error_json, local::Options, local::RouteRequest, local::RouteResponse;
-
 using TransactionId = Id<struct BindingTransactionTag>;
 
 struct Statement {
@@ -46,22 +44,23 @@ class Connection {
   /// With a schema, creates the graph. The last owner closes the connection.
   static Result<std::shared_ptr<Connection>> open(const std::string& location,
                                                   const std::optional<std::string>& schema,
-                                                  const Options& options);
+                                                  const local::Options& options);
   struct Shared;
   Connection(std::shared_ptr<Shared> shared, std::string actor);
 
   /// Another connection to this graph, which stays open until both are closed.
-  Result<std::shared_ptr<Connection>> share(const Options& options);
+  Result<std::shared_ptr<Connection>> share(const local::Options& options);
   /// Cancels the running calls, waits for them, and rolls the open transactions back.
   Status close();
 
-  Result<Statement> prepare(std::string_view text, Options options);
-  Result<Table> query(const Statement& statement, const Parameters& parameters, Options options);
+  Result<Statement> prepare(std::string_view text, local::Options options);
+  Result<Table> query(const Statement& statement, const Parameters& parameters,
+                      local::Options options);
   Result<Written> execute(const Statement& statement, const Parameters& parameters,
-                          Options options);
-  Result<RouteResponse> call(RouteRequest request, Options options);
+                          local::Options options);
+  Result<local::RouteResponse> call(local::RouteRequest request, local::Options options);
 
-  Result<TransactionId> begin(Options options);
+  Result<TransactionId> begin(local::Options options);
   Result<bool> is_replay(TransactionId id);
   Result<Table> execute(TransactionId id, std::string_view text, const Parameters& parameters);
   /// Takes an operation of the route /transaction.
@@ -74,7 +73,7 @@ class Connection {
   struct OpenTransaction;
   class RunningCall;
   template <class Work>
-  auto run(Options& options, const Work& work) -> std::invoke_result_t<Work, Shared&>;
+  auto run(local::Options& options, const Work& work) -> std::invoke_result_t<Work, Shared&>;
   template <class T, class Work>
   Result<T> run_in(TransactionId id, const Work& work);
 

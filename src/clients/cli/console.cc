@@ -97,19 +97,4 @@ Status confirm(Console& console, const std::string& question) {
   return Error(ErrorCode::cancelled, "cancelled; no changes were made");
 }
 
-Result<std::string> read_all_input(Console& console, std::size_t size_bytes_max) {
-  std::string out;
-  std::string part(kBufferBytes, '\0');
-  for (;;) {
-    BRAID_ASSIGN(const std::size_t got, console.read(part.data(), part.size()));
-    if (got == 0) return out;
-    if (got > size_bytes_max - out.size()) {
-      return Error(ErrorCode::resource_limit,
-                   fmt::format("standard input is larger than {} bytes", size_bytes_max))
-          .with("limit", size_bytes_max);
-    }
-    out.append(part, 0, got);
-  }
-}
-
 }  // namespace braid::cli

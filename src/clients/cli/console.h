@@ -61,7 +61,4 @@ Surroundings process_surroundings();
 /// asked, `cancelled` if they do not agree.
 Status confirm(Console& console, const std::string& question);
 
-/// All of the standard input; `resource_limit` beyond `size_bytes_max`.
-Result<std::string> read_all_input(Console& console, std::size_t size_bytes_max);
-
 }  // namespace braid::cli

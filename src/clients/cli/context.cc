@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "braid/projections.h"
-#include "clients/cli/input_paths.h"
 #include "clients/cli/reject_files.h"
 #include "clients/cli/remote/client.h"
 #include "clients/cli/remote/endpoint.h"
@@ -170,9 +169,11 @@ Status Context::close(Graph& graph) const {
 
 Result<std::string> Context::read_input(const std::string& path, std::size_t size_bytes_max) {
   if (path != ops::kStandardInput) return env::read_file(console_.files(), path, size_bytes_max);
-  set_begun();
-  BRAID_ASSIGN(std::string bytes, read_all_input(console_, size_bytes_max));
+  consumed_input_.reset();
+  const bool could_move = can_move_to_server_;
+  BRAID_ASSIGN(std::string bytes, Call::read_input(path, size_bytes_max));
   consumed_input_ = bytes;
+  can_move_to_server_ = could_move;
   return bytes;
 }
 
@@ -197,10 +198,6 @@ LoadSource Context::stream_input(const std::string& path) {
     return console_.read(out, size);
   };
   return input;
-}
-
-Result<std::vector<std::string>> Context::expand_inputs(std::vector<std::string> names) const {
-  return expand_paths(*this, names);
 }
 
 Result<std::unique_ptr<ops::Rejects>> Context::open_rejects(

@@ -43,6 +43,8 @@ class Context final : public ops::Call {
   bool holds_graph() const override { return false; }
   LoadSource stream_input(const std::string& path) override;
   Result<std::string> read_input(const std::string& path, std::size_t size_bytes_max) override;
+  /// Keeps the order of `names`, except that the parts of a table (X.csv, X_1.csv, X_2.csv) are put
+  /// together and in order. `not_found` for a pattern or directory without files.
   Result<std::vector<std::string>> expand_inputs(std::vector<std::string> names) const override;
   env::FileSystem& files() const override { return console_.files(); }
   engine::OutputTarget& output_files() override { return output_files_; }

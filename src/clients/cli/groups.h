@@ -34,13 +34,10 @@ const Commands& all_commands();
 /// The end if there is no such command.
 Commands::iterator position_of(Commands& commands, std::string_view name);
 
-/// Operation::run for a function that needs the terminal, and returns an exit status.
-template <Result<int> (*Run)(Context&)>
+/// Operation::run for a function that needs the terminal.
+template <Status (*Run)(Context&)>
 Status in_terminal(ops::Call& call) {
-  auto& context = dynamic_cast<Context&>(call);
-  BRAID_ASSIGN(const int status, Run(context));
-  context.set_exit_status(status);
-  return Unit{};
+  return Run(dynamic_cast<Context&>(call));
 }
 
 }  // namespace braid::cli

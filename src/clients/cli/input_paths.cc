@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "clients/cli/input_paths.h"
+// Expands the patterns and directories among a command's input files.
 
 #include <algorithm>
 #include <cstddef>
@@ -12,6 +12,7 @@
 #include <fmt/ranges.h>
 #include <fnmatch.h>
 
+#include "clients/cli/context.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/text/text.h"
 #include "formats/input/ascii.h"
@@ -103,16 +104,16 @@ Paths with_parts_in_order(const Paths& paths) {
 
 }  // namespace
 
-Result<Paths> expand_paths(const Context& context, const Paths& names) {
+Result<Paths> Context::expand_inputs(Paths names) const {
   Paths all;
   for (const std::string& name : names) {
     Paths found;
     if (name == ops::kStandardInput) {
       found.push_back(name);
-    } else if (is_path_pattern(name) && !context.console().files().stat(name)) {
-      BRAID_TRY(add_matches(context, "", name, found));
+    } else if (is_path_pattern(name) && !files().stat(name)) {
+      BRAID_TRY(add_matches(*this, "", name, found));
     } else {
-      BRAID_TRY(add_path(context, name, found));
+      BRAID_TRY(add_path(*this, name, found));
     }
     if (found.empty()) {
       return Error(ErrorCode::not_found, fmt::format("no data files were found at {}", name))

@@ -7,6 +7,7 @@
 #include "engine/api/typed_json.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/groups/branch.h"
+#include "engine/operations/reports.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 
@@ -21,7 +22,7 @@ Status handle_branches(Call& call) {
     names.emplace_back(branch.name);
     if (!call.flag("detailed")) continue;
     details.emplace_back(json::object({{"name", branch.name},
-                                       {"head", commit_id_value(branch.commit)},
+                                       {"head", ops::commit_value(branch.commit)},
                                        {"version", branch.version.value},
                                        {"updated_at", branch.committed_ms * 1000}}));
   }
@@ -59,7 +60,7 @@ Status handle_create_branch(Call& call) {
   BRAID_ASSIGN(const BranchReceipt done, call.graph().create_branch(call.text("name"), options));
   Value::Object body = branch_response(call, done, options.actor);
   json::set(body, "from", options.from);
-  json::set(body, "from_commit_id", commit_id_value(done.commit));
+  json::set(body, "from_commit_id", ops::commit_value(done.commit));
   return call.reply(std::move(body));
 }
 
@@ -112,8 +113,8 @@ Status handle_merge_base(Call& call) {
   }
   return call.reply(json::object({{"source", source},
                                   {"target", target},
-                                  {"source_commit_id", commit_id_value(found.source)},
-                                  {"target_commit_id", commit_id_value(found.target)},
+                                  {"source_commit_id", ops::commit_value(found.source)},
+                                  {"target_commit_id", ops::commit_value(found.target)},
                                   {"merge_base", ancestor}}));
 }
 

@@ -6,12 +6,12 @@
 
 #include <fmt/format.h>
 
-#include "base/env/env.h"
+#include "base/budget/budget.h"
 #include "base/util/ascii.h"
 #include "engine/api/header_values.h"
 #include "engine/api/response.h"
-#include "engine/core/handles.h"
 #include "engine/operations/changes.h"
+#include "engine/operations/reports.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 
@@ -105,15 +105,10 @@ shape::Fields page_fields() {
           shape::text("page_token", "The next_page_token of the previous page")};
 }
 
-PageRoom::PageRoom(Call& call)
-    : memory_(env::real_env().clock,
-              base::request_limits(env::real_env().clock,
-                                   engine::Handles::caller(call.graph()).get())) {}
-
-Status PageRoom::read_limit(const Call& call) {
-  BRAID_ASSIGN(entries_, count_field(call, "limit", 1'000, 8'192));
-  const std::size_t bytes_max = call.presets().response_bytes_max;
-  if (bytes_max != 0 && call.field("limit") == nullptr)
+Status PageRoom::read_limit() {
+  BRAID_ASSIGN(entries_, count_field(call_, "limit", 1'000, 8'192));
+  const std::size_t bytes_max = call_.presets().response_bytes_max;
+  if (bytes_max != 0 && call_.field("limit") == nullptr)
     bytes_ =
         static_cast<std::int64_t>(std::min<std::size_t>(bytes_max, INT64_MAX)) - kPageFrameBytes;
   return Unit{};
@@ -128,7 +123,7 @@ Result<bool> PageRoom::take(const Value& entry) {
   if (!std::exchange(is_empty_, false) && bytes_.value_or(0) < 0) entries_ = 0;
   if (entries_ == 0) return false;
   --entries_;
-  BRAID_TRY(memory_.hold(base::memory_of(entry)));
+  BRAID_TRY(call_.hold(base::memory_of(entry)));
   return true;
 }
 
@@ -171,9 +166,9 @@ Value schema_change_list(const Diff& diff) {
     out.emplace_back(json::object({{"change", ops::schema_change_name(change.kind)},
                                    {"entity_kind", entity_kind(change.is_edge)},
                                    {"type_name", change.type},
-                                   {"property", optional_text(change.property)},
-                                   {"before", optional_text(change.before)},
-                                   {"after", optional_text(change.after)}}));
+                                   {"property", ops::text_or_null(change.property)},
+                                   {"before", ops::text_or_null(change.before)},
+                                   {"after", ops::text_or_null(change.after)}}));
   }
   return out;
 }

@@ -7,7 +7,6 @@
 #include <optional>
 #include <string>
 
-#include "base/budget/budget.h"
 #include "engine/api/request.h"
 #include "engine/core/diff_reading.h"
 
@@ -28,9 +27,9 @@ shape::Fields page_fields();
 /// What is left of a page: entries, bytes of Presets::response_bytes_max, and memory.
 class PageRoom {
  public:
-  explicit PageRoom(Call& call);
+  explicit PageRoom(Call& call) : call_(call) {}
   /// Of the field `limit`. Call it first.
-  Status read_limit(const Call& call);
+  Status read_limit();
 
   std::uint64_t entries() const { return entries_; }
   /// Counts a part that is not an entry.
@@ -39,11 +38,11 @@ class PageRoom {
   Result<bool> take(const Value& entry);
 
  private:
+  Call& call_;
   std::uint64_t entries_ = 0;
   /// Absent: no limit.
   std::optional<std::int64_t> bytes_;
   bool is_empty_ = true;
-  base::Budget memory_;
 };
 
 /// Where a page starts. It names commits, so later writes do not shift the pages.

@@ -7,13 +7,9 @@
 #include <fmt/format.h>
 
 #include "base/budget/budget.h"
-#include "base/env/memory_file_system.h"
-#include "engine/api/knowledge_routes.h"
 #include "engine/api/response.h"
 #include "engine/api/typed_json.h"
-#include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/disk_usage.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
@@ -72,20 +68,16 @@ class RejectedRows final : public ops::Rejects {
 };
 
 /// Runs an operation for a JSON request. A single result stays a value. Anything else becomes
-/// bytes, whose start is held back so that an early error still gets its status. The file system is
-/// empty.
-class CommandCall final : public ops::Call, private engine::OutputTarget {
+/// bytes, whose start is held back so that an early error still gets its status.
+class CommandCall final : public ServedCall {
  public:
-  CommandCall(api::Call& outer, const CommandRequest& request)
-      : Call(request.arguments),
-        outer_(outer),
-        inputs_(request.inputs),
-        type_(output_type_of(request.arguments)) {}
+  CommandCall(api::Call& request_call, const CommandRequest& request)
+      : ServedCall(request_call, request), type_(output_type_of(request.arguments)) {}
 
   Status run() {
     const Status outcome = arguments().operation().run(*this);
     if (is_interrupted_) return fail({ErrorCode::unavailable, "the server has ended the stream"});
-    if (!outcome) return fail(without_location(outer_, outcome.error()));
+    if (!outcome) return fail(without_location(outcome.error()));
     if (result_ && arguments().has(kRejectsOption))
       json::set(*result_, "rejected_rows", std::move(rejected_));
     if (const auto code = failure()) {
@@ -95,28 +87,13 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
       }
       return fail({shown, "the command failed; see \"result\""});
     }
-    if (result_ && type_ == kJsonMedia) return outer_.reply(*std::move(result_), 200, notices_);
+    if (result_ && type_ == kJsonMedia) return outer().reply(*std::move(result_), 200, notices_);
     print_result();
     if (type_ == kJsonMedia && std::ranges::count(bytes_, '\n') != 1) type_ = kNdjsonMedia;
-    return is_streaming_ ? push() : outer_.send(200, headers(), bytes_);
+    return is_streaming_ ? push() : outer().send(200, headers(), bytes_);
   }
 
-  ops::Host& host() const override { return outer_; }
-  bool holds_graph() const override { return true; }
-  bool keeps_types() const override { return outer_.flag(kTypedValues); }
-  Result<std::uint64_t> folder_bytes(const char* folder) const override {
-    return api::folder_bytes(outer_, folder);
-  }
-  Status seal_stream(job::StreamOptions& options) const override {
-    return api::seal_stream(outer_, options);
-  }
-  LoadSource stream_input(const std::string& name) override {
-    LoadSource input = inputs_.source(name);
-    if (name == ops::kStandardInput) input.name = ops::kStandardInputName;
-    return input;
-  }
-  env::FileSystem& files() const override { return no_files_; }
-  engine::OutputTarget& output_files() override { return *this; }
+  bool keeps_types() const override { return outer().flag(kTypedValues); }
   Result<std::unique_ptr<ops::Rejects>> open_rejects(
       const std::string& /*name*/, const std::vector<std::string>& /*inputs*/) override {
     return std::unique_ptr<ops::Rejects>(std::make_unique<RejectedRows>(rejected_));
@@ -126,13 +103,13 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
   void notify(const ops::Notice& notice) const override {
     constexpr std::size_t kBytesMax = 1024;
     constexpr std::size_t kNoticesMax = 6;
-    const std::string text = outer_.without_location(text_of(notice));
+    const std::string text = outer().without_location(text_of(notice));
     if (text.size() <= kBytesMax && notices_.size() < kNoticesMax)
       notices_.emplace_back("Braid-Notice", ops::printable(text.substr(0, text.rfind('\n'))));
   }
 
   bool pause(std::uint32_t milliseconds) const override {
-    is_interrupted_ = !push() || !outer_.pause(milliseconds);
+    is_interrupted_ = !push() || !outer().pause(milliseconds);
     return !is_interrupted_;
   }
 
@@ -141,15 +118,6 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
   /// More rows are printed one by one: as a value, each would have a copy of the column names.
   static constexpr std::size_t kHeldRowsMax = 10'000;
 
-  Result<Graph> reader(OpenOptions open) const override {
-    if (open.up_to == Position()) return outer_.graph();
-    return Error(ErrorCode::unsupported, "a server cannot export with --up-to")
-        .with("remedy", "use --at, or run the command on the graph's directory");
-  }
-  Status with_writer(const std::function<Status(Graph&)>& body) const override {
-    return body(outer_.graph());
-  }
-
   bool is_first() const { return !result_ && bytes_.empty() && !is_streaming_; }
 
   Status send(ops::Reply given) override {
@@ -157,12 +125,11 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
       return Call::send(std::move(given));
     result_ = std::move(given.value);
     const bool is_safe = arguments().has(ops::kJsonSafeIntegers);
-    if (!is_safe && !reports_errors(arguments().operation())) return Unit{};
+    if (!is_safe && !reports_errors()) return Unit{};
     for (Value& member : result_->values) {
       member = map_scalars(member, [&](const Value& value) -> Value {
-        if (const auto* const text = value.as<std::string>();
-            text != nullptr && reports_errors(arguments().operation()))
-          return outer_.without_location(*text);
+        if (const auto* const text = value.as<std::string>(); text != nullptr && reports_errors())
+          return outer().without_location(*text);
         return is_safe ? safe_integer(value) : value;
       });
     }
@@ -183,8 +150,8 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
   Status send_bytes(std::string_view bytes) override {
     if (bytes.empty()) return sent_;
     print_result();
-    if (reports_errors(arguments().operation())) {
-      bytes_ += outer_.without_location(std::string(bytes));
+    if (reports_errors()) {
+      bytes_ += outer().without_location(std::string(bytes));
     } else {
       bytes_ += bytes;
     }
@@ -203,8 +170,8 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
 
   Status push() const {
     print_result();
-    if (!std::exchange(is_streaming_, true)) sent_ = outer_.begin(200, headers());
-    if (sent_ && !bytes_.empty()) sent_ = outer_.write(bytes_);
+    if (!std::exchange(is_streaming_, true)) sent_ = outer().begin(200, headers());
+    if (sent_ && !bytes_.empty()) sent_ = outer().write(bytes_);
     bytes_.clear();
     return sent_;
   }
@@ -221,7 +188,7 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
     const bool is_refused =
         error.kind() == ErrorKind::kDenied && !arguments().operation().access.writes();
     if (result_ && !is_refused) json::set(members, "result", *std::move(result_));
-    return outer_.reply_error(error, members);
+    return outer().reply_error(error, members);
   }
 
   static Error no_files() { return {ErrorCode::unsupported, "this request cannot write files"}; }
@@ -236,11 +203,8 @@ class CommandCall final : public ops::Call, private engine::OutputTarget {
   }
   Status publish() override { return no_files(); }
 
-  api::Call& outer_;
-  const CarriedInputs& inputs_;
   std::string type_;
   Value::List rejected_;
-  mutable env::MemoryFileSystem no_files_;
   mutable Headers notices_;
   /// The only result so far.
   mutable std::optional<Value::Object> result_;
@@ -301,21 +265,33 @@ Status apply_caller(const Call& call, ops::Arguments& arguments) {
   return Unit{};
 }
 
-Error without_location(const Call& call, const Error& error) {
+Result<std::uint64_t> ServedCall::folder_bytes(const char* folder) const {
+  BRAID_TRY(outer_.authorise({.action = Action::kAdmin}));
+  return ops::bytes_below(env::real_env().files, env::join(outer_.location(), folder));
+}
+
+LoadSource ServedCall::stream_input(const std::string& name) {
+  LoadSource input = inputs_.source(name);
+  if (name == ops::kStandardInput) input.name = ops::kStandardInputName;
+  return input;
+}
+
+Error ServedCall::without_location(const Error& error) const {
   std::vector<Error::Detail> details = error.details();
-  for (Error::Detail& detail : details) detail.second = call.without_location(detail.second);
-  const Error plain(error.code(), call.without_location(error.message()), std::move(details));
+  for (Error::Detail& detail : details) detail.second = outer_.without_location(detail.second);
+  const Error plain(error.code(), outer_.without_location(error.message()), std::move(details));
   return error.span() ? plain.at(*error.span()) : plain;
 }
 
-bool reports_errors(const ops::Operation& command) {
-  return command.name == "verify" || command.name == "recovery list" ||
-         command.name == "projection status";
+bool ServedCall::reports_errors() const {
+  const std::string_view name = arguments().operation().name;
+  return name == "verify" || name == "recovery list" || name == "projection status";
 }
 
-Result<std::uint64_t> folder_bytes(Call& call, const char* folder) {
-  BRAID_TRY(call.authorise({.action = Action::kAdmin}));
-  return ops::bytes_below(env::real_env().files, env::join(call.location(), folder));
+Result<Graph> ServedCall::reader(OpenOptions open) const {
+  if (open.up_to == Position()) return outer_.graph();
+  return Error(ErrorCode::unsupported, "a server cannot export with --up-to")
+      .with("remedy", "use --at, or run the command on the graph's directory");
 }
 
 Route command_route(const ops::Operation& command) {

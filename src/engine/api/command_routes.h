@@ -3,8 +3,10 @@
 // Layer: api. Threads: that of the call.
 #pragma once
 
+#include "base/env/memory_file_system.h"
 #include "engine/api/call.h"
 #include "engine/api/command_request.h"
+#include "engine/operations/call.h"
 
 namespace braid::api {
 
@@ -15,10 +17,41 @@ Route command_route(const ops::Operation& command);
 
 /// Adds the caller's actor, write options and cancellation, and checks the values.
 Status apply_caller(const Call& call, ops::Arguments& arguments);
-Error without_location(const Call& call, const Error& error);
-/// Whether its result may name the graph's files.
-bool reports_errors(const ops::Operation& command);
-/// The size of one folder of the call's graph.
-Result<std::uint64_t> folder_bytes(Call& call, const char* folder);
+/// Opens the cursor of a KnowledgeStream, and makes the stream seal its cursors for this caller.
+Status seal_stream(const Call& call, job::StreamOptions& options);
+
+/// An operation that runs for a request: with the caller's handle and the request's inputs. Its
+/// file system is empty. A subclass sends the results.
+class ServedCall : public ops::Call, protected engine::OutputTarget {
+ public:
+  ServedCall(api::Call& request_call, const CommandRequest& request)
+      : Call(request.arguments), outer_(request_call), inputs_(request.inputs) {}
+
+  ops::Host& host() const final { return outer_; }
+  bool holds_graph() const final { return true; }
+  Result<std::uint64_t> folder_bytes(const char* folder) const final;
+  Status seal_stream(job::StreamOptions& options) const final {
+    return api::seal_stream(outer_, options);
+  }
+  LoadSource stream_input(const std::string& name) final;
+  env::FileSystem& files() const final { return no_files_; }
+  engine::OutputTarget& output_files() final { return *this; }
+
+ protected:
+  api::Call& outer() const { return outer_; }
+  Error without_location(const Error& error) const;
+  /// Whether the result may name the graph's files.
+  bool reports_errors() const;
+
+ private:
+  Result<Graph> reader(OpenOptions open) const final;
+  Status with_writer(const std::function<Status(Graph&)>& body) const final {
+    return body(outer_.graph());
+  }
+
+  api::Call& outer_;
+  const CarriedInputs& inputs_;
+  mutable env::MemoryFileSystem no_files_;
+};
 
 }  // namespace braid::api

@@ -18,7 +18,9 @@
 #include "braid/series_requests.h"
 #include "braid/work_types.h"
 #include "engine/api/request.h"
+#include "engine/data/work_branch.h"
 #include "formats/json/json.h"
+#include "txn/domain/work/work_requests.h"
 
 namespace braid::api {
 namespace {
@@ -214,6 +216,24 @@ Result<DomainRequest> parse_domain_operation(const Value::Object& members) {
   }
   return bad_field("op",
                    fmt::format("must be one of {}", fmt::join(domain_operation_names(), ", ")));
+}
+
+Status check_finish(Graph& graph, const DomainRequest& request) {
+  if (request.domain != work::kDomain) return Unit{};
+  BRAID_ASSIGN(const work::Operation operation, work::parse_operation(request));
+  if (operation.kind != work::Operation::Kind::kFinish) return Unit{};
+  return work::check_nothing_to_merge(graph, request.scope, operation.ticket);
+}
+
+Value domain_results(const Receipt& receipt) {
+  Value::List results;
+  for (const DomainResult& result : receipt.results) {
+    results.emplace_back(json::object({{"op", result.domain + '.' + result.operation},
+                                       {"scope", result.scope},
+                                       {"scope_version", result.scope_version},
+                                       {"values", result.values}}));
+  }
+  return results;
 }
 
 }  // namespace braid::api

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "braid/domain.h"
+#include "braid/graph.h"
 #include "braid/result.h"
 
 namespace braid::api {
@@ -19,5 +20,9 @@ namespace braid::api {
 std::vector<std::string> domain_operation_names();
 /// Takes an object with `op` and its arguments. `bad_request` {field}.
 Result<DomainRequest> parse_domain_operation(const Value::Object& members);
+/// Refuses to finish a work item whose attempt has unmerged commits, which would be discarded.
+Status check_finish(Graph& graph, const DomainRequest& request);
+/// The member `results` of a response.
+Value domain_results(const Receipt& receipt);
 
 }  // namespace braid::api

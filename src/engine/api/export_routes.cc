@@ -8,6 +8,7 @@
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
 #include "engine/operations/changes.h"
+#include "engine/operations/reports.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 
@@ -49,7 +50,7 @@ Status handle_baseline(Call& call) {
   });
   if (!written) return body.end(written);
   const Value baseline = json::object(
-      {{"snapshot_commit_id", commit_id_value(head_of(snapshot))},
+      {{"snapshot_commit_id", ops::commit_value(head_of(snapshot))},
        {"resume_cursor", call.seal_cursor(feed_binding(call), ops::feed_position(snapshot))}});
   return body.write(json::to_text(json::object({{"baseline", baseline}})) + '\n');
 }

@@ -68,7 +68,7 @@ Status handle_poll(Call& call) {
   BRAID_ASSIGN(const Snapshot head, call.graph().read(call.text("branch", "main")));
   const std::string binding = feed_binding(call);
   PageRoom room(call);
-  BRAID_TRY(room.read_limit(call));
+  BRAID_TRY(room.read_limit());
   BRAID_ASSIGN(const std::string start, feed_start(call, head));
   BRAID_ASSIGN(PageToken page, open_page_token(call, binding));
   // A poll ends at the head that its first page saw, however fast commits arrive.

@@ -8,6 +8,7 @@
 #include "engine/api/route_groups.h"
 #include "engine/operations/groups/access.h"
 #include "engine/operations/groups/search.h"
+#include "engine/operations/reports.h"
 #include "formats/json/json.h"
 #include "storage/directory/graph_directory.h"
 
@@ -35,7 +36,7 @@ Status handle_snapshot(Call& call) {
                                      {"graph_manifest_version", version},
                                      {"internal_schema_version", backend::kFormat},
                                      {"datasets", std::move(datasets)}});
-  json::set(body, "graph_commit_id", commit_id_value(head_of(snapshot)));
+  json::set(body, "graph_commit_id", ops::commit_value(head_of(snapshot)));
   return call.reply(std::move(body));
 }
 
@@ -59,10 +60,11 @@ Status handle_optimize(Call& call) {
   BRAID_ASSIGN(
       const OptimizeReport report,
       call.graph().optimize({.compact_all = call.flag("compact_all"), .actor = options.actor}));
-  const Value operation = json::object({{"operation_id", optional_text(call.text("operation_id"))},
-                                        {"tables_compacted", report.tables_folded},
-                                        {"fragments_before", report.fragments_before},
-                                        {"fragments_after", report.fragments_after}});
+  const Value operation =
+      json::object({{"operation_id", ops::text_or_null(call.text("operation_id"))},
+                    {"tables_compacted", report.tables_folded},
+                    {"fragments_before", report.fragments_before},
+                    {"fragments_after", report.fragments_after}});
   return call.reply(
       json::object({{"lookup", "found"}, {"in_progress", false}, {"operation", operation}}));
 }

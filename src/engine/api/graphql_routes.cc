@@ -6,6 +6,7 @@
 #include "engine/api/header_values.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
+#include "engine/operations/query_input.h"
 #include "formats/json/json.h"
 #include "query/lang/graphql/syntax.h"
 
@@ -80,9 +81,7 @@ class GraphqlCall {
     text_ = json::member<std::string>(*members, "query");
     call_.show_statement(text_);
     name_ = json::member<std::string>(*members, "operationName");
-    const auto& variables = json::member<Value::Object>(*members, "variables");
-    for (std::size_t i = 0; i < variables.names.size(); ++i)
-      variables_.emplace(variables.names[i], variables.values[i]);
+    variables_ = ops::parameters_of(json::member<Value::Object>(*members, "variables"));
     return Unit{};
   }
 

@@ -5,6 +5,7 @@
 #include "engine/api/changes.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
+#include "engine/operations/reports.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -13,7 +14,7 @@ namespace {
 Status reply_with_page(Call& call, Value::Object body, engine::DiffCursor& cursor,
                        const std::string& binding, PageToken page) {
   PageRoom room(call);
-  BRAID_TRY(room.read_limit(call));
+  BRAID_TRY(room.read_limit());
   BRAID_ASSIGN(const bool has_more, add_changes(body, call, cursor, page, room));
   const Diff& diff = cursor.summary();
   page.from = diff.from ? diff.from->to_string() : "";
@@ -32,9 +33,9 @@ Status reply_with_diff(Call& call, const std::string& from, const std::string& t
       return Error(ErrorCode::read_set_changed,
                    "a branch that was empty at the first page has changed; request the diff again");
     }
-    Value::Object body = json::object({{"from_commit_id", commit_id_value(diff.from)},
-                                       {"to_commit_id", commit_id_value(diff.to)}});
-    if (from_merge_base) json::set(body, "base_commit_id", commit_id_value(diff.from));
+    Value::Object body = json::object({{"from_commit_id", ops::commit_value(diff.from)},
+                                       {"to_commit_id", ops::commit_value(diff.to)}});
+    if (from_merge_base) json::set(body, "base_commit_id", ops::commit_value(diff.from));
     return reply_with_page(call, std::move(body), cursor, binding, page);
   };
   return engine::read_diff(call.graph(),
@@ -73,14 +74,14 @@ Status handle_commits(Call& call) {
   const std::string branch = call.text("branch", "main");
   const std::string binding = "commits " + branch;
   PageRoom room(call);
-  BRAID_TRY(room.read_limit(call));
+  BRAID_TRY(room.read_limit());
   BRAID_ASSIGN(PageToken page, open_page_token(call, binding));
   BRAID_ASSIGN(
       auto found,
       call.graph().history({.revision = page.from, .branch = branch, .limit = room.entries() + 1}));
   if (page.to.empty() && !found.empty()) page.to = found.front().id.to_string();
   if (call.text("listing", "history") != "history") found.clear();  // all commits are published
-  Value::Object body = json::object({{"head_commit_id", optional_text(page.to)}});
+  Value::Object body = json::object({{"head_commit_id", ops::text_or_null(page.to)}});
   Value::List commits;
   for (const CommitInfo& commit : found) {
     Value entry = commit_value(commit);

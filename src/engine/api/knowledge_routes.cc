@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/api/knowledge_routes.h"
+// KnowledgeStream: the pinned rows of an analytics job, for workers that sign their requests.
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 
+#include "engine/api/command_routes.h"
 #include "engine/api/response.h"
+#include "engine/api/route_groups.h"
 
 namespace braid::api {
 namespace {

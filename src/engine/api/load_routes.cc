@@ -7,6 +7,7 @@
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
 #include "engine/operations/input_options.h"
+#include "engine/operations/reports.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 
@@ -123,7 +124,7 @@ Status run_load(Call& call, const LoadSource& source, InputOptions input) {
   Value::Object body =
       json::object({{"uri", graph_uri(call)},
                     {"branch", options.branch},
-                    {"base_branch", optional_text(options.from)},
+                    {"base_branch", ops::text_or_null(options.from)},
                     {"branch_created", is_new_branch && !receipt->replayed},
                     {"mode", call.text("mode", "merge")},
                     {"total_entities", receipt->nodes_inserted + receipt->nodes_updated +

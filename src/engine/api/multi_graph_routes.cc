@@ -8,6 +8,8 @@
 #include "engine/api/query_response.h"
 #include "engine/api/response.h"
 #include "engine/operations/groups/multi_graph.h"
+#include "engine/operations/query_input.h"
+#include "engine/operations/reports.h"
 #include "engine/statements/language.h"
 #include "formats/json/json.h"
 
@@ -96,9 +98,7 @@ multi_graph::Statement read_graph_statement(const Call& call, const Value::Objec
       json::find(given, "graph") == nullptr ? call.text("graph") : text("graph"), text("query")};
   out.name = text("name");
   out.language = engine::language_in_transaction(out.text, engine::language_named(text("lang")));
-  const auto& values = json::member<Value::Object>(given, "params");
-  for (std::size_t i = 0; i < values.names.size(); ++i)
-    out.parameters.emplace(values.names[i], values.values[i]);
+  out.parameters = ops::parameters_of(json::member<Value::Object>(given, "params"));
   return out;
 }
 
@@ -136,16 +136,10 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
   Value::List graphs;
   for (const Receipt& receipt : committed.receipts) {
     graphs.emplace_back(
-        json::object({{"graph", participants[graphs.size()].name},
-                      {"commit", receipt.commit ? Value(receipt.commit->to_string()) : Value()},
-                      {"version", receipt.version.value},
-                      {"position", receipt.position.value},
-                      {"nodes_inserted", receipt.nodes_inserted},
-                      {"nodes_updated", receipt.nodes_updated},
-                      {"nodes_deleted", receipt.nodes_deleted},
-                      {"edges_inserted", receipt.edges_inserted},
-                      {"edges_updated", receipt.edges_updated},
-                      {"edges_deleted", receipt.edges_deleted}}));
+        with_row_counts(receipt, json::object({{"graph", participants[graphs.size()].name},
+                                               {"commit", ops::commit_value(receipt.commit)},
+                                               {"version", receipt.version.value},
+                                               {"position", receipt.position.value}})));
   }
   Value::Object out = json::object({{"transaction", committed.transaction},
                                     {"key", committed.key},

@@ -13,6 +13,7 @@
 #include "engine/api/header_values.h"
 #include "engine/api/response.h"
 #include "engine/api/typed_json.h"
+#include "engine/operations/reports.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -192,7 +193,7 @@ RowWriter::RowWriter(const Read& read)
 
 void RowWriter::append_state(std::string& out, const Snapshot& snapshot) const {
   out += "\"graph_commit_id\":";
-  columnar::append_json(out, commit_id_value(head_of(snapshot)));
+  columnar::append_json(out, ops::commit_value(head_of(snapshot)));
   out.append(",\"version\":").append(std::to_string(snapshot.version().value));
 }
 
@@ -220,7 +221,7 @@ Status reply_rows_as_value(const Read& read) {
   Value::Object body =
       json::object({{"query_name", read.statement.shown_name},
                     {"target", json::object({{target, call.text(target, "main")}})},
-                    {"graph_commit_id", commit_id_value(head_of(read.snapshot))},
+                    {"graph_commit_id", ops::commit_value(head_of(read.snapshot))},
                     {"version", read.snapshot.version().value}});
   add_rows(body, std::move(rows.result), rows.warnings);
   return call.reply(std::move(body));

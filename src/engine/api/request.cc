@@ -6,7 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "engine/operations/query_input.h"
 #include "engine/statements/language.h"
+#include "formats/json/json.h"
 
 namespace braid::api {
 
@@ -25,13 +27,7 @@ Result<std::uint64_t> count_field(const Call& call, std::string_view name, std::
 }
 
 Parameters requested_parameters(const Call& call) {
-  Parameters out;
-  if (const Value* const given = call.field("params")) {
-    const Value::Object& members = *given->as<Value::Object>();
-    for (std::size_t i = 0; i < members.names.size(); ++i)
-      out.emplace(members.names[i], members.values[i]);
-  }
-  return out;
+  return ops::parameters_of(json::member<Value::Object>(call.fields(), "params"));
 }
 
 shape::Field language_field() {

@@ -4,24 +4,19 @@
 #include <utility>
 
 #include "engine/core/access/snapshot_schema.h"
+#include "engine/operations/reports.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
 namespace {
 
 Value::Object receipt_value(const Receipt& receipt) {
-  return json::object({{"key", receipt.key},
-                       {"replayed", receipt.replayed},
-                       {"key_valid_until_ms", receipt.key_valid_until_ms},
-                       {"version", receipt.version.value},
-                       {"position", receipt.position.value},
-                       {"sequence", receipt.sequence.value},
-                       {"nodes_inserted", receipt.nodes_inserted},
-                       {"nodes_updated", receipt.nodes_updated},
-                       {"nodes_deleted", receipt.nodes_deleted},
-                       {"edges_inserted", receipt.edges_inserted},
-                       {"edges_updated", receipt.edges_updated},
-                       {"edges_deleted", receipt.edges_deleted}});
+  return with_row_counts(receipt, json::object({{"key", receipt.key},
+                                                {"replayed", receipt.replayed},
+                                                {"key_valid_until_ms", receipt.key_valid_until_ms},
+                                                {"version", receipt.version.value},
+                                                {"position", receipt.position.value},
+                                                {"sequence", receipt.sequence.value}}));
 }
 
 Value::Object brief_commit(const CommitId& id, Version version) {
@@ -32,8 +27,6 @@ Value::Object brief_commit(const CommitId& id, Version version) {
 }
 
 }  // namespace
-
-Value optional_text(const std::string& text) { return text.empty() ? Value() : Value(text); }
 
 Value text_list(const std::vector<std::string>& texts) {
   return Value::List(texts.begin(), texts.end());
@@ -46,10 +39,6 @@ std::string graph_uri(const Call& call) { return "/graphs/" + call.graph_name();
 std::optional<CommitId> head_of(const Snapshot& snapshot) {
   if (snapshot.commit().ulid.is_zero()) return std::nullopt;
   return snapshot.commit();
-}
-
-Value commit_id_value(const std::optional<CommitId>& commit) {
-  return commit ? Value(commit->to_string()) : Value();
 }
 
 Result<CommitInfo> find_commit(Call& call, const std::string& revision, const std::string& branch) {
@@ -98,7 +87,7 @@ Value::Object commit_value(const CommitInfo& commit) {
   json::set(out, "actor_id", commit.actor.value_or(commit.principal));
   json::set(out, "committed_at", DateTime{commit.committed_ms});
   json::set(out, "surface", commit.surface);
-  json::set(out, "purpose", optional_text(commit.purpose));
+  json::set(out, "purpose", ops::text_or_null(commit.purpose));
   Value::List totals;
   for (const TypeChange& each : commit.changes) {
     totals.emplace_back(json::object({{"entity_kind", entity_kind(each.is_edge)},
@@ -134,6 +123,16 @@ shape::Fields receipt_shape() {
           object("receipt", std::move(receipt))};
 }
 
+Value::Object with_row_counts(const Receipt& receipt, Value::Object members) {
+  json::set(members, "nodes_inserted", receipt.nodes_inserted);
+  json::set(members, "nodes_updated", receipt.nodes_updated);
+  json::set(members, "nodes_deleted", receipt.nodes_deleted);
+  json::set(members, "edges_inserted", receipt.edges_inserted);
+  json::set(members, "edges_updated", receipt.edges_updated);
+  json::set(members, "edges_deleted", receipt.edges_deleted);
+  return members;
+}
+
 void add_receipt(Value::Object& body, const Receipt& receipt, const WriteOptions& options) {
   json::set(body, "actor_id", options.actor);
   json::set(body, "commit",
@@ -147,10 +146,10 @@ Value conflict_list(const MergeResult& result) {
     out.emplace_back(json::object({{"kind", name_of(conflict.kind)},
                                    {"entity_kind", entity_kind(conflict.is_edge)},
                                    {"type_name", conflict.type},
-                                   {"entity_id", optional_text(conflict.row)},
+                                   {"entity_id", ops::text_or_null(conflict.row)},
                                    {"message", conflict.message},
                                    {"conflict", conflict.id},
-                                   {"property", optional_text(conflict.property)},
+                                   {"property", ops::text_or_null(conflict.property)},
                                    {"base", conflict.base},
                                    {"ours", conflict.ours},
                                    {"theirs", conflict.theirs},

@@ -13,16 +13,12 @@
 
 namespace braid::api {
 
-/// Null for an empty text.
-Value optional_text(const std::string& text);
 Value text_list(const std::vector<std::string>& texts);
 const char* entity_kind(bool is_edge);
 /// The graph's path in URLs. Its directory is not disclosed.
 std::string graph_uri(const Call& call);
 /// Absent for a branch without commits.
 std::optional<CommitId> head_of(const Snapshot& snapshot);
-/// Null for a branch without commits.
-Value commit_id_value(const std::optional<CommitId>& commit);
 Result<CommitInfo> find_commit(Call& call, const std::string& revision, const std::string& branch);
 
 /// Valid as long as the snapshot.
@@ -37,6 +33,8 @@ Value::Object commit_value(const CommitInfo& commit);
 std::optional<CommitInfo> logged_commit(Call& call, const std::string& id,
                                         const std::string& branch);
 
+/// Adds the numbers of inserted, updated and deleted nodes and edges.
+Value::Object with_row_counts(const Receipt& receipt, Value::Object members);
 /// `actor_id`, `commit` and `receipt`.
 shape::Fields receipt_shape();
 void add_receipt(Value::Object& body, const Receipt& receipt, const WriteOptions& options);

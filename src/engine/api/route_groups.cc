@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "base/util/assert.h"
-#include "engine/api/knowledge_routes.h"
 #include "engine/api/multi_graph_routes.h"
 #include "engine/operations/table.h"
 

@@ -21,6 +21,7 @@ void add_graph_store_routes(Routes& routes);
 void add_graph_routes(Routes& routes);
 void add_branch_routes(Routes& routes);
 void add_history_routes(Routes& routes);
+void add_knowledge_routes(Routes& routes);
 void add_feed_routes(Routes& routes);
 void add_blob_routes(Routes& routes);
 

@@ -11,20 +11,10 @@
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
 #include "engine/api/typed_json.h"
-#include "engine/data/work_branch.h"
 #include "formats/json/json.h"
-#include "txn/domain/work/work_requests.h"
 
 namespace braid::api {
 namespace {
-
-/// Refuses to finish a work item whose attempt has unmerged commits, which would be discarded.
-Status check_finish(Graph& graph, const DomainRequest& request) {
-  if (request.domain != work::kDomain) return Unit{};
-  BRAID_ASSIGN(const work::Operation operation, work::parse_operation(request));
-  if (operation.kind != work::Operation::Kind::kFinish) return Unit{};
-  return work::check_nothing_to_merge(graph, request.scope, operation.ticket);
-}
 
 Status handle_transaction(Call& call) {
   BRAID_ASSIGN(const MutateOptions options, requested_mutation(call));
@@ -49,14 +39,7 @@ Status handle_transaction(Call& call) {
   }
   BRAID_ASSIGN(const Receipt receipt,
                script.each([&](std::size_t) { return call.graph().commit(transaction, options); }));
-  Value::List results;
-  for (const DomainResult& result : receipt.results) {
-    results.emplace_back(json::object({{"op", result.domain + '.' + result.operation},
-                                       {"scope", result.scope},
-                                       {"scope_version", result.scope_version},
-                                       {"values", result.values}}));
-  }
-  Value::Object body = json::object({{"results", std::move(results)}});
+  Value::Object body = json::object({{"results", domain_results(receipt)}});
   add_receipt(body, receipt, options);
   if (transaction.mutation) {
     const auto warnings =

@@ -5,10 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "base/env/memory_file_system.h"
 #include "base/env/mutex.h"
 #include "engine/api/command_routes.h"
-#include "engine/api/knowledge_routes.h"
 #include "engine/local/request.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/load_report.h"
@@ -16,40 +14,25 @@
 namespace braid::local {
 namespace {
 
-class FramedCall final : public ops::Call, private engine::OutputTarget {
+class FramedCall final : public api::ServedCall {
  public:
-  FramedCall(api::Call& outer, const CommandRequest& request)
-      : Call(request.arguments), outer_(outer), request_(request) {}
+  FramedCall(api::Call& request_call, const CommandRequest& request)
+      : ServedCall(request_call, request), request_(request) {}
 
   Status run(bool (*is_private)(const Error&)) {
     const Status outcome = arguments().operation().run(*this);
     if (is_interrupted_)
-      return respond(outer_.report({ErrorCode::unavailable, "the server has ended the stream"}));
+      return respond(outer().report({ErrorCode::unavailable, "the server has ended the stream"}));
     if (outcome) return respond(outcome);
     const Error& error = outcome.error();
-    if (error.code() == ErrorCode::cancelled) return respond(outer_.report(error));
+    if (error.code() == ErrorCode::cancelled) return respond(outer().report(error));
     const std::string* const file = error.detail("file");
     const bool is_hidden = is_private != nullptr && is_private(error) &&
-                           !outer_.presets().trusts_caller &&
+                           !outer().presets().trusts_caller &&
                            (file == nullptr || !request_.inputs.contains(*file));
-    return respond(is_hidden ? outer_.report(error) : api::without_location(outer_, error));
+    return respond(is_hidden ? outer().report(error) : without_location(error));
   }
 
-  ops::Host& host() const override { return outer_; }
-  bool holds_graph() const override { return true; }
-  Result<std::uint64_t> folder_bytes(const char* folder) const override {
-    return api::folder_bytes(outer_, folder);
-  }
-  Status seal_stream(job::StreamOptions& options) const override {
-    return api::seal_stream(outer_, options);
-  }
-  LoadSource stream_input(const std::string& name) override {
-    LoadSource input = request_.inputs.source(name);
-    if (name == ops::kStandardInput) input.name = ops::kStandardInputName;
-    return input;
-  }
-  env::FileSystem& files() const override { return no_files_; }
-  engine::OutputTarget& output_files() override { return *this; }
   Result<std::unique_ptr<ops::Rejects>> open_rejects(
       const std::string& /*name*/, const std::vector<std::string>& /*inputs*/) override {
     return std::unique_ptr<ops::Rejects>(std::make_unique<RowSender>(*this));
@@ -70,7 +53,7 @@ class FramedCall final : public ops::Call, private engine::OutputTarget {
       const env::Lock lock(mutex_);
       is_interrupted_ = !push();
     }
-    is_interrupted_ = is_interrupted_ || !outer_.pause(milliseconds);
+    is_interrupted_ = is_interrupted_ || !outer().pause(milliseconds);
     return !is_interrupted_;
   }
 
@@ -88,14 +71,6 @@ class FramedCall final : public ops::Call, private engine::OutputTarget {
     const FramedCall* owner;
   };
 
-  Result<Graph> reader(OpenOptions open) const override {
-    if (open.up_to == Position()) return outer_.graph();
-    return Error(ErrorCode::unsupported, "a server cannot export with --up-to")
-        .with("remedy", "use --at, or run the command on the graph's directory");
-  }
-  Status with_writer(const std::function<Status(Graph&)>& body) const override {
-    return body(outer_.graph());
-  }
   /// The command then ends. A client that can ask does so, and sends the command again. It cannot
   /// if a script has printed a receipt, and so has committed.
   Status ask(const std::string& question) const override {
@@ -104,9 +79,8 @@ class FramedCall final : public ops::Call, private engine::OutputTarget {
   }
   Status send_bytes(std::string_view bytes) override {
     has_printed_ = true;
-    if (!api::reports_errors(arguments().operation()))
-      return emit_pieces(FrameKind::kOutput, bytes);
-    return emit_pieces(FrameKind::kOutput, outer_.without_location(std::string(bytes)));
+    if (!reports_errors()) return emit_pieces(FrameKind::kOutput, bytes);
+    return emit_pieces(FrameKind::kOutput, outer().without_location(std::string(bytes)));
   }
 
   bool is_directory(const std::string& /*path*/) override {
@@ -129,7 +103,7 @@ class FramedCall final : public ops::Call, private engine::OutputTarget {
   Status publish() override { return emit({FrameKind::kPublish}); }
 
   void message(std::string text) const {
-    static_cast<void>(emit({FrameKind::kMessage, {outer_.without_location(std::move(text))}}));
+    static_cast<void>(emit({FrameKind::kMessage, {outer().without_location(std::move(text))}}));
   }
 
   /// Adds to the response. After a failure, the next call fails too.
@@ -151,8 +125,8 @@ class FramedCall final : public ops::Call, private engine::OutputTarget {
   /// Begins the response if necessary, and sends what has been added.
   Status push() const BRAID_REQUIRES(mutex_) {
     if (!std::exchange(is_streaming_, true))
-      sent_ = outer_.begin(200, {{"Content-Type", std::string(kFramesType)}});
-    if (sent_ && !bytes_.empty()) sent_ = outer_.write(bytes_);
+      sent_ = outer().begin(200, {{"Content-Type", std::string(kFramesType)}});
+    if (sent_ && !bytes_.empty()) sent_ = outer().write(bytes_);
     bytes_.clear();
     return sent_;
   }
@@ -166,13 +140,11 @@ class FramedCall final : public ops::Call, private engine::OutputTarget {
     const env::Lock lock(mutex_);
     append_frame(bytes_, FrameKind::kEnd, outcome ? status : with_error(status, outcome.error()));
     if (is_streaming_) return push();
-    return outer_.send(outcome ? 200 : http_status_of(outcome.error().code()),
-                       {{"Content-Type", std::string(kFramesType)}}, bytes_);
+    return outer().send(outcome ? 200 : http_status_of(outcome.error().code()),
+                        {{"Content-Type", std::string(kFramesType)}}, bytes_);
   }
 
-  api::Call& outer_;
   const CommandRequest& request_;
-  mutable env::MemoryFileSystem no_files_;
   bool has_printed_ = false;
   mutable bool is_interrupted_ = false;
   /// Any thread may show progress.

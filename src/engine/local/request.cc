@@ -4,8 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "engine/operations/common_fields.h"
 #include "engine/operations/query_input.h"
 #include "engine/operations/words.h"

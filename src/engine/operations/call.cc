@@ -3,14 +3,61 @@
 
 #include <fmt/format.h>
 
+#include "base/value/value_text.h"
+#include "engine/core/clock_status.h"
 #include "engine/operations/changes.h"
-#include "engine/operations/clock_notes.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/disk_usage.h"
 #include "engine/operations/embedding_environment.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/words.h"
 
 namespace braid::ops {
+namespace {
+
+/// What a write reports about a clock that may be wrong. Call it before the write.
+/// Errors are ignored: the operation itself reports a graph that cannot be read.
+std::vector<std::string> clock_notes(const Arguments& arguments, const Graph& graph) {
+  std::vector<std::string> notes;
+  constexpr std::uint64_t kMinuteMs = 60'000;
+  if (const auto ahead_ms = engine::last_write_ahead_ms(graph); ahead_ms && *ahead_ms > kMinuteMs) {
+    notes.push_back(fmt::format(
+        "the last write is dated {} minutes ahead of this clock, so one of the two clocks is "
+        "wrong; leases and retention follow this one",
+        (*ahead_ms + (kMinuteMs / 2)) / kMinuteMs));
+  }
+  constexpr Field kAge{.name = "older_than"};
+  if (!arguments.has(kAge)) return notes;
+  const auto age_ms = duration_of(arguments.text(kAge));
+  if (!age_ms) return notes;
+  if (const auto from = engine::retention_held_at(graph, *age_ms); from && *from) {
+    notes.push_back(fmt::format(
+        "the clock may have jumped ahead, so --older-than counts back from {}; if the clock is "
+        "right, add --accept-clock",
+        columnar::to_text(**from)));
+  }
+  return notes;
+}
+
+}  // namespace
+
+std::uint64_t bytes_below(env::FileSystem& files, const std::string& path) {
+  std::uint64_t bytes = 0;
+  std::vector<std::string> left{path};
+  while (!left.empty()) {
+    const std::string next = std::move(left.back());
+    left.pop_back();
+    const auto info = files.stat(next);
+    if (!info) continue;
+    if (!info->is_directory) {
+      bytes += info->size_bytes;
+      continue;
+    }
+    const auto names = files.list(next);
+    if (!names) continue;
+    for (const std::string& name : *names) left.push_back(env::join(next, name));
+  }
+  return bytes;
+}
 
 Error unprinted_commit(const Value::Object& receipt, const Error& cause) {
   Error error(cause.code(), "the change is committed; only its receipt could not be printed");

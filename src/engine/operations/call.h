@@ -184,5 +184,7 @@ Error unprinted_commit(const Value::Object& receipt, const Error& cause);
 
 /// Whether `error` reports damage to the state store, which can be rebuilt from the log.
 bool is_state_damage(const Error& error);
+/// The bytes of all files below the path. A file that is deleted meanwhile is not counted.
+std::uint64_t bytes_below(env::FileSystem& files, const std::string& path);
 
 }  // namespace braid::ops

@@ -129,4 +129,8 @@ std::optional<std::uint32_t> milliseconds_of(const Arguments& arguments, const F
   return static_cast<std::uint32_t>(std::llround(*seconds * 1000));
 }
 
+std::uint64_t duration_ms(const Arguments& arguments, const Field& field) {
+  return static_cast<std::uint64_t>(duration_of(arguments.text(field)).value_or(0));
+}
+
 }  // namespace braid::ops

@@ -28,6 +28,36 @@ std::string check_fence(std::string_view value);
 /// check_memory_size() with a minimum other than 1M.
 std::string check_memory_size_from(std::uint64_t bytes_min, std::string_view value);
 
+// The common kinds of field.
+constexpr Field flag_field(std::string_view name, std::string_view help) {
+  return {.name = name, .type = FieldType::kFlag, .help = help};
+}
+/// A required positional text.
+constexpr Field argument_field(std::string_view name, std::string_view help) {
+  return {.name = name, .help = help, .is_required = true, .is_positional = true};
+}
+constexpr Field number_field(std::string_view name, std::string_view placeholder,
+                             std::string_view help) {
+  return {name, FieldType::kInteger, placeholder, help, {}, check_number};
+}
+constexpr Field positive_field(std::string_view name, std::string_view placeholder,
+                               std::string_view help) {
+  return {name, FieldType::kInteger, placeholder, help, {}, check_positive_number};
+}
+/// The length of a list, where 0 stands for all.
+constexpr Field limit_field(std::string_view help) {
+  return number_field("limit", "N", help).with_default("0");
+}
+constexpr Field duration_field(std::string_view name, std::string_view help) {
+  return {.name = name, .placeholder = "DURATION", .help = help, .check = check_duration};
+}
+constexpr Field seconds_field(std::string_view name, std::string_view help) {
+  return {name, FieldType::kNumber, "SECONDS", help, {}, check_seconds};
+}
+constexpr Field size_field(std::string_view name, std::string_view help) {
+  return {.name = name, .placeholder = "SIZE", .help = help, .check = check_memory_size};
+}
+
 inline constexpr Field kGraphArgument{
     .name = "graph",
     .help = "The graph directory or URL; omit it with --graph or BRAID_GRAPH",
@@ -60,10 +90,8 @@ inline constexpr Field kFormat{.name = "format",
                                .choices = kFormatNames,
                                .excludes = "json",
                                .is_row_format = true};
-inline constexpr Field kJsonSafeIntegers{
-    .name = "json_safe_integers",
-    .type = FieldType::kFlag,
-    .help = "In JSON, print integers beyond 2^53 - 1 as strings"};
+inline constexpr Field kJsonSafeIntegers =
+    flag_field("json_safe_integers", "In JSON, print integers beyond 2^53 - 1 as strings");
 /// For an operation that replies with rows.
 inline constexpr Field kRowFields[] = {kFormat, kJsonSafeIntegers};
 
@@ -78,11 +106,10 @@ inline constexpr Field kAt{
     .check = check_revision_or_time};
 /// For an operation that reads one version of the graph; see read_at_of().
 inline constexpr Field kReadFields[] = {kBranch, kAt};
-inline constexpr Field kUpTo{.name = "up_to",
-                             .type = FieldType::kInteger,
-                             .placeholder = "POSITION",
-                             .help = "Use the log only up to this position (default: all)",
-                             .check = check_positive_number};
+inline constexpr Field kExact =
+    flag_field("exact", "Compare all vectors instead of using an approximate index");
+inline constexpr Field kUpTo =
+    positive_field("up_to", "POSITION", "Use the log only up to this position (default: all)");
 
 inline constexpr Field kWait{.name = "wait",
                              .type = FieldType::kNumber,
@@ -123,17 +150,13 @@ inline constexpr Field kIfCommit{.name = "if_commit",
                                  .placeholder = "COMMIT",
                                  .help = "Write only if the branch head is this commit",
                                  .check = check_commit};
-inline constexpr Field kIfVersion{.name = "if_version",
-                                  .type = FieldType::kInteger,
-                                  .placeholder = "N",
-                                  .help = "Write only if the branch head has this version",
-                                  .check = check_number};
+inline constexpr Field kIfVersion =
+    number_field("if_version", "N", "Write only if the branch head has this version");
 /// In addition to kWriteFields, for an operation that commits to a branch.
 inline constexpr Field kBranchWriteFields[] = {kBranch, kIfCommit, kIfVersion, kFence};
 
 /// Skips Call::confirm(). Say what it allows with with_help().
-inline constexpr Field kYes{
-    .name = "yes", .type = FieldType::kFlag, .help = "Do not ask for confirmation"};
+inline constexpr Field kYes = flag_field("yes", "Do not ask for confirmation");
 
 /// The path of the graph. Empty if the operation does not declare kGraph.
 std::string graph_of(const Arguments& arguments);
@@ -157,5 +180,7 @@ Position up_to_of(const Arguments& arguments);
 WriteOptions write_options_of(const Arguments& arguments);
 /// The value of a field that has check_seconds, in milliseconds.
 std::optional<std::uint32_t> milliseconds_of(const Arguments& arguments, const Field& field);
+/// The value of a field that holds a duration, in milliseconds; 0 if it has none.
+std::uint64_t duration_ms(const Arguments& arguments, const Field& field);
 
 }  // namespace braid::ops

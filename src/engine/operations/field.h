@@ -69,6 +69,17 @@ struct Field {
     copy.help = text;
     return copy;
   }
+  constexpr Field with_default(std::string_view value) const {
+    Field copy = *this;
+    copy.default_value = value;
+    return copy;
+  }
+  constexpr Field required() const {
+    Field copy = with_default({});
+    copy.is_required = true;
+    return copy;
+  }
+
   /// The help text followed by the default value.
   std::string description() const;
   /// As on the command line: "--if-commit", or "COMMIT" if it is positional.

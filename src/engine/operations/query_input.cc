@@ -57,15 +57,18 @@ std::string require_query(const Arguments& arguments) {
   return "a query is missing: specify -e TEXT or --file FILE";
 }
 
+Parameters parameters_of(const Value::Object& members) {
+  Parameters given;
+  for (std::size_t i = 0; i < members.names.size(); ++i)
+    given.emplace(members.names[i], members.values[i]);
+  return given;
+}
+
 Result<Parameters> read_parameters(Call& call) {
   const Arguments& arguments = call.arguments();
   const Value* const typed = arguments.value(kParameters);
-  if (const auto* const members = typed == nullptr ? nullptr : typed->as<Value::Object>()) {
-    Parameters given;
-    for (std::size_t i = 0; i < members->names.size(); ++i)
-      given.emplace(members->names[i], members->values[i]);
-    return given;
-  }
+  if (typed != nullptr && typed->is<Value::Object>())
+    return parameters_of(*typed->as<Value::Object>());
   std::string text = arguments.text(kParameters);
   if (arguments.has(kParameters)) {
     call.set_source({"--params", text});

@@ -69,6 +69,7 @@ std::size_t query_bytes_max(const Arguments& arguments);
 /// A Operation::check that requires -e or --file.
 std::string require_query(const Arguments& arguments);
 
+Parameters parameters_of(const Value::Object& members);
 /// From --params or --params-file.
 Result<Parameters> read_parameters(Call& call);
 /// Reads the parameters and the text. The positions of later errors refer to the text.

@@ -10,6 +10,7 @@
 #include "base/value/fields.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 
 namespace braid::ops {
@@ -51,6 +52,13 @@ std::string check_transaction_fields(const Arguments& arguments) {
     }
   }
   return {};
+}
+
+Operation domain_write(Operation row) {
+  row.fields = fields(kGraph, row.fields, kWriteFields, kTransactionFields);
+  row.access = changes_domain();
+  if (row.check == nullptr) row.check = check_transaction_fields;
+  return row;
 }
 
 Status commit_operation(Call& call, DomainRequest operation) {

@@ -15,13 +15,18 @@
 
 namespace braid::ops {
 
+/// Each domain gives it its default.
+inline constexpr Field kAnyNamespace{
+    .name = "namespace", .placeholder = "NAME", .help = "The namespace"};
 inline constexpr Field kMutationName{.name = "name",
                                      .placeholder = "NAME",
                                      .help = "The mutation to run, if the text contains several"};
 
+inline constexpr Field kScopeFence =
+    kFence.with_help("Fencing token: later writers with a lower token or none are rejected");
 /// For an operation that calls commit_operation(), in addition to kWriteFields.
 inline constexpr Field kTransactionFields[] = {
-    kFence.with_help("Fencing token: later writers with a lower token or none are rejected"),
+    kScopeFence,
     kIfVersion.with_help("Write only if scope_version is N; with a mutation, the branch version"),
     kQueryText.with_help("A graph mutation to commit atomically with this write"),
     kQueryFile.with_help("Read the mutation from FILE; - for standard input"),
@@ -38,6 +43,9 @@ bool has_mutation(const Arguments& arguments);
 
 /// A Operation::check: rejects the fields of a mutation if there is none.
 std::string check_transaction_fields(const Arguments& arguments);
+/// Completes the row of an operation that calls commit_operation(): adds the graph, the fields of
+/// the write and of a mutation, the permissions, and that check unless the row has its own.
+Operation domain_write(Operation row);
 
 /// Commits the operation and the mutation that the fields give, and replies with the receipt.
 Status commit_operation(Call& call, DomainRequest operation);

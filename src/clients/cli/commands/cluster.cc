@@ -150,26 +150,24 @@ std::string steps_text(const Value::Object& plan) {
   return text.empty() ? "no changes\n" : text;
 }
 
-Result<int> run_validate(Context& context) {
+Status run_validate(Context& context) {
   BRAID_ASSIGN(const Configuration configuration, read_configuration(context));
   std::uint64_t graphs = 0;
   for (const auto& tenant : configuration.declaration) graphs += tenant.second.graphs.size();
-  BRAID_TRY(context.reply(json::object({{"valid", true}, {"graphs", graphs}})));
-  return 0;
+  return context.reply(json::object({{"valid", true}, {"graphs", graphs}}));
 }
 
-Result<int> run_plan(Context& context) {
+Status run_plan(Context& context) {
   BRAID_ASSIGN(const Configuration configuration, read_configuration(context));
   BRAID_ASSIGN(const Target target, Target::open(context, configuration));
   BRAID_ASSIGN(const auto plan, target.plan(configuration));
   std::string text = steps_text(plan);
   if (member<bool>(plan, "destructive"))
     text += fmt::format("apply it with --approve {}\n", json::text_in(plan, "plan_id"));
-  BRAID_TRY(context.reply(plan, text));
-  return 0;
+  return context.reply(plan, text);
 }
 
-Result<int> run_apply(Context& context) {
+Status run_apply(Context& context) {
   BRAID_ASSIGN(const Configuration configuration, read_configuration(context));
   BRAID_ASSIGN(const Target target, Target::open(context, configuration));
   auto result = target.deploy(configuration, context.arguments().text(kApprove));
@@ -195,13 +193,11 @@ Result<int> run_apply(Context& context) {
         .with("deployment", id);
   }
   const bool is_committed = json::find(deployment, "commit") != nullptr;
-  BRAID_TRY(context.reply_committed(
-      deployment,
-      steps_text(deployment) + (is_committed ? "applied deployment " + id + "\n" : "")));
-  return 0;
+  return context.reply_committed(
+      deployment, steps_text(deployment) + (is_committed ? "applied deployment " + id + "\n" : ""));
 }
 
-Result<int> run_status(Context& context) {
+Status run_status(Context& context) {
   BRAID_ASSIGN(const Configuration configuration, locate_configuration(context));
   BRAID_ASSIGN(const Target target, Target::open(context, configuration));
   BRAID_ASSIGN(const auto status, target.status());
@@ -220,8 +216,7 @@ Result<int> run_status(Context& context) {
                         json::text_in(last, "actor_id"), json::text_in(last, "created_at"),
                         json::text_in(last, "status"));
   }
-  BRAID_TRY(context.reply(status, text));
-  return 0;
+  return context.reply(status, text);
 }
 
 std::string check_target(const Arguments& arguments) {

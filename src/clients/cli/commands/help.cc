@@ -22,20 +22,17 @@ constexpr Field kCommand{
     .name = "command", .help = "The command to describe", .is_positional = true};
 constexpr Field kSubcommand{.name = "subcommand", .help = "Its subcommand", .is_positional = true};
 
-Result<int> run_version(Context& context) {
-  BRAID_TRY(context.reply({{"version"}, {BRAID_VERSION}}, "braid " BRAID_VERSION "\n"));
-  return 0;
+Status run_version(Context& context) {
+  return context.reply({{"version"}, {BRAID_VERSION}}, "braid " BRAID_VERSION "\n");
 }
 
-Result<int> run_completion(Context& context) {
-  BRAID_TRY(context.reply_bytes(
-      completion_script(describe_program(all_commands()), context.arguments().text(kShell))));
-  return 0;
+Status run_completion(Context& context) {
+  return context.reply_bytes(
+      completion_script(describe_program(all_commands()), context.arguments().text(kShell)));
 }
 
-Result<int> run_manual(Context& context) {
-  BRAID_TRY(context.reply_bytes(manual_page(describe_program(all_commands()), BRAID_VERSION)));
-  return 0;
+Status run_manual(Context& context) {
+  return context.reply_bytes(manual_page(describe_program(all_commands()), BRAID_VERSION));
 }
 
 std::vector<std::string> topic_words(const Arguments& arguments) {
@@ -48,12 +45,12 @@ std::string check_topic(const Arguments& arguments) {
   return unknown_word(describe_program(all_commands()), topic_words(arguments)).value_or("");
 }
 
-Result<int> run_help(Context& context) {
+Status run_help(Context& context) {
   std::vector<std::string> words = topic_words(context.arguments());
   words.emplace_back("--help");
   const auto parsed = parse_arguments(all_commands(), words, {});
   if (const auto* help = std::get_if<Usage>(&parsed)) BRAID_TRY(context.reply_bytes(help->text));
-  return 0;
+  return Unit{};
 }
 
 }  // namespace

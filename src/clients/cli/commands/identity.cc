@@ -35,10 +35,8 @@ std::string check_expiry(std::string_view value) {
 
 constexpr std::string_view kAlgorithms[] = {identity::kEd25519, identity::kHmacSha256};
 
-constexpr Field kFile{
-    .name = "file", .help = "The identity file", .is_required = true, .is_positional = true};
-constexpr Field kRevokedId{
-    .name = "id", .help = "The id of a token or key", .is_required = true, .is_positional = true};
+constexpr Field kFile = ops::argument_field("file", "The identity file");
+constexpr Field kRevokedId = ops::argument_field("id", "The id of a token or key");
 constexpr Field kActor{.name = "actor",
                        .placeholder = "NAME",
                        .help = "The actor that it identifies",
@@ -118,14 +116,13 @@ Value::Object entry_of(const Arguments& arguments, identity::FileEditor& editor)
   return entry;
 }
 
-Result<int> run_add_token(Context& context) {
+Status run_add_token(Context& context) {
   BRAID_ASSIGN(identity::FileEditor editor, open_editor(context.arguments()));
   Value::Object entry = entry_of(context.arguments(), editor);
   BRAID_ASSIGN(const std::string token, editor.add_token(entry));
   BRAID_TRY(editor.save());
   json::set(entry, "token", token);
-  BRAID_TRY(context.reply(entry, token + '\n'));
-  return 0;
+  return context.reply(entry, token + '\n');
 }
 
 std::string check_add_key(const Arguments& arguments) {
@@ -133,7 +130,7 @@ std::string check_add_key(const Arguments& arguments) {
                                                           : "give either --out or --public-key";
 }
 
-Result<int> run_add_key(Context& context) {
+Status run_add_key(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(identity::FileEditor editor, open_editor(arguments));
   Value::Object entry = entry_of(arguments, editor);
@@ -146,11 +143,10 @@ Result<int> run_add_key(Context& context) {
   }
   BRAID_TRY(editor.save());
   json::set(entry, "audience", editor.file().audience);
-  BRAID_TRY(context.reply(entry));
-  return 0;
+  return context.reply(entry);
 }
 
-Result<int> run_list(Context& context) {
+Status run_list(Context& context) {
   const std::string path = context.arguments().text(kFile);
   BRAID_ASSIGN(const std::string text, context.read_input(path, identity::kIdentityFileBytesMax));
   BRAID_ASSIGN(const auto file, identity::IdentityFile::parse(text, path));
@@ -172,18 +168,16 @@ Result<int> run_list(Context& context) {
          issuer.tenant_claim.empty() ? issuer.tenant : fmt::format("<{}>", issuer.tenant_claim),
          Value(), Value(), "active"});
   }
-  BRAID_TRY(context.reply_rows(rows));
-  return 0;
+  return context.reply_rows(rows);
 }
 
-Result<int> run_revoke(Context& context) {
+Status run_revoke(Context& context) {
   const std::string id = context.arguments().text(kRevokedId);
   BRAID_TRY(env::real_env().files.stat(context.arguments().text(kFile)));
   BRAID_ASSIGN(identity::FileEditor editor, open_editor(context.arguments()));
   BRAID_TRY(editor.revoke(id));
   BRAID_TRY(editor.save());
-  BRAID_TRY(context.reply(json::object({{"revoked", id}})));
-  return 0;
+  return context.reply(json::object({{"revoked", id}}));
 }
 
 }  // namespace

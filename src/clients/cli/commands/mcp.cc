@@ -23,7 +23,6 @@
 #include "server/routes/mcp/local_session.h"
 #include "server/routes/mcp/protocol.h"
 #include "server/routes/mcp/stateless.h"
-#include "server/routes/routes.h"
 
 namespace braid::cli::mcp_group {
 namespace {
@@ -35,8 +34,7 @@ constexpr Field kQueries{.name = "queries",
                          .placeholder = "PATH",
                          .help = "A file or directory of stored queries; can be repeated",
                          .repeats = true};
-constexpr Field kReadOnly{
-    .name = "read_only", .type = FieldType::kFlag, .help = "Offer only the tools that read"};
+constexpr Field kReadOnly = ops::flag_field("read_only", "Offer only the tools that read");
 constexpr Field kWrite{.name = "write",
                        .type = FieldType::kFlag,
                        .help = "Also offer the tools that write (the default)",
@@ -120,8 +118,7 @@ Status Relay::prepare() {
   }
   cursor_secret_ =
       cluster::cursor_secret_of(path_, !session_.is_read_only && !is_storage_url(path_));
-  routes_ = api::all_routes();
-  for (server::Route& route : command_routes()) routes_.push_back(std::move(route));
+  routes_ = served_routes();
   return Unit{};
 }
 
@@ -236,7 +233,7 @@ std::string Relay::answer(const std::string& line) {
   return api::mcp::lines_of(*std::move(text));
 }
 
-Result<int> run_mcp(Context& context) {
+Status run_mcp(Context& context) {
   // A line up to this size is still parsed, so that its refusal has the request's id.
   constexpr std::size_t kLineBytesMax = 16 * api::mcp::kMessageBytesMax;
   constexpr std::ptrdiff_t kLinesAheadMax = 64;
@@ -272,7 +269,7 @@ Result<int> run_mcp(Context& context) {
     BRAID_TRY(context.reply_bytes(answer + '\n'));
     BRAID_TRY(context.console().flush());
   }
-  return 0;
+  return Unit{};
 }
 
 std::string check_mcp(const Arguments& arguments) {

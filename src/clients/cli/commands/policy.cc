@@ -23,20 +23,14 @@ std::string check_attribute(std::string_view value) {
   return sign == 0 || sign == std::string_view::npos ? "must be NAME=VALUE" : "";
 }
 
-constexpr Field kPolicy{.name = "policy",
-                        .help = "The policy file: YAML, or Cedar if it ends in .cedar",
-                        .is_required = true,
-                        .is_positional = true};
-constexpr Field kCases{.name = "cases",
-                       .help = "The YAML file of expected decisions",
-                       .is_required = true,
-                       .is_positional = true};
+constexpr Field kPolicy =
+    ops::argument_field("policy", "The policy file: YAML, or Cedar if it ends in .cedar");
+constexpr Field kCases = ops::argument_field("cases", "The YAML file of expected decisions");
 constexpr Field kRuleSchema{.name = "schema",
                             .type = FieldType::kFile,
                             .placeholder = "FILE",
                             .help = "Also check the row rules against this .pg schema"};
-constexpr Field kPrintCedar{
-    .name = "cedar", .type = FieldType::kFlag, .help = "Print the policy as Cedar"};
+constexpr Field kPrintCedar = ops::flag_field("cedar", "Print the policy as Cedar");
 constexpr Field kGraphName{.name = "graph_option",
                            .placeholder = "NAME",
                            .help = "The graph's name on the server",
@@ -99,7 +93,7 @@ Value::Object decision_fields(const policy::Decision& decision) {
                        {"errors", Value::List(decision.errors.begin(), decision.errors.end())}});
 }
 
-Result<int> run_validate(Context& context) {
+Status run_validate(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const auto parsed, read_policy(context));
   const std::string graph = arguments.text(kGraphName);
@@ -122,11 +116,10 @@ Result<int> run_validate(Context& context) {
     json::set(report, "attributes", Value::List(names.begin(), names.end()));
     summary += fmt::format("It uses these attributes of identities: {}\n", fmt::join(names, ", "));
   }
-  BRAID_TRY(context.reply(report, arguments.has(kPrintCedar) ? parsed->cedar() : summary));
-  return 0;
+  return context.reply(report, arguments.has(kPrintCedar) ? parsed->cedar() : summary);
 }
 
-Result<int> run_test(Context& context) {
+Status run_test(Context& context) {
   BRAID_ASSIGN(const auto parsed, read_policy(context));
   const std::string path = context.arguments().text(kCases);
   BRAID_ASSIGN(const std::string cases, context.read_input(path, policy::kPolicyBytesMax));
@@ -146,11 +139,11 @@ Result<int> run_test(Context& context) {
   }
   const std::uint64_t passed = results.size() - failures.size();
   text += fmt::format("{} passed, {} failed\n", passed, failures.size());
-  BRAID_TRY(context.reply(json::object({{"passed", passed}, {"failures", failures}}), text));
-  return failures.empty() ? 0 : 1;
+  if (!failures.empty()) context.set_exit_status(1);
+  return context.reply(json::object({{"passed", passed}, {"failures", failures}}), text);
 }
 
-Result<int> run_explain(Context& context) {
+Status run_explain(Context& context) {
   const Arguments& arguments = context.arguments();
   const std::string graph = arguments.text(kGraphName);
   BRAID_ASSIGN(const auto general, read_policy(context));
@@ -184,8 +177,7 @@ Result<int> run_explain(Context& context) {
     json::set(report, "parameters", visible->parameters);
     text += fmt::format("with {}\n", json::to_text(visible->parameters));
   }
-  BRAID_TRY(context.reply(report, text));
-  return 0;
+  return context.reply(report, text);
 }
 
 }  // namespace

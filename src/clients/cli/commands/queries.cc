@@ -61,7 +61,7 @@ Result<Descriptions> queries_in_server(const Arguments& arguments) {
   return json::objects_in(response, "queries");
 }
 
-Result<int> run_list(Context& context) {
+Status run_list(Context& context) {
   const Arguments& arguments = context.arguments();
   BRAID_ASSIGN(const Descriptions queries,
                arguments.has(kQueries) ? queries_in_files(context) : queries_in_server(arguments));
@@ -78,23 +78,18 @@ Result<int> run_list(Context& context) {
                         json::text_in(query, "name"), fmt::join(parameters, ", "),
                         description.empty() ? "" : "  " + description);
   }
-  BRAID_TRY(context.reply(json::object({{"queries", Value::List(queries.begin(), queries.end())}}),
-                          text));
-  return 0;
+  return context.reply(json::object({{"queries", Value::List(queries.begin(), queries.end())}}),
+                       text);
 }
 
-Result<int> run_validate(Context& context) {
+Status run_validate(Context& context) {
   BRAID_ASSIGN(const Descriptions queries, queries_in_files(context));
-  BRAID_TRY(
-      context.reply(json::object({{"valid", true}, {"queries", std::uint64_t{queries.size()}}})));
-  return 0;
+  return context.reply(json::object({{"valid", true}, {"queries", std::uint64_t{queries.size()}}}));
 }
 
 }  // namespace
 
 void declare(Commands& commands) {
-  Field required_queries = kQueries;
-  required_queries.is_required = true;
   commands.push_back({.name = "queries",
                       .summary = "List and check stored queries",
                       .examples = {"braid queries list shop.braid --queries queries"}});
@@ -106,7 +101,7 @@ void declare(Commands& commands) {
   commands.push_back({.name = "queries validate",
                       .summary = "Check stored queries against the graph's schema",
                       .examples = {"braid queries validate shop.braid --queries queries"},
-                      .fields = ops::fields(ops::kGraph, required_queries, ops::kBranch),
+                      .fields = ops::fields(ops::kGraph, kQueries.required(), ops::kBranch),
                       .run = in_terminal<run_validate>});
 }
 

@@ -14,15 +14,9 @@
 #include "server/omnigraph/adapter.h"
 #include "server/pipeline/openapi.h"
 #include "server/pipeline/server.h"
-#include "server/routes/routes.h"
 
 namespace braid::cli::serve_group {
 namespace {
-
-constexpr Field count_option(std::string_view name, std::string_view help,
-                             std::string_view fallback) {
-  return {name, FieldType::kInteger, "N", help, fallback, ops::check_positive_number};
-}
 
 constexpr Field kGraphs{
     .name = "graphs",
@@ -37,28 +31,18 @@ constexpr Field kAdvertise{
     .name = "advertise",
     .placeholder = "URL",
     .help = "Where other servers reach this one; by default the listen address"};
-constexpr Field kKeep{.name = "keep",
-                      .type = FieldType::kInteger,
-                      .placeholder = "N",
-                      .help = "Expire history beyond the last N commits of each branch",
-                      .check = ops::check_positive_number};
-constexpr Field kOlderThan{.name = "older_than",
-                           .placeholder = "DURATION",
-                           .help = "Expire history older than this, such as 30d",
-                           .check = ops::check_duration};
-constexpr Field kKeepWork{.name = "keep_work",
-                          .placeholder = "DURATION",
-                          .help = "Prune work items this long after they end",
-                          .check = ops::check_duration};
+constexpr Field kKeep =
+    ops::positive_field("keep", "N", "Expire history beyond the last N commits of each branch");
+constexpr Field kOlderThan =
+    ops::duration_field("older_than", "Expire history older than this, such as 30d");
+constexpr Field kKeepWork =
+    ops::duration_field("keep_work", "Prune work items this long after they end");
 constexpr Field kBackupTo{
     .name = "backup_to",
     .placeholder = "DESTINATION",
     .help = "Back up each graph to DESTINATION/TENANT/NAME before each cleanup"};
-constexpr Field kCleanupInterval{
-    .name = "cleanup_interval",
-    .placeholder = "DURATION",
-    .help = "Run optimize and cleanup this often; 1h with a retention option",
-    .check = ops::check_duration};
+constexpr Field kCleanupInterval = ops::duration_field(
+    "cleanup_interval", "Run optimize and cleanup this often; 1h with a retention option");
 constexpr Field kCluster{
     .name = "cluster", .placeholder = "DIR", .help = "Serve the graphs of this cluster directory"};
 constexpr Field kPolicy{
@@ -83,60 +67,45 @@ constexpr Field kAllowHost{.name = "allow_host",
                            .placeholder = "NAME",
                            .help = "Accept this name in the Host header",
                            .repeats = true};
-constexpr Field kRequestSize{.name = "max_request_size",
-                             .placeholder = "SIZE",
-                             .help = "The largest request body",
-                             .default_value = "1M",
-                             .check = ops::check_memory_size};
-constexpr Field kLoadSize{.name = "max_load_size",
-                          .placeholder = "SIZE",
-                          .help = "The largest body of a load or a blob",
-                          .default_value = "1G",
-                          .check = ops::check_memory_size};
-constexpr Field kQueryMemory{
-    .name = "max_query_memory",
-    .placeholder = "SIZE",
-    .help = "The memory of all running statements; by default half of the machine's",
-    .check = ops::check_memory_size};
-constexpr Field kTotalTempSpace{.name = "max_temp_space",
-                                .placeholder = "SIZE",
-                                .help = "The temporary files of all running statements",
-                                .default_value = "32G",
-                                .check = ops::check_memory_size};
-constexpr Field kQueryTimeout{.name = "query_timeout",
-                              .type = FieldType::kNumber,
-                              .placeholder = "SECONDS",
-                              .help = "The time limit of a statement; 0 for none",
-                              .default_value = "60",
-                              .check = ops::check_seconds};
-constexpr Field kClientTimeout{
-    .name = "client_timeout",
-    .type = FieldType::kNumber,
-    .placeholder = "SECONDS",
-    .help = "How long to wait for a client that stops sending or reading",
-    .default_value = "10",
-    .check = ops::check_seconds};
-constexpr Field kGrace{.name = "shutdown_grace",
-                       .type = FieldType::kNumber,
-                       .placeholder = "SECONDS",
-                       .help = "How long requests may continue after SIGTERM",
-                       .default_value = "10",
-                       .check = ops::check_seconds};
-constexpr Field kReads = count_option("max_reads", "Concurrent reads", "256");
-constexpr Field kWrites = count_option("max_writes", "Concurrent writes", "256");
-constexpr Field kStreams = count_option("max_streams", "Concurrent streams", "1024");
+constexpr Field kRequestSize =
+    ops::size_field("max_request_size", "The largest request body").with_default("1M");
+constexpr Field kLoadSize =
+    ops::size_field("max_load_size", "The largest body of a load or a blob").with_default("1G");
+constexpr Field kQueryMemory = ops::size_field(
+    "max_query_memory", "The memory of all running statements; by default half of the machine's");
+constexpr Field kTotalTempSpace =
+    ops::size_field("max_temp_space", "The temporary files of all running statements")
+        .with_default("32G");
+constexpr Field kQueryTimeout =
+    ops::seconds_field("query_timeout", "The time limit of a statement; 0 for none")
+        .with_default("60");
+constexpr Field kClientTimeout =
+    ops::seconds_field("client_timeout",
+                       "How long to wait for a client that stops sending or reading")
+        .with_default("10");
+constexpr Field kGrace =
+    ops::seconds_field("shutdown_grace", "How long requests may continue after SIGTERM")
+        .with_default("10");
+constexpr Field kReads =
+    ops::positive_field("max_reads", "N", "Concurrent reads").with_default("256");
+constexpr Field kWrites =
+    ops::positive_field("max_writes", "N", "Concurrent writes").with_default("256");
+constexpr Field kStreams =
+    ops::positive_field("max_streams", "N", "Concurrent streams").with_default("1024");
 constexpr Field kPerActor =
-    count_option("max_per_actor", "One actor's concurrent requests of each of these kinds", "128");
-constexpr Field kConnections = count_option("max_connections", "Open connections", "10000");
+    ops::positive_field("max_per_actor", "N",
+                        "One actor's concurrent requests of each of these kinds")
+        .with_default("128");
+constexpr Field kConnections =
+    ops::positive_field("max_connections", "N", "Open connections").with_default("10000");
 constexpr std::string_view kLogChoices[] = {"all", "errors", "none"};
 constexpr Field kLog{.name = "log_requests",
                      .placeholder = "WHICH",
                      .help = "The requests to log: all, errors or none",
                      .default_value = "all",
                      .choices = kLogChoices};
-constexpr Field kPrintRoutes{.name = "print_routes",
-                             .type = FieldType::kFlag,
-                             .help = "Print each route's actions and commit owners, and exit"};
+constexpr Field kPrintRoutes =
+    ops::flag_field("print_routes", "Print each route's actions and commit owners, and exit");
 constexpr Field kPrintOpenApi{.name = "print_openapi",
                               .type = FieldType::kFlag,
                               .help = "Print the OpenAPI document and exit",
@@ -215,18 +184,15 @@ server::ServerOptions server_options(const Context& context) {
   return settings;
 }
 
-Result<int> run_serve(Context& context) {
-  server::Routes routes = api::all_routes();
-  for (server::Route& route : command_routes()) routes.push_back(std::move(route));
+Status run_serve(Context& context) {
+  server::Routes routes = served_routes();
   studio::add_page_routes(routes);
   if (context.arguments().has(kPrintRoutes)) {
-    BRAID_TRY(context.reply_rows(server::route_table(server::complete_routes(std::move(routes)))));
-    return 0;
+    return context.reply_rows(server::route_table(server::complete_routes(std::move(routes))));
   }
   if (context.arguments().has(kPrintOpenApi)) {
     const Value document = server::openapi_document(server::complete_routes(std::move(routes)));
-    BRAID_TRY(context.reply_bytes(json::to_text(document) + '\n'));
-    return 0;
+    return context.reply_bytes(json::to_text(document) + '\n');
   }
   BRAID_TRY(ops::embedding_from_environment());
   const auto announce = [&](const std::string& url) -> Status {
@@ -235,8 +201,7 @@ Result<int> run_serve(Context& context) {
   };
   env::spill_space().bytes_max =
       ops::memory_of(context.arguments().text(kTotalTempSpace)).value_or(0);
-  BRAID_TRY(server::serve(server_options(context), std::move(routes), announce));
-  return 0;
+  return server::serve(server_options(context), std::move(routes), announce);
 }
 
 }  // namespace

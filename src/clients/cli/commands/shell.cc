@@ -437,7 +437,11 @@ class Shell {
 };
 
 /// At a terminal the exit status is 0. Otherwise the first failure ends the shell with its status.
-Result<int> run_shell(Context& context) { return Shell(context).run(); }
+Status run_shell(Context& context) {
+  BRAID_ASSIGN(const int status, Shell(context).run());
+  context.set_exit_status(status);
+  return Unit{};
+}
 
 }  // namespace
 

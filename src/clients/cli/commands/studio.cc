@@ -22,7 +22,6 @@
 #include "server/identity/crypto.h"
 #include "server/omnigraph/adapter.h"
 #include "server/pipeline/server.h"
-#include "server/routes/routes.h"
 #include "storage/directory/lock_wait.h"
 
 namespace braid::cli::studio_group {
@@ -32,9 +31,7 @@ constexpr Field kPort{.name = "port",
                       .placeholder = "PORT",
                       .help = "The port on 127.0.0.1; 0 picks a free port",
                       .default_value = "0"};
-constexpr Field kNoOpen{.name = "no_open",
-                        .type = FieldType::kFlag,
-                        .help = "Print the link without opening a browser"};
+constexpr Field kNoOpen = ops::flag_field("no_open", "Print the link without opening a browser");
 
 std::string random_token() {
   std::string bytes(32, '\0');
@@ -147,8 +144,7 @@ std::string browser_program() {
 }
 
 server::Routes session_routes(Session& session) {
-  server::Routes routes = api::all_routes();
-  for (server::Route& route : command_routes()) routes.push_back(std::move(route));
+  server::Routes routes = served_routes();
   studio::add_page_routes(routes);
   routes.push_back(
       {.name = "studio_session",
@@ -177,7 +173,7 @@ Result<bool> has_server(Context& context, const std::string& graph) {
   return is_held(backend::poll_for(env::real_env().clock, wait_ms, look, is_held));
 }
 
-Result<int> run_studio(Context& context) {
+Status run_studio(Context& context) {
   const Arguments& arguments = context.arguments();
   const std::string graph = ops::graph_of(arguments);
   if (studio::bundled_files().empty()) {
@@ -219,7 +215,7 @@ Result<int> run_studio(Context& context) {
   };
   if (!local::Guest::connect(graph)) {
     const Status served = server::serve(settings, session_routes(session), announce);
-    if (served) return 0;
+    if (served) return Unit{};
     if (served.error().code() != ErrorCode::locked || !local::Guest::connect(graph))
       return served.error();
   }
@@ -228,8 +224,7 @@ Result<int> run_studio(Context& context) {
   const auto find_holder = [&] { return successor.find_holder(); };
   BRAID_TRY(server::serve(std::move(settings),
                           remote::relayed_routes(session_routes(session), find_holder), announce));
-  BRAID_TRY(successor.close());
-  return 0;
+  return successor.close();
 }
 
 }  // namespace

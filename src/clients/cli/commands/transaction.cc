@@ -32,9 +32,8 @@ constexpr Field kVersions{
     .help = "Write only if the branch head of this graph has this version; repeatable",
     .repeats = true,
     .value_count = 2};
-constexpr Field kRollBack{.name = "roll_back",
-                          .type = FieldType::kFlag,
-                          .help = "Undo a decided transaction instead of completing it"};
+constexpr Field kRollBack =
+    ops::flag_field("roll_back", "Undo a decided transaction instead of completing it");
 
 struct Request {
   GraphSet graphs;
@@ -153,11 +152,11 @@ Status commit_remotely(Context& context, const Request& request) {
   return needs_key ? error.with("key", write.key) : error;
 }
 
-Result<int> run_statements(Context& context) {
+Status run_statements(Context& context) {
   BRAID_ASSIGN(const Request request, read_request(context));
   const Status done = request.graphs.is_remote() ? commit_remotely(context, request)
                                                  : commit_locally(context, request);
-  if (done) return 0;
+  if (done) return Unit{};
   if (const std::string* const number = done.error().detail("statement")) {
     if (const std::size_t index = ops::count_of(*number).value_or(0) - 1;
         index < request.statements.size())
@@ -168,7 +167,7 @@ Result<int> run_statements(Context& context) {
   return done.error();
 }
 
-Result<int> run_recover(Context& context) {
+Status run_recover(Context& context) {
   const Arguments& arguments = context.arguments();
   const bool rolls_back = arguments.has(kRollBack);
   GraphSet set(context);
@@ -199,7 +198,7 @@ Result<int> run_recover(Context& context) {
   }
   BRAID_TRY(context.reply_rows(result));
   for (Graph& graph : graphs) BRAID_TRY(context.close(graph));
-  return 0;
+  return Unit{};
 }
 
 }  // namespace

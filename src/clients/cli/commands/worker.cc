@@ -233,7 +233,11 @@ class QueueWorker {
   bool has_reached_graph_ = false;
 };
 
-Result<int> run_worker(Context& context) { return QueueWorker(context).run(); }
+Status run_worker(Context& context) {
+  BRAID_ASSIGN(const int status, QueueWorker(context).run());
+  context.set_exit_status(status);
+  return Unit{};
+}
 
 }  // namespace
 

@@ -92,7 +92,7 @@ class RemoteCommand {
     }
     BRAID_ASSIGN(upload_, Upload::prepare(context_, arguments_));
     if (!arguments_.has(api::kRejectsOption)) return Unit{};
-    Parts inputs;
+    local::Parts inputs;
     for (const ops::FileGroup& group : arguments_.file_groups)
       inputs.insert(inputs.end(), group.files.begin(), group.files.end());
     rejects_ = std::make_unique<RejectFiles>(console_.files(), arguments_.text(api::kRejectsOption),
@@ -113,7 +113,7 @@ class RemoteCommand {
 
   std::string body_digest() {
     base::Sha256 hash;
-    std::string piece(kPieceBytes, '\0');
+    std::string piece(local::kPieceBytes, '\0');
     upload_.start(arguments_, console_);
     while (!upload_.is_complete())
       hash.update({piece.data(), upload_.read(piece.data(), piece.size())});
@@ -135,7 +135,7 @@ class RemoteCommand {
     auto opened = endpoint_.open(
         {.method = "POST",
          .url = "/graphs/" + endpoint_.graph_name + api::command_path(arguments_.operation()),
-         .headers = {{"content-type", std::string(kFramesType)}},
+         .headers = {{"content-type", std::string(local::kFramesType)}},
          .timeout_ms = 0,
          .poll = [this] { return poll(); },
          .read_body = [this](char* out, std::size_t size) { return upload_.read(out, size); }},
@@ -144,7 +144,7 @@ class RemoteCommand {
     BRAID_ASSIGN(response_, std::move(opened));
     const env::HttpResponse& head = response_->head();
     const auto type = head.headers.find("content-type");
-    if (type == head.headers.end() || type->second != kFramesType) {
+    if (type == head.headers.end() || type->second != local::kFramesType) {
       const Error refusal = refusal_in(*response_);
       if (refusal.code() == ErrorCode::outcome_unknown) return refusal;
       // Otherwise only the failure of a proxy leaves the outcome open.
@@ -155,7 +155,7 @@ class RemoteCommand {
     return is_unfollowed_ ? Result<int>(0) : status;
   }
 
-  Result<Frame> next_frame() {
+  Result<local::Frame> next_frame() {
     return local::read_frame([this](char* out, std::size_t size) -> Result<std::size_t> {
       if (!response_->has_buffered_bytes()) BRAID_TRY(check_printed(console_.flush()));
       return response_->read(out, size);
@@ -170,59 +170,59 @@ class RemoteCommand {
 
   Result<int> receive() {
     for (;;) {
-      BRAID_ASSIGN(const Frame frame, next_frame());
+      BRAID_ASSIGN(const local::Frame frame, next_frame());
       has_received_ = true;
-      if (frame.kind == FrameKind::kEnd) return end(frame);
-      if (frame.kind == FrameKind::kQuestion) {
+      if (frame.kind == local::FrameKind::kEnd) return end(frame);
+      if (frame.kind == local::FrameKind::kQuestion) {
         question_ = frame.part(0);
-        return malformed_frames("the server asks for a confirmation that it has");
+        return local::malformed_frames("the server asks for a confirmation that it has");
       }
       BRAID_TRY(take(frame));
     }
   }
 
-  Result<int> end(const Frame& frame) {
+  Result<int> end(const local::Frame& frame) {
     has_ended_ = true;
     char extra = 0;
     static_cast<void>(response_->read(&extra, 1));  // makes the connection reusable
     const auto status = static_cast<std::uint8_t>(ops::count_of(frame.part(0)).value_or(1));
-    if (captured_ != nullptr && status != 0) return error_in(frame, 1);
+    if (captured_ != nullptr && status != 0) return local::error_in(frame, 1);
     if (!held_messages_.empty()) console_.message(held_messages_);
     BRAID_TRY(check_printed(console_.flush()));
     if (printed_ || status != 0) return int{status};
     return ops::unprinted_commit({{"key"}, {arguments_.text(ops::kKey)}}, printed_.error());
   }
 
-  Status take(const Frame& frame) {
+  Status take(const local::Frame& frame) {
     const std::string& text = frame.part(0);
     switch (frame.kind) {
-      case FrameKind::kOutput:
+      case local::FrameKind::kOutput:
         if (captured_ == nullptr) return check_printed(console_.write(text));
         *captured_ += text;
         return Unit{};
-      case FrameKind::kMessage:
+      case local::FrameKind::kMessage:
         BRAID_TRY(check_printed(console_.flush()));
         if (captured_ == nullptr) console_.message(text);
         if (captured_ != nullptr) held_messages_ += text;
         return Unit{};
-      case FrameKind::kProgress: console_.show_progress(text); return Unit{};
-      case FrameKind::kBadRow:
-      case FrameKind::kBadRowsEnd: return take_rejected(frame);
-      case FrameKind::kDirectory:
+      case local::FrameKind::kProgress: console_.show_progress(text); return Unit{};
+      case local::FrameKind::kBadRow:
+      case local::FrameKind::kBadRowsEnd: return take_rejected(frame);
+      case local::FrameKind::kDirectory:
         BRAID_TRY(check_output_path(text));
         return files_.create_directory(text);
-      case FrameKind::kFile:
+      case local::FrameKind::kFile:
         BRAID_TRY(check_output_path(text));
         return files_.write(text, [this](const ExportSink& sink) { return receive_file(sink); });
-      case FrameKind::kPublish: return files_.publish();
-      default: return malformed_frames("a frame has an unknown kind");
+      case local::FrameKind::kPublish: return files_.publish();
+      default: return local::malformed_frames("a frame has an unknown kind");
     }
   }
 
-  Status take_rejected(const Frame& frame) {
-    if (rejects_ == nullptr) return malformed_frames("rejected rows were not requested");
-    if (frame.kind == FrameKind::kBadRow) {
-      return rejects_->add({error_in(frame, 3), ops::count_of(frame.part(0)).value_or(0),
+  Status take_rejected(const local::Frame& frame) {
+    if (rejects_ == nullptr) return local::malformed_frames("rejected rows were not requested");
+    if (frame.kind == local::FrameKind::kBadRow) {
+      return rejects_->add({local::error_in(frame, 3), ops::count_of(frame.part(0)).value_or(0),
                             frame.part(1), frame.part(2)});
     }
     rejects_->finish(context_);
@@ -237,14 +237,15 @@ class RemoteCommand {
     const bool is_inside = path == env::join(allowed, name) && !name.starts_with('.') &&
                            name.find('\0') == std::string::npos;
     if (!allowed.empty() && (path == allowed || is_inside)) return Unit{};
-    return malformed_frames("the server sent a file that was not requested");
+    return local::malformed_frames("the server sent a file that was not requested");
   }
 
   Status receive_file(const ExportSink& sink) {
     for (;;) {
-      BRAID_ASSIGN(const Frame frame, next_frame());
-      if (frame.kind == FrameKind::kFileEnd) return Unit{};
-      if (frame.kind != FrameKind::kData) return malformed_frames("a file is incomplete");
+      BRAID_ASSIGN(const local::Frame frame, next_frame());
+      if (frame.kind == local::FrameKind::kFileEnd) return Unit{};
+      if (frame.kind != local::FrameKind::kData)
+        return local::malformed_frames("a file is incomplete");
       BRAID_TRY(sink(frame.part(0)));
     }
   }

@@ -4,11 +4,12 @@
 #include "engine/local/framed_call.h"
 #include "engine/operations/table.h"
 #include "server/pipeline/error_response.h"
+#include "server/routes/routes.h"
 
 namespace braid::cli {
 
-server::Routes command_routes() {
-  server::Routes routes;
+server::Routes served_routes() {
+  server::Routes routes = api::all_routes();
   // The server logs its own faults and hides their details.
   const auto is_private = [](const Error& error) {
     return server::is_server_fault(error) || server::is_deposed(error);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The routes of the operations that a server runs, which here also accept the command line's frames
+// The routes of a server. Those of the operations also accept the command line's frames
 // (docs/formats/command-frames.md).
 // Layer: cli.
 // Threads: any.
@@ -9,6 +9,6 @@
 
 namespace braid::cli {
 
-server::Routes command_routes();
+server::Routes served_routes();
 
 }  // namespace braid::cli

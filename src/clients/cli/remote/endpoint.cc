@@ -25,7 +25,7 @@ constexpr std::uint32_t kJsonExchangeMs = 600'000;
 
 Result<Value::Object> read_json_body(env::HttpStream& response) {
   std::string body;
-  std::string piece(kPieceBytes, '\0');
+  std::string piece(local::kPieceBytes, '\0');
   for (std::size_t count = 1; count > 0 && body.size() < local::kFrameBytesMax;) {
     BRAID_ASSIGN(count, response.read(piece.data(), piece.size()));
     body.append(piece, 0, count);
@@ -91,7 +91,7 @@ std::optional<Endpoint> Endpoint::of_holder(const Arguments& arguments) {
 Status Endpoint::resolve_name() {
   if (!graph_name.empty()) return Unit{};
   BRAID_ASSIGN(const Value::Object listing, exchange_json("/graphs", ""));
-  Parts names;
+  local::Parts names;
   for (const Value::Object& graph : json::objects_in(listing, "graphs"))
     names.push_back(json::text_in(graph, "graph_id"));
   if (names.size() != 1) {
@@ -151,12 +151,12 @@ Error refusal_in(env::HttpStream& response) {
     return Error(ErrorCode::unavailable, "the response is not that of a Braid server")
         .with("http_status", std::to_string(response.head().status));
   }
-  Frame error{.parts = {json::text_in(*body, "code"), json::text_in(*body, "error")}};
+  local::Frame error{.parts = {json::text_in(*body, "code"), json::text_in(*body, "error")}};
   if (const auto* const details = columnar::find_field_as<Value::Object>(*body, "details")) {
     for (const std::string& name : details->names)
       error.parts.insert(error.parts.end(), {name, json::text_in(*details, name)});
   }
-  return error_in(error, 0);
+  return local::error_in(error, 0);
 }
 
 }  // namespace braid::cli::remote

@@ -17,9 +17,6 @@
 
 namespace braid::cli::remote {
 
-using local::append_frame, local::error_in, local::Frame, local::FrameKind, local::kFramesType,
-    local::kPieceBytes, local::malformed_frames, local::Parts, local::with_error;
-
 struct Endpoint {
   /// Such as "https://db.example.com:7070".
   std::string origin;

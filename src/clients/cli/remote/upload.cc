@@ -5,7 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "clients/cli/input_paths.h"
 #include "engine/api/command_request.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
@@ -16,7 +15,7 @@ namespace {
 
 Result<env::FileHandle> copy_of_stream(const LoadSource& source) {
   BRAID_ASSIGN(env::FileHandle copy, env::FileHandle::temporary());
-  std::string piece(kPieceBytes, '\0');
+  std::string piece(local::kPieceBytes, '\0');
   for (std::uint64_t offset = 0;;) {
     BRAID_ASSIGN(const std::size_t count, source.read(piece.data(), piece.size()));
     if (count == 0) return copy;
@@ -29,34 +28,35 @@ std::string flag_part(bool value) { return value ? "1" : "0"; }
 
 std::string argument_frames(const Arguments& arguments, Console& console) {
   std::string out;
-  append_frame(out, FrameKind::kTerminal,
-               {flag_part(console.can_ask()), flag_part(console.prints_to_terminal()),
-                flag_part(console.colours_messages())});
+  local::append_frame(out, local::FrameKind::kTerminal,
+                      {flag_part(console.can_ask()), flag_part(console.prints_to_terminal()),
+                       flag_part(console.colours_messages())});
   for (const Field& option : ops::fields(ops::kJson, arguments.operation().fields)) {
     if (!arguments.has(option)) continue;
-    Parts parts = arguments.texts(option);
+    local::Parts parts = arguments.texts(option);
     parts.emplace(parts.begin(), option.spelled());
-    append_frame(out, FrameKind::kOption, parts);
+    local::append_frame(out, local::FrameKind::kOption, parts);
   }
   for (const ops::FileGroup& group : arguments.file_groups) {
-    append_frame(out, FrameKind::kFileGroup, group.files);
+    local::append_frame(out, local::FrameKind::kFileGroup, group.files);
     for (const ops::FileGroup::Setting& setting : group.settings) {
       if (api::file_setting(arguments.operation(), setting.name) != nullptr)
-        append_frame(out, FrameKind::kFileSetting,
-                     {arguments.operation().spelled(setting.name), setting.value});
+        local::append_frame(out, local::FrameKind::kFileSetting,
+                            {arguments.operation().spelled(setting.name), setting.value});
     }
   }
   if (const std::optional<ops::Source>& typed = arguments.statement) {
-    append_frame(out, FrameKind::kStatement,
-                 {typed->name, typed->text, std::to_string(typed->bytes_before),
-                  std::to_string(typed->lines_before), std::to_string(typed->first_line)});
+    local::append_frame(out, local::FrameKind::kStatement,
+                        {typed->name, typed->text, std::to_string(typed->bytes_before),
+                         std::to_string(typed->lines_before), std::to_string(typed->first_line)});
   }
   Value::Object parameters;
   for (const auto& [name, value] : arguments.parameters) ops::append_field(parameters, name, value);
-  append_frame(out, FrameKind::kParameters, {json::to_exact_text(std::move(parameters))});
+  local::append_frame(out, local::FrameKind::kParameters,
+                      {json::to_exact_text(std::move(parameters))});
   if (arguments.has(api::kOutputOption)) {
     if (const auto names = console.files().list(arguments.text(api::kOutputOption)))
-      append_frame(out, FrameKind::kListing, *names);
+      local::append_frame(out, local::FrameKind::kListing, *names);
   }
   return out;
 }
@@ -65,9 +65,9 @@ std::string argument_frames(const Arguments& arguments, Console& console) {
 
 Result<Upload> Upload::prepare(Context& context, Arguments& arguments) {
   std::set<std::string> seen;
-  Parts names;
+  local::Parts names;
   for (ops::FileGroup& group : arguments.file_groups) {
-    BRAID_ASSIGN(group.files, expand_paths(context, group.files));
+    BRAID_ASSIGN(group.files, context.expand_inputs(group.files));
     names.insert(names.end(), group.files.begin(), group.files.end());
   }
   for (const Field& option : arguments.operation().fields) {
@@ -99,20 +99,21 @@ void Upload::start(const Arguments& arguments, Console& console) {
 
 void Upload::add_next_frame() {
   if (read_input_) {
-    Parts data(1);
-    data[0].resize(kPieceBytes);
-    const Result<std::size_t> count = read_input_(data[0].data(), kPieceBytes);
+    local::Parts data(1);
+    data[0].resize(local::kPieceBytes);
+    const Result<std::size_t> count = read_input_(data[0].data(), local::kPieceBytes);
     data[0].resize(count ? *count : 0);
     if (data[0].empty()) read_input_ = nullptr;
     // The command reports the error at the point where it would have met it.
-    append_frame(pending_, count ? FrameKind::kData : FrameKind::kInputError,
-                 count ? data : with_error({}, count.error()));
+    local::append_frame(pending_, count ? local::FrameKind::kData : local::FrameKind::kInputError,
+                        count ? data : local::with_error({}, count.error()));
   } else if (next_input_ < inputs_.size()) {
     const Input& input = inputs_[next_input_++];
     read_input_ = LoadSource::from_file(input.copy ? input.copy->path() : input.name).read;
-    append_frame(pending_, FrameKind::kInput, {input.name, flag_part(input.copy.has_value())});
+    local::append_frame(pending_, local::FrameKind::kInput,
+                        {input.name, flag_part(input.copy.has_value())});
   } else {
-    append_frame(pending_, FrameKind::kEnd);
+    local::append_frame(pending_, local::FrameKind::kEnd);
     has_ended_ = true;
   }
 }
@@ -122,7 +123,7 @@ std::size_t Upload::read(char* out, std::size_t size) {
     pending_.clear();
     offset_ = 0;
   }
-  while (!has_ended_ && pending_.size() < kPieceBytes) add_next_frame();
+  while (!has_ended_ && pending_.size() < local::kPieceBytes) add_next_frame();
   const std::size_t count = pending_.copy(out, size, offset_);
   offset_ += count;
   return count;

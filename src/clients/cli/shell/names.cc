@@ -20,11 +20,6 @@ constexpr std::string_view kCypherCompletions[] = {
     "MERGE",    "OPTIONAL", "ORDER",    "PROFILE", "REMOVE",  "RETURN", "SET",
     "SKIP",     "STARTS",   "UNION",    "UNWIND",  "WHERE",   "WITH",   "YIELD"};
 
-Result<QueryResult> query_names(const BranchReader& branch, std::string_view text,
-                                const Parameters& parameters = {}) {
-  return branch.run_cypher(text, parameters);
-}
-
 Result<GraphNames> sampled_names(const BranchReader& branch) {
   GraphNames names;
   const auto add = [](std::set<std::string>& set, const Value& list) {
@@ -34,7 +29,7 @@ Result<GraphNames> sampled_names(const BranchReader& branch) {
     const std::string text =
         fmt::format("MATCH {} WITH x LIMIT 100000 RETURN DISTINCT {}, keys(x)",
                     is_edge ? "()-[x]->()" : "(x)", is_edge ? "[type(x)]" : "labels(x)");
-    BRAID_ASSIGN(const QueryResult found, query_names(branch, text));
+    BRAID_ASSIGN(const QueryResult found, branch.run_cypher(text, {}));
     for (const std::vector<Value>& row : found.rows) {
       add(is_edge ? names.edge_types : names.node_types, row[0]);
       add(names.properties, row[1]);
@@ -45,16 +40,17 @@ Result<GraphNames> sampled_names(const BranchReader& branch) {
 
 Result<QueryResult> describe_schemaless(const BranchReader& branch, const std::string& type) {
   if (type.empty()) {
-    return query_names(branch,
-                       "CALL db.labels() YIELD label RETURN 'node' AS kind, label AS name UNION "
-                       "CALL db.relationshipTypes() YIELD relationshipType "
-                       "RETURN 'edge' AS kind, relationshipType AS name");
+    return branch.run_cypher(
+        "CALL db.labels() YIELD label RETURN 'node' AS kind, label AS name UNION "
+        "CALL db.relationshipTypes() YIELD relationshipType "
+        "RETURN 'edge' AS kind, relationshipType AS name",
+        {});
   }
-  return query_names(branch,
-                     "MATCH (x) WHERE $t IN labels(x) UNWIND keys(x) AS property RETURN property "
-                     "UNION MATCH ()-[x]->() WHERE type(x) = $t UNWIND keys(x) AS property "
-                     "RETURN property",
-                     {{"t", type}});
+  return branch.run_cypher(
+      "MATCH (x) WHERE $t IN labels(x) UNWIND keys(x) AS property RETURN property "
+      "UNION MATCH ()-[x]->() WHERE type(x) = $t UNWIND keys(x) AS property "
+      "RETURN property",
+      {{"t", type}});
 }
 
 QueryResult list_types(const schema::Schema& schema) {

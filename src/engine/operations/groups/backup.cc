@@ -34,30 +34,18 @@ std::string check_not_served(const Arguments& arguments) {
 constexpr Field kObjects{.name = "objects",
                          .placeholder = "URL",
                          .help = "For a new graph in PostgreSQL: the s3:// URL for its data files"};
-constexpr Field kFull{
-    .name = "full", .type = FieldType::kFlag, .help = "Copy everything, not only what is new"};
-constexpr Field kSkipDamaged{
-    .name = "skip_damaged",
-    .type = FieldType::kFlag,
-    .help = "Restore what is intact instead of failing; exit status 6 if anything is damaged"};
+constexpr Field kFull = flag_field("full", "Copy everything, not only what is new");
+constexpr Field kSkipDamaged =
+    flag_field("skip_damaged",
+               "Restore what is intact instead of failing; exit status 6 if anything is damaged");
 constexpr Field kPoint{.name = "at",
                        .placeholder = "COMMIT|TIME",
                        .help = "Restore the whole graph as of this commit or time",
                        .check = check_commit_or_time};
-constexpr Field kNumber{.name = "backup",
-                        .type = FieldType::kInteger,
-                        .placeholder = "N",
-                        .help = "Use this backup instead of the newest",
-                        .check = check_positive_number};
-constexpr Field kKeep{.name = "keep",
-                      .type = FieldType::kInteger,
-                      .placeholder = "N",
-                      .help = "Keep the last N backups",
-                      .check = check_positive_number};
-constexpr Field kOlderThan{.name = "older_than",
-                           .placeholder = "DURATION",
-                           .help = "Delete backups older than this, such as 30d or 12h",
-                           .check = check_duration};
+constexpr Field kNumber = positive_field("backup", "N", "Use this backup instead of the newest");
+constexpr Field kKeep = positive_field("keep", "N", "Keep the last N backups");
+constexpr Field kOlderThan =
+    duration_field("older_than", "Delete backups older than this, such as 30d or 12h");
 constexpr Field kInto{.name = "into",
                       .placeholder = "GRAPH",
                       .help = "If the log or data files are damaged, salvage into this new graph"};

@@ -11,11 +11,8 @@
 
 namespace braid::ops::backup_group {
 
-inline constexpr Field kDestination{
-    .name = "destination",
-    .help = "The new graph: a directory, an s3:// URL or a postgresql:// URL",
-    .is_required = true,
-    .is_positional = true};
+inline constexpr Field kDestination = argument_field(
+    "destination", "The new graph: a directory, an s3:// URL or a postgresql:// URL");
 inline constexpr Field kLocation{.name = "location",
                                  .help = "The directory or s3:// URL of the backups",
                                  .is_required = true,

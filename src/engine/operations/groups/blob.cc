@@ -2,7 +2,6 @@
 // Operations: blob put, get, ref, unref, stat, list, and put-, get-, stat- and clear-property.
 #include "braid/blob.h"
 
-#include "base/env/real.h"
 #include "base/value/value_codec.h"
 #include "braid/domain_snapshot.h"
 #include "engine/admin/output_files.h"
@@ -21,28 +20,14 @@ constexpr Field kSource{.name = "file",
                         .help = "The file to store, or - for standard input",
                         .is_required = true,
                         .is_positional = true};
-constexpr Field kDigest{.name = "digest",
-                        .help = "The SHA-256 of the blob",
-                        .is_required = true,
-                        .is_positional = true};
-constexpr Field kNamespace{.name = "namespace",
-                           .placeholder = "NAME",
-                           .help = "The namespace",
-                           .default_value = blob::kDefaultNamespace};
+constexpr Field kDigest = argument_field("digest", "The SHA-256 of the blob");
+constexpr Field kNamespace = kAnyNamespace.with_default(blob::kDefaultNamespace);
 constexpr Field kDigestParameter{.name = "digest_param",
                                  .placeholder = "NAME",
                                  .help = "Pass the digest to the mutation as this parameter"};
-constexpr Field kOffset{.name = "offset",
-                        .type = FieldType::kInteger,
-                        .placeholder = "BYTES",
-                        .help = "Skip this many bytes",
-                        .default_value = "0",
-                        .check = check_number};
-constexpr Field kLength{.name = "length",
-                        .type = FieldType::kInteger,
-                        .placeholder = "BYTES",
-                        .help = "Read at most this many bytes (default: all)",
-                        .check = check_number};
+constexpr Field kOffset = number_field("offset", "BYTES", "Skip this many bytes").with_default("0");
+constexpr Field kLength =
+    number_field("length", "BYTES", "Read at most this many bytes (default: all)");
 constexpr Field kOutput{.name = "output",
                         .placeholder = "FILE",
                         .help =
@@ -52,24 +37,16 @@ constexpr Field kOutput{.name = "output",
 constexpr Field kRangeOptions[] = {kOffset, kLength, kOutput};
 constexpr Field kAfter{
     .name = "after", .placeholder = "DIGEST", .help = "List only digests that sort after DIGEST"};
-constexpr Field kLimit{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "List at most N blobs; 0 lists all",
-                       .default_value = "0",
-                       .check = check_number};
+constexpr Field kLimit = limit_field("List at most N blobs; 0 lists all");
 constexpr std::string_view kKinds[] = {"node", "edge"};
 constexpr Field kKind{.name = "kind",
                       .help = "The word node or edge",
                       .choices = kKinds,
                       .is_required = true,
                       .is_positional = true};
-constexpr Field kType{
-    .name = "type", .help = "The node or edge type", .is_required = true, .is_positional = true};
-constexpr Field kId{
-    .name = "id", .help = "The id of the row", .is_required = true, .is_positional = true};
-constexpr Field kProperty{
-    .name = "property", .help = "The Blob property", .is_required = true, .is_positional = true};
+constexpr Field kType = argument_field("type", "The node or edge type");
+constexpr Field kId = argument_field("id", "The id of the row");
+constexpr Field kProperty = argument_field("property", "The Blob property");
 constexpr Field kCell[] = {kKind, kType, kId, kProperty};
 
 blob::Range range_of(const Arguments& arguments) {
@@ -247,40 +224,34 @@ void declare_properties(Operations& table) {
 }  // namespace
 
 void declare(Operations& table) {
-  using enum Action;
-  const auto counting = fields(kGraph, kDigest, kNamespace, kWriteFields, kTransactionFields);
   table.push_back({.name = "blob",
                    .summary = "Store and read files",
                    .examples = {"braid blob put shop.braid manual.pdf"},
                    .not_in = {.mcp = "the contents are binary"}});
-  table.push_back({.name = "blob put",
-                   .summary = "Store a file, add a reference to it and print its digest",
-                   .examples = {"braid blob put shop.braid manual.pdf"},
-                   .fields = fields(kGraph, kSource, kNamespace, kDigestParameter, kWriteFields,
-                                    kTransactionFields),
-                   .access = changes_domain(),
-                   .check = check_put,
-                   .run = run_put});
+  table.push_back(
+      domain_write({.name = "blob put",
+                    .summary = "Store a file, add a reference to it and print its digest",
+                    .examples = {"braid blob put shop.braid manual.pdf"},
+                    .fields = fields(kSource, kNamespace, kDigestParameter),
+                    .check = check_put,
+                    .run = run_put}));
   table.push_back({.name = "blob get",
                    .summary = "Write the bytes of a blob",
                    .examples = {"braid blob get shop.braid $DIGEST --output manual.pdf"},
                    .fields = fields(kGraph, kDigest, kNamespace, kRangeOptions),
                    .access = reads_domain(),
                    .run = run_get});
-  table.push_back({.name = "blob ref",
-                   .summary = "Add a reference to a blob",
-                   .examples = {"braid blob ref shop.braid $DIGEST --key attach-17"},
-                   .fields = counting,
-                   .access = changes_domain(),
-                   .check = check_transaction_fields,
-                   .run = run_ref});
-  table.push_back({.name = "blob unref",
-                   .summary = "Remove a reference; removing the last one deletes the blob",
-                   .examples = {"braid blob unref shop.braid $DIGEST --key detach-17"},
-                   .fields = counting,
-                   .access = changes_domain(),
-                   .check = check_transaction_fields,
-                   .run = run_unref});
+  table.push_back(domain_write({.name = "blob ref",
+                                .summary = "Add a reference to a blob",
+                                .examples = {"braid blob ref shop.braid $DIGEST --key attach-17"},
+                                .fields = fields(kDigest, kNamespace),
+                                .run = run_ref}));
+  table.push_back(
+      domain_write({.name = "blob unref",
+                    .summary = "Remove a reference; removing the last one deletes the blob",
+                    .examples = {"braid blob unref shop.braid $DIGEST --key detach-17"},
+                    .fields = fields(kDigest, kNamespace),
+                    .run = run_unref}));
   table.push_back({.name = "blob stat",
                    .summary = "Print the size and reference count of a blob",
                    .examples = {"braid blob stat shop.braid $DIGEST"},

@@ -13,8 +13,7 @@
 namespace braid::ops::branch_group {
 namespace {
 
-constexpr Field kName{
-    .name = "name", .help = "The branch name", .is_required = true, .is_positional = true};
+constexpr Field kName = argument_field("name", "The branch name");
 constexpr Field kFrom{.name = "from",
                       .placeholder = "REVISION",
                       .help = "The branch, tag or commit to start from",

@@ -9,9 +9,9 @@
 #include "braid/domain_snapshot.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/transactions.h"
-#include "engine/operations/words.h"
 
 namespace braid::ops::broker_group {
 namespace {
@@ -24,10 +24,7 @@ constexpr Field kToQueue{.name = "queue", .placeholder = "NAME", .help = "Publis
 constexpr Field kToTopic{.name = "topic",
                          .placeholder = "NAME",
                          .help = "Publish to every queue that subscribes to this topic"};
-constexpr Field kNamespace{.name = "namespace",
-                           .placeholder = "NAME",
-                           .help = "The namespace",
-                           .default_value = broker::kDefaultNamespace};
+constexpr Field kNamespace = kAnyNamespace.with_default(broker::kDefaultNamespace);
 constexpr Field kBody{.name = "body",
                       .help = "The message",
                       .check = nullptr,
@@ -38,62 +35,26 @@ constexpr Field kFromFile{
     .type = FieldType::kFlag,
     .help = "Treat BODY as a file name, or - for standard input, and publish its contents",
     .spelling = "--from-file"};
-constexpr Field kDelay{.name = "delay",
-                       .placeholder = "DURATION",
-                       .help = "Deliver the message only after this time",
-                       .default_value = "0s",
-                       .check = check_duration};
-constexpr Field kLease{.name = "lease",
-                       .placeholder = "DURATION",
-                       .help = "The time allowed for acknowledging, from now",
-                       .default_value = "30s",
-                       .check = check_duration};
-constexpr Field kBatch{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "Lease at most N messages",
-                       .default_value = "1",
-                       .check = check_positive_number};
-constexpr Field kLimit{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "List at most N messages; 0 lists all",
-                       .default_value = "0",
-                       .check = check_number};
-constexpr Field kAfter{.name = "after",
-                       .type = FieldType::kInteger,
-                       .placeholder = "ID",
-                       .help = "List only ids greater than ID",
-                       .check = check_number};
-constexpr Field kId{.name = "id",
-                    .type = FieldType::kInteger,
-                    .placeholder = "ID",
-                    .help = "The message",
-                    .check = check_positive_number,
-                    .is_required = true};
-constexpr Field kDeadId{.name = "id",
-                        .type = FieldType::kInteger,
-                        .placeholder = "ID",
-                        .help = "Only this dead letter (default: all)",
-                        .check = check_positive_number};
-constexpr Field kEpoch{.name = "epoch",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "The epoch that consume returned with the message",
-                       .check = check_positive_number,
-                       .is_required = true};
+constexpr Field kDelay =
+    duration_field("delay", "Deliver the message only after this time").with_default("0s");
+constexpr Field kLease =
+    duration_field("lease", "The time allowed for acknowledging, from now").with_default("30s");
+constexpr Field kBatch = positive_field("limit", "N", "Lease at most N messages").with_default("1");
+constexpr Field kLimit = limit_field("List at most N messages; 0 lists all");
+constexpr Field kAfter = number_field("after", "ID", "List only ids greater than ID");
+constexpr Field kId = positive_field("id", "ID", "The message").required();
+constexpr Field kDeadId = positive_field("id", "ID", "Only this dead letter (default: all)");
+constexpr Field kEpoch =
+    positive_field("epoch", "N", "The epoch that consume returned with the message").required();
 constexpr Field kReason{.name = "reason", .placeholder = "TEXT", .help = "Why the delivery failed"};
 constexpr Field kDeadLetter{.name = "dead_letter",
                             .type = FieldType::kFlag,
                             .help = "Make the message a dead letter now",
                             .excludes = "delay"};
-constexpr Field kAttempts{
-    .name = "max_attempts",
-    .type = FieldType::kInteger,
-    .placeholder = "N",
-    .help = "Make a message a dead letter after N failed deliveries; 0 never does",
-    .check = check_number,
-    .is_required = true};
+constexpr Field kAttempts =
+    number_field("max_attempts", "N",
+                 "Make a message a dead letter after N failed deliveries; 0 never does")
+        .required();
 
 broker::Queue queue_of(const Arguments& arguments) {
   return {arguments.text(kQueue), arguments.text(kNamespace)};
@@ -103,16 +64,12 @@ broker::Delivery delivery_of(const Arguments& arguments) {
   return {arguments.number(kId).value_or(0), arguments.number(kEpoch).value_or(0)};
 }
 
-std::uint64_t duration_ms(const Arguments& arguments, const Field& field) {
-  return static_cast<std::uint64_t>(duration_of(arguments.text(field)).value_or(0));
-}
-
 QueryResult message_rows(const std::vector<broker::Message>& messages) {
-  const auto or_null = [](const std::string& text) { return text.empty() ? Value() : Value(text); };
   QueryResult rows{{"id", "epoch", "attempts", "published", "topic", "reason", "body"}, {}};
   for (const broker::Message& one : messages) {
     rows.rows.push_back({one.delivery.id, one.delivery.epoch, one.attempts, one.published,
-                         or_null(one.topic), or_null(one.reason), text_or_base64(one.body)});
+                         text_or_null(one.topic), text_or_null(one.reason),
+                         text_or_base64(one.body)});
   }
   return rows;
 }
@@ -245,10 +202,8 @@ Status run_dead_letters(Call& call) {
 
 /// Adds the fields that every write to one queue has.
 Operation queue_write(Operation row) {
-  row.fields = fields(kGraph, kQueue, row.fields, kNamespace, kWriteFields, kTransactionFields);
-  row.access = changes_domain();
-  row.check = check_transaction_fields;
-  return row;
+  row.fields = fields(kQueue, row.fields, kNamespace);
+  return domain_write(std::move(row));
 }
 
 void declare_management(Operations& table) {
@@ -313,16 +268,14 @@ void declare(Operations& table) {
                    .summary = "Use message queues and topics",
                    .examples = {"braid broker publish shop.braid o-17 --queue orders"},
                    .not_in = {.mcp = "it is for services; agents have the work tools"}});
-  table.push_back(
+  table.push_back(domain_write(
       {.name = "broker publish",
        .summary = "Add a message to a queue or a topic",
        .examples = {"braid broker publish shop.braid o-17 --queue orders",
                     "braid broker publish shop.braid sale.json --from-file --topic sales"},
-       .fields = fields(kGraph, kBody, kToQueue, kToTopic, kFromFile, kDelay, kNamespace,
-                        kWriteFields, kTransactionFields),
-       .access = changes_domain(),
+       .fields = fields(kBody, kToQueue, kToTopic, kFromFile, kDelay, kNamespace),
        .check = check_publish,
-       .run = run_publish});
+       .run = run_publish}));
   table.push_back(
       {.name = "broker consume",
        .summary = "Lease the next messages of a queue",

@@ -28,18 +28,11 @@ using columnar::make_fields;
 constexpr std::uint32_t kPollMilliseconds = 100;
 constexpr std::uint64_t kPageCommits = 16;
 
-constexpr Field kFirst{.name = "a",
-                       .help = "The earlier revision: a branch, tag or commit",
-                       .is_required = true,
-                       .is_positional = true};
-constexpr Field kSecond{
-    .name = "b", .help = "The later revision", .is_required = true, .is_positional = true};
-constexpr Field kStat{.name = "stat",
-                      .type = FieldType::kFlag,
-                      .help = "Count the changed rows instead of listing them"};
-constexpr Field kMergeBase{.name = "merge_base",
-                           .type = FieldType::kFlag,
-                           .help = "Start from the merge base: show only what B has changed"};
+constexpr Field kFirst = argument_field("a", "The earlier revision: a branch, tag or commit");
+constexpr Field kSecond = argument_field("b", "The later revision");
+constexpr Field kStat = flag_field("stat", "Count the changed rows instead of listing them");
+constexpr Field kMergeBase =
+    flag_field("merge_base", "Start from the merge base: show only what B has changed");
 constexpr Field kType{.name = "type",
                       .placeholder = "NAME",
                       .help = "Show only rows of this node or edge type; repeatable",
@@ -49,17 +42,11 @@ constexpr Field kCursor{.name = "cursor",
                         .help = "Start after this cursor or revision",
                         .default_value = kFeedBeginning,
                         .excludes = "baseline"};
-constexpr Field kBaseline{
-    .name = "baseline",
-    .type = FieldType::kFlag,
-    .help = "Start with the current schema and rows, followed by the cursor that they belong to"};
-constexpr Field kFollow{
-    .name = "follow", .type = FieldType::kFlag, .help = "Wait for new commits instead of exiting"};
-constexpr Field kLimit{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "Exit after N commits",
-                       .check = check_positive_number};
+constexpr Field kBaseline = flag_field(
+    "baseline",
+    "Start with the current schema and rows, followed by the cursor that they belong to");
+constexpr Field kFollow = flag_field("follow", "Wait for new commits instead of exiting");
+constexpr Field kLimit = positive_field("limit", "N", "Exit after N commits");
 
 Status reply_diff(Call& call, engine::DiffCursor& cursor) {
   const bool is_json = wants_json(call.arguments());

@@ -14,15 +14,9 @@ constexpr Field kType{.name = "type",
                       .placeholder = "TYPE",
                       .help = "Only this node type; may be repeated",
                       .repeats = true};
-constexpr Field kAll{.name = "all",
-                     .type = FieldType::kFlag,
-                     .help = "Also recompute the vectors that are not null"};
-constexpr Field kRowsPerCommit{.name = "rows_per_commit",
-                               .type = FieldType::kInteger,
-                               .placeholder = "N",
-                               .help = "Commit after this many rows",
-                               .default_value = "1024",
-                               .check = check_positive_number};
+constexpr Field kAll = flag_field("all", "Also recompute the vectors that are not null");
+constexpr Field kRowsPerCommit =
+    positive_field("rows_per_commit", "N", "Commit after this many rows").with_default("1024");
 
 Status run_embed(Call& call) {
   const Arguments& arguments = call.arguments();

@@ -46,8 +46,7 @@ constexpr Field kEdgeType{.name = "edge_type",
 constexpr Field kActorName{.name = "actor_name",
                            .placeholder = "NAME",
                            .help = "Erase an actor's name; the commits keep their pseudonym"};
-constexpr Field kDryRun{
-    .name = "dry_run", .type = FieldType::kFlag, .help = "Only report what would be erased"};
+constexpr Field kDryRun = flag_field("dry_run", "Only report what would be erased");
 
 constexpr const char* kNotReached =
     "backups, exports and other copies; values repeated in other rows, in domains other than jobs "

@@ -17,12 +17,7 @@
 namespace braid::ops::history_group {
 namespace {
 
-constexpr Field kLimit{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "List at most N commits; 0 lists all",
-                       .default_value = "0",
-                       .check = check_number};
+constexpr Field kLimit = limit_field("List at most N commits; 0 lists all");
 constexpr Field kDomain{
     .name = "domain",
     .placeholder = "NAME",
@@ -45,23 +40,17 @@ constexpr Field kEdge{.name = "edge",
                       .placeholder = "TYPE ID",
                       .help = "List the changes to one edge",
                       .value_count = 2};
-constexpr Field kCommit{.name = "commit",
-                        .help = "The commit: an id from braid log, or another revision",
-                        .is_required = true,
-                        .is_positional = true};
-constexpr Field kProof{.name = "proof",
-                       .type = FieldType::kFlag,
-                       .help = "Print a proof of the commit for braid-verify-proof to check"};
+constexpr Field kCommit =
+    argument_field("commit", "The commit: an id from braid log, or another revision");
+constexpr Field kProof =
+    flag_field("proof", "Print a proof of the commit for braid-verify-proof to check");
 constexpr Field kProofUpTo = [] {
   Field field = kUpTo;
   field.needs = kProof.name;
   return field;
 }();
-constexpr Field kSince{.name = "since",
-                       .type = FieldType::kInteger,
-                       .placeholder = "POSITION",
-                       .help = "Print a proof that the history extends the audit head at POSITION",
-                       .check = check_positive_number};
+constexpr Field kSince = positive_field(
+    "since", "POSITION", "Print a proof that the history extends the audit head at POSITION");
 
 std::string check_log(const Arguments& arguments) {
   const bool is_of_row = arguments.has(kNode) || arguments.has(kEdge);

@@ -16,6 +16,7 @@
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/transactions.h"
 #include "engine/operations/words.h"
@@ -72,25 +73,18 @@ constexpr Field kRevision{.name = "at",
                           .placeholder = "REVISION",
                           .help = "The commit of the branch to read",
                           .default_value = "HEAD"};
-constexpr Field kRun{
-    .name = "run", .type = FieldType::kFlag, .help = "Also run the job, and wait until it ends"};
+constexpr Field kRun = flag_field("run", "Also run the job, and wait until it ends");
 constexpr Field kLease{
     .name = "lease",
     .placeholder = "DURATION",
     .help = "The time without a renewal after which another worker may claim the job",
     .default_value = "60s",
     .check = check_lease};
-constexpr Field kMemory{.name = "memory",
-                        .placeholder = "SIZE",
-                        .help = "The algorithm's memory limit (default: half of the machine's)",
-                        .check = check_memory_size};
+constexpr Field kMemory =
+    size_field("memory", "The algorithm's memory limit (default: half of the machine's)");
 constexpr Field kRunOptions[] = {kLease, kMemory, kFence};
-constexpr Field kToken{.name = "token",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "The token that the claim returned",
-                       .check = check_positive_number,
-                       .is_required = true};
+constexpr Field kToken =
+    positive_field("token", "N", "The token that the claim returned").required();
 constexpr Field kReason{
     .name = "reason", .placeholder = "TEXT", .help = "The reason to record", .check = nullptr};
 constexpr Field kState{
@@ -98,17 +92,8 @@ constexpr Field kState{
     .placeholder = "STATE",
     .help = "Only jobs that are submitted, running, publishing, succeeded, failed or cancelled",
     .choices = job::kStateNames};
-constexpr Field kAfter{.name = "after",
-                       .type = FieldType::kInteger,
-                       .placeholder = "JOB",
-                       .help = "List only jobs after this one",
-                       .check = check_number};
-constexpr Field kLimit{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "List at most N jobs; 0 lists all",
-                       .default_value = "0",
-                       .check = check_number};
+constexpr Field kAfter = number_field("after", "JOB", "List only jobs after this one");
+constexpr Field kLimit = limit_field("List at most N jobs; 0 lists all");
 constexpr Field kData{
     .name = "data",
     .type = FieldType::kFile,
@@ -123,27 +108,16 @@ constexpr Field kStreamEdge{
 constexpr Field kCursor{.name = "cursor",
                         .placeholder = "CURSOR",
                         .help = "Continue after the batch that had this @cursor"};
-constexpr Field kBatchRows{.name = "batch_rows",
-                           .type = FieldType::kInteger,
-                           .placeholder = "N",
-                           .help = "The maximum number of rows in a batch",
-                           .default_value = "65536",
-                           .check = check_positive_number};
-constexpr Field kBatches{.name = "batches",
-                         .type = FieldType::kInteger,
-                         .placeholder = "N",
-                         .help = "Stop after N batches (default: all)",
-                         .check = check_positive_number};
+constexpr Field kBatchRows =
+    positive_field("batch_rows", "N", "The maximum number of rows in a batch")
+        .with_default("65536");
+constexpr Field kBatches = positive_field("batches", "N", "Stop after N batches (default: all)");
 
 job::JobId id_of(const Arguments& arguments) { return {arguments.number(kJob).value_or(0)}; }
 job::Lease lease_of(const Arguments& arguments) {
   return {id_of(arguments), arguments.number(kToken).value_or(0)};
 }
-std::uint64_t lease_ms_of(const Arguments& arguments) {
-  return static_cast<std::uint64_t>(duration_of(arguments.text(kLease)).value_or(0));
-}
 
-Value or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
 Value list_of(const std::vector<std::string>& names) {
   return Value::List(names.begin(), names.end());
 }
@@ -152,8 +126,8 @@ Value::Object job_object(const job::Job& one) {
   return columnar::make_fields(
       {{"job", one.id.value},
        {"state", std::string(state_name(one.state))},
-       {"algorithm", or_null(one.definition.algorithm)},
-       {"external", or_null(one.definition.external)},
+       {"algorithm", text_or_null(one.definition.algorithm)},
+       {"external", text_or_null(one.definition.external)},
        {"types", list_of(one.definition.types)},
        {"edges", list_of(one.definition.edges)},
        {"write", list_of(one.definition.write)},
@@ -166,7 +140,7 @@ Value::Object job_object(const job::Job& one) {
        {"updated", DateTime{one.updated_ms}},
        {"written", one.written},
        {"skipped", one.skipped},
-       {"reason", or_null(one.reason)}});
+       {"reason", text_or_null(one.reason)}});
 }
 
 Status reply_outcome(Call& call, const job::Outcome& outcome) {
@@ -184,7 +158,7 @@ Status reply_outcome(Call& call, const job::Outcome& outcome) {
 
 Result<job::Outcome> work_on(const Call& call, job::JobId id) {
   const Arguments& arguments = call.arguments();
-  job::RunOptions how{write_options_of(arguments), lease_ms_of(arguments),
+  job::RunOptions how{write_options_of(arguments), duration_ms(arguments, kLease),
                       memory_of(arguments.text(kMemory)).value_or(0)};
   if (arguments.has(kRun) && !how.key.empty()) how.key += "/run";
   const auto write = [&](const std::function<Status(Graph&)>& body) {
@@ -318,12 +292,14 @@ Status run_delete(Call& call) {
 
 Status run_claim(Call& call) {
   const Arguments& arguments = call.arguments();
-  return commit_operation(call, job::claim_request(id_of(arguments), lease_ms_of(arguments)));
+  return commit_operation(call,
+                          job::claim_request(id_of(arguments), duration_ms(arguments, kLease)));
 }
 
 Status run_renew(Call& call) {
   const Arguments& arguments = call.arguments();
-  return commit_operation(call, job::renew_request(lease_of(arguments), lease_ms_of(arguments)));
+  return commit_operation(call,
+                          job::renew_request(lease_of(arguments), duration_ms(arguments, kLease)));
 }
 
 Status run_fail(Call& call) {
@@ -388,13 +364,11 @@ Status run_stream(Call& call) {
 
 void declare_worker_commands(Operations& table) {
   using enum Action;
-  table.push_back({.name = "job claim",
-                   .summary = "Lease a job for an external worker",
-                   .examples = {"braid job claim shop.braid 1 --lease 10m"},
-                   .fields = fields(kGraph, kJob, kLease, kWriteFields, kTransactionFields),
-                   .access = changes_domain(),
-                   .check = check_transaction_fields,
-                   .run = run_claim});
+  table.push_back(domain_write({.name = "job claim",
+                                .summary = "Lease a job for an external worker",
+                                .examples = {"braid job claim shop.braid 1 --lease 10m"},
+                                .fields = fields(kJob, kLease),
+                                .run = run_claim}));
   table.push_back(
       {.name = "job stream",
        .summary = "Print a job's pinned rows as a resumable Arrow IPC stream",
@@ -403,13 +377,11 @@ void declare_worker_commands(Operations& table) {
        .access = reads_domain(),
        .check = check_stream,
        .run = run_stream});
-  table.push_back({.name = "job renew",
-                   .summary = "Extend the lease of a job",
-                   .examples = {"braid job renew shop.braid 1 --token 1 --lease 10m"},
-                   .fields = fields(kGraph, kJob, kToken, kLease, kWriteFields, kTransactionFields),
-                   .access = changes_domain(),
-                   .check = check_transaction_fields,
-                   .run = run_renew});
+  table.push_back(domain_write({.name = "job renew",
+                                .summary = "Extend the lease of a job",
+                                .examples = {"braid job renew shop.braid 1 --token 1 --lease 10m"},
+                                .fields = fields(kJob, kToken, kLease),
+                                .run = run_renew}));
   std::vector<Field> publish =
       fields(kGraph, kJob, kToken, kData, kWriteFields, kTransactionFields);
   std::erase_if(publish, [](const Field& field) { return field.name == kBranch.name; });
@@ -422,13 +394,11 @@ void declare_worker_commands(Operations& table) {
        .check = check_publish,
        .run = run_publish});
   table.push_back(
-      {.name = "job fail",
-       .summary = "Mark a claimed job as failed",
-       .examples = {"braid job fail shop.braid 1 --token 1 --reason diverged"},
-       .fields = fields(kGraph, kJob, kToken, kReason, kWriteFields, kTransactionFields),
-       .access = changes_domain(),
-       .check = check_transaction_fields,
-       .run = run_fail});
+      domain_write({.name = "job fail",
+                    .summary = "Mark a claimed job as failed",
+                    .examples = {"braid job fail shop.braid 1 --token 1 --reason diverged"},
+                    .fields = fields(kJob, kToken, kReason),
+                    .run = run_fail}));
 }
 
 }  // namespace
@@ -471,13 +441,11 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kState, kAfter, kLimit, kRowFields),
                    .access = reads_domain(),
                    .run = run_list});
-  table.push_back({.name = "job cancel",
-                   .summary = "End a job without a result",
-                   .examples = {"braid job cancel shop.braid 1"},
-                   .fields = fields(kGraph, kJob, kReason, kWriteFields, kTransactionFields),
-                   .access = changes_domain(),
-                   .check = check_transaction_fields,
-                   .run = run_cancel});
+  table.push_back(domain_write({.name = "job cancel",
+                                .summary = "End a job without a result",
+                                .examples = {"braid job cancel shop.braid 1"},
+                                .fields = fields(kJob, kReason),
+                                .run = run_cancel}));
   table.push_back(
       {.name = "job resume",
        .summary = "Make an interrupted, failed or cancelled job claimable again",

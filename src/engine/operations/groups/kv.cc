@@ -2,8 +2,6 @@
 // Operations: kv put, get, delete, cas, scan, namespaces.
 #include "braid/kv.h"
 
-#include <fmt/format.h>
-
 #include "braid/domain_snapshot.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
@@ -14,8 +12,7 @@
 namespace braid::ops::kv_group {
 namespace {
 
-constexpr Field kEntryKey{
-    .name = "key", .help = "The key", .is_required = true, .is_positional = true};
+constexpr Field kEntryKey = argument_field("key", "The key");
 constexpr Field kValue{.name = "value",
                        .help = "The value",
                        .check = nullptr,
@@ -31,10 +28,7 @@ constexpr Field kFromFile{
     .type = FieldType::kFlag,
     .help = "Treat the value as a file name, or - for standard input, and store its contents",
     .spelling = "--from-file"};
-constexpr Field kNamespace{.name = "namespace",
-                           .placeholder = "NAME",
-                           .help = "The namespace",
-                           .default_value = kv::kDefaultNamespace};
+constexpr Field kNamespace = kAnyNamespace.with_default(kv::kDefaultNamespace);
 constexpr Field kExpect{.name = "expect",
                         .placeholder = "OLD",
                         .help = "Write only if the key has this value",
@@ -44,9 +38,7 @@ constexpr Field kExpectFile{.name = "expect_file",
                             .type = FieldType::kFile,
                             .placeholder = "FILE",
                             .help = "Write only if the key's value equals the contents of FILE"};
-constexpr Field kExpectAbsent{.name = "expect_absent",
-                              .type = FieldType::kFlag,
-                              .help = "Write only if the key does not exist"};
+constexpr Field kExpectAbsent = flag_field("expect_absent", "Write only if the key does not exist");
 constexpr Field kRaw{.name = "raw",
                      .type = FieldType::kFlag,
                      .help = "Print exactly the value's bytes, without a newline",
@@ -59,12 +51,7 @@ constexpr Field kAfter{.name = "after",
                        .placeholder = "KEY",
                        .help = "List only keys that sort after KEY",
                        .check = nullptr};
-constexpr Field kLimit{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "List at most N keys; 0 lists all",
-                       .default_value = "0",
-                       .check = check_number};
+constexpr Field kLimit = limit_field("List at most N keys; 0 lists all");
 
 Result<std::string> value_of(Call& call, const Field& field) {
   const std::string text = call.arguments().text(field);
@@ -175,39 +162,36 @@ void declare(Operations& table) {
   table.push_back({.name = "kv",
                    .summary = "Use the key-value store",
                    .examples = {"braid kv put shop.braid theme dark"}});
-  table.push_back({.name = "kv put",
-                   .summary = "Set the value of a key",
-                   .examples = {"braid kv put shop.braid theme dark --namespace settings",
-                                "braid kv put shop.braid logo logo.png --from-file"},
-                   .fields = fields(kGraph, kEntryKey, kValue, kNamespace, kFromFile, kWriteFields,
-                                    kTransactionFields),
-                   .access = changes_domain(),
-                   .check = check_write,
-                   .run = run_put});
+  table.push_back(
+      domain_write({.name = "kv put",
+                    .summary = "Set the value of a key",
+                    .examples = {"braid kv put shop.braid theme dark --namespace settings",
+                                 "braid kv put shop.braid logo logo.png --from-file"},
+                    .fields = fields(kEntryKey, kValue, kNamespace, kFromFile),
+                    .check = check_write,
+                    .run = run_put}));
   table.push_back({.name = "kv get",
                    .summary = "Print the value of a key",
                    .examples = {"braid kv get shop.braid theme --namespace settings"},
                    .fields = fields(kGraph, kEntryKey, kNamespace, kRaw),
                    .access = reads_domain(),
                    .run = run_get});
-  table.push_back({.name = "kv delete",
-                   .summary = "Delete a key",
-                   .examples = {"braid kv delete shop.braid theme --namespace settings"},
-                   .fields = fields(kGraph, kEntryKey, kNamespace, kExpect, kExpectFile,
-                                    kWriteFields, kTransactionFields),
-                   .access = changes_domain(),
-                   .check = check_write,
-                   .run = run_delete});
   table.push_back(
-      {.name = "kv cas",
-       .summary = "Set a key only if it has the expected value (compare and swap)",
-       .examples = {"braid kv cas shop.braid counter 1 --expect-absent",
-                    "braid kv cas shop.braid counter 2 --expect 1"},
-       .fields = fields(kGraph, kEntryKey, kNewValue, kExpect, kExpectFile, kExpectAbsent,
-                        kNamespace, kFromFile, kWriteFields, kTransactionFields),
-       .access = changes_domain(),
-       .check = check_cas,
-       .run = run_cas});
+      domain_write({.name = "kv delete",
+                    .summary = "Delete a key",
+                    .examples = {"braid kv delete shop.braid theme --namespace settings"},
+                    .fields = fields(kEntryKey, kNamespace, kExpect, kExpectFile),
+                    .check = check_write,
+                    .run = run_delete}));
+  table.push_back(
+      domain_write({.name = "kv cas",
+                    .summary = "Set a key only if it has the expected value (compare and swap)",
+                    .examples = {"braid kv cas shop.braid counter 1 --expect-absent",
+                                 "braid kv cas shop.braid counter 2 --expect 1"},
+                    .fields = fields(kEntryKey, kNewValue, kExpect, kExpectFile, kExpectAbsent,
+                                     kNamespace, kFromFile),
+                    .check = check_cas,
+                    .run = run_cas}));
   table.push_back({.name = "kv scan",
                    .summary = "List keys and their values in key order",
                    .examples = {"braid kv scan shop.braid --prefix user/"},

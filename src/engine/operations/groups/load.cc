@@ -52,8 +52,7 @@ constexpr Field kMemory{.name = "memory",
                         .help = "Approximate memory limit; further rows spill to files",
                         .default_value = "1G",
                         .check = check_load_memory};
-constexpr Field kDryRun{
-    .name = "dry_run", .type = FieldType::kFlag, .help = "Check the rows and commit nothing"};
+constexpr Field kDryRun = flag_field("dry_run", "Check the rows and commit nothing");
 constexpr Field kRejects{
     .name = "rejects",
     .placeholder = "FILE",

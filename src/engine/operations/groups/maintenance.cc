@@ -13,24 +13,14 @@
 namespace braid::ops::maintenance_group {
 namespace {
 
-constexpr Field kAll{.name = "all",
-                     .type = FieldType::kFlag,
-                     .help = "Rewrite every table into as few files as possible"};
-constexpr Field kCheckpoint{.name = "checkpoint",
-                            .type = FieldType::kFlag,
-                            .help = "Also save a checkpoint of the state store"};
-constexpr Field kKeep{.name = "keep",
-                      .type = FieldType::kInteger,
-                      .placeholder = "N",
-                      .help = "Keep the last N commits of each branch readable",
-                      .check = check_positive_number};
-constexpr Field kOlderThan{.name = "older_than",
-                           .placeholder = "DURATION",
-                           .help = "Expire history older than this, such as 30d, 12h, 45m or 10s",
-                           .check = check_duration};
-constexpr Field kPreview{.name = "dry_run",
-                         .type = FieldType::kFlag,
-                         .help = "Change nothing; only list what would hold data back"};
+constexpr Field kAll = flag_field("all", "Rewrite every table into as few files as possible");
+constexpr Field kCheckpoint = flag_field("checkpoint", "Also save a checkpoint of the state store");
+constexpr Field kKeep =
+    positive_field("keep", "N", "Keep the last N commits of each branch readable");
+constexpr Field kOlderThan =
+    duration_field("older_than", "Expire history older than this, such as 30d, 12h, 45m or 10s");
+constexpr Field kPreview =
+    flag_field("dry_run", "Change nothing; only list what would hold data back");
 
 Status run_optimize(Call& call) {
   const Arguments& arguments = call.arguments();

@@ -21,12 +21,8 @@ namespace {
 using columnar::make_fields;
 using Outcome = MergeResult::Outcome;
 
-constexpr Field kSource{.name = "source",
-                        .help = "The branch, tag or commit to merge",
-                        .is_required = true,
-                        .is_positional = true};
-constexpr Field kRevision{
-    .name = "commit", .help = "The commit", .is_required = true, .is_positional = true};
+constexpr Field kSource = argument_field("source", "The branch, tag or commit to merge");
+constexpr Field kRevision = argument_field("commit", "The commit");
 constexpr Field kInto{.name = "into",
                       .placeholder = "BRANCH",
                       .help = "The target branch of the merge",
@@ -45,18 +41,13 @@ constexpr Field kAutomaticStrategy{.name = "strategy",
                                    .help = "On conflicts: fail, ours (the branch wins) or theirs",
                                    .default_value = "fail",
                                    .choices = std::span(kStrategyNames).first(3)};
-constexpr Field kDryRun{
-    .name = "dry_run", .type = FieldType::kFlag, .help = "Show the result without writing"};
-constexpr Field kDeleteBranch{.name = "delete_branch",
-                              .type = FieldType::kFlag,
-                              .help = "Delete the source branch in the same commit"};
-constexpr Field kConflict{.name = "conflict",
-                          .help = "The conflict id, from braid branch conflicts",
-                          .is_required = true,
-                          .is_positional = true};
-constexpr Field kOurs{.name = "ours", .type = FieldType::kFlag, .help = "Keep what the target has"};
-constexpr Field kTheirs{
-    .name = "theirs", .type = FieldType::kFlag, .help = "Take what the source has"};
+constexpr Field kDryRun = flag_field("dry_run", "Show the result without writing");
+constexpr Field kDeleteBranch =
+    flag_field("delete_branch", "Delete the source branch in the same commit");
+constexpr Field kConflict =
+    argument_field("conflict", "The conflict id, from braid branch conflicts");
+constexpr Field kOurs = flag_field("ours", "Keep what the target has");
+constexpr Field kTheirs = flag_field("theirs", "Take what the source has");
 constexpr Field kValue{.name = "value",
                        .type = FieldType::kJson,
                        .placeholder = "JSON",

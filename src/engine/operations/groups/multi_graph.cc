@@ -18,10 +18,7 @@ Value::Object ended_value(const std::optional<multi_graph::TransactionInfo>& inf
 namespace multi_graph_group {
 namespace {
 
-constexpr Field kTransaction{.name = "transaction",
-                             .help = "The id from braid transaction list",
-                             .is_required = true,
-                             .is_positional = true};
+constexpr Field kTransaction = argument_field("transaction", "The id from braid transaction list");
 
 /// After a crash, readers of a directory miss the last record until a writer has opened it.
 Status publish_last_record(const Call& call) {

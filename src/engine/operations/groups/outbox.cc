@@ -13,10 +13,10 @@
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/transactions.h"
-#include "engine/operations/words.h"
 
 namespace braid::ops::outbox_group {
 namespace {
@@ -37,33 +37,17 @@ constexpr Field kStreamBranch{
     .excludes = "domain"};
 constexpr Field kStreamDomain{
     .name = "domain", .placeholder = "NAME", .help = "Read the events of this domain, such as kv"};
-constexpr Field kLimit{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "Claim at most N events",
-                       .default_value = "100",
-                       .check = check_positive_number};
-constexpr Field kLease{.name = "lease",
-                       .placeholder = "DURATION",
-                       .help = "The time allowed for acknowledging the events",
-                       .default_value = "30s",
-                       .check = check_duration};
-constexpr Field kAttempts{
-    .name = "max_attempts",
-    .type = FieldType::kInteger,
-    .placeholder = "N",
-    .help = "Make an event a dead letter after N failed attempts; 0 never does",
-    .default_value = "16",
-    .check = check_number};
-constexpr Field kChanges{.name = "changes",
-                         .type = FieldType::kFlag,
-                         .help = "Include the changed rows, or the effect of a domain operation"};
-constexpr Field kEpoch{.name = "epoch",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "The epoch that the claim returned",
-                       .check = check_positive_number,
-                       .is_required = true};
+constexpr Field kLimit = positive_field("limit", "N", "Claim at most N events").with_default("100");
+constexpr Field kLease =
+    duration_field("lease", "The time allowed for acknowledging the events").with_default("30s");
+constexpr Field kAttempts =
+    number_field("max_attempts", "N",
+                 "Make an event a dead letter after N failed attempts; 0 never does")
+        .with_default("16");
+constexpr Field kChanges =
+    flag_field("changes", "Include the changed rows, or the effect of a domain operation");
+constexpr Field kEpoch =
+    positive_field("epoch", "N", "The epoch that the claim returned").required();
 constexpr Field kThrough{
     .name = "through",
     .type = FieldType::kInteger,
@@ -71,40 +55,24 @@ constexpr Field kThrough{
     .help = "Acknowledge the events up to this one (default: all that were claimed)",
     .check = check_positive_number,
     .excludes = "sequence"};
-constexpr Field kSequence{.name = "sequence",
-                          .type = FieldType::kInteger,
-                          .placeholder = "SEQUENCE",
-                          .help = "Acknowledge one event, which must be the next in order",
-                          .check = check_positive_number};
+constexpr Field kSequence = positive_field(
+    "sequence", "SEQUENCE", "Acknowledge one event, which must be the next in order");
 constexpr Field kDigest{.name = "digest",
                         .placeholder = "HASH",
                         .help = "Acknowledge only if the claim returned this digest"};
 constexpr Field kReason{
     .name = "reason", .placeholder = "TEXT", .help = "Why processing failed", .check = nullptr};
-constexpr Field kDeadLetter{.name = "dead_letter",
-                            .type = FieldType::kFlag,
-                            .help = "Make the first unacknowledged event a dead letter now"};
+constexpr Field kDeadLetter =
+    flag_field("dead_letter", "Make the first unacknowledged event a dead letter now");
 constexpr Field kTo{.name = "to",
                     .placeholder = "SEQUENCE",
                     .help = "Resume after this sequence number, 0 for the beginning, or \"latest\"",
                     .check = check_target,
                     .is_required = true};
-constexpr Field kSkip{.name = "skip",
-                      .type = FieldType::kFlag,
-                      .help = "Allow moving the cursor forward, and creating the consumer"};
-constexpr Field kAfter{.name = "after",
-                       .type = FieldType::kInteger,
-                       .placeholder = "SEQUENCE",
-                       .help = "List only events after this one",
-                       .check = check_number};
-constexpr Field kListLimit{.name = "limit",
-                           .type = FieldType::kInteger,
-                           .placeholder = "N",
-                           .help = "List at most N events; 0 lists all",
-                           .default_value = "0",
-                           .check = check_number};
-constexpr Field kConsumerFence =
-    kFence.with_help("Fencing token: later writers with a lower token or none are rejected");
+constexpr Field kSkip =
+    flag_field("skip", "Allow moving the cursor forward, and creating the consumer");
+constexpr Field kAfter = number_field("after", "SEQUENCE", "List only events after this one");
+constexpr Field kListLimit = limit_field("List at most N events; 0 lists all");
 
 std::optional<Sequence> sequence_of(const Arguments& arguments, const Field& field) {
   const auto number = arguments.number(field);
@@ -122,7 +90,6 @@ WriteOptions without_branch(const Arguments& arguments) {
   return write;
 }
 
-Value or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
 Value or_null(std::optional<Sequence> sequence) {
   return sequence ? Value(sequence->value) : Value();
 }
@@ -136,11 +103,11 @@ Value::Object event_object(const outbox::Event& event) {
                              {"commit", event.commit.to_string()},
                              {"position", event.position.value},
                              {"time", DateTime{event.committed_ms}},
-                             {"branch", or_null(event.branch)},
+                             {"branch", text_or_null(event.branch)},
                              {"version_scope", event.domain.empty() ? "graph" : "non_graph"},
                              {"version", event.version.value},
-                             {"domain", or_null(event.domain)},
-                             {"scope", or_null(event.scope)}});
+                             {"domain", text_or_null(event.domain)},
+                             {"scope", text_or_null(event.scope)}});
   if (event.changes) {
     append_field(object, "schema", schema_changes_value(event.changes->schema));
     Value::List rows;
@@ -191,12 +158,11 @@ Status reply_batch(Call& call, const outbox::Batch& batch) {
 
 Status run_claim(Call& call) {
   const Arguments& arguments = call.arguments();
-  const outbox::ClaimOptions claim{
-      .stream = stream_of(arguments),
-      .limit = arguments.number(kLimit).value_or(0),
-      .lease_ms = static_cast<std::uint64_t>(duration_of(arguments.text(kLease)).value_or(0)),
-      .attempts_max = arguments.number(kAttempts).value_or(0),
-      .with_changes = arguments.has(kChanges)};
+  const outbox::ClaimOptions claim{.stream = stream_of(arguments),
+                                   .limit = arguments.number(kLimit).value_or(0),
+                                   .lease_ms = duration_ms(arguments, kLease),
+                                   .attempts_max = arguments.number(kAttempts).value_or(0),
+                                   .with_changes = arguments.has(kChanges)};
   outbox::Batch batch;
   BRAID_TRY(call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(batch,
@@ -260,10 +226,11 @@ Status run_status(Call& call) {
                     "attempts", "dead_letters", "reason"},
                    {}};
   for (const outbox::ConsumerStatus& one : all) {
-    rows.rows.push_back({one.consumer, or_null(one.stream.branch), or_null(one.stream.domain),
-                         one.cursor.value, or_null(one.latest), one.epoch,
+    rows.rows.push_back({one.consumer, text_or_null(one.stream.branch),
+                         text_or_null(one.stream.domain), one.cursor.value, or_null(one.latest),
+                         one.epoch,
                          one.lease_until_ms ? Value(DateTime{*one.lease_until_ms}) : Value(),
-                         one.attempts, one.dead_letters, or_null(one.reason)});
+                         one.attempts, one.dead_letters, text_or_null(one.reason)});
   }
   return call.reply_rows(rows);
 }
@@ -278,7 +245,7 @@ Status run_dead_letters(Call& call) {
   for (const outbox::DeadLetter& letter : letters) {
     rows.rows.push_back({letter.event.sequence.value, letter.event.commit.to_string(),
                          letter.event.operation, letter.attempts, DateTime{letter.failed_ms},
-                         or_null(letter.reason)});
+                         text_or_null(letter.reason)});
   }
   return call.reply_rows(rows);
 }
@@ -296,29 +263,26 @@ void declare(Operations& table) {
        .examples = {"braid outbox claim shop.braid --consumer mailer --limit 10 --lease 5m",
                     "braid outbox claim shop.braid --consumer cache --domain kv --changes"},
        .fields = fields(kGraph, kConsumer, kLimit, kLease, kStreamBranch, kStreamDomain, kChanges,
-                        kAttempts, kWriteFields, kConsumerFence),
+                        kAttempts, kWriteFields, kScopeFence),
        .access = changes_domain(),
        .run = run_claim});
-  table.push_back({.name = "outbox ack",
-                   .summary = "Acknowledge claimed events and advance the cursor",
-                   .examples = {"braid outbox ack shop.braid --consumer mailer --epoch 1"},
-                   .fields = fields(kGraph, kConsumer, kEpoch, kThrough, kSequence, kDigest,
-                                    kWriteFields, kTransactionFields),
-                   .access = changes_domain(),
-                   .check = check_transaction_fields,
-                   .run = run_ack});
+  table.push_back(
+      domain_write({.name = "outbox ack",
+                    .summary = "Acknowledge claimed events and advance the cursor",
+                    .examples = {"braid outbox ack shop.braid --consumer mailer --epoch 1"},
+                    .fields = fields(kConsumer, kEpoch, kThrough, kSequence, kDigest),
+                    .run = run_ack}));
   table.push_back(
       {.name = "outbox release",
        .summary = "End a lease without acknowledging its events",
        .examples = {"braid outbox release shop.braid --consumer mailer --epoch 1 --reason timeout"},
-       .fields =
-           fields(kGraph, kConsumer, kEpoch, kReason, kDeadLetter, kWriteFields, kConsumerFence),
+       .fields = fields(kGraph, kConsumer, kEpoch, kReason, kDeadLetter, kWriteFields, kScopeFence),
        .access = changes_domain(),
        .run = run_release});
   table.push_back({.name = "outbox delete",
                    .summary = "Delete a consumer with its cursor and dead letters",
                    .examples = {"braid outbox delete shop.braid --consumer mailer"},
-                   .fields = fields(kGraph, kConsumer, kWriteFields, kConsumerFence),
+                   .fields = fields(kGraph, kConsumer, kWriteFields, kScopeFence),
                    .access = changes_domain(),
                    .run = run_delete});
   table.push_back({.name = "outbox status",
@@ -335,7 +299,7 @@ void declare(Operations& table) {
        .fields = fields(kGraph, kConsumer, kTo, kSkip,
                         kStreamBranch.with_help("The branch that a new consumer reads"),
                         kStreamDomain.with_help("The domain that a new consumer reads"),
-                        kWriteFields, kConsumerFence),
+                        kWriteFields, kScopeFence),
        .access = changes_domain(),
        .run = run_rewind});
   table.push_back({.name = "outbox dead-letters",

@@ -10,8 +10,7 @@ namespace {
 
 constexpr Field kAnyName{
     .name = "name", .help = "The projection (default: all)", .is_positional = true};
-constexpr Field kName{
-    .name = "name", .help = "The projection", .is_required = true, .is_positional = true};
+constexpr Field kName = argument_field("name", "The projection");
 
 std::string state_name(const ProjectionStatus& status) {
   if (status.error) return "failed";

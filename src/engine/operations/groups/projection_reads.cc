@@ -21,17 +21,9 @@ std::string check_time(std::string_view value) {
   return time_ms_of(value) ? "" : "expected a time such as 2026-12-17 or 2026-12-17T06:00:00Z";
 }
 
-constexpr Field kLimit{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "Print at most N results",
-                       .check = check_positive_number};
-constexpr Field kAfter{.name = "after",
-                       .type = FieldType::kInteger,
-                       .placeholder = "SEQUENCE",
-                       .help = "Start after this sequence number",
-                       .default_value = "0",
-                       .check = check_number};
+constexpr Field kLimit = positive_field("limit", "N", "Print at most N results");
+constexpr Field kAfter =
+    number_field("after", "SEQUENCE", "Start after this sequence number").with_default("0");
 constexpr Field kOnlyBranch{
     .name = "branch", .placeholder = "BRANCH", .help = "Only commits made on this branch"};
 constexpr Field kType{.name = "type",
@@ -55,10 +47,7 @@ constexpr Field kNode{.name = "node",
                       .value_count = 2};
 constexpr Field kEdge{
     .name = "edge", .placeholder = "TYPE ID", .help = "The edge to trace", .value_count = 2};
-constexpr Field kEdgeType{.name = "edge",
-                          .help = "An edge type that is marked @transitive",
-                          .is_required = true,
-                          .is_positional = true};
+constexpr Field kEdgeType = argument_field("edge", "An edge type that is marked @transitive");
 constexpr Field kFrom{.name = "from", .placeholder = "ID", .help = "Only paths from this node"};
 constexpr Field kTo{.name = "to", .placeholder = "ID", .help = "Only paths to this node"};
 

@@ -30,20 +30,11 @@ constexpr Field kQueryFormat = [] {
   field.choices = kQueryFormats;
   return field;
 }();
-constexpr Field kLimitRows{.name = "limit_rows",
-                           .type = FieldType::kInteger,
-                           .placeholder = "N",
-                           .help = "Fail if the result has more than N rows",
-                           .check = check_positive_number};
-constexpr Field kTimeout{.name = "timeout",
-                         .type = FieldType::kNumber,
-                         .placeholder = "SECONDS",
-                         .help = "Cancel the query after this time",
-                         .check = check_seconds};
-constexpr Field kMemory{.name = "memory",
-                        .placeholder = "SIZE",
-                        .help = "Memory limit (default: half of the system's memory)",
-                        .check = check_memory_size};
+constexpr Field kLimitRows =
+    positive_field("limit_rows", "N", "Fail if the result has more than N rows");
+constexpr Field kTimeout = seconds_field("timeout", "Cancel the query after this time");
+constexpr Field kMemory =
+    size_field("memory", "Memory limit (default: half of the system's memory)");
 constexpr Field kTempSpace{
     .name = "temp_space",
     .placeholder = "SIZE",
@@ -51,19 +42,11 @@ constexpr Field kTempSpace{
     .check = [](std::string_view value) {
       return value == "0" ? std::string() : check_memory_size(value);
     }};
-constexpr Field kQueryThreads{.name = "threads",
-                              .type = FieldType::kInteger,
-                              .placeholder = "N",
-                              .help = "The number of threads to use (default: one for each core)",
-                              .check = check_positive_number};
+constexpr Field kQueryThreads =
+    positive_field("threads", "N", "The number of threads to use (default: one for each core)");
 constexpr Field kSqlActor =
     kActor.with_help("Read the SQL user tables of this actor (default: the system user)");
-constexpr Field kExplain{.name = "explain",
-                         .type = FieldType::kFlag,
-                         .help = "Print the plan without running the query"};
-constexpr Field kExact{.name = "exact",
-                       .type = FieldType::kFlag,
-                       .help = "Compare all vectors instead of using an approximate index"};
+constexpr Field kExplain = flag_field("explain", "Print the plan without running the query");
 constexpr Field kProfile{.name = "profile",
                          .type = FieldType::kFlag,
                          .help = "Run the query, then print the plan with each operator's output",

@@ -12,10 +12,7 @@ namespace {
 
 namespace need = engine::need;
 
-constexpr Field kId{.name = "id",
-                    .help = "The request's id in \"requests list\"",
-                    .is_required = true,
-                    .is_positional = true};
+constexpr Field kId = argument_field("id", "The request's id in \"requests list\"");
 
 Status run_list(Call& call) {
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());

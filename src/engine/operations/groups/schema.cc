@@ -29,9 +29,8 @@ constexpr Field kQueries{.name = "query_file",
                          .is_local = true,
                          .spelling = "--file"};
 
-constexpr Field kGraphqlSchema{.name = "graphql",
-                               .type = FieldType::kFlag,
-                               .help = "Print the generated GraphQL schema instead"};
+constexpr Field kGraphqlSchema =
+    flag_field("graphql", "Print the generated GraphQL schema instead");
 
 constexpr Field kDataFiles{
     .name = "file",

@@ -66,9 +66,6 @@ constexpr Field kSearchFields[] = {
      "The nearest nodes that rank fusion considers",
      {},
      check_number}};
-constexpr Field kExact{.name = "exact",
-                       .type = FieldType::kFlag,
-                       .help = "Compare all vectors instead of using an approximate index"};
 
 std::string quoted_name(std::string_view name) {
   std::string out = "`";

@@ -59,8 +59,7 @@ std::string check_keep(std::string_view word) {
   return word == "forever" ? std::string() : check_period(word);
 }
 
-constexpr Field kSeries{
-    .name = "series", .help = "The name of the series", .is_required = true, .is_positional = true};
+constexpr Field kSeries = argument_field("series", "The name of the series");
 constexpr Field kOneSeries{
     .name = "series", .placeholder = "NAME", .help = "List only series with this name"};
 constexpr Field kNode{.name = "node",
@@ -124,20 +123,13 @@ constexpr Field kAggregate{
     .choices = kAggregates,
     .needs = "window",
     .repeats = true};
-constexpr Field kLimit{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "Print at most N rows; 0 prints all",
-                       .default_value = "0",
-                       .check = check_number};
+constexpr Field kLimit = limit_field("Print at most N rows; 0 prints all");
 constexpr Field kKeep{.name = "keep",
                       .placeholder = "DURATION",
                       .help = "How far back from the newest point to keep points, or forever",
                       .check = check_keep,
                       .is_required = true};
-constexpr Field kOrphaned{.name = "orphaned",
-                          .type = FieldType::kFlag,
-                          .help = "List only series whose node is on no branch"};
+constexpr Field kOrphaned = flag_field("orphaned", "List only series whose node is on no branch");
 
 /// The fields of `load` that describe a file, without those about nodes and edges.
 std::vector<Field> file_options() {
@@ -325,8 +317,8 @@ Status run_list(Call& call) {
 }
 
 Status run_retain(Call& call) {
-  const auto period_ms = static_cast<std::uint64_t>(period_of(call.arguments().text(kKeep)));
-  return commit_for_node(call, series::retain(id_of(call.arguments()), period_ms));
+  return commit_for_node(
+      call, series::retain(id_of(call.arguments()), duration_ms(call.arguments(), kKeep)));
 }
 
 Status run_delete(Call& call) {
@@ -344,16 +336,15 @@ void declare(Operations& table) {
                    .summary = "Store and read time series",
                    .examples = {"braid series append shop.braid visitors --value 17"},
                    .not_in = {.mcp = "points come in bulk from programs"}});
-  table.push_back(
+  table.push_back(domain_write(
       {.name = "series append",
        .summary = "Add one point, or the points of files",
        .examples = {"braid series append shop.braid visitors --value 17",
                     "braid series append shop.braid price --node Product:tea --data prices.csv"},
-       .fields = fields(kGraph, kSeries, kNode, kValue, kTime, kData, kTimeColumn, kValueColumn,
-                        file_options(), kSplit, kOnDuplicate, kWriteFields, kTransactionFields),
-       .access = changes_domain(),
+       .fields = fields(kSeries, kNode, kValue, kTime, kData, kTimeColumn, kValueColumn,
+                        file_options(), kSplit, kOnDuplicate),
        .check = check_append,
-       .run = run_append});
+       .run = run_append}));
   table.push_back(
       {.name = "series range",
        .summary = "Print points, or their aggregates by window",
@@ -372,22 +363,18 @@ void declare(Operations& table) {
                         kOrphaned, kRowFields),
        .access = reads_domain(),
        .run = run_list});
+  table.push_back(domain_write({.name = "series retain",
+                                .summary = "Set the retention period and remove older points",
+                                .examples = {"braid series retain shop.braid visitors --keep 30d"},
+                                .fields = fields(kSeries, kNode, kKeep),
+                                .run = run_retain}));
   table.push_back(
-      {.name = "series retain",
-       .summary = "Set the retention period and remove older points",
-       .examples = {"braid series retain shop.braid visitors --keep 30d"},
-       .fields = fields(kGraph, kSeries, kNode, kKeep, kWriteFields, kTransactionFields),
-       .access = changes_domain(),
-       .check = check_transaction_fields,
-       .run = run_retain});
-  table.push_back(
-      {.name = "series delete",
-       .summary = "Delete a range of points, or with --yes a whole series",
-       .examples = {"braid series delete shop.braid visitors --to 2026-01-01"},
-       .fields = fields(kGraph, kSeries, kNode, kFrom, kTo, kWriteFields, kTransactionFields),
-       .access = changes_domain(),
-       .check = check_range,
-       .run = run_delete});
+      domain_write({.name = "series delete",
+                    .summary = "Delete a range of points, or with --yes a whole series",
+                    .examples = {"braid series delete shop.braid visitors --to 2026-01-01"},
+                    .fields = fields(kSeries, kNode, kFrom, kTo),
+                    .check = check_range,
+                    .run = run_delete}));
 }
 
 }  // namespace braid::ops::series_group

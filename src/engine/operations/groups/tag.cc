@@ -2,14 +2,14 @@
 // Operations: tag create, list, delete.
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/groups/branch.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 
 namespace braid::ops::tag_group {
 namespace {
 
-constexpr Field kName{
-    .name = "name", .help = "The tag name", .is_required = true, .is_positional = true};
+constexpr Field kName = argument_field("name", "The tag name");
 constexpr Field kRevision{.name = "at",
                           .placeholder = "REVISION",
                           .help = "The branch, tag or commit to tag",
@@ -21,11 +21,8 @@ using TagMethod = Result<BranchReceipt> (Graph::*)(std::string_view, const Branc
 
 Status change_tag(Call& call, TagMethod method, std::string_view member) {
   const Arguments& arguments = call.arguments();
-  const WriteOptions write = write_options_of(arguments);
-  const BranchOptions how{.from = arguments.text(arguments.has(kFrom) ? kFrom : kRevision),
-                          .actor = write.actor,
-                          .purpose = write.purpose,
-                          .key = write.key};
+  const BranchOptions how = branch_group::branch_options(
+      write_options_of(arguments), arguments.text(arguments.has(kFrom) ? kFrom : kRevision));
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const BranchReceipt receipt, (graph.*method)(arguments.text(kName), how));
     Value::Object object = branch_receipt_object(receipt);

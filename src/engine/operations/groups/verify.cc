@@ -13,9 +13,7 @@
 namespace braid::ops::verify_group {
 namespace {
 
-constexpr Field kDeep{.name = "deep",
-                      .type = FieldType::kFlag,
-                      .help = "No effect: verify always reads the whole graph"};
+constexpr Field kDeep = flag_field("deep", "No effect: verify always reads the whole graph");
 
 /// If the graph is too damaged to open, checks its files directly.
 Result<VerifyReport> verify_graph(const Call& call) {

@@ -15,8 +15,10 @@
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/transactions.h"
+#include "engine/operations/words.h"
 #include "engine/operations/work/item_input.h"
 #include "engine/operations/work/worker_steps.h"
 
@@ -28,7 +30,7 @@ constexpr std::size_t kItemFileBytesMax = std::size_t{1} << 30U;
 constexpr std::string_view kOutcomes[] = {"succeeded", "retry", "failed", "cancelled"};
 
 std::string check_interval(std::string_view value) {
-  if (interval_of(value)) return {};
+  if (duration_of(value)) return {};
   return fmt::format(R"("{}" is not a duration such as 500ms, 30s or 2h)", value);
 }
 
@@ -41,12 +43,6 @@ constexpr Field interval(std::string_view name, std::string_view help,
           .check = check_interval};
 }
 
-constexpr Field required(Field field) {
-  field.is_required = true;
-  field.default_value = {};
-  return field;
-}
-
 constexpr Field kTenant{.name = "tenant",
                         .placeholder = "NAME",
                         .help = "The tenant",
@@ -55,8 +51,7 @@ constexpr Field kOneTenant{
     .name = "tenant", .placeholder = "NAME", .help = "Show only this tenant"};
 constexpr Field kQueue{.name = "queue", .placeholder = "NAME", .help = "The queue"};
 constexpr Field kOneQueue = kQueue.with_help("The queue (default: all)");
-constexpr Field kItem{
-    .name = "id", .help = "The id of the item", .is_required = true, .is_positional = true};
+constexpr Field kItem = argument_field("id", "The id of the item");
 constexpr Field kId{.name = "id", .placeholder = "ID", .help = "Claim only this item"};
 constexpr Field kClass{.name = "resource_class",
                        .placeholder = "NAME",
@@ -72,9 +67,8 @@ constexpr Field kDependsOn{.name = "depends_on",
                            .placeholder = "ID",
                            .help = "Wait until this item has succeeded; can be repeated",
                            .repeats = true};
-constexpr Field kRunAnyway{.name = "run_anyway",
-                           .type = FieldType::kFlag,
-                           .help = "Run even if a dependency ends without success"};
+constexpr Field kRunAnyway =
+    flag_field("run_anyway", "Run even if a dependency ends without success");
 constexpr Field kPriority{.name = "priority",
                           .type = FieldType::kInteger,
                           .placeholder = "N",
@@ -107,20 +101,13 @@ constexpr Field kItems{
     .placeholder = "FILE",
     .help = "Submit one item for each line of a JSON Lines file; - for standard input",
     .excludes = "id"};
-constexpr Field kInFlight{
-    .name = "max_tenant_in_flight",
-    .type = FieldType::kInteger,
-    .placeholder = "N",
-    .help = "Claim only while the tenant has fewer than N valid leases; 1 to 4096",
-    .default_value = "64",
-    .check = check_number};
+constexpr Field kInFlight =
+    number_field("max_tenant_in_flight", "N",
+                 "Claim only while the tenant has fewer than N valid leases; 1 to 4096")
+        .with_default("64");
 constexpr Field kLease = interval("lease", "The duration of the lease", "30s");
-constexpr Field kEpoch{.name = "epoch",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "The epoch (fencing token) that the claim returned",
-                       .check = check_positive_number,
-                       .is_required = true};
+constexpr Field kEpoch =
+    positive_field("epoch", "N", "The epoch (fencing token) that the claim returned").required();
 constexpr Field kOutcome{.name = "outcome",
                          .placeholder = "OUTCOME",
                          .help = "succeeded, retry (a temporary failure), failed or cancelled",
@@ -142,38 +129,17 @@ constexpr Field kState{.name = "state",
                        .help = "List only items in this state, such as dead_letter",
                        .choices = work::kStateNames};
 constexpr Field kEndedBefore =
-    required(interval("older_than", "Remove the items that ended at least this long ago"));
+    interval("older_than", "Remove the items that ended at least this long ago").required();
 constexpr Field kAfter{
     .name = "after", .placeholder = "ID", .help = "List only items submitted after this one"};
-constexpr Field kLimit{.name = "limit",
-                       .type = FieldType::kInteger,
-                       .placeholder = "N",
-                       .help = "List at most N items; 0 lists all",
-                       .default_value = "0",
-                       .check = check_number};
-constexpr Field kDrain{
-    .name = "drain", .type = FieldType::kFlag, .help = "Exit when every matching item has ended"};
-constexpr Field kOnBranch{
-    .name = "on_branch",
-    .type = FieldType::kFlag,
-    .help = "Give each attempt a new branch, and merge it when the item succeeds"};
+constexpr Field kLimit = limit_field("List at most N items; 0 lists all");
+constexpr Field kDrain = flag_field("drain", "Exit when every matching item has ended");
+constexpr Field kOnBranch =
+    flag_field("on_branch", "Give each attempt a new branch, and merge it when the item succeeds");
 constexpr Field kTimeLimit =
     interval("timeout", "Stop the command and fail the attempt after this time");
-constexpr Field kFatalStatus{.name = "fatal_status",
-                             .type = FieldType::kInteger,
-                             .placeholder = "N",
-                             .help = "Do not retry an item if the command exits with this status",
-                             .check = check_positive_number};
-
-std::uint64_t interval_in(const Arguments& arguments, const Field& field) {
-  return interval_of(arguments.text(field)).value_or(0);
-}
-
-template <class Enum>
-Enum choice_in(const Arguments& arguments, const Field& field) {
-  return static_cast<Enum>(std::ranges::find(field.choices, arguments.text(field)) -
-                           field.choices.begin());
-}
+constexpr Field kFatalStatus = positive_field(
+    "fatal_status", "N", "Do not retry an item if the command exits with this status");
 
 work::Ticket ticket_of(const Arguments& arguments) {
   return {arguments.text(kItem), arguments.number(kEpoch).value_or(0)};
@@ -181,7 +147,7 @@ work::Ticket ticket_of(const Arguments& arguments) {
 
 work::ClaimOptions claim_options_of(const Arguments& arguments) {
   return {arguments.text(kQueue),         arguments.number(kInFlight).value_or(0),
-          interval_in(arguments, kLease), arguments.text(kId),
+          duration_ms(arguments, kLease), arguments.text(kId),
           arguments.text(kClass),         arguments.text(kGroup)};
 }
 
@@ -291,7 +257,7 @@ Status run_claim(Call& call) {
 Status run_renew(Call& call) {
   const Arguments& arguments = call.arguments();
   return commit_operation(call,
-                          work::renew_request(ticket_of(arguments), interval_in(arguments, kLease),
+                          work::renew_request(ticket_of(arguments), duration_ms(arguments, kLease),
                                               arguments.text(kTenant)));
 }
 
@@ -303,8 +269,9 @@ std::string check_finish(const Arguments& arguments) {
 Status run_finish(Call& call) {
   const Arguments& arguments = call.arguments();
   const std::string tenant = arguments.text(kTenant);
-  const work::Finish finish{choice_in<work::Finish::Outcome>(arguments, kOutcome),
-                            arguments.text(kResult), arguments.text(kReason)};
+  const work::Finish finish{
+      enum_named<work::Finish::Outcome>(kOutcome.choices, arguments.text(kOutcome)),
+      arguments.text(kResult), arguments.text(kReason)};
   if (!arguments.has(kMerge)) {
     return commit_transaction(call, [&](Graph& graph, Transaction& transaction) -> Status {
       transaction.operations.push_back(work::finish_request(ticket_of(arguments), finish, tenant));
@@ -326,7 +293,7 @@ Status run_finish(Call& call) {
 Status run_defer(Call& call) {
   const Arguments& arguments = call.arguments();
   return commit_operation(call,
-                          work::defer_request(ticket_of(arguments), interval_in(arguments, kDelay),
+                          work::defer_request(ticket_of(arguments), duration_ms(arguments, kDelay),
                                               arguments.text(kReason), arguments.text(kTenant)));
 }
 
@@ -338,18 +305,18 @@ Status run_cancel(Call& call) {
 
 Status run_prune(Call& call) {
   const Arguments& arguments = call.arguments();
-  work::PruneOptions filter{interval_in(arguments, kEndedBefore),
+  work::PruneOptions filter{duration_ms(arguments, kEndedBefore),
                             arguments.text(kQueue),
                             {},
                             write_options_of(arguments).actor};
-  if (arguments.has(kState)) filter.state = choice_in<work::State>(arguments, kState);
+  if (arguments.has(kState))
+    filter.state = enum_named<work::State>(kState.choices, arguments.text(kState));
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const auto pruned, work::Queues(graph, arguments.text(kTenant)).prune(filter));
     return call.reply_committed(columnar::make_fields({{"pruned", pruned}}));
   });
 }
 
-Value or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
 Value or_null(std::int64_t time_ms) { return time_ms == 0 ? Value() : Value(DateTime{time_ms}); }
 
 Value::Object item_summary(const work::Item& item) {
@@ -359,14 +326,15 @@ Value::Object item_summary(const work::Item& item) {
                                 {"priority", item.priority},
                                 {"attempt", item.attempt},
                                 {"payload", item.payload},
-                                {"reason", or_null(item.reason)}});
+                                {"reason", text_or_null(item.reason)}});
 }
 
 Status run_list(Call& call) {
   const Arguments& arguments = call.arguments();
   work::ListOptions filter{
       arguments.text(kQueue), {}, arguments.text(kAfter), arguments.number(kLimit).value_or(0)};
-  if (arguments.has(kState)) filter.state = choice_in<work::State>(arguments, kState);
+  if (arguments.has(kState))
+    filter.state = enum_named<work::State>(kState.choices, arguments.text(kState));
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
   BRAID_ASSIGN(const auto items, work::Queues(graph, arguments.text(kTenant)).list(filter));
   QueryResult rows{item_summary({}).names, {}};
@@ -380,7 +348,7 @@ Status run_show(Call& call) {
   BRAID_ASSIGN(const work::Item item,
                work::Queues(graph, arguments.text(kTenant)).show(arguments.text(kItem)));
   Value::Object object = item_summary(item);
-  append_field(object, "result", or_null(item.result));
+  append_field(object, "result", text_or_null(item.result));
   append_field(object, "epoch", item.epoch);
   append_field(object, "lease_until", or_null(item.lease_until_ms));
   append_field(object, "not_before", or_null(item.not_before_ms));
@@ -388,8 +356,8 @@ Status run_show(Call& call) {
   append_field(object, "depends_on", Value::List(item.depends_on.begin(), item.depends_on.end()));
   append_field(object, "pending_dependencies", item.pending_dependencies);
   append_field(object, "run_anyway", item.run_anyway);
-  append_field(object, "resource_class", or_null(item.resource_class));
-  append_field(object, "fairness_group", or_null(item.fairness_group));
+  append_field(object, "resource_class", text_or_null(item.resource_class));
+  append_field(object, "fairness_group", text_or_null(item.fairness_group));
   append_field(object, "max_attempts", item.max_attempts);
   append_field(object, "backoff_ms", item.backoff_ms);
   append_field(object, "max_backoff_ms", item.max_backoff_ms);
@@ -419,57 +387,51 @@ Status run_stats(Call& call) {
 
 void declare_writes(Operations& table) {
   using enum Action;
-  const std::vector<Field> common = fields(kTenant, kWriteFields, kTransactionFields);
-  table.push_back(
+  table.push_back(domain_write(
       {.name = "work submit",
        .summary = "Add items to a queue",
        .examples = {"braid work submit shop.braid --queue mail --payload order/17 --id mail-17",
                     "braid work submit shop.braid --queue mail --items items.jsonl"},
-       .fields = fields(kGraph, kItemFields, kDependsOn, kRunAnyway, kItems, common),
-       .access = changes_domain(),
+       .fields = fields(kItemFields, kDependsOn, kRunAnyway, kItems, kTenant),
        .check = check_submit,
-       .run = run_submit});
+       .run = run_submit}));
   table.push_back(
       {.name = "work claim",
        .summary = "Lease the next ready item",
        .examples = {"braid work claim shop.braid --queue mail --max-tenant-in-flight 8"},
-       .fields = fields(kGraph, kOneQueue, required(kInFlight), kLease, kId, kClass, kGroup,
-                        kTenant, kWriteFields, kTransactionFields[0]),
+       .fields = fields(kGraph, kOneQueue, kInFlight.required(), kLease, kId, kClass, kGroup,
+                        kTenant, kWriteFields, kScopeFence),
        .access = changes_domain(),
        .run = run_claim});
-  table.push_back({.name = "work renew",
-                   .summary = "Extend a lease",
-                   .examples = {"braid work renew shop.braid mail-17 --epoch 1 --lease 5m"},
-                   .fields = fields(kGraph, kItem, kEpoch, kLease, common),
-                   .access = changes_domain(),
-                   .check = check_transaction_fields,
-                   .run = run_renew});
+  table.push_back(
+      domain_write({.name = "work renew",
+                    .summary = "Extend a lease",
+                    .examples = {"braid work renew shop.braid mail-17 --epoch 1 --lease 5m"},
+                    .fields = fields(kItem, kEpoch, kLease, kTenant),
+                    .run = run_renew}));
   table.push_back(
       {.name = "work finish",
        .summary = "End an attempt, optionally with a graph mutation or a merge",
        .examples = {"braid work finish shop.braid mail-17 --epoch 1",
                     "braid work finish shop.braid mail-17 --epoch 1 --outcome retry"},
-       .fields =
-           fields(kGraph, kItem, kEpoch, kOutcome, kResult, kReason, kMerge, kDeleteSource, common),
+       .fields = fields(kGraph, kItem, kEpoch, kOutcome, kResult, kReason, kMerge, kDeleteSource,
+                        kTenant, kWriteFields, kTransactionFields),
        .access = {{kDomainChange, kDomainRead, kRead, kChange, kBranchCreate, kBranchDelete,
                    kBranchMerge, kSchemaApply},
                   {"commit", "mutate", "merge", "create_branch", "delete_branch", "apply_schema"}},
        .check = check_finish,
        .run = run_finish});
-  table.push_back({.name = "work defer",
-                   .summary = "Release an item without using up an attempt",
-                   .examples = {"braid work defer shop.braid mail-17 --epoch 1 --delay 10m"},
-                   .fields = fields(kGraph, kItem, kEpoch, kDelay, kReason, common),
-                   .access = changes_domain(),
-                   .check = check_transaction_fields,
-                   .run = run_defer});
-  table.push_back({.name = "work cancel",
-                   .summary = "Cancel an item that no worker holds",
-                   .examples = {"braid work cancel shop.braid mail-17"},
-                   .fields = fields(kGraph, kItem, kReason, common),
-                   .access = changes_domain(),
-                   .check = check_transaction_fields,
-                   .run = run_cancel});
+  table.push_back(
+      domain_write({.name = "work defer",
+                    .summary = "Release an item without using up an attempt",
+                    .examples = {"braid work defer shop.braid mail-17 --epoch 1 --delay 10m"},
+                    .fields = fields(kItem, kEpoch, kDelay, kReason, kTenant),
+                    .run = run_defer}));
+  table.push_back(domain_write({.name = "work cancel",
+                                .summary = "Cancel an item that no worker holds",
+                                .examples = {"braid work cancel shop.braid mail-17"},
+                                .fields = fields(kItem, kReason, kTenant),
+                                .run = run_cancel}));
   table.push_back({.name = "work prune",
                    .summary = "Remove items that have ended",
                    .examples = {"braid work prune shop.braid --older-than 7d --state succeeded"},
@@ -484,10 +446,10 @@ void declare_writes(Operations& table) {
 }  // namespace
 
 std::vector<Field> worker_fields() {
-  return fields(required(kQueue), kDrain, kOnBranch,
+  return fields(kQueue.required(), kDrain, kOnBranch,
                 kBranch.with_help("The branch that attempts start from and merge into"), kLease,
                 kTimeLimit, kFatalStatus, kInFlight, kClass, kGroup, kTenant, kActor, kPurpose,
-                kTransactionFields[0], kAcceptClock);
+                kScopeFence, kAcceptClock);
 }
 
 WorkerOptions worker_options(const Arguments& arguments) {
@@ -497,7 +459,7 @@ WorkerOptions worker_options(const Arguments& arguments) {
           .write = write_options_of(arguments),
           .drains = arguments.has(kDrain),
           .uses_branches = arguments.has(kOnBranch),
-          .timeout_ms = static_cast<std::int64_t>(interval_in(arguments, kTimeLimit)),
+          .timeout_ms = static_cast<std::int64_t>(duration_ms(arguments, kTimeLimit)),
           .fatal_status = arguments.number(kFatalStatus)};
 }
 

@@ -30,8 +30,8 @@ bool set_integer(const Value& value, T& out) {
 
 bool set_interval(const Value& value, std::uint64_t& out) {
   std::string text;
-  const auto interval = set_text(value, text) ? interval_of(text) : std::nullopt;
-  out = interval.value_or(0);
+  const auto interval = set_text(value, text) ? duration_of(text) : std::nullopt;
+  out = static_cast<std::uint64_t>(interval.value_or(0));
   return interval.has_value();
 }
 
@@ -67,12 +67,6 @@ Status read_item(std::string_view line, work::NewItem& item, const json::Hold& h
 }
 
 }  // namespace
-
-std::optional<std::uint64_t> interval_of(std::string_view word) {
-  const auto duration = duration_of(word);
-  if (!duration) return std::nullopt;
-  return static_cast<std::uint64_t>(*duration);
-}
 
 Status set_item_field(work::NewItem& item, std::string_view name, const Value& value) {
   const auto expect = [&](bool is_set, std::string_view form) -> Status {

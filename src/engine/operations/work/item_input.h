@@ -14,9 +14,6 @@
 
 namespace braid::ops::work_group {
 
-/// duration_of(), which here also accepts "250ms".
-std::optional<std::uint64_t> interval_of(std::string_view word);
-
 /// Sets the field with this JSON name. A number may be given as text. `bad_request` {field}.
 Status set_item_field(work::NewItem& item, std::string_view name, const Value& value);
 
