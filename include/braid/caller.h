@@ -116,7 +116,8 @@ struct Caller {
   /// returned. It must not write to the graph.
   std::function<Status(const SchemaTransition&)> check_schema = {};
   /// When the request began, in nanoseconds of std::chrono::steady_clock. `time_ms_max` then counts
-  /// from there for all calls together. Absent: it counts anew for each call.
+  /// from there for all calls together. Absent: it counts anew for each call, and does not
+  /// limit merges, schema changes, or a load that has read its input.
   std::optional<std::int64_t> began_ns = {};
 };
 

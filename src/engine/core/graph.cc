@@ -11,6 +11,7 @@
 #include "braid/domain_snapshot.h"
 #include "engine/core/graph_calls.h"
 #include "engine/core/guarded.h"
+#include "engine/core/handles.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/branch_statement.h"
 #include "txn/write/callers_function.h"
@@ -226,8 +227,9 @@ Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOption
 Result<Receipt> Graph::load(std::vector<LoadSource> sources, const LoadOptions& options) {
   for (LoadSource& source : sources) source = Permit(*this).interruptible(std::move(source));
   const bool forks = !options.from.empty();
+  Graph bulk = engine::Handles::for_bulk_work(*this);
   return engine::run_write(
-      *this,
+      bulk,
       {need::change(options.branch, "load"),
        need::on_target(Action::kBranchCreate, options.from, options.branch, "load").only_if(forks),
        need::revision(options.from).only_if(forks)},

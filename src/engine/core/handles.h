@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "braid/caller.h"
 #include "braid/graph.h"
 
 namespace braid::engine {
@@ -16,6 +17,15 @@ struct Handles {
     Graph handle(core);
     handle.caller_ = caller;
     return handle;
+  }
+  /// For a load, a merge or a schema change, which may rightly take longer than a statement. Only
+  /// the time limit of a whole request applies to it (Caller::began_ns).
+  static Graph for_bulk_work(const Graph& given) {
+    const auto& who = given.caller_;
+    if (who == nullptr || who->time_ms_max == 0 || who->began_ns) return given;
+    const auto untimed = std::make_shared<Caller>(*who);
+    untimed->time_ms_max = 0;
+    return graph(given.core_, untimed);
   }
   /// Unauthorised: a public function uses access/permit.h instead.
   static const std::shared_ptr<GraphCore>& core(const Graph& graph) { return graph.core_; }

@@ -3,6 +3,7 @@
 #include "engine/core/merges.h"
 
 #include "engine/core/graph_calls.h"
+#include "engine/core/handles.h"
 #include "storage/index/index_store.h"
 #include "txn/history/branches.h"
 #include "txn/merge/merge_operation.h"
@@ -14,6 +15,7 @@ namespace braid {
 namespace {
 
 using engine::GraphCore;
+using engine::Handles;
 using engine::Permit;
 
 /// Writes the index files that the branch lacks, if its last commit changed the schema.
@@ -60,7 +62,8 @@ Result<std::string> check_pending_merge(const Permit& permit, GraphCore& core,
 
 Result<MergeResult> replay_revision(Graph& graph, write::Method method, std::string_view name,
                                     std::string_view revision, const MergeOptions& options) {
-  const Permit permit(graph);
+  const Graph bulk = Handles::for_bulk_work(graph);
+  const Permit permit(bulk);
   const auto replay = [&](const write::Writer& writer) {
     return merge::replay_commit(writer, method, revision, *permit.options(options));
   };
@@ -80,7 +83,8 @@ Result<MergeResult> engine::run_merge(GraphCore& core, std::string_view source,
 }
 
 Result<MergeResult> Graph::merge(std::string_view source, const MergeOptions& options) {
-  const Permit permit(*this);
+  const Graph bulk = Handles::for_bulk_work(*this);
+  const Permit permit(bulk);
   return permit.run(
       {need::on_target(Action::kBranchMerge, source, options.branch, "merge"),
        need::revision(source, options.branch), need::read(options.branch),
@@ -94,8 +98,8 @@ Result<MergeResult> Graph::plan_merge(std::string_view source, const MergeOption
     return merge::plan_merge(store, target, source, options);
   };
   return engine::run_read(
-      *this, {need::all_rows(), need::read(options.branch), need::revision(source, options.branch)},
-      plan);
+      Handles::for_bulk_work(*this),
+      {need::all_rows(), need::read(options.branch), need::revision(source, options.branch)}, plan);
 }
 
 Result<PendingMerge> Graph::pending_merge(std::string_view branch) const {
@@ -105,12 +109,14 @@ Result<PendingMerge> Graph::pending_merge(std::string_view branch) const {
     BRAID_TRY(Permit(*this).check(need::revision(pending.source, branch)));
     return pending;
   };
-  return engine::run_read(*this, {need::all_rows(), need::read(branch)}, read);
+  return engine::run_read(Handles::for_bulk_work(*this), {need::all_rows(), need::read(branch)},
+                          read);
 }
 
 Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
                                               const WriteOptions& options) {
-  const Permit permit(*this);
+  const Graph bulk = Handles::for_bulk_work(*this);
+  const Permit permit(bulk);
   const auto resolve_all = [&](const write::Writer& writer) {
     return merge::resolve_conflicts(writer, resolutions, *permit.options(options));
   };
@@ -144,7 +150,8 @@ Result<MergeResult> Graph::cherry_pick(std::string_view revision, const MergeOpt
 }
 
 Result<SchemaResult> Graph::apply_schema(std::string_view schema, const SchemaOptions& options) {
-  const Permit permit(*this);
+  const Graph bulk = Handles::for_bulk_work(*this);
+  const Permit permit(bulk);
   const auto change = [&](const write::Writer& writer) {
     return merge::apply_schema(writer, schema, *permit.options(options));
   };
@@ -157,7 +164,8 @@ Result<SchemaPlan> Graph::plan_schema(std::string_view schema, std::string_view 
     BRAID_ASSIGN(const history::CommitView target, merge::head_view(store, root, branch));
     return merge::plan_schema(store, target, schema);
   };
-  return engine::run_read(*this, {need::all_rows(), need::read(branch)}, plan);
+  return engine::run_read(Handles::for_bulk_work(*this), {need::all_rows(), need::read(branch)},
+                          plan);
 }
 
 }  // namespace braid

@@ -244,7 +244,8 @@ Result<Receipt> Queues::finish_with_merge(const Ticket& ticket, std::string_view
     return Error(ErrorCode::unsupported, "a manual merge cannot finish a work item");
   }
   const DomainRequest request = finish_request(ticket, how, tenant_);
-  const engine::Permit permit(graph_);
+  const Graph bulk = engine::Handles::for_bulk_work(graph_);
+  const engine::Permit permit(bulk);
   const auto merge = [&](engine::GraphCore& core) {
     return engine::run_merge(core, source, *permit.options(options), {&request, 1});
   };

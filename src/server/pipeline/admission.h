@@ -26,8 +26,11 @@ namespace braid::server {
 struct Limits {
   std::uint64_t request_bytes_max = std::uint64_t{1} << 20U;
   std::uint64_t load_bytes_max = std::uint64_t{1} << 30U;
-  /// Of one request. 0: no limit.
+  /// 0: no limit.
   std::uint64_t time_ms_max = 60'000;
+  /// Whether that limits a request from its first byte. Otherwise it limits each statement, diff
+  /// or other read, and a merge or a load may take longer (Caller::began_ns).
+  bool times_whole_request = false;
   /// Of all requests together. 0: half of the machine's memory.
   std::uint64_t memory_bytes_max = 0;
   std::size_t reads_max = 256;

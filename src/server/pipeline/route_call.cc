@@ -260,6 +260,7 @@ Status RouteCall::enter_lane() {
 }
 
 Status RouteCall::check_time() const {
+  if (!pipeline_.options().limits.times_whole_request) return Unit{};
   return base::Budget(
              *pipeline_.options().clock,
              {.caller_time_ms = time_ms_max_, .caller_began_ns = began_ns_, .subject = "request"})
@@ -345,7 +346,7 @@ Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permis
   caller->cancellation = transport_.cancellation();
   caller->memory = memory_;
   caller->time_ms_max = is_uploading_ ? 0 : time_ms_max_;
-  caller->began_ns = began_ns_;
+  if (pipeline_.options().limits.times_whole_request) caller->began_ns = began_ns_;
   if (!permissions->is_local()) {
     caller->actor = identity().actor;
     if (permissions->rules) caller->rows = permissions->rules->rows(identity(), target->name);

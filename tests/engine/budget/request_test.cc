@@ -29,8 +29,11 @@ class CancellingClock final : public env::Clock {
   std::int64_t now_ms() const override { return clock_.now_ms(); }
   std::int64_t steady_ns() const override {
     if (--looks_left == 0) cancellation.cancel();
-    return clock_.steady_ns();
+    return clock_.steady_ns() + (ahead_ns += look_ns);
   }
+  /// The time that each look takes.
+  std::int64_t look_ns = 0;
+  mutable std::int64_t ahead_ns = 0;
   mutable std::int64_t looks_left = 0;
   Cancellation cancellation;
 
@@ -135,6 +138,17 @@ TEST_F(RequestBudget, MoreThanThePoolThenRefusedAndNothingStays) {
 
 TEST_F(RequestBudget, TimeUsedUpEarlierInTheRequestThenRefusedAndNothingStays) {
   expect_all_to_fail(overdue(), ErrorCode::deadline_exceeded);
+}
+
+TEST_F(RequestBudget, TimeLimitOfEachCallThenMergesAndSchemaChangesMayTakeLonger) {
+  ASSERT_EQ(writes().at("1 load")(*graph_), std::nullopt);
+  clock_.look_ns = 1'000'000;
+  Graph per_call = as({.time_ms_max = 1});
+  EXPECT_EQ(reads().at("diff")(per_call), ErrorCode::deadline_exceeded);
+  for (const char* name : {"plan_merge", "plan_schema"})
+    EXPECT_EQ(reads().at(name)(per_call), std::nullopt) << name;
+  for (const char* name : {"2 apply_schema", "3 cherry_pick", "4 revert", "5 merge"})
+    EXPECT_EQ(writes().at(name)(per_call), std::nullopt) << name;
 }
 
 TEST_F(RequestBudget, PoolUsedByOthersThenUnavailable) {

@@ -170,6 +170,7 @@ server::ServerOptions server_options(const Context& context) {
                                                          .actor_requests_max = count(kPerActor)},
                                               .allowed_hosts = arguments.texts(kAllowHost),
                                               .shutdown_grace_ms = ms(kGrace)}};
+  settings.pipeline.limits.times_whole_request = arguments.has(kQueryTimeout);
   using Requests = server::EventLog::Requests;
   if (arguments.text(kLog) == "errors") settings.logged_requests = Requests::kErrors;
   if (arguments.text(kLog) == "none") settings.logged_requests = Requests::kNone;
