@@ -16,6 +16,7 @@
 #include "server/pipeline/fields.h"
 #include "server/pipeline/header_checks.h"
 #include "server/pipeline/resource_metadata.h"
+#include "server/policy/names.h"
 
 namespace braid::server {
 namespace {
@@ -66,6 +67,20 @@ Status apply_commit_header(const std::string* expected, bool is_required, WriteO
   return Unit{};
 }
 
+/// Adds to a policy's denial what the route and the URL say about the request's object.
+Error with_known_object(const Error& denial, const Match& match) {
+  const Route& route = *match.route;
+  if (denial.detail("graph") == nullptr) return denial;
+  const Action action = route.actions.front();
+  const std::string_view group = route.operation.substr(0, route.operation.find(' '));
+  if ((action == Action::kDomainRead || action == Action::kDomainChange) &&
+      std::ranges::count(policy::kDomainNames, group) > 0)
+    return denial.with("domain", std::string(group));
+  if (action != Action::kChange || route.body != Route::Body::kBytes) return denial;
+  const std::string* const branch = net::find_header(match.query, "branch");
+  return denial.with("branch", branch == nullptr ? std::string("main") : *branch);
+}
+
 }  // namespace
 
 RouteCall::RouteCall(Pipeline& pipeline, net::Exchange& transport)
@@ -98,9 +113,10 @@ Status RouteCall::run_http() {
   BRAID_TRY(find_graph(net::find_header(match.placeholders, "graph")));
   BRAID_TRY(pipeline_.forwarder().check_recipient(head, permissions_->graph.get()));
   BRAID_TRY(check_signed());
-  if (const Status allowed = check_rights(); !allowed) {
-    if (match.route->refuse == nullptr || allowed.error().code() != ErrorCode::denied)
-      return allowed;
+  // Without a body there is nothing to spare, and the handler's denial names the branch or scope.
+  if (const Status allowed = head.content_length == 0U ? Unit{} : check_rights(); !allowed) {
+    if (allowed.error().code() != ErrorCode::denied) return allowed;
+    if (match.route->refuse == nullptr) return with_known_object(allowed.error(), match);
     for (const auto& [name, value] : match.placeholders) json::set(fields_, name, value);
     return match.route->refuse(*this, allowed.error());
   }

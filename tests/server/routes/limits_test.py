@@ -86,6 +86,22 @@ class Limits(IdentityCase):
             self.send(self.to("commands/mutate", body), status)
             self.send(self.to("commands/mutate", body, "guest"), 403)
 
+    def test_refusal_names_the_object_that_the_url_determines(self):
+        self.launch()
+        for method, path, body, known in (
+                ("GET", "schema", None, {"action": "read", "branch": "main"}),
+                ("GET", "commits?branch=b", None, {"action": "read", "branch": "b"}),
+                ("DELETE", "branches/b", None, {"action": "branch_delete", "target_branch": "b"}),
+                ("POST", "load/ndjson", ROW, {"action": "change", "branch": "main"}),
+                ("POST", "load/ndjson?branch=b", ROW, {"action": "change", "branch": "b"}),
+                ("POST", "commands/kv/get", {"key": "k"},
+                 {"action": "domain_read", "domain": "kv"}),
+                ("POST", "mutate", {"query": "x", "branch": "b"}, {"action": "change"})):
+            with self.subTest(path):
+                error = self.call(method, path, body, status=403, token="token-guest")
+                self.assertEqual(error["details"],
+                                 {"actor": "guest", "graph": self.graph.name} | known)
+
     def test_right_on_one_branch_suffices(self):
         self.launch()
         self.send(self.to("load/ndjson?branch=drafter%2Fa", ROW, "drafter"))
