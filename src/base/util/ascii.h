@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Letters and numbers in the values of headers and options.
+// Letters, numbers and replacements in the text of headers, options and messages.
 // Layer: util. Threads: pure; any thread.
 #pragma once
 
@@ -17,6 +17,13 @@ inline std::string lower_case(std::string_view text) {
     if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
   }
   return lower;
+}
+
+/// Requires: `from` is not empty.
+inline std::string replace_all(std::string text, std::string_view from, std::string_view to) {
+  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size())
+    text.replace(at, from.size(), to);
+  return text;
 }
 
 /// Nothing unless the whole text is a number in the type's range.

@@ -11,6 +11,7 @@ namespace braid::api {
 
 std::vector<std::string_view> split_trimmed(std::string_view text, char separator) {
   std::vector<std::string_view> parts;
+  parts.reserve(8);  // the router splits each path
   for (;;) {
     const std::size_t end = text.find(separator);
     std::string_view part = text.substr(0, end);

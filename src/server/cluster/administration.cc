@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/env/env.h"
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/util/utf8.h"
@@ -82,18 +83,9 @@ Value::Object describe(const GraphStatus& graph) {
                            {"read_available", is_ready},
                            {"write_available", is_ready}});
   if (!graph.incarnation.empty()) json::set(out, "incarnation", graph.incarnation);
-  if (graph.failure) {
-    // Clients are not told where the server keeps its files.
-    const std::string& message = graph.failure->message();
-    std::string failure;
-    std::size_t from = 0;
-    for (std::size_t at = message.find(graph.path); at != std::string::npos;
-         at = message.find(graph.path, from)) {
-      failure += message.substr(from, at - from) + graph.name;
-      from = at + graph.path.size();
-    }
-    json::set(out, "failure", failure + message.substr(from));
-  }
+  // Clients are not told where the server keeps its files.
+  if (graph.failure)
+    json::set(out, "failure", net::replace_all(graph.failure->message(), graph.path, graph.name));
   return out;
 }
 

@@ -27,15 +27,13 @@ GraphConfig decode_graph(const Value::Object& stored) {
                                   member<std::string>(stored, "embedding_model"),
                                   member<std::string>(stored, "embedding_key_variable")},
                     .is_declared = member<bool>(stored, "declared")};
-  for (const Value& file : member<Value::List>(stored, "queries")) {
-    if (file.is<Value::Object>()) graph.queries.push_back(decode_file(*file.as<Value::Object>()));
-  }
+  for (const auto& file : json::objects_in(stored, "queries"))
+    graph.queries.push_back(decode_file(file));
   return graph;
 }
 
 Result<Value::Object> json_property(const Value::Object& row, std::string_view name) {
-  const auto parsed = json::parse(member<std::string>(row, name));
-  if (parsed && parsed->is<Value::Object>()) return *parsed->as<Value::Object>();
+  if (auto parsed = json::parse_object(member<std::string>(row, name))) return parsed;
   return Error(ErrorCode::corrupt,
                "a property of the cluster catalog is not a JSON object; revert the commit that "
                "changed it")

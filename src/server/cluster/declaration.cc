@@ -21,12 +21,6 @@ namespace {
 using config::Node;
 using Providers = std::map<std::string, EmbeddingProvider>;
 
-template <class T>
-Result<T> at_node(const Node& node, Result<T> result) {
-  if (!result) return node.error(result.error().message());
-  return result;
-}
-
 bool consists_of_alphanumerics_and(std::string_view others, std::string_view text) {
   return std::all_of(text.begin(), text.end(), [&](char c) {
     const auto byte = static_cast<unsigned char>(c);
@@ -46,7 +40,7 @@ Result<std::string> relative_path(const Node& node) {
 
 Result<SourceFile> read_named_file(SourceFiles& files, const Node& node) {
   BRAID_ASSIGN(const std::string path, relative_path(node));
-  return at_node(node, files.read(path));
+  return node.locate(files.read(path));
 }
 
 Result<std::vector<SourceFile>> read_query_files(SourceFiles& files, const Node& node) {
@@ -62,7 +56,7 @@ Result<std::vector<SourceFile>> read_query_files(SourceFiles& files, const Node&
   }
   for (const Node& item : node.is_list() ? *node.items() : std::vector<Node>{node}) {
     BRAID_ASSIGN(const std::string path, relative_path(item));
-    BRAID_ASSIGN(const auto found, at_node(item, files.read_queries(path)));
+    BRAID_ASSIGN(const auto found, item.locate(files.read_queries(path)));
     out.insert(out.end(), found.begin(), found.end());
   }
   return out;
@@ -80,8 +74,8 @@ Result<EmbeddingProvider> read_provider(const Node& node) {
   BRAID_ASSIGN(provider.url, kind == "openai" ? node["base_url"].text("https://api.openai.com/v1")
                                               : node["base_url"].text());
   BRAID_ASSIGN(provider.model, node["model"].text(""));
-  BRAID_TRY(at_node(node["base_url"],
-                    embedding::validate({.url = provider.url, .model = provider.model})));
+  BRAID_TRY(
+      node["base_url"].locate(embedding::validate({.url = provider.url, .model = provider.model})));
   if (!node["api_key"].exists()) return provider;
   BRAID_ASSIGN(const std::string key, node["api_key"].text());
   if (key.starts_with("${") && key.ends_with('}'))
@@ -148,7 +142,7 @@ Result<DeclaredTenant> read_tenant(SourceFiles& files, const Node& node, const s
     return node["graphs"].error(
         fmt::format("a tenant may have at most {} graphs", kTenantGraphsMax));
   for (const auto& [name, graph] : graphs) {
-    BRAID_TRY(at_node(graph, check_name("graph", name)));
+    BRAID_TRY(graph.locate(check_name("graph", name)));
     BRAID_ASSIGN(tenant.graphs[name], read_graph(files, graph, providers));
   }
   BRAID_ASSIGN(const auto policies, node["policies"].members());
@@ -186,7 +180,7 @@ Result<Declaration> read_declaration(SourceFiles& files, const std::string& file
     BRAID_ASSIGN(out[tenant], read_tenant(files, root, tenant));
   }
   for (const auto& [name, node] : tenants) {
-    BRAID_TRY(at_node(node, check_name("tenant", name)));
+    BRAID_TRY(node.locate(check_name("tenant", name)));
     BRAID_TRY(node.check_fields({"graphs", "providers", "policies"}));
     if (out.contains(name)) return node.error("the top-level sections already declare this tenant");
     BRAID_ASSIGN(out[name], read_tenant(files, node, name));

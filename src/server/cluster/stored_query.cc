@@ -13,6 +13,7 @@
 #include "formats/json/json.h"
 #include "query/lang/gq/syntax_parser.h"
 #include "server/cluster/declaration.h"
+#include "server/identity/text.h"
 #include "storage/schema/catalog.h"
 
 namespace braid::cluster {
@@ -95,11 +96,6 @@ Status add_gq_queries(const SourceFile& file, const schema::Schema& schema,
   return Unit{};
 }
 
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(" \t\r\n")));
-  return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
-}
-
 bool declares_parameter(const gq::syntax::Query& header, std::string_view name) {
   return std::any_of(header.parameters.begin(), header.parameters.end(),
                      [&](const auto& each) { return each.name.text == name; });
@@ -107,7 +103,7 @@ bool declares_parameter(const gq::syntax::Query& header, std::string_view name) 
 
 Status read_annotation(std::string_view comment, gq::syntax::Query& header) {
   const std::string_view word = comment.substr(0, comment.find_first_of(" \t"));
-  const std::string_view rest = without_blanks(comment.substr(word.size()));
+  const std::string_view rest = identity::trimmed(comment.substr(word.size()));
   if (word == "@description" || word == "@instruction") {
     std::string& text = word == "@description" ? header.description : header.instruction;
     if (!text.empty()) text += ' ';
@@ -132,11 +128,11 @@ Result<gq::syntax::Query> read_cypher_header(std::string_view text) {
   for (std::uint32_t number = 1; !text.empty(); ++number) {
     std::size_t size = 1;
     while (size < text.size() && !base::ends_line(text, size - 1)) ++size;
-    const std::string_view line = without_blanks(text.substr(0, size));
+    const std::string_view line = identity::trimmed(text.substr(0, size));
     text.remove_prefix(size);
     if (line.empty()) continue;
     if (!line.starts_with("//")) break;
-    const Status read = read_annotation(without_blanks(line.substr(2)), header);
+    const Status read = read_annotation(identity::trimmed(line.substr(2)), header);
     if (!read) return read.error().at({.line = number});
   }
   return header;

@@ -41,6 +41,12 @@ class Node {
   Value value() const;
   /// `bad_request` at this place.
   Error error(std::string_view message) const;
+  /// Replaces a failure by error() with its message.
+  template <class T>
+  Result<T> locate(Result<T> result) const {
+    if (result) return result;
+    return error(result.error().message());
+  }
 
  private:
   struct Data;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <map>
 #include <sstream>
@@ -11,6 +10,7 @@
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
+#include "base/util/ascii.h"
 #include "base/util/similar_name.h"
 #include "base/util/utf8.h"
 #include "server/config/document.h"
@@ -128,17 +128,11 @@ class TreeBuilder final : public YAML::EventHandler {
   std::shared_ptr<const Tree> root_ = std::make_shared<const Tree>();
 };
 
-template <class Number>
-bool read_number(std::string_view text, Number& out) {
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), out);
-  return read.ec == std::errc{} && read.ptr == text.data() + text.size();
-}
-
 Value plain_value(const std::string& text) {
   if (text == "true" || text == "True" || text == "TRUE") return true;
   if (text == "false" || text == "False" || text == "FALSE") return false;
-  if (std::int64_t integer = 0; read_number(text, integer)) return integer;
-  if (double real = 0; read_number(text, real) && std::isfinite(real)) return real;
+  if (const auto integer = net::parse_number<std::int64_t>(text)) return *integer;
+  if (const auto real = net::parse_number<double>(text); real && std::isfinite(*real)) return *real;
   return text;
 }
 
@@ -247,7 +241,7 @@ Result<std::string> Node::text(std::optional<std::string_view> fallback) const {
 
 Result<std::int64_t> Node::integer(std::optional<std::int64_t> fallback) const {
   if (!exists() && fallback) return *fallback;
-  if (std::int64_t number = 0; read_number(data_->tree->text, number)) return number;
+  if (const auto number = net::parse_number<std::int64_t>(data_->tree->text)) return *number;
   return expected(*this, "an integer");
 }
 

@@ -37,8 +37,7 @@ Status add_token_map(std::string_view text, const std::string& source, Credentia
   if (!members || members->empty()) return root.error(R"(expected {"ACTOR": "TOKEN", ...})");
   for (const auto& [actor, field] : *members) {
     BRAID_ASSIGN(const std::string token, field.text());
-    const Status added = add_plain_token(actor, token, tokens);
-    if (!added) return field.error(added.error().message());
+    BRAID_TRY(field.locate(add_plain_token(actor, token, tokens)));
   }
   return Unit{};
 }

@@ -18,12 +18,6 @@ using config::Node;
 
 constexpr std::size_t kSecretBytesMin = 32;
 
-template <class T>
-Result<T> located(const Node& field, Result<T> result) {
-  if (result) return result;
-  return field.error(result.error().message());
-}
-
 /// A field that was left blank, as by a template, must not select its default.
 Status refuse_blanks(const Node& node) {
   if (node.is_map()) {
@@ -154,7 +148,7 @@ Result<Issuer> read_issuer(const Node& entry) {
   BRAID_ASSIGN(issuer.jwks_uri, entry["jwks_uri"].text(""));
   BRAID_ASSIGN(const auto keys, entry["keys"].items());
   for (const Node& jwk : keys) {
-    BRAID_ASSIGN(IssuerKey key, located(jwk, read_issuer_key(jwk.value())));
+    BRAID_ASSIGN(IssuerKey key, jwk.locate(read_issuer_key(jwk.value())));
     issuer.keys.push_back(std::move(key));
   }
   const bool has_uri = !issuer.jwks_uri.empty();
@@ -240,7 +234,7 @@ Result<SigningKey> read_signing_key(const Node& entry, bool is_private) {
   if (algorithm == kEd25519) {
     BRAID_ASSIGN(const std::string text, key.text());
     BRAID_ASSIGN(Key parsed,
-                 located(key, is_private ? Key::ed25519_private(text) : Key::ed25519_public(text)));
+                 key.locate(is_private ? Key::ed25519_private(text) : Key::ed25519_public(text)));
     return SigningKey{.ed25519 = std::move(parsed)};
   }
   if (algorithm != kHmacSha256) return entry["algorithm"].error("expected ed25519 or hmac-sha256");

@@ -17,9 +17,8 @@ namespace {
 Error unknown_token() { return unauthenticated("the bearer token is not valid on this server"); }
 
 Result<Value::Object> decode_part(std::string_view part) {
-  const auto value = json::parse(parse_base64url(part).value_or(""));
-  if (!value || !value->is<Value::Object>()) return unknown_token();
-  return *value->as<Value::Object>();
+  if (auto members = json::parse_object(parse_base64url(part).value_or(""))) return members;
+  return unknown_token();
 }
 
 /// A string, or the strings in a list.

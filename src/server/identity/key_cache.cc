@@ -97,10 +97,8 @@ Result<Value::Object> KeyCache::fetch_object(const std::string& url) {
   request.response_bytes_max = std::size_t{1} << 20U;
   BRAID_ASSIGN(const env::HttpResponse response, http_.send(request));
   if (response.status != 200) return fetch_failure(fmt::format("HTTP status {}", response.status));
-  const auto value = json::parse(response.body);
-  if (!value || !value->is<Value::Object>())
-    return fetch_failure("the response is not a JSON object");
-  return *value->as<Value::Object>();
+  if (auto members = json::parse_object(response.body)) return members;
+  return fetch_failure("the response is not a JSON object");
 }
 
 }  // namespace braid::identity

@@ -8,9 +8,12 @@
 #include <string_view>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "formats/json/json.h"
 
 namespace braid::identity {
+
+using net::lower_case;
 
 inline Error unauthenticated(std::string message) {
   return {ErrorCode::unauthenticated, std::move(message)};
@@ -18,23 +21,13 @@ inline Error unauthenticated(std::string message) {
 
 /// Empty unless the member is a string.
 inline std::string_view text_member(const Value::Object& members, std::string_view name) {
-  const Value* const value = json::find(members, name);
-  const std::string* const text = value != nullptr ? value->as<std::string>() : nullptr;
-  return text != nullptr ? std::string_view(*text) : std::string_view();
+  return json::member<std::string>(members, name);
 }
 
 inline std::string_view trimmed(std::string_view text) {
   constexpr std::string_view kSpace = " \t\r\n";
   text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
   return text.substr(0, text.find_last_not_of(kSpace) + 1);
-}
-
-inline std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return lower;
 }
 
 inline bool is_printable_ascii(std::string_view text) {

@@ -3,19 +3,14 @@
 
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "engine/api/errors.h"
 
 namespace braid::server {
 namespace {
 
 std::string hide_paths(std::string text, const std::vector<std::string>& paths) {
-  constexpr std::string_view kHidden = "<path>";
-  for (const std::string& path : paths) {
-    for (std::size_t at = 0; (at = text.find(path, at)) != std::string::npos;
-         at += kHidden.size()) {
-      text.replace(at, path.size(), kHidden);
-    }
-  }
+  for (const std::string& path : paths) text = net::replace_all(std::move(text), path, "<path>");
   return text;
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "engine/api/response.h"
 #include "formats/json/json.h"
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/fields.h"
@@ -13,6 +14,7 @@
 namespace braid::server {
 namespace {
 
+using api::text_list;
 using json::object;
 
 struct CommonHeader {
@@ -28,10 +30,6 @@ constexpr CommonHeader kCommonHeaders[] = {
     {"Braid-If-Version", "Write only if the branch has this version", true},
     {"Braid-Fence", "A fencing token, as EPOCH:TOKEN", true},
     {"Braid-Purpose", "The reason for the write, stored in its commit", true}};
-
-Value::List text_list(const std::vector<std::string>& texts) {
-  return {texts.begin(), texts.end()};
-}
 
 Value::List action_list(const Route& route) {
   Value::List names;

@@ -464,10 +464,8 @@ std::string RouteCall::without_location(std::string text) const {
   if (!transport_.head().socket_path.empty()) return text;
   const Result<std::string> canonical = env::real_env().files.canonical(location());
   for (const std::string& path : {canonical ? *canonical : location(), location()}) {
-    if (path.find('/') == std::string::npos) continue;
-    for (std::size_t at = text.find(path); at != std::string::npos;
-         at = text.find(path, at + graph_name().size()))
-      text.replace(at, path.size(), graph_name());
+    if (path.find('/') != std::string::npos)
+      text = net::replace_all(std::move(text), path, graph_name());
   }
   return text;
 }

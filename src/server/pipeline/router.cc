@@ -12,17 +12,6 @@
 namespace braid::server {
 namespace {
 
-std::vector<std::string_view> split(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  parts.reserve(8);
-  while (true) {
-    const std::size_t end = text.find(separator);
-    parts.push_back(text.substr(0, end));
-    if (end == std::string_view::npos) return parts;
-    text.remove_prefix(end + 1);
-  }
-}
-
 bool is_placeholder(std::string_view segment) { return segment.starts_with('{'); }
 std::string_view without_braces(std::string_view text) { return text.substr(1, text.size() - 2); }
 
@@ -43,7 +32,8 @@ Status bind_placeholder(std::string_view name, std::string_view segment, Match& 
 }  // namespace
 
 Router::Router(const Routes& routes) {
-  for (const Route& route : routes) patterns_.push_back({&route, split(route.path, '/')});
+  for (const Route& route : routes)
+    patterns_.push_back({&route, api::split_trimmed(route.path, '/')});
   const auto rank = [](const Pattern& pattern) {
     std::string key;
     for (const std::string_view segment : pattern.segments)
@@ -56,7 +46,7 @@ Router::Router(const Routes& routes) {
 
 Result<Match> Router::match(std::string_view method, std::string_view target) const {
   const std::size_t mark = target.find('?');
-  const std::vector<std::string_view> segments = split(target.substr(0, mark), '/');
+  const std::vector<std::string_view> segments = api::split_trimmed(target.substr(0, mark), '/');
   const auto fits = [](std::string_view given, std::string_view declared) {
     return is_placeholder(declared) ? !given.empty() : given == declared;
   };

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <span>
 #include <string_view>
 #include <utility>
 
@@ -14,23 +13,7 @@ namespace braid::policy {
 namespace {
 
 using Function = env::CedarInstance::Function;
-
-const Value& member_of(const Value& value, const char* name) {
-  static const Value kAbsent;
-  const auto* const members = value.as<Value::Object>();
-  const Value* const found = members == nullptr ? nullptr : json::find(*members, name);
-  return found == nullptr ? kAbsent : *found;
-}
-
-std::span<const Value> list_in(const Value& value, const char* name) {
-  const auto* const list = member_of(value, name).as<Value::List>();
-  return list == nullptr ? std::span<const Value>() : std::span<const Value>(*list);
-}
-
-std::string text_in(const Value& value, const char* name) {
-  const auto* const text = member_of(value, name).as<std::string>();
-  return text == nullptr ? std::string() : *text;
-}
+using json::member, json::objects_in, json::text_in, json::value_in;
 
 /// Of an offset, or of an id such as "policy7".
 std::size_t number_in(const Value& value) {
@@ -41,12 +24,12 @@ std::size_t number_in(const Value& value) {
   return number;
 }
 
-Error cedar_error(const Value& error, std::string_view policies) {
+Error cedar_error(const Value::Object& error, std::string_view policies) {
   std::string message = text_in(error, "message");
   std::string help = text_in(error, "help");
   std::size_t offset = 0;
-  if (const auto places = list_in(error, "sourceLocations"); !places.empty()) {
-    offset = number_in(member_of(places.front(), "start"));
+  if (const auto places = objects_in(error, "sourceLocations"); !places.empty()) {
+    offset = number_in(value_in(places.front(), "start"));
     if (help.empty()) help = text_in(places.front(), "label");
   }
   if (!help.empty()) message.append("; ").append(help);
@@ -54,12 +37,12 @@ Error cedar_error(const Value& error, std::string_view policies) {
       .with("line", std::to_string(1 + std::ranges::count(policies.substr(0, offset), '\n')));
 }
 
-Result<Value> call_cedar(env::CedarInstance& instance, Function function, const Value& request,
-                         std::string_view policies) {
+Result<Value::Object> call_cedar(env::CedarInstance& instance, Function function,
+                                 const Value& request, std::string_view policies) {
   BRAID_ASSIGN(const std::string json, instance.call(function, json::to_text(request)));
-  BRAID_ASSIGN(Value answer, json::parse(json));
+  BRAID_ASSIGN(Value::Object answer, json::parse_object(json));
   if (text_in(answer, "type") == "success") return answer;
-  const auto errors = list_in(answer, "errors");
+  const auto errors = objects_in(answer, "errors");
   return cedar_error(errors.empty() ? answer : errors.front(), policies);
 }
 
@@ -74,10 +57,10 @@ Status validate_cedar(const std::string& policies, const std::string& schema) {
     return Error(ErrorCode::bad_request, "the policy is not UTF-8; save it as UTF-8");
   env::CedarInstance instance;
   const Value request = json::object({{"schema", schema}, {"policies", policy_set(policies)}});
-  BRAID_ASSIGN(const Value answer, call_cedar(instance, Function::kValidate, request, policies));
-  const auto errors = list_in(answer, "validationErrors");
+  BRAID_ASSIGN(const auto answer, call_cedar(instance, Function::kValidate, request, policies));
+  const auto errors = objects_in(answer, "validationErrors");
   if (errors.empty()) return Unit{};
-  return cedar_error(member_of(errors.front(), "error"), policies);
+  return cedar_error(member<Value::Object>(errors.front(), "error"), policies);
 }
 
 Status CedarEngine::parse(const std::string& policies) {
@@ -98,19 +81,20 @@ Result<CedarAnswer> CedarEngine::decide(const std::string& policies, Value::Obje
   const env::Lock lock(mutex_);
   BRAID_TRY(parse(policies));
   auto kept = std::exchange(parsed_, std::nullopt);  // a failed call discards the parsed policies
-  BRAID_ASSIGN(const Value answer,
+  BRAID_ASSIGN(const auto answer,
                call_cedar(instance_, Function::kAuthorize, std::move(request), {}));
   parsed_ = std::move(kept);
-  const Value& response = member_of(answer, "response");
-  const Value& diagnostics = member_of(response, "diagnostics");
+  const auto& response = member<Value::Object>(answer, "response");
+  const auto& diagnostics = member<Value::Object>(response, "diagnostics");
   CedarAnswer out;
-  for (const Value& failure : list_in(diagnostics, "errors")) {
-    out.errors.push_back(text_in(member_of(failure, "error"), "message"));
-    out.policies.push_back(number_in(member_of(failure, "policyId")));
+  for (const Value::Object& failure : objects_in(diagnostics, "errors")) {
+    out.errors.push_back(text_in(member<Value::Object>(failure, "error"), "message"));
+    out.policies.push_back(number_in(value_in(failure, "policyId")));
   }
   if (out.errors.empty()) {
     out.is_allowed = text_in(response, "decision") == "allow";
-    for (const Value& id : list_in(diagnostics, "reason")) out.policies.push_back(number_in(id));
+    for (const Value& id : member<Value::List>(diagnostics, "reason"))
+      out.policies.push_back(number_in(id));
   }
   std::ranges::sort(out.policies);
   return out;

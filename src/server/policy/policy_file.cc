@@ -10,6 +10,7 @@
 
 #include "base/util/similar_name.h"
 #include "formats/json/json.h"
+#include "server/identity/text.h"
 #include "server/policy/names.h"
 
 namespace braid::policy {
@@ -22,9 +23,7 @@ constexpr std::size_t kPatternsMax = 64;
 
 constexpr std::string_view kBlankField = "give this field a value, or remove it";
 
-bool is_blank(std::string_view text) {
-  return text.find_first_not_of(" \t\r\n") == std::string_view::npos;
-}
+bool is_blank(std::string_view text) { return identity::trimmed(text).empty(); }
 
 /// A field without a value would otherwise silently remove a restriction.
 Status check_filled(const Node& node, std::initializer_list<std::string_view> known) {
@@ -95,9 +94,8 @@ Status read_actions(const Node& body, AccessRule& rule) {
       }
       continue;
     }
-    const Result<Subject> subject = subject_of(name);
-    if (!subject) return item.error(subject.error().message());
-    if (const std::string_view field = unfit_field(body, rule, *subject); !field.empty())
+    BRAID_ASSIGN(const Subject subject, item.locate(subject_of(name)));
+    if (const std::string_view field = unfit_field(body, rule, subject); !field.empty())
       return item.error(
           fmt::format("{} does not apply to {}; move this action to another rule", field, name));
     actions.insert(name);

@@ -29,9 +29,9 @@ Result<CaseResult> run_case(const PolicyOfGraph& policy_of, const config::Node& 
   BRAID_ASSIGN(const std::string scope, node["scope"].text(""));
   BRAID_ASSIGN(const std::string expect, node["expect"].text());
   if (expect != "allow" && expect != "deny") return node["expect"].error("must be allow or deny");
-  const auto decision = tested->explain(who, {action, graph, branch, target, domain, scope});
-  if (!decision) return node.error(decision.error().message());
-  CaseResult result{id, expect == "allow", *decision};
+  BRAID_ASSIGN(const Decision decision,
+               node.locate(tested->explain(who, {action, graph, branch, target, domain, scope})));
+  CaseResult result{id, expect == "allow", decision};
   if (!domain.empty() && std::ranges::count(kDomainNames, domain) == 0)
     result.warning = node["domain"].error(unknown_domain(domain)).message();
   return result;

@@ -44,17 +44,6 @@ Result<cluster::Administrator> administrator(Call& call, std::string_view method
   return who;
 }
 
-bool policy_allows(Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph,
-                   const ActionRequest& request) {
-  const Route none;
-  server::Permissions permissions(call.cluster());
-  permissions.route = &none;
-  permissions.who = call.identity();
-  permissions.graph = graph;
-  permissions.rules = call.cluster().policy_of(*graph);
-  return permissions.check_policy(request).ok();
-}
-
 Status list_graphs(Call& call) {
   BRAID_TRY(call.authorise({Action::kGraphList}));
   Value::List graphs;
@@ -258,7 +247,13 @@ void add_deployments(server::Routes& routes) {
 
 bool is_allowed_on(server::Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph,
                    const ActionRequest& request) {
-  return cluster_routes::policy_allows(call, graph, request);
+  const Route none;
+  server::Permissions permissions(call.cluster());
+  permissions.route = &none;
+  permissions.who = call.identity();
+  permissions.graph = graph;
+  permissions.rules = call.cluster().policy_of(*graph);
+  return permissions.check_policy(request).ok();
 }
 
 bool may_use(server::Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph) {
@@ -268,9 +263,8 @@ bool may_use(server::Call& call, const std::shared_ptr<const cluster::ServedGrap
                                      {Action::kInvokeQuery},
                                      {.action = Action::kDomainRead, .is_any_scope = true},
                                      {.action = Action::kDomainChange, .is_any_scope = true}};
-  return std::ranges::any_of(kUses, [&](const ActionRequest& use) {
-    return cluster_routes::policy_allows(call, graph, use);
-  });
+  return std::ranges::any_of(
+      kUses, [&](const ActionRequest& use) { return is_allowed_on(call, graph, use); });
 }
 
 void add_cluster_routes(server::Routes& routes) {

@@ -18,7 +18,7 @@ namespace {
 using json::member;
 
 Status handle_local_session(server::Call& call) {
-  if (call.identity().proof != identity::Identity::Proof::kLocal) {
+  if (!call.is_local()) {
     return Error(ErrorCode::denied, "only the graph's local socket may use this route; use /mcp");
   }
   BRAID_TRY(call.authorise({Action::kAdmin}));
@@ -27,14 +27,12 @@ Status handle_local_session(server::Call& call) {
                        cluster::decode_file(member<Value::Object>(call.fields(), "policy")),
                        {},
                        call.text("schema")};
-  for (const Value& file : member<Value::List>(call.fields(), "queries")) {
-    if (file.is<Value::Object>())
-      session.queries.push_back(cluster::decode_file(*file.as<Value::Object>()));
-  }
+  for (const auto& file : json::objects_in(call.fields(), "queries"))
+    session.queries.push_back(cluster::decode_file(file));
   cluster::ServedGraph graph = call.served();
   graph.policy = call.cluster().policy_of(graph);
-  BRAID_ASSIGN(const auto answer, session.answer(graph, call.routes(), call.text("message"),
-                                                 call.exchange().cancellation()));
+  BRAID_ASSIGN(const auto answer,
+               session.answer(graph, call.routes(), call.text("message"), call.cancellation()));
   return call.reply(json::object({{"answer", answer}, {"has_policy", graph.policy != nullptr}}));
 }
 
