@@ -24,9 +24,7 @@ Status Permissions::authorise(const ActionRequest& request) {
 Status Permissions::check_policy(const ActionRequest& request) {
   if (declares(request.action)) was_asked_.store(true, std::memory_order_relaxed);
   const bool is_on_server = is_server_action(request.action);
-  if (is_confined && is_on_server) {
-    return Error(ErrorCode::denied, "a graph's socket gives access only to that graph");
-  }
+  if (is_confined && is_on_server) return outside_socket_graph();
   if (is_local()) return Unit{};
   if (is_on_server || !graph) {
     if (const auto of_server = cluster_.server_policy(who.tenant))

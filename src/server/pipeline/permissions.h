@@ -17,6 +17,10 @@ constexpr bool is_server_action(Action action) {
   return action == Action::kGraphList || action == Action::kConfigManage;
 }
 
+inline Error outside_socket_graph() {
+  return {ErrorCode::denied, "a graph's socket gives access only to that graph"};
+}
+
 /// Shared with the request's graph handle, which may outlive the request.
 class Permissions {
  public:

@@ -224,9 +224,7 @@ Status RouteCall::find_graph(const std::string* name) {
   }
   if (!needs_graph && socket == socket_path_of(cluster().catalog_path())) return Unit{};
   permissions_->is_confined = true;
-  if (!needs_graph) {
-    return Error(ErrorCode::denied, "a graph's socket gives access only to that graph");
-  }
+  if (!needs_graph) return outside_socket_graph();
   for (auto& candidate : cluster().graphs()) {
     if (socket_path_of(candidate->path) != socket) continue;
     permissions_->who.tenant = candidate->tenant;
@@ -371,8 +369,7 @@ Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permis
 }
 
 Result<Graph> RouteCall::other_graph(std::string_view name) {
-  if (permissions_->is_confined)
-    return Error(ErrorCode::denied, "a graph's socket gives access only to that graph");
+  if (permissions_->is_confined) return outside_socket_graph();
   const auto permissions = std::make_shared<Permissions>(cluster());
   permissions->route = permissions_->route;
   permissions->who = identity();
