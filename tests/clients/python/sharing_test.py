@@ -129,6 +129,16 @@ class SharingTest(FolderCase):
             self.assertEqual(studio.post("mutate", query="CREATE (")[1]["code"], "parse_error")
             self.assertEqual(post(f"{studio.url}/mutate", "wrong", {"query": CREATE})[0], 401)
 
+    @unittest.skipUnless(HAS_STUDIO, "run tools/setup to install the packages of studio/")
+    def test_a_client_of_the_studio_cannot_choose_its_actor(self):
+        with braid.open(self.path) as graph:
+            studio = Studio(self)
+            done = subprocess.run(
+                [BRAID, "branch", "create", studio.url, "draft", "--as", "boss"], check=False,
+                env={**os.environ, "BRAID_TOKEN": studio.token}, capture_output=True, text=True)
+            self.assertIn("cannot go through the program that has the graph", done.stderr)
+            self.assertNotIn("draft", [branch.name for branch in graph.branches()])
+
     def test_commands_end_as_on_the_directory(self):
         twin = shutil.copytree(self.path, self.folder / "twin")
         (self.folder / "bad.csv").write_text("name,age\nEve,1\nFay,old\n")

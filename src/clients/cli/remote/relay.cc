@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/local/framed_call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
 #include "formats/json/json.h"
@@ -36,7 +37,8 @@ local::Parts relayed_options(const server::Route& route, const WriteOptions& wri
 }
 
 Status relay_call(const server::Route& route, server::Call& call, const FindHolder& find) {
-  if (!local::is_guest_route(route) || !call.policy_version().empty() ||
+  // The holder lets a command in frames name its own actor.
+  if (!local::is_guest_route(route) || !call.policy_version().empty() || local::has_frames(call) ||
       call.header(server::kOmnigraphHeader) != nullptr) {
     return Error(ErrorCode::locked, "this request cannot go through the program that has the graph")
         .with("remedy", "close the graph there, or share it with \"braid serve\"");
