@@ -10,8 +10,8 @@
 #include <string_view>
 
 #include "server/http/request_parser.h"
-#include "server/pipeline/fields.h"
 #include "server/pipeline/header_checks.h"
+#include "server/pipeline/router.h"
 
 namespace braid::server {
 namespace {

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "engine/api/fields.h"
 #include "engine/api/response.h"
 #include "formats/json/json.h"
 #include "server/pipeline/error_response.h"
-#include "server/pipeline/fields.h"
 
 namespace braid::server {
 namespace {

@@ -7,7 +7,6 @@
 #include "base/env/real.h"
 #include "base/util/ascii.h"
 #include "formats/json/json.h"
-#include "server/pipeline/fields.h"
 #include "server/pipeline/memory_exchange.h"
 #include "server/pipeline/openapi.h"
 #include "server/pipeline/route_call.h"

@@ -13,7 +13,6 @@
 #include "formats/json/json.h"
 #include "server/cluster/shared_graph.h"
 #include "server/pipeline/error_response.h"
-#include "server/pipeline/fields.h"
 #include "server/pipeline/header_checks.h"
 #include "server/pipeline/resource_metadata.h"
 #include "server/policy/names.h"

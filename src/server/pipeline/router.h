@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the route of a URL. The path is split before it is decoded, and is never normalised, so a
-// placeholder can hold `/` and `..`.
+// Finds the route of a URL, and reads the fields of its request. The path is split before it is
+// decoded, and is never normalised, so a placeholder can hold `/` and `..`.
 // Layer: pipeline. Threads: any.
 #pragma once
 
@@ -9,7 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "engine/api/fields.h"
 #include "engine/api/header_values.h"
+#include "formats/json/json.h"
 #include "server/pipeline/call.h"
 
 namespace braid::server {
@@ -36,5 +38,9 @@ class Router {
   };
   std::vector<Pattern> patterns_;
 };
+
+/// Joins the path, the query string and the JSON body, which may be empty.
+Result<Value::Object> parse_fields(const Match& match, std::string_view body,
+                                   const json::Hold& hold = {});
 
 }  // namespace braid::server

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/routes/cluster_routes.h"
-
+// The routes that list, create and delete graphs, and those of deployments.
 #include <algorithm>
 #include <utility>
 
@@ -10,6 +9,7 @@
 #include "formats/json/json.h"
 #include "server/cluster/administration.h"
 #include "server/pipeline/permissions.h"
+#include "server/routes/routes.h"
 
 namespace braid::api {
 namespace cluster_routes {

@@ -2,7 +2,6 @@
 #include "server/routes/routes.h"
 
 #include "engine/api/route_groups.h"
-#include "server/routes/cluster_routes.h"
 #include "server/routes/mcp/local_session.h"
 #include "server/routes/mcp/protocol.h"
 

@@ -3,6 +3,8 @@
 // Layer: routes. Threads: any.
 #pragma once
 
+#include <memory>
+
 #include "server/pipeline/call.h"
 
 namespace braid::api {
@@ -10,5 +12,12 @@ namespace braid::api {
 server::Routes all_routes();
 /// Inserts the stored queries and the if-graph-commit variants after the route `mutate`.
 void add_stored_query_routes(server::Routes& routes);
+void add_cluster_routes(server::Routes& routes);
+
+// For listings, which have no graph of their own.
+bool is_allowed_on(server::Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph,
+                   const ActionRequest& request);
+/// Whether the caller may read or change its main branch or domain data, or run its stored queries.
+bool may_use(server::Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph);
 
 }  // namespace braid::api

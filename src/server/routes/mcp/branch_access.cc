@@ -10,7 +10,7 @@
 #include "formats/json/json.h"
 #include "server/policy/names.h"
 #include "server/policy/policy_file.h"
-#include "server/routes/cluster_routes.h"
+#include "server/routes/routes.h"
 
 namespace braid::api::mcp {
 namespace {

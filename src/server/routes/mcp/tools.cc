@@ -13,9 +13,9 @@
 #include "engine/operations/common_fields.h"
 #include "formats/json/json.h"
 #include "server/pipeline/openapi.h"
-#include "server/routes/cluster_routes.h"
 #include "server/routes/mcp/branch_access.h"
 #include "server/routes/mcp/wording.h"
+#include "server/routes/routes.h"
 
 namespace braid::api::mcp {
 namespace {
