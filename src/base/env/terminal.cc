@@ -12,6 +12,7 @@
 #include <pwd.h>
 
 #include "base/env/system_error.h"
+#include "base/util/error_reason.h"
 
 namespace braid::env {
 namespace {
@@ -56,7 +57,8 @@ Status write_standard(StandardStream stream, std::string_view bytes) {
       bytes.remove_prefix(static_cast<std::size_t>(put));
     } else if (errno == EPIPE) {
       return Error(ErrorCode::cancelled, std::string(name_of(stream)) + " was closed by its reader")
-          .with("stream", std::string(name_of(stream)));
+          .with("stream", std::string(name_of(stream)))
+          .because(ErrorReason::kOutputClosed);
     } else if (errno != EINTR) {
       return system_error(errno, "write", name_of(stream));
     }

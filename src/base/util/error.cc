@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "base/util/error_reason.h"
 #include "braid/result.h"
 
 namespace braid {
@@ -120,6 +121,26 @@ std::string to_string(const Error& error) {
   if (!error.details().empty()) text += "}";
   return text;
 }
+
+namespace base {
+
+Error rewritten(const Error& error, std::string message, std::vector<Error::Detail> details) {
+  const Error copy =
+      Error(error.code(), std::move(message), std::move(details)).because(error.reason());
+  return error.span() ? copy.at(*error.span()) : copy;
+}
+
+Error without_detail(const Error& error, std::string_view name) {
+  std::vector<Error::Detail> details = error.details();
+  std::erase_if(details, [name](const Error::Detail& each) { return each.first == name; });
+  return rewritten(error, error.message(), std::move(details));
+}
+
+Error without_span(const Error& error) {
+  return Error(error.code(), error.message(), error.details()).because(error.reason());
+}
+
+}  // namespace base
 
 namespace detail {
 void result_misused(const char* what, const Error* error) {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "braid/projections.h"
 #include "clients/cli/reject_files.h"
 #include "clients/cli/remote/client.h"
@@ -155,7 +156,7 @@ Status Context::close(Graph& graph) const {
   advance_after_command(*this, graph);
   const Status closed = graph.close();
   if (closed) return Unit{};
-  if (closed.error().detail("not_restored") != nullptr) {
+  if (closed.error().reason() == ErrorReason::kLogNotRestored) {
     return Error(ErrorCode::io_error,
                  "the change may be lost: the last log file could not be restored")
         .with("cause", to_string(closed.error()))

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "braid/embedding.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
@@ -88,13 +89,11 @@ class Backfill {
   };
 
   Error with_progress(const Error& error) const {
-    std::vector<Error::Detail> details = error.details();
-    details.emplace_back("nodes_updated", std::to_string(report_.nodes_updated));
-    if (report_.commits > 0)
-      details.emplace_back("parts_committed", std::to_string(report_.commits));
-    if (refused_rows_ > 0) details.emplace_back("rows_refused", std::to_string(refused_rows_));
-    for (const std::string& line : refusal_lines_) details.emplace_back("refused", line);
-    return {error.code(), error.message(), std::move(details)};
+    Error out = base::without_span(error).with("nodes_updated", report_.nodes_updated);
+    if (report_.commits > 0) out = out.with("parts_committed", report_.commits);
+    if (refused_rows_ > 0) out = out.with("rows_refused", refused_rows_);
+    for (const std::string& line : refusal_lines_) out = out.with("refused", line);
+    return out;
   }
 
   bool needs_update(const schema::NodeType& type, const schema::Embed& embed,
@@ -146,14 +145,17 @@ class Backfill {
       return Unit{};
     auto vector = table::embedded_vector(type, embed, text, *vectors_);
     if (vector) return builder.update(type.id, row.id, {{embed.property, *std::move(vector)}});
-    if (vector.error().detail(table::kRefusedText) == nullptr) return vector.error();
+    if (vector.error().reason() != ErrorReason::kTextRefused) return vector.error();
     pending_.errors.push_back(table::with_refused_row(vector.error(), type, embed, row.id));
     return Unit{};
   }
 
   Status commit_rows(TableId table_id) {
     Status committed = commit_once(table_id);
-    if (committed || committed.error().detail("endpoint") == nullptr) return committed;
+    if (committed) return committed;
+    const ErrorReason reason = committed.error().reason();
+    if (reason != ErrorReason::kEmbeddingFailed && reason != ErrorReason::kTextRefused)
+      return committed;
     // Keeps the vectors that did arrive. Otherwise a quota that is smaller than one commit would
     // stop every run at the same rows.
     has_endpoint_failed_ = true;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/budget/budget.h"
+#include "base/util/error_reason.h"
 #include "engine/api/response.h"
 #include "engine/api/typed_json.h"
 #include "engine/operations/common_fields.h"
@@ -279,8 +280,7 @@ LoadSource ServedCall::stream_input(const std::string& name) {
 Error ServedCall::without_location(const Error& error) const {
   std::vector<Error::Detail> details = error.details();
   for (Error::Detail& detail : details) detail.second = outer_.without_location(detail.second);
-  const Error plain(error.code(), outer_.without_location(error.message()), std::move(details));
-  return error.span() ? plain.at(*error.span()) : plain;
+  return base::rewritten(error, outer_.without_location(error.message()), std::move(details));
 }
 
 bool ServedCall::reports_errors() const {

@@ -2,6 +2,7 @@
 #include "engine/core/graph_core.h"
 
 #include "base/env/memory_file_system.h"
+#include "base/util/error_reason.h"
 #include "engine/admin/erase/eraser.h"
 #include "engine/core/row_security/row_filters.h"
 #include "engine/core/shared_graph.h"
@@ -236,7 +237,7 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
   const backend::GraphDirectory directory(env, std::string(path));
   Status prepared = directory.prepare_for_init();
   if (!prepared) {
-    const bool is_graph = prepared.error().detail("graph") != nullptr;
+    const bool is_graph = prepared.error().reason() == ErrorReason::kGraphExists;
     if (init_options.if_not_exists && is_graph) {
       return with_schema(open(env, path, options), checked_schema);
     }
@@ -269,7 +270,8 @@ Result<std::shared_ptr<GraphCore>> GraphCore::init(env::Env& env, std::string_vi
       const Status stamped = directory.write_format(stamp);
       if (!stamped && !directory.prepare_for_init()) return may_be_there(stamped.error());
       BRAID_TRY(stamped);
-    } else if (!init_options.if_not_exists || prepared.error().detail("graph") == nullptr) {
+    } else if (!init_options.if_not_exists ||
+               prepared.error().reason() != ErrorReason::kGraphExists) {
       return std::move(prepared).error();
     }
   }

@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/util/error_reason.h"
 #include "base/value/document.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
@@ -95,11 +96,7 @@ struct RowEdits {
 Error located(const Error& error, const RowEdits& edits) {
   const std::string* const row = error.detail("row");
   if (row == nullptr || error.kind() == ErrorKind::kCorrupt) return error;
-  Error out(error.code(), error.message());
-  for (const auto& [name, value] : error.details()) {
-    if (name != "row") out = out.with(name, value);
-  }
-  return edits.locate(out, std::stoull(*row));
+  return edits.locate(base::without_span(base::without_detail(error, "row")), std::stoull(*row));
 }
 
 write::WriteRequest edits_request(GraphCore& core, const write::Writer& writer, RowEdits given) {

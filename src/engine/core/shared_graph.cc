@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "braid/storage.h"
 #include "engine/admin/erase/eraser.h"
 #include "engine/core/access/permit.h"
@@ -70,8 +71,7 @@ Status create_shared_graph(env::Env& env, std::string_view location, const schem
   BRAID_ASSIGN(const log::Record first, log::read_one(log, Position{1}));
   const auto created = shared::create_graph(env, request, options);
   if (!created) {
-    const bool is_graph = created.error().code() == ErrorCode::already_exists &&
-                          created.error().detail("graph") != nullptr;
+    const bool is_graph = created.error().reason() == ErrorReason::kGraphExists;
     return is_graph && init_options.if_not_exists ? Status(Unit{}) : created.error();
   }
   backend::NewGraph& target = **created;

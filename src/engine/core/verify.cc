@@ -2,6 +2,7 @@
 // Graph::verify(): the checks of txn/maintenance/verify, over all parts of an open graph.
 #include "txn/maintenance/verify/verify.h"
 
+#include "base/util/error_reason.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/cached_files.h"
 #include "engine/core/graph_core.h"
@@ -20,8 +21,7 @@ namespace {
 /// A finding that only says that cleanup has overtaken this reader; or null.
 const Error* find_lapse(const VerifyReport& report) {
   for (const Error& finding : report.findings) {
-    if (finding.code() == ErrorCode::history_reclaimed && finding.detail("reader_lease") != nullptr)
-      return &finding;
+    if (finding.reason() == ErrorReason::kReaderLeaseLapsed) return &finding;
   }
   return nullptr;
 }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/env/mutex.h"
+#include "base/util/error_reason.h"
 #include "engine/api/command_routes.h"
 #include "engine/local/request.h"
 #include "engine/operations/common_fields.h"
@@ -179,7 +180,7 @@ api::Route framed_route(const ops::Operation& command, bool (*is_private)(const 
 std::string error_message(const Error& error, const std::optional<ops::Source>& source, bool json,
                           bool colours) {
   // Whoever read the output has enough of it: `braid log | head` is nothing to talk about.
-  if (error.code() == ErrorCode::cancelled && error.detail("stream") != nullptr) return "";
+  if (error.reason() == ErrorReason::kOutputClosed) return "";
   const Error placed = source ? ops::placed_in(*source, error) : error;
   return json ? ops::json_line(ops::error_value(ops::with_hint(placed)))
               : ops::error_text(placed, source ? &*source : nullptr, {.colours = colours});

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "braid/schemaless.h"
 #include "formats/json/json.h"
 #include "query/lang/cypher/errors.h"
@@ -30,13 +31,9 @@ Error with_language_hint(const Error& error, const Call& call, Language language
   if (language != Language::kGq || error.code() != ErrorCode::parse_error) return error;
   const auto cypher = engine::Script::of({call.source()->text, {}, Language::kCypher}, {});
   if (!cypher || !cypher->writes(0)) return error;
-  std::vector<Error::Detail> details = error.details();
-  std::erase_if(details, [](const Error::Detail& detail) { return detail.first == "remedy"; });
-  details.emplace_back("remedy", call.arguments().statement
-                                     ? "this is Cypher; first enter .lang cypher"
-                                     : "this is Cypher; use --lang cypher");
-  const Error hinted(error.code(), error.message(), std::move(details));
-  return error.span() ? hinted.at(*error.span()) : hinted;
+  return base::without_detail(error, "remedy")
+      .with("remedy", call.arguments().statement ? "this is Cypher; first enter .lang cypher"
+                                                 : "this is Cypher; use --lang cypher");
 }
 
 Error with_parameter_hint(const Error& error, const Arguments& arguments) {

@@ -73,7 +73,7 @@ Error in_text(const Error& error, const ir::Mutation& mutation,
   if (index >= mutation.statements.size()) return error;
   const auto place = place_of_end(mutation.statements[index], error);
   const bool is_known = place || mutation.statements.size() == 1;
-  Error out(error.code(), error.message());
+  Error out = Error(error.code(), error.message()).because(error.reason());
   for (const auto& [name, value] : error.details()) {
     const bool says_nothing = name == "row" ? is_known : name == "id" && value == fresh_ids[index];
     if (!says_nothing) out = out.with(name, value);

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "base/util/error_reason.h"
 #include "base/util/http_status.h"
 #include "formats/json/json.h"
 #include "server/pipeline/header_checks.h"
@@ -20,7 +21,7 @@ Value detail_text(const Error& error, std::string_view name) {
 std::string omnigraph_code(const Error& error, int status) {
   const std::string* const header = error.detail("header");
   if (header != nullptr && *header == server::kOmnigraphHeader) return "api_contract_mismatch";
-  if (error.message() == server::kOtherActorMessage) return "actor_mismatch";
+  if (error.reason() == ErrorReason::kOtherActor) return "actor_mismatch";
   if (error.code() == ErrorCode::outcome_unknown) return "outcome_unknown";
   constexpr std::pair<int, const char*> kCodes[] = {{401, "unauthorized"},
                                                     {403, "forbidden"},

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "base/util/error_reason.h"
 #include "engine/api/errors.h"
 
 namespace braid::server {
@@ -38,9 +39,7 @@ bool is_server_fault(const Error& error) {
          code == ErrorCode::no_space || code == ErrorCode::locked;
 }
 
-bool is_deposed(const Error& error) {
-  return error.code() == ErrorCode::fenced && error.detail("placement_epoch") != nullptr;
-}
+bool is_deposed(const Error& error) { return error.reason() == ErrorReason::kDeposed; }
 
 Error without_server_paths(const Error& error, const std::string& graph_path) {
   if (is_server_fault(error)) {
@@ -60,9 +59,7 @@ Error without_server_paths(const Error& error, const std::string& graph_path) {
   }
   if (graph_path.find('/') != std::string::npos) paths.push_back(graph_path);
   for (auto& detail : details) detail.second = hide_paths(std::move(detail.second), paths);
-  const Error hidden(error.code(), hide_paths(error.message(), paths), std::move(details));
-  const auto& span = error.span();
-  return span ? hidden.at(*span) : hidden;
+  return base::rewritten(error, hide_paths(error.message(), paths), std::move(details));
 }
 
 }  // namespace braid::server

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
+#include "base/util/error_reason.h"
 #include "base/util/utf8.h"
 #include "server/identity/text.h"
 
@@ -93,9 +94,10 @@ Status check_asserted_actor(const net::Headers& headers, const std::string& acto
   for (const std::string_view name : {"omnigraph-if-actor", "braid-if-actor"}) {
     BRAID_ASSIGN(const std::string_view expected, single_header(headers, name));
     if (expected.empty() || expected == actor) continue;
-    return Error(ErrorCode::precondition_failed, kOtherActorMessage)
+    return Error(ErrorCode::precondition_failed, "the credentials belong to another actor")
         .with("expected", std::string(expected))
-        .with("actual", actor);
+        .with("actual", actor)
+        .because(ErrorReason::kOtherActor);
   }
   return Unit{};
 }

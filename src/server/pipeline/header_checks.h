@@ -14,7 +14,6 @@ namespace braid::server {
 
 inline constexpr std::string_view kOmnigraphHeader = "omnigraph-http-api";
 inline constexpr std::string_view kOmnigraphVersion = "0.14";
-inline constexpr const char* kOtherActorMessage = "the credentials belong to another actor";
 
 /// Keeps web pages from using a browser's access to the server. Host must be a loopback name or
 /// one of `allowed_hosts`, unless `allows_any_host`. Origin must be the server itself.

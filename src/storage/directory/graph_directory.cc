@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "storage/directory/lock_wait.h"
 #include "storage/directory/new_directory.h"
 
@@ -249,7 +250,8 @@ Status GraphDirectory::prepare_for_init() const {
     if (!stamp.ready) return Unit{};  // may start over (D1)
     return Error(ErrorCode::already_exists, fmt::format("there is a graph at {} already", path_))
         .with("path", path_)
-        .with("graph", stamp.graph.to_string());
+        .with("graph", stamp.graph.to_string())
+        .because(ErrorReason::kGraphExists);
   }
   // An init that was interrupted before its stamp leaves the first two; a fresh volume has the
   // last.

@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "base/util/coding.h"
+#include "base/util/error_reason.h"
 #include "storage/index/closure.h"
 
 namespace braid::index {
@@ -216,7 +217,8 @@ Result<std::string> build_closure(const table::Image& image, const schema::EdgeT
     BRAID_TRY(image.uncached().scan(part.id, [&](const table::StoredRow& stored) -> Status {
       if (edges.size() == edges_max) {
         return Error(ErrorCode::resource_limit, "there are too many edges for a transitive closure")
-            .with("edges_max", edges_max);
+            .with("edges_max", edges_max)
+            .because(ErrorReason::kClosureTooLarge);
       }
       edges.emplace_back(number_of({part.from, stored.row.src}),
                          number_of({part.to, stored.row.dst}));

@@ -123,8 +123,10 @@ Error corrupt_at(std::string_view path, std::uint64_t offset, std::string_view m
 }
 
 Error at_place(const Error& error, std::string_view path, std::uint64_t offset) {
-  Error placed(error.code(), error.message());
-  placed = placed.with("file", std::string(path)).with("offset", offset);
+  Error placed = Error(error.code(), error.message())
+                     .because(error.reason())
+                     .with("file", std::string(path))
+                     .with("offset", offset);
   for (const auto& [name, value] : error.details()) {
     if (name != "file" && name != "offset") placed = placed.with(name, value);
   }

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "storage/log/record_codec.h"
 #include "storage/remote/storage.h"
 
@@ -74,7 +75,8 @@ class Creator {
       const std::string shown = store::printable(request_.location);
       return Error(ErrorCode::already_exists, fmt::format("there is a graph at {} already", shown))
           .with("path", shown)
-          .with("graph", head->stamp.graph.to_string());
+          .with("graph", head->stamp.graph.to_string())
+          .because(ErrorReason::kGraphExists);
     }
     BRAID_TRY(discard_unfinished(*head));
     return std::shared_ptr<Storage>();

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/util/error_reason.h"
 #include "base/util/hash.h"
 #include "storage/remote/cache_directory.h"
 #include "storage/remote/shared_checkpoints.h"
@@ -175,7 +176,8 @@ auto SharedFiles::with_copy(const std::string& name, const env::ExpectedFile* ex
                "had lapsed or could not be written")
       .with("file", name)
       .with("reader_lease", "lapsed")
-      .with("remedy", "repeat the read");
+      .with("remedy", "repeat the read")
+      .because(ErrorReason::kReaderLeaseLapsed);
 }
 
 Status SharedFiles::write_format_file() {

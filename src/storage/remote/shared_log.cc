@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/util/error_reason.h"
 #include "storage/log/append_result.h"
 #include "storage/remote/store/object_log.h"
 #include "storage/remote/store/requests.h"
@@ -393,7 +394,8 @@ Error SharedLog::depose(const Lease& successor) {
   ended_ = Error(ErrorCode::fenced, "another writer has taken over the graph")
                .with("holder", successor.holder)
                .with("placement_epoch", successor.epoch.value)
-               .with("remedy", "open the graph again");
+               .with("remedy", "open the graph again")
+               .because(ErrorReason::kDeposed);
   settled_.notify_all();
   return *ended_;
 }

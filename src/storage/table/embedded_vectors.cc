@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "storage/table/change_builder.h"
 
 namespace braid::table {
@@ -34,7 +35,7 @@ Result<Value> embedded_vector(const schema::NodeType& type, const schema::Embed&
 
 Error with_refused_row(const Error& error, const schema::NodeType& type, const schema::Embed& embed,
                        std::string_view id) {
-  if (error.detail(kRefusedText) == nullptr) return error;
+  if (error.reason() != ErrorReason::kTextRefused) return error;
   const std::string& field = type.properties[embed.source].name;
   const Error named = error.with("type", type.name).with("field", field);
   if (id.empty()) return named.prefixed(fmt::format("{} of a new {}", field, type.name));

@@ -14,10 +14,8 @@
 
 namespace braid::table {
 
-/// The detail of a VectorSource's error which shows that only this text cannot be embedded.
-inline constexpr const char* kRefusedText = "longest_text";
-
 /// Maps text to a vector. It must not wait for the network: the sequencer may call it.
+/// An error with the reason kTextRefused shows that only this text cannot be embedded.
 class VectorSource {
  public:
   virtual ~VectorSource() = default;
@@ -29,7 +27,7 @@ class VectorSource {
 Result<Value> embedded_vector(const schema::NodeType& type, const schema::Embed& embed,
                               const Value& text, VectorSource& vectors);
 
-/// Names the row in an error that has kRefusedText. `id` is empty if the row has none yet.
+/// Names the row in the error of a refused text. `id` is empty if the row has none yet.
 Error with_refused_row(const Error& error, const schema::NodeType& type, const schema::Embed& embed,
                        std::string_view id);
 

@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "base/value/value_text.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
@@ -30,9 +31,7 @@ constexpr std::string_view kHeadRevision = "HEAD";
 Error no_revision(const manifest::Root& root, std::string_view text) {
   Error as_branch = no_branch(root, text);
   if (as_branch.detail("remedy") != nullptr) return as_branch;  // names a similar branch
-  Error error(ErrorCode::not_found, "there is no such branch, tag or commit");
-  for (const auto& [name, value] : as_branch.details()) error = error.with(name, value);
-  return error;
+  return base::rewritten(as_branch, "there is no such branch, tag or commit", as_branch.details());
 }
 
 std::string upper_case_prefix(std::string_view text) {

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "storage/schema/transitive.h"
 #include "txn/history/history.h"
 
@@ -228,7 +229,8 @@ Status ReasoningProjection::advance_target(const RootPointer& root, const Target
                                 : index::build_closure(image, edge, may_go_on);
     if (!built) {
       brief_edges = 0;
-      const bool is_over_budget = is_brief && built.error().detail("edges_max") != nullptr;
+      const bool is_over_budget =
+          is_brief && built.error().reason() == ErrorReason::kClosureTooLarge;
       return is_over_budget ? Status(Unit{}) : Status(built.error());
     }
     append_checked(body, *built);

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/util/error_reason.h"
 #include "storage/table/change_builder.h"
 
 namespace braid::write {
@@ -83,14 +84,14 @@ Status LoadVectors::fill_group(std::span<table::RowWrite> group, const BadRows& 
     if (bad_rows.is_rejected(first_row + i)) continue;
     table::RowWrite copy = group[i];
     Status assigned = assign(copy);
-    if (!assigned && assigned.error().detail(table::kRefusedText) == nullptr) return assigned;
+    if (!assigned && assigned.error().reason() != ErrorReason::kTextRefused) return assigned;
   }
   BRAID_TRY(vectors_.fetch());
   for (std::size_t i = 0; i < group.size(); ++i) {
     if (bad_rows.is_rejected(first_row + i)) continue;
     Status assigned = assign(group[i]);
     if (assigned) continue;
-    if (assigned.error().detail(table::kRefusedText) == nullptr) return assigned;
+    if (assigned.error().reason() != ErrorReason::kTextRefused) return assigned;
     refusals_.emplace_back(first_row + i, assigned.error());
   }
   return Unit{};

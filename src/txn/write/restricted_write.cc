@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/error_reason.h"
 #include "braid/caller.h"
 #include "storage/table/row_filter.h"
 #include "txn/history/visible_domains.h"
@@ -38,7 +39,7 @@ Error without_conflicting_key(const Error& error) {
   for (auto& [name, value] : details) {
     if (name == "member" && value != commit::kSchemaMember) value = "rows";
   }
-  return {error.code(), error.message(), std::move(details)};
+  return base::without_span(base::rewritten(error, error.message(), std::move(details)));
 }
 
 }  // namespace braid::write

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/env/real.h"
+#include "base/util/error_reason.h"
 #include "braid/job_types.h"
 #include "braid/kv_requests.h"
 #include "braid/series_requests.h"
@@ -195,11 +196,7 @@ Error Permit::without_hidden_names(const Error& error) const {
   const std::string hint = suggests_branch ? "remedy" : "candidates";
   if (!is_checked() || error.detail(hint) == nullptr || check_all_branches(Action::kRead))
     return error;
-  Error plain(error.code(), error.message());
-  for (const auto& [name, value] : error.details()) {
-    if (name != hint) plain = plain.with(name, value);
-  }
-  return plain;
+  return base::without_span(base::without_detail(error, hint));
 }
 
 Status Permit::filter_operations(CommitDetail& detail) const {

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "braid/row_security.h"
 #include "engine/core/guarded.h"
 #include "engine/core/row_security/comparison_guard.h"
@@ -43,7 +44,7 @@ bool reads_the_clock(const algebra::Expression& call) {
 
 /// Moves the span of an error from the generated statement, whose first line has `prefix` bytes.
 Error in_row_condition(const Error& error, std::size_t prefix, std::size_t size) {
-  Error plain(error.code(), error.message(), error.details());
+  Error plain = base::without_span(error);
   std::optional<SourceSpan> span = error.span();
   if (!span || span->byte < prefix || span->byte + span->length > prefix + size) return plain;
   span->byte -= prefix;

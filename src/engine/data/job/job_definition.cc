@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "base/util/similar_name.h"
 #include "base/util/utf8.h"
 #include "base/value/fields.h"
@@ -137,13 +138,6 @@ Result<Value::Object> procedure_options(const job::Definition& definition,
   return options;
 }
 
-/// A position in the generated statement would mean nothing to the user.
-Error without_span(const Error& error) {
-  Error plain(error.code(), error.message());
-  for (const auto& [name, value] : error.details()) plain = plain.with(name, value);
-  return plain;
-}
-
 Result<std::vector<job::NodeResult>> call_job_procedure(const job::Definition& definition,
                                                         const Snapshot& input, const Value& source,
                                                         QueryOptions options) {
@@ -159,11 +153,11 @@ Result<std::vector<job::NodeResult>> call_job_procedure(const job::Definition& d
   options.language = Language::kCypher;
   options.idle_ms_max = 0;
   auto cursor = input.stream(text, parameters, options);
-  if (!cursor) return without_span(cursor.error());
+  if (!cursor) return base::without_span(cursor.error());
   std::vector<job::NodeResult> results;
   for (;;) {
     const auto rows = cursor->next();
-    if (!rows) return without_span(rows.error());
+    if (!rows) return base::without_span(rows.error());
     if (rows->empty()) return results;
     for (const std::vector<Value>& row : *rows)
       results.push_back({{*row[0].as<std::string>(), *row[1].as<std::string>()}, {row[2]}});

@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "base/value/fields.h"
 #include "engine/data/job/job_runner.h"
 #include "engine/operations/call.h"
@@ -246,7 +247,8 @@ Status run_run(Call& call) {
     const auto outcome = work_on(call, id);
     if (outcome) {
       if (!outcome->receipt.replayed) BRAID_TRY(reply_outcome(call, *outcome));
-    } else if (outcome.error().detail("state") != nullptr) {  // claimed or ended by another process
+    } else if (outcome.error().reason() == ErrorReason::kWrongJobState) {
+      // Another process has claimed or ended it.
       call.note(fmt::format("skipped job {}: {}", id.value, outcome.error().message()));
     } else if (status) {
       status = outcome.error();

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/error_reason.h"
 #include "braid/query_warnings.h"
 #include "engine/core/access/snapshot_schema.h"
 #include "engine/operations/call.h"
@@ -217,7 +218,7 @@ Statement search_statement(const Value::Object& given) {
 
 Status without_position(const Status& outcome) {
   if (outcome) return outcome;
-  return Error(outcome.error().code(), outcome.error().message(), outcome.error().details());
+  return base::without_span(outcome.error());
 }
 
 Result<std::vector<RowCount>> count_rows(const Snapshot& snapshot) {

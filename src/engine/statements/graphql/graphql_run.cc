@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/util/error_reason.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
 #include "engine/core/snapshot_core.h"
@@ -24,13 +25,10 @@ std::uint64_t tighter_limit(std::uint64_t left, std::uint64_t right) {
 
 /// Replaces what refers to the generated statement.
 Error at_root_field(const Error& error, const graphql::BoundField& field) {
-  std::vector<Error::Detail> details = error.details();
-  if (error.detail("class") != nullptr)
-    std::erase_if(details,
-                  [](const auto& each) { return each.first == "class" || each.first == "reason"; });
-  return Error(error.code(), error.message(), std::move(details))
-      .with("root_field", field.key)
-      .at(field.span);
+  const bool has_class = error.detail("class") != nullptr;
+  const Error plain =
+      has_class ? base::without_detail(base::without_detail(error, "class"), "reason") : error;
+  return plain.with("root_field", field.key).at(field.span);
 }
 
 }  // namespace

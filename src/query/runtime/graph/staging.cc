@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "query/runtime/graph/property_values.h"
 #include "storage/schema/schemaless.h"
 
@@ -45,9 +46,7 @@ class Stager {
   Error in_statement(const Error& error) const {
     const std::string* const ordinal = error.detail("row");
     if (ordinal == nullptr || error.kind() == ErrorKind::kCorrupt) return error;
-    std::vector<Error::Detail> details = error.details();
-    std::erase_if(details, [](const Error::Detail& detail) { return detail.first == "row"; });
-    const Error plain(error.code(), error.message(), std::move(details));
+    const Error plain = base::without_span(base::without_detail(error, "row"));
     const std::size_t position = std::stoull(*ordinal);
     return position < rows_.size() ? located(plain, rows_[position].second->span) : plain;
   }

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "base/util/utf8.h"
 
 namespace braid::embedding {
@@ -202,7 +203,8 @@ Error Client::explained(const Error& error) const {
   const auto sent = encode_request(api_.load(), options_.url, {}, {}, std::nullopt);
   const std::string_view url = sent ? sent->url : options_.url;
   Error named = error.prefixed("the embedding request failed")
-                    .with("endpoint", redacted(url.substr(0, url.find('?'))));
+                    .with("endpoint", redacted(url.substr(0, url.find('?'))))
+                    .because(ErrorReason::kEmbeddingFailed);
   if (named.detail("remedy") != nullptr || named.detail(kTextIndex) != nullptr) return named;
   return named.with("remedy", named.code() == ErrorCode::deadline_exceeded
                                   ? "raise the embedding timeout, or lower the batch size"

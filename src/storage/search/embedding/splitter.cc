@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/error_reason.h"
 #include "base/util/utf8.h"
 #include "storage/search/embedding/client.h"
-#include "storage/table/embedded_vectors.h"
 
 namespace braid::embedding {
 
@@ -107,8 +107,9 @@ class Client::Splitter {
     refusals_ += 1;
     if (credible_refusals_ > 0) credible_refusals_ -= 1;
     job_.deliver(item, client_.explained(error)
-                           .with(table::kRefusedText, std::move(shown))
-                           .with("longest_text_bytes", text.size()));
+                           .with("longest_text", std::move(shown))
+                           .with("longest_text_bytes", text.size())
+                           .because(ErrorReason::kTextRefused));
   }
 
   Client& client_;

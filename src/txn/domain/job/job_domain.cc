@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
 #include "txn/commit/effect_secret.h"
@@ -61,7 +62,8 @@ Result<job::State> next_job_state(const job::Job& current, std::string_view oper
       .with("job", current.id.value)
       .with("state", std::string(state_name(current.state)))
       .with("lease_until", columnar::to_text(DateTime{current.lease_until_ms}))
-      .with("remedy", "wait for the lease to expire, or revoke it with \"braid job resume\"");
+      .with("remedy", "wait for the lease to expire, or revoke it with \"braid job resume\"")
+      .because(ErrorReason::kWrongJobState);
 }
 
 Result<commit::Decision> decide_new_job(const Value::Object& pinned,
@@ -206,7 +208,8 @@ Status check_job_token(const job::Job& current, std::uint64_t token) {
       .with("job", current.id.value)
       .with("state", std::string(state_name(current.state)))
       .with("token", token)
-      .with("remedy", "stop working on the job");
+      .with("remedy", "stop working on the job")
+      .because(ErrorReason::kWrongJobState);
 }
 
 Error job_has_ended(const job::Job& ended) {
@@ -215,7 +218,8 @@ Error job_has_ended(const job::Job& ended) {
       .with("state", std::string(state_name(ended.state)))
       .with("remedy", ended.state == job::State::kSucceeded
                           ? "submit a new job"
-                          : "restart it with \"braid job resume\"");
+                          : "restart it with \"braid job resume\"")
+      .because(ErrorReason::kWrongJobState);
 }
 
 }  // namespace braid::domain

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "base/value/fields.h"
 
 namespace braid::domain {
@@ -119,7 +120,8 @@ Status check_not_deleted(const JobRecord& record) {
   if (!record.is_stub()) return Unit{};
   return Error(ErrorCode::not_found, "the job was deleted")
       .with("job", record.id.value)
-      .with("state", "deleted");
+      .with("state", "deleted")
+      .because(ErrorReason::kWrongJobState);
 }
 
 Value::Object job_fields(const JobRecord& record) {
