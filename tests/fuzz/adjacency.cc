@@ -33,9 +33,7 @@ void read_all(const columnar::arrow::Buffer& file) {
     require((*index)->find(node).slots_read <= slots_of(header->nodes));
     for (const auto direction : {state::Direction::kOut, state::Direction::kIn}) {
       const auto rows = (*index)->edges_of(node, direction);
-      const auto degree = (*index)->degree(node, direction);
       if (!rows) continue;
-      require(degree.ok() && *degree == rows->size());
       for (std::size_t i = 0; i < rows->size(); ++i) {
         require((*rows)[i] < header->rows && (i == 0 || (*rows)[i - 1] < (*rows)[i]));
       }

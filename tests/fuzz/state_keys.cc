@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "storage/state/keys.h"
+#include "support/state_key_check.h"
 
 namespace braid::state {
 namespace {

@@ -11,6 +11,7 @@
 #include "base/util/line_ends.h"
 #include "engine/statements/compiled_query.h"
 #include "formats/json/json.h"
+#include "query/lang/gq/lint.h"
 #include "query/lang/gq/syntax_parser.h"
 #include "server/cluster/declaration.h"
 #include "server/identity/text.h"
@@ -22,32 +23,13 @@ namespace {
 constexpr std::size_t kStoredQueriesMax = 1'024;
 constexpr std::size_t kQueryFileBytesMax = std::size_t{256} << 10U;
 
-const char* parameter_kind(columnar::ScalarKind kind) {
-  using columnar::ScalarKind;
-  switch (kind) {
-    case ScalarKind::string: return "string";
-    case ScalarKind::blob: return "blob";
-    case ScalarKind::boolean: return "bool";
-    case ScalarKind::i32:
-    case ScalarKind::u32: return "int";
-    case ScalarKind::i64:
-    case ScalarKind::u64: return "bigint";
-    case ScalarKind::f32:
-    case ScalarKind::f64: return "float";
-    case ScalarKind::date: return "date";
-    case ScalarKind::date_time: return "datetime";
-    case ScalarKind::json: break;
-  }
-  return "json";
-}
-
 Value describe_parameter(const StoredQuery::Parameter& parameter) {
   const columnar::PropertyType& type = parameter.type;
   auto out = json::object(
-      {{"name", parameter.name}, {"kind", parameter_kind(type.kind)}, {"nullable", type.nullable}});
+      {{"name", parameter.name}, {"kind", gq::kind_name(type.kind)}, {"nullable", type.nullable}});
   if (type.shape == columnar::Shape::list) {
     json::set(out, "kind", "list");
-    json::set(out, "item_kind", parameter_kind(type.kind));
+    json::set(out, "item_kind", gq::kind_name(type.kind));
   } else if (type.shape == columnar::Shape::vector) {
     json::set(out, "kind", "vector");
     json::set(out, "vector_dim", type.vector_size);

@@ -100,13 +100,6 @@ Result<std::span<const std::uint32_t>> Adjacency::edges_of(std::string_view node
   return edges_of(*found.node, direction);
 }
 
-Result<std::uint64_t> Adjacency::degree(std::string_view node, state::Direction direction) const {
-  const NodeLookup found = find(node);
-  if (!found.node) return std::uint64_t{0};
-  BRAID_ASSIGN(const auto rows, rows_of(*found.node, direction));
-  return std::uint64_t{rows.size()};
-}
-
 Status Adjacency::check() const {
   const std::string_view body = file_.bytes().substr(kHeaderBytes + header_.object.size());
   if (base::xxh3_128(body) == header_.body) return Unit{};

@@ -63,8 +63,6 @@ class Adjacency final : public table::FragmentEdges {
   std::string_view node_id(std::uint32_t node) const;
   Result<std::span<const std::uint32_t>> edges_of(std::uint32_t node,
                                                   state::Direction direction) const;
-  /// How many edges_of() are; looks at none of them.
-  Result<std::uint64_t> degree(std::string_view node, state::Direction direction) const;
   /// Reads the whole file: `corrupt` unless its bytes are those that were written.
   Status check() const;
 

@@ -83,8 +83,6 @@ TEST(Adjacency, GivesTheOrdinalsOfEachNodeBothWays) {
   EXPECT_EQ(edges_of(*index, "c", Direction::kIn), (Ordinals{1, 2}));
   EXPECT_EQ(edges_of(*index, "d", Direction::kOut), Ordinals());
   EXPECT_EQ(edges_of(*index, "", Direction::kIn), Ordinals());
-  EXPECT_EQ(*index->degree("a", Direction::kOut), 3U);
-  EXPECT_EQ(*index->degree("d", Direction::kOut), 0U);
   EXPECT_EQ(index->nodes(), 3U);
   EXPECT_EQ(index->rows(), 5U);
   EXPECT_TRUE(index->check().ok());
@@ -106,7 +104,6 @@ TEST(Adjacency, AgreesWithAScanOfAnyFragment) {
     for (const auto& [node, rows] : expected) {
       ASSERT_EQ(edges_of(*index, node, Direction::kOut), rows.first) << seed;
       ASSERT_EQ(edges_of(*index, node, Direction::kIn), rows.second) << seed;
-      ASSERT_EQ(*index->degree(node, Direction::kOut), rows.first.size());
       ASSERT_FALSE(index->find(node + "x").node.has_value() && !expected.contains(node + "x"));
     }
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes a key of the state apart. Only keys.cc uses it.
+// Takes a key of the state apart. Of the product, only keys.cc uses it.
 // Threads: one thread.
 #pragma once
 

@@ -264,7 +264,5 @@ bool is_version_prefix(std::string_view prefix);
 inline bool is_meta_key(std::string_view key) {
   return !key.empty() && key.front() == static_cast<char>(KeyFamily::meta);
 }
-/// Unit if the key is exactly what the encoder of its family makes; `corrupt` otherwise (S5).
-Status check_key(std::string_view key);
 
 }  // namespace braid::state

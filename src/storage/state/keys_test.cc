@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "base/util/coding.h"
+#include "support/state_key_check.h"
 
 namespace braid::state {
 namespace {

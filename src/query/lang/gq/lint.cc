@@ -27,21 +27,7 @@ std::string kind_of(const ir::ExpressionType& type) {
   if (type.kind != ir::ExpressionType::Kind::value) return "object";
   if (type.value.shape == Shape::list) return "list";
   if (type.value.shape == Shape::vector) return "vector";
-  switch (type.value.kind) {
-    case ScalarKind::string: return "string";
-    case ScalarKind::json: return "json";
-    case ScalarKind::blob: return "blob";
-    case ScalarKind::boolean: return "bool";
-    case ScalarKind::i32:
-    case ScalarKind::u32: return "int";
-    case ScalarKind::i64:
-    case ScalarKind::u64: return "bigint";
-    case ScalarKind::f32:
-    case ScalarKind::f64: return "float";
-    case ScalarKind::date: return "date";
-    case ScalarKind::date_time: return "datetime";
-  }
-  return "null";
+  return kind_name(type.value.kind);
 }
 
 Finding finding_of(const Error& error) {
@@ -184,6 +170,24 @@ LintResult Linter::take() && {
 }
 
 }  // namespace
+
+const char* kind_name(ScalarKind kind) {
+  switch (kind) {
+    case ScalarKind::string: return "string";
+    case ScalarKind::blob: return "blob";
+    case ScalarKind::boolean: return "bool";
+    case ScalarKind::i32:
+    case ScalarKind::u32: return "int";
+    case ScalarKind::i64:
+    case ScalarKind::u64: return "bigint";
+    case ScalarKind::f32:
+    case ScalarKind::f64: return "float";
+    case ScalarKind::date: return "date";
+    case ScalarKind::date_time: return "datetime";
+    case ScalarKind::json: break;
+  }
+  return "json";
+}
 
 LintResult lint(std::string_view text, const schema::Schema& schema) {
   const Result<syntax::Document> document = syntax::parse(text);

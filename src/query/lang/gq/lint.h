@@ -38,6 +38,9 @@ struct LintResult {
   std::vector<schema::Finding> findings;
 };
 
+/// The name of a scalar kind in the description of a query's parameters and results.
+const char* kind_name(columnar::ScalarKind kind);
+
 /// Requires: `schema` is that of a Catalog.
 LintResult lint(std::string_view text, const schema::Schema& schema);
 
