@@ -149,6 +149,17 @@ bool leads_nowhere(FileSystem& files, std::string_view path) {
   return !found && is_dead_end(found.error());
 }
 
+Status remove_tree(FileSystem& files, const std::string& path) {
+  BRAID_ASSIGN(const bool is_link, files.is_link(path));
+  if (is_link) return files.remove(path);
+  const auto info = files.stat(path);
+  if (!info) return info.error().code() == ErrorCode::not_found ? Status(Unit{}) : info.error();
+  if (!info->is_directory) return files.remove(path);
+  BRAID_ASSIGN(const std::vector<std::string> names, files.list(path));
+  for (const std::string& name : names) BRAID_TRY(remove_tree(files, join(path, name)));
+  return files.remove_directory(path);
+}
+
 Status refuse_link(FileSystem& files, std::string_view path) {
   BRAID_ASSIGN(const bool is_link, files.is_link(path));
   if (!is_link || leads_nowhere(files, path)) return Unit{};

@@ -169,6 +169,8 @@ bool leads_nowhere(FileSystem& files, std::string_view path);
 /// there is deleted. Success if there is nothing, or a link to nothing; the machine's error
 /// if it cannot tell.
 Status refuse_link(FileSystem& files, std::string_view path);
+/// Deletes a file, or a directory with its contents. It follows no link. The path may be absent.
+Status remove_tree(FileSystem& files, const std::string& path);
 /// `directory` + '/' + `name`.
 std::string join(std::string_view directory, std::string_view name);
 /// The directory part of a path ("." for a bare name).

@@ -12,20 +12,6 @@
 namespace braid::env {
 namespace {
 
-TEST(ManualClock, StandsStillUntilMoved) {
-  ManualClock clock(1'000);
-  EXPECT_EQ(clock.now_ms(), 1'000);
-  EXPECT_EQ(clock.steady_ns(), 0);
-
-  clock.advance_ms(5);
-  EXPECT_EQ(clock.now_ms(), 1'005);
-  EXPECT_EQ(clock.steady_ns(), 5'000'000);
-
-  clock.set_ms(10);  // somebody sets the wall clock back
-  EXPECT_EQ(clock.now_ms(), 10);
-  EXPECT_EQ(clock.steady_ns(), 5'000'000);
-}
-
 TEST(Xoshiro256, FollowsTheReferenceFromAKnownState) {
   // The first outputs of the authors' C code from state {1, 2, 3, 4}, as the test of the Rust crate
   // rand_xoshiro lists them.

@@ -26,6 +26,21 @@ inline std::string replace_all(std::string text, std::string_view from, std::str
   return text;
 }
 
+inline std::string escape_xml(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    switch (c) {
+      case '<': out += "&lt;"; break;
+      case '>': out += "&gt;"; break;
+      case '&': out += "&amp;"; break;
+      case '"': out += "&quot;"; break;
+      case '\r': out += "&#13;"; break;
+      default: out += c;
+    }
+  }
+  return out;
+}
+
 /// Nothing unless the whole text is a number in the type's range.
 template <class Number, class... Base>
 std::optional<Number> parse_number(std::string_view text, Base... base) {

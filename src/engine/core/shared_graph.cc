@@ -44,7 +44,7 @@ Status remove_outdated_copies(shared::Storage& storage, const std::string& state
   env::FileSystem& files = storage.local_files();
   const std::string current = env::parent_of(state_path);
   if (files.stat(current)) return Unit{};
-  return shared::remove_tree(files, env::join(storage.cache().path, "checkpoints"));
+  return env::remove_tree(files, env::join(storage.cache().path, "checkpoints"));
 }
 
 Status remove_other_states(env::FileSystem& files, const std::string& state_path) {
@@ -52,7 +52,7 @@ Status remove_other_states(env::FileSystem& files, const std::string& state_path
   const auto names = files.list(env::parent_of(kept));
   for (const std::string& name : names ? *names : std::vector<std::string>()) {
     const std::string path = env::join(env::parent_of(kept), name);
-    if (path != kept) BRAID_TRY(shared::remove_tree(files, path));
+    if (path != kept) BRAID_TRY(env::remove_tree(files, path));
   }
   return Unit{};
 }
@@ -146,7 +146,7 @@ Result<std::shared_ptr<state::State>> GraphCore::open_private_state() {
   if (restores) found = {};
   BRAID_ASSIGN(auto state, recovery::keep_or_replace(std::move(found.state), env_, path, *log_,
                                                      restores ? checkpoints_.get() : nullptr));
-  BRAID_TRY(shared::remove_tree(files, backend::GraphDirectory(env_, path_).checkpoints_path()));
+  BRAID_TRY(env::remove_tree(files, backend::GraphDirectory(env_, path_).checkpoints_path()));
   state_directory_ = path;
   // Snapshots may still read the store when the next one has replaced it.
   state::State* const raw = state.get();
@@ -157,7 +157,7 @@ Result<std::shared_ptr<state::State>> GraphCore::open_private_state() {
         owned.reset();
         const auto is_locked = storage.lock();
         if (is_locked && files.stat(path + ".replaced"))
-          std::ignore = shared::remove_tree(files, env::parent_of(path));
+          std::ignore = env::remove_tree(files, env::parent_of(path));
       });
 }
 

@@ -15,17 +15,6 @@ constexpr std::size_t kCursorSecretBytes = 32;
 
 env::FileSystem& disk() { return env::real_env().files; }
 
-/// Does not follow symbolic links.
-Status remove_tree(const std::string& path) {
-  BRAID_ASSIGN(const bool is_link, disk().is_link(path));
-  if (is_link) return disk().remove(path);
-  BRAID_ASSIGN(const auto info, disk().stat(path));
-  if (!info.is_directory) return disk().remove(path);
-  BRAID_ASSIGN(const auto names, disk().list(path));
-  for (const std::string& name : names) BRAID_TRY(remove_tree(env::join(path, name)));
-  return disk().remove_directory(path);
-}
-
 }  // namespace
 
 Result<Directory> Directory::locate(const std::string& path) {
@@ -69,7 +58,8 @@ Status Directory::remove_leftovers(const Graph& catalog) const {
   // A directory that cannot be removed only wastes space until the next attempt.
   BRAID_ASSIGN(const auto staged, disk().list(data_ + "/staging"));
   for (const std::string& name : staged) {
-    if (Ulid::parse(name)) std::ignore = remove_tree(env::join(data_ + "/staging", name));
+    if (Ulid::parse(name))
+      std::ignore = env::remove_tree(disk(), env::join(data_ + "/staging", name));
   }
   BRAID_ASSIGN(const auto published, disk().list(data_ + "/graphs"));
   for (const std::string& name : published) {
@@ -99,7 +89,7 @@ Status Directory::publish(const std::string& incarnation) const {
 }
 
 Status Directory::remove(const std::string& incarnation) const {
-  return remove_tree(graph_path(incarnation));
+  return env::remove_tree(disk(), graph_path(incarnation));
 }
 
 Result<Directory::Restore> Directory::begin_restore() const {
@@ -115,7 +105,7 @@ Result<Directory::Restore> Directory::begin_restore() const {
   BRAID_TRY(env::refuse_link(disk(), path));
   BRAID_ASSIGN(auto lock, disk().try_lock(path + "/LOCK", "another restore"));
   for (const char* const name : {"/catalog", "/graphs"}) {
-    if (disk().stat(path + name)) BRAID_TRY(remove_tree(path + name));
+    if (disk().stat(path + name)) BRAID_TRY(env::remove_tree(disk(), path + name));
   }
   BRAID_TRY(env::ensure_directory(disk(), path + "/graphs"));
   return Restore{Directory(path), std::move(lock)};

@@ -65,17 +65,6 @@ Result<bool> check_vacant(env::FileSystem& files, const GraphDirectory& director
 
 }  // namespace
 
-Status remove_tree(env::FileSystem& files, const std::string& path) {
-  BRAID_ASSIGN(const bool is_link, files.is_link(path));
-  if (is_link) return files.remove(path);
-  const auto info = files.stat(path);
-  if (!info) return info.error().code() == ErrorCode::not_found ? Status(Unit{}) : info.error();
-  if (!info->is_directory) return files.remove(path);
-  BRAID_ASSIGN(const std::vector<std::string> names, files.list(path));
-  for (const std::string& name : names) BRAID_TRY(remove_tree(files, env::join(path, name)));
-  return files.remove_directory(path);
-}
-
 Result<std::unique_ptr<NewGraph>> create_graph(env::Env& env, const std::string& path,
                                                FormatStamp stamp, const log::LogTail& start,
                                                const LockRequest& request) {
@@ -86,7 +75,7 @@ Result<std::unique_ptr<NewGraph>> create_graph(env::Env& env, const std::string&
   BRAID_ASSIGN(const bool was_interrupted, check_vacant(env.files, directory));
   if (was_interrupted) {
     for (const char* const name : {"log", "objects", "names", "archive", "projections"})
-      BRAID_TRY(remove_tree(env.files, env::join(path, name)));
+      BRAID_TRY(env::remove_tree(env.files, env::join(path, name)));
   }
   BRAID_ASSIGN(const auto file, env.files.open(env::join(path, kPartialFormatName),
                                                was_interrupted ? env::OpenMode::kReadWrite

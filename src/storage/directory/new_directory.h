@@ -20,7 +20,4 @@ Result<std::unique_ptr<NewGraph>> create_graph(env::Env& env, const std::string&
                                                FormatStamp stamp, const log::LogTail& start,
                                                const LockRequest& request);
 
-/// Deletes a file, or a directory with its contents. It follows no link. The path may be absent.
-Status remove_tree(env::FileSystem& files, const std::string& path);
-
 }  // namespace braid::backend

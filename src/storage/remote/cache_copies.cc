@@ -81,7 +81,7 @@ void CacheCopies::adopt(const std::string& folder) {
     const auto is_linked = files_.is_link(path);
     const auto info = files_.stat(path);
     if (!info || !is_linked || *is_linked || !is_shared_name(name) || is_replaceable(name)) {
-      std::ignore = remove_tree(files_, path);
+      std::ignore = env::remove_tree(files_, path);
     } else if (info->is_directory) {
       adopt(name);
     } else {

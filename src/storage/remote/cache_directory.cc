@@ -110,15 +110,4 @@ Status create_directories(env::FileSystem& files, const std::string& path) {
   return env::ensure_directory(files, path);
 }
 
-Status remove_tree(env::FileSystem& files, const std::string& path) {
-  BRAID_ASSIGN(const bool is_link, files.is_link(path));
-  if (is_link) return files.remove(path);
-  const auto info = files.stat(path);
-  if (!info) return info.error().code() == ErrorCode::not_found ? Status(Unit{}) : info.error();
-  if (!info->is_directory) return files.remove(path);
-  BRAID_ASSIGN(const auto names, files.list(path));
-  for (const std::string& name : names) BRAID_TRY(remove_tree(files, env::join(path, name)));
-  return files.remove_directory(path);
-}
-
 }  // namespace braid::shared

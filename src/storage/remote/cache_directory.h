@@ -31,7 +31,5 @@ Result<CacheDirectory> lock_cache_directory(const env::Env& env, const std::stri
                                             const Ulid& storage);
 
 Status create_directories(env::FileSystem& files, const std::string& path);
-/// Succeeds if the path is absent. Follows no link.
-Status remove_tree(env::FileSystem& files, const std::string& path);
 
 }  // namespace braid::shared

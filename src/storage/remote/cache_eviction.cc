@@ -114,14 +114,14 @@ void SharedFiles::prune_idle(const std::string& root, std::uint64_t generation) 
   const auto lock = local_.try_lock(root + std::string(kCacheLockName), "braid");
   const auto children = local_.list(root);
   if (!lock || !children) return;
-  std::ignore = remove_tree(local_, root + "names");
+  std::ignore = env::remove_tree(local_, root + "names");
   if (pruned_generation(local_, root) >= generation) return;
   CacheCopies copies(local_, root, UINT64_MAX);
   bool is_complete = drop_unneeded(copies);
   for (const std::string& child : *children) {
     const bool has_no_rows = child == kCacheLockName || child == "ID" || child == kCheckedName ||
                              child == kCacheNotesFolder;
-    if (!has_no_rows && !is_shared_name(child) && !remove_tree(local_, root + child))
+    if (!has_no_rows && !is_shared_name(child) && !env::remove_tree(local_, root + child))
       is_complete = false;
   }
   if (is_complete) note_pruned(local_, root, generation);

@@ -137,7 +137,7 @@ class Creator {
     BRAID_TRY(stores_.log->remove_before(held->head.slot, {}));
     BRAID_TRY(storage->log().check_lease());
     storage->take_log().reset();  // without a release marker
-    std::ignore = remove_tree(env_.files, storage->cache().graph_path);
+    std::ignore = env::remove_tree(env_.files, storage->cache().graph_path);
     return stores_.log->remove_before(held->head.next_slot(), {});
   }
 

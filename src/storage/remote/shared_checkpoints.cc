@@ -62,7 +62,7 @@ Status download_checkpoint(store::ObjectStore& objects, Position position, env::
   const std::string prefix = checkpoint_key(position) + '/';
   const std::string unfinished = env::join(root, "checkpoints/unfinished");
   BRAID_ASSIGN(const auto found, objects.list({.prefix = prefix}));
-  BRAID_TRY(remove_tree(files, env::parent_of(unfinished)));
+  BRAID_TRY(env::remove_tree(files, env::parent_of(unfinished)));
   BRAID_TRY(create_directories(files, unfinished));
   for (const store::ObjectInfo& object : found) {
     const std::string name = object.key.substr(prefix.size());

@@ -80,7 +80,7 @@ SharedFiles::SharedFiles(const env::Env& env, std::string root, store::ObjectSto
       copies_(env.files, root_, cache_bytes_max),
       workers_(env.workers) {}
 
-SharedFiles::~SharedFiles() { std::ignore = remove_tree(local_, root_ + "names"); }
+SharedFiles::~SharedFiles() { std::ignore = env::remove_tree(local_, root_ + "names"); }
 
 std::optional<std::string> SharedFiles::name_of(std::string_view path) const {
   if (!path.starts_with(root_) || !is_shared_name(path.substr(root_.size()))) return std::nullopt;

@@ -261,13 +261,6 @@ std::optional<std::pair<TableId, BranchIncarnation>> table_of_versioned_key(std:
                    BranchIncarnation{base::big_endian_u64(key.substr(9, 8))});
 }
 
-std::optional<std::string> after_prefix(std::string prefix) {
-  while (!prefix.empty() && prefix.back() == '\xFF') prefix.pop_back();
-  if (prefix.empty()) return std::nullopt;
-  prefix.back() = static_cast<char>(static_cast<unsigned char>(prefix.back()) + 1);
-  return prefix;
-}
-
 Result<RowKey> decode_row_key(std::string_view key) {
   KeyReader reader(key);
   RowKey out;

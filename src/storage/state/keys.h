@@ -203,8 +203,6 @@ std::optional<std::string_view> endpoint_prefix_of(std::string_view key);
 std::optional<std::pair<TableId, BranchIncarnation>> table_of_versioned_key(std::string_view key);
 /// So many bytes of such a key name its family, table and branch.
 inline constexpr std::size_t kTablePrefixBytes = 17;
-/// The least key beyond all that begin with `prefix`; nullopt if there is none.
-std::optional<std::string> after_prefix(std::string prefix);
 
 // ---- catalog: value is the position of the previous catalog -------------------------------------
 

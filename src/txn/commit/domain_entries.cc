@@ -5,6 +5,7 @@
 
 #include "base/budget/budget.h"
 #include "storage/state/keys.h"
+#include "storage/state/range.h"
 #include "txn/commit/domain_reads.h"
 
 namespace braid::commit {
@@ -26,7 +27,7 @@ Result<std::optional<std::string_view>> entry_value(std::string_view stored) {
 }
 
 /// The first state key after all keys that begin with `prefix`, which contains an id terminator.
-std::string past(std::string_view prefix) { return *state::after_prefix(std::string(prefix)); }
+std::string past(std::string_view prefix) { return *state::range_end(prefix); }
 
 }  // namespace
 

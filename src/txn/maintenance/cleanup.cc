@@ -9,6 +9,7 @@
 #include "storage/archive/archived_log.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
+#include "storage/state/range.h"
 #include "storage/table/effects.h"
 #include "txn/history/history.h"
 #include "txn/history/topologies.h"
@@ -329,7 +330,7 @@ Result<std::uint64_t> Maintenance::erase_deleted_branches() {
       const auto table = next ? state::table_of_versioned_key(*next) : std::nullopt;
       if (!table) break;
       const std::string here = next->substr(0, state::kTablePrefixBytes);
-      from = state::after_prefix(here);
+      from = state::range_end(here);
       // A branch is named by the position that created it (C11): later ones are not known here.
       if (table->second.value > seen.value) continue;
       const auto reader = readers.find(table->second);

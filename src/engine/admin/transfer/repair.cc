@@ -122,7 +122,7 @@ Status rebuild_in_place(const std::string& location, OpenOptions open, const Dia
   BRAID_ASSIGN(const auto core, open_idle(location, open));
   for (const std::string& path : diagnosis.derived) {
     if (path.starts_with("objects/"))
-      BRAID_TRY(backend::remove_tree(core->env().files, env::join(core->path(), path)));
+      BRAID_TRY(env::remove_tree(core->env().files, env::join(core->path(), path)));
   }
   {
     BRAID_ASSIGN(const auto root, core->root());

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/budget/budget.h"
 #include "base/value/value_text.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
@@ -28,7 +29,7 @@ std::uint64_t bound_bytes(const graphql::BoundObject& object) {
   std::uint64_t bytes = sizeof(object);
   for (const graphql::BoundField& field : object.fields) {
     bytes += sizeof(field) + field.key.size();
-    for (const Value& argument : field.arguments.values) bytes += graphql::bytes_of(argument);
+    for (const Value& argument : field.arguments.values) bytes += base::memory_of(argument);
     for (const graphql::BoundObject& child : field.objects) bytes += bound_bytes(child);
   }
   return bytes;

@@ -6,19 +6,12 @@
 
 #include <fmt/core.h>
 
+#include "base/util/ascii.h"
 #include "base/util/assert.h"
 #include "query/datum/kernel.h"
 
 namespace braid::functions {
 namespace {
-
-std::string lookup_key(std::string_view name) {
-  std::string key(name);
-  for (char& c : key) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return key;
-}
 
 /// Applies a row function to batches.
 struct BatchFunction {
@@ -128,15 +121,16 @@ void Registry::scalar(std::string_view name, std::initializer_list<TypeSet> argu
       std::string(name), BatchFunction{std::move(label), arguments, std::move(compute), traits},
       traits.is_volatile, traits.can_fail});
   if (!traits.is_operator) names.emplace_back(function->name);
-  definitions[lookup_key(name)] = {std::move(function), nullptr, arguments,
-                                   arguments.size() - traits.optional, result};
+  definitions[net::lower_case(name)] = {std::move(function), nullptr, arguments,
+                                        arguments.size() - traits.optional, result};
 }
 
 void Registry::aggregate(std::initializer_list<TypeSet> arguments, TypeSet result,
                          datum::AggregateFunction function) {
   const auto shared = std::make_shared<const datum::AggregateFunction>(std::move(function));
   names.emplace_back(shared->name);
-  definitions[lookup_key(shared->name)] = {nullptr, shared, arguments, arguments.size(), result};
+  definitions[net::lower_case(shared->name)] = {nullptr, shared, arguments, arguments.size(),
+                                                result};
 }
 
 const Definition* find(std::string_view name) {

@@ -12,6 +12,7 @@
 
 #include "base/value/value_text.h"
 #include "query/datum/functions/library.h"
+#include "query/datum/functions/unicode.h"
 #include "query/lang/gq/ir/type_predicates.h"
 #include "query/lang/gq/row_function.h"
 
@@ -30,23 +31,10 @@ std::int64_t saturated(const Datum& integer) {
   return integer.is(Type::natural) ? std::numeric_limits<std::int64_t>::max() : integer.bits();
 }
 
-bool starts_code_point(char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }
-
-/// The size in bytes of the first `count` code points.
-std::size_t prefix_bytes(std::string_view text, std::int64_t count) {
-  std::size_t at = 0;
-  for (; at < text.size(); ++at) {
-    if (!starts_code_point(text[at])) continue;
-    if (count <= 0) break;
-    --count;
-  }
-  return at;
-}
-
 Result<Datum> substring_of(const Datum* row) {
   std::string_view text = row[0].text();
-  text.remove_prefix(prefix_bytes(text, saturated(row[1])));
-  if (!row[2].is_null()) text = text.substr(0, prefix_bytes(text, saturated(row[2])));
+  text.remove_prefix(functions::prefix_bytes(text, saturated(row[1])));
+  if (!row[2].is_null()) text = text.substr(0, functions::prefix_bytes(text, saturated(row[2])));
   return Datum::string(std::string(text));
 }
 
@@ -72,7 +60,7 @@ Result<Column> contains_text(Arguments arguments, std::size_t rows, datum::CallC
 Result<Datum> length_of(const Datum* row) {
   if (row->is(Type::string)) {
     const std::string_view text = row->text();
-    return Datum::integer(std::count_if(text.begin(), text.end(), starts_code_point));
+    return Datum::integer(functions::count_characters(text));
   }
   return Datum::natural(row->elements().size() / (row->is(Type::path) ? 2 : 1));
 }

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/budget/budget.h"
 #include "base/value/base64.h"
 #include "base/value/value_text.h"
 
@@ -28,23 +29,8 @@ Value serialize(const Value& raw, const Type& type) {
 
 }  // namespace
 
-std::uint64_t bytes_of(const Value& value) {
-  std::uint64_t bytes = sizeof(Value);
-  if (const auto* text = value.as<std::string>()) bytes += text->size();
-  if (const auto* blob = value.as<Blob>()) bytes += blob->bytes.size();
-  if (const auto* vector = value.as<Value::Vector>()) bytes += vector->size() * sizeof(float);
-  if (const auto* list = value.as<Value::List>()) {
-    for (const Value& item : *list) bytes += bytes_of(item);
-  }
-  if (const auto* object = value.as<Value::Object>()) {
-    for (const std::string& name : object->names) bytes += sizeof(std::string) + name.size();
-    for (const Value& item : object->values) bytes += bytes_of(item);
-  }
-  return bytes;
-}
-
 Status ResponseBuilder::charge(std::string_view key, const Value& value) {
-  bytes_ += sizeof(std::string) + key.size() + bytes_of(value);
+  bytes_ += sizeof(std::string) + key.size() + base::memory_of(value);
   if (bytes_ > bytes_max_) return over_limit("response_bytes", bytes_max_);
   return Unit{};
 }

@@ -43,7 +43,4 @@ class ResponseBuilder {
   std::uint64_t bytes_ = 0;
 };
 
-/// An estimate of the memory that a value takes.
-std::uint64_t bytes_of(const Value& value);
-
 }  // namespace braid::graphql

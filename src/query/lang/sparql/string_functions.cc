@@ -8,6 +8,7 @@
 #include <re2/re2.h>
 #include <utf8proc.h>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "query/lang/sparql/functions.h"
 
@@ -57,7 +58,7 @@ Value call_case(const Call& call) {
 
 Value call_search(const Call& call) {
   if (call[1].type == Type::kLangString &&
-      ascii_lower(call[0].term().language) != ascii_lower(call[1].term().language))
+      net::lower_case(call[0].term().language) != net::lower_case(call[1].term().language))
     return {};
   const std::string& text = call[0].text();
   const std::string& part = call[1].text();
@@ -93,7 +94,7 @@ Value call_concat(const Call& call) {
   for (const Value& part : call.arguments) {
     if (!has_room(call, out.size() + part.text().size())) return {};
     out += part.text();
-    if (ascii_lower(part.term().language) != ascii_lower(language)) language.clear();
+    if (net::lower_case(part.term().language) != net::lower_case(language)) language.clear();
   }
   return Value::string(std::move(out), std::move(language));
 }
@@ -101,7 +102,7 @@ Value call_concat(const Call& call) {
 Value call_langmatches(const Call& call) {
   if (call[1].text() == "*") return Value::boolean(!call[0].text().empty());
   return Value::boolean(
-      ascii_lower(call[0].text() + '-').starts_with(ascii_lower(call[1].text() + '-')));
+      net::lower_case(call[0].text() + '-').starts_with(net::lower_case(call[1].text() + '-')));
 }
 
 Value call_digest(const Call& call) {

@@ -172,13 +172,6 @@ rdf::Term xsd_literal(std::string text, std::string_view name) {
   return typed_literal(std::move(text), std::string(kXsd).append(name));
 }
 
-std::string ascii_lower(std::string text) {
-  for (char& c : text) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return text;
-}
-
 Value Value::view(const rdf::Term& term) {
   Value value{.type = Type::kOther};
   if (!term.is_literal()) {

@@ -80,7 +80,6 @@ struct Value {
 
 rdf::Term typed_literal(std::string text, std::string datatype);
 rdf::Term xsd_literal(std::string text, std::string_view name);
-std::string ascii_lower(std::string text);
 
 // These return nothing, or an error value, for a type error or an overflow.
 std::optional<bool> equals(const Value& left, const Value& right);

@@ -16,6 +16,7 @@
 
 #include "base/env/crew.h"
 #include "base/env/real.h"
+#include "base/util/ascii.h"
 #include "storage/remote/store/back_ends.h"
 #include "storage/remote/store/location.h"
 #include "storage/remote/store/s3_client.h"
@@ -194,7 +195,7 @@ class S3Store final : public ObjectStore {
     std::string body = "<Delete><Quiet>true</Quiet>";
     for (const std::string& key : keys) {
       BRAID_ASSIGN(const std::string path, path_of(key));
-      body += fmt::format("<Object><Key>{}</Key></Object>", escape_xml(path));
+      body += fmt::format("<Object><Key>{}</Key></Object>", net::escape_xml(path));
     }
     body += "</Delete>";
     S3Request request{"s3.delete_batch", "POST", "", {{"delete", ""}}, {}, body};
@@ -336,7 +337,7 @@ class S3Store final : public ObjectStore {
     for (std::size_t i = 0; i < replies.size(); ++i) {
       if (!replies[i]) return replies[i].error();
       parts += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", i + 1,
-                           escape_xml(header_of(*replies[i], "etag")));
+                           net::escape_xml(header_of(*replies[i], "etag")));
     }
     parts += "</CompleteMultipartUpload>";
     S3Request complete{"s3.multipart", "POST", path, {{"uploadId", id}}, {}, parts};

@@ -27,6 +27,5 @@ struct S3Document {
 
 /// Nothing if the text is malformed, is incomplete or has a document type declaration.
 std::optional<S3Document> parse_s3_document(std::string_view text);
-std::string escape_xml(std::string_view text);
 
 }  // namespace braid::store

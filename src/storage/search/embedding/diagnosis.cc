@@ -9,18 +9,11 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "storage/search/embedding/protocol.h"
 
 namespace braid::embedding {
 namespace {
-
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return lower;
-}
 
 bool mentions(std::string_view text, std::initializer_list<std::string_view> phrases) {
   return std::ranges::any_of(phrases, [text](std::string_view phrase) {
@@ -110,7 +103,7 @@ std::int64_t requested_wait_ms(const env::HttpResponse& response, std::string_vi
 
 Diagnosis diagnose(const env::HttpResponse& response) {
   Diagnosis found{.reason = decode_error_message(response.body)};
-  const std::string reason = in_lower_case(found.reason);
+  const std::string reason = net::lower_case(found.reason);
   found.cause = cause_of(response, reason);
   if (response.status == 429 || found.cause == Cause::kTransient ||
       found.cause == Cause::kServerError)
@@ -120,7 +113,7 @@ Diagnosis diagnose(const env::HttpResponse& response) {
 
 bool rejects_dimensions(const env::HttpResponse& response) {
   return (response.status == 400 || response.status == 413 || response.status == 422) &&
-         mentions(in_lower_case(response.body), {"dimension"});
+         mentions(net::lower_case(response.body), {"dimension"});
 }
 
 std::string without_secret(std::string_view text, std::string_view secret) {

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/value/value_text.h"
 #include "query/lang/sparql/rdf/literals.h"
 #include "query/lang/sparql/rdf/naming.h"
@@ -66,21 +67,6 @@ void append_json_binding(std::string& out, const std::string& name, const Term& 
   out += '}';
 }
 
-std::string xml_escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    switch (c) {
-      case '<': out += "&lt;"; break;
-      case '>': out += "&gt;"; break;
-      case '&': out += "&amp;"; break;
-      case '"': out += "&quot;"; break;
-      case '\r': out += "&#13;"; break;
-      default: out += c;
-    }
-  }
-  return out;
-}
-
 bool is_xml_text(std::string_view text) {
   const auto is_control = [](unsigned char c) { return c < ' ' && c != '\t' && c != '\n'; };
   return std::ranges::none_of(text, is_control) &&
@@ -91,12 +77,12 @@ bool is_xml_text(std::string_view text) {
 std::string xml_binding(const std::string& name, const Term& term) {
   std::string attribute;
   if (!term.language.empty()) {
-    attribute = fmt::format(" xml:lang=\"{}\"", xml_escaped(term.language));
+    attribute = fmt::format(" xml:lang=\"{}\"", net::escape_xml(term.language));
   } else if (!stated_datatype(term).empty()) {
-    attribute = fmt::format(" datatype=\"{}\"", xml_escaped(stated_datatype(term)));
+    attribute = fmt::format(" datatype=\"{}\"", net::escape_xml(stated_datatype(term)));
   }
   return fmt::format("<binding name=\"{0}\"><{1}{2}>{3}</{1}></binding>", name, binding_kind(term),
-                     attribute, xml_escaped(term.value));
+                     attribute, net::escape_xml(term.value));
 }
 
 std::string csv_binding(const Term& term) {
