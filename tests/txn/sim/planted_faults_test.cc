@@ -10,6 +10,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/core/snapshot_core.h"
+#include "support/handle_of.h"
 #include "support/lying_file_system.h"
 #include "txn/sim/universe.h"
 
