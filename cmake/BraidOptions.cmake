@@ -12,7 +12,8 @@ if(NOT CMAKE_EXE_LINKER_FLAGS MATCHES "-fuse-ld=|--ld-path=" AND NOT CMAKE_LINKE
   include(CheckLinkerFlag)
   check_linker_flag(CXX -fuse-ld=mold BRAID_HAS_MOLD)
   if(BRAID_HAS_MOLD)
-    string(APPEND CMAKE_EXE_LINKER_FLAGS " -fuse-ld=mold")
+    # With threads, mold 1.10 can fail to find the symbols of an archive, though rarely.
+    string(APPEND CMAKE_EXE_LINKER_FLAGS " -fuse-ld=mold -Wl,--no-threads")
   endif()
 endif()
 
