@@ -21,6 +21,8 @@ from ._rows import Rows
 from ._transaction import Transaction
 from ._work import Worker, WorkItem, WorkReport
 
+_COMMANDS_ON_FILES = ("backup/", "backups/", "restore/", "copy/", "lint/", "schema/infer/")
+
 
 def _limits(timeout: float | None, max_memory: int | None) -> Options:
     return {"timeout_ms": None if timeout is None else max(milliseconds(timeout), 1),
@@ -144,9 +146,17 @@ class Graph:
 
         The fields are those of the command's HTTP route. Write `from_` for `from`.
         """
-        fields = {field.removesuffix("_"): value for field, value in fields.items()}
+        fields = {field.removesuffix("_"):
+                  os.fspath(value) if isinstance(value, os.PathLike) else value
+                  for field, value in fields.items()}
         write = {"key": fields.get("idempotency_key")}
         route = "/".join(["commands", *name.split()])
+        if f"{route}/".removeprefix("commands/").startswith(_COMMANDS_ON_FILES):
+            backend = self._backend
+            if not isinstance(backend.own(name) if isinstance(backend, Directory) else backend,
+                              Local):
+                raise errors.UnsupportedError(f"a server does not run {name}, which names files",
+                                              remedy=f'use "braid {name}" on the command line')
         if route == "commands/branch/resolve":  # its value is stored
             fields.setdefault("typed_values", True)
         return self._backend.call(route, fields, write, as_json=True).decoded()

@@ -6,8 +6,7 @@ from typing import Any
 
 from . import _records
 from ._backend import Options, Params, domain_operation
-from ._braid import to_json
-from ._braid import Cancellation
+from ._braid import Cancellation, to_json
 from ._language import show_line
 from ._local import Local
 from ._rows import Rows

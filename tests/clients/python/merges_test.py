@@ -90,7 +90,7 @@ class LibraryCommandsTest(FolderCase):
             graph.mutate("CREATE (:Item {n: 7})")
             self.assertEqual(graph.command("backup", location=backups)["backup"], 1)
             self.assertEqual(len(graph.command("backups list", location=backups)["rows"]), 1)
-            graph.command("restore", location=backups, destination=restored)
+            graph.command("restore", location=self.folder / "b", destination=restored)
             graph.command("copy", destination=copied)
         for path in (restored, copied):
             with braid.open(path) as graph:

@@ -130,11 +130,11 @@ class SharingTest(FolderCase):
             self.assertEqual(post(f"{studio.url}/mutate", "wrong", {"query": CREATE})[0], 401)
 
     @unittest.skipUnless(HAS_STUDIO, "run tools/setup to install the packages of studio/")
-    def test_a_client_of_the_studio_cannot_choose_its_actor(self):
+    def test_the_studio_relays_no_command_that_could_name_its_actor(self):
         with braid.open(self.path) as graph:
             studio = Studio(self)
             done = subprocess.run(
-                [BRAID, "branch", "create", studio.url, "draft", "--as", "boss"], check=False,
+                [BRAID, "branch", "create", studio.url, "draft", "--as", "editor"], check=False,
                 env={**os.environ, "BRAID_TOKEN": studio.token}, capture_output=True, text=True)
             self.assertIn("cannot go through the program that has the graph", done.stderr)
             self.assertNotIn("draft", [branch.name for branch in graph.branches()])
@@ -219,6 +219,7 @@ class SharingTest(FolderCase):
         create = graph.prepare(CREATE)
         create.mutate({"name": "Cy"})
         self.fails(braid.UnsupportedError, graph.transaction)
+        self.fails(braid.UnsupportedError, lambda: graph.command("backups list", location="b"))
         server.stop()
         notebook = Notebook(self)
         create.mutate({"name": "Di"})

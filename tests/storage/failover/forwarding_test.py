@@ -88,7 +88,7 @@ class Forwarding(IdentityCase):
         self.prepare()
         writes = 0
         for case in access_cases.CASES:
-            if case in access_cases.CLUSTER or case.kind == "local":
+            if case in access_cases.CLUSTER or case.kind in ("local", "absent"):
                 continue
             with self.subTest(case.route):
                 request = self.request_for(case)

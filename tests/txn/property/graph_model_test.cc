@@ -281,7 +281,8 @@ class ModelRun {
     if (sent_.empty()) return;
     Request request = sent_[chance_.below(sent_.size())];
     if (chance_.one_in(5)) request.branch = any_branch();
-    if (chance_.one_in(5)) request.text += "\n";
+    // White space around a statement does not make it another request.
+    if (chance_.one_in(5)) request.text.insert(request.text.find('\n') + 1, "\n");
     send(request);
   }
 
