@@ -14,8 +14,9 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace cluster = braid::cluster;
   namespace config = braid::config;
+  namespace json = braid::json;
   const std::string text(reinterpret_cast<const char*>(data), size);
-  if (const auto json = json::parse(text)) BRAID_ASSERT(json::parse(json::to_text(*json)).ok());
+  if (const auto value = json::parse(text)) BRAID_ASSERT(json::parse(json::to_text(*value)).ok());
   if (const auto yaml = config::Node::parse(text, "a.yaml"))
     BRAID_ASSERT(json::parse(json::to_text(yaml->value())).ok());
   const char* schema = "node A { n: I32 }";

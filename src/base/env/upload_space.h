@@ -27,7 +27,7 @@ class UploadSpace {
   Status grow(std::uint64_t bytes) {
     bytes_ += bytes;
     const std::uint64_t limit = spill_space().bytes_max;
-    if ((spill_space().bytes_used += bytes) <= limit) return Unit{};
+    if (spill_space().bytes_used.fetch_add(bytes) + bytes <= limit) return Unit{};
     const Error error =
         bytes_ > limit
             ? Error(ErrorCode::resource_limit, "the upload exceeds the space for temporary files")

@@ -210,7 +210,7 @@ Error Script::placed(const Error& error, std::size_t i) const {
     const bool is_at_end = error.span() && error.span()->byte == text_.size();
     return is_at_end && has_scripts(language_) ? placed_at(error, text_, text_.size(), 0) : error;
   }
-  const Error moved = placed_in_script(error, parts_[i].span);
+  Error moved = placed_in_script(error, parts_[i].span);
   if (size() == 1) return moved;
   return (moved.span() ? moved : moved.at(parts_[i].span)).with("statement", i + 1);
 }

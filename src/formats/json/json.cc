@@ -233,6 +233,7 @@ Value::Object object(std::initializer_list<std::pair<std::string_view, Value>> m
   return columnar::make_fields(members);
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): its members are moved
 Value::Object take_object(Value value) {
   const auto* const members = value.as<Value::Object>();
   // Value gives no access for changing, but this one is not const.

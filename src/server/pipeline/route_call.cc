@@ -113,7 +113,7 @@ Status RouteCall::run_http() {
   BRAID_TRY(pipeline_.forwarder().check_recipient(head, permissions_->graph.get()));
   BRAID_TRY(check_signed());
   // Without a body there is nothing to spare, and the handler's denial names the branch or scope.
-  if (const Status allowed = head.content_length == 0U ? Unit{} : check_rights(); !allowed) {
+  if (Status allowed = head.content_length == 0U ? Unit{} : check_rights(); !allowed) {
     if (allowed.error().code() != ErrorCode::denied) return allowed;
     if (match.route->refuse == nullptr) return with_known_object(allowed.error(), match);
     for (const auto& [name, value] : match.placeholders) json::set(fields_, name, value);
@@ -185,7 +185,7 @@ Status RouteCall::run_inner(const Route* route, const identity::Identity& who,
   const std::string name = text("graph");
   const Status found =
       find_graph(route->path.find("{graph}") == std::string::npos ? nullptr : &name);
-  if (const Status valid = check_fields(*route, fields_); !valid) {
+  if (Status valid = check_fields(*route, fields_); !valid) {
     if (found && route->refuse == nullptr) BRAID_TRY(check_rights());
     return valid;
   }
@@ -284,7 +284,7 @@ Status RouteCall::hold(std::uint64_t bytes) {
   if (cancellation().is_cancelled())
     return Error(ErrorCode::cancelled, "the request was cancelled");
   BRAID_TRY(check_time());
-  const Status held = held_.grow(bytes);
+  Status held = held_.grow(bytes);
   if (held || held.error().code() != ErrorCode::resource_limit) return held;
   return Error(ErrorCode::resource_limit,
                "the request's data, once parsed, or its response exceeds the server's memory limit",

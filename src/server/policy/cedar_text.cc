@@ -170,7 +170,7 @@ bool reads_context(CedarTokens tokens) {
 
 std::string text_between(CedarTokens tokens) {
   if (tokens.empty()) return {};
-  return {tokens.front().text.data(), tokens.back().text.data() + tokens.back().text.size()};
+  return {tokens.front().text.begin(), tokens.back().text.end()};
 }
 
 /// Removes a condition and its closing brace from `rest`. Returns the operands of its outermost

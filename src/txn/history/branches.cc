@@ -35,7 +35,7 @@ Status check_not_deleted_since(const manifest::Root& present, const manifest::Ro
 }  // namespace
 
 Error no_branch(const manifest::Root& root, std::string_view name) {
-  const Error error =
+  Error error =
       Error(ErrorCode::not_found, "there is no such branch").with("branch", std::string(name));
   if (name.size() > manifest::kBranchNameBytesMax) return error;
   if (root.branch(manifest::tag_branch_name(name)) != nullptr) {

@@ -31,7 +31,7 @@ TEST(ManualClock, StandsStillUntilMoved) {
 
 class ManualWorkersTest : public testing::Test {
  protected:
-  std::unique_ptr<Job> start(std::string name, NextStep next) {
+  std::unique_ptr<Job> start(const std::string& name, NextStep next) {
     return workers_.start(name, [this, name, next] {
       trace_.push_back(name);
       return next;

@@ -275,7 +275,7 @@ class DiffPages : public testing::TestWithParam<std::tuple<bool, bool>> {
   }
 
   SimMachine machine_;
-  std::mt19937 random_{7};  // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must be repeatable
+  std::mt19937 random_{7};  // NOLINT(bugprone-random-generator-seed): a repeatable test
   std::optional<Graph> graph_;
   std::optional<Graph> reader_;
   std::vector<Model> versions_;

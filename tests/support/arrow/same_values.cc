@@ -48,7 +48,7 @@ bool same_entries(const Array& left, const Array& right) {
   return true;
 }
 
-const DataType& decoded(const DataType& type) {
+DataType decoded(const DataType& type) {
   return type.id() == TypeId::dictionary ? type.value() : type;
 }
 
