@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/env/real.h"
+#include "base/env/env.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/util/http_status.h"
