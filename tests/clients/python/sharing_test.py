@@ -136,7 +136,7 @@ class SharingTest(FolderCase):
             done = subprocess.run(
                 [BRAID, "branch", "create", studio.url, "draft", "--as", "editor"], check=False,
                 env={**os.environ, "BRAID_TOKEN": studio.token}, capture_output=True, text=True)
-            self.assertIn("cannot go through the program that has the graph", done.stderr)
+            self.assertIn("error[locked]", done.stderr)
             self.assertNotIn("draft", [branch.name for branch in graph.branches()])
 
     def test_commands_end_as_on_the_directory(self):

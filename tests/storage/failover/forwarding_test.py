@@ -86,18 +86,17 @@ class Forwarding(IdentityCase):
         self.routes = {route["name"]: route for route in json.loads(listed)["rows"]}
         self.seen = {}
         self.prepare()
-        writes = 0
         for case in access_cases.CASES:
             if case in access_cases.CLUSTER or case.kind in ("local", "absent"):
                 continue
             with self.subTest(case.route):
                 request = self.request_for(case)
                 if case.kind == "write" and self.routes[case.route]["admission"] == "write":
-                    writes += 1
                     self.send(request.signed("guest"), 403, 404)
-                writes += case.kind == "write"
+                before = self.metric("forwarded_requests_total")
                 self.succeed(case, request.signed("admin"))
-        self.assertEqual(self.metric("forwarded_requests_total"), writes)
+                self.assertEqual(self.metric("forwarded_requests_total") - before,
+                                 int(case.kind == "write"))
         self.assertEqual(self.metric("writer"), 0)
 
     def test_a_nonce_is_spent_on_every_server_and_after_a_handover(self):
