@@ -11,7 +11,6 @@ namespace {
 constexpr std::array<std::string_view, 12> kScalarNames = {
     "String", "Blob", "Bool", "I32", "U32", "I64", "U64", "F32", "F64", "Date", "DateTime", "Json"};
 
-
 }  // namespace
 
 std::string_view name_of(ScalarKind kind) {
