@@ -22,6 +22,14 @@ void back_off(env::Random& random, std::int64_t attempt_ns) {
   env::CondVar().wait_for(mutex, static_cast<std::int64_t>(pause_ns));
 }
 
+/// What remains of the caller's time limit, at least 1. 0: no limit.
+std::uint64_t time_left_of(const Caller* caller, std::int64_t now_ns) {
+  if (caller == nullptr || caller->time_ms_max == 0) return 0;
+  const auto spent_ns = std::max<std::int64_t>(now_ns - caller->began_ns.value_or(now_ns), 0);
+  const auto spent_ms = static_cast<std::uint64_t>(spent_ns / 1'000'000);
+  return caller->time_ms_max - std::min(spent_ms, caller->time_ms_max - 1);
+}
+
 }  // namespace
 
 Retry::Retry(const Gateway& gateway, const WriteOptions& options, int conflicts_max)
@@ -29,11 +37,7 @@ Retry::Retry(const Gateway& gateway, const WriteOptions& options, int conflicts_
       caller_(options.caller.get()),
       conflicts_max_(conflicts_max),
       began_ns_(gateway.writer().env().clock.steady_ns()),
-      time_ms_max_(caller_ == nullptr ? 0 : caller_->time_ms_max) {
-  if (time_ms_max_ == 0 || !caller_->began_ns) return;
-  const auto before_ms = std::max<std::int64_t>(began_ns_ - *caller_->began_ns, 0) / 1'000'000;
-  time_ms_max_ -= std::min(static_cast<std::uint64_t>(before_ms), time_ms_max_ - 1);
-}
+      time_ms_max_(time_left_of(caller_, began_ns_)) {}
 
 void Retry::observe(const Allowance& allowance) {
   owner_ = allowance.calls_out ? commit::BarrierOwner::kCallsOut : commit::BarrierOwner::kStatement;
@@ -57,11 +61,12 @@ Status Retry::check() const {
       (caller_ != nullptr && caller_->cancellation && caller_->cancellation->is_cancelled()))
     return Error(ErrorCode::cancelled, "the write was cancelled, and nothing was committed");
   if (time_ms_max_ == 0 || spent_ms() < time_ms_max_) return Unit{};
+  const bool is_callers = time_ms_max_ == time_left_of(caller_, began_ns_);
   return Error(ErrorCode::deadline_exceeded,
                "the write reached its time limit while other writes were in its way, and nothing "
                "was committed; try again, or raise the limit")
       .with("resource", "query_time_ms")
-      .with("limit", time_ms_max_);
+      .with("limit", is_callers ? caller_->time_ms_max : time_ms_max_);
 }
 
 void Retry::note_conflict(commit::PreparedChange& change) {

@@ -290,6 +290,26 @@ TEST_F(ScriptedRuns, AllRunsShareOneTimeLimit) {
   EXPECT_EQ(limits, (std::vector<std::uint64_t>{100, 40}));
 }
 
+TEST_F(ScriptedRuns, TheCallersTimeLimitCountsFromItsBeginning) {
+  MutateOptions options;
+  options.caller = std::make_shared<const Caller>(
+      Caller{.time_ms_max = 100, .began_ns = machine_.clock.steady_ns()});
+  machine_.clock.advance_ms(50);
+  int runs = 0;
+
+  const auto late = execute(
+      [&](int, const write::Allowance&) {
+        ++runs;
+        machine_.clock.advance_ms(60);
+        return disturb();
+      },
+      options);
+
+  ASSERT_EQ(code_of(late), ErrorCode::deadline_exceeded);
+  EXPECT_EQ(runs, 1);
+  EXPECT_EQ(late.error().details().back(), Error::Detail("limit", "100"));
+}
+
 TEST_F(ScriptedRuns, OnlyAQuickOneAfterSmallCommitsRunsInTheSequencer) {
   struct Case {
     std::int64_t first_run_ms;
