@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A graph that is open in this process."""
 
+import _thread
 import atexit
 import contextlib
 import os
@@ -37,10 +38,10 @@ def _interruptibly(work: Callable[[], T], cancel: _braid.Cancellation | None = N
             outcomes.put(error)
 
     try:
-        threading.Thread(target=run, args=[done], name="braid", daemon=True).start()
-    except RuntimeError:  # the interpreter is exiting
-        return work()
-    try:
+        try:  # Thread.start() waits on a condition, where Ctrl-C can become a RuntimeError
+            _thread.start_new_thread(run, (done,))
+        except RuntimeError:  # the interpreter is exiting
+            run(done)
         while True:
             with contextlib.suppress(queue.Empty):
                 outcome = done.get(timeout=_SIGNAL_POLL_SECONDS)

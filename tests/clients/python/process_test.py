@@ -65,6 +65,22 @@ class ProcessTest(FolderCase):
             assert g.query(COUNT).scalar() == 0
         """)
 
+    def test_ctrl_c_cancels_a_call_whose_thread_has_just_started(self):
+        self.run_script("""
+            import _thread
+            g = braid.init("g")
+            start, ended = _thread.start_new_thread, threading.Event()
+            def interrupted_start(function, arguments):
+                start(lambda: (function(*arguments), ended.set()), ())
+                raise KeyboardInterrupt
+            _thread.start_new_thread = interrupted_start
+            raises(KeyboardInterrupt, g.command, "mutate",
+                   query="CREATE () WITH 1 AS x " + ENDLESS)
+            _thread.start_new_thread = start
+            assert ended.wait(30)
+            assert g.query(COUNT).scalar() == 0
+        """)
+
     def test_a_handler_that_raises_nothing_lets_the_call_continue(self):
         self.run_script("""
             def on_first(*_):
