@@ -9,7 +9,7 @@ function(braid_export_only target pattern)
   # nodelete: threads and fork handlers refer to the code after dlclose().
   target_link_options(${target} PRIVATE LINKER:--version-script=${script} LINKER:-z,nodelete)
   if(BRAID_HAS_MOLD)
-    target_link_options(${target} PRIVATE -fuse-ld=mold)
+    target_link_options(${target} PRIVATE -fuse-ld=mold LINKER:--no-threads)  # see BraidOptions.cmake
   endif()
 endfunction()
 
