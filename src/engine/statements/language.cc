@@ -332,6 +332,7 @@ Language detect_language(std::string_view text, Language usual) {
   bool is_nested = false;
   for (int count = 0; count <= kPrecedingWordsMax; ++count) {
     const Word word = words.next();
+    if (is_nested && word.is("format")) return kSql;  // EXPLAIN (FORMAT JSON)
     const FirstKeyword* const keyword = first_keyword(word);
     if (keyword == nullptr) break;
     is_nested = is_nested || word.is("(");

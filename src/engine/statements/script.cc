@@ -6,6 +6,8 @@
 
 #include <fmt/core.h>
 
+#include "base/env/real.h"
+#include "base/util/error_reason.h"
 #include "base/util/utf8.h"
 #include "braid/statement.h"
 #include "engine/statements/branch_statement.h"
@@ -17,6 +19,7 @@
 #include "query/lang/gq/lexer.h"
 #include "query/lang/gq/syntax_parser.h"
 #include "query/lang/sql/statement_text.h"
+#include "txn/write/key_limit.h"
 
 namespace braid::engine {
 namespace {
@@ -66,6 +69,17 @@ Error placed_at(const Error& error, std::string_view text, std::size_t byte, std
   const SourceSpan start = braid::sql::span_at(text, byte);
   return error.at({start.line, start.column, before + byte,
                    std::min(error.span()->length, text.size() - byte)});
+}
+
+std::string statement_key(const std::string& key, std::size_t i) {
+  return i == 0 || key.empty() ? key : fmt::format("{}#{}", key, i + 1);
+}
+
+/// A retry of a script under the key of one statement would apply the earlier ones again.
+Error with_script_key(const Error& error, const std::string& key) {
+  if (error.detail("key") == nullptr || error.code() == ErrorCode::idempotency_conflict)
+    return error;
+  return base::without_detail(error, "key").with("key", key);
 }
 
 /// Adds the receipt of a later statement.
@@ -233,16 +247,21 @@ Result<StatementResult> Script::execute(Graph& graph, const Parameters& paramete
                                         MutateOptions options, const Steps& steps) const {
   options.language = language_;
   options.name = name_;
-  const std::string key = options.key;
   auto writes_left = std::ranges::count_if(parts_, &Part::writes);
+  if (writes_left > 0 && options.key.empty())
+    options.key = env::make_ulid(env::real_env().clock, env::real_env().random).to_string();
+  const std::string key = options.key;
+  for (std::size_t i = 0; i < parts_.size(); ++i) {
+    if (parts_[i].writes) BRAID_TRY(write::check_key_length(statement_key(key, i)));
+  }
   StatementResult all;
   bool has_receipt = false;
   std::uint64_t commits = 0;
   const auto run = [&](std::size_t i) -> Status {
-    if (i > 0 && !key.empty()) options.key = fmt::format("{}#{}", key, i + 1);
+    options.key = statement_key(key, i);
     QueryText query = statement(i);
     const bool only_reads = size() > 1 && !parts_[i].writes;
-    if (only_reads && writes_left > 0 && !key.empty()) {
+    if (only_reads && writes_left > 0) {
       // A read stores no key, so another request has.
       if (const auto use = graph.find_key(options.key, options.actor); use && *use) {
         return Error(ErrorCode::idempotency_conflict,
@@ -269,8 +288,10 @@ Result<StatementResult> Script::execute(Graph& graph, const Parameters& paramete
     has_receipt = has_receipt || !only_reads;
     return Unit{};
   };
-  if (const Status done = each(run); !done)
-    return size() > 1 ? done.error().with("statements_committed", commits) : done.error();
+  if (const Status done = each(run); !done) {
+    if (size() == 1) return done.error();
+    return with_script_key(done.error(), key).with("statements_committed", commits);
+  }
   if (size() > 1 && has_receipt && !key.empty()) all.receipt.key = key;
   return all;
 }

@@ -13,6 +13,7 @@
 #include "storage/state/keys.h"
 #include "txn/history/branches.h"
 #include "txn/write/callers_function.h"
+#include "txn/write/key_limit.h"
 #include "txn/write/restricted_write.h"
 #include "txn/write/writer.h"
 
@@ -38,12 +39,7 @@ Status check_options(const WriteOptions& options) {
     return Error(ErrorCode::bad_request, "the epoch of a fence counts from 1")
         .with("field", "fence");
   }
-  constexpr std::size_t kKeyBytesMax = 1024;
-  if (options.key.size() <= kKeyBytesMax) return Unit{};
-  return Error(ErrorCode::resource_limit, "the idempotency key is too long")
-      .with("resource", "idempotency_key_bytes")
-      .with("limit", kKeyBytesMax)
-      .with("actual", options.key.size());
+  return check_key_length(options.key);
 }
 
 Status authorise_method(const OpenOptions& opened, Method method, const WriteOptions& options) {

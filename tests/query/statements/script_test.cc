@@ -101,6 +101,7 @@ TEST(Languages, SqlIsDetected) {
     CREATE INDEX i ON t(a)
     DROP TABLE t
     EXPLAIN SELECT 1
+    EXPLAIN (FORMAT JSON) SELECT 1
     EXPLAIN ANALYZE SELECT 1
     DESCRIBE P
     SHOW TABLES
@@ -269,6 +270,36 @@ TEST_F(Requests, AFailedScriptResumesWhenItIsCorrected) {
   EXPECT_EQ(*failed.error().detail("statements_committed"), "1");
   EXPECT_EQ(outcome(a_ + ";" + b_ + ";" + c_), "applied");
   EXPECT_EQ(keys(), "[1][2][3]");
+}
+
+TEST_F(Requests, TheGeneratedKeyOfAScriptRepeatsAllOfIt) {
+  const std::string script = "RETURN 1;" + a_ + ";" + b_;
+  const auto done = execute(script, "");
+  ASSERT_GOOD(done);
+  EXPECT_EQ(outcome(script, done->receipt.key), "replayed");
+}
+
+TEST_F(Requests, AKeyWithoutRoomForANumberRunsNoStatement) {
+  EXPECT_EQ(outcome(a_ + ";" + b_, std::string(1023, 'k')), "resource_limit");
+  EXPECT_EQ(keys(), "");
+  EXPECT_EQ(outcome(a_ + ";" + b_, std::string(1022, 'k')), "applied");
+}
+
+TEST_F(Requests, TheKeyInAnErrorResumesTheScript) {
+  ASSERT_EQ(outcome("CREATE (:Account {k: 1, balance: 0})", "first"), "applied");
+  const std::string text = "MATCH (a) SET a.balance = a.balance + 1; MATCH (a) SET a.owner = NULL";
+  const auto lose_second = [](std::size_t i, const StatementResult& done) -> Status {
+    if (i == 0) return Unit{};
+    return Error(ErrorCode::outcome_unknown, "lost").with("key", done.receipt.key);
+  };
+  for (const char* key : {"k", ""}) {
+    MutateOptions options;
+    options.key = key;
+    const auto failed = Script::of({text}, {})->execute(graph_, {}, options, {lose_second});
+    ASSERT_FALSE(failed.ok());
+    EXPECT_EQ(outcome(text, *failed.error().detail("key")), "replayed");
+  }
+  EXPECT_EQ(run(graph_, "MATCH (a) RETURN a.balance"), "[2]");
 }
 
 TEST(ReleasedKeys, AScriptResumes) {
