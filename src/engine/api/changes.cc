@@ -55,6 +55,17 @@ Value row_image_value(RowState row, bool is_edge) {
   return out;
 }
 
+/// A change that no response can hold loses its images, so that a client can page past it.
+void shorten_to_fit(Value& change, const Value::Object& body, std::size_t bytes_max) {
+  if (bytes_max == 0 ||
+      json::to_text(change).size() + json::to_text(body).size() + kPageFrameBytes <= bytes_max)
+    return;
+  Value::Object brief = *change.as<Value::Object>();
+  for (const char* image : {"before", "after"}) json::set(brief, image, Value());
+  json::set(brief, "truncated", true);
+  change = std::move(brief);
+}
+
 }  // namespace
 
 Value Call::change_value(RowDiff row, const schema::Schema& types) {
@@ -187,6 +198,7 @@ Result<bool> add_changes(Value::Object& body, Call& call, engine::DiffCursor& cu
     if (has_more && room.entries() > 0) {
       BRAID_ASSIGN(std::vector<RowDiff> next, cursor.next(1));
       Value change = call.change_value(std::move(next.front()), cursor.later_schema());
+      if (changes.empty()) shorten_to_fit(change, body, call.presets().response_bytes_max);
       BRAID_ASSIGN(const bool fits, room.take(change));
       if (fits) {
         changes.push_back(std::move(change));

@@ -160,6 +160,33 @@ class Tasks(ServerCase):
         self.assertEqual(self.tool("tag_list")["rows"], [{"t.name": "Ayr"}])
         self.assertEqual(self.tool("builtin_tag_list")["rows"], [])
 
+    def test_pages_go_past_a_row_that_fits_no_result(self):
+        self.create("node Note { k: String @key  text: String }", None)
+        self.serve()
+        self.tool("branches_create", name="draft")
+        for key, size in ("a", 1), ("b", 120_000), ("c", 90_000):
+            self.cypher("CREATE (:Note {k: $k, text: $text})", branch="draft",
+                        params={"k": key, "text": "t" * size})
+        changes = self.pages("diff", "changes", **{"from": "main", "to": "draft"})
+        self.assertEqual([(one["id"], one.get("truncated"), bool(one["after"])) for one in changes],
+                         [("a", None, True), ("b", True, False), ("c", None, True)])
+
+    def test_a_conflict_without_a_schema_keeps_its_types(self):
+        self.create("schemaless", None)
+        self.serve()
+        self.cypher("CREATE (:Town)")
+        self.tool("branches_create", name="draft")
+        self.cypher("MATCH (t) SET t.day = date('2020-01-01')", branch="draft")
+        self.cypher("MATCH (t) SET t.day = '2020-01-01'")
+        self.tool("branches_merge", source="draft", strategy="manual", fails="merge_conflicts")
+        [one] = self.tool("branches_conflicts", typed_values=True)["conflicts"]
+        self.assertEqual((one["ours"], one["theirs"]), ("2020-01-01", {"$date": "2020-01-01"}))
+        self.tool("branches_resolve", conflict=one["conflict"], value=one["theirs"],
+                  typed_values=True)
+        self.tool("branches_merge", source="draft")
+        self.assertEqual(self.tool("query", query="MATCH (t) RETURN t.day.year AS y")["rows"],
+                         [{"y": 2020}])
+
     def test_default_pages_fit_and_continue(self):
         self.serve()
         ids = [f"item-{number:04}" for number in range(300)]

@@ -87,7 +87,10 @@ constexpr Note kNotes[] = {
     {"projection_lineage", kReads,
      "It shows who wrote the row and why, newest first, without history that has expired. Give "
      "`node` or `edge` as [type, id]."},
-    {"branches_conflicts", kReads, "", "conflicts"},
+    {"branches_conflicts", kReads,
+     "Without a schema, set `typed_values` here and in `branches_resolve`, to tell dates and bytes "
+     "from strings.",
+     "conflicts"},
     {"branches_resolve", kModifies,
      "Give one of `ours`, `theirs` and `value`. When `unresolved` is 0, call `branches_merge` "
      "again to commit."},

@@ -10,6 +10,7 @@
 #include "base/util/hash.h"
 #include "engine/api/fields.h"
 #include "engine/api/shape.h"
+#include "engine/api/typed_json.h"
 #include "engine/operations/common_fields.h"
 #include "formats/json/json.h"
 #include "server/pipeline/openapi.h"
@@ -225,7 +226,10 @@ shape::Fields Tools::fields_of(const BuiltInTool& tool, const server::Route& rou
   if (tool.name == "mutate") fields.push_back(head_field());
   for (Field field : route.request) {
     if (runs_statements(tool) && field.name == "query") field.is_required = false;
-    if (std::ranges::count(kUnlistedFields, field.name) == 0) add_field(fields, std::move(field));
+    const bool shows_types = field.name == kTypedValues &&
+                             (tool.name == "branches_conflicts" || tool.name == "branches_resolve");
+    if (shows_types || std::ranges::count(kUnlistedFields, field.name) == 0)
+      add_field(fields, std::move(field));
   }
   if (tool.writes()) add_field(fields, purpose_field());
   if (!tool.list.empty()) add_page_fields(fields);
@@ -275,8 +279,9 @@ Answer Tools::dispatch(std::string route, const Value::Object& arguments, bool w
     }
   }
   const server::InnerResponse response = call_.dispatch(std::move(request));
-  // Only a tool that is asked for a text format answers with bytes.
-  const auto parsed = response.value.is_null() ? json::parse(response.body) : response.value;
+  // Only a tool that is asked for a text format, or for extended JSON, answers with bytes.
+  const bool is_text = response.value.is_null() || member<bool>(arguments, kTypedValues);
+  const auto parsed = is_text ? json::parse(response.body) : response.value;
   Value::Object body = parsed && parsed->is<Value::Object>() ? *parsed->as<Value::Object>()
                                                              : object({{"text", response.body}});
   if (!writes && response.status >= 400 &&
