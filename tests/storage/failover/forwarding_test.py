@@ -68,6 +68,11 @@ class Forwarding(IdentityCase):
         lines = self.request("GET", "/metrics", token="token-admin").body.decode().splitlines()
         return next(int(line.split()[1]) for line in lines if line.startswith(f"braid_{name}"))
 
+    def forwarded(self):
+        """A request is counted after its response has been passed on."""
+        self.wait_until(lambda: self.metric("running_writes") == 0)
+        return self.metric("forwarded_requests_total")
+
     def test_a_writer_stops_when_the_back_end_loses_its_log(self):
         self.environment["BRAID_LEASE_MS"] = "1000"
         self.create()
@@ -93,10 +98,9 @@ class Forwarding(IdentityCase):
                 request = self.request_for(case)
                 if case.kind == "write" and self.routes[case.route]["admission"] == "write":
                     self.send(request.signed("guest"), 403, 404)
-                before = self.metric("forwarded_requests_total")
+                before = self.forwarded()
                 self.succeed(case, request.signed("admin"))
-                self.assertEqual(self.metric("forwarded_requests_total") - before,
-                                 int(case.kind == "write"))
+                self.assertEqual(self.forwarded() - before, int(case.kind == "write"))
         self.assertEqual(self.metric("writer"), 0)
 
     def test_a_nonce_is_spent_on_every_server_and_after_a_handover(self):
