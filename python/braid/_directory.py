@@ -157,7 +157,10 @@ class Directory:
                 if error.details.get("reason") == "held":
                     place = self.own(error.details["route"].removeprefix("commands/"))
                     continue
-                raise unknown or error from None
+                # A server's refusal of `cancel` is made here, and so outlasts the server.
+                if (cancel is None or error.response or not isinstance(place, Remote)
+                        or Remote.of_directory(self._path, "", 0)):
+                    raise unknown or error from None
             except (errors.UnavailableError, errors.ClosedError) as error:
                 if isinstance(error, errors.OutcomeUnknownError):
                     unknown = error

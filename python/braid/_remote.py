@@ -11,6 +11,7 @@ import select
 import socket
 import ssl
 import time
+import unicodedata
 import urllib.parse
 import uuid
 import weakref
@@ -51,9 +52,13 @@ def _close_all(connections: list[_Connection]) -> None:
 
 
 def _header_value(name: str, value: Any) -> bytes:
-    if not str(value).isprintable():
+    text = str(value)
+    if any(unicodedata.category(each) in ("Cc", "Cs") for each in text):
         raise errors.InvalidError(f"the header {name} cannot hold control characters")
-    return str(value).encode()
+    if name == _WRITE_HEADERS["key"] and text != text.strip(" "):
+        raise errors.InvalidError("HTTP would drop the spaces around the key, and so change it",
+                                  remedy="remove them")
+    return text.encode()
 
 
 def _exchange(connection: _Connection, path: str, headers: Options, body: Body | None) -> Response:

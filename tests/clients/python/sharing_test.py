@@ -103,6 +103,20 @@ class SharingTest(FolderCase):
         self.assertEqual(done[0], 0, done)
 
     @unittest.skipUnless(HAS_STUDIO, "run tools/setup to install the packages of studio/")
+    def test_what_a_server_cannot_carry_works_once_it_has_gone(self):
+        studio = Studio(self)
+        with braid.open(self.path) as graph:
+            with self.assertRaises(braid.InvalidError):
+                graph.mutate(CREATE, {"name": "Yan"}, key="k ")
+            with self.assertRaises(braid.UnsupportedError):
+                graph.query("RETURN 1", cancel=braid.Cancellation())
+            graph.mutate(CREATE, {"name": "Zoe"}, purpose="10\u00a0km")
+            studio.stop()
+            self.assertEqual(graph.query("RETURN 1", cancel=braid.Cancellation()).scalar(), 1)
+            self.assertEqual(graph.log()[0].purpose, "10\u00a0km")
+            self.assertEqual(graph.mutate(CREATE, {"name": "Yan"}, key="k ").nodes_inserted, 1)
+
+    @unittest.skipUnless(HAS_STUDIO, "run tools/setup to install the packages of studio/")
     def test_any_order_of_arrival_and_departure(self):
         serial = itertools.count()
         arrivals = [(Notebook, Studio), (Studio, Notebook), (Notebook, Notebook)]
