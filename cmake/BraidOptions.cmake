@@ -42,6 +42,11 @@ if(BRAID_SANITIZE)
   target_compile_options(braid_options INTERFACE
     -fsanitize=${braid_sanitize} -fno-sanitize-recover=all -gline-tables-only)
   target_link_options(braid_options INTERFACE -fsanitize=${braid_sanitize})
+  if(thread IN_LIST BRAID_SANITIZE)
+    # mold 1.10 exports what a library refers to, whatever the script says.
+    string(APPEND CMAKE_EXE_LINKER_FLAGS
+      " -fuse-ld=gold -Wl,--version-script=${CMAKE_CURRENT_LIST_DIR}/tsan_symbols.map")
+  endif()
 endif()
 if(BRAID_COVERAGE)
   target_compile_options(braid_options INTERFACE -fprofile-instr-generate -fcoverage-mapping)
