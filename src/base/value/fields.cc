@@ -156,10 +156,9 @@ Value::Object make_fields(std::initializer_list<std::pair<std::string_view, Valu
 }
 
 const Value* find_field(const Value::Object& fields, std::string_view name) {
-  for (std::size_t i = 0; i < fields.names.size() && i < fields.values.size(); ++i) {
-    if (fields.names[i] == name) return &fields.values[i];
-  }
-  return nullptr;
+  const auto i =
+      static_cast<std::size_t>(std::ranges::find(fields.names, name) - fields.names.begin());
+  return i < fields.names.size() && i < fields.values.size() ? &fields.values[i] : nullptr;
 }
 
 Status check_fields(const Value::Object& fields) {

@@ -38,7 +38,7 @@ Result<StatementText> sent_statement(const Call& call) {
 }
 
 Status reply_with_write(Call& call, StatementText statement) {
-  BRAID_ASSIGN(const MutateOptions options, requested_mutation(call));
+  BRAID_ASSIGN(const MutateOptions options, requested_mutation(call, statement.language));
   BRAID_ASSIGN(const engine::Script script, statement.script());
   BRAID_ASSIGN(StatementResult result,
                script.execute(call.graph(), statement.parameters, options, {}));

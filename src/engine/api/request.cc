@@ -43,11 +43,11 @@ Language requested_language(const Call& call) {
   return text == nullptr ? Language::kGq : engine::detect_language(*text, Language::kGq);
 }
 
-Result<MutateOptions> requested_mutation(Call& call) {
+Result<MutateOptions> requested_mutation(Call& call, std::optional<Language> detected) {
   BRAID_ASSIGN(WriteOptions common, call.write_options());
   MutateOptions options{std::move(common)};
   options.name = call.text("name");
-  options.language = requested_language(call);
+  options.language = detected ? *detected : requested_language(call);
   options.all = call.flag("all");
   options.replace_on_insert = call.presets().replace_on_insert;
   BRAID_ASSIGN(options.time_ms_max, count_field(call, "timeout_ms", 0, INT32_MAX));

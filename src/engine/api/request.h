@@ -31,6 +31,6 @@ shape::Field language_field();
 Language requested_language(const Call& call);
 
 /// Call::write_options(), with the fields `name`, `lang`, `all` and the limits.
-Result<MutateOptions> requested_mutation(Call& call);
+Result<MutateOptions> requested_mutation(Call& call, std::optional<Language> detected = {});
 
 }  // namespace braid::api

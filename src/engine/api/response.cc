@@ -37,8 +37,8 @@ const char* entity_kind(bool is_edge) { return is_edge ? "edge" : "node"; }
 std::string graph_uri(const Call& call) { return "/graphs/" + call.graph_name(); }
 
 std::optional<CommitId> head_of(const Snapshot& snapshot) {
-  if (snapshot.commit().ulid.is_zero()) return std::nullopt;
-  return snapshot.commit();
+  const CommitId head = snapshot.commit();
+  return head.ulid.is_zero() ? std::nullopt : std::optional(head);
 }
 
 Result<CommitInfo> find_commit(Call& call, const std::string& revision, const std::string& branch) {

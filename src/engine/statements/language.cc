@@ -52,9 +52,9 @@ class WordReader {
     skip_blanks();
     std::size_t size = 0;
     while (size < rest_.size() && (Word::is_letter(rest_[size]) || Word::is_digit(rest_[size])) &&
-           space_at(size) == 0)
+           ((rest_[size] & 0x80) == 0 || space_at(size) == 0))
       ++size;
-    if (rest_.substr(0, 1).find_first_of("\"'`") == 0) {
+    if (rest_.starts_with('"') || rest_.starts_with('\'') || rest_.starts_with('`')) {
       for (size = 1; size < rest_.size() && rest_[size] != rest_[0]; ++size)
         size += rest_[0] == '"' && rest_[size] == '\\' ? 1U : 0U;
       ++size;
@@ -86,13 +86,14 @@ class WordReader {
 
  private:
   std::size_t space_at(std::size_t at) const {
-    if (rest_[at] > ' ' && rest_[at] <= '~') return 0;
+    if (rest_[at] >= ' ' && rest_[at] <= '~') return rest_[at] == ' ' ? 1 : 0;
     const auto [code, size] = base::decode_utf8(rest_.substr(at));
     return cypher::is_space(code) ? size : 0;
   }
 
   void skip_blanks() {
-    while (!rest_.empty()) {
+    while (rest_.starts_with(' ')) rest_.remove_prefix(1);
+    while (!rest_.empty() && (rest_[0] <= '/' || rest_[0] > '~')) {
       std::size_t size = space_at(0);
       if (rest_[0] == '#' || rest_.starts_with("//") || rest_.starts_with("--"))
         size = base::find_line_end(rest_);
@@ -114,9 +115,10 @@ struct Opening {
   bool is_lower_case;
 
   Language query() {
-    const auto [name, opening, closing] = words.peek<3>();
-    if (opening.is("(") && closing.is(")")) return kGq;
-    Word word = words.next();
+    const Word name = words.next();
+    const Word opening = name.is("{") ? name : words.next();
+    Word word = opening.is("{") ? opening : words.next();
+    if (opening.is("(") && word.is(")")) return kGq;
     while (!word.text.empty() && !word.is("{")) word = words.next();
     const auto [first, second] = words.peek<2>();
     if (!first.is_name() && !first.is(".")) return kGq;

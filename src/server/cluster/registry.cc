@@ -69,10 +69,7 @@ std::shared_ptr<const policy::Policy> Registry::tenant_policy(std::string_view t
   return found == policies_.end() ? nullptr : found->second;
 }
 
-bool Registry::has_policies() const {
-  const env::Lock lock(mutex_);
-  return has_policies_;
-}
+bool Registry::has_policies() const { return has_policies_; }
 
 void Registry::publish(GraphStatus status,
                        const Result<std::shared_ptr<const ServedGraph>>& served) {

@@ -3,6 +3,7 @@
 // Layer: cluster. Threads: any.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <string>
@@ -45,7 +46,7 @@ class Registry {
   mutable env::CondVar changed_;
   std::map<GraphName, Entry> entries_ BRAID_GUARDED_BY(mutex_);
   Policies policies_ BRAID_GUARDED_BY(mutex_);
-  bool has_policies_ BRAID_GUARDED_BY(mutex_) = false;
+  std::atomic<bool> has_policies_ = false;
 };
 
 Error no_such_graph(const std::string& name);
