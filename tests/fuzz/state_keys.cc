@@ -83,7 +83,7 @@ bool is_key_of(KeyFamily family, std::string_view key) {
     case KeyFamily::unique: return is_unique_key(key);
     case KeyFamily::out_adjacency: return is_adjacency_key(key, Direction::kOut);
     case KeyFamily::in_adjacency: return is_adjacency_key(key, Direction::kIn);
-    case KeyFamily::erasure: return key.size() == 1;
+    case KeyFamily::erasure: return key.size() == 1 && key_family_of(key.front()) == family;
     case KeyFamily::catalog: return encodes_again(key, decode_catalog_key(key), catalog_key);
     case KeyFamily::domain_entry: return is_domain_entry_key(key);
     case KeyFamily::domain_head:

@@ -114,6 +114,7 @@ class BankCase(ServerCase):
             raise unittest.SkipTest(striker_problem())
         settings = [f"{name}={value}" for name, value in self.environment.items()
                     if name.startswith(("AWS_", "PG", "HOME", "no_proxy"))]
+        settings.append("LSAN_OPTIONS=detect_leaks=0")  # the leak check needs ptrace too
         return ["env", *settings, BRAID, *words], self.folder, self.folder / "answer"
 
     def record(self, words):
