@@ -161,6 +161,11 @@ class FragmentStore : public table::FragmentSource {
   Result<std::unique_ptr<FragmentFile>> begin(const Ulid& operation, std::size_t ordinal,
                                               std::shared_ptr<const schema::RecordType> type,
                                               bool is_edge, const table::FragmentOptions& options);
+  /// Verifies a published fragment and gives it a second, durable name of this operation (G3), by a
+  /// hard link or else a copy. The same for its indexes, as far as that succeeds (G5). After an
+  /// error, discard() what was written.
+  Result<table::Pin> adopt(const Ulid& operation, std::size_t ordinal, const table::Pin& source,
+                           const std::shared_ptr<const schema::RecordType>& type, bool is_edge);
   /// Writes a deletion vector, durable (G3).
   Result<table::DeletesPin> put_deletes(const Ulid& operation, std::size_t ordinal,
                                         const table::DeletionVector& deletes);
@@ -212,6 +217,7 @@ class FragmentStore : public table::FragmentSource {
   Status check_chunks(const std::shared_ptr<const env::MappedFile>& file) const;
   Status write_secondary(const table::Pin& pin,
                          const std::shared_ptr<const schema::RecordType>& type, bool is_edge);
+  Status adopt_indexes(const table::Pin& source, const table::Pin& adopted, bool is_packed);
   /// Writes and syncs a file below `objects/index`, then gives it its name (G5).
   Status put_index(const std::string& path, std::string_view bytes);
   /// The same for a fragment that was written earlier.

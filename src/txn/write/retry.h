@@ -49,6 +49,7 @@ class Retry final : public commit::Patience {
   /// Returns when the next attempt is to take its snapshot. A barrier stands until the next call or
   /// the end of this object. Errors: `busy`, those of check().
   Status wait();
+  bool has_barrier() const { return barrier_ != nullptr; }
 
  private:
   std::uint64_t spent_ms() const;
