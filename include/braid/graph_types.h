@@ -221,10 +221,9 @@ struct LoadOptions : WriteOptions {
   /// does not depend on it.
   std::uint32_t threads = 0;
   /// How much memory it may take, roughly; at least kLoadMemoryBytesMin. Rows that do not fit wait
-  /// in private files of the graph's. A load needs all its rows in memory, and is `resource_limit`
-  /// if they do not fit, where it overwrites, or where they have unique constraints or limits of
-  /// cardinality. It remembers the ids that it gives: one for each 96 bytes. A record may take a
-  /// quarter of it as text, and no more than 256 MiB.
+  /// in private files of the graph's. The values of unique constraints stay in memory in addition;
+  /// docs/user/loading.md lists the limits. A record may take a quarter of it as text, and no more
+  /// than 256 MiB.
   std::uint64_t memory_bytes = std::uint64_t{1} << 30;
   /// Told now and then, once for each MiB of text or so; each number only grows. By one thread at a
   /// time, perhaps not the caller's, and never after load() has returned. May not use the graph.
