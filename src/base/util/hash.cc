@@ -3,6 +3,8 @@
 
 // OpenSSL 3 prefers EVP, which allocates for each digest: more than hashing a small record costs.
 #define OPENSSL_SUPPRESS_DEPRECATED
+// Most inputs are short, and a call into the shared library costs as much as hashing them.
+#define XXH_INLINE_ALL
 
 #include <algorithm>
 
@@ -14,6 +16,16 @@
 
 namespace braid::base {
 
+#ifdef __x86_64__
+namespace {
+
+// ISA-L 2.30 leaves the upper halves of the vector registers in use. Until they are cleared, Intel
+// processors stall at each switch between SSE and AVX instructions.
+[[gnu::target("avx")]] void clear_upper_vector_halves() { __builtin_ia32_vzeroupper(); }
+
+}  // namespace
+#endif
+
 std::uint32_t crc32c(std::string_view bytes, std::uint32_t seed) {
   // The library takes an int length and a mutable pointer that it only reads.
   constexpr std::size_t kChunk = std::size_t{1} << 30;
@@ -24,6 +36,9 @@ std::uint32_t crc32c(std::string_view bytes, std::uint32_t seed) {
     crc = crc32_iscsi(data, static_cast<int>(part.size()), crc);
     bytes.remove_prefix(part.size());
   }
+#ifdef __x86_64__
+  if (__builtin_cpu_supports("avx")) clear_upper_vector_halves();
+#endif
   return ~crc;
 }
 
