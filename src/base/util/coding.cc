@@ -8,11 +8,11 @@
 namespace braid::base {
 
 void ByteWriter::long_varint(std::uint64_t value) {
-  while (value >= 0x80) {
-    u8(static_cast<std::uint8_t>(value | 0x80));
-    value >>= 7;
-  }
-  u8(static_cast<std::uint8_t>(value));
+  char encoded[10];
+  std::size_t size = 0;
+  for (; value >= 0x80; value >>= 7) encoded[size++] = static_cast<char>(value | 0x80);
+  encoded[size++] = static_cast<char>(value);
+  bytes_.append(encoded, size);
 }
 
 std::uint64_t ByteReader::long_varint() {

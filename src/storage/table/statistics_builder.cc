@@ -112,8 +112,10 @@ void StatisticsBuilder::add_property(std::size_t position, const arrow::Array& a
 
 void StatisticsBuilder::add_endpoints(const arrow::Array& array, std::vector<EndpointRun>& runs,
                                       DistinctSketch& sketch) {
+  const char* const bytes = array.parts().values.bytes().data();
+  const std::span<const std::int32_t> offsets = array.offsets();
   for (std::size_t row = 0; row < array.length(); ++row) {
-    const std::uint64_t hash = mix_bits(text_key(array.bytes(row)));
+    const std::uint64_t hash = mix_bits(text_key({bytes + offsets[row], bytes + offsets[row + 1]}));
     sketch.add(hash);
     if (runs.empty() || runs.back().hash != static_cast<std::uint32_t>(hash))
       runs.push_back({static_cast<std::uint32_t>(hash), 0});

@@ -24,19 +24,39 @@ constexpr auto kBase32Values = [] {
   return values;
 }();
 
+constexpr std::uint64_t kEachByte = 0x0101010101010101;
+
+// Eight characters, in which each digit is replaced by its value.
+std::uint64_t digits_at(const char* text) {
+  std::uint64_t word = 0;
+  std::memcpy(&word, text, sizeof(word));
+  return word ^ (kEachByte * '0');
+}
+
+bool are_digits(std::uint64_t word) {
+  return ((word | (word + kEachByte * 6)) & (kEachByte * 0xF0)) == 0;
+}
+
+std::uint64_t value_of_digits(std::uint64_t word) {
+  word = (word * 10 + (word >> 8U)) & 0x00FF00FF00FF00FFU;
+  word = (word * 100 + (word >> 16U)) & 0x0000FFFF0000FFFFU;
+  return (word * 10'000 + (word >> 32U)) & UINT32_MAX;
+}
+
 // At least kHashedKey unless the text is a canonical decimal below that.
-std::uint64_t decimal_value(std::string_view text) {
+inline std::uint64_t decimal_value(std::string_view text) {
   if (text.empty() || text.size() > 19 || (text[0] == '0' && text.size() > 1)) return kHashedKey;
   std::uint64_t value = 0;
-  for (; text.size() >= 8; text.remove_prefix(8)) {
-    constexpr std::uint64_t kEachByte = 0x0101010101010101;
-    std::uint64_t word = 0;
-    std::memcpy(&word, text.data(), sizeof(word));
-    word ^= kEachByte * '0';
-    if (((word | (word + kEachByte * 6)) & (kEachByte * 0xF0)) != 0) return kHashedKey;
-    word = (word * 10 + (word >> 8U)) & 0x00FF00FF00FF00FFU;
-    word = (word * 100 + (word >> 16U)) & 0x0000FFFF0000FFFFU;
-    value = value * 100'000'000 + ((word * 10'000 + (word >> 32U)) & UINT32_MAX);
+  if (text.size() >= 8) {
+    // The first word is padded with zeros, so that whole words follow it.
+    std::size_t end = (text.size() - 1) % 8 + 1;
+    for (std::uint64_t word = digits_at(text.data()) << (64 - 8 * end); are_digits(word);
+         end += 8) {
+      value = value * 100'000'000 + value_of_digits(word);
+      if (end == text.size()) return value;
+      word = digits_at(text.data() + end);
+    }
+    return kHashedKey;
   }
   for (const char each : text) {
     const auto digit = static_cast<unsigned>(each - '0');

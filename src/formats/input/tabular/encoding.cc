@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstring>
 #include <memory>
 #include <utility>
 
@@ -81,11 +82,12 @@ Result<load::ByteSource> transcoded_from(std::uint64_t byte, load::ByteSource so
 }
 
 std::size_t ascii_prefix_size(std::string_view text) {
-  unsigned char bits = 0;  // a loop without an exit is vectorised
-  for (const char c : text) bits |= static_cast<unsigned char>(c);
-  if (bits < 0x80) return text.size();
   std::size_t size = 0;
-  while (static_cast<unsigned char>(text[size]) < 0x80) ++size;
+  for (std::uint64_t word = 0; size + sizeof word <= text.size(); size += sizeof word) {
+    std::memcpy(&word, text.data() + size, sizeof word);
+    if ((word & 0x8080'8080'8080'8080) != 0) break;
+  }
+  while (size < text.size() && static_cast<unsigned char>(text[size]) < 0x80) ++size;
   return size;
 }
 

@@ -112,7 +112,10 @@ void Splitter::read_row(SplitRow& row, std::vector<Cell>& cells) {
     const bool has_quote = at_ < text_.size() && text_[at_] == '"';
     std::string_view field;
     Cell::Kind kind = Cell::Kind::kQuoted;
-    if (!has_quote || !read_quoted(row, field)) {
+    // A second variable, so that `field` stays in registers.
+    if (std::string_view quoted; has_quote && read_quoted(row, quoted)) {
+      field = {quoted.data(), quoted.size()};
+    } else {
       field = read_unquoted();
       kind = field.empty() ? Cell::Kind::kNull : Cell::Kind::kText;
       if (has_quote && row.misquoted == 0 && !begins_with_quotation(field))
@@ -122,7 +125,7 @@ void Splitter::read_row(SplitRow& row, std::vector<Cell>& cells) {
     if (row.fields <= kColumnsMax) {
       Cell& cell = row.fields > cells.size() ? cells.emplace_back() : cells[row.fields - 1];
       cell.kind = kind;
-      cell.text = field;
+      cell.text = {field.data(), field.size()};
       cell.is_trimmed = kind != Cell::Kind::kQuoted && field.size() != at_ - begin;
       if (cell.is_trimmed && keeps_spaces_)
         cell = {.kind = Cell::Kind::kText, .text = text_.substr(begin, at_ - begin)};
@@ -146,7 +149,7 @@ bool Splitter::read_quoted(SplitRow& row, std::string_view& field) {
   return true;
 }
 
-std::string_view Splitter::read_unquoted() {
+inline std::string_view Splitter::read_unquoted() {
   const std::size_t begin = at_;
   at_ = find_in_line(text_, at_, delimiter_);
   std::size_t end = at_;

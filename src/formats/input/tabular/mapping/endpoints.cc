@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "base/columns/packed/text_page.h"
 #include "base/value/value_text.h"
 #include "formats/input/endpoint_id.h"
 #include "formats/input/tabular/cell_value.h"
@@ -83,8 +84,11 @@ EndpointReader::Problem EndpointReader::read_side(Side& side, const Row& row, st
   const Cell& cell = row.cells[side.column];
   if (table_.header.lacks(cell)) return null_endpoint_problem();
   if (side.is_translated) return translate(side, row, id);
-  if (side.keeps_integers && cell.kind != Cell::Kind::kValue && is_plain_integer(cell.text)) {
-    id.assign(cell.text);
+  if (side.keeps_integers && cell.kind != Cell::Kind::kValue &&
+      (columnar::packed::text_key(cell.text) < columnar::packed::kHashedKey ||
+       is_plain_integer(cell.text))) {
+    id.clear();
+    id.append(cell.text);
     return std::nullopt;
   }
   const auto* integer = cell.kind == Cell::Kind::kValue ? cell.value.as<std::int64_t>() : nullptr;

@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/columns/packed/text_page.h"
+#include "base/value/value_codec.h"
 #include "base/value/value_text.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/binding.h"
@@ -169,6 +171,27 @@ class TypedRows {
     return nullptr;
   }
 
+  /// The fast path of read_cell(), for strings and for integers that are only digits.
+  bool assign_plain(const Cell& cell, const columnar::PropertyType& type, std::size_t index) {
+    if (cell.kind < Cell::Kind::kText || cell.kind > Cell::Kind::kString || cell.is_trimmed ||
+        type.shape != columnar::Shape::scalar || cell.text.size() > columnar::kValueBytesMax)
+      return false;
+    if (type.kind == columnar::ScalarKind::string) {
+      out_.assigned.emplace_back(index, std::string(cell.text));
+      return true;
+    }
+    if (!columnar::is_integer(type.kind)) return false;
+    const std::uint64_t number = columnar::packed::text_key(cell.text);
+    if (type.kind == columnar::ScalarKind::i64 && number < columnar::packed::kHashedKey) {
+      out_.assigned.emplace_back(index, static_cast<std::int64_t>(number));
+    } else if (type.kind == columnar::ScalarKind::i32 && number <= INT32_MAX) {
+      out_.assigned.emplace_back(index, static_cast<std::int32_t>(number));
+    } else {
+      return false;
+    }
+    return true;
+  }
+
   Fault read_properties() {
     const ColumnBinding& binding = target_->binding;
     const bool skips_nulls = header_.is_apoc || binding.has_aliases;
@@ -179,6 +202,7 @@ class TypedRows {
       const schema::Property& property = binding.type->properties[index];
       if (binding.has_aliases && assigned(index) != nullptr)
         return fatal(binding.unknown_column(header_.fields[column]));
+      if (assign_plain(cell, property.type, index)) continue;
       auto& [position, value] = out_.assigned.emplace_back();
       position = index;
       // Parquet and Arrow hold a document as its text.
