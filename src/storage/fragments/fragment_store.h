@@ -301,6 +301,8 @@ class FragmentFile : public table::FragmentTarget {
                std::shared_ptr<const schema::RecordType> type, bool is_edge);
   ~FragmentFile() override;
   Status append(const table::FragmentRow& row) override;
+  /// For rows that are not FragmentRows. Valid until finish().
+  table::FragmentWriter& writer();
   /// And the index of edges as far as that succeeds (G5).
   Result<table::Pin> finish() override;
 

@@ -47,6 +47,7 @@ class Column;
 namespace braid::table {
 
 struct FragmentStatistics;
+struct RowView;
 class StatisticsBuilder;
 
 /// A row of a fragment with what commits need to know of it.
@@ -134,6 +135,8 @@ class FragmentWriter {
 
   /// Requires: ids ascend (T8); the row fits the type; previous and stamp as the options say.
   Status append(const FragmentRow& row);
+  /// The same for an insert. Requires: not `with_stamps`.
+  Status insert(const RowView& row);
   /// Completes the file. Call it once, last. Requires: at least one row.
   Result<FragmentSummary> finish();
   /// What the rows that are not written yet hold in memory.
@@ -146,7 +149,9 @@ class FragmentWriter {
   ~FragmentWriter();
 
  private:
-  Status append_values(const FragmentRow& row);
+  Status begin_row(std::string_view id, std::string_view src, std::string_view dst);
+  Status append_value(std::size_t property, const Value& value);
+  Status end_row(Position previous, Position stamp, bool removed);
   Status write_batch();
   Status write_packed(std::span<const columnar::arrow::ArrayPointer> columns);
 
@@ -158,6 +163,8 @@ class FragmentWriter {
   std::unique_ptr<columnar::arrow::IpcWriter> writer_;
   std::vector<std::unique_ptr<columnar::arrow::ArrayBuilder>> builders_;
   std::size_t batch_rows_ = 0;
+  /// An upper estimate of what was appended since memory_bytes() was last compared with the limit.
+  std::size_t unmeasured_bytes_ = 0;
   std::size_t batches_ = 0;
   bool is_packed_ = false;
   /// The row counts and column sizes of the packed batches.
@@ -224,6 +231,14 @@ class Fragment {
   Result<const columnar::arrow::Array*> values(std::size_t batch, std::size_t property) const;
   /// The same array, in which only the row at `place` is certain to be decoded.
   Result<const columnar::arrow::Array*> values_at(FragmentPlace place, std::size_t property) const;
+  /// Counts reads of single rows of a batch. Null until they have cost as much as values().
+  Result<const columnar::arrow::Array*> values_if_due(std::size_t batch, std::size_t property,
+                                                      std::size_t reads) const;
+  // These two decode as little as possible, and return nothing for a null.
+  /// Requires: a scalar integer, Date or DateTime. A signed value is sign-extended.
+  Result<std::optional<std::uint64_t>> integer_at(FragmentPlace place, std::size_t property) const;
+  /// Lives as long as the fragment. Requires: a String, an enum or Json.
+  Result<std::optional<std::string_view>> bytes_at(FragmentPlace place, std::size_t property) const;
   /// An id that lives as long as the fragment.
   Result<std::string_view> text(FragmentPlace place, IdColumn which) const;
   /// The same without caching: it may point into `scratch`.
@@ -236,6 +251,8 @@ class Fragment {
   bool has_removed() const { return is_removing_; }
   /// Of a row that has one of its own. Requires: a place of this fragment.
   Result<std::optional<Position>> stamp(FragmentPlace place) const;
+  /// FragmentRow::previous. Requires: a place of this fragment.
+  Result<Position> previous(FragmentPlace place) const;
   /// Whether the row is one that goes. Requires: a place of this fragment.
   Result<bool> is_removed(FragmentPlace place) const;
   /// The rows with these ordinals, which count from 0 through all batches; an error ends it and is
