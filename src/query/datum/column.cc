@@ -15,7 +15,57 @@ std::vector<T> gathered(const std::vector<T>& from, std::span<const std::uint32_
   return out;
 }
 
+/// Adjacent values often share a box. This changes its reference count once for all of them.
+template <void (Box::*Change)(std::uint64_t)>
+class ReferenceRun {
+ public:
+  void add(Box* box) {
+    if (box == nullptr) return;
+    if (box != box_) flush();
+    box_ = box;
+    ++count_;
+  }
+  void flush() {
+    if (count_ > 0) (box_->*Change)(std::exchange(count_, 0));
+  }
+
+ private:
+  Box* box_ = nullptr;
+  std::uint64_t count_ = 0;
+};
+
+template <class ValueAt>
+void append_copies(std::vector<Datum>& out, std::size_t count, const ValueAt& value_at) {
+  if (out.size() + count > out.capacity()) out.reserve(out.size() + std::max(out.size(), count));
+  ReferenceRun<&Box::retain> references;
+  for (std::size_t i = 0; i < count; ++i) {
+    const Datum& value = value_at(i);
+    references.add(value.box());
+    out.emplace_back(value, value.box());
+  }
+  references.flush();
+}
+
 }  // namespace
+
+Column::~Column() {
+  if (datums_.empty() || (datums_.front().box() == nullptr && datums_.back().box() == nullptr))
+    return;
+  ReferenceRun<&Box::release> references;
+  for (Datum& value : datums_) references.add(value.take_box());
+  references.flush();
+}
+
+Column Column::of_datums(std::vector<Datum> values) {
+  Column out;
+  if (std::ranges::all_of(values, &Datum::is_packed)) {
+    out.reserve(values.size());
+    for (Datum& value : values) out.push_back(std::move(value));
+  } else {
+    out.datums_ = std::move(values);
+  }
+  return out;
+}
 
 Column Column::constant(Datum value) {
   Column out;
@@ -57,13 +107,21 @@ void Column::append(const Column& other, std::size_t rows) {
     bits_.insert(bits_.end(), other.bits_.data(), other.bits_.data() + rows);
     return;
   }
+  if (!is_packed() && !other.is_packed()) {
+    return append_copies(datums_, rows, [&](std::size_t row) -> const Datum& {
+      return other.datums_[row * other.stride_];
+    });
+  }
   for (std::size_t row = 0; row < rows; ++row) push_back(other[row]);
 }
 
 Column Column::gather(std::span<const std::uint32_t> rows) const {
   if (is_constant()) return *this;
   Column out(type_, gathered(bits_, rows), gathered(nulls_, rows));
-  out.datums_ = gathered(datums_, rows);
+  if (is_packed()) return out;
+  append_copies(
+      out.datums_, rows.size(),
+      [rows, from = datums_.data()](std::size_t i) -> const Datum& { return from[rows[i]]; });
   return out;
 }
 

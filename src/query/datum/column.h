@@ -19,18 +19,20 @@ using Selection = std::vector<std::uint32_t>;
 class Column {
  public:
   Column() = default;
+  Column(const Column&) = default;
+  Column(Column&&) = default;
+  Column& operator=(const Column&) = default;
+  Column& operator=(Column&&) = default;
+  ~Column();
+
   /// `nulls`: empty, or 1 for each null row. The bits of a null row are 0.
   Column(Type type, std::vector<std::int64_t> bits, std::vector<std::uint8_t> nulls = {})
       : type_(type), bits_(std::move(bits)), nulls_(std::move(nulls)) {}
   /// One value that stands for any number of rows.
   static Column constant(Datum value);
 
-  /// Requires: one of them is not packed.
-  static Column of_datums(std::vector<Datum> values) {
-    Column out;
-    out.datums_ = std::move(values);
-    return out;
-  }
+  /// Packed if the values allow it.
+  static Column of_datums(std::vector<Datum> values);
 
   /// `first`, `first + 1`, and so on. Nothing may be appended to it.
   static Column sequence(Type type, std::int64_t first, std::size_t size);

@@ -9,6 +9,7 @@
 #include "base/util/hash.h"
 #include "query/datum/kernel.h"
 #include "query/datum/temporal.h"
+#include "query/datum/text.h"
 
 namespace braid::datum {
 namespace {
@@ -68,7 +69,7 @@ std::optional<bool> equal_datums(const Datum& left, const Datum& right) {
   if (left.is_null() || right.is_null()) return std::nullopt;
   if (left.is_number() && right.is_number()) return std::is_eq(compare_numbers(left, right));
   if (left.type() != right.type()) return false;
-  if (left.is(Type::string)) return left.text() == right.text();
+  if (left.is(Type::string)) return same_text(left.text(), right.text());
   if (left.is(Type::list)) return all_members_equal(left.elements(), right.elements());
   if (left.is(Type::map)) return all_members_equal(left.entries(), right.entries());
   return std::is_eq(order(left, right));
@@ -83,8 +84,8 @@ std::optional<std::partial_ordering> relate(const Datum& left, const Datum& righ
     return std::nullopt;
   }
   if (!left.is(Type::list)) return order(left, right);
-  const Datum::List& a = left.elements();
-  const Datum::List& b = right.elements();
+  const std::span<const Datum> a = left.elements();
+  const std::span<const Datum> b = right.elements();
   for (std::size_t i = 0; i < std::min(a.size(), b.size()); ++i) {
     const auto relation = relate(a[i], b[i]);
     if (!relation || std::is_neq(*relation)) return relation;
@@ -119,6 +120,25 @@ Column compare_packed(Comparison comparison, const Column& left, const Column& r
     case Comparison::greater_equal: break;
   }
   return run(std::greater_equal<T>());
+}
+
+std::optional<Column> compare_texts(Comparison comparison, const Column& texts,
+                                    std::string_view constant) {
+  if (comparison == Comparison::equal || comparison == Comparison::not_equal) {
+    return measure_texts(Type::boolean, texts, [=](std::string_view text) {
+      return same_text(text, constant) == (comparison == Comparison::equal);
+    });
+  }
+  const bool if_less = comparison == Comparison::less || comparison == Comparison::less_equal;
+  const bool if_equal =
+      comparison == Comparison::less_equal || comparison == Comparison::greater_equal;
+  return measure_texts(Type::boolean, texts,
+                       [=, bound = order_prefix(constant)](std::string_view text) {
+                         if (const std::uint64_t prefix = order_prefix(text); prefix != bound)
+                           return (prefix < bound) == if_less;
+                         const int ordering = text.compare(constant);
+                         return ordering == 0 ? if_equal : (ordering < 0) == if_less;
+                       });
 }
 
 /// A packed integer column as reals, if no value is rounded.
@@ -156,6 +176,26 @@ std::uint64_t hash_real(double value) {
   return hash_words(Type::real, {std::isnan(value) ? 0 : std::bit_cast<std::int64_t>(value)});
 }
 
+inline std::uint64_t hash_text(std::string_view text) {
+  if (text.size() > kTwoWordsBytes) return base::xxh3_128(text).low;
+  return mix_hash(mix_hash(~text.size(), first_word(text)), last_word(text));
+}
+
+/// Of a list, path or map. Many rows can share one, so its box keeps the hash.
+std::uint64_t hash_container(const Datum& value) {
+  std::atomic<std::uint64_t>& cached = value.box()->hash;
+  if (const std::uint64_t known = cached.load(std::memory_order_relaxed)) return known;
+  auto hash = static_cast<std::uint64_t>(value.type());
+  if (value.is(Type::map)) {
+    for (const auto& [key, member] : value.entries())
+      hash = mix_hash(mix_hash(hash, hash_text(key)), hash_of(member));
+  } else {
+    for (const Datum& element : value.elements()) hash = mix_hash(hash, hash_of(element));
+  }
+  cached.store(hash, std::memory_order_relaxed);
+  return hash;
+}
+
 }  // namespace
 
 std::optional<bool> compare(Comparison comparison, const Datum& left, const Datum& right) {
@@ -183,6 +223,10 @@ Column compare(Comparison comparison, const Column& left, const Column& right, s
   } else if (right.packed_type() == Type::real) {
     if (const auto reals = as_exact_reals(left)) return compare(comparison, *reals, right, rows);
   }
+  if (right.is_constant() && !right.is_packed() && right.datums()[0].is(Type::string)) {
+    if (auto out = compare_texts(comparison, left, right.datums()[0].text()))
+      return *std::move(out);
+  }
   std::vector<std::int64_t> bits(rows);
   std::vector<std::uint8_t> nulls;
   std::array<Datum, 2> scratch;
@@ -190,7 +234,7 @@ Column compare(Comparison comparison, const Column& left, const Column& right, s
     const Datum& a = borrow(left, row, scratch[0]);
     const Datum& b = borrow(right, row, scratch[1]);
     if (comparison == Comparison::equal && a.is(Type::string) && b.is(Type::string)) {
-      bits[row] = a.text() == b.text() ? 1 : 0;
+      bits[row] = same_text(a.text(), b.text()) ? 1 : 0;
     } else if (const std::optional<bool> result = compare(comparison, a, b)) {
       bits[row] = *result ? 1 : 0;
     } else {
@@ -202,6 +246,7 @@ Column compare(Comparison comparison, const Column& left, const Column& right, s
 }
 
 std::weak_ordering order(const Datum& left, const Datum& right) {
+  if (left.is_identical(right)) return std::weak_ordering::equivalent;
   if (left.is_number() && right.is_number()) {
     const std::partial_ordering relation = compare_numbers(left, right);
     if (std::is_lt(relation)) return std::weak_ordering::less;
@@ -215,7 +260,7 @@ std::weak_ordering order(const Datum& left, const Datum& right) {
   if (left.is_packed() && right.is_packed()) return left.bits() <=> right.bits();
   switch (left.type()) {
     case Type::string:
-    case Type::bytes: return left.text() <=> right.text();
+    case Type::bytes: return order_texts(left.text(), right.text());
     case Type::list:
     case Type::path:
       return std::lexicographical_compare_three_way(left.elements().begin(), left.elements().end(),
@@ -230,18 +275,12 @@ std::weak_ordering order(const Datum& left, const Datum& right) {
 std::uint64_t hash_of(const Datum& value) {
   if (value.is(Type::real)) return hash_real(value.as_real());
   if (value.is_packed()) return hash_words(value.type(), {value.bits()});
-  auto hash = static_cast<std::uint64_t>(value.type());
   switch (value.type()) {
     case Type::string:
-    case Type::bytes: return base::xxh3_128(value.text()).low;
+    case Type::bytes: return hash_text(value.text());
     case Type::list:
     case Type::path:
-      for (const Datum& element : value.elements()) hash = mix_hash(hash, hash_of(element));
-      return hash;
-    case Type::map:
-      for (const auto& [key, member] : value.entries())
-        hash = mix_hash(base::xxh3_128(key, hash).low, hash_of(member));
-      return hash;
+    case Type::map: return hash_container(value);
     case Type::duration: {
       const temporal::Duration& amount = duration_of(value);
       return hash_words(value.type(), {amount.months, amount.days, amount.seconds, amount.nanos});
@@ -262,8 +301,15 @@ void add_hashes(const Column& column, std::span<std::uint32_t> hashes) {
   };
   const Type type = column.packed_type();
   if (column.is_constant()) return add([hash = hash_of(column[0])](std::size_t) { return hash; });
-  if (!column.is_packed())
-    return add([&](std::size_t row) { return hash_of(column.datums()[row]); });
+  if (!column.is_packed()) {
+    std::uint64_t hash = 0;
+    return add([&hash, values = column.datums()](std::size_t row) {
+      const Datum& value = values[row];
+      if (is_kernel_text(value)) return hash_text(value.text());
+      if (row == 0 || !value.is_identical(values[row - 1])) hash = hash_of(value);
+      return hash;
+    });
+  }
   if (type == Type::real || !column.nulls().empty())
     return add([&](std::size_t row) { return hash_of(column[row]); });
   add([type, bits = column.bits()](std::size_t row) { return hash_words(type, {bits[row]}); });

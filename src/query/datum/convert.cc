@@ -99,7 +99,7 @@ Value export_temporal(const Datum& value) {
   return Value::tagged(static_cast<Value::Tag>(tag), temporal_text(value));
 }
 
-Result<Value> export_elements(const Datum::List& elements, std::size_t first, std::size_t step,
+Result<Value> export_elements(std::span<const Datum> elements, std::size_t first, std::size_t step,
                               const ElementReader& read_element) {
   Value::List list;
   list.reserve(elements.size() / step);

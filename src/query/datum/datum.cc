@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "query/datum/budget.h"
+#include "query/datum/text.h"
 
 namespace braid::datum {
 
@@ -22,11 +23,18 @@ Box::~Box() {
   if (budget != nullptr) budget->release(own_bytes);
 }
 
+void Box::release(std::uint64_t count) {
+  if (references.load(std::memory_order_acquire) == count ||
+      references.fetch_sub(count, std::memory_order_acq_rel) == count) {
+    std::default_delete<Box>()(this);
+  }
+}
+
 Datum Datum::string(std::string text, Type type) {
-  auto box = std::make_shared<BoxOf<std::string>>(std::move(text));
+  auto box = std::make_unique<BoxOf<std::string>>(std::move(text));
   box->total_bytes = box->own_bytes += box->value.size();
   Datum out = view(box->value, type);
-  out.box_ = std::move(box);
+  out.box_ = box.release();
   return out;
 }
 
@@ -36,8 +44,16 @@ void Datum::count_element(const Datum& element) {
   box_->depth = std::max(box_->depth, element.box_ ? element.box_->depth + 1 : 1);
 }
 
+Datum Datum::list(std::span<const Datum> elements, std::unique_ptr<Box> box) {
+  Datum out(packed(Type::list, std::bit_cast<std::int64_t>(elements.data())), box.release());
+  out.size_ = static_cast<std::uint32_t>(elements.size());
+  return out;
+}
+
 Datum Datum::list(List elements) {
-  Datum out = boxed(Type::list, std::move(elements));
+  auto box = std::make_unique<BoxOf<List>>(std::move(elements));
+  const std::span<const Datum> stored = box->value;
+  Datum out = list(stored, std::move(box));
   for (const Datum& element : out.elements()) out.count_element(element);
   return out;
 }
@@ -50,8 +66,19 @@ Datum Datum::path(List elements) {
 
 Datum Datum::map(Map entries) {
   const auto same_key = [](const auto& a, const auto& b) { return a.first == b.first; };
-  const auto by_key = [](const auto& a, const auto& b) { return a.first < b.first; };
-  if (!std::is_sorted(entries.begin(), entries.end(), by_key)) {
+  const auto by_key = [](const auto& a, const auto& b) {
+    return std::is_lt(order_texts(a.first, b.first));
+  };
+  constexpr std::size_t kInsertionSortMax = 16;  // stable_sort() allocates
+  if (entries.size() <= kInsertionSortMax) {
+    for (auto next = entries.begin(); next != entries.end(); ++next) {
+      if (next == entries.begin() || !by_key(*next, next[-1])) continue;
+      auto entry = std::move(*next);
+      const auto place = std::upper_bound(entries.begin(), next, entry, by_key);
+      std::move_backward(place, next, next + 1);
+      *place = std::move(entry);
+    }
+  } else if (!std::is_sorted(entries.begin(), entries.end(), by_key)) {
     std::stable_sort(entries.begin(), entries.end(), by_key);
   }
   entries.erase(entries.begin(), std::unique(entries.rbegin(), entries.rend(), same_key).base());
@@ -66,13 +93,16 @@ Datum Datum::map(Map entries) {
 
 const Datum* Datum::find(std::string_view key) const {
   const Map& map = entries();
-  const auto at = std::partition_point(map.begin(), map.end(),
-                                       [&](const auto& entry) { return entry.first < key; });
-  return at != map.end() && at->first == key ? &at->second : nullptr;
+  const auto at = std::partition_point(map.begin(), map.end(), [&](const auto& entry) {
+    return std::is_lt(order_texts(entry.first, key));
+  });
+  return at != map.end() && same_text(at->first, key) ? &at->second : nullptr;
 }
 
 std::uint64_t Datum::adopt(Budget& budget) const {
-  if (box_.use_count() != 1 || box_->budget != nullptr) return 0;
+  if (box_ == nullptr || box_->references.load(std::memory_order_acquire) != 1 ||
+      box_->budget != nullptr)
+    return 0;
   box_->budget = &budget;
   std::uint64_t bytes = box_->own_bytes;
   if (type_ == Type::list) {
@@ -90,8 +120,9 @@ Status Datum::charge_box(Budget& budget) const {
         .with("limit", kDatumDepthMax);
   }
   if (box_->total_bytes > kDatumBytesMax) return budget.admit(box_->total_bytes);
-  BRAID_TRY(budget.hold(adopt(budget)));
-  return budget.step(box_->own_bytes / sizeof(Datum));
+  const std::uint64_t bytes = adopt(budget);
+  if (bytes > 0) BRAID_TRY(budget.hold(bytes));
+  return budget.step(1 + bytes / sizeof(Datum));
 }
 
 Error fault(std::string_view error_class, std::string_view reason, std::string message) {

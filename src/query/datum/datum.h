@@ -3,6 +3,7 @@
 // Layer: datum. Threads: immutable; a datum that was charged to a budget belongs to that statement.
 #pragma once
 
+#include <atomic>
 #include <bit>
 #include <cstdint>
 #include <memory>
@@ -52,6 +53,14 @@ struct Box {
   Box& operator=(const Box&) = delete;
   virtual ~Box();
 
+  void retain(std::uint64_t count) { references.fetch_add(count, std::memory_order_relaxed); }
+  /// Destroys the box with its last reference.
+  void release(std::uint64_t count);
+
+  /// Not a shared_ptr, so that a column can count many references with one atomic operation.
+  std::atomic<std::uint64_t> references{1};
+  /// Of a list, path or map; 0 until hash_of() has computed it.
+  std::atomic<std::uint64_t> hash{0};
   /// Of this box alone, and with its elements, counting shared ones each time.
   std::uint64_t own_bytes = 0;
   std::uint64_t total_bytes = 0;
@@ -62,9 +71,9 @@ struct Box {
 
 template <class T>
 struct BoxOf final : Box {
-  explicit BoxOf(T content) : value(std::move(content)) {
-    own_bytes = total_bytes = sizeof(*this) + 32;  // with the reference count and allocator header
-  }
+  /// With the allocator's header.
+  static constexpr std::uint64_t kBytes = sizeof(Box) + sizeof(T) + 16;
+  explicit BoxOf(T content) : value(std::move(content)) { own_bytes = total_bytes = kBytes; }
   const T value;
 };
 
@@ -78,6 +87,25 @@ class Datum {
 
   /// Null.
   Datum() = default;
+  Datum(const Datum& other) : Datum(other, other.box_) {
+    if (box_ != nullptr) box_->retain(1);
+  }
+  Datum(Datum&& other) noexcept : Datum(other, other.take_box()) {}
+  /// `value`, kept alive by `box`. Takes over one reference to the box.
+  Datum(const Datum& value, Box* box) noexcept
+      : type_(value.type_), size_(value.size_), bits_(value.bits_), box_(box) {}
+  Datum& operator=(const Datum& other) { return *this = Datum(other); }
+  Datum& operator=(Datum&& other) noexcept {
+    type_ = other.type_;
+    size_ = other.size_;
+    bits_ = other.bits_;
+    if (Box* const old = std::exchange(box_, other.take_box())) old->release(1);
+    return *this;
+  }
+  ~Datum() {
+    if (box_ != nullptr) box_->release(1);
+  }
+
   static Datum packed(Type type, std::int64_t bits) {
     Datum out;
     out.type_ = type;
@@ -101,6 +129,8 @@ class Datum {
     return out;
   }
   static Datum list(List elements);
+  /// `box` keeps the elements alive, and has their total size and depth.
+  static Datum list(std::span<const Datum> elements, std::unique_ptr<Box> box);
   /// Sorts the entries by key. Of equal keys the last one stays.
   static Datum map(Map entries);
   /// A node, followed by any number of pairs of an edge and a node.
@@ -108,9 +138,7 @@ class Datum {
   /// A temporal value that is not packed.
   template <class T>
   static Datum boxed(Type type, T value) {
-    Datum out = packed(type, 0);
-    out.box_ = std::make_shared<BoxOf<T>>(std::move(value));
-    return out;
+    return {packed(type, 0), std::make_unique<BoxOf<T>>(std::move(value)).release()};
   }
 
   Type type() const { return type_; }
@@ -120,7 +148,17 @@ class Datum {
   bool is_number() const { return type_ >= Type::integer && type_ <= Type::real; }
   bool is_element() const { return type_ == Type::node || type_ == Type::edge; }
   bool is_temporal() const { return type_ >= Type::date; }
-  bool is_packed() const { return !box_ && type_ != Type::string && type_ != Type::bytes; }
+  bool has_text() const { return type_ == Type::string || type_ == Type::bytes; }
+  bool is_packed() const { return box_ == nullptr && !has_text(); }
+  /// Whether one is a copy of the other. Takes constant time; equal values need not be identical.
+  bool is_identical(const Datum& other) const {
+    return bits_ == other.bits_ && box_ == other.box_ && size_ == other.size_ &&
+           type_ == other.type_;
+  }
+  /// nullptr for a packed datum or a view. Different strings can share a box.
+  Box* box() const { return box_; }
+  /// The caller takes over the reference, and the datum counts as moved from.
+  Box* take_box() { return std::exchange(box_, nullptr); }
 
   // Each accessor requires a datum of a fitting type.
   /// Of an integer, its value. Nodes, or edges, of one statement are the same if their bits are.
@@ -133,7 +171,7 @@ class Datum {
   }
   std::string_view text() const { return {std::bit_cast<const char*>(bits_), size_}; }
   /// Of a list or path.
-  const List& elements() const { return unboxed<List>(); }
+  std::span<const Datum> elements() const { return {std::bit_cast<const Datum*>(bits_), size_}; }
   const Map& entries() const { return unboxed<Map>(); }
   /// Of a map: the value of a key, or nullptr.
   const Datum* find(std::string_view key) const;
@@ -143,7 +181,10 @@ class Datum {
   }
 
   /// The approximate size of a deep copy.
-  std::uint64_t total_bytes() const { return sizeof(Datum) + (box_ ? box_->total_bytes : size_); }
+  std::uint64_t total_bytes() const {
+    if (box_ == nullptr) return sizeof(Datum) + size_;
+    return sizeof(Datum) + (has_text() ? BoxOf<std::string>::kBytes + size_ : box_->total_bytes);
+  }
   /// Counts the parts of a new value that nothing else shares, until they are freed, and enforces
   /// kDatumBytesMax and kDatumDepthMax. The budget outlives all copies.
   Status charge(Budget& budget) const { return box_ ? charge_box(budget) : Status(Unit{}); }
@@ -156,7 +197,7 @@ class Datum {
   Type type_ = Type::null;
   std::uint32_t size_ = 0;
   std::int64_t bits_ = 0;
-  std::shared_ptr<Box> box_;
+  Box* box_ = nullptr;
 };
 
 /// A `type_error` with the details `class` and `reason`, which hold the names of the openCypher

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -34,6 +35,12 @@ struct Function {
   bool is_volatile = false;
   /// Whether some arguments cause an error other than an exceeded limit.
   bool can_fail = true;
+  /// For a call whose only argument is a map literal: computes the values from the columns of the
+  /// entries, so that no map is built. It returns nothing to leave the batch to `apply`.
+  using EntriesKernel = std::optional<Column> (*)(std::span<const std::string> names,
+                                                  std::span<const ColumnPointer> values,
+                                                  std::size_t rows);
+  EntriesKernel apply_to_entries = nullptr;
 };
 
 /// The state of one aggregate for all groups.

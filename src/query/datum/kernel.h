@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "query/datum/column.h"
@@ -41,6 +42,61 @@ Column combine_packed(Type type, const Column& left, const Column& right, std::s
     for (std::size_t i = 0; i < rows; ++i) out[i] = operation(a[i], b[i]);
   }
   return with_nulls_of(type, std::move(bits), left, right);
+}
+
+/// Applies `operation` to the bits of a packed column that is not constant, also to those of nulls.
+template <class Operation>
+Column map_packed(Type type, const Column& values, const Operation& operation) {
+  std::vector<std::int64_t> bits(values.bits().begin(), values.bits().end());
+  for (std::int64_t& each : bits) each = operation(each);
+  return with_nulls_of(type, std::move(bits), values, Column());
+}
+
+/// Longer strings are left to loops that check the deadline between rows.
+inline constexpr std::size_t kKernelTextBytesMax = 16'384;
+
+inline bool is_kernel_text(const Datum& value) {
+  return value.is(Type::string) && value.text().size() <= kKernelTextBytesMax;
+}
+
+// The next two keep nulls. They return nothing for a constant, and for a column with other values
+// than is_kernel_text() accepts.
+
+/// A packed column of `measure(text)`.
+template <class Measure>
+std::optional<Column> measure_texts(Type type, const Column& texts, const Measure& measure) {
+  if (texts.is_packed() || texts.is_constant()) return std::nullopt;
+  const std::span<const Datum> in = texts.datums();
+  std::vector<std::int64_t> bits(in.size());
+  std::vector<std::uint8_t> nulls;
+  for (std::size_t row = 0; row < in.size(); ++row) {
+    if (is_kernel_text(in[row])) [[likely]] {
+      bits[row] = measure(in[row].text());
+    } else if (in[row].is_null()) {
+      nulls.resize(in.size());
+      nulls[row] = 1;
+    } else {
+      return std::nullopt;
+    }
+  }
+  return Column(type, std::move(bits), std::move(nulls));
+}
+
+/// A column of `map(datum)`.
+template <class Map>
+std::optional<Column> map_texts(const Column& texts, const Map& map) {
+  if (texts.is_packed() || texts.is_constant()) return std::nullopt;
+  std::vector<Datum> out(texts.size());
+  Datum* next = out.data();
+  for (const Datum& text : texts.datums()) {
+    if (is_kernel_text(text)) [[likely]] {
+      *next = map(text);
+    } else if (!text.is_null()) {
+      return std::nullopt;
+    }
+    ++next;
+  }
+  return Column::of_datums(std::move(out));
 }
 
 }  // namespace braid::datum

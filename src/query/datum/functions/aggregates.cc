@@ -236,7 +236,12 @@ struct Extreme {
     if (best.is_null() || std::is_lt(IsMax ? order(best, value) : order(value, best))) best = value;
   }
   Status add(const Datum& value, AggregateContext& context) {
-    offer(value);
+    if (!value.is(Type::string) || !best.is(Type::string)) {
+      offer(value);
+    } else if (const auto ordering = datum::order_texts(value.text(), best.text());
+               IsMax ? std::is_gt(ordering) : std::is_lt(ordering)) {
+      best = value;
+    }
     return context.budget.step(value.total_bytes() / sizeof(Datum));
   }
   Result<Datum> finish(const AggregateContext& /*context*/) { return std::move(best); }

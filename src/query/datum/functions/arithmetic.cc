@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
@@ -6,7 +7,9 @@
 
 #include "query/datum/functions/registry.h"
 #include "query/datum/kernel.h"
+#include "query/datum/sequence.h"
 #include "query/datum/temporal.h"
+#include "query/datum/temporal_kernels.h"
 
 namespace braid::functions {
 namespace {
@@ -49,10 +52,52 @@ const Column& real_column(const Column& column, Column& scratch) {
              Column(Type::real, std::move(bits), {column.nulls().begin(), column.nulls().end()});
 }
 
+inline Datum joined_texts(std::string_view left, std::string_view right, TextBuilder& texts) {
+  return texts.make(left.size() + right.size(),
+                    [=](char* out) { datum::copy_text(right, datum::copy_text(left, out)); });
+}
+
+/// Longer results can be extended in place (sequence.h).
+constexpr std::size_t kCopiedTextBytesMax = 4096;
+
+/// Requires: one of the columns is not packed.
+std::optional<Column> concatenate_columns(const Column& left, const Column& right, std::size_t rows,
+                                          TextBuilder& texts) {
+  if (left.is_packed() || right.is_packed()) {
+    const auto others = (left.is_packed() ? right : left).datums();
+    if (!std::ranges::all_of(
+            others, [](const Datum& each) { return is_in(each, kString | type_set(Type::null)); }))
+      return std::nullopt;
+    const auto converted = scalar_texts(left.is_packed() ? left : right, texts);
+    if (!converted || converted->is_packed()) return std::nullopt;
+    return left.is_packed() ? concatenate_columns(*converted, right, rows, texts)
+                            : concatenate_columns(left, *converted, rows, texts);
+  }
+  std::vector<Datum> out(rows);
+  const Datum* a = left.datums().data();
+  const Datum* b = right.datums().data();
+  for (Datum& joined : out) {
+    if (a->is(Type::string) && b->is(Type::string) &&
+        a->text().size() + b->text().size() <= kCopiedTextBytesMax) [[likely]] {
+      joined = joined_texts(a->text(), b->text(), texts);
+    } else if (!a->is_null() && !b->is_null()) {
+      return std::nullopt;
+    }
+    a += left.stride();
+    b += right.stride();
+  }
+  return Column::of_datums(std::move(out));
+}
+
 template <char Symbol>
-std::optional<Column> arithmetic_kernel(Columns arguments, std::size_t rows) {
+std::optional<Column> arithmetic_kernel(Columns arguments, std::size_t rows, TextBuilder& texts) {
   const Column& left = *arguments[0];
   const Column& right = *arguments[1];
+  if ((Symbol == '+' || Symbol == '-') && (!left.is_packed() || !right.is_packed())) {
+    if (const Datum amount = constant_argument(right, Type::duration); !amount.is_null())
+      return shifted_moments(left, duration_of(amount), Symbol == '+' ? 1 : -1);
+    if (Symbol == '+') return concatenate_columns(left, right, rows, texts);
+  }
   const TypeSet types = type_set(left.packed_type(), right.packed_type());
   if ((types & ~type_set(Type::integer, Type::real)) != 0) return std::nullopt;
   if (types == type_set(Type::integer) && Symbol != '^') {
@@ -100,34 +145,17 @@ Result<Datum> on_numbers(const Call& call) {
   return checked_integer(result, call.label, types != type_set(Type::integer));
 }
 
-Result<Datum> concatenate_lists(const Call& call) {
-  const auto elements = [](const Datum& value) {
-    return value.is(Type::list) ? std::span<const Datum>(value.elements()) : std::span(&value, 1);
-  };
-  const auto left = elements(call[0]);
-  const auto right = elements(call[1]);
-  BRAID_TRY(call.budget().admit(left.size() + right.size(), sizeof(Datum)));
-  Datum::List out;
-  out.reserve(left.size() + right.size());
-  out.insert(out.end(), left.begin(), left.end());
-  out.insert(out.end(), right.begin(), right.end());
-  return Datum::list(std::move(out));
-}
-
 /// Requires: at least one operand is a string.
 Result<Datum> concatenate_strings(const Call& call) {
   std::string converted;
-  const auto text = [&](const Datum& value) -> std::string_view {
-    if (value.is(Type::string)) return value.text();
-    return converted = scalar_text(value);
+  const auto text = [&](const Datum& value) {
+    return value.is(Type::string) ? value : Datum::view(converted = scalar_text(value));
   };
-  const std::string_view left = text(call[0]);
-  const std::string_view right = text(call[1]);
-  BRAID_TRY(call.budget().admit(left.size() + right.size()));
-  std::string out;
-  out.reserve(left.size() + right.size());
-  out.append(left).append(right);
-  return Datum::string(std::move(out));
+  const Datum left = text(call[0]);
+  const Datum right = text(call[1]);
+  if (left.text().size() + right.text().size() > kCopiedTextBytesMax)
+    return join_strings(left, right, call.budget());
+  return joined_texts(left.text(), right.text(), call.texts);
 }
 
 Result<Datum> add_duration(const Datum& start, const Datum& amount, int sign) {
@@ -151,7 +179,7 @@ Result<Datum> scale_duration(const Datum& amount, const Datum& factor, const Dat
 
 Result<Datum> plus(const Call& call) {
   const TypeSet types = type_set(call[0].type(), call[1].type());
-  if ((types & kList) != 0) return concatenate_lists(call);
+  if ((types & kList) != 0) return join_lists(call[0], call[1], call.budget());
   if ((types & kString) != 0 && (types & ~kPrintable) == 0) return concatenate_strings(call);
   if (call[0].is_temporal() && call[1].is(Type::duration)) return add_duration(call[0], call[1], 1);
   if (call[1].is_temporal() && call[0].is(Type::duration)) return add_duration(call[1], call[0], 1);
@@ -181,9 +209,9 @@ Result<Datum> negate(const Call& call) {
   return scale_duration(call[0], Datum::integer(-1), Datum::integer(1));
 }
 
-std::optional<Column> negation_kernel(Columns arguments, std::size_t rows) {
+std::optional<Column> negation_kernel(Columns arguments, std::size_t rows, TextBuilder& texts) {
   const std::array factors = {arguments[0], share(Column::constant(Datum::integer(-1)))};
-  return arithmetic_kernel<'*'>(factors, rows);
+  return arithmetic_kernel<'*'>(factors, rows, texts);
 }
 
 Result<Datum> unary_plus(const Call& call) { return call[0]; }

@@ -3,12 +3,14 @@
 #include <cmath>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/temporal/fields.h"
 #include "query/datum/compare.h"
 #include "query/datum/functions/registry.h"
+#include "query/datum/kernel.h"
 #include "query/datum/temporal.h"
+#include "query/datum/temporal_kernels.h"
 
 namespace braid::functions {
 namespace {
@@ -92,11 +94,36 @@ Result<Datum> convert_to_string(const Datum& value) {
   return value.is(Type::string) ? value : Datum::string(scalar_text(value));
 }
 
+std::optional<Column> string_kernel(Columns arguments, std::size_t /*rows*/, TextBuilder& texts) {
+  return scalar_texts(*arguments[0], texts);
+}
+
+std::optional<Column> float_kernel(Columns arguments, std::size_t /*rows*/,
+                                   TextBuilder& /*texts*/) {
+  if (arguments[0]->packed_type() != Type::integer) return std::nullopt;
+  return map_packed(Type::real, *arguments[0], [](std::int64_t value) {
+    return std::bit_cast<std::int64_t>(static_cast<double>(value));
+  });
+}
+
+std::optional<Column> integer_kernel(Columns arguments, std::size_t /*rows*/,
+                                     TextBuilder& /*texts*/) {
+  bool are_plain = true;
+  auto out = measure_texts(Type::integer, *arguments[0], [&](std::string_view text) {
+    const auto number = parse_number<std::int64_t>(text);
+    are_plain = are_plain && number;
+    return number.value_or(0);
+  });
+  if (!are_plain) return std::nullopt;
+  return out;
+}
+
 struct Conversion {
   const char* name;
   TypeSet from;
   TypeSet to;
   Result<Datum> (*convert)(const Datum& value);
+  Kernel kernel = nullptr;
 
   Result<Datum> or_error(const Call& call) const {
     if (is_in(call[0], from)) return convert(call[0]);
@@ -116,7 +143,8 @@ struct Conversion {
     Datum::List out;
     out.reserve(count);
     for (const Datum& element : call[0].elements()) {
-      BRAID_TRY(call.budget().step());
+      BRAID_TRY(
+          call.budget().step(element.is(Type::string) ? element.total_bytes() / sizeof(Datum) : 1));
       out.push_back(or_null(element));
     }
     return Datum::list(std::move(out));
@@ -125,12 +153,13 @@ struct Conversion {
 
 constexpr Conversion kConversions[] = {
     {"toBoolean", kBoolean | kInteger | kString, kBoolean, convert_to_boolean},
-    {"toFloat", kNumber | kString, kReal, convert_to_float},
-    {"toInteger", kBoolean | kNumber | kString, kInteger, convert_to_integer},
-    {"toString", kPrintable, kString, convert_to_string},
+    {"toFloat", kNumber | kString, kReal, convert_to_float, float_kernel},
+    {"toInteger", kBoolean | kNumber | kString, kInteger, convert_to_integer, integer_kernel},
+    {"toString", kPrintable, kString, convert_to_string, string_kernel},
 };
 
 Result<Datum> null_if(const Call& call) {
+  BRAID_TRY(call.budget().step(call[0].total_bytes() / sizeof(Datum)));
   return compare(datum::Comparison::equal, call[0], call[1]) == true ? Datum() : call[0];
 }
 
@@ -144,14 +173,32 @@ std::string scalar_text(const Datum& value) {
   return std::to_string(value.bits());
 }
 
+std::optional<Column> scalar_texts(const Column& values, TextBuilder& texts) {
+  if (values.is_constant() || (type_set(values.packed_type()) & kPrintable) == 0)
+    return std::nullopt;
+  if (auto moments = moment_texts(values, texts)) return moments;
+  std::vector<Datum> out(values.size());
+  for (std::size_t row = 0; row < out.size(); ++row) {
+    if (values.is_null(row)) continue;
+    if (values.packed_type() == Type::integer) {
+      const fmt::format_int digits(values.bits()[row]);
+      out[row] = texts.copy({digits.data(), digits.size()});
+    } else {
+      out[row] = texts.copy(scalar_text(values[row]));
+    }
+  }
+  return Column::of_datums(std::move(out));
+}
+
 void add_conversions(Registry& registry) {
   for (const Conversion& conversion : kConversions) {
     const std::string name = conversion.name;
     registry.scalar(name, {kAnyType}, conversion.to,
-                    [conversion](const Call& call) { return conversion.or_error(call); });
+                    [conversion](const Call& call) { return conversion.or_error(call); },
+                    {.kernel = conversion.kernel});
     registry.scalar(name + "OrNull", {kAnyType}, conversion.to,
                     [conversion](const Call& call) { return conversion.or_null(call[0]); },
-                    {.can_fail = false});
+                    {.kernel = conversion.kernel, .can_fail = false});
     registry.scalar(name + "List", {kList}, kList,
                     [conversion](const Call& call) { return conversion.each(call); });
   }

@@ -118,7 +118,7 @@ TEST_F(Library, AggregatesCombineBatchesOfDifferentTypes) {
 }
 
 TEST_F(Library, ResultsCountAgainstTheBudgetUntilTheyAreFreed) {
-  const std::vector bounds = {constant_of(Datum::integer(1)), constant_of(Datum::integer(20'000))};
+  const std::vector bounds = {constant_of(Datum::integer(1)), constant_of(Datum::integer(30'000))};
   {
     const auto held = call("range", bounds);
     ASSERT_TRUE(held);

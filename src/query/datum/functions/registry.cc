@@ -46,17 +46,24 @@ struct BatchFunction {
     const bool is_constant = !traits.is_volatile &&
                              std::all_of(arguments.begin(), arguments.end(),
                                          [](const auto& column) { return column->is_constant(); });
+    TextBuilder texts(context.budget, is_constant ? 1 : rows);
     if (!is_constant && traits.kernel != nullptr) {
-      if (auto column = traits.kernel(arguments, rows)) return *std::move(column);
+      std::optional<Column> column = traits.kernel(arguments, rows, texts);
+      if (!texts.status()) return texts.status().error();
+      if (column) return *std::move(column);
     }
-    Call call{label, context, arguments.size()};
+    Call call{label, context, texts, arguments.size()};
     std::array<Datum, Call::kArgumentsMax> scratch;
     Column out;
     if (!is_constant) out.reserve(rows);
     for (std::size_t row = 0; row < rows; ++row) {
       for (std::size_t i = 0; i < call.size; ++i)
         call.arguments[i] = &borrow(*arguments[i], row, scratch[i]);
+      const bool repeats = row > 0 && call.size > 0 && !arguments[0]->is_packed() &&
+                           call[0].is_identical(borrow(*arguments[0], row - 1, scratch[0]));
+      call.run = repeats ? call.run + 1 : 1;
       BRAID_ASSIGN(Datum value, compute_row(call));
+      if (!texts.status()) return texts.status().error();
       BRAID_TRY(value.charge(context.budget));
       if (is_constant) return Column::constant(std::move(value));
       out.push_back(std::move(value));
@@ -119,7 +126,7 @@ void Registry::scalar(std::string_view name, std::initializer_list<TypeSet> argu
       traits.is_operator ? fmt::format("the operator {}", name) : fmt::format("{}()", name);
   auto function = std::make_shared<const datum::Function>(datum::Function{
       std::string(name), BatchFunction{std::move(label), arguments, std::move(compute), traits},
-      traits.is_volatile, traits.can_fail});
+      traits.is_volatile, traits.can_fail, traits.entries_kernel});
   if (!traits.is_operator) names.emplace_back(function->name);
   definitions[net::lower_case(name)] = {std::move(function), nullptr, arguments,
                                         arguments.size() - traits.optional, result};

@@ -11,11 +11,13 @@
 
 #include "base/temporal/calendar.h"
 #include "query/datum/functions/library.h"
+#include "query/datum/text_builder.h"
 
 namespace braid::functions {
 
 using datum::Column;
 using datum::Datum;
+using datum::TextBuilder;
 using datum::Type;
 using temporal::Wide;
 using Columns = std::span<const datum::ColumnPointer>;
@@ -56,6 +58,12 @@ Error integer_overflow(std::string_view what);
 Result<Datum> checked_integer(Wide value, std::string_view what, bool allows_natural = false);
 /// toString() of a boolean, number or temporal value.
 std::string scalar_text(const Datum& value);
+/// The same for a packed column that is not constant; otherwise nothing.
+std::optional<Column> scalar_texts(const Column& values, TextBuilder& texts);
+/// The value of a constant column of this type, or null.
+inline Datum constant_argument(const Column& column, Type type) {
+  return column.is_constant() && column[0].is(type) ? column[0] : Datum();
+}
 
 /// The arguments of a scalar function for one row.
 struct Call {
@@ -64,8 +72,12 @@ struct Call {
   /// For messages: "size()" or "the operator +".
   std::string_view label;
   datum::CallContext& context;
+  /// The registry checks its status.
+  TextBuilder& texts;
   std::size_t size = 0;
   std::array<const Datum*, kArgumentsMax> arguments = {};
+  /// The adjacent rows up to this one that have the identical first argument.
+  std::size_t run = 0;
 
   const Datum& operator[](std::size_t i) const { return *arguments[i]; }
   datum::Budget& budget() const { return context.budget; }
@@ -73,12 +85,13 @@ struct Call {
 
 using RowFunction = std::function<Result<Datum>(const Call& call)>;
 /// Computes a whole batch, or returns nullopt to leave it to the row function.
-using Kernel = std::optional<Column> (*)(Columns arguments, std::size_t rows);
+using Kernel = std::optional<Column> (*)(Columns arguments, std::size_t rows, TextBuilder& texts);
 
 struct Traits {
   /// How many of the last arguments may be left out.
   std::size_t optional = 0;
   Kernel kernel = nullptr;
+  datum::Function::EntriesKernel entries_kernel = nullptr;
   /// Otherwise the result is null if any argument is.
   bool takes_null = false;
   bool is_volatile = false;

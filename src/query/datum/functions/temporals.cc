@@ -8,6 +8,7 @@
 #include "base/temporal/iso.h"
 #include "query/datum/functions/registry.h"
 #include "query/datum/temporal.h"
+#include "query/datum/temporal_kernels.h"
 
 namespace braid::functions {
 namespace {
@@ -127,6 +128,41 @@ Result<Datum> from_epoch_millis(const Call& call) {
 }
 Result<Datum> timestamp(const Call& call) { return Datum::integer(call.context.now.ms); }
 
+template <Type Out>
+std::optional<Column> construction_kernel(Columns arguments, std::size_t /*rows*/,
+                                          TextBuilder& /*texts*/) {
+  if (arguments[0]->packed_type() == Out) return *arguments[0];
+  return truncated_moments(*arguments[0], "day", Out);
+}
+
+template <Type Out>
+std::optional<Column> fields_kernel(std::span<const std::string> names, Columns values,
+                                    std::size_t rows) {
+  return moments_from_fields(names, values, rows, Out);
+}
+
+template <Type Out>
+std::optional<Column> truncation_kernel(Columns arguments, std::size_t /*rows*/,
+                                        TextBuilder& /*texts*/) {
+  const Datum unit = constant_argument(*arguments[0], Type::string);
+  if (arguments.size() != 2 || unit.is_null()) return std::nullopt;
+  return truncated_moments(*arguments[1], unit.text(), Out);
+}
+
+std::optional<Column> epoch_kernel(Columns arguments, std::size_t /*rows*/,
+                                   TextBuilder& /*texts*/) {
+  return instants_from_epoch(*arguments[0], 1);
+}
+
+struct MomentKernels {
+  Kernel construct = nullptr;
+  datum::Function::EntriesKernel from_fields = nullptr;
+  Kernel truncate = nullptr;
+};
+template <Type Out>
+constexpr MomentKernels kMomentKernels = {construction_kernel<Out>, fields_kernel<Out>,
+                                          truncation_kernel<Out>};
+
 void add_moment_functions(Registry& registry, Kind kind) {
   const std::string name(name_of(kind));
   const TypeSet result = type_set(datum::type_of(kind));
@@ -138,8 +174,14 @@ void add_moment_functions(Registry& registry, Kind kind) {
   const auto real_time = [kind](const Call& call) {
     return current_moment(call, kind, call.budget().time_source().now_ms());
   };
-  registry.scalar(name, {kString | kMap | kMoment}, result, construct, {.optional = 1});
-  registry.scalar(name + ".truncate", {kString, kMoment, kMap}, result, truncated, {.optional = 2});
+  MomentKernels kernels;
+  if (kind == Kind::date) kernels = kMomentKernels<Type::date>;
+  if (kind == Kind::date_time) kernels = kMomentKernels<Type::date_time>;
+  registry.scalar(
+      name, {kString | kMap | kMoment}, result, construct,
+      {.optional = 1, .kernel = kernels.construct, .entries_kernel = kernels.from_fields});
+  registry.scalar(name + ".truncate", {kString, kMoment, kMap}, result, truncated,
+                  {.optional = 2, .kernel = kernels.truncate});
   registry.scalar(name + ".statement", {kString | kMap}, result, at_start, {.optional = 1});
   registry.scalar(name + ".transaction", {kString | kMap}, result, at_start, {.optional = 1});
   registry.scalar(name + ".realtime", {kString | kMap}, result, real_time,
@@ -155,7 +197,7 @@ void add_temporals(Registry& registry) {
   registry.scalar("datetime.fromEpoch", {kInteger, kInteger}, type_set(Type::date_time),
                   from_epoch);
   registry.scalar("datetime.fromEpochMillis", {kInteger}, type_set(Type::date_time),
-                  from_epoch_millis);
+                  from_epoch_millis, {.kernel = epoch_kernel});
   registry.scalar("timestamp", {}, kInteger, timestamp, {.can_fail = false});
   registry.scalar("duration", {kString | kMap | kDuration}, kDuration, construct_duration);
   const auto add_difference = [&](std::string_view name, std::optional<temporal::Group> only) {

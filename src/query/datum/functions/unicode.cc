@@ -8,11 +8,11 @@
 #include <utf8proc.h>
 
 #include "base/util/utf8.h"
+#include "query/datum/text.h"
 
 namespace braid::functions {
 namespace {
 
-bool starts_character(char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }
 bool is_ascii_byte(char c) { return static_cast<unsigned char>(c) < 0x80U; }
 
 std::int32_t first_code_point(std::string_view text) {
@@ -53,10 +53,15 @@ void append_upper(std::string& out, std::int32_t point) {
 }  // namespace
 
 std::int64_t count_characters(std::string_view text) {
+  if (datum::is_ascii(text)) return std::ssize(text);
   return std::count_if(text.begin(), text.end(), starts_character);
 }
 
 std::size_t prefix_bytes(std::string_view text, std::int64_t count) {
+  if (count <= 0) return 0;
+  if (count >= std::ssize(text)) return text.size();
+  if (const auto size = static_cast<std::size_t>(count); datum::is_ascii(text.substr(0, size)))
+    return size;
   for (std::size_t at = 0; at < text.size(); ++at) {
     if (!starts_character(text[at])) continue;
     if (count <= 0) return at;
@@ -72,10 +77,11 @@ std::string_view last_character(std::string_view text) {
 }
 
 bool is_white_space(std::string_view character) {
+  if (const char c = character.front(); is_ascii_byte(c))
+    return c == ' ' || (c >= '\t' && c <= '\r');
   const std::int32_t point = first_code_point(character);
   const utf8proc_category_t category = utf8proc_category(point);
-  return (point >= '\t' && point <= '\r') || point == 0x85 ||
-         (category >= UTF8PROC_CATEGORY_ZS && category <= UTF8PROC_CATEGORY_ZP);
+  return point == 0x85 || (category >= UTF8PROC_CATEGORY_ZS && category <= UTF8PROC_CATEGORY_ZP);
 }
 
 std::string upper_case(std::string_view text) {

@@ -9,6 +9,7 @@
 
 namespace braid::functions {
 
+inline bool starts_character(char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }
 std::int64_t count_characters(std::string_view text);
 /// The size in bytes of the first `count` characters, or of all if there are fewer.
 std::size_t prefix_bytes(std::string_view text, std::int64_t count);

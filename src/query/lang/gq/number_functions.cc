@@ -173,7 +173,7 @@ Datum nearest_f32(const Datum& value) {
       return nearest ? Datum::real(double{*nearest}) : value;
     }
     case Type::list: {
-      Datum::List elements = value.elements();
+      Datum::List elements(value.elements().begin(), value.elements().end());
       for (Datum& element : elements) element = nearest_f32(element);
       return Datum::list(std::move(elements));
     }

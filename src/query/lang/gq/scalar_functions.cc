@@ -13,6 +13,7 @@
 #include "base/value/value_text.h"
 #include "query/datum/functions/library.h"
 #include "query/datum/functions/unicode.h"
+#include "query/datum/temporal_kernels.h"
 #include "query/lang/gq/ir/type_predicates.h"
 #include "query/lang/gq/row_function.h"
 
@@ -35,26 +36,7 @@ Result<Datum> substring_of(const Datum* row) {
   std::string_view text = row[0].text();
   text.remove_prefix(functions::prefix_bytes(text, saturated(row[1])));
   if (!row[2].is_null()) text = text.substr(0, functions::prefix_bytes(text, saturated(row[2])));
-  return Datum::string(std::string(text));
-}
-
-Result<Column> contains_text(Arguments arguments, std::size_t rows, datum::CallContext& context) {
-  const Column& texts = *arguments[0];
-  const Column& parts = *arguments[1];
-  std::vector<std::int64_t> found(rows);
-  std::vector<std::uint8_t> nulls;
-  for (std::size_t row = 0; row < rows; ++row) {
-    if (texts.is_null(row) || parts.is_null(row)) {
-      nulls.resize(rows);
-      nulls[row] = 1;
-      continue;
-    }
-    const std::string_view text = texts.datums()[row * texts.stride()].text();
-    BRAID_TRY(context.budget.step(text.size() / kBytesPerStep));
-    const std::string_view part = parts.datums()[row * parts.stride()].text();
-    found[row] = text.find(part) == std::string_view::npos ? 0 : 1;
-  }
-  return Column(Type::boolean, std::move(found), std::move(nulls));
+  return row[0].box() == nullptr ? Datum::view(text) : Datum::string(std::string(text));
 }
 
 Result<Datum> length_of(const Datum* row) {
@@ -74,6 +56,18 @@ Datum calendar_field(Operator op, const Datum& time) {
   const columnar::CalendarDay day = calendar_day_of(time);
   if (op == Operator::year) return Datum::integer(day.year);
   return Datum::integer(op == Operator::month ? day.month : day.day);
+}
+
+FunctionPointer calendar_function(Operator op, std::string_view name) {
+  return column_function(name, false,
+                         [op, name](Arguments arguments, std::size_t rows,
+                                    datum::CallContext& context) -> Result<Column> {
+                           if (auto fields = datum::moment_fields(*arguments[0], name))
+                             return *std::move(fields);
+                           return apply_to_rows(
+                               [op](const Datum* row) { return calendar_field(op, *row); },
+                               arguments, rows, context.budget);
+                         });
 }
 
 Error unreadable_time(const Error& error) {
@@ -167,15 +161,14 @@ FunctionPointer function_of(const ir::Expression& expression) {
       return column_function(name, false, [](Arguments, std::size_t, datum::CallContext& context) {
         return Column::constant(Datum::packed(Type::date_time, context.now.ms));
       });
-    case Operator::contains_text: return column_function("contains", false, contains_text);
+    case Operator::contains_text: return string_function("contains", "contains");
     case Operator::lower: return string_function(name, "tolower");
     case Operator::upper: return string_function(name, "toupper");
     case Operator::length: return length_function();
     case Operator::substring: return row_function(name, false, substring_of);
     case Operator::year:
     case Operator::month:
-    case Operator::day:
-      return row_function(name, false, [op](const Datum* row) { return calendar_field(op, *row); });
+    case Operator::day: return calendar_function(op, name);
     case Operator::to_date: return row_function(name, !is_near_now(expression), as_date);
     case Operator::to_date_time:
       return row_function(name, ir::is_text(expression.operands[0].type), as_date_time);

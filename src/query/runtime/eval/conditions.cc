@@ -1,9 +1,65 @@
 // SPDX-License-Identifier: Apache-2.0
 // Three-valued logic, and the expressions that evaluate an operand only where it is needed.
+#include <algorithm>
+
+#include "query/datum/kernel.h"
 #include "query/datum/select.h"
 #include "query/runtime/context.h"
+#include "query/runtime/eval/inputs.h"
+#include "query/runtime/eval/primitives.h"
 
 namespace braid::runtime {
+namespace {
+
+/// The values of some rows.
+struct ChosenValues {
+  Selection rows;
+  ColumnPointer values;
+};
+
+/// Each row must be in some part. A later part replaces the values of an earlier one.
+Column interleave(std::span<const ChosenValues> parts, std::size_t size) {
+  Type type = Type::null;
+  bool is_packed = true;
+  for (const auto& [rows, values] : parts) {
+    const Type own = values->packed_type();
+    if (type == Type::null) type = own;
+    is_packed = is_packed && values->is_packed() && (own == type || own == Type::null);
+  }
+  if (!is_packed) {
+    std::vector<Datum> out(size);
+    for (const auto& [rows, values] : parts) {
+      Datum scratch;
+      for (std::size_t i = 0; i < rows.size(); ++i) out[rows[i]] = borrow(*values, i, scratch);
+    }
+    return Column::of_datums(std::move(out));
+  }
+  std::vector<std::int64_t> bits(size);
+  std::vector<std::uint8_t> nulls;
+  for (const auto& [rows, values] : parts) {
+    const std::int64_t* const in = values->bits().data();
+    const std::size_t stride = values->stride();
+    for (std::size_t i = 0; i < rows.size(); ++i) bits[rows[i]] = in[i * stride];
+    if (nulls.empty() && values->nulls().empty()) continue;
+    nulls.resize(size);
+    for (std::size_t i = 0; i < rows.size(); ++i) nulls[rows[i]] = values->is_null(i) ? 1 : 0;
+  }
+  if (std::ranges::find(nulls, 1) == nulls.end()) nulls.clear();
+  return {type, std::move(bits), std::move(nulls)};
+}
+
+/// Keeps `rows[i]` if `is_kept(i)`, without a branch.
+template <class IsKept>
+void keep_rows(Selection& rows, const IsKept& is_kept) {
+  std::size_t size = 0;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    rows[size] = rows[i];
+    size += is_kept(i) ? 1U : 0U;
+  }
+  rows.resize(size);
+}
+
+}  // namespace
 
 Result<ColumnPointer> Evaluator::truth(const Expression& condition, const Batch& batch) {
   BRAID_ASSIGN(ColumnPointer values, evaluate(condition, batch));
@@ -19,9 +75,11 @@ Result<Selection> Evaluator::select(const Expression& condition, const Batch& ba
   const bool use_simd = context_.request.options.switches.use_simd;
   if (condition.kind == Expression::Kind::compare &&
       condition.operands[1].kind <= Expression::Kind::parameter) {
-    BRAID_ASSIGN(const ColumnPointer values, evaluate(condition.operands[0], batch));
-    return datum::select(condition.comparison, *values, *single(condition.operands[1], batch),
-                         batch.size, use_simd);
+    BRAID_ASSIGN(const Datum constant, single(condition.operands[1], batch));
+    if (constant.total_bytes() <= kQuickComparisonBytesMax) {
+      BRAID_ASSIGN(const ColumnPointer values, evaluate(condition.operands[0], batch));
+      return datum::select(condition.comparison, *values, constant, batch.size, use_simd);
+    }
   }
   const bool is_negated = condition.kind == Expression::Kind::negation;
   BRAID_ASSIGN(const ColumnPointer values,
@@ -36,8 +94,9 @@ Result<Selection> Evaluator::select_in_order(std::span<const Expression> conditi
   BRAID_ASSIGN(Selection rows, select(conditions.front(), batch));
   for (const Expression& condition : conditions.subspan(1)) {
     if (rows.empty()) break;
-    BRAID_ASSIGN(Selection kept, rows.size() == batch.size ? select(condition, batch)
-                                                           : select(condition, batch.gather(rows)));
+    BRAID_ASSIGN(Selection kept, rows.size() == batch.size
+                                     ? select(condition, batch)
+                                     : select(condition, rows_for(condition, batch, rows)));
     for (std::uint32_t& row : kept) row = rows[row];
     rows = std::move(kept);
   }
@@ -86,7 +145,7 @@ Result<ColumnPointer> Evaluator::connective(const Expression& expression, const 
     if (open.empty()) break;
     BRAID_ASSIGN(const ColumnPointer values, open.size() == batch.size
                                                  ? truth(operand, batch)
-                                                 : truth(operand, batch.gather(open)));
+                                                 : truth(operand, rows_for(operand, batch, open)));
     std::size_t still_open = 0;
     for (std::size_t i = 0; i < open.size(); ++i) {
       const std::uint32_t row = open[i];
@@ -110,28 +169,36 @@ Result<ColumnPointer> Evaluator::first_applicable(const Expression& expression,
                                                   const Batch& batch) {
   const std::vector<Expression>& operands = expression.operands;
   const bool is_choice = expression.kind == Expression::Kind::choice;
-  std::vector<Datum> values(batch.size);
-  std::vector<bool> is_decided(batch.size);
+  std::vector<ChosenValues> parts;
   Selection open = positions(0, batch.size);
   for (std::size_t at = 0; at < operands.size() && !open.empty(); ++at) {
-    Selection chosen = open;
+    Selection chosen;
     if (is_choice && at + 1 < operands.size()) {
-      BRAID_ASSIGN(chosen,
-                   select(operands[at], open.size() == batch.size ? batch : batch.gather(open)));
-      for (std::uint32_t& row : chosen) row = open[row];
-      ++at;
+      const Expression& condition = operands[at++];
+      BRAID_ASSIGN(chosen, select(condition, rows_for(condition, batch, open)));
       if (chosen.empty()) continue;
+      std::vector<std::uint8_t> is_chosen(open.size());
+      for (std::uint32_t& row : chosen) is_chosen[std::exchange(row, open[row])] = 1;
+      keep_rows(open, [&](std::size_t i) { return is_chosen[i] == 0; });
+    } else {
+      chosen = std::exchange(open, {});
     }
-    BRAID_ASSIGN(const ColumnPointer column, evaluate(operands[at], batch, chosen));
-    for (std::size_t i = 0; i < chosen.size(); ++i) {
-      values[chosen[i]] = (*column)[i];
-      is_decided[chosen[i]] = is_choice || !column->is_null(i);
+    const Expression& operand = operands[at];
+    BRAID_ASSIGN(ColumnPointer values, evaluate(operand, batch, chosen));
+    if (!is_choice && at + 1 < operands.size()) {
+      open = chosen;
+      keep_rows(open, [&](std::size_t i) { return values->is_null(i); });
+      if (open.size() == chosen.size()) continue;
     }
-    std::erase_if(open, [&](std::uint32_t row) -> bool { return is_decided[row]; });
+    if (open.empty() && parts.empty() && (!values->is_constant() || !values->is_packed()))
+      return values;
+    // Threads would contend for the reference count of a literal. The plan keeps it alive.
+    if (operand.kind == Expression::Kind::literal && operand.value.is(Type::string))
+      values = datum::share(Column::constant(Datum::view(operand.value.text())));
+    parts.push_back({std::move(chosen), std::move(values)});
   }
-  Column out;
-  for (Datum& value : values) out.push_back(std::move(value));
-  return datum::share(std::move(out));
+  if (!open.empty()) parts.push_back({std::move(open), datum::share(Column::constant({}))});
+  return datum::share(interleave(parts, batch.size));
 }
 
 }  // namespace braid::runtime

@@ -6,7 +6,10 @@
 
 #include "query/runtime/eval/id_guard.h"
 #include "query/runtime/eval/list_index.h"
+#include "query/runtime/eval/loop_invariants.h"
 #include "query/runtime/eval/primitives.h"
+#include "query/runtime/eval/repeated_rows.h"
+#include "query/runtime/graph/stored_list.h"
 #include "query/runtime/search/searcher.h"
 #include "query/runtime/subplan.h"
 
@@ -24,13 +27,34 @@ Evaluator::~Evaluator() = default;
 
 Result<ColumnPointer> Evaluator::evaluate(const Expression& expression, const Batch& batch) {
   if (expression.kind == Kind::slot) return batch.column(expression.slot);
-  return located(compute(expression, batch), expression.span);
+  if (invariants_ == nullptr || !invariants_->contains(expression))
+    return located(compute_runs(expression, batch), expression.span);
+  return invariants_->evaluate(expression, batch, [&](const Batch& rows) {
+    return located(compute_runs(expression, rows), expression.span);
+  });
+}
+
+Result<ColumnPointer> Evaluator::compute_runs(const Expression& expression, const Batch& batch) {
+  if (!RepeatedRows::can_be_costly(expression) || !context_.switches().memoize)
+    return compute(expression, batch);
+  const auto repeated = [this]() -> RepeatedRows& {
+    if (repeated_rows_ == nullptr) repeated_rows_ = std::make_unique<RepeatedRows>(context_);
+    return *repeated_rows_;
+  };
+  if (batch.size >= RepeatedRows::kRowsMin ||
+      (repeated_rows_ != nullptr && repeated_rows_->was_costly(expression))) {
+    return repeated().evaluate(expression, batch,
+                               [&](const Batch& rows) { return compute(expression, rows); });
+  }
+  Result<ColumnPointer> values = compute(expression, batch);
+  if (values && RepeatedRows::is_costly(expression, **values)) repeated().note_costly(expression);
+  return values;
 }
 
 Result<ColumnPointer> Evaluator::evaluate(const Expression& expression, const Batch& batch,
                                           const Selection& rows) {
   if (rows.size() == batch.size) return evaluate(expression, batch);
-  return evaluate(expression, batch.gather(rows));
+  return evaluate(expression, rows_for(expression, batch, rows));
 }
 
 Result<std::vector<ColumnPointer>> Evaluator::evaluate(std::span<const Expression> expressions,
@@ -87,7 +111,46 @@ Result<ColumnPointer> Evaluator::compute(const Expression& expression, const Bat
   }
 }
 
+Result<ColumnPointer> Evaluator::fused(const Expression& expression, const Batch& batch) {
+  const Expression& first = expression.operands[0];
+  if (invariants_ != nullptr && invariants_->contains(first)) return ColumnPointer();
+  const datum::Function* const function = expression.function.get();
+  if (first.kind == Kind::map && function != nullptr && function->apply_to_entries != nullptr &&
+      batch.size > 1) {
+    BRAID_ASSIGN(const std::vector<ColumnPointer> entries, evaluate(first.operands, batch));
+    if (auto out = function->apply_to_entries(first.names, entries, batch.size))
+      return datum::share(*std::move(out));
+    BRAID_ASSIGN(const ColumnPointer maps,
+                 shared(primitive(first, entries, batch.size, context_.graph)));
+    return shared(function->apply({&maps, 1}, batch.size, context_.calls));
+  }
+  if (first.kind != Kind::property || first.operands[0].kind != Kind::slot ||
+      (function != nullptr && function->name != "size")) {
+    return ColumnPointer();
+  }
+  const Column* const owners = batch.column(first.operands[0].slot).get();
+  // A list that many rows share is better decoded once.
+  if ((!holds_only(*owners, Type::node) && !holds_only(*owners, Type::edge)) ||
+      RepeatedRows::has_long_runs({&owners, 1}, batch.size)) {
+    return ColumnPointer();
+  }
+  BRAID_ASSIGN(const auto stored, StoredList::of(owners->bits(), first.names[0], context_.graph));
+  if (stored.empty()) return ColumnPointer();
+  if (function != nullptr) {
+    return shared(build_column(batch.size, context_.budget,
+                               [&](std::size_t row) { return stored[row].size(context_.budget); }));
+  }
+  BRAID_ASSIGN(const ColumnPointer indexes, evaluate(expression.operands[1], batch));
+  return shared(build_column(batch.size, context_.budget, [&](std::size_t row) {
+    return stored[row].at((*indexes)[row], context_.graph.context());
+  }));
+}
+
 Result<ColumnPointer> Evaluator::strict(const Expression& expression, const Batch& batch) {
+  if (expression.kind == Kind::subscript ||
+      (expression.kind == Kind::call && expression.operands.size() == 1)) {
+    if (auto values = fused(expression, batch); !values || *values != nullptr) return values;
+  }
   BRAID_ASSIGN(const std::vector<ColumnPointer> operands, evaluate(expression.operands, batch));
   const bool is_constant = batch.size > 1 &&
                            !(expression.function && expression.function->is_volatile) &&

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Evaluates expressions for all rows of a batch at once. The batch is never empty.
+// Evaluates expressions for all rows of a batch at once. The batch is never empty. State is kept by
+// the address of an expression, so expressions must outlive the evaluator.
 // Layer: runtime. Threads: one.
 #pragma once
 
@@ -17,6 +18,8 @@ struct Context;
 class Subplan;
 class ListIndex;
 class IdGuard;
+class RepeatedRows;
+class LoopInvariants;
 
 class Evaluator {
  public:
@@ -38,8 +41,12 @@ class Evaluator {
   /// For some rows of the batch, which are ascending.
   Result<ColumnPointer> evaluate(const Expression& expression, const Batch& batch,
                                  const Selection& rows);
+  /// compute(), once for each run of rows that have the same inputs.
+  Result<ColumnPointer> compute_runs(const Expression& expression, const Batch& batch);
   Result<ColumnPointer> compute(const Expression& expression, const Batch& batch);
   Result<ColumnPointer> strict(const Expression& expression, const Batch& batch);
+  /// For a call on a map literal or a stored list, without building that. Null if it cannot.
+  Result<ColumnPointer> fused(const Expression& expression, const Batch& batch);
   Result<ColumnPointer> subquery(const Expression& expression, const Batch& batch);
 
   // conditions.cc
@@ -53,9 +60,11 @@ class Evaluator {
   // iteration.cc
   /// Calls `visit(elements, rows)` with batches that have one list element a row.
   template <class Visit>
-  Status for_each_element(const Column& lists, Slot slot, const Batch& batch, const Visit& visit);
+  Status for_each_element(const Expression& loop, const Column& lists, const Batch& batch,
+                          const Visit& visit);
   /// The first operand, in which a single value counts as a list of one.
   Result<ColumnPointer> lists(const Expression& expression, const Batch& batch);
+  LoopInvariants& invariants();
   Result<ColumnPointer> comprehension(const Expression& expression, const Batch& batch);
   Result<ColumnPointer> quantifier(const Expression& expression, const Batch& batch);
   Result<ColumnPointer> reduce(const Expression& expression, const Batch& batch);
@@ -64,6 +73,9 @@ class Evaluator {
   std::map<const Expression*, std::unique_ptr<Subplan>> subplans_;
   std::map<const Expression*, std::unique_ptr<ListIndex>> list_indexes_;
   std::map<const Expression*, std::unique_ptr<IdGuard>> id_guards_;
+  // Made when they are first needed.
+  std::unique_ptr<RepeatedRows> repeated_rows_;
+  std::unique_ptr<LoopInvariants> invariants_;
   std::int64_t numbered_rows_ = 0;
 };
 

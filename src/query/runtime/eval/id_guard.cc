@@ -10,7 +10,7 @@
 namespace braid::runtime {
 
 Result<Column> IdGuard::check(std::span<const ColumnPointer> operands, std::size_t rows) {
-  // A long list would be hashed for each of its elements. Ignoring it only makes the check
+  // A long string would be hashed for each row. Ignoring it only makes the check
   // stricter.
   constexpr std::uint64_t kHashedBytesMax = 4096;
   constexpr std::uint64_t kEntryBytes = 96;
@@ -20,7 +20,8 @@ Result<Column> IdGuard::check(std::span<const ColumnPointer> operands, std::size
     std::string key;
     for (const ColumnPointer& operand : operands.subspan(1)) {
       const Datum value = (*operand)[row];
-      key += std::to_string(value.total_bytes() > kHashedBytesMax ? 0 : datum::hash_of(value));
+      key += std::to_string(
+          value.has_text() && value.text().size() > kHashedBytesMax ? 0 : datum::hash_of(value));
       key += ' ';
     }
     const Datum id = graph_.id(element.bits());

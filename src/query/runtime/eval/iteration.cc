@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The expressions that iterate over a list.
+#include "query/datum/kernel.h"
 #include "query/runtime/context.h"
+#include "query/runtime/eval/loop_invariants.h"
 
 namespace braid::runtime {
 namespace {
@@ -21,7 +23,18 @@ Datum verdict(Expression::Kind kind, const Votes& votes) {
   return Datum::boolean(is_single ? votes.yes == 1 : !is_any);
 }
 
+/// Requires: the row holds a list.
+std::span<const Datum> elements_at(const Column& lists, std::size_t row) {
+  return lists.datums()[row * lists.stride()].elements();
+}
+
 }  // namespace
+
+LoopInvariants& Evaluator::invariants() {
+  if (invariants_ == nullptr)
+    invariants_ = std::make_unique<LoopInvariants>(context_.switches().memoize);
+  return *invariants_;
+}
 
 Result<ColumnPointer> Evaluator::lists(const Expression& expression, const Batch& batch) {
   BRAID_ASSIGN(ColumnPointer values, evaluate(expression.operands[0], batch));
@@ -29,7 +42,8 @@ Result<ColumnPointer> Evaluator::lists(const Expression& expression, const Batch
     return !value.is_null() && !value.is(Type::list);
   };
   std::size_t lists = 0;
-  while (lists < values->size() && !is_single((*values)[lists])) ++lists;
+  Datum scratch;
+  while (lists < values->size() && !is_single(borrow(*values, lists, scratch))) ++lists;
   if (lists == values->size()) return values;
   return shared(build_column(batch.size, context_.budget, [&](std::size_t row) {
     const Datum value = (*values)[row];
@@ -38,20 +52,20 @@ Result<ColumnPointer> Evaluator::lists(const Expression& expression, const Batch
 }
 
 template <class Visit>
-Status Evaluator::for_each_element(const Column& lists, Slot slot, const Batch& batch,
+Status Evaluator::for_each_element(const Expression& loop, const Column& lists, const Batch& batch,
                                    const Visit& visit) {
+  const LoopInvariants::Scope scope(invariants(), loop, batch);
   Selection rows;
   Column elements;
   const auto flush = [&]() -> Status {
-    Batch inner = batch.gather(rows);
-    inner.set(slot, std::exchange(elements, {}));
+    Batch inner = scope.rows().gather(rows);
+    inner.set(loop.slot, std::exchange(elements, {}));
     BRAID_TRY(context_.budget.step(rows.size()));
     return visit(inner, std::exchange(rows, {}));
   };
   for (std::uint32_t row = 0; row < batch.size; ++row) {
-    const Datum list = lists[row];
-    if (list.is_null()) continue;
-    for (const Datum& element : list.elements()) {
+    if (lists.is_null(row)) continue;
+    for (const Datum& element : elements_at(lists, row)) {
       rows.push_back(row);
       elements.push_back(element);
       if (rows.size() == context_.batch_rows()) BRAID_TRY(flush());
@@ -76,7 +90,7 @@ Result<ColumnPointer> Evaluator::comprehension(const Expression& expression, con
     }
     return memory.grow(kept.size() * sizeof(Datum));
   };
-  BRAID_TRY(for_each_element(*inputs, expression.slot, batch, visit));
+  BRAID_TRY(for_each_element(expression, *inputs, batch, visit));
   memory.clear();
   return shared(build_column(batch.size, context_.budget, [&](std::size_t row) {
     return inputs->is_null(row) ? Datum() : Datum::list(std::move(outputs[row]));
@@ -94,7 +108,7 @@ Result<ColumnPointer> Evaluator::quantifier(const Expression& expression, const 
     }
     return Unit{};
   };
-  BRAID_TRY(for_each_element(*inputs, expression.slot, batch, visit));
+  BRAID_TRY(for_each_element(expression, *inputs, batch, visit));
   return shared(build_column(batch.size, context_.budget, [&](std::size_t row) {
     return inputs->is_null(row) ? Datum() : verdict(expression.kind, votes[row]);
   }));
@@ -107,21 +121,34 @@ Result<ColumnPointer> Evaluator::reduce(const Expression& expression, const Batc
   Selection open = positions(0, batch.size);
   std::erase_if(open, [&](std::uint32_t row) { return inputs->is_null(row); });
   for (const std::uint32_t row : open) values[row] = (*initial)[row];
-  for (std::size_t at = 0;; ++at) {
-    std::erase_if(open, [&](std::uint32_t row) { return (*inputs)[row].elements().size() <= at; });
+  const LoopInvariants::Scope scope(invariants(), expression, batch);
+  for (std::size_t at = 0;;) {
+    std::erase_if(open, [&](std::uint32_t row) { return elements_at(*inputs, row).size() <= at; });
     if (open.empty()) break;
-    Column elements;
+    // The same rows take part in each step until the shortest of their lists ends.
+    std::size_t end = SIZE_MAX;
     Column so_far;
     for (const std::uint32_t row : open) {
-      elements.push_back((*inputs)[row].elements()[at]);
-      so_far.push_back(std::move(values[row]));
+      end = std::min(end, elements_at(*inputs, row).size());
+      so_far.push_back(std::exchange(values[row], {}));
     }
-    Batch inner = batch.gather(open);
-    inner.set(expression.slot, std::move(elements));
+    Batch inner = scope.rows().gather(open);
     inner.set(expression.accumulator, std::move(so_far));
-    BRAID_TRY(context_.budget.step(open.size()));
-    BRAID_ASSIGN(const ColumnPointer next, evaluate(expression.operands[2], inner));
-    for (std::size_t i = 0; i < open.size(); ++i) values[open[i]] = (*next)[i];
+    for (; at < end; ++at) {
+      Column elements;
+      if (inputs->is_constant()) {
+        elements = Column::constant(elements_at(*inputs, 0)[at]);
+      } else {
+        elements.reserve(open.size());
+        for (const std::uint32_t row : open) elements.push_back(elements_at(*inputs, row)[at]);
+      }
+      inner.set(expression.slot, std::move(elements));
+      BRAID_TRY(context_.budget.step(open.size()));
+      BRAID_ASSIGN(ColumnPointer next, evaluate(expression.operands[2], inner));
+      inner.set(expression.accumulator, std::move(next));
+    }
+    const Column& results = *inner.column(expression.accumulator);
+    for (std::size_t i = 0; i < open.size(); ++i) values[open[i]] = results[i];
   }
   return shared(build_column(batch.size, context_.budget,
                              [&](std::size_t row) { return std::move(values[row]); }));

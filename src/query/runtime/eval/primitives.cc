@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/runtime/eval/primitives.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
+#include "query/datum/kernel.h"
+#include "query/datum/temporal_kernels.h"
+#include "query/datum/text.h"
 #include "query/runtime/eval/evaluator.h"
 
 namespace braid::runtime {
@@ -30,13 +35,17 @@ Result<Datum> member_of(const Datum& owner, std::string_view name, GraphView& gr
   return value == nullptr ? Datum() : *value;
 }
 
+const Datum& element_at(std::span<const Datum> list, std::int64_t index) {
+  static const Datum kNull;
+  const auto at = static_cast<std::size_t>(index < 0 ? index + std::ssize(list) : index);
+  return at < list.size() ? list[at] : kNull;
+}
+
 Result<Datum> subscript(const Datum& owner, const Datum& index, GraphView& graph) {
   if (index.is_null()) return Datum();
   if (owner.is(Type::list)) {
     if (!index.is(Type::integer)) return datum::wrong_type("a list index", "an Integer", index);
-    const auto size = static_cast<std::int64_t>(owner.elements().size());
-    const std::int64_t at = index.bits() < 0 ? index.bits() + size : index.bits();
-    return at < 0 || at >= size ? Datum() : owner.elements()[static_cast<std::size_t>(at)];
+    return element_at(owner.elements(), index.bits());
   }
   if (!owner.is(Type::map) && !owner.is_element() && !owner.is_temporal()) {
     return datum::wrong_type("`[]`", "a List, Map, Node or Relationship", owner);
@@ -105,6 +114,7 @@ Result<Datum> of_value(const Expression& expression, const Datum& first, Operand
     case Primitive::starts_with: {
       const Datum prefix = (*operands[1])[row];
       if (!first.is(Type::string) || !prefix.is(Type::string)) return Datum();
+      BRAID_TRY(graph.context().budget.step(prefix.text().size() / sizeof(Datum)));
       return Datum::boolean(first.text().starts_with(prefix.text()));
     }
     case Primitive::path: return path_of(operands, row, graph);
@@ -112,6 +122,7 @@ Result<Datum> of_value(const Expression& expression, const Datum& first, Operand
     case Primitive::subscript: return subscript(first, (*operands[1])[row], graph);
     case Primitive::has_labels: return has_all_labels(first, expression.names, graph);
     case Primitive::properties: {
+      if (first.is(Type::map)) return first;
       BRAID_ASSIGN(Datum::Map entries, entries_of(first, "properties()", graph));
       return Datum::map(std::move(entries));
     }
@@ -146,18 +157,66 @@ Result<Column> labels_by_table(const Column& elements, const std::vector<std::st
   return Column(Type::boolean, std::move(bits));
 }
 
-Column have_prefix(std::span<const Datum> texts, std::string_view prefix) {
-  std::vector<std::int64_t> bits(texts.size());
-  std::vector<std::uint8_t> nulls;
-  for (std::size_t row = 0; row < texts.size(); ++row) {
-    if (texts[row].is(Type::string)) {
-      bits[row] = texts[row].text().starts_with(prefix) ? 1 : 0;
-    } else {
-      nulls.resize(texts.size());
-      nulls[row] = 1;
+Result<Column> compare_columns(datum::Comparison comparison, const Column& left,
+                               const Column& right, std::size_t rows, datum::Budget& budget) {
+  const auto has_large = [](const Column& column) {
+    return std::ranges::any_of(column.datums(), [](const Datum& value) {
+      return value.total_bytes() > kQuickComparisonBytesMax;
+    });
+  };
+  if (!has_large(right) || !has_large(left)) return datum::compare(comparison, left, right, rows);
+  std::optional<bool> result;
+  return build_column(rows, budget, [&](std::size_t row) -> Result<Datum> {
+    const Datum a = left[row];
+    const Datum b = right[row];
+    if (row == 0 || !a.is_identical(left[row - 1]) || !b.is_identical(right[row - 1])) {
+      BRAID_TRY(budget.step(std::min(a.total_bytes(), b.total_bytes()) / sizeof(Datum)));
+      result = datum::compare(comparison, a, b);
     }
+    return result ? Datum::boolean(*result) : Datum();
+  });
+}
+
+/// `member(owner, row)` for owners of one type. The members are charged already.
+template <class Member>
+std::optional<Column> members_of(Type type, const Column& owners, std::size_t rows,
+                                 const Member& member) {
+  if (owners.is_packed()) return std::nullopt;
+  Column out;
+  out.reserve(rows);
+  for (std::size_t row = 0; row < rows; ++row) {
+    const Datum& owner = owners.datums()[row * owners.stride()];
+    if (!owner.is(type) && !owner.is_null()) return std::nullopt;
+    out.push_back(owner.is_null() ? Datum() : member(owner, row));
   }
-  return {Type::boolean, std::move(bits), std::move(nulls)};
+  return out;
+}
+
+/// The common cases that read no graph and cannot fail. Nothing for the others.
+std::optional<Column> primitive_kernel(const Expression& expression, Operands operands,
+                                       std::size_t rows) {
+  const Column& first = *operands[0];
+  if (expression.kind == Primitive::property) {
+    const std::string_view name = expression.names[0];
+    if (first.is_packed()) return datum::moment_fields(first, name);
+    return members_of(Type::map, first, rows, [name](const Datum& map, std::size_t /*row*/) {
+      const Datum* const value = map.find(name);
+      return value == nullptr ? Datum() : *value;
+    });
+  }
+  const Column& last = *operands.back();
+  if (expression.kind == Primitive::subscript && last.packed_type() == Type::integer &&
+      last.nulls().empty()) {
+    return members_of(Type::list, first, rows, [&](const Datum& list, std::size_t row) {
+      return element_at(list.elements(), last.bits()[row * last.stride()]);
+    });
+  }
+  if (expression.kind != Primitive::starts_with || !last.is_constant() || !last[0].is(Type::string))
+    return std::nullopt;
+  return measure_texts(Type::boolean, first,
+                       [prefix = last.datums()[0].text()](std::string_view text) {
+                         return datum::same_text(text.substr(0, prefix.size()), prefix);
+                       });
 }
 
 Datum container_of(const Expression& expression, Operands operands, std::size_t row) {
@@ -193,18 +252,12 @@ Result<Column> primitive(const Expression& expression, Operands operands, std::s
                         [&](std::size_t row) { return container_of(expression, operands, row); });
   }
   const Column& first = *operands[0];
-  if (kind == Primitive::compare) {
-    for (const Datum& value : first.datums()) BRAID_TRY(budget.step(value.total_bytes() / 1024));
-    return datum::compare(expression.comparison, first, *operands[1], rows);
-  }
+  if (kind == Primitive::compare)
+    return compare_columns(expression.comparison, first, *operands[1], rows, budget);
   if (kind == Primitive::is_null) {
     std::vector<std::int64_t> bits(rows);
     for (std::size_t row = 0; row < rows; ++row) bits[row] = first.is_null(row) ? 1 : 0;
     return Column(Type::boolean, std::move(bits));
-  }
-  if (kind == Primitive::starts_with && !first.is_packed() && !first.is_constant() &&
-      operands[1]->is_constant() && (*operands[1])[0].is(Type::string)) {
-    return have_prefix(first.datums(), operands[1]->datums()[0].text());
   }
   const bool has_elements = first.packed_type() == Type::node || first.packed_type() == Type::edge;
   if (kind == Primitive::property && has_elements)
@@ -213,8 +266,12 @@ Result<Column> primitive(const Expression& expression, Operands operands, std::s
       !graph.schema().is_schemaless() && graph.changes().drafts.empty()) {
     return labels_by_table(first, expression.names, graph);
   }
+  if (auto out = primitive_kernel(expression, operands, rows)) return *std::move(out);
+  Datum scratch;
   return build_column(rows, budget, [&](std::size_t row) {
-    return first.is_null(row) ? Datum() : of_value(expression, first[row], operands, row, graph);
+    return first.is_null(row)
+               ? Datum()
+               : of_value(expression, borrow(first, row, scratch), operands, row, graph);
   });
 }
 

@@ -10,6 +10,9 @@
 
 namespace braid::runtime {
 
+/// A batch is compared with values up to this size without checking the deadline between rows.
+inline constexpr std::uint64_t kQuickComparisonBytesMax = 4096;
+
 /// For the kinds from is_null to target, except in_list.
 Result<Column> primitive(const algebra::Expression& expression,
                          std::span<const ColumnPointer> operands, std::size_t rows,

@@ -33,6 +33,14 @@ Status GraphView::check_exists(Element element) const {
                       "the statement has deleted this node or relationship; use it before DELETE");
 }
 
+Status GraphView::damage() const {
+  for (const auto& reader : tables_) {
+    if (reader != nullptr && reader->shared_rows() != nullptr)
+      BRAID_TRY(reader->shared_rows()->base()->damage());
+  }
+  return Unit{};
+}
+
 Datum GraphView::id(Element element) {
   if (changes_.is_new(element)) return Datum::string(changes_.find(element)->id);
   return Datum::view(table_of(element).id(element));
@@ -61,8 +69,10 @@ Result<Column> GraphView::property(const Column& elements, std::string_view name
   const std::span<const Element> bits = elements.bits();
   const bool is_by_position = changes_.drafts.empty() && !schema().is_schemaless();
   constexpr std::size_t kManyRows = 32;
-  if (is_by_position && !context_.reads &&
-      bits.size() >= std::min(kManyRows, context_.options.batch_rows)) {
+  if (changes_.drafts.empty() && bits.size() >= std::min(kManyRows, context_.options.batch_rows)) {
+    for (std::size_t i = 0; context_.reads && i < bits.size(); ++i) {
+      if (!elements.is_null(i)) table_of(bits[i]).note_read(bits[i]);
+    }
     const Element sample =
         elements.nulls().empty() ? bits[0] : *std::max_element(bits.begin(), bits.end());
     auto& many = property_readers_[{table_position(sample), std::string(name)}];
@@ -156,34 +166,52 @@ Result<Element> GraphView::end_of(Element edge, bool is_source) {
       .adopt(end, nullptr);
 }
 
+Result<Datum> GraphView::end_id(Element edge, bool is_source) {
+  if (const Draft* const draft = changes_.find(edge); draft && draft->is_new)
+    return id(is_source ? draft->source : draft->target);
+  BRAID_ASSIGN(const StoredRow row, table_of(edge).row(edge));
+  BRAID_ASSIGN(const std::string_view end, row.end_id(is_source));
+  return Datum::view(end);
+}
+
 Result<Value> GraphView::to_value(const Datum& value) {
+  if (value.is_element()) return element_value(value.bits());
   return datum::to_value(value, [this](const Datum& each) { return element_value(each.bits()); });
 }
 
 Result<Value> GraphView::element_value(Element element) {
+  const bool is_edge = table_of(element).edge_type() != nullptr;
+  BRAID_ASSIGN(Datum::Map entries, properties(element));
   Value::Object object;
-  const auto add = [&object](std::string name, Value value) {
-    object.names.push_back(std::move(name));
-    object.values.push_back(std::move(value));
+  object.names.reserve(entries.size() + (is_edge ? 4 : 2));
+  object.values.reserve(object.names.capacity());
+  const auto add = [&object](auto name, auto value) {
+    object.names.emplace_back(std::move(name));
+    object.values.emplace_back(std::move(value));
   };
   add("@id", std::string(id(element).text()));
   BRAID_ASSIGN(const auto names, labels(element));
   Value::List list;
   for (const std::string_view name : names) list.emplace_back(std::string(name));
-  const bool is_edge = table_of(element).edge_type() != nullptr;
   if (is_edge) {
     add("@type", list.empty() ? Value() : std::move(list.front()));
     for (const bool is_source : {true, false}) {
-      BRAID_ASSIGN(const Element node, end_of(element, is_source));
-      add(is_source ? "@src" : "@dst", std::string(id(node).text()));
+      BRAID_ASSIGN(const Datum end, end_id(element, is_source));
+      add(is_source ? "@src" : "@dst", std::string(end.text()));
     }
   } else {
     add("@labels", std::move(list));
   }
-  BRAID_ASSIGN(Datum::Map entries, properties(element));
   for (auto& [name, entry] : entries) {
-    BRAID_ASSIGN(Value value, to_value(entry));
-    add(name.starts_with('@') ? "@" + name : std::move(name), std::move(value));
+    if (name.starts_with('@')) name.insert(name.begin(), '@');
+    if (entry.is(Type::string)) {
+      add(std::move(name), std::string(entry.text()));
+    } else if (entry.is(Type::integer)) {
+      add(std::move(name), entry.bits());
+    } else {
+      BRAID_ASSIGN(Value value, to_value(entry));
+      add(std::move(name), std::move(value));
+    }
   }
   return Value::tagged(is_edge ? Value::Tag::kEdge : Value::Tag::kNode, std::move(object));
 }

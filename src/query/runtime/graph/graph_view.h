@@ -40,6 +40,9 @@ class GraphView {
   /// An error if the statement has deleted it. The functions below read it as it was before.
   Status check_exists(Element element) const;
 
+  /// `corrupt` if an id that was read has failed its checksum.
+  Status damage() const;
+
   Datum id(Element element);
   /// The text that element_id() puts before the ids of a table.
   static std::string element_id_prefix(const TableReader& table);
@@ -53,6 +56,8 @@ class GraphView {
   Result<std::span<const std::string_view>> labels(Element element);
   Result<bool> has_label(Element element, std::string_view label);
   Result<Element> end_of(Element edge, bool is_source);
+  /// The id of end_of(), without looking that node up.
+  Result<Datum> end_id(Element edge, bool is_source);
   /// As a client gets it.
   Result<Value> to_value(const Datum& value);
 

@@ -4,13 +4,14 @@
 #include <algorithm>
 #include <bit>
 
+#include "base/value/document.h"
+#include "storage/schema/schemaless.h"
+
 namespace braid::runtime {
 namespace {
 
 constexpr unsigned kRowsPerEntryLog2 = 12;
 constexpr std::size_t kEntriesMax = 16'384;
-/// By then most pages of a block have been decoded for single rows.
-constexpr std::size_t kRowsForWholeBlock = 48;
 
 std::size_t entry_number(Element element) {
   constexpr std::size_t kTableStride = 40'503;  // spreads tables over a cache of any size
@@ -18,9 +19,7 @@ std::size_t entry_number(Element element) {
          table_position(element) * kTableStride;
 }
 
-std::optional<columnar::ScalarKind> scalar_kind(const schema::RecordType& type,
-                                                std::string_view name) {
-  const auto* const property = type.property(name);
+std::optional<columnar::ScalarKind> scalar_kind(const schema::Property* property) {
   if (property == nullptr) return std::nullopt;
   const columnar::PropertyType& declared = property->type;
   const bool is_text =
@@ -37,16 +36,59 @@ const void* numbers_of(const columnar::arrow::Array& array) {
   return out;
 }
 
+/// Array::bytes(), with the layout looked up once.
+class TextReader {
+ public:
+  explicit TextReader(const columnar::arrow::Array& array) {
+    const bool is_coded = array.type().id() == columnar::arrow::TypeId::dictionary;
+    if (is_coded) codes_ = array.values<std::uint16_t>().data();
+    const columnar::arrow::Array& texts = is_coded ? array.child() : array;
+    offsets_ = texts.parts().offsets.as<std::int32_t>() + texts.first_row();
+    count_ = texts.length();
+    bytes_ = texts.parts().values.bytes();
+  }
+  static bool can_read(const columnar::arrow::Array& array) {
+    using enum columnar::arrow::TypeId;
+    const bool is_coded = array.type().id() == dictionary && array.type().index() == u16;
+    const auto id = (is_coded ? array.child() : array).type().id();
+    return id == utf8 || id == binary;
+  }
+
+  /// Empty if the array is damaged.
+  std::string_view operator[](std::size_t row) const {
+    if (codes_ != nullptr) row = codes_[row];
+    if (row >= count_) return {};
+    const auto begin = static_cast<std::uint32_t>(offsets_[row]);
+    const auto end = static_cast<std::uint32_t>(offsets_[row + 1]);
+    if (begin > end || end > bytes_.size()) return {};
+    return {bytes_.data() + begin, end - begin};
+  }
+
+ private:
+  const std::uint16_t* codes_ = nullptr;
+  const std::int32_t* offsets_ = nullptr;
+  std::size_t count_ = 0;
+  std::string_view bytes_;
+};
+
 }  // namespace
 
 PropertyReader::PropertyReader(GraphView& graph, std::string_view name, Element sample)
     : graph_(graph),
       name_(name),
-      kind_(scalar_kind(graph.table_of(sample).type(), name)),
+      kind_(scalar_kind(graph.table_of(sample).type().property(name))),
       cache_(1) {}
 
 PropertyReader::Block& PropertyReader::entry_of(Element element) {
   return cache_[entry_number(element) & (cache_.size() - 1)];
+}
+
+std::optional<std::size_t> PropertyReader::position_in(const TableReader& table) {
+  if (std::exchange(last_table_, &table) != &table) {
+    const schema::RecordType& type = table.type();
+    last_position_ = type.is_schemaless ? schema::kPropertiesProperty : type.property_index(name_);
+  }
+  return last_position_;
 }
 
 Status PropertyReader::consider_block(Element element, std::size_t rows) {
@@ -54,12 +96,16 @@ Status PropertyReader::consider_block(Element element, std::size_t rows) {
   const table::NumberedRows* const all = table.shared_rows().get();
   if ((element & kLocalBit) != 0 || row_number(element) >= all->base()->end()) return Unit{};
   const table::RowBlock& block = all->base()->block_of(row_number(element));
-  const std::size_t asked = rows_asked_[&block] += rows;
-  if (asked < std::min<std::size_t>(kRowsForWholeBlock, block.rows / 1024)) return Unit{};
-  if (scalar_kind(table.type(), name_) != kind_) return Unit{};
-  BRAID_ASSIGN(const columnar::arrow::Array* const array,
-               block.values(*table.type().property_index(name_)));
+  const auto position = position_in(table);
+  if (!position) return Unit{};
+  const bool is_document = table.type().is_schemaless;
+  if (!is_document && scalar_kind(&table.type().properties[*position]) != kind_) return Unit{};
+  BRAID_ASSIGN(
+      const columnar::arrow::Array* const array,
+      block.source->values_if_due(block.batch, *position, std::min<std::size_t>(rows, block.rows)));
   if (array == nullptr) return Unit{};
+  if ((is_document || kind_ == columnar::ScalarKind::string) && !TextReader::can_read(*array))
+    return Unit{};
   // An entry that a larger cache leaves in the wrong place is only missed.
   const std::size_t entries = std::bit_ceil(8 + 3 * (std::size_t{all->end()} >> kRowsPerEntryLog2));
   if (cache_.size() < std::min(entries, kEntriesMax)) cache_.resize(std::min(entries, kEntriesMax));
@@ -79,106 +125,152 @@ Status PropertyReader::consider_block(Element element, std::size_t rows) {
   return Unit{};
 }
 
-template <class Take>
-Result<Selection> PropertyReader::visit(const Column& elements, const Take& take) {
+template <class TakeFrom>
+Result<Selection> PropertyReader::visit(const Column& elements, const TakeFrom& take_from) {
   const std::span<const Element> bits = elements.bits();
   const std::span<const std::uint8_t> nulls = elements.nulls();
   Selection others;
-  std::span<const Block> cache = cache_;
-  for (std::uint32_t at = 0; at < bits.size(); ++at) {
+  std::uint32_t at = 0;
+  // The rows of a scan are in one block, also after a filter.
+  if (nulls.empty() && !entry_of(bits.front()).contains(bits.front())) {
+    const bool are_near =
+        static_cast<std::size_t>(bits.back() - bits.front()) >> kRowsPerEntryLog2 == 0;
+    BRAID_TRY(consider_block(bits.front(), elements.is_sequence() ? SIZE_MAX
+                                           : are_near             ? bits.size()
+                                                                  : 1));
+  }
+  if (const Block block = entry_of(bits.front());
+      nulls.empty() && block.contains(bits.front()) && block.contains(bits.back())) {
+    const auto take = take_from(block);
+    if (elements.is_sequence()) {
+      const auto offset = static_cast<std::size_t>(bits.front() - block.first);
+      for (std::size_t i = 0; i < bits.size(); ++i) take(i, offset + i);
+      const table::RowNumber first = row_number(bits.front());
+      const table::RowNumber end = row_number(bits.back()) + 1;
+      for (auto row = first;
+           block.changed && row < end && (row = block.changed->next_changed(row, end)) < end; ++row)
+        others.push_back(row - first);
+      return others;
+    }
+    for (; at < bits.size() && block.contains(bits[at]); ++at)
+      take(at, static_cast<std::size_t>(bits[at] - block.first));
+    for (std::uint32_t i = 0; block.changed && i < at; ++i) {
+      if (block.changed->delta(row_number(bits[i]))) others.push_back(i);
+    }
+  }
+  for (std::span<const Block> cache = cache_; at < bits.size(); ++at) {
     const Element element = bits[at];
     const Block& block = cache[entry_number(element) & (cache.size() - 1)];
-    const auto offset = static_cast<std::size_t>(element - block.first);
     const bool is_null = !nulls.empty() && nulls[at] != 0;
-    if (!is_null && offset < block.rows &&
+    if (!is_null && block.contains(element) &&
         !(block.changed && block.changed->delta(row_number(element)))) [[likely]] {
-      take(at, block, offset);
+      take_from(block)(at, static_cast<std::size_t>(element - block.first));
       continue;
     }
     others.push_back(at);
-    if (!is_null && offset >= block.rows)
-      BRAID_TRY(consider_block(element, elements.is_sequence() ? bits.size() : 1));
+    if (!is_null && !block.contains(element))
+      BRAID_TRY(consider_block(element, elements.is_sequence() ? SIZE_MAX : 1));
     cache = cache_;
   }
   return others;
 }
 
 Result<Datum> PropertyReader::read_one(const Column& elements, std::size_t position) {
-  return elements.is_null(position) ? Datum() : graph_.property(elements.bits()[position], name_);
+  if (elements.is_null(position)) return Datum();
+  const Element element = elements.bits()[position];
+  TableReader& table = graph_.table_of(element);
+  const auto property = position_in(table);
+  if (!property) return Datum();
+  BRAID_ASSIGN(const StoredRow row, table.row(element));
+  const ReadContext& context = graph_.context();
+  return table.type().is_schemaless
+             ? row.property(table.type(), name_, context.f32_as, &context.budget)
+             : row.property_at(table.type(), *property, context.f32_as, &context.budget);
 }
 
 template <class Stored>
 Result<std::optional<Column>> PropertyReader::read_packed(const Column& elements, Type type) {
   const std::size_t size = elements.size();
-  if constexpr (std::is_integral_v<Stored> && !std::is_same_v<Stored, bool>) {
-    // The rows of a scan are in one block, also after a filter.
-    const std::span<const Element> rows = elements.bits();
-    const Block block = entry_of(rows.front());
-    const auto is_inside = [&](Element row) {
-      return static_cast<std::size_t>(row - block.first) < block.rows;
-    };
-    if (is_inside(rows.front()) && is_inside(rows.back()) && !block.has_nulls && !block.changed &&
-        elements.nulls().empty()) {
-      const auto* const values = static_cast<const Stored*>(block.values);
-      const Stored* const first = values + (rows.front() - block.first);
-      if (elements.is_sequence())
-        return Column(type, std::vector<std::int64_t>(first, first + size));
-      std::vector<std::int64_t> out(size);
-      std::size_t at = 0;
-      for (; at < size && is_inside(rows[at]); ++at) out[at] = values[rows[at] - block.first];
-      if (at == size) return Column(type, std::move(out));
-    }
-  }
   std::vector<std::int64_t> bits(size);
   std::vector<std::uint8_t> nulls;
-  const auto set_null = [&](std::size_t at) {
-    nulls.resize(size);
-    nulls[at] = 1;
+  const auto take_from = [&](const Block& block) {
+    if (block.has_nulls) nulls.resize(size);
+    return [block, out = bits.data(), is_null = nulls.data()](std::size_t at, std::size_t offset) {
+      if (block.has_nulls && !block.array->validity()[offset]) {
+        is_null[at] = 1;
+      } else if constexpr (std::is_same_v<Stored, bool>) {
+        out[at] = block.array->bits()[offset] ? 1 : 0;
+      } else if constexpr (std::is_integral_v<Stored>) {
+        out[at] = static_cast<const Stored*>(block.values)[offset];
+      } else {
+        out[at] =
+            std::bit_cast<std::int64_t>(double{static_cast<const Stored*>(block.values)[offset]});
+      }
+    };
   };
-  const auto take = [&, out = bits.data()](std::size_t at, const Block& block, std::size_t offset) {
-    if (block.has_nulls && block.array->is_null(offset)) return set_null(at);
-    if constexpr (std::is_same_v<Stored, bool>) {
-      out[at] = block.array->bits()[offset] ? 1 : 0;
-    } else if constexpr (std::is_integral_v<Stored>) {
-      out[at] = static_cast<const Stored*>(block.values)[offset];
-    } else {
-      out[at] =
-          std::bit_cast<std::int64_t>(double{static_cast<const Stored*>(block.values)[offset]});
-    }
-  };
-  BRAID_ASSIGN(const Selection others, visit(elements, take));
+  BRAID_ASSIGN(const Selection others, visit(elements, take_from));
   for (const std::uint32_t at : others) {
     BRAID_ASSIGN(const Datum value, read_one(elements, at));
     if (value.is_null()) {
-      set_null(at);
+      nulls.resize(size);
     } else if (!value.is(type) || !value.is_packed()) {
       return std::nullopt;
     }
+    if (!nulls.empty()) nulls[at] = value.is_null() ? 1 : 0;
     bits[at] = value.bits();
   }
+  if (std::ranges::find(nulls, 1) == nulls.end()) nulls.clear();
   return Column(type, std::move(bits), std::move(nulls));
 }
 
+Result<Selection> PropertyReader::view_bytes(const Column& elements, std::vector<Datum>& values) {
+  values.resize(elements.size());
+  return visit(elements, [&](const Block& block) {
+    return
+        [out = values.data(), texts = TextReader(*block.array), validity = block.array->validity(),
+         has_nulls = block.has_nulls](std::size_t at, std::size_t offset) {
+          // It replaces a null, which needs no destructor.
+          if (!has_nulls || validity[offset])
+            std::construct_at(out + at, Datum::view(texts[offset]));
+        };
+  });
+}
+
 Result<std::optional<Column>> PropertyReader::read_text(const Column& elements) {
-  std::vector<Datum> values(elements.size());
-  const auto take = [&](std::size_t at, const Block& block, std::size_t offset) {
-    if (!block.has_nulls || !block.array->is_null(offset))
-      values[at] = Datum::view(block.array->bytes(offset));
-  };
-  BRAID_ASSIGN(const Selection others, visit(elements, take));
+  std::vector<Datum> values;
+  BRAID_ASSIGN(const Selection others, view_bytes(elements, values));
   for (const std::uint32_t at : others) {
     BRAID_ASSIGN(values[at], read_one(elements, at));
     if (!values[at].is_null() && !values[at].is(Type::string)) return std::nullopt;
   }
-  if (std::all_of(values.begin(), values.end(), [](const Datum& each) { return each.is_null(); })) {
-    return Column(Type::null, std::vector<std::int64_t>(values.size()),
-                  std::vector<std::uint8_t>(values.size(), 1));
-  }
   return Column::of_datums(std::move(values));
+}
+
+Result<std::optional<Column>> PropertyReader::read_members(const Column& elements) {
+  datum::Budget& budget = graph_.context().budget;
+  std::vector<Datum> documents;
+  BRAID_ASSIGN(const Selection others, view_bytes(elements, documents));
+  Column out;
+  out.reserve(documents.size());
+  for (std::size_t at = 0, other = 0; at < documents.size(); ++at) {
+    Datum value;
+    if (other < others.size() && others[other] == at) {
+      BRAID_ASSIGN(value, read_one(elements, others[other++]));
+    } else if (!documents[at].is_null()) {
+      BRAID_ASSIGN(const auto member, columnar::find_member(documents[at].text(), name_));
+      if (member) {
+        BRAID_ASSIGN(value, view_of_document(*member, &budget));
+      }
+    }
+    BRAID_TRY(value.charge(budget));
+    out.push_back(std::move(value));
+  }
+  return out;
 }
 
 Result<std::optional<Column>> PropertyReader::read(const Column& elements) {
   using columnar::ScalarKind;
+  if (graph_.schema().is_schemaless()) return read_members(elements);
   switch (kind_.value_or(ScalarKind::json)) {
     case ScalarKind::boolean: return read_packed<bool>(elements, Type::boolean);
     case ScalarKind::i32: return read_packed<std::int32_t>(elements, Type::integer);

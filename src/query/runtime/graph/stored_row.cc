@@ -13,13 +13,6 @@ namespace arrow = columnar::arrow;
 using columnar::ScalarKind;
 using columnar::Shape;
 
-Result<Datum> view_of(const Value& value, datum::F32As f32_as) {
-  if (const auto* text = value.as<std::string>(); text && value.tag() == Value::Tag::kNone) {
-    return Datum::view(*text);
-  }
-  return datum::from_value(value, f32_as);
-}
-
 // While a list is converted, each element is both a Value and a Datum.
 constexpr std::uint64_t kDecodedElementBytes = sizeof(Value) + sizeof(Datum);
 // Smaller values are counted only after they are decoded.
@@ -39,21 +32,34 @@ std::uint64_t count_encoded_values(std::string_view bytes, std::size_t depth) {
   return count;
 }
 
-Result<Datum> view_of_document(std::string_view bytes, const datum::Budget* budget) {
+/// False for what must be decoded: containers, blobs and most temporal types.
+bool view_scalar_document(std::string_view bytes, Datum& out) {
   using Holds = columnar::DocumentView::Kind;
   const columnar::DocumentView view = columnar::view_document(bytes);
   switch (view.kind) {
-    case Holds::kBool: return Datum::boolean(view.integer != 0);
-    case Holds::kInteger: return Datum::integer(view.integer);
-    case Holds::kFloat: return Datum::real(view.real);
-    case Holds::kString: return Datum::view(view.bytes);
-    case Holds::kDate: return Datum::packed(Type::date, view.integer);
-    default: break;
+    case Holds::kBool: out = Datum::boolean(view.integer != 0); break;
+    case Holds::kInteger: out = Datum::integer(view.integer); break;
+    case Holds::kFloat: out = Datum::real(view.real); break;
+    case Holds::kString: out = Datum::view(view.bytes); break;
+    case Holds::kDate: out = Datum::packed(Type::date, view.integer); break;
+    case Holds::kDateTime: out = Datum::packed(Type::date_time, view.integer); break;
+    default: return false;
   }
-  if (budget != nullptr && bytes.size() > kUncheckedElementsMax)
-    BRAID_TRY(budget->check_room(count_encoded_values(bytes, 0) * kDecodedElementBytes));
-  BRAID_ASSIGN(const Value value, columnar::decode_document(bytes));
-  return datum::from_value(value);
+  return true;
+}
+
+/// Type::null unless a fragment stores the property as one integer.
+Type integral_type(const columnar::PropertyType& declared) {
+  if (declared.shape != Shape::scalar) return Type::null;
+  switch (declared.kind) {
+    case ScalarKind::i32:
+    case ScalarKind::u32:
+    case ScalarKind::i64: return Type::integer;
+    case ScalarKind::u64: return Type::natural;
+    case ScalarKind::date: return Type::date;
+    case ScalarKind::date_time: return Type::date_time;
+    default: return Type::null;
+  }
 }
 
 /// nullptr if the value is null.
@@ -65,23 +71,99 @@ Result<const arrow::Array*> checked_array(const StoredRow& row, std::size_t posi
 
 }  // namespace
 
+Result<Datum> view_of(const Value& value, datum::F32As f32_as) {
+  if (const auto* text = value.as<std::string>(); text && value.tag() == Value::Tag::kNone) {
+    return Datum::view(*text);
+  }
+  return datum::from_value(value, f32_as);
+}
+
+Result<Datum> view_of_document(std::string_view bytes, const datum::Budget* budget) {
+  if (Datum scalar; view_scalar_document(bytes, scalar)) return scalar;
+  if (budget != nullptr && bytes.size() > kUncheckedElementsMax)
+    BRAID_TRY(budget->check_room(count_encoded_values(bytes, 0) * kDecodedElementBytes));
+  if (columnar::view_document(bytes).kind == columnar::DocumentView::Kind::kList) {
+    std::size_t count = 0;
+    BRAID_TRY(columnar::for_each_element(bytes, [&](std::string_view /*element*/) { ++count; }));
+    Datum::List elements;
+    elements.reserve(count);
+    bool are_scalars = true;
+    BRAID_TRY(columnar::for_each_element(bytes, [&](std::string_view element) {
+      are_scalars = are_scalars && view_scalar_document(element, elements.emplace_back());
+    }));
+    if (are_scalars) return Datum::list(std::move(elements));
+  }
+  BRAID_ASSIGN(const Value value, columnar::decode_document(bytes));
+  return datum::from_value(value);
+}
+
+Result<Datum> view_of_scalar(const arrow::Array& array, ScalarKind kind, std::size_t row,
+                             datum::F32As f32_as) {
+  if (array.is_null(row)) return Datum();
+  if (kind == ScalarKind::string) return Datum::view(array.bytes(row));
+  switch (array.type().id()) {
+    case arrow::TypeId::i32: return Datum::integer(array.values<std::int32_t>()[row]);
+    case arrow::TypeId::i64: return Datum::integer(array.values<std::int64_t>()[row]);
+    case arrow::TypeId::f32: return Datum::real(datum::widen(array.values<float>()[row], f32_as));
+    case arrow::TypeId::f64: return Datum::real(array.values<double>()[row]);
+    case arrow::TypeId::date32: return Datum::packed(Type::date, array.values<std::int32_t>()[row]);
+    case arrow::TypeId::timestamp_ms:
+      return Datum::packed(Type::date_time, array.values<std::int64_t>()[row]);
+    default: break;
+  }
+  columnar::PropertyType type;
+  type.kind = kind;
+  return datum::from_value(arrow::value_at(array, type, row), f32_as);
+}
+
+bool is_plain_list(const columnar::PropertyType& type) {
+  return type.shape == Shape::vector ||
+         (type.shape == Shape::list && type.kind != ScalarKind::json &&
+          type.kind != ScalarKind::blob);
+}
+
+ScalarKind element_kind(const columnar::PropertyType& type) {
+  return type.shape == Shape::vector ? ScalarKind::f32 : type.kind;
+}
+
 Result<Datum> StoredRow::property_at(const schema::RecordType& type, std::size_t position,
                                      datum::F32As f32_as, const datum::Budget* budget) const {
   if (image != nullptr) return view_of(image->values[position], f32_as);
+  const columnar::PropertyType& declared = type.properties[position].type;
+  if (declared.shape != Shape::list &&
+      (declared.kind == ScalarKind::string || declared.kind == ScalarKind::json)) {
+    BRAID_ASSIGN(const auto bytes, bytes_at(position));
+    if (!bytes) return Datum();
+    return declared.kind == ScalarKind::string ? Datum::view(*bytes)
+                                               : view_of_document(*bytes, budget);
+  }
+  if (const Type packed = integral_type(declared); packed != Type::null) {
+    BRAID_ASSIGN(const auto bits, block->source->integer_at({block->batch, offset}, position));
+    if (!bits) return Datum();
+    return packed == Type::natural ? Datum::natural(*bits)
+                                   : Datum::packed(packed, static_cast<std::int64_t>(*bits));
+  }
   BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, position));
   if (array == nullptr) return Datum();
-  const columnar::PropertyType& declared = type.properties[position].type;
   if (declared.shape != Shape::list) {
-    if (declared.kind == ScalarKind::string) return Datum::view(array->bytes(offset));
-    if (declared.kind == ScalarKind::json) return view_of_document(array->bytes(offset), budget);
     if (declared.kind == ScalarKind::blob) {
       BRAID_ASSIGN(const Value blob, block->source->value({block->batch, offset}, position));
       return datum::from_value(blob, f32_as);
     }
+    if (declared.shape == Shape::scalar)
+      return view_of_scalar(*array, declared.kind, offset, f32_as);
   } else if (budget != nullptr && array->list(offset).size > kUncheckedElementsMax) {
     BRAID_TRY(budget->check_room(array->list(offset).size * kDecodedElementBytes));
   }
-  return datum::from_value(arrow::value_at(*array, declared, offset), f32_as);
+  if (!is_plain_list(declared))
+    return datum::from_value(arrow::value_at(*array, declared, offset), f32_as);
+  const arrow::ListRange range = array->list(offset);
+  Datum::List elements(range.size);
+  for (std::size_t i = 0; i < range.size; ++i) {
+    BRAID_ASSIGN(elements[i],
+                 view_of_scalar(array->child(), element_kind(declared), range.begin + i, f32_as));
+  }
+  return Datum::list(std::move(elements));
 }
 
 Result<Datum> StoredRow::property(const schema::RecordType& type, std::string_view name,
@@ -95,20 +177,42 @@ Result<Datum> StoredRow::property(const schema::RecordType& type, std::string_vi
     const Value* const value = object == nullptr ? nullptr : columnar::find_member(*object, name);
     return value == nullptr ? Datum() : view_of(*value, f32_as);
   }
-  BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, schema::kPropertiesProperty));
-  if (array == nullptr) return Datum();
-  BRAID_ASSIGN(const auto member, columnar::find_member(array->bytes(offset), name));
+  BRAID_ASSIGN(const auto document, bytes_at(schema::kPropertiesProperty));
+  if (!document) return Datum();
+  BRAID_ASSIGN(const auto member, columnar::find_member(*document, name));
   return member ? view_of_document(*member, budget) : Datum();
 }
 
 Result<Datum::Map> StoredRow::properties(const schema::RecordType& type, datum::F32As f32_as,
                                          const datum::Budget* budget) const {
   Datum::Map out;
-  if (type.is_schemaless) {
-    BRAID_ASSIGN(const Datum all, property_at(type, schema::kPropertiesProperty, f32_as, budget));
-    if (all.is(Type::map)) out = all.entries();
+  if (type.is_schemaless && image != nullptr) {
+    const auto* const object = image->values[schema::kPropertiesProperty].as<Value::Object>();
+    if (object == nullptr) return out;
+    out.reserve(object->names.size());
+    for (std::size_t i = 0; i < object->names.size(); ++i) {
+      BRAID_ASSIGN(Datum value, view_of(object->values[i], f32_as));
+      out.emplace_back(object->names[i], std::move(value));
+    }
     return out;
   }
+  if (type.is_schemaless) {
+    BRAID_ASSIGN(const auto document, bytes_at(schema::kPropertiesProperty));
+    if (!document) return out;
+    const std::string_view bytes = *document;
+    if (budget != nullptr && bytes.size() > kUncheckedElementsMax)
+      BRAID_TRY(budget->check_room(count_encoded_values(bytes, 0) * kDecodedElementBytes));
+    std::size_t count = 0;
+    BRAID_TRY(columnar::for_each_member(bytes, [&](auto /*name*/, auto /*member*/) { ++count; }));
+    out.reserve(count);
+    for (base::ByteReader reader(columnar::view_document(bytes).bytes); reader.remaining() > 0;) {
+      const std::string_view name = reader.bytes();
+      BRAID_ASSIGN(Datum value, view_of_document(reader.bytes(), nullptr));
+      out.emplace_back(name, std::move(value));
+    }
+    return out;
+  }
+  out.reserve(type.properties.size());
   for (std::size_t position = 0; position < type.properties.size(); ++position) {
     BRAID_ASSIGN(Datum value, property_at(type, position, f32_as, budget));
     if (!value.is_null()) out.emplace_back(type.properties[position].name, std::move(value));
@@ -126,15 +230,20 @@ Status StoredRow::labels(bool is_edge, std::vector<std::string_view>& out) const
     }
     return Unit{};
   }
-  BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, position));
-  if (array == nullptr) return Unit{};
   if (is_edge) {
-    out.push_back(array->bytes(offset));
+    BRAID_ASSIGN(const auto type, bytes_at(position));
+    if (type) out.push_back(*type);
     return Unit{};
   }
+  BRAID_ASSIGN(const arrow::Array* const array, checked_array(*this, position));
+  if (array == nullptr) return Unit{};
   const arrow::ListRange range = array->list(offset);
   for (std::size_t i = 0; i < range.size; ++i) out.push_back(array->child().bytes(range.begin + i));
   return Unit{};
+}
+
+Result<std::optional<std::string_view>> StoredRow::bytes_at(std::size_t position) const {
+  return block->source->bytes_at({block->batch, offset}, position);
 }
 
 Result<std::string_view> StoredRow::end_id(bool is_source) const {

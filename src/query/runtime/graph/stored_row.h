@@ -3,6 +3,7 @@
 // Layer: runtime. Threads: pure functions.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -33,7 +34,20 @@ struct StoredRow {
                                        const datum::Budget* budget = nullptr) const;
   /// Appends the labels of a schemaless node, or the type of a schemaless edge.
   Status labels(bool is_edge, std::vector<std::string_view>& out) const;
+  /// Of a String, enum or Json in a fragment. Nothing if it is null.
+  Result<std::optional<std::string_view>> bytes_at(std::size_t position) const;
   Result<std::string_view> end_id(bool is_source) const;
 };
+
+// These convert one stored value. The texts of the result point into it.
+Result<Datum> view_of(const Value& value, datum::F32As f32_as);
+Result<Datum> view_of_document(std::string_view bytes, const datum::Budget* budget);
+/// Requires: `kind` is neither json nor blob.
+Result<Datum> view_of_scalar(const columnar::arrow::Array& array, columnar::ScalarKind kind,
+                             std::size_t row, datum::F32As f32_as);
+
+/// Whether it is a list or vector whose elements view_of_scalar() can read, and their kind.
+bool is_plain_list(const columnar::PropertyType& type);
+columnar::ScalarKind element_kind(const columnar::PropertyType& type);
 
 }  // namespace braid::runtime

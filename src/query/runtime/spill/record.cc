@@ -100,7 +100,7 @@ Record take_values(std::string_view& in) {
 
 }  // namespace
 
-void encode(const Record& record, std::string& out) {
+void encode(std::span<const Datum> record, std::string& out) {
   put(static_cast<std::uint32_t>(record.size()), out);
   for (const Datum& value : record) put_value(value, out);
 }
@@ -109,7 +109,11 @@ Record decode(std::string_view bytes) { return take_values(bytes); }
 
 std::uint64_t total_bytes(const Record& record) {
   std::uint64_t bytes = own_bytes(record);
-  for (const Datum& value : record) bytes += value.total_bytes() - sizeof(Datum);
+  for (const Datum& value : record) {
+    // A short string can be the last one that keeps its page alive.
+    bytes += std::max(value.total_bytes() - sizeof(Datum),
+                      value.box() == nullptr ? 0 : value.box()->own_bytes);
+  }
   return bytes;
 }
 

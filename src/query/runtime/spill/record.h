@@ -27,7 +27,7 @@ std::weak_ordering order_prefix(const Record& left, const Record& right, std::si
 ColumnPointer column_at(std::span<const Record> records, std::size_t position);
 
 /// The encoding is private to the running statement, so decode() does not validate it.
-void encode(const Record& record, std::string& out);
+void encode(std::span<const Datum> record, std::string& out);
 Record decode(std::string_view bytes);
 
 /// The order in which records hold the slots of batches. A later batch can add slots.
