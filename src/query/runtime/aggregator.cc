@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/runtime/aggregator.h"
 
+#include <algorithm>
 #include <array>
 
 #include "query/plan/analysis.h"
 
 namespace braid::runtime {
 
-CallState::CallState(const algebra::Aggregate::Call& call, Context& context)
-    : call_(call), context_(context), seen_(context.budget), memory_(context.budget) {
+CallState::CallState(const algebra::Aggregate::Call& call, Context& context, bool is_grouped)
+    : call_(call),
+      context_(context),
+      is_grouped_(is_grouped),
+      seen_(context.budget),
+      memory_(context.budget) {
   if (call.function) accumulator_ = call.function->start(context.budget);
 }
 
@@ -23,13 +28,16 @@ Result<CallInput> CallState::input_of(const Batch& batch, std::shared_ptr<const 
 Status CallState::remove_ignored(CallInput& input) {
   if (input.arguments.empty()) return Unit{};
   const ColumnPointer values = input.arguments[0];
-  if (!call_.is_distinct && values->is_packed() && values->nulls().empty()) return Unit{};
+  if (!call_.is_distinct && values->nulls().empty() &&
+      std::ranges::none_of(values->datums(), &Datum::is_null))
+    return Unit{};
   const Selection& groups = *input.groups;
   Selection rows;
   if (call_.is_distinct) {
-    const std::array key = {datum::share(Column(Type::integer, {groups.begin(), groups.end()})),
-                            values};
-    BRAID_TRY(seen_.insert(key, groups.size(), &rows));
+    const std::array key = {
+        values, is_grouped_ ? datum::share(Column(Type::integer, {groups.begin(), groups.end()}))
+                            : nullptr};
+    BRAID_TRY(seen_.insert(std::span(key).first(is_grouped_ ? 2 : 1), groups.size(), &rows));
   } else {
     rows = positions(0, groups.size());
   }
@@ -93,7 +101,9 @@ void Aggregator::clear() {
 
 CallState& Aggregator::call(std::size_t position) {
   auto& state = calls_[position];
-  if (state == nullptr) state = std::make_unique<CallState>(aggregate_.calls[position], context_);
+  if (state == nullptr)
+    state =
+        std::make_unique<CallState>(aggregate_.calls[position], context_, !aggregate_.keys.empty());
   return *state;
 }
 

@@ -24,7 +24,8 @@ struct CallInput {
 /// One call, for all groups.
 class CallState {
  public:
-  CallState(const algebra::Aggregate::Call& call, Context& context);
+  /// Unless `is_grouped`, all rows are in group 0.
+  CallState(const algebra::Aggregate::Call& call, Context& context, bool is_grouped = true);
 
   /// Evaluates the arguments, and applies remove_ignored().
   Result<CallInput> input_of(const Batch& batch, std::shared_ptr<const Selection> groups,
@@ -41,6 +42,7 @@ class CallState {
  private:
   const algebra::Aggregate::Call& call_;
   Context& context_;
+  const bool is_grouped_;
   std::unique_ptr<datum::Accumulator> accumulator_;
   Counts counts_;
   GroupTable seen_;

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "query/datum/compare.h"
+#include "query/datum/text.h"
 #include "query/runtime/batch.h"
 
 namespace braid::runtime {
@@ -12,6 +13,7 @@ namespace {
 
 /// The entries of a large table are fetched into the cache so many rows early.
 constexpr std::size_t kRowsAhead = 16;
+constexpr std::size_t kSparseEntriesMax = 16'384;
 
 std::vector<std::uint32_t> hashes_of(std::span<const ColumnPointer> keys, std::size_t rows) {
   std::vector<std::uint32_t> hashes(rows);
@@ -66,8 +68,49 @@ bool is_same_key(const Column& stored, std::size_t group, const Column& given, s
   if (stored.is_packed() || given.is_packed()) return datum::order(stored[group], given[row]) == 0;
   const Datum& left = stored.datums()[group];
   const Datum& right = given.datums()[row * given.stride()];
-  if (left.is(Type::string) && right.is(Type::string)) return left.text() == right.text();
+  if (left.is(Type::string) && right.is(Type::string))
+    return datum::same_text(left.text(), right.text());
   return datum::order(left, right) == 0;
+}
+
+/// Sets the groups whose key differs from that of their row to kAbsent. Returns whether any did.
+bool reject_other_keys(const Column& stored, const Column& given, std::span<std::uint32_t> groups) {
+  const auto keep_if = [groups](const auto& is_same) {
+    bool has_rejected = false;
+    for (std::size_t row = 0; row < groups.size(); ++row) {
+      if (groups[row] == GroupTable::kAbsent || is_same(groups[row], row)) [[likely]]
+        continue;
+      groups[row] = GroupTable::kAbsent;
+      has_rejected = true;
+    }
+    return has_rejected;
+  };
+  const std::size_t stride = given.stride();
+  const Type type = stored.packed_type();
+  if (type == given.packed_type() && type != Type::null && type != Type::real &&
+      stored.nulls().empty() && given.nulls().empty()) {
+    return keep_if(
+        [=, keys = stored.bits(), bits = given.bits()](std::size_t group, std::size_t row) {
+          return keys[group] == bits[row * stride];
+        });
+  }
+  if (stored.is_packed() || given.is_packed())
+    return keep_if(
+        [&](std::size_t group, std::size_t row) { return is_same_key(stored, group, given, row); });
+  // The last pair that was equal. Many rows can share a long list that a group has a copy of.
+  std::pair<const Datum*, const Datum*> last;
+  return keep_if([&, keys = stored.datums(), values = given.datums()](std::size_t group,
+                                                                      std::size_t row) {
+    const Datum& key = keys[group];
+    const Datum& value = values[row * stride];
+    if (key.is(Type::string) && value.is(Type::string))
+      return datum::same_text(key.text(), value.text());
+    if (last.first != nullptr && last.first->is_identical(key) && last.second->is_identical(value))
+      return true;
+    if (datum::order(key, value) != 0) return false;
+    last = {&key, &value};
+    return true;
+  });
 }
 
 }  // namespace
@@ -84,6 +127,24 @@ std::size_t GroupTable::probe(std::span<const ColumnPointer> keys, std::size_t r
     }
     if (is_match) return at;
   }
+}
+
+Selection GroupTable::find_most(std::span<const ColumnPointer> keys, const Selection& hashes,
+                                bool& has_collision) const {
+  Selection groups(hashes.size(), kAbsent);
+  if (size_ == 0) return groups;
+  const std::span<const Entry> entries = entries_;
+  const std::size_t mask = entries.size() - 1;
+  for (std::size_t row = 0; row < hashes.size(); ++row) {
+    if (row + kRowsAhead < hashes.size())
+      __builtin_prefetch(&entries[hashes[row + kRowsAhead] & mask]);
+    std::size_t at = hashes[row] & mask;
+    while (entries[at].hash != hashes[row] && entries[at].group != kAbsent) at = (at + 1) & mask;
+    groups[row] = entries[at].group;
+  }
+  for (std::size_t i = 0; i < keys.size(); ++i)
+    has_collision |= reject_other_keys(keys_[i], *keys[i], groups);
+  return groups;
 }
 
 void GroupTable::grow() {
@@ -107,14 +168,25 @@ Result<Selection> GroupTable::insert(std::span<const ColumnPointer> keys, std::s
   }
   BRAID_TRY(check_row_count(size_ + rows));
   keys_.resize(keys.size());
-  Selection groups = hashes_of(keys, rows);  // each hash is replaced by its group
+  // While the table is small and much in use, it is kept sparse: a collision costs a mispredicted
+  // branch.
+  searches_ += rows;
+  while (entries_.size() <
+         std::min({8 * size_, searches_ / 8, kSparseEntriesMax, budget_.bytes_max() / 4096}))
+    grow();
+  const Selection hashes = hashes_of(keys, rows);
+  bool has_collision = false;
+  Selection groups = find_most(keys, hashes, has_collision);
   for (std::uint32_t row = 0; row < rows; ++row) {
+    if (groups[row] != kAbsent) continue;
     if (2 * size_ >= entries_.size()) grow();
-    if (row + kRowsAhead < rows)
-      __builtin_prefetch(&entries_[groups[row + kRowsAhead] & (entries_.size() - 1)]);
-    Entry& entry = entries_[probe(keys, row, groups[row])];
+    for (const ColumnPointer& key : keys) {
+      if (!key->is_packed())
+        BRAID_TRY(budget_.step(key->datums()[row * key->stride()].total_bytes() / 256));
+    }
+    Entry& entry = entries_[probe(keys, row, hashes[row])];
     if (entry.group == kAbsent) {
-      entry = {groups[row], static_cast<std::uint32_t>(size_++)};
+      entry = {hashes[row], static_cast<std::uint32_t>(size_++)};
       for (std::size_t i = 0; i < keys.size(); ++i) keys_[i].push_back((*keys[i])[row]);
       if (firsts != nullptr) firsts->push_back(row);
     }
@@ -132,9 +204,11 @@ Selection GroupTable::find(std::span<const ColumnPointer> keys, std::size_t rows
     const Selection found = find(few, texts.firsts.size());
     return std::move(texts).spread(found);
   }
-  Selection groups = hashes_of(keys, rows);
-  for (std::size_t row = 0; row < rows; ++row) {
-    groups[row] = size_ == 0 ? kAbsent : entries_[probe(keys, row, groups[row])].group;
+  const Selection hashes = hashes_of(keys, rows);
+  bool has_collision = false;
+  Selection groups = find_most(keys, hashes, has_collision);
+  for (std::size_t row = 0; has_collision && row < rows; ++row) {
+    if (groups[row] == kAbsent) groups[row] = entries_[probe(keys, row, hashes[row])].group;
   }
   return groups;
 }
@@ -142,7 +216,7 @@ Selection GroupTable::find(std::span<const ColumnPointer> keys, std::size_t rows
 void GroupTable::clear() {
   entries_.clear();
   keys_.clear();
-  size_ = 0;
+  size_ = searches_ = 0;
   memory_.clear();
 }
 

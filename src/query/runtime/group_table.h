@@ -14,7 +14,7 @@ namespace braid::runtime {
 class GroupTable {
  public:
   static constexpr std::uint32_t kAbsent = UINT32_MAX;
-  explicit GroupTable(datum::Budget& budget) : memory_(budget) {}
+  explicit GroupTable(datum::Budget& budget) : budget_(budget), memory_(budget) {}
 
   std::size_t size() const { return size_; }
   /// One column for each member of the key, with a row for each group. Empty before insert().
@@ -38,11 +38,17 @@ class GroupTable {
   };
   /// The position of the row's entry, or of the free one where it belongs.
   std::size_t probe(std::span<const ColumnPointer> keys, std::size_t row, std::uint32_t hash) const;
+  /// Compares column by column. It misses a key whose hash an earlier entry has too, and sets
+  /// `has_collision` if that may have happened.
+  Selection find_most(std::span<const ColumnPointer> keys, const Selection& hashes,
+                      bool& has_collision) const;
   void grow();
 
+  datum::Budget& budget_;
   std::vector<Entry> entries_;
   std::vector<Column> keys_;
   std::size_t size_ = 0;
+  std::size_t searches_ = 0;
   datum::Reservation memory_;
 };
 

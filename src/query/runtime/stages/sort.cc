@@ -2,6 +2,7 @@
 // Sort. Before a Limit it keeps only the rows that can be among the first.
 #include <algorithm>
 
+#include "query/datum/kernel.h"
 #include "query/datum/select.h"
 #include "query/runtime/row_order.h"
 #include "query/runtime/stages/stage.h"
@@ -89,8 +90,12 @@ class SortStage final : public Stage {
     const algebra::Sort::Key& key = sort_.keys[0];
     const bool keeps_ties = sort_.keys.size() > 1;
     const Type type = first.packed_type();
-    if (type != Type::null && type != Type::real && type == bound_->packed_type() &&
-        first.nulls().empty()) {
+    const auto is_text = [](const Column& column) {
+      return !column.is_packed() && std::ranges::all_of(column.datums(), datum::is_kernel_text);
+    };
+    if ((type != Type::null && type != Type::real && type == bound_->packed_type() &&
+         first.nulls().empty()) ||
+        (is_text(*bound_) && is_text(first))) {
       const Comparison below = keeps_ties ? Comparison::less_equal : Comparison::less;
       const Comparison above = keeps_ties ? Comparison::greater_equal : Comparison::greater;
       return datum::select(key.descending ? above : below, first, (*bound_)[0], size,
