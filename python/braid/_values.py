@@ -19,7 +19,6 @@ from .errors import TypeCheckError
 # The index of a name is its Value::Tag.
 _TAGS = ("", "date", "localtime", "time", "localdatetime", "datetime", "duration",
          "node", "edge", "path")
-_EPOCH = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 _DURATION = re.compile(r"P(?:(-?\d+)D)?T?(?:(-?\d+)H)?(?:(?<=[TH])(-?\d+)M)?(?:(-?[\d.]+)S)?")
 _NANOSECONDS = re.compile(r"\.\d{7}")
 _UNIT_NANOSECONDS = {"h": 3600 * 10**9, "m": 60 * 10**9, "s": 10**9, "ms": 10**6, "us": 1000,
@@ -79,18 +78,6 @@ class Temporal:
 
     def __str__(self) -> str:
         return self.text
-
-
-def from_days(days: int) -> dt.date | None:
-    ordinal = days + _EPOCH.toordinal()
-    return dt.date.fromordinal(ordinal) if 1 <= ordinal <= dt.date.max.toordinal() else None
-
-
-def from_ms(ms: int) -> dt.datetime | None:
-    try:
-        return _EPOCH + dt.timedelta(0, 0, 0, ms)
-    except OverflowError:
-        return None
 
 
 def element(members: dict[str, Any]) -> Node | Edge:

@@ -4,12 +4,19 @@
 // Threads: any that holds the GIL.
 #pragma once
 
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <span>
 #include <string>
 #include <type_traits>
 #include <utility>
 
 #include <pybind11/pybind11.h>
+// It needs Python.h, which pybind11 includes.
+#include <datetime.h>
 
+#include "base/temporal/calendar.h"
 #include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "clients/capi/arrow_stream.h"
@@ -20,13 +27,13 @@ namespace braid::python {
 
 namespace py = pybind11;
 
-/// Functions of the package. They are never released.
+/// Functions and classes of the package. They are never released.
 struct Hooks {
   py::handle make_error;
   py::handle simplify;
   py::handle from_tagged;
-  py::handle from_days;
-  py::handle from_ms;
+  py::handle node_class;
+  py::handle edge_class;
 };
 inline Hooks hooks;
 
@@ -80,11 +87,14 @@ inline Value to_value(py::handle given, std::size_t depth = 0) {
   const auto held = py::reinterpret_borrow<py::object>(given);
   if (PyList_Check(raw) || PyTuple_Check(raw)) {
     Value::List list;
+    list.reserve(static_cast<std::size_t>(Py_SIZE(raw)));
     for (const py::handle item : held) list.push_back(to_value(item, depth + 1));
     return list;
   }
   if (PyDict_Check(raw)) {
     Value::Object object;
+    object.names.reserve(static_cast<std::size_t>(PyDict_Size(raw)));
+    object.values.reserve(object.names.capacity());
     for (const auto& [name, member] : py::reinterpret_borrow<py::dict>(held)) {
       object.names.emplace_back(view_of(name));
       object.values.push_back(to_value(member, depth + 1));
@@ -110,6 +120,73 @@ inline Parameters to_parameters(py::handle given) {
 
 inline py::object to_python(const Value& value);
 
+/// Takes the result of a function of Python's C API.
+inline py::object checked(PyObject* made) {
+  if (made == nullptr) throw py::error_already_set();
+  return py::reinterpret_steal<py::object>(made);
+}
+
+/// A date, or with `ms` since midnight a datetime in UTC. None beyond Python's years.
+inline py::object calendar_object(std::int64_t days, std::optional<int> ms) {
+  if (PyDateTimeAPI == nullptr) PyDateTime_IMPORT;
+  if (PyDateTimeAPI == nullptr) throw py::error_already_set();
+  const temporal::CivilDate date = temporal::civil_date(days);
+  if (date.year < 1 || date.year > 9999) return py::none();
+  const auto year = static_cast<int>(date.year);
+  const auto month = static_cast<int>(date.month);
+  const auto day = static_cast<int>(date.day);
+  if (!ms) return checked(PyDate_FromDate(year, month, day));
+  return checked(PyDateTimeAPI->DateTime_FromDateAndTime(
+      year, month, day, *ms / 3'600'000, *ms / 60'000 % 60, *ms / 1000 % 60, *ms % 1000 * 1000,
+      PyDateTime_TimeZone_UTC, PyDateTimeAPI->DateTimeType));
+}
+
+/// The members that come before the properties of a node or edge. The first is the id.
+inline std::size_t header_members(Value::Tag tag) { return tag == Value::Tag::kEdge ? 4 : 2; }
+
+/// A Node or Edge from `header(i)` and its properties. The constructor of a frozen dataclass would
+/// take longer than all the rest.
+template <class Header>
+py::object element_object(Value::Tag tag, const Header& header, const py::object& properties) {
+  const auto name = [](const char* text) {
+    return checked(PyUnicode_InternFromString(text)).release();
+  };
+  static const std::array kNodeFields = {name("id"), name("labels"), name("properties")};
+  static const std::array kEdgeFields = {name("id"), name("type"), name("source"), name("target"),
+                                         name("properties")};
+  const bool is_edge = tag == Value::Tag::kEdge;
+  auto* const type =
+      reinterpret_cast<PyTypeObject*>((is_edge ? hooks.edge_class : hooks.node_class).ptr());
+  py::object out = checked(type->tp_alloc(type, 0));
+  for (std::size_t i = 0; i <= header_members(tag); ++i) {
+    const py::object field = i < header_members(tag) ? header(i) : properties;
+    if (PyObject_GenericSetAttr(out.ptr(), (is_edge ? kEdgeFields[i] : kNodeFields[i]).ptr(),
+                                field.ptr()) != 0)
+      throw py::error_already_set();
+  }
+  return out;
+}
+
+inline py::object header_object(const Value& member) {
+  const py::object plain = to_python(member);
+  return member.is<Value::List>() ? py::tuple(plain) : plain;
+}
+
+/// Whether it is a node or edge with the usual header, and without escaped property names.
+inline bool is_plain_element(const Value& value) {
+  const auto* const object = value.as<Value::Object>();
+  const std::size_t header = header_members(value.tag());
+  if (object == nullptr || object->names.size() < header) return false;
+  const std::span<const std::string> names = object->names;
+  const auto starts_with = [&](std::initializer_list<std::string_view> usual) {
+    return std::ranges::equal(names.first(header), usual);
+  };
+  return (value.tag() == Value::Tag::kNode ? starts_with({"@id", "@labels"})
+                                           : starts_with({"@id", "@type", "@src", "@dst"})) &&
+         std::ranges::none_of(names.subspan(header),
+                              [](const std::string& name) { return name.starts_with('@'); });
+}
+
 struct ToPython {
   py::object operator()(Null /*null*/) const { return py::none(); }
   py::object operator()(bool value) const { return py::bool_(value); }
@@ -120,23 +197,33 @@ struct ToPython {
   }
   py::object operator()(const std::string& value) const { return py::str(value); }
   py::object operator()(const Blob& value) const { return py::bytes(value.bytes); }
-  py::object operator()(Date value) const { return hooks.from_days(value.days); }
-  py::object operator()(DateTime value) const { return hooks.from_ms(value.ms); }
+  py::object operator()(Date value) const { return calendar_object(value.days, std::nullopt); }
+  py::object operator()(DateTime value) const {
+    constexpr std::int64_t kDayMs = temporal::kDayNs / temporal::kMillisecondNs;
+    return calendar_object(temporal::floor_div(value.ms, kDayMs),
+                           static_cast<int>(temporal::floor_mod(value.ms, kDayMs)));
+  }
   template <class T>
   py::object operator()(const std::vector<T>& items) const {
     py::list list;
     for (const T& item : items) list.append(to_python(item));
     return list;
   }
-  py::object operator()(const Value::Object& object) const {
+  py::object operator()(const Value::Object& object, std::size_t first = 0) const {
     py::dict members;
-    for (std::size_t i = 0; i < object.names.size(); ++i)
+    for (std::size_t i = first; i < object.names.size(); ++i)
       members[py::str(object.names[i])] = to_python(object.values[i]);
     return members;
   }
 };
 
 inline py::object to_python(const Value& value) {
+  if (is_plain_element(value)) {
+    const Value::Object& object = *value.as<Value::Object>();
+    return element_object(
+        value.tag(), [&](std::size_t i) { return header_object(object.values[i]); },
+        ToPython()(object, header_members(value.tag())));
+  }
   py::object plain = std::visit(ToPython(), value.variant());
   if (value.tag() != Value::Tag::kNone)
     return hooks.from_tagged(static_cast<int>(value.tag()), plain);

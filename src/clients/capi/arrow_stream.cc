@@ -19,6 +19,7 @@ engine::ColumnTypeChoice choose_type(const Table& table, std::size_t column) {
   for (const Table::Chunk& chunk : table.chunks) {
     const Table::Part& part = chunk.parts[column];
     if (part.array) choice.add(*part.array, part.type.kind);
+    choice.add(part.element);
     for (const Value& value : part.values) choice.add(value);
   }
   return choice;
@@ -31,11 +32,54 @@ bool has_zoned_time(const Value& value) {
   return std::ranges::any_of(*items, has_zoned_time);
 }
 
-Result<arrow::ArrayPointer> array_of(const Table::Part& part, const PropertyType& type) {
+bool part_has_zoned_time(const Table::Part& part) {
+  return std::ranges::any_of(part.values, has_zoned_time) ||
+         std::ranges::any_of(part.members, part_has_zoned_time);
+}
+
+/// The JSON of each node or edge, without a Value for it.
+Status append_elements(const Table::Part& part, std::size_t rows, arrow::BytesBuilder& out) {
+  constexpr std::size_t kLabels = Table::Part::kLabelsMember;
+  const Value::Object& common = *part.element.as<Value::Object>();
+  std::vector<std::string> heads;
+  for (const std::string& name : common.names) {
+    columnar::append_json_string(heads.emplace_back(heads.empty() ? "{" : ","), name);
+    heads.back() += ':';
+  }
+  columnar::append_plain_json(heads[kLabels], common.values[kLabels]);
+  std::string json;
+  for (std::size_t row = 0; row < rows; ++row) {
+    if (part.is_null(row)) {
+      out.append_null();
+      continue;
+    }
+    json.clear();
+    for (std::size_t i = 0; i < heads.size(); ++i) {
+      const Table::Part& member = part.members[i];
+      if (i == kLabels) json += heads[i];
+      if (member.is_null(row)) continue;
+      json += heads[i];
+      if (member.array && member.type.kind == columnar::ScalarKind::string) {
+        columnar::append_json_string(json, member.array->bytes(row));
+      } else {
+        columnar::append_plain_json(json, member[row]);
+      }
+    }
+    BRAID_TRY(out.append(json += '}'));
+  }
+  return Unit{};
+}
+
+Result<arrow::ArrayPointer> array_of(const Table::Part& part, std::size_t rows,
+                                     const PropertyType& type) {
   if (part.array && part.type.kind == type.kind) return part.array;
   const auto builder = arrow::make_builder(engine::arrow_type_of_column(type));
+  if (!part.members.empty() && builder->type().id() == arrow::TypeId::utf8) {
+    BRAID_TRY(append_elements(part, rows, static_cast<arrow::BytesBuilder&>(*builder)));
+    return builder->finish();
+  }
   for (const Value& value : part.values) BRAID_TRY(engine::append_cell(*builder, type, value));
-  for (std::size_t row = 0; part.array && row < part.array->length(); ++row)
+  for (std::size_t row = part.values.size(); row < rows; ++row)
     BRAID_TRY(engine::append_cell(*builder, type, part[row]));
   return builder->finish();
 }
@@ -47,7 +91,7 @@ struct TableStream {
     const Table::Chunk& chunk = table->chunks[position];
     std::vector<arrow::ArrayPointer> arrays(columns.size());
     for (std::size_t i = 0; i < columns.size(); ++i) {
-      BRAID_ASSIGN(arrays[i], array_of(chunk.parts[columns[i]], types[i]));
+      BRAID_ASSIGN(arrays[i], array_of(chunk.parts[columns[i]], chunk.rows, types[i]));
     }
     BRAID_ASSIGN(const auto batch, arrow::RecordBatch::make(schema, chunk.rows, std::move(arrays)));
     arrow::export_batch(batch, out);
@@ -99,7 +143,7 @@ std::string plain_type_name(const Table& table, std::size_t column) {
   if (!choice.has_temporal_text() && type.kind != columnar::ScalarKind::json)
     return columnar::to_string(type);
   const bool has_time = std::ranges::any_of(table.chunks, [&](const Table::Chunk& chunk) {
-    return std::ranges::any_of(chunk.parts[column].values, has_zoned_time);
+    return part_has_zoned_time(chunk.parts[column]);
   });
   return has_time ? "Time" : "Json";
 }

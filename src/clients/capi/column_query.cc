@@ -27,19 +27,32 @@ class PartBuilder {
   }
 
   Status append(const datum::Column& column, std::size_t rows) {
+    if (is_undecided() && rows >= kElementRowsMin) BRAID_TRY(begin_elements(column));
+    if (!members_.empty()) {
+      if (has_only_table(column)) return append_elements(column, rows);
+      BRAID_TRY(fall_back());
+    }
     for (std::size_t row = 0; row < rows;) {
-      if (!builder_ && !holds_values_) begin(column[row]);
+      if (is_undecided()) begin(column[row]);
+      const std::size_t first = row;
       if (builder_) {
         row = append_scalars(column, row, rows);
-        if (row < rows) fall_back();
-      } else {
+      } else if (holds_values_) {
         BRAID_TRY(append_other(column[row++]));
+      } else {
+        ++row;
       }
+      rows_ += row - first;
+      if (builder_ && row < rows) BRAID_TRY(fall_back());
     }
     return Unit{};
   }
 
-  std::uint64_t bytes() const { return builder_ ? builder_->memory_bytes() : value_bytes_; }
+  std::uint64_t bytes() const {
+    std::uint64_t total = builder_ ? builder_->memory_bytes() : value_bytes_;
+    for (const PartBuilder& member : members_) total += member.bytes();
+    return is_undecided() ? rows_ * sizeof(std::int64_t) : total;
+  }
 
   Table::Part finish() {
     if (builder_) {
@@ -48,6 +61,9 @@ class PartBuilder {
       const bool has_bytes = columnar::arrow::has_offsets(part_.array->type().id());
       expected_bytes_ = has_bytes ? static_cast<std::size_t>(part_.array->offsets().back()) : 0;
     }
+    for (PartBuilder& member : members_) part_.members.push_back(member.finish());
+    members_.clear();
+    rows_ = 0;
     builder_.reset();
     holds_values_ = false;
     value_bytes_ = 0;
@@ -55,6 +71,73 @@ class PartBuilder {
   }
 
  private:
+  /// Fewer nodes or edges are quicker as values.
+  static constexpr std::size_t kElementRowsMin = 32;
+
+  /// Whether all cells so far are null.
+  bool is_undecided() const { return !builder_ && !holds_values_ && members_.empty(); }
+
+  bool has_only_table(const datum::Column& column) const {
+    for (std::size_t row = 0; row < column.size(); ++row) {
+      if (!column.is_null(row) &&
+          (column.packed_type() != type_ || runtime::table_position(column.bits()[row]) != table_))
+        return false;
+    }
+    return column.is_packed() && !column.is_constant();
+  }
+
+  /// Stores the members of nodes or edges by column, if all are from one typed table.
+  Status begin_elements(const datum::Column& column) {
+    std::size_t row = 0;
+    while (row + 1 < column.size() && column.is_null(row)) ++row;
+    const Datum sample = column[row];
+    if (!sample.is_element() || output_.convert || context_.graph.schema().is_schemaless())
+      return Unit{};
+    type_ = sample.type();
+    table_ = runtime::table_position(sample.bits());
+    if (!has_only_table(column)) return Unit{};
+    BRAID_ASSIGN(const Value value, context_.graph.to_value(sample));
+    const Value::Object& object = *value.as<Value::Object>();
+    Value::Object common{object.names, {Value(), object.values[Table::Part::kLabelsMember]}};
+    common.names.resize(first_property());
+    for (const auto& property : context_.graph.table_at(table_).type().properties) {
+      if (property.name.starts_with('@')) return Unit{};  // a value escapes such a name
+      common.names.push_back(property.name);
+    }
+    common.values.resize(common.names.size());
+    for (std::size_t i = 0; i < common.names.size(); ++i)
+      members_.emplace_back(context_, output_, std::nullopt).rows_ = rows_;
+    part_.element = Value::tagged(value.tag(), std::move(common));
+    return Unit{};
+  }
+
+  /// The id, the labels or type, and the endpoints of an edge come first.
+  std::size_t first_property() const { return type_ == datum::Type::edge ? 4 : 2; }
+
+  Result<datum::Column> member_of(const datum::Column& elements, std::size_t member) {
+    runtime::GraphView& graph = context_.graph;
+    if (member >= first_property())
+      return graph.property(elements, part_.element.as<Value::Object>()->names[member]);
+    return runtime::build_column(
+        elements.size(), context_.budget, [&](std::size_t row) -> Result<Datum> {
+          if (elements.is_null(row)) return Datum();
+          return member == 0 ? graph.id(elements.bits()[row])
+                             : graph.end_id(elements.bits()[row], member == 2);
+        });
+  }
+
+  Status append_elements(const datum::Column& column, std::size_t rows) {
+    std::uint64_t total = 0;
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+      if (i == Table::Part::kLabelsMember) continue;
+      BRAID_ASSIGN(const datum::Column values, member_of(column, i));
+      BRAID_TRY(members_[i].append(values, rows));
+      BRAID_TRY(context_.budget.check_room(total += members_[i].bytes()));
+    }
+    rows_ += rows;
+    return Unit{};
+  }
+
   std::optional<ScalarKind> array_kind(const Datum& cell) const {
     if (output_.convert) return cell.is_number() ? narrowed_ : std::nullopt;
     switch (cell.type()) {
@@ -74,21 +157,29 @@ class PartBuilder {
     if (cell.is_null()) return;
     const auto kind = array_kind(cell);
     holds_values_ = !kind;
-    if (!kind) return;
+    if (!kind) {
+      part_.values.resize(rows_);
+      value_bytes_ = rows_ * sizeof(Value);
+      return;
+    }
     type_ = cell.type();
     part_.type.kind = *kind;
     builder_ = columnar::arrow::make_builder(columnar::arrow::data_type_of(part_.type));
     builder_->reserve(expected_rows_);
     if (columnar::arrow::has_offsets(builder_->type().id()))
       as<columnar::arrow::BytesBuilder>().reserve_bytes(expected_bytes_ + (expected_bytes_ / 8));
-    if (!part_.values.empty()) builder_->append_nulls(std::exchange(part_.values, {}).size());
+    if (rows_ > 0) builder_->append_nulls(rows_);
   }
 
-  void fall_back() {
-    const Table::Part scalars = finish();
+  Status fall_back() {
+    const std::size_t rows = rows_;
+    const Table::Part so_far = finish();
     holds_values_ = true;
-    for (std::size_t row = 0; row < scalars.array->length(); ++row)
-      value_bytes_ += runtime::size_of(part_.values.emplace_back(scalars[row]));
+    for (; rows_ < rows; ++rows_) {
+      value_bytes_ += runtime::size_of(part_.values.emplace_back(so_far[rows_]));
+      BRAID_TRY(context_.budget.check_room(value_bytes_));
+    }
+    return Unit{};
   }
 
   template <class Builder>
@@ -177,7 +268,11 @@ class PartBuilder {
   std::optional<ScalarKind> narrowed_;
   datum::Type type_ = datum::Type::null;
   std::unique_ptr<columnar::arrow::ArrayBuilder> builder_;
+  /// Of the nodes or edges of the table at position `table_`.
+  std::vector<PartBuilder> members_;
+  std::size_t table_ = 0;
   Table::Part part_;
+  std::size_t rows_ = 0;
   bool holds_values_ = false;
   std::uint64_t value_bytes_ = 0;
   /// The sizes of the previous part.

@@ -9,8 +9,26 @@
 
 namespace braid::capi {
 
+bool Table::Part::is_null(std::size_t row) const {
+  if (array) return array->is_null(row);
+  if (!members.empty()) return members[0].is_null(row);
+  return values.empty() || values[row].is_null();
+}
+
 Value Table::Part::operator[](std::size_t row) const {
-  return array ? columnar::arrow::value_at(*array, type, row) : values[row];
+  if (array) return columnar::arrow::value_at(*array, type, row);
+  if (is_null(row)) return {};
+  if (members.empty()) return values[row];
+  const Value::Object& common = *element.as<Value::Object>();
+  Value::Object object;
+  object.names.reserve(members.size());
+  object.values.reserve(members.size());
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    if (i != kLabelsMember && members[i].is_null(row)) continue;
+    object.names.push_back(common.names[i]);
+    object.values.push_back(i == kLabelsMember ? common.values[i] : members[i][row]);
+  }
+  return Value::tagged(element.tag(), std::move(object));
 }
 
 Table Table::of(engine::TypedResult rows) {

@@ -15,12 +15,20 @@
 namespace braid::capi {
 
 struct Table {
-  /// The cells of one column in one chunk: an array if they are scalars of one kind.
+  /// The cells of one column in one chunk: an array if they are scalars of one kind. A part without
+  /// an array, values or members is null in all rows.
   struct Part {
     columnar::PropertyType type = {};
     columnar::arrow::ArrayPointer array = {};
     Value::List values = {};
+    /// For the nodes or edges of one typed table: a tagged object with the name of each member, and
+    /// with the labels or the type, which all have in common.
+    Value element = {};
+    /// One for each member of `element`. The first holds the ids, and is null for a null cell.
+    std::vector<Part> members = {};
+    static constexpr std::size_t kLabelsMember = 1;
 
+    bool is_null(std::size_t row) const;
     Value operator[](std::size_t row) const;
   };
   struct Chunk {

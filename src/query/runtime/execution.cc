@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "query/datum/kernel.h"
 #include "query/plan/printer.h"
 #include "query/runtime/graph/staging.h"
 
@@ -16,7 +17,6 @@ constexpr std::uint64_t kFetchedBytesMax = std::uint64_t{1} << 20U;
 
 /// A small list of nodes can stand for a very large value, so these are counted as they are read.
 Result<Value> cell_of(const Datum& cell, GraphView& graph) {
-  if (cell.is(Type::integer)) return Value(cell.bits());
   std::uint64_t bytes = 0;
   return datum::to_value(cell, [&](const Datum& element) -> Result<Value> {
     BRAID_ASSIGN(Value value, graph.to_value(element));
@@ -24,6 +24,24 @@ Result<Value> cell_of(const Datum& cell, GraphView& graph) {
     BRAID_TRY(graph.context().budget.admit(bytes));
     return value;
   });
+}
+
+/// Returns the size of the cell. The common types are constructed in place.
+Result<std::uint64_t> append_result_cell(const Datum& cell,
+                                         const algebra::Statement::Output& output, GraphView& graph,
+                                         std::vector<Value>& row) {
+  if (!output.convert && cell.is(Type::integer)) {
+    row.emplace_back(cell.bits());
+    return sizeof(Value);
+  }
+  if (!output.convert && cell.is(Type::string)) {
+    row.emplace_back(std::string(cell.text()));
+    return sizeof(Value) + cell.text().size();
+  }
+  Result<Value> value = cell.is_element() ? graph.to_value(cell) : cell_of(cell, graph);
+  if (!value) return std::move(value).error();
+  if (output.convert) return size_of(row.emplace_back(output.convert(*std::move(value))));
+  return size_of(row.emplace_back(*std::move(value)));
 }
 
 void build_views_in_background(const algebra::Relation& relation, const Source& source) {
@@ -52,6 +70,7 @@ void Execution::note_failure(const Error& error) {
 Status Execution::read_batches(const BatchReader& read) {
   Status done = read(plan_, context_, pipeline_);
   if (!done && pipeline_.restart_after(done.error())) done = read(plan_, context_, pipeline_);
+  BRAID_TRY(context_.graph.damage());
   if (!done) note_failure(done.error());
   return done;
 }
@@ -72,30 +91,37 @@ Status Execution::fetch(Rows& out) {
         .with("limit", limit);
   }
   if (out.empty()) out.reserve(batch_.size - batch_row_);
+  constexpr std::uint64_t kUncountedBytesMax = 4096;
+  std::uint64_t uncounted = 0;
+  Datum scratch;
   for (std::uint64_t total = 0; batch_row_ < batch_.size && total < kFetchedBytesMax;
        ++batch_row_) {
     std::vector<Value>& row = out.emplace_back();
     row.reserve(plan_.outputs.size());
     for (const algebra::Statement::Output& output : plan_.outputs) {
-      BRAID_ASSIGN(Value cell, cell_of((*batch_.column(output.slot))[batch_row_], context_.graph));
-      if (output.convert) cell = output.convert(std::move(cell));
-      const std::uint64_t bytes = size_of(cell) + (row.empty() ? kRowBytes : 0);
-      row.push_back(std::move(cell));
+      const Datum& cell = borrow(*batch_.column(output.slot), batch_row_, scratch);
+      BRAID_ASSIGN(std::uint64_t bytes, append_result_cell(cell, output, context_.graph, row));
+      if (row.size() == 1) bytes += kRowBytes;
       total += bytes;
-      BRAID_TRY(result_memory_.grow(bytes));
+      uncounted += bytes;
+      if (uncounted > kUncountedBytesMax)
+        BRAID_TRY(result_memory_.grow(std::exchange(uncounted, 0)));
     }
   }
-  return Unit{};
+  return result_memory_.grow(uncounted);
 }
 
 Status Execution::fetch_or_restart(Rows& out) {
   Status fetched = fetch(out);
+  BRAID_TRY(context_.graph.damage());
   if (fetched || has_returned_rows_ || !pipeline_.restart_after(fetched.error())) return fetched;
   out = Rows();
   batch_ = {};
   result_rows_ = batch_row_ = 0;
   result_memory_.clear();
-  return fetch(out);
+  fetched = fetch(out);
+  BRAID_TRY(context_.graph.damage());
+  return fetched;
 }
 
 Result<Rows> Execution::next() {
@@ -118,7 +144,9 @@ Result<Rows> Execution::collect() {
 
 Result<table::BuiltChanges> Execution::changes(table::MutationBuilder builder) {
   if (context_.writer) BRAID_TRY(context_.writer->check_deleted_nodes());
-  return stage_changes(context_.graph, std::move(builder));
+  auto staged = stage_changes(context_.graph, std::move(builder));
+  BRAID_TRY(context_.graph.damage());
+  return staged;
 }
 
 std::vector<std::string> Execution::profile() {
