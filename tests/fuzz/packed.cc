@@ -102,11 +102,14 @@ void read_column(std::string_view input, arrow::TypeId type) {
 
 void read_topology(std::string_view input) {
   base::ByteWriter bytes("BRAIDCSR" + std::string(16, '\0') + std::string(input));
+  // The checksum of the shortest header makes the end of the input a directory.
+  if (input.size() % 2 == 1) bytes.u32(base::crc32c(std::string_view(bytes.view()).substr(0, 28)));
   bytes.u32(base::crc32c(bytes.view()));
   const auto file =
       index::TopologyFile::open(arrow::Buffer::copy_of(bytes.view()), {nullptr, {}, 300, 3, 300});
   for (std::size_t i = 0; file && i < index::kTopologyArrays; ++i) {
     std::vector<std::uint32_t> values(file->size(i));
+    if (file->has_directory()) file->read(i, 0, values);
     file->unpack(i, values.data());
     if (i % index::kArraysPerSide == index::kOffsets) {
       require(std::ranges::is_sorted(values) && values.back() <= file->size(index::kNodes));

@@ -28,6 +28,11 @@ struct MissingTopology {
   }
 };
 
+bool is_current_topology(const columnar::arrow::Buffer& bytes, const index::TopologyKey& key) {
+  const auto file = index::TopologyFile::open(bytes, key);
+  return file && file->has_directory() && index::TopologyFile::is_intact(bytes.bytes());
+}
+
 // Edge types that are built at the same time and share the hash tables of their nodes.
 class TopologyRound {
  public:
@@ -97,8 +102,7 @@ bool FragmentStore::store_topologies(const table::Image& image, const TopologyOp
     const auto key = index::TopologyKey::of(image, edge);
     if (!key || key->edges + (key->sources + key->targets) / 16 > options.edges_max) continue;
     const columnar::arrow::Buffer file = topology_file(*key->owner, key->identity.low);
-    if (options.repairs ? index::TopologyFile::open(file, *key).has_value() : !file.empty())
-      continue;
+    if (options.repairs ? is_current_topology(file, *key) : !file.empty()) continue;
     const MissingTopology type{edge.id, schema.from_type(edge).id, schema.to_type(edge).id, *key};
     if (TopologyRound().add(type, options)) missing.push_back(type);
   }

@@ -113,7 +113,7 @@ Status NodeResolver::resolve(const table::RowBlock& edges, table::IdColumn colum
       at = next_slot(at);
     out[i] = slots_[at].row;
   }
-  return Unit{};
+  return nodes_->damage();
 }
 
 Result<TopologyArrays> build_topology(const table::FragmentRows& edges, const NodeResolver& sources,

@@ -11,6 +11,16 @@ namespace {
 
 constexpr std::string_view kTopologyMagic = "BRAIDCSR";
 constexpr std::size_t kTopologyRun = 256;
+constexpr std::size_t kRunEntryBytes = 16;
+constexpr std::size_t kTopologyTrailerBytes = 8;
+
+// It depends on the file and on the run's number, so a misplaced run or entry is damage as well.
+std::uint32_t run_checksum(std::string_view run, std::uint32_t header_sum, std::size_t number,
+                           std::uint32_t first_offset) {
+  const std::array<std::uint32_t, 2> place = {static_cast<std::uint32_t>(number), first_offset};
+  return base::crc32c(
+      run, base::crc32c({reinterpret_cast<const char*>(place.data()), sizeof(place)}, header_sum));
+}
 
 // Offsets are stored as degrees.
 std::string pack_array(std::span<const std::uint32_t> values, bool is_offsets) {
@@ -71,8 +81,27 @@ std::string TopologyFile::encode(const TopologyArrays& topology, const TopologyK
     out.varint(rows->size());
     for (const table::RowNumber row : *rows) out.u32(row);
   }
-  for (std::size_t i = 0; i < kTopologyArrays; ++i)
-    out.bytes(pack_array(topology.arrays[i], i % kArraysPerSide == kOffsets));
+  const std::uint32_t header_sum = base::crc32c(out.view());
+  base::ByteWriter directory;
+  for (std::size_t i = 0; i < kTopologyArrays; ++i) {
+    const std::vector<std::uint32_t>& values = topology.arrays[i];
+    const bool is_offsets = i % kArraysPerSide == kOffsets;
+    const std::string runs = pack_array(values, is_offsets);
+    out.bytes(runs);
+    base::ByteReader in(runs);
+    for (std::size_t first = 0; first < values.size(); first += kTopologyRun) {
+      const std::size_t begin = in.offset();
+      static_cast<void>(
+          columnar::packed::Integers(in, std::min(kTopologyRun, values.size() - first)));
+      const std::uint32_t first_offset = is_offsets && first > 0 ? values[first - 1] : 0;
+      directory.u64(out.size() - runs.size() + begin);
+      directory.u32(first_offset);
+      directory.u32(run_checksum(std::string_view(runs).substr(begin, in.offset() - begin),
+                                 header_sum, directory.size() / kRunEntryBytes, first_offset));
+    }
+  }
+  out.raw(directory.view());
+  out.u32(header_sum);
   out.u32(base::crc32c(out.view()));
   return std::move(out).take();
 }
@@ -86,28 +115,114 @@ bool TopologyFile::is_intact(std::string_view bytes) {
 
 std::optional<TopologyFile> TopologyFile::open(columnar::arrow::Buffer bytes,
                                                const TopologyKey& key) {
-  if (!is_intact(bytes.bytes())) return std::nullopt;
-  base::ByteReader in(bytes.bytes().substr(kTopologyMagic.size()));
+  const std::string_view all = bytes.bytes();
+  base::ByteReader in(all);
+  if (in.raw(kTopologyMagic.size()) != kTopologyMagic) return std::nullopt;
   const base::Hash128 identity{in.u64(), in.u64()};
   const std::uint64_t edges = in.varint();
   if (identity != key.identity || edges > key.edges) return std::nullopt;
   TopologyFile file;
   file.facts_ = {in.u8() != 0, read_row_list(in, key.sources), read_row_list(in, key.edges)};
-  file.sections_ = {{{in.bytes(), key.sources + 1, edges},
-                     {in.bytes(), edges, key.targets - 1},
-                     {in.bytes(), edges, key.edges - 1},
-                     {in.bytes(), key.targets + 1, edges},
-                     {in.bytes(), edges, key.sources - 1},
-                     {in.bytes(), edges, key.edges - 1}}};
-  if (in.remaining() != 4) return std::nullopt;
+  if (in.failed()) return std::nullopt;
+  file.header_bytes_ = in.offset();
+  file.header_sum_ = base::crc32c(all.substr(0, in.offset()));
+  file.sections_ = {{{key.sources + 1, edges},
+                     {edges, key.targets - 1},
+                     {edges, key.edges - 1},
+                     {key.targets + 1, edges},
+                     {edges, key.sources - 1},
+                     {edges, key.edges - 1}}};
+  std::size_t runs = 0;
+  for (PackedArray& section : file.sections_) {
+    section.first_run = runs;
+    runs += (section.size + kTopologyRun - 1) / kTopologyRun;
+  }
+  base::ByteReader tail = in;
+  tail.raw(in.remaining() -
+           std::min(in.remaining(), runs * kRunEntryBytes + kTopologyTrailerBytes));
+  file.directory_ = tail.raw(runs * kRunEntryBytes);
+  if (tail.u32() != file.header_sum_ || tail.failed()) {
+    file.directory_ = {};
+    for (std::size_t i = 0; i < kTopologyArrays; ++i) in.bytes();
+    if (in.remaining() != 4 || !is_intact(all)) return std::nullopt;
+  }
   file.bytes_ = std::move(bytes);
   return file;
+}
+
+struct TopologyFile::Run {
+  columnar::packed::Integers values;
+  /// Of a run of degrees: the sum of all earlier ones.
+  std::uint32_t first_offset = 0;
+};
+
+std::optional<TopologyFile::Run> TopologyFile::run_at(std::size_t array,
+                                                      std::size_t position) const {
+  const std::size_t number = sections_[array].first_run + position / kTopologyRun;
+  base::ByteReader entry(directory_.substr(number * kRunEntryBytes));
+  const std::string_view rest = bytes().substr(std::min<std::size_t>(entry.u64(), bytes_.size()));
+  base::ByteReader in(rest);
+  const std::size_t first = position - position % kTopologyRun;
+  const Run run{{in, std::min(kTopologyRun, size(array) - first)}, entry.u32()};
+  if (in.failed() || entry.u32() != run_checksum(rest.substr(0, in.offset()), header_sum_, number,
+                                                 run.first_offset))
+    return std::nullopt;
+  return run;
+}
+
+std::optional<TopologyFile::Slice> TopologyFile::slice_of(std::size_t array,
+                                                          table::RowNumber node) const {
+  const std::size_t position = std::size_t{node} + 1;
+  if (position >= size(array)) return Slice{};
+  const std::optional<Run> run = run_at(array, position);
+  if (!run) return std::nullopt;
+  Slice slice{run->first_offset, static_cast<std::uint32_t>(run->values[position % kTopologyRun])};
+  if (slice.size == 0) return Slice{};
+  slice.begin += static_cast<std::uint32_t>(run->values.sum(position % kTopologyRun));
+  if (std::uint64_t{slice.begin} + slice.size > sections_[array].value_max) return std::nullopt;
+  return slice;
+}
+
+std::optional<TopologyFile::Slice> TopologyFile::find(std::size_t array, Slice within,
+                                                      table::RowNumber value) const {
+  std::optional<Run> run;
+  std::size_t run_number = SIZE_MAX;
+  std::array<std::uint32_t, 2> bounds{};
+  std::uint32_t low = within.begin;
+  for (std::size_t above = 0; above < bounds.size(); ++above) {
+    for (std::uint32_t high = within.begin + within.size; low < high;) {
+      const std::uint32_t middle = low + (high - low) / 2;
+      if (std::exchange(run_number, middle / kTopologyRun) != middle / kTopologyRun)
+        run = run_at(array, middle);
+      if (!run) return std::nullopt;
+      if (run->values[middle % kTopologyRun] < value + above) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    bounds[above] = low;
+  }
+  return Slice{bounds[0], bounds[1] - bounds[0]};
+}
+
+bool TopologyFile::read(std::size_t array, std::size_t begin, std::span<std::uint32_t> out) const {
+  const std::uint64_t highest = sections_[array].value_max;
+  for (std::size_t done = 0; done < out.size();) {
+    const std::optional<Run> run = run_at(array, begin + done);
+    if (!run) return false;
+    for (std::size_t i = (begin + done) % kTopologyRun; i < kTopologyRun && done < out.size(); ++i)
+      out[done++] = static_cast<std::uint32_t>(std::min(run->values[i], highest));
+  }
+  return true;
 }
 
 void TopologyFile::unpack(std::size_t array, std::uint32_t* out) const {
   const PackedArray section = sections_[array];
   const auto highest = static_cast<std::uint32_t>(section.value_max);
-  base::ByteReader in(section.runs);
+  base::ByteReader sections(bytes().substr(header_bytes_));
+  for (std::size_t i = 0; i < array; ++i) sections.bytes();
+  base::ByteReader in(sections.bytes());
   std::uint64_t sum = 0;
   for (std::size_t first = 0; first < section.size; first += kTopologyRun) {
     const std::span run(out + first, std::min(kTopologyRun, section.size - first));

@@ -54,22 +54,43 @@ class TopologyFile {
   static std::string encode(const TopologyArrays& topology, const TopologyKey& key);
   /// Whether the checksum matches.
   static bool is_intact(std::string_view bytes);
-  /// Nothing unless the file is intact and has this key.
+  /// Nothing unless the file has this key. Verifies the header of a file that has a directory of
+  /// its runs, and all of any other file.
   static std::optional<TopologyFile> open(columnar::arrow::Buffer bytes, const TopologyKey& key);
 
+  std::string_view bytes() const { return bytes_.bytes(); }
+  bool has_directory() const { return !directory_.empty(); }
   const TopologyFacts& facts() const { return facts_; }
   std::size_t size(std::size_t array) const { return sections_[array].size; }
   /// Writes size() numbers. Whatever the bytes are, offsets ascend and all numbers are in range.
   void unpack(std::size_t array, std::uint32_t* out) const;
 
+  /// Positions in the arrays of neighbours and of edges.
+  struct Slice {
+    std::uint32_t begin = 0;
+    std::uint32_t size = 0;
+  };
+  // These three require has_directory(). They verify the runs that they read, and return nothing
+  // or false if one is damaged.
+  /// From an array of offsets.
+  std::optional<Slice> slice_of(std::size_t array, table::RowNumber node) const;
+  /// The part of a sorted slice that has this value.
+  std::optional<Slice> find(std::size_t array, Slice within, table::RowNumber value) const;
+  bool read(std::size_t array, std::size_t begin, std::span<std::uint32_t> out) const;
+
  private:
   struct PackedArray {
-    std::string_view runs;
     std::size_t size = 0;
     std::uint64_t value_max = 0;
+    std::size_t first_run = 0;
   };
+  struct Run;
+  std::optional<Run> run_at(std::size_t array, std::size_t position) const;
 
   columnar::arrow::Buffer bytes_;
+  std::size_t header_bytes_ = 0;
+  std::uint32_t header_sum_ = 0;
+  std::string_view directory_;
   TopologyFacts facts_;
   std::array<PackedArray, kTopologyArrays> sections_;
 };

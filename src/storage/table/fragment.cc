@@ -297,6 +297,7 @@ auto Fragment::with_column(std::size_t batch, std::size_t index, const Use& use)
 }
 
 Result<std::size_t> Fragment::batch_rows(std::size_t batch) const {
+  if (is_packed()) return batch_ends_[batch] - (batch == 0 ? 0 : batch_ends_[batch - 1]);
   return with_column(batch, kIdColumn,
                      [](const Column& ids) -> Result<std::size_t> { return ids.rows(); });
 }
@@ -314,6 +315,37 @@ Result<const arrow::Array*> Fragment::values_at(FragmentPlace place, std::size_t
                      [&](const Column& column) { return column.around(place.row); });
 }
 
+Result<const arrow::Array*> Fragment::values_if_due(std::size_t batch, std::size_t property,
+                                                    std::size_t reads) const {
+  const auto& index = columns_.properties[property];
+  if (!index) return static_cast<const arrow::Array*>(nullptr);
+  return with_column(batch, *index, [&](const Column& column) { return column.all_if_due(reads); });
+}
+
+Result<std::optional<std::uint64_t>> Fragment::integer_at(FragmentPlace place,
+                                                          std::size_t property) const {
+  using Found = std::optional<std::uint64_t>;
+  const auto& index = columns_.properties[property];
+  if (!index) return Found();
+  return with_column(place.batch, *index, [&](const Column& column) -> Result<Found> {
+    if (column.is_null(place.row)) return Found();
+    BRAID_ASSIGN(const std::uint64_t bits, column.number(place.row));
+    return Found(bits);
+  });
+}
+
+Result<std::optional<std::string_view>> Fragment::bytes_at(FragmentPlace place,
+                                                           std::size_t property) const {
+  using Found = std::optional<std::string_view>;
+  const auto& index = columns_.properties[property];
+  if (!index) return Found();
+  return with_column(place.batch, *index, [&](const Column& column) -> Result<Found> {
+    if (column.is_null(place.row)) return Found();
+    BRAID_ASSIGN(const std::string_view bytes, column.kept_text(place.row));
+    return Found(bytes);
+  });
+}
+
 Result<Value> Fragment::stored_value(FragmentPlace place, std::size_t property) const {
   const auto& index = columns_.properties[property];
   if (!index) return Value();
@@ -323,10 +355,8 @@ Result<Value> Fragment::stored_value(FragmentPlace place, std::size_t property) 
 }
 
 Result<std::string_view> Fragment::text(FragmentPlace place, IdColumn which) const {
-  BRAID_ASSIGN(const arrow::Array* const array,
-               with_column(place.batch, static_cast<std::size_t>(which),
-                           [&](const Column& ids) { return ids.around(place.row); }));
-  return array->bytes(place.row);
+  return with_column(place.batch, static_cast<std::size_t>(which),
+                     [&](const Column& ids) { return ids.kept_text(place.row); });
 }
 
 Result<std::string_view> Fragment::text(FragmentPlace place, IdColumn which,
@@ -397,9 +427,7 @@ Result<FragmentRow> Fragment::read(FragmentPlace place) const {
     if (!each) return std::move(each).error();
     out.row.values.push_back(*std::move(each));
   }
-  if (columns_.previous) {
-    BRAID_ASSIGN(out.previous.value, number(place, *columns_.previous));
-  }
+  BRAID_ASSIGN(out.previous, previous(place));
   BRAID_ASSIGN(out.stamp, stamp(place));
   BRAID_ASSIGN(out.removed, is_removed(place));
   return out;
@@ -409,6 +437,12 @@ Result<std::optional<Position>> Fragment::stamp(FragmentPlace place) const {
   if (!columns_.stamp) return std::optional<Position>();
   BRAID_ASSIGN(const std::uint64_t position, number(place, *columns_.stamp));
   return std::optional(Position{position});
+}
+
+Result<Position> Fragment::previous(FragmentPlace place) const {
+  if (!columns_.previous) return Position{};
+  BRAID_ASSIGN(const std::uint64_t position, number(place, *columns_.previous));
+  return Position{position};
 }
 
 Result<bool> Fragment::is_removed(FragmentPlace place) const {

@@ -17,17 +17,63 @@ namespace {
 // A binary search costs about as much as adding this many rows to a hash table.
 constexpr std::uint64_t kRowsPerSearch = 16;
 
+// An id occurs once among the fragments of one record, and once among those of a fold (T15). So
+// only the rows outside the largest such group have to be searched for.
+struct FragmentGroups {
+  /// By fragment: the position of its record, or 0 in a fold.
+  std::vector<Position> groups;
+  Position largest;
+  std::uint64_t other_rows = 0;
+};
+
+Result<FragmentGroups> group_fragments(const Image& image, TableId table,
+                                       const std::vector<PinnedFragment>& fragments) {
+  std::set<const Pin*> unfolded;
+  BRAID_TRY(image.for_each_step(
+      table, [&](const LineageStep&, std::size_t, const LayersAt& layers) -> Status {
+        for (const PinnedFragment& pinned : layers.pinned) unfolded.insert(pinned.pin.get());
+        return Unit{};
+      }));
+  FragmentGroups out;
+  std::map<Position, std::uint64_t> sizes;
+  for (const PinnedFragment& pinned : fragments) {
+    const Position group = unfolded.contains(pinned.pin.get()) ? pinned.position : Position{};
+    out.groups.push_back(group);
+    sizes[group] += pinned.pin->summary.rows;
+    out.other_rows += pinned.pin->summary.rows;
+    if (sizes[group] > sizes[out.largest]) out.largest = group;
+  }
+  out.other_rows -= sizes[out.largest];
+  return out;
+}
+
 }  // namespace
+
+template <class T>
+T FragmentRows::value_of(Result<T> result) const {
+  if (result) return *std::move(result);
+  const env::Lock lock(damage_mutex_);
+  if (!is_damaged_) damage_ = std::move(result).error();
+  is_damaged_ = true;
+  return {};
+}
+
+Status FragmentRows::check_ids() const {
+  for (const RowBlock& block : blocks_) BRAID_TRY(block.source->check_ids(block.batch));
+  return damage();
+}
+
+Result<std::uint64_t> FragmentRows::unmerged_rows(const Image& image, TableId table) {
+  BRAID_ASSIGN(const auto fragments, image.fragments(table));
+  if (fragments.size() < 2 || overlap_of(fragments) < 2) return std::uint64_t{0};
+  BRAID_ASSIGN(const FragmentGroups grouped, group_fragments(image, table, fragments));
+  return grouped.other_rows;
+}
 
 const Zone* RowBlock::zone(std::size_t property) const {
   const FragmentStatistics* const statistics = source->statistics();
   if (statistics == nullptr || !statistics->properties[property]) return nullptr;
   return &statistics->properties[property]->zones[batch];
-}
-
-std::string_view RowBlock::id(std::size_t offset) const {
-  const Result<std::string_view> text = source->text({batch, offset}, IdColumn::id);
-  return text ? *text : std::string_view();
 }
 
 IdTable::IdTable(std::size_t ids) : slots_(ids + ids / 2 + 2) {}
@@ -65,8 +111,8 @@ Result<std::vector<PinnedFragment>> FragmentRows::ordered_fragments(const Image&
                                                                     TableId table) {
   BRAID_ASSIGN(auto fragments, image.fragments(table));
   std::sort(fragments.begin(), fragments.end(), [](const auto& a, const auto& b) {
-    return std::tie(a.pin->summary.first_id, a.position, a.pin->object) <
-           std::tie(b.pin->summary.first_id, b.position, b.pin->object);
+    return std::tie(a.position, a.pin->summary.first_id, a.pin->object) <
+           std::tie(b.position, b.pin->summary.first_id, b.pin->object);
   });
   return fragments;
 }
@@ -85,6 +131,7 @@ Result<std::shared_ptr<const FragmentRows>> FragmentRows::of(const Image& image,
   BRAID_TRY(rows->drop_deleted(image));
   if (overlap_of(rows->fragments_) > 1) BRAID_TRY(rows->drop_replaced(image, table, may_go_on));
   BRAID_TRY(rows->drop_removed());
+  BRAID_TRY(rows->damage());
   return std::shared_ptr<const FragmentRows>(std::move(rows));
 }
 
@@ -98,7 +145,6 @@ Status FragmentRows::add(const Image& image, const PinnedFragment& pinned) {
   firsts_.push_back(end_);
   for (std::size_t batch = 0; batch < fragment->batch_count(); ++batch) {
     RowBlock block;
-    BRAID_TRY(fragment->check_ids(batch));
     BRAID_ASSIGN(const std::size_t rows, fragment->batch_rows(batch));
     block.source = fragment;
     block.batch = batch;
@@ -135,31 +181,16 @@ Status FragmentRows::drop_removed() {
   return Unit{};
 }
 
-// An id occurs once among the fragments of one record, and once among those of a fold (T15). So
-// only the rows outside the largest such group have to be searched for.
 Status FragmentRows::drop_replaced(const Image& image, TableId table, const MayGoOn& may_go_on) {
-  std::set<const Pin*> unfolded;
-  BRAID_TRY(image.for_each_step(
-      table, [&](const LineageStep&, std::size_t, const LayersAt& layers) -> Status {
-        for (const PinnedFragment& pinned : layers.pinned) unfolded.insert(pinned.pin.get());
-        return Unit{};
-      }));
-  std::vector<Position> groups;
-  std::map<Position, std::uint64_t> sizes;
-  Position largest;
-  for (const PinnedFragment& pinned : fragments_) {
-    groups.push_back(unfolded.contains(pinned.pin.get()) ? pinned.position : Position{});
-    sizes[groups.back()] += pinned.pin->summary.rows;
-    if (sizes[groups.back()] > sizes[largest]) largest = groups.back();
-  }
-  if ((end_ - sizes[largest]) * (fragments_.size() - 1) * kRowsPerSearch > end_)
-    return keep_newest(may_go_on);
+  BRAID_ASSIGN(const FragmentGroups grouped, group_fragments(image, table, fragments_));
+  const auto& [groups, largest, other_rows] = grouped;
+  if (other_rows * (fragments_.size() - 1) * kRowsPerSearch > end_) return keep_newest(may_go_on);
   for (const RowBlock& block : blocks_) {
     for (std::uint32_t i = 0; groups[block.fragment] != largest && i < block.rows; ++i) {
       if (i % kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
       for (std::size_t other = 0; other < groups.size() && counts_[block.first + i]; ++other) {
         if (groups[other] != groups[block.fragment])
-          drop_older(block.first + i, find_in(other, block.id(i)));
+          drop_older(block.first + i, find_in(other, id(block.first + i)));
       }
     }
   }
@@ -197,8 +228,9 @@ Status FragmentRows::keep_newest(const MayGoOn& may_go_on) {
 void FragmentRows::index_ids() const {
   auto ids = std::make_shared<IdTable>(end_);
   for (const RowBlock& block : blocks_) {
-    for (std::uint32_t i = 0; i < block.rows; ++i) {
-      if (counts_[block.first + i]) ids->add(block.id(i), block.first + i);
+    for (std::uint32_t i = 0; i < block.rows && !is_damaged_; ++i) {
+      if (counts_[block.first + i])
+        ids->add(value_of(block.source->text({block.batch, i}, IdColumn::id)), block.first + i);
     }
   }
   ids_ = std::move(ids);
@@ -215,21 +247,20 @@ const RowBlock& FragmentRows::block_of(RowNumber row) const {
 
 std::string_view FragmentRows::id(RowNumber row) const {
   const RowBlock& block = block_of(row);
-  return block.id(row - block.first);
+  return value_of(block.source->text({block.batch, row - block.first}, IdColumn::id));
 }
 
 Position FragmentRows::stamp(RowNumber row) const {
   const RowBlock& block = block_of(row);
-  const auto own = block.source->stamp({block.batch, row - block.first});  // add() verified it
-  return own ? own->value_or(block.pinned) : block.pinned;
+  return value_of(block.source->stamp({block.batch, row - block.first})).value_or(block.pinned);
 }
 
 RowNumber FragmentRows::find_in(std::size_t fragment, std::string_view id) const {
   if (!fragments_[fragment].pin->may_have(id)) return kNoRow;
   const RowBlock* const blocks = &block_of(firsts_[fragment]);
-  const auto place = blocks->source->find(id);  // add() verified the ids
-  if (!place || !*place) return kNoRow;
-  const RowNumber row = blocks[(*place)->batch].first + static_cast<RowNumber>((*place)->row);
+  const std::optional<FragmentPlace> place = value_of(blocks->source->find(id));
+  if (!place) return kNoRow;
+  const RowNumber row = blocks[place->batch].first + static_cast<RowNumber>(place->row);
   return counts_[row] ? row : kNoRow;
 }
 

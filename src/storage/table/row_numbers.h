@@ -3,6 +3,9 @@
 // Numbers count the rows of all fragments, also those that no longer count, so that a number leads
 // to its place by a step or two; what delta rows say is laid over them by NumberedRows.
 //
+// Ids and stamps are verified page by page when they are read. The functions that read them return
+// no error, so a caller must call check_ids() before it uses them, or damage() before it trusts
+// anything that it has derived from them.
 // Layer: table. Threads: immutable to its users; any thread.
 #pragma once
 
@@ -11,6 +14,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -54,22 +58,28 @@ struct RowBlock {
   }
   /// Null if there are no statistics of the property (table/statistics.h).
   const Zone* zone(std::size_t property) const;
-  /// Requires: a block of FragmentRows, which has verified its ids.
-  std::string_view id(std::size_t offset) const;
   Result<std::string_view> end_id(std::size_t offset, bool is_source) const {
     return source->text({batch, offset}, is_source ? IdColumn::src : IdColumn::dst);
   }
 };
 
-/// One bit a row.
+/// One bit a row, all set at first. It takes no memory until one is cleared.
 class RowBits {
  public:
   RowBits() = default;
-  explicit RowBits(std::size_t size) : words_((size + 63) / 64, ~std::uint64_t{0}) {}
-  bool operator[](RowNumber row) const { return ((words_[row / 64] >> (row % 64)) & 1U) != 0; }
-  void clear(RowNumber row) { words_[row / 64] &= ~(std::uint64_t{1} << (row % 64)); }
+  explicit RowBits(std::size_t size) : size_(size) {}
+  bool operator[](RowNumber row) const {
+    return words_.empty() || ((words_[row / 64] >> (row % 64)) & 1U) != 0;
+  }
+  void clear(RowNumber row) {
+    if (words_.empty()) words_.assign((size_ + 63) / 64, ~std::uint64_t{0});
+    words_[row / 64] &= ~(std::uint64_t{1} << (row % 64));
+  }
+  /// Empty if all bits are set. The bits after the last row are set.
+  std::span<const std::uint64_t> words() const { return words_; }
 
  private:
+  std::size_t size_ = 0;
   std::vector<std::uint64_t> words_;
 };
 
@@ -115,7 +125,9 @@ class FragmentRows {
   /// it ends the work. `resource_limit` beyond 2^32 - 2 rows.
   static Result<std::shared_ptr<const FragmentRows>> of(const Image& image, TableId table,
                                                         const MayGoOn& may_go_on = go_on);
-  /// The fragments in the order in which their rows are numbered. Stored topologies depend on it.
+  /// The rows that of() has to compare with those of other fragments. A flush leaves none.
+  static Result<std::uint64_t> unmerged_rows(const Image& image, TableId table);
+  /// Oldest first, the order in which their rows are numbered. Stored topologies depend on it.
   static Result<std::vector<PinnedFragment>> ordered_fragments(const Image& image, TableId table);
   /// Equal for images whose fragments of the table, and what of them counts, are the same.
   static Result<std::string> signature(const Image& image, TableId table);
@@ -139,6 +151,11 @@ class FragmentRows {
   /// The first number of each fragment.
   RowNumber first_of(std::size_t fragment) const { return firsts_[fragment]; }
 
+  /// Verifies all ids and stamps.
+  Status check_ids() const;
+  /// `corrupt` once id(), stamp() or newest() has met damage, and so has given a wrong result.
+  Status damage() const { return is_damaged_ ? Status(*damage_) : Unit{}; }
+
   explicit FragmentRows(Token) {}
 
  private:
@@ -154,6 +171,9 @@ class FragmentRows {
   void drop_older(RowNumber row, RowNumber other);
   Status keep_newest(const MayGoOn& may_go_on);
   void index_ids() const;
+  /// Records an error for damage(), and returns an empty value in its place.
+  template <class T>
+  T value_of(Result<T> result) const;
   /// kNoRow unless the fragment has a row of the id that counts.
   RowNumber find_in(std::size_t fragment, std::string_view id) const;
 
@@ -169,6 +189,10 @@ class FragmentRows {
   /// Written once, before `has_ids_` is set.
   mutable std::shared_ptr<const IdTable> ids_;
   mutable std::atomic<bool> has_ids_{false};
+  mutable env::Mutex damage_mutex_;
+  /// Written once, before `is_damaged_` is set.
+  mutable std::optional<Error> damage_;
+  mutable std::atomic<bool> is_damaged_{false};
 };
 
 }  // namespace braid::table

@@ -16,6 +16,9 @@ namespace {
 
 // More than LZ4 can make of a byte, and than a prefix and a number can make of a row.
 constexpr std::uint64_t kExpansionMax = 300;
+// A read in place costs about as much as decoding this many rows.
+constexpr std::size_t kDecodedRowsPerRead = 32;
+constexpr std::uint8_t kSingleTextsPerPageMax = 16;
 
 Error damaged_column() {
   return {ErrorCode::corrupt, "a column of a fragment is not what was written"};
@@ -45,6 +48,15 @@ Result<arrow::ArrayPointer> read_stream(const arrow::Buffer& header) {
   BRAID_ASSIGN(const auto batch, stream->next());
   if (!batch || batch->columns().size() != 1) return damaged_column();
   return batch->columns().front();
+}
+
+std::uint64_t integer_bits(const arrow::Array& array, std::size_t row) {
+  const arrow::TypeId type = array.type().id();
+  if (arrow::holds<std::uint64_t>(type)) return array.values<std::uint64_t>()[row];
+  if (arrow::holds<std::uint32_t>(type)) return array.values<std::uint32_t>()[row];
+  return static_cast<std::uint64_t>(arrow::holds<std::int32_t>(type)
+                                        ? array.values<std::int32_t>()[row]
+                                        : array.values<std::int64_t>()[row]);
 }
 
 Value integer_value(ScalarKind kind, std::uint64_t bits) {
@@ -221,6 +233,38 @@ Result<const arrow::Array*> Column::all() const {
   return array_.get();
 }
 
+Result<const arrow::Array*> Column::all_if_due(std::size_t reads) const {
+  if (whole_ != nullptr || (reads_ += reads) * kDecodedRowsPerRead >= rows()) return all();
+  return static_cast<const arrow::Array*>(nullptr);
+}
+
+bool Column::is_page_due(std::size_t page) const {
+  const env::Lock lock(mutex_);
+  page_reads_.resize(states_.size());
+  if (page_reads_[page] >=
+      std::min<std::size_t>(kSingleTextsPerPageMax, rows_in(page) / kDecodedRowsPerRead))
+    return true;
+  ++page_reads_[page];
+  return false;
+}
+
+Result<std::string_view> Column::kept_text(std::size_t row) const {
+  BRAID_ASSERT(row < rows());
+  const std::size_t page = row >> shift_;
+  if (encoding_ == Encoding::arrow || has(page, kDecoded)) return array_->bytes(row);
+  BRAID_ASSIGN(const std::string_view bytes, checked_page(page));
+  if ((encoding_ == Encoding::text && TextPage(bytes, rows_in(page)).is_compressed()) ||
+      is_page_due(page)) {
+    BRAID_TRY(decode_kept(page, page + 1));
+    return array_->bytes(row);
+  }
+  std::string scratch;
+  BRAID_ASSIGN(const std::string_view found, text(row, scratch));
+  if (found.data() != scratch.data()) return found;
+  const env::Lock lock(mutex_);
+  return std::string_view(kept_texts_.emplace_front(std::move(scratch)));
+}
+
 Result<const arrow::Array*> Column::around(std::size_t row) const {
   if (const arrow::Array* const whole = whole_) return whole;
   BRAID_ASSERT(row < rows());
@@ -241,7 +285,7 @@ Result<arrow::ArrayPointer> Column::copy() const {
 
 Result<std::uint64_t> Column::number(std::size_t row) const {
   BRAID_ASSERT(row < rows());
-  if (encoding_ == Encoding::arrow) return array_->values<std::uint64_t>()[row];
+  if (encoding_ != Encoding::dictionary && whole_ != nullptr) return integer_bits(*array_, row);
   BRAID_ASSIGN(const std::string_view bytes, checked_page(row >> shift_));
   base::ByteReader in(bytes);
   return Integers(in, rows_in(row >> shift_))[within_page(row)];
@@ -275,7 +319,7 @@ Result<std::string_view> Column::text(std::size_t row, std::string& scratch) con
 }
 
 Result<std::size_t> Column::lower_bound(std::string_view target) const {
-  if (whole_ == nullptr && searches_++ == rows() / 32) static_cast<void>(all().ok());
+  if (whole_ == nullptr && reads_++ == rows() / kDecodedRowsPerRead) static_cast<void>(all().ok());
   const arrow::Array* const whole = whole_;
   std::string scratch;
   std::size_t low = 0;
@@ -320,8 +364,7 @@ Status Column::keys(std::uint64_t* out) const {
 
 Result<Value> Column::value(const PropertyType& type, std::size_t row) const {
   BRAID_ASSERT(row < rows());
-  if (parts_.null_count > 0 && !arrow::BitmapView(parts_.validity.data(), 0, rows())[row])
-    return Value();
+  if (is_null(row)) return Value();
   if (encoding_ == Encoding::arrow && type.kind != ScalarKind::json)
     return arrow::value_at(*array_, type, row);
   if (encoding_ == Encoding::integers) {

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
+#include <forward_list>
 #include <memory>
 #include <span>
 #include <string>
@@ -50,6 +51,8 @@ class Column {
   std::size_t rows() const { return parts_.length; }
   /// A text column may be a dictionary with u16 codes.
   Result<const arrow::Array*> all() const BRAID_EXCLUDES(mutex_);
+  /// Counts reads of single rows. Null until they have cost about as much as all().
+  Result<const arrow::Array*> all_if_due(std::size_t reads) const BRAID_EXCLUDES(mutex_);
   /// The same array, in which only `row` is certain to be decoded.
   Result<const arrow::Array*> around(std::size_t row) const BRAID_EXCLUDES(mutex_);
   /// The whole array, in memory that the column does not keep.
@@ -57,6 +60,11 @@ class Column {
   /// Verifies the checksums of all pages.
   Status check() const;
 
+  bool is_null(std::size_t row) const {
+    return parts_.null_count > 0 && !arrow::BitmapView(parts_.validity.data(), 0, rows())[row];
+  }
+  /// Lives as long as the column. Requires: text or binary.
+  Result<std::string_view> kept_text(std::size_t row) const BRAID_EXCLUDES(mutex_);
   /// Points into the column or into `scratch`. Requires: text or binary.
   Result<std::string_view> text(std::size_t row, std::string& scratch) const BRAID_EXCLUDES(mutex_);
   /// The first row that is not below `target`. After many searches it calls all(). Requires:
@@ -65,7 +73,7 @@ class Column {
   /// The text_key() of one row, and of all rows. Requires: text.
   Result<std::uint64_t> key(std::size_t row) const;
   Status keys(std::uint64_t* out) const;
-  /// Requires: u64.
+  /// Requires: integers of 4 or 8 bytes. A signed value is sign-extended.
   Result<std::uint64_t> number(std::size_t row) const;
   /// Requires: a column of this type.
   Result<Value> value(const PropertyType& type, std::size_t row) const;
@@ -91,6 +99,8 @@ class Column {
     return (states_[page].load(std::memory_order_acquire) & state) != 0;
   }
   Result<std::string_view> checked_page(std::size_t page) const;
+  /// Counts a read. Whether the page should be decoded for it.
+  bool is_page_due(std::size_t page) const BRAID_EXCLUDES(mutex_);
   Result<arrow::ArrayPointer> allocate(bool is_kept) const;
   /// Leaves the offsets that the page shares with its neighbours to the caller.
   Status decode(std::size_t page, const arrow::Array& out) const;
@@ -108,7 +118,10 @@ class Column {
   mutable arrow::ArrayPointer array_;
   mutable std::atomic<const arrow::Array*> whole_{nullptr};
   mutable std::vector<std::atomic<std::uint8_t>> states_;
-  mutable std::atomic<std::size_t> searches_{0};
+  mutable std::atomic<std::size_t> reads_{0};
+  /// The copies that kept_text() has made, and its calls for each page that is not decoded.
+  mutable std::forward_list<std::string> kept_texts_ BRAID_GUARDED_BY(mutex_);
+  mutable std::vector<std::uint8_t> page_reads_ BRAID_GUARDED_BY(mutex_);
   /// The compressed page that text() read last.
   mutable std::size_t last_page_ BRAID_GUARDED_BY(mutex_) = SIZE_MAX;
   mutable std::string last_texts_ BRAID_GUARDED_BY(mutex_);

@@ -29,6 +29,17 @@ class Integers {
     return (value & below_gap_) | ((value & ~below_gap_) << gap_bits_);
   }
 
+  /// Of the first `count` values.
+  std::uint64_t sum(std::size_t count) const {
+    std::uint64_t total = 0;
+    if (gap_bits_ != 0) {
+      for (std::size_t i = 0; i < count; ++i) total += (*this)[i];
+      return total;
+    }
+    for (std::size_t i = 0; width_ != 0 && i < count; ++i) total += residual(i);
+    return total + base_ * count + step_ * (count * (count - 1) / 2);
+  }
+
   /// Writes all values, truncated to T.
   template <class T>
   void unpack(T* out) const {

@@ -141,7 +141,8 @@ class BlockWriter {
     std::vector<std::string_view> ids(count_);
     for (std::size_t i = 0; i < count_; ++i) {
       if (column.role == Column::Role::kId) {
-        ids[i] = block_.id(offset_of(i));
+        BRAID_ASSIGN(ids[i],
+                     block_.source->text({block_.batch, offset_of(i)}, table::IdColumn::id));
       } else {
         BRAID_ASSIGN(ids[i], block_.end_id(offset_of(i), column.role == Column::Role::kSource));
       }
