@@ -7,6 +7,8 @@
 
 #include "storage/index/index_store.h"
 #include "storage/state/keys.h"
+#include "storage/state/range.h"
+#include "storage/table/written_rows.h"
 
 namespace braid::index {
 namespace {
@@ -16,11 +18,47 @@ constexpr std::uint64_t kRowsBeforeWindowCheck = 16;
 // The state store cannot count a range. An estimate reads a sample, and scales it if there is more.
 constexpr std::uint64_t kSampleEntries = 64;
 constexpr std::uint64_t kSampleFactor = 16;
+// An estimate of many rows checks whether this many of them are live.
+constexpr std::uint64_t kLivenessSamples = 8;
+// A source looks for dead ranges only after this many dead entries in a row.
+constexpr std::uint64_t kDeadEntriesBeforeSkipping = 4;
+// Indexing a log record in memory costs about as much as reading this many entries.
+constexpr std::uint64_t kFlushedEntriesPerRecord = 32;
 
-class UnflushedSource final : public EntrySource {
+// Seeks past the runs of dead entries that earlier lookups have found.
+class SkippingSource : public EntrySource {
  public:
-  UnflushedSource(const IndexRead& read, StateEntries entries)
-      : read_(read), entries_(std::move(entries)) {}
+  Result<std::optional<Match>> live_row() final {
+    BRAID_ASSIGN(std::optional<Match> row, read_row());
+    dead_entries_ = row ? 0 : dead_entries_ + 1;
+    if (row && skipper_ != nullptr) skipper_->end_run();
+    if (dead_entries_ < kDeadEntriesBeforeSkipping) return row;
+    if (skipper_ == nullptr) {
+      BRAID_ASSIGN(skipper_, open_skipper());
+    }
+    if (const KeyRange* const run = skipper_->extend_run(entry_range())) skip(*run);
+    return row;
+  }
+
+ private:
+  virtual Result<std::optional<Match>> read_row() = 0;
+  virtual Result<std::unique_ptr<DeadRunSkipper>> open_skipper() = 0;
+  /// A range that has the current entry and no other.
+  virtual KeyRange entry_range() const = 0;
+  virtual void skip(const KeyRange& run) = 0;
+
+  std::uint64_t dead_entries_ = 0;
+  std::unique_ptr<DeadRunSkipper> skipper_;
+};
+
+KeyRange range_of_prefix(std::string_view prefix) {
+  return {std::string(prefix), *state::range_end(prefix)};
+}
+
+class UnflushedSource final : public SkippingSource {
+ public:
+  UnflushedSource(const IndexRead& read, const LogWindow& window, StateEntries entries)
+      : read_(read), window_(window), entries_(std::move(entries)) {}
 
   Result<bool> advance() override {
     BRAID_ASSIGN(entry_, entries_.next());
@@ -28,31 +66,84 @@ class UnflushedSource final : public EntrySource {
   }
   std::string_view key() const override { return entry_->key; }
 
-  Result<std::optional<Match>> live_row() override {
-    if (entry_->position == Position{}) return std::optional<Match>();
-    BRAID_ASSIGN(auto pointer, read_.image.find(read_.type.id, entry_->id));
-    if (!pointer || pointer->stamp != entry_->position) return std::optional<Match>();  // I8
-    return std::optional(Match{entry_->id, *std::move(pointer)});
-  }
-
   Result<std::uint64_t> estimate() override {
+    std::vector<StateEntries::Entry> sample;
     std::uint64_t rows = 0;
     for (std::uint64_t i = 0; i < kSampleEntries; ++i) {
       BRAID_ASSIGN(const bool has_entry, advance());
       if (!has_entry) return rows;
-      if (entry_->position != Position{}) ++rows;
+      if (entry_->position == Position{}) continue;
+      if (rows++ % (kSampleEntries / kLivenessSamples) == 0) sample.push_back(*entry_);
     }
-    return rows * kSampleFactor;
+    std::uint64_t live = 0;
+    for (const StateEntries::Entry& entry : sample) {
+      BRAID_ASSIGN(const auto row, row_of(entry));
+      live += row ? 1 : 0;
+    }
+    return live == 0 ? rows : rows * kSampleFactor * live / sample.size();
   }
 
  private:
+  Result<std::optional<Match>> row_of(const StateEntries::Entry& entry) const {
+    BRAID_ASSIGN(auto pointer, read_.image.find(read_.type.id, entry.id));
+    if (!pointer || pointer->stamp != entry.position) return std::optional<Match>();  // I8
+    return std::optional(Match{entry.id, *std::move(pointer)});
+  }
+
+  // The state store keeps the entries of flushed rows until `cleanup`.
+  Result<std::optional<Match>> read_row() override {
+    if (entry_->position != Position{}) return row_of(*entry_);
+    const std::uint64_t records = window_.up_to.value - window_.after.value;
+    if (++outside_window_ == kFlushedEntriesPerRecord * records && read_.definition.is_in_state()) {
+      BRAID_ASSIGN(
+          state::StateView cached,
+          read_.store.unflushed().entries(read_.image, read_.type, read_.definition, window_));
+      entries_.continue_in(std::move(cached));
+    }
+    return std::optional<Match>();
+  }
+
+  Result<std::unique_ptr<DeadRunSkipper>> open_skipper() override {
+    const std::string name =
+        state::index_prefix(read_.type.id, window_.branch, read_.definition.id) +
+        std::to_string(window_.after.value);
+    return DeadRunSkipper::open(read_.store.dead_ranges(), read_.image, read_.type.id, name,
+                                [this](DeadRanges& ranges) { return remove_new_entries(ranges); });
+  }
+  KeyRange entry_range() const override { return range_of_prefix(entry_->versions); }
+  void skip(const KeyRange& run) override { entries_.skip(run); }
+
+  Status remove_new_entries(DeadRanges& ranges) const {  // I9
+    const TableId table = read_.type.id;
+    BRAID_ASSIGN(const std::vector<table::WrittenRow> written,
+                 table::rows_written_on(read_.image, table, {window_.branch, window_.up_to},
+                                        std::max(window_.after, ranges.position())));
+    for (const table::WrittenRow& row : written) {
+      if (!row.place) continue;
+      if (!read_.definition.has_files()) {
+        ranges.remove(range_of_prefix(state::row_version_prefix(table, window_.branch, row.id)));
+        continue;
+      }
+      BRAID_ASSIGN(const table::StoredRow stored, read_.image.read(table, {row.stamp, *row.place}));
+      std::vector<state::StateWrite> entries;
+      table::append_index_entries(read_.definition, table, stored.row, {window_.branch, row.stamp},
+                                  entries);
+      for (const state::StateWrite& entry : entries)
+        ranges.remove(
+            range_of_prefix(entry.key.substr(0, entry.key.size() - state::kVersionSuffixBytes)));
+    }
+    return Unit{};
+  }
+
   const IndexRead& read_;
+  const LogWindow window_;
+  std::uint64_t outside_window_ = 0;
   StateEntries entries_;
   const StateEntries::Entry* entry_ = nullptr;
 };
 
 // Reads a range of ranks: of an index file, or of the rows themselves if the id is the key.
-class FragmentEntries final : public EntrySource {
+class FragmentEntries final : public SkippingSource {
  public:
   FragmentEntries(IndexRead& read, const table::PinnedFragment& pinned,
                   std::shared_ptr<const table::Fragment> rows)
@@ -93,7 +184,21 @@ class FragmentEntries final : public EntrySource {
   }
   std::string_view key() const override { return key_; }
 
-  Result<std::optional<Match>> live_row() override {
+  Result<std::uint64_t> estimate() override {
+    const std::uint64_t entries = end_ - begin_;
+    if (entries < kSampleEntries * kSampleFactor) return entries;
+    std::uint64_t live = 0;
+    for (std::uint64_t i = 0; i < kLivenessSamples; ++i) {
+      begin_ += entries / kLivenessSamples - 1;
+      BRAID_TRY(advance());
+      BRAID_ASSIGN(const auto row, read_row());
+      live += row ? 1 : 0;
+    }
+    return std::max(kLivenessSamples, entries * live / kLivenessSamples);
+  }
+
+ private:
+  Result<std::optional<Match>> read_row() override {
     if (pinned_.deletes != nullptr && deletes_ == nullptr) {
       BRAID_ASSIGN(deletes_, read_.image.deletes_of(pinned_));
     }
@@ -109,9 +214,34 @@ class FragmentEntries final : public EntrySource {
     return std::optional(Match{std::move(id), {stamp, table::FragmentPointer{rows_, place}}});
   }
 
-  Result<std::uint64_t> estimate() override { return end_ - begin_; }
+  // The ranks of a partial file (IndexStore::file()) depend on the range that it was built for.
+  Result<std::unique_ptr<DeadRunSkipper>> open_skipper() override {
+    base::ByteWriter name(pinned_.pin->object);
+    name.u64(pinned_.position.value);
+    name.u64(read_.definition.id);
+    if (file_) {
+      IndexBlock first;
+      BRAID_TRY(with_repair([&] { return file_->read(0, first); }));
+      name.raw(first.key(0));
+    }
+    return DeadRunSkipper::open(read_.store.dead_ranges(), read_.image, read_.type.id, name.view(),
+                                nullptr);
+  }
+  KeyRange entry_range() const override {
+    const std::uint64_t rank = read_.descending ? end_ : begin_ - 1;
+    KeyRange range{{}, {}};
+    base::put_big_endian(range.begin, rank);
+    base::put_big_endian(range.end, rank + 1);
+    return range;
+  }
+  void skip(const KeyRange& run) override {
+    if (read_.descending) {
+      end_ = std::clamp(base::big_endian_u64(run.begin), begin_, end_);
+    } else {
+      begin_ = std::clamp(base::big_endian_u64(run.end), begin_, end_);
+    }
+  }
 
- private:
   FragmentIndex target() const { return {*pinned_.pin, *rows_, read_.type, read_.definition}; }
 
   template <class Read>
@@ -170,7 +300,7 @@ Status open_unflushed(const IndexRead& read, const LogWindow& window, const KeyR
   const auto add = [&](const state::StateView& view, const std::string& prefix,
                        const LogWindow& part) {
     sources.push_back(std::make_unique<UnflushedSource>(
-        read, StateEntries(view, prefix, part, range, read.descending)));
+        read, part, StateEntries(view, prefix, part, range, read.descending)));
   };
   if (!read.definition.has_files()) {
     add(read.image.view(), state::row_prefix(read.type.id, window.branch), window);

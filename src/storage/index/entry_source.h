@@ -65,7 +65,8 @@ class EntrySource {
   virtual Result<bool> advance() = 0;
   /// The stored key of the entry, until the next advance().
   virtual std::string_view key() const = 0;
-  /// The row of the entry, unless the snapshot shows another version or none.
+  /// The row of the entry, unless the snapshot shows another version or none. It must be called
+  /// once for each entry.
   virtual Result<std::optional<Match>> live_row() = 0;
   /// The approximate number of live rows. Called in place of advance().
   virtual Result<std::uint64_t> estimate() = 0;

@@ -20,6 +20,7 @@
 #include "base/env/file_system.h"
 #include "base/env/mutex.h"
 #include "braid/result.h"
+#include "storage/index/dead_ranges.h"
 #include "storage/index/index_builder.h"
 #include "storage/index/unflushed_cache.h"
 
@@ -65,6 +66,7 @@ class IndexStore {
   void close(const std::function<bool(const std::string&)>& is_removed) BRAID_EXCLUDES(mutex_);
 
   UnflushedCache& unflushed() { return unflushed_; }
+  const std::shared_ptr<DeadRangeCache>& dead_ranges() const { return dead_ranges_; }
 
  private:
   struct Slot {
@@ -85,6 +87,7 @@ class IndexStore {
 
   const std::unique_ptr<IndexDirectory> directory_ = nullptr;
   UnflushedCache unflushed_;
+  const std::shared_ptr<DeadRangeCache> dead_ranges_ = std::make_shared<DeadRangeCache>();
   /// Held during a repair, so that concurrent lookups build a file once.
   env::Mutex build_mutex_;
   bool is_writable_ BRAID_GUARDED_BY(build_mutex_) = false;

@@ -38,6 +38,16 @@ Result<const StateEntries::Entry*> StateEntries::next() {
   return entry;
 }
 
+void StateEntries::skip(const KeyRange& keys) {
+  while (returned_ < buffered_.size() && keys.contains(buffered_[returned_].versions)) ++returned_;
+  if (descending_) {
+    rest_.end = std::min(rest_.end, keys.begin);
+  } else if (rest_.begin < keys.end) {
+    rest_.begin = keys.end;
+    chunk_keys_ = kFirstChunkKeys;
+  }
+}
+
 Status StateEntries::read_forward() {
   std::vector<std::string> keys;
   std::size_t skipped = 0;
@@ -51,8 +61,8 @@ Status StateEntries::read_forward() {
     has_more = keys.size() == chunk_keys_ || ++skipped > kSkippedVersionsMax;
     return !has_more;
   }));
-  for (const std::string& key : keys) BRAID_TRY(buffer(key, true));
   rest_.begin = has_more ? *state::range_end(without_position(keys.back())) : rest_.end;
+  for (std::string& key : keys) BRAID_TRY(buffer(std::move(key), true));
   chunk_keys_ = std::min(4 * chunk_keys_, kChunkKeysMax);
   return Unit{};
 }
@@ -64,7 +74,7 @@ Status StateEntries::read_backward() {
   return buffer(*key, false);
 }
 
-Status StateEntries::buffer(std::string_view key, bool is_newest) {
+Status StateEntries::buffer(std::string key, bool is_newest) {
   Entry entry;
   if (state::table_of_row_key(key)) {
     BRAID_ASSIGN(const state::RowKey row, state::decode_row_key(key));
@@ -78,6 +88,8 @@ Status StateEntries::buffer(std::string_view key, bool is_newest) {
     entry.position = version ? version->position : Position{};
   }
   if (entry.position <= window_.after) entry.position = {};
+  key.resize(without_position(key).size());
+  entry.versions = std::move(key);
   buffered_.push_back(std::move(entry));
   return Unit{};
 }

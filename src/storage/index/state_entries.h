@@ -32,6 +32,8 @@ class StateEntries {
     std::string id;
     /// Of the newest version within the window; 0 if there is none.
     Position position;
+    /// The prefix of the state keys of its versions.
+    std::string versions = {};
   };
 
   /// `prefix`: a state::index_prefix(), or a state::row_prefix() to use the row ids as keys.
@@ -40,12 +42,16 @@ class StateEntries {
 
   /// Null after the last entry. It stays valid until the next call.
   Result<const Entry*> next();
+  /// Continues beyond these state keys, which include those of the current entry.
+  void skip(const KeyRange& keys);
+  /// Reads the remaining entries from another view.
+  void continue_in(state::StateView view) { view_ = std::move(view); }
 
  private:
   Status read_forward();
   Status read_backward();
   /// Buffers the entry of a state key. `is_newest`: no version of it sorts before this key.
-  Status buffer(std::string_view key, bool is_newest);
+  Status buffer(std::string key, bool is_newest);
 
   state::StateView view_;
   std::string prefix_;
@@ -55,7 +61,8 @@ class StateEntries {
   bool descending_;
   std::vector<Entry> buffered_;
   std::size_t returned_ = 0;
-  std::size_t chunk_keys_ = 4;
+  static constexpr std::size_t kFirstChunkKeys = 4;
+  std::size_t chunk_keys_ = kFirstChunkKeys;
 };
 
 }  // namespace braid::index

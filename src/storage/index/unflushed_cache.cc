@@ -8,6 +8,7 @@
 #include "storage/state/keys.h"
 #include "storage/state/memory_state.h"
 #include "storage/table/effects.h"
+#include "storage/table/written_rows.h"
 
 namespace braid::index {
 namespace {
@@ -45,15 +46,12 @@ class EntryCollector {
  private:
   Status scan(const LogWindow& window) {
     writes_.clear();
-    StateEntries rows(image_.view(), state::row_prefix(type_.id, window.branch), window, {}, false);
-    std::vector<std::pair<Position, std::string>> written;
-    for (;;) {
-      BRAID_ASSIGN(const auto* const row, rows.next());
-      if (row == nullptr) break;
-      if (row->position != Position{}) written.emplace_back(row->position, row->id);
+    BRAID_ASSIGN(auto written, table::rows_written_on(image_, type_.id,
+                                                      {window.branch, window.up_to}, window.after));
+    std::ranges::sort(written, {}, &table::WrittenRow::stamp);  // reads each record once
+    for (const table::WrittenRow& row : written) {
+      if (row.place) BRAID_TRY(add_version({window.branch, row.stamp}, *row.place));
     }
-    std::sort(written.begin(), written.end());  // reads each record once
-    for (const auto& [position, id] : written) BRAID_TRY(add_row(id, {window.branch, position}));
     return Unit{};
   }
 
@@ -81,8 +79,11 @@ class EntryCollector {
                  image_.view().get(state::row_key(type_.id, record.branch, id, record.position)));
     if (!value) return Unit{};
     BRAID_ASSIGN(const auto place, table::decode_row_value(*value));
-    if (!place) return Unit{};
-    BRAID_ASSIGN(const table::StoredRow stored, image_.read(type_.id, {record.position, *place}));
+    return place ? add_version(record, *place) : Unit{};
+  }
+
+  Status add_version(table::RecordPlace record, table::RowPlace place) {
+    BRAID_ASSIGN(const table::StoredRow stored, image_.read(type_.id, {record.position, place}));
     table::append_index_entries(index_, type_.id, stored.row, record, writes_);
     return Unit{};
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // In-memory index entries for unflushed rows that have none in the state store: rows under a
-// `@key` or `@unique` without `@index`, and rows that are older than their `@index`.
+// `@key` or `@unique` without `@index`, and rows that are older than their `@index`. A lookup also
+// turns to them if the state store has many more entries of flushed rows than of unflushed ones.
 //
 // The first lookup reads those rows. Later lookups read only the records committed since then.
 // Records that are not durable yet may be discarded, so their entries are never cached.
