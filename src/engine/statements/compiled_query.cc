@@ -2,6 +2,7 @@
 #include "engine/statements/compiled_query.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "engine/statements/built_in_procedures.h"
 #include "engine/statements/front_end.h"
@@ -87,15 +88,33 @@ Result<std::vector<datum::Datum>> CompiledQuery::bind(const Parameters& paramete
 Result<std::shared_ptr<const algebra::Statement>> CompiledQuery::plan(
     const runtime::Source& source, const std::shared_ptr<const void>& layers,
     const runtime::Options& options, const datum::Budget& budget) const {
+  constexpr std::uint64_t kComparisonInterval = 16;
+  const std::size_t kind = source.image.is_restricted() ? 1 : 0;
+  const Position position = source.image.lineage().front().up_to;
+  std::shared_ptr<const SizedPlan> known;
+  const auto statement_of_known = [&known] {
+    return std::shared_ptr<const algebra::Statement>(known, &known->statement);
+  };
   {
     const env::Lock lock(mutex_);
-    if (plan_ != nullptr && planned_for_.lock() == layers) return plan_;
+    CachedPlan& cached = plans_[kind];
+    known = cached.plan;
+    // The first runs number the tables, which makes their sizes known.
+    const bool is_due = std::has_single_bit(++cached.runs) ||
+                        cached.runs % kComparisonInterval == 0 ||
+                        position.value >= cached.position.value + kComparisonInterval;
+    if (known != nullptr && !is_due && cached.layers.lock() == layers) return statement_of_known();
+    cached.layers = layers;
+    cached.position = position;
   }
-  BRAID_ASSIGN(algebra::Statement made, runtime::make_plan(statement_, source, options, budget));
+  if (known != nullptr && !runtime::have_sizes_changed(known->sizes, source))
+    return statement_of_known();
+  const auto made = std::make_shared<SizedPlan>();
+  BRAID_ASSIGN(made->statement,
+               runtime::make_plan(statement_, source, options, budget, &made->sizes));
   const env::Lock lock(mutex_);
-  planned_for_ = layers;
-  plan_ = std::make_shared<const algebra::Statement>(std::move(made));
-  return plan_;
+  plans_[kind].plan = known = made;
+  return statement_of_known();
 }
 
 }  // namespace braid::engine

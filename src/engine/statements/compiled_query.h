@@ -3,6 +3,7 @@
 // Threads: any.
 #pragma once
 
+#include <array>
 #include <memory>
 #include <optional>
 #include <string>
@@ -42,7 +43,8 @@ class CompiledQuery {
 
   /// One value for each parameter of the statement. `bad_request` {parameter}.
   Result<std::vector<datum::Datum>> bind(const Parameters& parameters) const;
-  /// The plan is reused while `layers`, which stands for the statistics, is the same object.
+  /// The plan is reused until the sizes of its tables have changed much. They are compared when
+  /// `layers` is another object, and otherwise every few runs or commits.
   Result<std::shared_ptr<const algebra::Statement>> plan(const runtime::Source& source,
                                                          const std::shared_ptr<const void>& layers,
                                                          const runtime::Options& options,
@@ -56,9 +58,21 @@ class CompiledQuery {
   bool writes_ = false;
   bool is_volatile_ = false;
 
+  struct SizedPlan {
+    algebra::Statement statement;
+    std::vector<runtime::PlannedSize> sizes;
+  };
+  struct CachedPlan {
+    std::shared_ptr<const SizedPlan> plan;
+    std::uint64_t runs = 0;
+    /// When the sizes were last compared.
+    std::weak_ptr<const void> layers;
+    Position position;
+  };
+
   mutable env::Mutex mutex_;
-  mutable std::weak_ptr<const void> planned_for_ BRAID_GUARDED_BY(mutex_);
-  mutable std::shared_ptr<const algebra::Statement> plan_ BRAID_GUARDED_BY(mutex_);
+  /// The second is for callers under row rules, whose plans use fewer statistics.
+  mutable std::array<CachedPlan, 2> plans_ BRAID_GUARDED_BY(mutex_);
 };
 
 }  // namespace braid::engine

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "query/plan/analysis.h"
 #include "query/plan/optimizer/optimizer.h"
 #include "query/plan/printer.h"
 #include "query/runtime/graph/row_finder.h"
@@ -10,6 +11,9 @@
 
 namespace braid::runtime {
 namespace {
+
+// Smaller tables are planned as if they had this many rows, so that a plan survives their growth.
+constexpr double kPlannedRowsMin = 256;
 
 using Fragments = std::vector<std::shared_ptr<const table::Fragment>>;
 
@@ -64,10 +68,16 @@ class SnapshotStatistics final : public optimizer::Statistics {
       : source_(source),
         is_detailed_(options.switches.use_statistics && !source.image.is_restricted()) {}
 
-  // A plan is reused until the next flush, so the constants allow for rows that are yet to come.
+  std::vector<PlannedSize> sizes() const {
+    std::vector<PlannedSize> out;
+    for (const auto& [table, estimated] : rows_)
+      out.push_back({table, flushed_rows(source_.image, table), estimated});
+    return out;
+  }
+
   double rows(TableId table) override {
     double& known = rows_[table];
-    if (known == 0) known = std::max(256.0, flushed_rows(source_.image, table));
+    if (known == 0) known = std::max(kPlannedRowsMin, estimated_rows(source_, table));
     return known;
   }
   std::optional<optimizer::Distribution> values(TableId table,
@@ -86,6 +96,7 @@ class SnapshotStatistics final : public optimizer::Statistics {
     return known->second;
   }
   double rows_labelled(TableId table, const std::string& label) override {
+    rows(table);  // the plan depends on it
     double& known = labelled_[{table, label}];
     if (known == 0) known = 32 + estimate({table, true, {}, {Value(label)}});
     return known;
@@ -133,13 +144,67 @@ class SnapshotStatistics final : public optimizer::Statistics {
   std::map<std::pair<TableId, std::string>, double> labelled_;
 };
 
+// A table that is mostly unflushed looks small until its rows are numbered, and so attracts scans.
+// The scan would number them anyway. An error is left for the statement to report.
+void number_scanned_tables(const algebra::Relation& relation, const Source& source,
+                           const datum::Budget& budget) {
+  constexpr double kFlushedRowsMax = 65'536;
+  const auto number = [&](const algebra::Operator& op) {
+    if (!algebra::is<algebra::Scan>(op)) return;
+    for (const TableId table : algebra::tables_of(op)) {
+      if (flushed_rows(source.image, table) > kFlushedRowsMax) continue;
+      static_cast<void>(source.views.rows(source.image, table, [&] { return budget.poll(); }).ok());
+    }
+  };
+  algebra::visit_all(relation, {.on_operator = number});
+}
+
 }  // namespace
 
-Result<algebra::Statement> make_plan(algebra::Statement statement, const Source& source,
-                                     const Options& options, const datum::Budget& budget) {
-  SnapshotStatistics statistics(source, options);
-  return optimizer::optimize(std::move(statement), source.image.schema(), statistics,
-                             options.switches, budget);
+Result<algebra::Statement> make_plan(const algebra::Statement& statement, const Source& source,
+                                     const Options& options, const datum::Budget& budget,
+                                     std::vector<PlannedSize>* sizes) {
+  constexpr int kAttemptsMax = 3;
+  std::vector<PlannedSize> assumed;
+  Result<algebra::Statement> plan = algebra::Statement();
+  for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
+    SnapshotStatistics statistics(source, options);
+    plan =
+        optimizer::optimize(statement, source.image.schema(), statistics, options.switches, budget);
+    assumed = statistics.sizes();
+    if (!plan || source.image.is_restricted()) break;
+    number_scanned_tables(plan->relation, source, budget);
+    if (!have_sizes_changed(assumed, source)) break;
+  }
+  if (sizes != nullptr) *sizes = std::move(assumed);
+  return plan;
+}
+
+bool have_sizes_changed(const std::vector<PlannedSize>& sizes, const Source& source) {
+  const auto differ = [](double a, double b, double factor) {
+    return std::max(a, b) > factor * std::min(a, b);
+  };
+  return std::ranges::any_of(sizes, [&](const PlannedSize& size) {
+    // New fragments also bring histograms, so a smaller change of them counts.
+    return differ(size.flushed, flushed_rows(source.image, size.table), 1.25) ||
+           differ(size.estimated, std::max(kPlannedRowsMin, estimated_rows(source, size.table)), 2);
+  });
+}
+
+double estimated_rows(const Source& source, TableId table) {
+  const table::Image& image = source.image;
+  // Callers with different row rules share a plan, so it must not depend on what one of them sees.
+  if (image.is_restricted()) return flushed_rows(image, table);
+  if (const auto rows = source.views.known_row_count(image, table))
+    return static_cast<double>(*rows);
+  double rows = flushed_rows(image, table);
+  if (const schema::EdgeType* const edge = image.schema().edge_type(table)) {
+    // Nodes that are not flushed usually have edges that are not flushed either.
+    for (const TableId nodes :
+         {image.schema().from_type(*edge).id, image.schema().to_type(*edge).id})
+      rows = std::max(rows, estimated_rows(source, nodes) - flushed_rows(image, nodes));
+  }
+  return rows;
 }
 
 std::vector<std::string> explain(const algebra::Statement& plan, const schema::Schema& schema) {
@@ -152,7 +217,8 @@ double flushed_rows(const table::Image& image, TableId table) {
   const auto fragments = image.fragments(table);
   if (!fragments) return 0;
   std::uint64_t rows = 0;
-  for (const table::PinnedFragment& pinned : *fragments) rows += pinned.pin->summary.rows;
+  for (const table::PinnedFragment& pinned : *fragments)
+    rows += pinned.pin->summary.rows - (pinned.deletes == nullptr ? 0 : pinned.deletes->rows);
   return static_cast<double>(rows);
 }
 

@@ -9,15 +9,27 @@
 
 namespace braid::runtime {
 
+/// The size of a table that a plan was made for.
+struct PlannedSize {
+  TableId table;
+  double flushed = 0;
+  double estimated = 0;
+};
+
 /// The plan is correct for every snapshot that has the same schema. Errors: those of
 /// optimizer::optimize().
-Result<algebra::Statement> make_plan(algebra::Statement statement, const Source& source,
-                                     const Options& options, const datum::Budget& budget);
+Result<algebra::Statement> make_plan(const algebra::Statement& statement, const Source& source,
+                                     const Options& options, const datum::Budget& budget,
+                                     std::vector<PlannedSize>* sizes = nullptr);
+/// Whether a table has grown or shrunk so much that another plan may be better.
+bool have_sizes_changed(const std::vector<PlannedSize>& sizes, const Source& source);
 
 /// One line for each operator, with its estimated rows.
 std::vector<std::string> explain(const algebra::Statement& plan, const schema::Schema& schema);
 
-/// The rows in a table's fragments, including replaced ones.
+/// The rows in a table's fragments, including those that were replaced after the last flush.
 double flushed_rows(const table::Image& image, TableId table);
+/// Reads no row. It includes the unflushed rows if a statement has numbered them.
+double estimated_rows(const Source& source, TableId table);
 
 }  // namespace braid::runtime

@@ -6,15 +6,13 @@
 
 #include "base/value/number.h"
 #include "base/value/value_text.h"
+#include "query/runtime/graph/changed_rows.h"
 #include "query/runtime/planning.h"
 
 namespace braid::runtime {
 namespace {
 
 using By = algebra::IndexLookup::By;
-
-/// Stands for the id among the names of properties. It is not valid UTF-8.
-constexpr const char* kIdProperty = "\xff";
 
 std::optional<Value> storable(const Datum& value) {
   if (value.is_null()) return std::nullopt;
@@ -71,6 +69,9 @@ std::optional<std::string> RowFinder::id_of(const Probe& probe) const {
     return std::string(id.text().substr(prefix.size()));
   }
   const schema::RecordType& type = table_.type();
+  if (probe.equal.size() == 1 && probe.equal[0].is(Type::integer) &&
+      type.properties[type.key[0].property].type.kind == columnar::ScalarKind::i64)
+    return std::to_string(probe.equal[0].bits());
   std::vector<Value> values(probe.equal.size());
   std::vector<columnar::KeyMember> members;
   for (std::size_t i = 0; i < values.size(); ++i) {
@@ -83,28 +84,6 @@ std::optional<std::string> RowFinder::id_of(const Probe& probe) const {
   auto id = columnar::key_text(members);
   if (!id) return std::nullopt;  // no key has a value of that type
   return *std::move(id);
-}
-
-Status RowFinder::add_changed(const std::vector<std::string>& properties,
-                              std::span<const Datum> values) {
-  Changes& changes = graph_.changes();
-  TableChanges& changed = changes.tables[table_position(table_.first())];
-  TableChanges::Index& index = changed.indexes[properties];
-  for (std::vector<Datum> current; index.log_size < changed.log.size(); current.clear()) {
-    const Element row = changed.log[index.log_size++];
-    for (const std::string& name : properties) {
-      BRAID_ASSIGN(current.emplace_back(),
-                   name == kIdProperty ? graph_.id(row) : graph_.property(row, name));
-    }
-    index.entries.emplace(hash_values(current), row);
-  }
-  const std::uint64_t hash = hash_values(values);
-  for (auto at = index.entries.lower_bound({hash, 0});
-       at != index.entries.end() && at->first == hash; ++at) {
-    if (!changes.is_deleted(at->second)) waiting_.push_back(at->second);
-  }
-  std::reverse(waiting_.begin(), waiting_.end());
-  return Unit{};
 }
 
 Result<index::Lookup> RowFinder::most_selective(const index::Lookup& all) {
@@ -142,7 +121,7 @@ Status RowFinder::scan_if_cheaper(const index::Lookup& request) {
   BRAID_ASSIGN(const std::uint64_t estimate,
                index::estimate(source.image, request, source.indexes));
   const auto found = static_cast<double>(estimate);
-  const double stored = flushed_rows(source.image, lookup_.table);
+  const double stored = estimated_rows(source, lookup_.table);
   // So many rows are scanned and filtered in the time that the index takes for one.
   const double speedup = table_.type().is_schemaless ? 10 : 200;
   if (std::min(found, stored) < kFoundRowsMin || found * speedup < stored) return Unit{};
@@ -173,8 +152,10 @@ Status RowFinder::start(const Probe& probe) {
     if (!id) return Unit{};
     BRAID_ASSIGN(const Element row, table_.find(*id));
     if (row != kNoElement && graph_.changes().find(row) == nullptr) waiting_.push_back(row);
-    const Datum value = Datum::view(*id);
-    return context.reads ? add_changed({kIdProperty}, {&value, 1}) : Unit{};
+    if (!context.reads) return Unit{};
+    BRAID_TRY(find_changed_by_id(graph_, table_position(table_.first()), *id, waiting_));
+    std::ranges::reverse(waiting_);
+    return Unit{};
   }
   std::optional<index::Lookup> request = to_lookup(lookup_, probe);
   if (!request) return Unit{};
@@ -191,7 +172,10 @@ Status RowFinder::start(const Probe& probe) {
   } else {
     context.reads->add_search(lookup_.table, fixed, probe.equal);
   }
-  return add_changed(fixed, std::span(probe.equal).first(fixed.size()));
+  BRAID_TRY(find_changed(graph_, table_position(table_.first()), fixed,
+                         std::span(probe.equal).first(fixed.size()), waiting_));
+  std::ranges::reverse(waiting_);
+  return Unit{};
 }
 
 Result<Element> RowFinder::next() {
@@ -205,6 +189,7 @@ Result<Element> RowFinder::next() {
     BRAID_ASSIGN(const auto match, cursor_->next());
     if (!match) break;
     ++rows_read_;
+    BRAID_TRY(graph_.context().budget.step(8));
     if (auto& reads = graph_.context().reads) reads->add_row(lookup_.table, match->id);
     BRAID_ASSIGN(const Element row, table_.adopt(match->id, &match->pointer));
     if (graph_.changes().find(row) == nullptr) return row;

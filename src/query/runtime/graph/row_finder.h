@@ -45,7 +45,6 @@ class RowFinder {
   /// A schemaless graph has one index for each property. A choice is kept while it finds few rows.
   Result<index::Lookup> most_selective(const index::Lookup& all);
   Status scan_if_cheaper(const index::Lookup& request);
-  Status add_changed(const std::vector<std::string>& properties, std::span<const Datum> values);
 
   GraphView& graph_;
   const algebra::IndexLookup& lookup_;
