@@ -545,6 +545,8 @@ Status GraphCore::finish() {
   fragments_->indexes().set_writable(false);
   projections_->stop();
   maintenance_->stop();
+  // Shared storage may be unreachable, and a graph in memory has no later reader.
+  if (shared_ == nullptr && !path_.empty()) maintenance_->flush_before_close();
   intents_->stop();
   sequencer_->close();
   applier_->stop();

@@ -20,6 +20,8 @@ struct Source {
   /// Of an earlier fold: no row of it replaces another.
   bool is_folded = false;
   bool is_rewritten = false;
+  /// Not scanned: the ids of the other sources are looked up in it.
+  bool is_probed = false;
   /// Rows that do not count any more, found by this fold; in no order.
   std::vector<std::uint32_t> dead;
 
@@ -47,6 +49,24 @@ void choose_rewritten(std::vector<Source>& sources, bool has_deltas, const FoldO
     if (std::ranges::count(options.rewritten, source.pinned.pin->object) > 0)
       source.is_rewritten = true;
   }
+}
+
+// The first flush after a large load must not read that load. The fragments of one record have each
+// id once, so only their ids that occur elsewhere need a decision.
+void choose_probed(std::vector<Source>& sources, std::uint64_t delta_rows) {
+  constexpr std::uint64_t kRowsPerProbe = 8;
+  if (sources.empty() || std::ranges::any_of(sources, &Source::is_folded)) return;
+  const Position largest =
+      std::ranges::max_element(sources, {}, &Source::live_rows)->pinned.position;
+  const auto can_probe = [largest](const Source& source) {
+    return source.pinned.position == largest && !source.is_rewritten && source.deletes == nullptr &&
+           !source.fragment->has_removed();
+  };
+  std::uint64_t probes = delta_rows;
+  std::uint64_t rows = 0;
+  for (const Source& source : sources) (can_probe(source) ? rows : probes) += source.live_rows();
+  if (probes * kRowsPerProbe > rows) return;
+  for (Source& source : sources) source.is_probed = can_probe(source);
 }
 
 /// Writes rows into fragments of limited size.
@@ -98,6 +118,7 @@ class FoldBuilder {
     BRAID_TRY(collect_sources());
     choose_rewritten(sources_, !deltas_.empty(), options_);
     if (!is_worth_it()) return std::optional<Fold>();
+    choose_probed(sources_, deltas_.size());
     const schema::Schema& schema = image_.schema();
     const std::shared_ptr<const schema::RecordType> type(image_.schema_, type_of(schema, table_));
     BRAID_ASSERT(type != nullptr);
@@ -121,7 +142,8 @@ class FoldBuilder {
       for (const PinnedFragment& pinned : layer) {
         BRAID_ASSIGN(auto fragment, image_.open(pinned));
         BRAID_ASSIGN(auto deletes, image_.deletes_of(pinned));
-        sources_.push_back({pinned, std::move(fragment), std::move(deletes), is_folded, false, {}});
+        sources_.push_back(
+            {pinned, std::move(fragment), std::move(deletes), is_folded, false, false, {}});
       }
       return Unit{};
     };
@@ -161,7 +183,8 @@ class FoldBuilder {
 
   Status open_cursors() {
     for (Source& source : sources_) {
-      if (source.is_folded && !source.is_rewritten) continue;
+      if (source.is_probed) probed_.push_back(&source);
+      if (source.is_probed || (source.is_folded && !source.is_rewritten)) continue;
       // Damage must not pass for what was committed.
       if (source.is_rewritten) {
         BRAID_TRY(image_.pinned_.source->check_whole(*source.pinned.pin));
@@ -195,23 +218,35 @@ class FoldBuilder {
     std::unique_ptr<FragmentRow> row;
   };
 
+  static Status take_row(Source& source, FragmentPlace place, Versions& versions) {
+    const Fragment& fragment = *source.fragment;
+    BRAID_ASSIGN(const auto own_stamp, fragment.stamp(place));
+    BRAID_ASSIGN(const Position previous, fragment.previous(place));
+    BRAID_ASSIGN(const std::uint32_t ordinal, fragment.ordinal_of(place));
+    const Position stamp = own_stamp.value_or(source.pinned.position);
+    versions.may_replace = versions.may_replace || previous != Position{};
+    versions.candidates.push_back({&source, ordinal, stamp});
+    if (stamp <= versions.newest) return Unit{};
+    versions.newest = stamp;
+    versions.row.reset();
+    BRAID_ASSIGN(versions.is_removed, fragment.is_removed(place));
+    if (!source.is_rewritten || versions.is_removed) return Unit{};
+    BRAID_ASSIGN(FragmentRow row, fragment.read(place));
+    versions.row = std::make_unique<FragmentRow>(std::move(row));
+    return Unit{};
+  }
+
   Status take_fragment_rows(const std::string& id, Versions& versions) {
+    for (Source* const source : probed_) {
+      if (!source->pinned.pin->may_have(id)) continue;
+      BRAID_ASSIGN(const auto place, source->fragment->find(id));
+      if (place) BRAID_TRY(take_row(*source, *place, versions));
+    }
     while (!heap_.empty() && heap_.front()->rows.id() == id) {
       std::pop_heap(heap_.begin(), heap_.end(), is_later);
       Cursor& cursor = *heap_.back();
       if (cursor.is_live()) {
-        BRAID_ASSIGN(FragmentRow found, cursor.rows.row());
-        const Position stamp = found.stamp.value_or(cursor.source->pinned.position);
-        versions.may_replace = versions.may_replace || found.previous != Position{};
-        versions.candidates.push_back({cursor.source, cursor.rows.ordinal(), stamp});
-        if (stamp > versions.newest) {
-          versions.newest = stamp;
-          versions.is_removed = found.removed;
-          versions.row.reset();
-          if (cursor.source->is_rewritten && !found.removed) {
-            versions.row = std::make_unique<FragmentRow>(std::move(found));
-          }
-        }
+        BRAID_TRY(take_row(*cursor.source, cursor.rows.place(), versions));
       }
       BRAID_TRY(cursor.rows.next());
       if (cursor.rows.valid()) {
@@ -290,6 +325,7 @@ class FoldBuilder {
   FoldSink& sink_;
   Image::DeltaVersions deltas_;
   std::vector<Source> sources_;
+  std::vector<Source*> probed_;
   std::vector<std::unique_ptr<Cursor>> heap_;
 };
 

@@ -13,13 +13,33 @@
 #include "storage/table/effects.h"
 #include "txn/commit/record.h"
 #include "txn/history/topologies.h"
+#include "txn/maintenance/early_flush.h"
 #include "txn/maintenance/horizon_folds.h"
+#include "txn/write/operation_rows.h"
 
 namespace braid::maintenance {
 namespace {
 
 // After a fold that failed: the disk may be full for a while.
 constexpr std::int64_t kRetryDelayMs = 10'000;
+
+// While the graph closes, only fragments with fewer live rows than this are compacted.
+constexpr std::uint32_t kClosingLivePercent = 25;
+
+Status check_not_cancelled(const std::atomic<bool>& is_cancelled) {
+  if (!is_cancelled) return Unit{};
+  return Error(ErrorCode::cancelled, "the graph is being closed");
+}
+
+// A flush marks rows as deleted, and only the next one rewrites their fragments.
+bool has_sparse_fragment(const table::Layers::Table& files, const table::FoldOptions& options) {
+  const auto is_sparse = [&](const table::PinnedFragment& pinned) {
+    const std::uint64_t rows = pinned.pin->summary.rows;
+    return pinned.deletes != nullptr &&
+           (rows - pinned.deletes->rows) * 100 < rows * options.live_percent_min;
+  };
+  return !files.folds.empty() && std::ranges::any_of(files.folds.back()->fragments, is_sparse);
+}
 
 /// Hands on, until it is told to stop.
 class StoppableFolds final : public table::FoldSink {
@@ -38,10 +58,7 @@ class StoppableFolds final : public table::FoldSink {
     BRAID_TRY(go_on());
     return files_.put_deletes(deletes);
   }
-  Status go_on() override {
-    if (!stopped_) return Unit{};
-    return Error(ErrorCode::cancelled, "the graph is being closed");
-  }
+  Status go_on() override { return check_not_cancelled(stopped_); }
 
  private:
   fragments::FoldFiles files_;
@@ -94,7 +111,10 @@ void backfill_indexes(const history::Store& store) {
 }  // namespace
 
 Maintenance::Maintenance(const Parts& parts, const MaintenanceOptions& options)
-    : parts_(parts), options_(options) {
+    : parts_(parts),
+      options_(options),
+      schedule_(
+          std::make_unique<FlushSchedule>(options.early_flush_rows, parts.roots.get()->position)) {
   if (parts_.checkpoints) {
     plan_checkpoint_after(
         std::max((*parts_.checkpoints)->last_attempt(), options_.shared_checkpoint));
@@ -107,6 +127,7 @@ Maintenance::~Maintenance() { stop(); }
 
 void Maintenance::stop() {
   stopped_ = true;
+  is_cancelled_ = true;
   job_->stop();
   const env::Lock lock(mutex_);  // a caller's work ends before the graph has another owner
 }
@@ -142,7 +163,7 @@ Result<std::optional<Maintenance::Folded>> Maintenance::fold(const Table& table,
   fragments::FragmentStore& fragments = parts_.writer.fragments();
   env::Env& env = parts_.writer.env();
   fragments::FragmentStore::Operation operation(fragments, env::make_ulid(env.clock, env.random));
-  StoppableFolds sink(fragments, operation.id(), stopped_);
+  StoppableFolds sink(fragments, operation.id(), is_cancelled_);
   // As of the head, which readers of the past name, and not of what came after it elsewhere.
   const table::Image image =
       history::image_of(parts_.writer.store(), root, *branch, branch->head->position);
@@ -178,7 +199,7 @@ Result<bool> Maintenance::fold_at_horizon(const Table& table, const KeptVersions
   fragments::FragmentStore& fragments = parts_.writer.fragments();
   const env::Env& env = parts_.writer.env();
   fragments::FragmentStore::Operation operation(fragments, env::make_ulid(env.clock, env.random));
-  StoppableFolds sink(fragments, operation.id(), stopped_);
+  StoppableFolds sink(fragments, operation.id(), is_cancelled_);
   const auto records = HorizonFolds(parts_.writer.store(), *root, *branch, table.first, kept, sink)
                            .build(options_.fold);
   if (records && records->empty()) return false;
@@ -294,13 +315,16 @@ void Maintenance::note_applied(const std::vector<state::StateWrite>& writes) {
   bool is_urgent = is_checkpoint_due();
   {
     const env::Lock lock(meter_mutex_);
+    const bool had_work = schedule_->has_work();
     for (const state::StateWrite& write : writes) {
       const auto table = state::table_of_row_key(write.key);
       if (!table || !write.value) continue;
       std::uint64_t& bytes = delta_bytes_[*table];
       bytes += row_bytes(write.key, *write.value);
       is_urgent = is_urgent || bytes >= options_.fold_bytes;
+      schedule_->note_row(table->second);
     }
+    is_urgent = is_urgent || had_work != schedule_->has_work();
     for (const state::StateWrite& write : writes) {
       is_urgent = is_urgent || write.key.front() == static_cast<char>(state::KeyFamily::pin);
     }
@@ -312,6 +336,7 @@ void Maintenance::survey() {
   const manifest::Root root = copy_of_root(*this, parts_.roots);
   const auto& tables = root.layers->tables();
   std::map<Table, std::uint64_t> bytes;
+  std::map<BranchIncarnation, std::uint64_t> counts;
   const std::string rows(1, static_cast<char>(state::KeyFamily::row));
   const auto meter = [&](std::string_view key, std::string_view value) {
     const auto table = state::table_of_row_key(key);
@@ -322,6 +347,7 @@ void Maintenance::survey() {
     const Position folded = has_fold ? layers->second->folds.back()->up_to : Position{};
     if (state::position_of_suffix(key.substr(versions->size())) > folded) {
       bytes[*table] += row_bytes(key, value);
+      ++counts[table->second];
     }
     return !stopped_;
   };
@@ -329,6 +355,7 @@ void Maintenance::survey() {
   static_cast<void>(root.state->scan_uncached(rows, rows, meter).ok());
   const env::Lock lock(meter_mutex_);
   for (const auto& [table, size] : bytes) delta_bytes_[table] += size;
+  for (const auto& [branch, count] : counts) schedule_->note_older_rows(branch, count);
 }
 
 std::optional<Maintenance::Table> Maintenance::most_urgent() {
@@ -349,6 +376,8 @@ std::optional<Maintenance::Table> Maintenance::most_urgent() {
   const env::Lock lock(meter_mutex_);
   std::erase_if(delta_bytes_,
                 [&](const auto& metered) { return root.branch(metered.first.second) == nullptr; });
+  schedule_->note_fragments(*root.layers, root.position);
+  schedule_->forget([&](BranchIncarnation branch) { return root.branch(branch) == nullptr; });
   std::optional<Table> most;
   std::uint64_t most_bytes = 0;
   for (const auto& [table, bytes] : delta_bytes_) {
@@ -370,6 +399,7 @@ env::NextStep Maintenance::step() {
   if (!std::exchange(surveyed_, true)) survey();
   const auto table = most_urgent();
   if (!table) {
+    if (run_early_flushes()) return env::NextStep::after_ms(FlushSchedule::kPauseMs);
     return not_before_ns_.empty() ? env::NextStep::when_woken()
                                   : env::NextStep::after_ms(kRetryDelayMs);
   }
@@ -386,12 +416,85 @@ env::NextStep Maintenance::step() {
   // One that cannot be folded, or need not be, keeps no other one from it.
   if (!folded || !*folded) {
     not_before_ns_[*table] = parts_.writer.env().clock.steady_ns() + kRetryDelayMs * 1'000'000;
-  } else if (const auto root = parts_.roots.get(); root->branch(table->second) != nullptr) {
-    auto topologies = topology_options(parts_.writer);
-    topologies.edges_max = kFlushTopologyEdgesMax;
-    history::store_topologies(parts_.writer.store(), root->branch(table->second)->name, topologies);
+  } else {
+    restore_topologies(table->second, kFlushTopologyEdgesMax);
+    if (stopped_) interrupted_ = table->second;
   }
   return env::NextStep::now();
+}
+
+void Maintenance::restore_topologies(BranchIncarnation branch, std::uint64_t edges_max) {
+  const auto root = parts_.roots.get();
+  if (root->branch(branch) == nullptr) return;
+  auto topologies = topology_options(parts_.writer);
+  topologies.edges_max = edges_max;
+  topologies.may_go_on = [this] { return check_not_cancelled(is_cancelled_); };
+  history::store_topologies(parts_.writer.store(), root->branch(branch)->name, topologies);
+}
+
+bool Maintenance::flush_early(BranchIncarnation branch) {
+  const auto root = parts_.roots.get();
+  const manifest::Branch* const head = root->branch(branch);
+  if (head == nullptr || manifest::is_hidden(head->name)) return false;
+  const table::Image image = history::image_of(parts_.writer.store(), root, *head);
+  bool has_flushed = false;
+  for (const schema::RecordType* const type : write::all_tables(image.schema())) {
+    if (is_cancelled_) break;
+    const Table table(type->id, branch);
+    const auto is_due = is_worth_flushing(image, type->id, options_.early_flush_rows,
+                                          root->layers->of(type->id, branch).folds.size());
+    if (!is_due || !*is_due || parts_.writer.borrow_space() != nullptr) continue;
+    std::uint64_t counted = 0;
+    {
+      const env::Lock lock(meter_mutex_);
+      counted = delta_bytes_[table];
+    }
+    table::FoldOptions options = options_.fold;
+    // A closing process would not rebuild the search indexes of a large file that it rewrites.
+    if (stopped_)
+      options.live_percent_min = std::min(options.live_percent_min, kClosingLivePercent);
+    if (const auto folded = fold(table, options); !folded || !*folded) continue;
+    forget_metered({{table, counted}});
+    has_flushed = true;
+    if (has_sparse_fragment(parts_.roots.get()->layers->of(type->id, branch), options))
+      static_cast<void>(fold(table, options).ok());
+  }
+  return has_flushed;
+}
+
+bool Maintenance::run_early_flushes() {
+  const env::Clock& clock = parts_.writer.env().clock;
+  std::vector<BranchIncarnation> branches;
+  {
+    const env::Lock lock(meter_mutex_);
+    branches = schedule_->due(clock.steady_ns());
+    if (branches.empty()) return schedule_->has_work();
+  }
+  for (const BranchIncarnation branch : branches) {
+    const env::Lock lock(mutex_);
+    if (!parts_.writer.check_writable() || parts_.writer.borrow_space() != nullptr) break;
+    const bool has_flushed = flush_early(branch);
+    restore_topologies(branch, kEarlyFlushEdgesMax);  // also those that a bulk write has left out
+    if (has_flushed && stopped_) interrupted_ = branch;
+  }
+  const env::Lock lock(meter_mutex_);
+  schedule_->finish(clock.steady_ns());
+  return schedule_->has_work();
+}
+
+void Maintenance::flush_before_close() {
+  if (!options_.in_background || !parts_.applier.drain()) return;
+  const env::Lock lock(mutex_);
+  std::vector<BranchIncarnation> branches;
+  {
+    const env::Lock metering(meter_mutex_);
+    branches = schedule_->due_at_close(parts_.roots.get()->position);
+  }
+  is_cancelled_ = false;
+  for (const BranchIncarnation branch : branches) {
+    if (flush_early(branch)) restore_topologies(branch, kEarlyFlushEdgesMax);
+  }
+  if (interrupted_ && !branches.empty()) restore_topologies(*interrupted_, kEarlyFlushEdgesMax);
 }
 
 void Maintenance::forget_metered(const std::map<Table, std::uint64_t>& folded) {

@@ -48,6 +48,8 @@ struct MaintenanceOptions {
   std::uint64_t fold_bytes = std::uint64_t{32} << 20;
   std::size_t fold_fragments = 16;
   std::size_t fold_fragments_apart = 256;
+  /// The fewest unflushed rows for which a table is flushed early (early_flush.h).
+  std::uint64_t early_flush_rows = 2048;
   table::FoldOptions fold = {};
   /// TruncationPlan::file_bytes; a quarter of its `sort_bytes`.
   std::uint64_t archive_file_bytes = std::uint64_t{16} << 20;
@@ -60,6 +62,7 @@ struct MaintenanceOptions {
   Position shared_checkpoint = {};
 };
 
+class FlushSchedule;
 class Sweeper;
 
 /// Asked between the steps of a cleanup. If true, the cleanup returns what it has done so far.
@@ -102,6 +105,8 @@ class Maintenance {
   /// Ends a fold that is under way, which is discarded, and waits for other work. Whoever comes
   /// later hears `unavailable`.
   void stop() BRAID_EXCLUDES(mutex_);
+  /// After stop(): the early flushes of a process that ends before they run in the background.
+  void flush_before_close() BRAID_EXCLUDES(mutex_);
 
  private:
   using Table = std::pair<TableId, BranchIncarnation>;
@@ -185,6 +190,12 @@ class Maintenance {
   bool is_checkpoint_due() const;
 
   env::NextStep step() BRAID_EXCLUDES(mutex_);
+  /// Returns whether some are waiting.
+  bool run_early_flushes() BRAID_EXCLUDES(mutex_);
+  /// Returns whether it flushed a table. A failure leaves the rows for a later flush.
+  bool flush_early(BranchIncarnation branch) BRAID_REQUIRES(mutex_);
+  /// Writes the topology files that the branch lacks.
+  void restore_topologies(BranchIncarnation branch, std::uint64_t edges_max) BRAID_REQUIRES(mutex_);
   /// Meters what the state had when the graph was opened.
   void survey() BRAID_EXCLUDES(meter_mutex_);
   std::optional<Table> most_urgent() BRAID_EXCLUDES(meter_mutex_);
@@ -198,6 +209,10 @@ class Maintenance {
   RetentionPlan plan_ BRAID_GUARDED_BY(mutex_);
   ShouldYield should_yield_ BRAID_GUARDED_BY(mutex_);
   std::atomic<bool> stopped_{false};
+  /// Ends a fold. It is `stopped_`, except in flush_before_close().
+  std::atomic<bool> is_cancelled_{false};
+  /// The branch whose topologies stop() has kept from being written after a flush.
+  std::optional<BranchIncarnation> interrupted_ BRAID_GUARDED_BY(mutex_);
   /// The position of the state from which on a checkpoint is due.
   std::atomic<std::uint64_t> checkpoint_at_{UINT64_MAX};
   env::Mutex meter_mutex_;
@@ -207,6 +222,7 @@ class Maintenance {
   std::map<Table, std::int64_t> not_before_ns_;
   /// About how many bytes of delta rows came since the last fold.
   std::map<Table, std::uint64_t> delta_bytes_ BRAID_GUARDED_BY(meter_mutex_);
+  std::unique_ptr<FlushSchedule> schedule_ BRAID_GUARDED_BY(meter_mutex_);
   std::unique_ptr<env::Job> job_;
 };
 
